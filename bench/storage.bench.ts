@@ -10,6 +10,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { parseArgs } from 'node:util'
 import { freePorts } from '@quorate/cluster'
+import { build } from 'rolldown'
 import type { Order, Report } from './storage/measured-node.ts'
 
 const { values } = parseArgs({
@@ -23,9 +24,19 @@ const top = mkdtempSync(join(tmpdir(), 'quorate-storage-'))
 const [first, second] = (await freePorts(2)).map((port) => `127.0.0.1:${port}`)
 const running = new Set<ChildProcess>()
 
+// The node runs as a bundle, like the installed package. From the sources, a start first takes their types off.
+const bundle = join(import.meta.dirname, 'dist/storage-node')
+await build({
+  input: join(import.meta.dirname, 'storage/measured-node.ts'),
+  platform: 'node',
+  tsconfig: false,
+  resolve: { conditionNames: ['quorate-source', 'node', 'import', 'default'] },
+  output: { dir: bundle, cleanDir: true },
+  logLevel: 'silent',
+})
+
 async function start(name: string, flags: string): Promise<ChildProcess> {
-  const program = join(import.meta.dirname, 'storage/measured-node.ts')
-  const child = fork(program, [
+  const child = fork(join(bundle, 'measured-node.js'), [
     '--protocol',
     'raft',
     '--data',

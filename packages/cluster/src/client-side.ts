@@ -57,7 +57,7 @@ export function createClientSide({
   }
 }
 
-/** The store lives on the heap. It must leave room for the log, and for a snapshot that comes from a leader. */
+/** Node.js sets its heap limit by the machine's memory. The store must leave room for the log, and for a leader's snapshot. */
 function usualQuotaBytes(): number {
   return Math.floor(Math.min(2 * 2 ** 30, getHeapStatistics().heap_size_limit / 3))
 }

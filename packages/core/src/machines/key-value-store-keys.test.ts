@@ -65,15 +65,3 @@ describe('sorted keys', () => {
     }
   })
 })
-
-it("a set and its copies do not see each other's changes", () => {
-  const set = SortedKeys.of(['b', 'd'])
-  const first = set.copy()
-  const second = set.copy()
-  set.add('c')
-  const third = set.copy()
-  set.delete('b')
-  first.push('e')
-  const contents = [set, first, second, third].map((keys) => [...keys.from('')].join(''))
-  expect(contents).toEqual(['cd', 'bde', 'bd', 'bcd'])
-})

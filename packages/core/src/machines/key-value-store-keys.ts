@@ -8,8 +8,6 @@ const maxChunk = 512
  */
 export class SortedKeys {
   private chunks: string[][] = []
-  /** Chunks that a copy has too. Each is replaced before its first change. */
-  private shared: WeakSet<string[]> | undefined
 
   /** The set of `keys`, which ascend strictly. */
   static of(keys: readonly string[]): SortedKeys {
@@ -20,26 +18,10 @@ export class SortedKeys {
     return set
   }
 
-  /** Copies no keys, which would stop a node that has a million of them. */
-  copy(): SortedKeys {
-    const set = new SortedKeys()
-    set.chunks = this.chunks.slice()
-    this.shared = new WeakSet(this.chunks)
-    set.shared = this.shared
-    return set
-  }
-
-  /** Adds a key that comes after all in the set. */
-  push(key: string): void {
-    const last = this.ownChunk(this.chunks.length - 1)
-    if (last === undefined || last.length >= maxChunk / 2) this.chunks.push([key])
-    else last.push(key)
-  }
-
   /** Adds a key that is not in the set. */
   add(key: string): void {
     const position = this.chunkOf(key)
-    const chunk = this.ownChunk(position)
+    const chunk = this.chunks[position]
     if (chunk === undefined) {
       this.chunks.push([key])
       return
@@ -51,7 +33,7 @@ export class SortedKeys {
   /** Removes a key that is in the set. */
   delete(key: string): void {
     const position = this.chunkOf(key)
-    const chunk = this.ownChunk(position) as string[]
+    const chunk = this.chunks[position] as string[]
     chunk.splice(firstAtLeast(chunk, key), 1)
     if (chunk.length === 0) this.chunks.splice(position, 1)
   }
@@ -65,27 +47,6 @@ export class SortedKeys {
     for (let next = position + 1; next < this.chunks.length; next++) {
       yield* this.chunks[next] as string[]
     }
-  }
-
-  /** How many keys there are from `start` on, and before `end` if that is given. */
-  count(start: string, end?: string): number {
-    return (end === undefined ? this.before() : this.before(end)) - this.before(start)
-  }
-
-  /** How many keys come before this one; all of them, if none is given. */
-  private before(key?: string): number {
-    const position = key === undefined ? this.chunks.length : this.chunkOf(key)
-    let before = 0
-    for (let place = 0; place < position; place++) before += (this.chunks[place] as string[]).length
-    const chunk = this.chunks[position]
-    return key === undefined || chunk === undefined ? before : before + firstAtLeast(chunk, key)
-  }
-
-  /** The chunk at a position, fit to be changed. */
-  private ownChunk(position: number): string[] | undefined {
-    const chunk = this.chunks[position]
-    if (chunk !== undefined && this.shared?.has(chunk)) this.chunks[position] = chunk.slice()
-    return this.chunks[position]
   }
 
   /** The last chunk that begins at or before `key`; the first one if none does. */

@@ -1,6 +1,6 @@
 import { Reader } from '../../model/schema/reader.ts'
 import { utf8Bytes } from '../../model/utf8.ts'
-import { written } from './protobuf.ts'
+import { noBytes, written } from './protobuf.ts'
 import type { Refusal } from './refusal.ts'
 
 /** What the store answers. */
@@ -27,5 +27,5 @@ export function decodeAnswer(bytes: Uint8Array): Answer {
   const reader = new Reader(bytes)
   const code = reader.byte()
   const revision = reader.natural()
-  return { code, revision, body: bytes.subarray(reader.position) }
+  return { code, revision, body: reader.left === 0 ? noBytes : bytes.subarray(reader.position) }
 }

@@ -1,5 +1,5 @@
 import { Reader } from '../../model/schema/reader.ts'
-import { written } from './protobuf.ts'
+import { Writer } from '../../model/schema/writer.ts'
 
 /**
  * What a command asks for: its first byte. The request follows, in the bytes of etcd's API. All that is not a
@@ -31,15 +31,27 @@ export interface Command {
   readonly user?: string | undefined
 }
 
+/**
+ * Commands lie side by side in shared buffers. A log holds many for long, and with a buffer for each, every
+ * collection of garbage would have to go through them all.
+ */
+const pool = new Writer()
+const poolBytes = 16 << 10
+
 export function encodeCall({ call, request, user }: Command): Uint8Array {
-  return written((writer) => {
-    if (user !== undefined) {
-      writer.byte(clientMark)
-      writer.text(user)
-    }
-    writer.byte(call)
-    writer.raw(request)
-  })
+  const mostBytes = request.length + 3 * (user?.length ?? 0) + 8
+  if (pool.length + mostBytes > pool.buffer.length) {
+    pool.buffer = new Uint8Array(mostBytes > poolBytes / 4 ? mostBytes : poolBytes)
+    pool.reset()
+  }
+  const start = pool.length
+  if (user !== undefined) {
+    pool.byte(clientMark)
+    pool.text(user)
+  }
+  pool.byte(call)
+  pool.raw(request)
+  return pool.buffer.subarray(start, pool.length)
 }
 
 /** @throws DecodeError */

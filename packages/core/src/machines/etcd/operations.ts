@@ -117,8 +117,7 @@ export function put({ history, leases }: KeySpace, request: PutRequest): PutResp
   }
   if (before !== undefined) leases.detach(before.lease, key)
   leases.attach(content.lease, key)
-  // The versions of a key share one string.
-  history.add(before?.key ?? key, content, history.revision + 1)
+  history.add(key, content, history.revision + 1)
   return { header: undefined, prevKv: prevKv ? before : undefined }
 }
 

@@ -68,6 +68,14 @@ export class ProtobufReader {
     return found
   }
 
+  /** The same without making a view of them, which costs more than converting a few bytes. */
+  bytesAs<T>(convert: (from: Uint8Array, start: number, end: number) => T): T {
+    const end = this.endOfField()
+    const start = this.position
+    this.position = end
+    return convert(this.buffer, start, end)
+  }
+
   /** Goes past a field that is not known here: a later version may have more. */
   skip(wire: number): void {
     if (wire === 0) this.integer()

@@ -98,6 +98,8 @@ function reserve(writer: Writer, count: number): Uint8Array {
 // oxlint-disable-next-line quorate/plain-state -- it is emptied before each use, so it carries no state
 let spareWriter: Writer | undefined
 
+export const noBytes = new Uint8Array()
+
 /** The bytes that `write` writes. */
 export function written(write: (writer: Writer) => void): Uint8Array {
   const writer = spareWriter ?? new Writer()
@@ -105,7 +107,7 @@ export function written(write: (writer: Writer) => void): Uint8Array {
   writer.reset()
   write(writer)
   if (writer.buffer.length <= 4 << 20) spareWriter = writer
-  return writer.finish()
+  return writer.length === 0 ? noBytes : writer.finish()
 }
 
 /** Any number of such fields. */
@@ -213,7 +215,7 @@ const byteStrings: Kind<string> = {
     copyBytes(value, reserve(writer, value.length), writer.length)
     writer.length += value.length
   },
-  read: (reader) => byteString(reader.bytes()),
+  read: (reader) => reader.bytesAs(byteString),
 }
 
 const texts: Kind<string> = {
@@ -246,13 +248,26 @@ function writeInteger(writer: Writer, value: bigint): void {
 /** So many characters are made at a time: more arguments would not fit on the stack. */
 const charactersAtATime = 4096
 
+/**
+ * A list of each length up to 128, to pass bytes as arguments. V8 spreads a plain list several times as fast as a
+ * typed array.
+ */
+const argumentLists = Array.from({ length: 129 }, (_, length) => new Array<number>(length).fill(0))
+
 /** A character for each byte. */
-export function byteString(from: Uint8Array): string {
-  if (from.length <= charactersAtATime) return String.fromCharCode.apply(null, from as never)
+export function byteString(from: Uint8Array, start = 0, end = from.length): string {
+  const length = end - start
+  if (length < argumentLists.length) {
+    const codes = argumentLists[length] as number[]
+    for (let index = 0; index < length; index += 1) codes[index] = from[start + index] as number
+    return String.fromCharCode.apply(null, codes)
+  }
+  if (length <= charactersAtATime)
+    return String.fromCharCode.apply(null, from.subarray(start, end) as never)
   // Joined, not added: a string that is made of parts is slow to read.
   const parts: string[] = []
-  for (let start = 0; start < from.length; start += charactersAtATime)
-    parts.push(byteString(from.subarray(start, start + charactersAtATime)))
+  for (let at = start; at < end; at += charactersAtATime)
+    parts.push(byteString(from, at, Math.min(end, at + charactersAtATime)))
   return parts.join('')
 }
 

@@ -1,5 +1,6 @@
+import type { Change } from './change.ts'
 import type { Cost } from './cost.ts'
-import type { Change, History } from './history.ts'
+import type { History } from './history.ts'
 import {
   type KeyValue,
   type RangeRequest,
@@ -33,9 +34,13 @@ export function range(history: History, request: RangeRequest, cost: Cost): Rang
         found.filter((change) => passes(request, change)),
       )
   const kept = limit > 0 ? wanted.slice(0, limit) : wanted
-  const kvs = keysOnly ? kept.map((change) => ({ ...change, value: '' })) : kept
+  const kvs = keysOnly ? kept.map(withoutValue) : kept
   for (const pair of kvs) cost.answerWith(pair)
   return { header: undefined, kvs, more: kept.length < wanted.length, count }
+}
+
+function withoutValue({ key, createRevision, modRevision, version, lease }: KeyValue): KeyValue {
+  return { key, createRevision, modRevision, version, value: '', lease }
 }
 
 interface Found {
@@ -52,16 +57,16 @@ function find(
 ): Found {
   const revision = request.revision > 0 ? request.revision : Number.POSITIVE_INFINITY
   if (request.rangeEnd === '') {
-    const change = versionAt(history, request.key, revision, cost)
+    const change = versionAt(history, history.latest(request.key), revision, cost)
     return change ? { found: [change], count: 1 } : { found: [], count: 0 }
   }
   const keys = rangeOf(request)
   const { start, end } = keys
   const isPast = revision < history.newest
   const found: Change[] = []
-  for (const key of (isPast ? history.known : history.live).from(start)) {
-    if (end !== undefined && key >= end) break
-    const change = versionAt(history, key, revision, cost)
+  for (const latest of history.latestFrom(start, isPast ? 'live or deleted' : 'live')) {
+    if (end !== undefined && latest.key >= end) break
+    const change = versionAt(history, latest, revision, cost)
     if (change === undefined) continue
     if (found.length >= needed) {
       const added = isPast ? addedSince(history, keys, revision, cost) : 0
@@ -77,14 +82,15 @@ const passingShare = 1 / 16
 
 function versionAt(
   history: History,
-  key: string,
+  latest: Change | undefined,
   revision: number,
   cost: Cost,
 ): Change | undefined {
-  let change = history.latest.get(key)
+  let change = latest
   // Replicas clear compacted deletions away at different times, so these must not count.
   if (change && (change.version > 0 || change.modRevision > history.compacted)) cost.touch(1)
-  for (; change && change.modRevision > revision; change = change.before) cost.touch(passingShare)
+  for (; change && change.modRevision > revision; change = history.before(change))
+    cost.touch(passingShare)
   return change && change.version > 0 ? change : undefined
 }
 

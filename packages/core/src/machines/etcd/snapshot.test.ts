@@ -55,3 +55,20 @@ test('old data gives the same store, whether it comes from a snapshot or from th
     }),
   )
 })
+
+test('a snapshot of format 2 opens', () => {
+  const store = new EtcdStore()
+  store.restore(
+    Uint8Array.from([
+      2, 19, 8, 4, 16, 255, 255, 255, 255, 255, 255, 255, 255, 255, 1, 26, 4, 8, 7, 16, 9, 2, 10, 0,
+      26, 1, 98, 2, 2, 1, 1, 49, 1, 55, 1, 97, 3, 3, 1, 1, 50, 1, 55, 1, 98, 2, 4, 2, 1, 51, 0, 0,
+      4, 1, 97, 1, 98, 0,
+    ]),
+  )
+  expect(Array.from(store.history.kept(), ({ key, value }) => key + value)).toEqual([
+    'b1',
+    'a2',
+    'b3',
+  ])
+  expect(store.leases.get(7n)).toEqual({ ttlSeconds: 9, keys: new Set('a') })
+})

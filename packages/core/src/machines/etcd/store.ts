@@ -22,6 +22,7 @@ import {
   leaseGrantResponse,
   leaseRevokeRequest,
   type Operation,
+  type PutRequest,
   putRequest,
   putResponse,
   type RangeRequest,
@@ -32,7 +33,7 @@ import {
   transactionResponse,
 } from './messages.ts'
 import { deleteRange, plan, put, runBranch } from './operations.ts'
-import { id, list, type Message, message, nested, whole } from './protobuf.ts'
+import { id, list, type Message, message, nested, noBytes, whole } from './protobuf.ts'
 import { ProtobufError } from './protobuf-reader.ts'
 import { checkRevision, range } from './reading.ts'
 import { Refusal, refusal, refusals } from './refusal.ts'
@@ -46,7 +47,6 @@ export const keptRevisions = 100_000
 const largeAnswerBytes = 4_096
 /** About how much memory a lease takes. */
 const leaseBytes = 400
-const noBytes = new Uint8Array()
 
 const savedSettings = message({
   accounts: nested(1, savedAccounts),
@@ -270,6 +270,10 @@ export class EtcdStore implements StateMachine, TextStore {
     this.permit(operation, user)
     // Outside a transaction, etcd looks for the lease before it looks for the key.
     if (requestPut?.lease && !this.leases.has(requestPut.lease)) throw refusal('leaseMissing')
+    if (requestPut && isPlain(requestPut)) {
+      put(this, requestPut)
+      return noBytes
+    }
     const cost = new Cost()
     const planned = plan(this, operation, cost)
     const respond = <T>(type: Message<T>, response: T) =>
@@ -312,7 +316,7 @@ export class EtcdStore implements StateMachine, TextStore {
   }
 
   *keysFrom(prefix: string): Generator<string, void> {
-    for (const key of this.history.live.from(prefix)) {
+    for (const [key] of this.history.live.from(prefix)) {
       if (!key.startsWith(prefix)) break
       yield key
     }
@@ -348,6 +352,11 @@ function operationOf({ call, request }: Command): Partial<Operation> | undefined
     default:
       return undefined
   }
+}
+
+/** The usual put. Nothing in the store can refuse it and its answer is empty, so it needs no plan. */
+function isPlain({ lease, prevKv, ignoreValue, ignoreLease }: PutRequest): boolean {
+  return lease === 0n && !prevKv && !ignoreValue && !ignoreLease
 }
 
 function mayPut({ requestPut, requestTxn }: Partial<Operation>): boolean {

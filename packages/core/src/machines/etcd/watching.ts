@@ -1,4 +1,5 @@
-import type { Change, History } from './history.ts'
+import type { Change } from './change.ts'
+import type { History } from './history.ts'
 import { type Event, eventTypes } from './messages.ts'
 import { isWithin, type KeyRange } from './ranges.ts'
 
@@ -44,10 +45,10 @@ export function nextEvents(history: History, cursor: WatchCursor): Event[] | 'co
 }
 
 /** What the key was one revision earlier. A transaction may have put it, and then deleted it. */
-function previous({ compacted }: History, change: Change): Change | undefined {
-  if (change.modRevision <= compacted || change.version === 1) return undefined
-  let { before } = change
-  while (before?.modRevision === change.modRevision) before = before.before
+function previous(history: History, change: Change): Change | undefined {
+  if (change.modRevision <= history.compacted || change.version === 1) return undefined
+  let before = history.before(change)
+  while (before?.modRevision === change.modRevision) before = history.before(before)
   return before && before.version > 0 ? before : undefined
 }
 

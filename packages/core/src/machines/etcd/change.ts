@@ -1,0 +1,71 @@
+import { DecodeError } from '../../model/schema/decode-error.ts'
+import type { Reader } from '../../model/schema/reader.ts'
+import type { Writer } from '../../model/schema/writer.ts'
+import type { KeyValue } from './messages.ts'
+import { byteString } from './protobuf.ts'
+
+/** The serial number of no change. */
+export const noChange = -1
+
+/** Writes the record of a change. It is the same in memory and in a snapshot. */
+export function writeChange(writer: Writer, change: KeyValue): void {
+  writer.latin1(change.key)
+  writer.natural(change.createRevision)
+  writer.natural(change.modRevision)
+  writer.natural(change.version)
+  writer.latin1(change.value)
+  writer.latin1(change.lease === 0n ? '' : change.lease.toString())
+}
+
+/** What a change made of a key, read from its record. `version` is 0 where the key was deleted. */
+export class Change implements KeyValue {
+  readonly key: string
+  readonly createRevision: number
+  readonly modRevision: number
+  readonly version: number
+  readonly lease: bigint
+  /** The serial number of the change of the same key before this one. */
+  readonly before: number
+  private readonly bytes: Uint8Array
+  private readonly valueStart: number
+  private readonly valueEnd: number
+  private decoded: string | undefined = undefined
+
+  /**
+   * @param key where it is known, so that it need not be decoded
+   * @throws DecodeError
+   */
+  constructor(reader: Reader, before: number, key?: string) {
+    this.bytes = reader.buffer
+    const keyStart = skipBytes(reader)
+    this.key = key ?? byteString(this.bytes, keyStart, reader.position)
+    this.createRevision = reader.natural()
+    this.modRevision = reader.natural()
+    this.version = reader.natural()
+    this.valueStart = skipBytes(reader)
+    this.valueEnd = reader.position
+    this.lease = readLease(reader)
+    this.before = before
+  }
+
+  /** Decoded only when it is asked for, which most callers never do. */
+  get value(): string {
+    this.decoded ??= byteString(this.bytes, this.valueStart, this.valueEnd)
+    return this.decoded
+  }
+}
+
+/** Goes past a length and so many bytes. Returns where these begin. */
+function skipBytes(reader: Reader): number {
+  const length = reader.count(1)
+  reader.position += length
+  return reader.position - length
+}
+
+function readLease(reader: Reader): bigint {
+  const start = skipBytes(reader)
+  if (start === reader.position) return 0n
+  const digits = byteString(reader.buffer, start, reader.position)
+  if (!/^-?\d{1,20}$/.test(digits)) throw new DecodeError('the id of a lease is no number')
+  return BigInt(digits)
+}

@@ -1,0 +1,71 @@
+import type { Reader } from '../../model/schema/reader.ts'
+import { Writer } from '../../model/schema/writer.ts'
+import { Change, noChange } from './change.ts'
+import { ChangeList } from './change-list.ts'
+import { History } from './history.ts'
+import { KeySort } from './key-sort.ts'
+import type { Leases } from './leases.ts'
+import { byteString } from './protobuf.ts'
+
+const kinds = { deletion: 0, put: 1, leasedPut: 2 } as const
+const changesPerStep = 2_000
+
+/** Makes a history of the changes in a snapshot. They come in the order of revisions, and are indexed at the end. */
+export class HistoryBuilder {
+  private readonly changes = new ChangeList()
+  private readonly history = new History(this.changes)
+  // By the serial number of a change:
+  private readonly keys = new KeySort()
+  private readonly kinds = new Writer()
+  private readonly leases: Leases
+
+  /** @param leases get the keys that end with them */
+  constructor(leases: Leases) {
+    this.leases = leases
+  }
+
+  /** Reads the record of one change. @throws DecodeError */
+  read(reader: Reader): void {
+    const { buffer, position: start } = reader
+    const keyLength = reader.count(1)
+    this.keys.add(buffer, reader.position, reader.position + keyLength)
+    reader.position = start
+    // Only its numbers are needed, so no string is made of its key.
+    const change = new Change(reader, noChange, '')
+    this.changes.append(change, noChange, buffer.subarray(start, reader.position))
+    if (change.version === 0) this.kinds.byte(kinds.deletion)
+    else this.kinds.byte(change.lease === 0n ? kinds.put : kinds.leasedPut)
+  }
+
+  *finishing(revision: number, compacted: number): Generator<void, History> {
+    const order = yield* this.keys.sorting()
+    for (let start = 0; start < order.length; start += changesPerStep) {
+      this.connect(order, start, Math.min(order.length, start + changesPerStep))
+      yield
+    }
+    return Object.assign(this.history, { revision, newest: revision, compacted })
+  }
+
+  /** In this order the changes of a key follow each other. The last of them goes into an index. */
+  private connect(order: Uint32Array, start: number, end: number): void {
+    for (let place = start; place < end; place += 1) {
+      const serial = order[place] as number
+      const next = order[place + 1]
+      if (next !== undefined && this.keys.compare(serial, next) === 0)
+        this.changes.link(serial, next)
+      else this.index(serial)
+    }
+  }
+
+  private index(serial: number): void {
+    const { keys, history } = this
+    const kind = this.kinds.buffer[serial]
+    const start = keys.startOf(serial)
+    const end = keys.startOf(serial + 1)
+    const index = kind === kinds.deletion ? history.deleted : history.live
+    index.push(keys.bytes, start, end, serial)
+    if (kind !== kinds.leasedPut) return
+    const { lease, key } = this.changes.get(serial, byteString(keys.bytes, start, end)) as Change
+    this.leases.attach(lease, key)
+  }
+}
