@@ -43,8 +43,11 @@ export default defineConfig({
   base: './',
   resolve: {
     conditions: [sources, ...defaultClientConditions],
-    // The page loads protocols one by one.
-    alias: { './every-protocol.ts': beside('src/worker/loaded-protocols.ts') },
+    alias: {
+      // The page loads protocols one by one.
+      './every-protocol.ts': beside('src/worker/loaded-protocols.ts'),
+      './compiled-fields.ts': beside('src/worker/no-compiled-fields.ts'),
+    },
   },
   worker: { format: 'es', plugins: () => [smallWorker()], rolldownOptions },
   build: {

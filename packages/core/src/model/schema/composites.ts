@@ -132,17 +132,9 @@ export function struct<const F extends Fields>(fields: F): Type<FieldValues<F>> 
       return value as Value
     },
     write: (writer, value) => operations.write(writer, value),
-    read: (reader) => {
-      const value: FieldObject = {}
-      operations.readInto(reader, value)
-      return value as Value
-    },
+    read: (reader) => operations.read(reader) as Value,
     size: (value) => operations.size(value),
-    copy: (value) => {
-      const copied: FieldObject = {}
-      operations.copyInto(value, copied)
-      return copied as Value
-    },
+    copy: (value) => operations.copy(value) as Value,
     hash: (hash, value) => operations.hash(hash, value),
     equal: (left, right) => left === right || operations.equal(left, right),
     freeze: (value) => operations.freeze(value),
@@ -209,9 +201,7 @@ export function union<const K extends Kinds>(alternatives: K): UnionType<K> {
       const kind = kinds[place]
       if (kind === undefined)
         throw new DecodeError(`kind ${place}, which is none of ${kinds.join(', ')}`)
-      const value: FieldObject = { kind }
-      fieldsOf(place).readInto(reader, value)
-      return value as Value
+      return fieldsOf(place).readKind(kind, reader) as Value
     },
     size: (value) => 1 + fieldsOf(kindOf(value)).size(value as FieldObject),
     copy: (value) => value,

@@ -1,8 +1,9 @@
-import { mixNumber } from './hash.ts'
+import { compiledFields, type FieldCode } from './compiled-fields.ts'
+import { FieldLoops } from './field-loops.ts'
 import type { Reader } from './reader.ts'
 import { type Renaming, unchanged } from './rename.ts'
 import type { Immutable, Type, View } from './type.ts'
-import { naturalSize, type Writer } from './writer.ts'
+import type { Writer } from './writer.ts'
 
 /** Named fields in their declared order: the inside of a struct, a message, a record, a state. */
 // biome-ignore lint/suspicious/noExplicitAny: a type is invariant in its values, so no other argument admits every one
@@ -27,40 +28,22 @@ export interface Measured {
   hash: number
 }
 
-/**
- * The derived operations on a list of fields, for any object that has them. The constructor takes
- * the functions out of the types once: looking one up in `types[i]`, which may be any object, costs
- * as much as calling it.
- */
+/** The derived operations on a list of fields, for any object that has them. */
 export class FieldOperations {
   readonly names: readonly string[]
   readonly types: readonly Type<unknown>[]
   readonly minimumBytes: number
-  readonly #writes: readonly Type<unknown>['write'][]
-  readonly #reads: readonly Type<unknown>['read'][]
-  readonly #sizes: readonly Type<unknown>['size'][]
-  readonly #copies: readonly Type<unknown>['copy'][]
-  readonly #hashes: readonly Type<unknown>['hash'][]
-  readonly #equals: readonly Type<unknown>['equal'][]
   readonly #renames: readonly Type<unknown>['rename'][]
-  /**
-   * Which fields hold natural numbers. Most fields of a message do, so these are measured in place,
-   * without a call.
-   */
-  readonly #naturals: readonly boolean[]
+  #code: FieldCode
 
   constructor(fields: Fields) {
     this.names = Object.keys(fields)
     this.types = this.names.map((name) => fields[name] as Type<unknown>)
     this.minimumBytes = this.types.reduce((sum, type) => sum + type.minimumBytes, 0)
-    this.#writes = this.types.map((type) => type.write)
-    this.#reads = this.types.map((type) => type.read)
-    this.#sizes = this.types.map((type) => type.size)
-    this.#copies = this.types.map((type) => type.copy)
-    this.#hashes = this.types.map((type) => type.hash)
-    this.#equals = this.types.map((type) => type.equal)
     this.#renames = this.types.map((type) => type.rename)
-    this.#naturals = this.types.map(({ size, hash }) => size === naturalSize && hash === mixNumber)
+    this.#code = new FieldLoops(this.names, this.types, () => {
+      this.#code = compiledFields(this.names, this.types) ?? this.#code
+    })
   }
 
   /** The first field that holds a set or a map. */
@@ -109,82 +92,50 @@ export class FieldOperations {
   }
 
   write(writer: Writer, source: FieldObject): void {
-    const { names } = this
-    for (let i = 0; i < names.length; i += 1) {
-      const write = this.#writes[i] as Type<unknown>['write']
-      write(writer, source[names[i] as string])
-    }
+    this.#code.write(writer, source)
+  }
+
+  read(reader: Reader): FieldObject {
+    return this.#code.read(reader)
+  }
+
+  /** The same for a value of a union. */
+  readKind(kind: string, reader: Reader): FieldObject {
+    return this.#code.readKind(kind, reader)
   }
 
   readInto(reader: Reader, target: FieldObject): void {
-    const { names } = this
-    for (let i = 0; i < names.length; i += 1) {
-      const read = this.#reads[i] as Type<unknown>['read']
-      target[names[i] as string] = read(reader)
-    }
+    this.#code.readInto(reader, target)
   }
 
   size(source: FieldObject): number {
-    const { names } = this
-    let total = 0
-    for (let i = 0; i < names.length; i += 1) {
-      const value = source[names[i] as string]
-      total += this.#naturals[i]
-        ? naturalSize(value as number)
-        : (this.#sizes[i] as Type<unknown>['size'])(value)
-    }
-    return total
+    return this.#code.size(source)
+  }
+
+  copy(source: FieldObject): FieldObject {
+    return this.#code.copy(source)
   }
 
   copyInto(source: FieldObject, target: FieldObject): void {
-    const { names } = this
-    for (let i = 0; i < names.length; i += 1) {
-      const copy = this.#copies[i] as Type<unknown>['copy']
-      target[names[i] as string] = copy(source[names[i] as string])
-    }
+    this.#code.copyInto(source, target)
+  }
+
+  /** Like `copyInto`, but both objects then hold the very same values. */
+  assign(source: FieldObject, target: FieldObject): void {
+    this.#code.assign(source, target)
   }
 
   hash(seed: number, source: FieldObject): number {
-    const { names } = this
-    let mixed = seed
-    for (let i = 0; i < names.length; i += 1) {
-      const value = source[names[i] as string]
-      mixed = this.#naturals[i]
-        ? mixNumber(mixed, value as number)
-        : (this.#hashes[i] as Type<unknown>['hash'])(mixed, value)
-    }
-    return mixed
+    return this.#code.hash(seed, source)
   }
 
-  /**
-   * `size` and `hash` in one pass, since looking a field up by its name takes longer than all else.
-   */
+  /** `size` and `hash` in one call. */
   measure(seed: number, source: FieldObject, into: Measured): void {
-    const { names } = this
-    let total = 0
-    let mixed = seed
-    for (let i = 0; i < names.length; i += 1) {
-      const value = source[names[i] as string]
-      if (this.#naturals[i]) {
-        total += naturalSize(value as number)
-        mixed = mixNumber(mixed, value as number)
-      } else {
-        total += (this.#sizes[i] as Type<unknown>['size'])(value)
-        mixed = (this.#hashes[i] as Type<unknown>['hash'])(mixed, value)
-      }
-    }
-    into.bytes = total
-    into.hash = mixed
+    this.#code.measure(seed, source, into)
   }
 
   equal(left: FieldObject, right: FieldObject): boolean {
-    const { names } = this
-    for (let i = 0; i < names.length; i += 1) {
-      const name = names[i] as string
-      const equal = this.#equals[i] as Type<unknown>['equal']
-      if (!equal(left[name], right[name])) return false
-    }
-    return true
+    return this.#code.equal(left, right)
   }
 
   /** The renamed values of the fields that this changes; undefined where it changes none. */

@@ -10,6 +10,22 @@ export interface SharedType<F extends Fields> extends Type<SharedValue<F>> {
   (values: ImmutableFields<F>): SharedValue<F>
 }
 
+/** One class for all shared types. With private members for each type, V8 could not cache where these are. */
+class Remembering {
+  #hash: number | undefined = undefined
+  #size: number | undefined = undefined
+
+  static hashOf(value: Remembering, operations: FieldOperations): number {
+    value.#hash ??= operations.hash(0, value as unknown as FieldObject)
+    return value.#hash
+  }
+
+  static sizeOf(value: Remembering, operations: FieldOperations): number {
+    value.#size ??= operations.size(value as unknown as FieldObject)
+    return value.#size
+  }
+}
+
 /**
  * An immutable type passed by reference, such as an entry of a log, whose hash and size are worked
  * out once. They live in private members, which a spread does not copy; hashing a spread copy throws.
@@ -19,29 +35,18 @@ export function shared<const F extends Fields>(name: string, fields: F): SharedT
   const operations = new FieldOperations(fields)
   operations.refuseUnordered(name)
 
-  class Shared {
-    #hash: number | undefined = undefined
-    #size: number | undefined = undefined
-
-    static hashOf(value: Shared): number {
-      value.#hash ??= operations.hash(0, value as unknown as FieldObject)
-      return value.#hash
-    }
-
-    static sizeOf(value: Shared): number {
-      value.#size ??= operations.size(value as unknown as FieldObject)
-      return value.#size
-    }
-  }
+  class Shared extends Remembering {}
 
   type Value = SharedValue<F>
-  const inside = (value: Value): Shared => value as unknown as Shared
+  const inside = (value: object): Shared => {
+    if (value.constructor !== Shared) throw new TypeError(`this value was not made by ${name}(...)`)
+    return value as Shared
+  }
   const fieldsOf = (value: Value): FieldObject => value as unknown as FieldObject
 
   const make = (values: ImmutableFields<F>): Value => {
     const value = new Shared()
-    const target = value as unknown as FieldObject
-    for (const field of operations.names) target[field] = (values as FieldObject)[field]
+    operations.assign(values as FieldObject, value as unknown as FieldObject)
     return value as unknown as Value
   }
 
@@ -58,12 +63,14 @@ export function shared<const F extends Fields>(name: string, fields: F): SharedT
       operations.readInto(reader, value as unknown as FieldObject)
       return value as unknown as Value
     },
-    size: (value) => Shared.sizeOf(inside(value)),
+    size: (value) => Remembering.sizeOf(inside(value), operations),
     copy: (value) => value,
-    hash: (hash, value) => (Math.imul(hash, 31) + Shared.hashOf(inside(value))) | 0,
+    hash: (hash, value) =>
+      (Math.imul(hash, 31) + Remembering.hashOf(inside(value), operations)) | 0,
     equal: (left, right) =>
       left === right ||
-      (Shared.hashOf(inside(left)) === Shared.hashOf(inside(right)) &&
+      (Remembering.hashOf(inside(left), operations) ===
+        Remembering.hashOf(inside(right), operations) &&
         operations.equal(fieldsOf(left), fieldsOf(right))),
     freeze: (value) => {
       if (!Object.isFrozen(value)) operations.freeze(fieldsOf(value))

@@ -1,0 +1,60 @@
+import fc from 'fast-check'
+import { expect, test } from 'vitest'
+import { compiledFields, type FieldCode } from './compiled-fields.ts'
+import { list, option } from './composites.ts'
+import { type FieldObject, FieldOperations } from './fields.ts'
+import { Reader } from './reader.ts'
+import { int, natural, text } from './scalars.ts'
+import { Writer } from './writer.ts'
+
+// Names that the code uses itself, and a word of the language.
+const fields = { source: natural, seed: option(text), class: list(int) }
+const values = fc.record({
+  source: fc.maxSafeNat(),
+  seed: fc.option(fc.string(), { nil: undefined }),
+  class: fc.array(fc.integer()),
+})
+
+function resultsOf(operations: FieldCode, value: FieldObject, other: FieldObject): unknown[] {
+  const writer = new Writer()
+  operations.write(writer, value)
+  const reader = () => new Reader(writer.finish())
+  const [read, copied, assigned]: [FieldObject, FieldObject, FieldObject] = [{}, {}, {}]
+  const measured = { bytes: 0, hash: 0 }
+  operations.readInto(reader(), read)
+  operations.copyInto(value, copied)
+  operations.assign(value, assigned)
+  operations.measure(7, value, measured)
+  const made = [
+    read,
+    copied,
+    assigned,
+    operations.copy(value),
+    operations.read(reader()),
+    operations.readKind('some', reader()),
+  ]
+  const nearly = Object.keys(fields).map((name) => ({ ...value, [name]: other[name] }))
+  return [
+    [writer.finish(), measured, operations.size(value), operations.hash(7, value)],
+    made.map((one) => [Object.entries(one), one.class === value.class]),
+    [copied, ...nearly].map((one) => operations.equal(value, one)),
+  ]
+}
+
+test('the code agrees with the loops', () => {
+  const compiled = compiledFields(Object.keys(fields), Object.values(fields)) as FieldCode
+  fc.assert(
+    fc.property(values, values, (value, other) => {
+      expect(resultsOf(compiled, value, other)).toEqual(
+        resultsOf(new FieldOperations(fields), value, other),
+      )
+    }),
+  )
+})
+
+test.each(['two words', 'a); throw (1', '1st', 'a\n'])('the name %j stays out of code', (name) => {
+  expect(compiledFields([name], [natural])).toBeUndefined()
+  const operations = new FieldOperations({ [name]: natural })
+  const sizes = Array.from({ length: 1_000 }, () => operations.size({ [name]: 200 }))
+  expect(new Set(sizes)).toEqual(new Set([2]))
+})
