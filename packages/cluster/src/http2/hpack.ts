@@ -25,9 +25,20 @@ export class HeaderDecoder {
   #capacityBytes = largestTableBytes
   #block: Buffer = Buffer.alloc(0)
   #position = 0
+  /** The last block, unless it changed the table. Most calls of a client have the same headers. */
+  #last: { readonly block: Buffer; readonly fields: HeaderField[] } | undefined
+  #hasTableChanged = false
 
-  /** @throws ConnectionError */
-  decode(block: Buffer): HeaderField[] {
+  /** The same block again gives the very same list. @throws ConnectionError */
+  decode(block: Buffer): readonly HeaderField[] {
+    if (this.#last?.block.equals(block)) return this.#last.fields
+    this.#hasTableChanged = false
+    const fields = this.#fieldsOf(block)
+    this.#last = this.#hasTableChanged ? undefined : { block: Buffer.from(block), fields }
+    return fields
+  }
+
+  #fieldsOf(block: Buffer): HeaderField[] {
     this.#block = block
     this.#position = 0
     const fields: HeaderField[] = []
@@ -61,7 +72,9 @@ export class HeaderDecoder {
     return field
   }
 
+  /** Follows every change of the table or its capacity. */
   #evict(): void {
+    this.#hasTableChanged = true
     while (this.#tableBytes > this.#capacityBytes)
       this.#tableBytes -= sizeOf(this.#table.pop() as HeaderField)
   }

@@ -53,6 +53,7 @@ export class FrameDecoder {
         return
       }
       const frame = rest.subarray(lengthBytes, end)
+      if (end === rest.length) return deliver(frame)
       rest = rest.subarray(end)
       deliver(frame)
     }
@@ -73,7 +74,8 @@ export class FrameDecoder {
   }
 
   #lengthOf(head: Uint8Array): number {
-    const length = new DataView(head.buffer, head.byteOffset, lengthBytes).getUint32(0)
+    let length = 0
+    for (let i = 0; i < lengthBytes; i += 1) length = 256 * length + (head[i] as number)
     if (length === 0 || length > this.maxBytes) {
       throw new FrameError(`a frame of ${length} bytes: it must have 1 to ${this.maxBytes}`)
     }

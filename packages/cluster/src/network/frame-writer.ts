@@ -32,6 +32,7 @@ export function writeBunch(
     bytes += lengthBytes + (payloads[end] as Uint8Array).length
     end += 1
   }
+  if (bytes <= copiedBytes) return writeCopied(socket, payloads, from, end)
   socket.cork()
   for (let i = from; i < end; ) {
     const first = payloads[i] as Uint8Array

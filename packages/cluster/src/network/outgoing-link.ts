@@ -45,6 +45,8 @@ export interface OutgoingLinkOptions {
 
 /** Short frames, such as heartbeats, take far more memory than their bytes. */
 const maxWaitingFrames = 1 << 16
+/** A link that was quiet for so long does not wait for the end of the turn: more frames are unlikely. */
+const quietMs = 0.5
 const firstRetryMs = 20
 const lastRetryMs = 1_000
 
@@ -68,6 +70,7 @@ export class OutgoingLink {
   #head = 0
   #queueBytes = 0
   #flushing = false
+  #lastFlushMs = 0
   /** How many messages were dropped because the queue was full. */
   dropped = 0
 
@@ -110,8 +113,8 @@ export class OutgoingLink {
   }
 
   /**
-   * Sends a frame, together with all others of this turn of the event loop. The frame must not be
-   * changed afterwards.
+   * Sends a frame, on a busy link together with all others of this turn of the event loop. The frame
+   * must not be changed afterwards.
    */
   send(frame: Uint8Array): void {
     if (this.#state === 'stopped') return
@@ -135,10 +138,14 @@ export class OutgoingLink {
   #scheduleFlush(): void {
     if (this.#flushing || this.#state !== 'open') return
     this.#flushing = true
-    setImmediate(() => {
+    const flush = () => {
       this.#flushing = false
       this.#flush()
-    })
+    }
+    const nowMs = performance.now()
+    if (nowMs - this.#lastFlushMs > quietMs) void Promise.resolve().then(flush)
+    else setImmediate(flush)
+    this.#lastFlushMs = nowMs
   }
 
   #flush(): void {

@@ -1,4 +1,4 @@
-import { constants, existsSync } from 'node:fs'
+import { constants, existsSync, write } from 'node:fs'
 import { type FileHandle, mkdir, open, rename, rm, stat } from 'node:fs/promises'
 import { dirname, resolve } from 'node:path'
 
@@ -82,17 +82,24 @@ export class DiskFile {
     return buffer.subarray(0, filled)
   }
 
-  async write(bytes: Uint8Array, position: number): Promise<void> {
-    let written = 0
-    while (written < bytes.length) {
-      const { bytesWritten } = await this.handle.write(
-        bytes,
-        written,
-        bytes.length - written,
-        position + written,
-      )
-      written += bytesWritten
-    }
+  write(bytes: Uint8Array, position: number): Promise<void> {
+    // With a callback, since the handle's own `write` makes several promises and buffers for each call.
+    return new Promise((resolve, reject) => {
+      const writeFrom = (start: number) =>
+        write(
+          this.handle.fd,
+          bytes,
+          start,
+          bytes.length - start,
+          position + start,
+          (error, written) => {
+            if (error) reject(error)
+            else if (start + written < bytes.length) writeFrom(start + written)
+            else resolve()
+          },
+        )
+      writeFrom(0)
+    })
   }
 
   /** Returns once all that was written, and the file's length, would survive a loss of power. */

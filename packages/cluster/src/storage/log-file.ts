@@ -5,6 +5,14 @@ import { encodeBatch, encodeBeginning, type Preface } from './log-format.ts'
 import { type LogOwner, type RecoveredLog, recoverLog } from './log-recovery.ts'
 import { writeWholeFile } from './whole-file.ts'
 
+/**
+ * A small batch at the end of a file may be followed by so many zeros, which later batches overwrite. A sync is a
+ * third cheaper if the file's length stays the same. To a reader, the zeros are an unfinished write.
+ */
+const spareBytes = 64 << 10
+/** For larger batches, writing the zeros would cost more than it saves. */
+const smallBatchBytes = 4 << 10
+
 /** Hands the contents of a log file to its owner, and changes nothing. @throws LogDamageError */
 export async function readLogFile(
   disk: Disk,
@@ -24,7 +32,9 @@ export class LogFile {
   readonly #file: DiskFile
   readonly #mark: number
   #number: number
-  /** The length of the file. */
+  /** Where the zeros after the last batch end. */
+  #spareEnd = 0
+  /** The length of the file, without those zeros. */
   bytes: number
 
   /** Creates the file, or replaces it atomically. */
@@ -61,15 +71,30 @@ export class LogFile {
   }
 
   /** Writes and syncs one batch. `recordBytes` is the sum of the records' lengths. */
-  async append(records: readonly Uint8Array[], recordBytes: number): Promise<void> {
+  async append(
+    records: readonly Uint8Array[],
+    recordBytes: number,
+    spare?: 'with spare room',
+  ): Promise<void> {
     const frame = encodeBatch(this.#mark, this.#number + 1, records, recordBytes)
-    await this.#file.write(frame, this.bytes)
+    const grows = this.bytes + frame.length > this.#spareEnd
+    const isPadded = spare !== undefined && grows && frame.length <= smallBatchBytes
+    const written = isPadded ? Buffer.concat([frame], spareBytes) : frame
+    const spareEnd = grows ? this.bytes + written.length : this.#spareEnd
+    // If the write fails, `close` must leave the file as it is.
+    this.#spareEnd = 0
+    await this.#file.write(written, this.bytes)
     await this.#file.sync()
+    this.#spareEnd = spareEnd
     this.#number += 1
     this.bytes += frame.length
   }
 
   async close(): Promise<void> {
-    await this.#file.close()
+    try {
+      if (this.#spareEnd > this.bytes) await this.#file.truncate(this.bytes)
+    } finally {
+      await this.#file.close()
+    }
   }
 }

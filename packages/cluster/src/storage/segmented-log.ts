@@ -128,7 +128,7 @@ export class SegmentedLog extends GroupCommit {
     // A record is applied before it is appended, so the fields stand for the log with this batch.
     const checkpoint = this.isCheckpointDue ? this.#options.checkpoint() : undefined
     const position = this.durable + records.length
-    await this.#segment.append(records, recordBytes)
+    await this.#segment.append(records, recordBytes, 'with spare room')
     this.#head?.advance(position)
     if (checkpoint === undefined) return
     const full = this.#segment
