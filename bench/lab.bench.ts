@@ -17,7 +17,7 @@ if (!chromiumFound) {
 const frames = 120
 const calm = 'network=wan&clients=2&think-time=100ms&for=3s&at=2s'
 /** Raft on five nodes with its usual clients has about so many events for each decision. */
-const eventsPerDecision = 22
+const eventsPerDecision = 20
 
 const site = await buildAndServe()
 const browser = await launchChromium()
@@ -102,20 +102,24 @@ async function measureLongRun(events: number): Promise<void> {
   await page.locator('.unfilmed').waitFor({ state: 'attached' })
   await page.locator('.unfilmed').waitFor({ state: 'detached' })
   const filmingSeconds = (performance.now() - started) / 1000
-  await jump(page, 1)
+  await jump(page, [1])
   print(
     `filming a run up to ${await page.locator('.where span').first().textContent()}, by the clock`,
     filmingSeconds,
     's',
   )
   // The targets are commits, since `jump` needs a step nearby.
-  const shares = await page
-    .locator('.commit')
-    .evaluateAll((all) => all.slice(2).map(({ style }) => Number.parseFloat(style.left) / 100))
+  const commits = (await page.locator('.commits path').last().getAttribute('d')) ?? ''
+  const shares = commits
+    .split('M')
+    .slice(3)
+    .map((stroke) => Number.parseFloat(stroke) / 1000)
   const before = await threadMs()
-  const timesMs: number[] = []
-  for (let turn = 1; turn <= 20; turn += 1)
-    timesMs.push(await jump(page, shares[Math.floor(shares.length * ((turn * 0.618) % 1))] ?? 1))
+  const targets = Array.from(
+    { length: 41 },
+    (_, turn) => shares[Math.floor(shares.length * ((turn * 0.618) % 1))] ?? 1,
+  )
+  const timesMs = await jump(page, targets)
   print(
     'a jump to any moment, thread time',
     ((await threadMs()) - before) / timesMs.length,
@@ -124,28 +128,37 @@ async function measureLongRun(events: number): Promise<void> {
   )
   print(
     'a jump to any moment, median by the clock',
-    timesMs.sort((one, other) => one - other)[10] ?? 0,
+    timesMs.sort((one, other) => one - other)[20] ?? 0,
     'ms',
     50,
   )
+  print('the same, the slowest of 41', timesMs.at(-1) ?? 0, 'ms')
   await tools.send('HeapProfiler.collectGarbage')
   const { usedSize, backingStorageSize } = await tools.send('Runtime.getHeapUsage')
   print('memory of the page, without its worker', (usedSize + backingStorageSize) / 1e6, 'MB', 100)
 }
 
-/** Moves the slider to a share of the run. Returns the milliseconds until a step of that moment is shown. */
-function jump(page: Page, share: number): Promise<number> {
+/** Moves the slider to shares of the run. Returns the milliseconds until a frame with a step of each moment is painted. */
+function jump(page: Page, shares: readonly number[]): Promise<number[]> {
   return page.evaluate(async (wanted) => {
     const slider = document.querySelector('.track input') as HTMLInputElement
     const where = document.querySelector('.where') as Element
-    const started = performance.now()
-    slider.valueAsNumber = wanted * Number(slider.max)
-    slider.dispatchEvent(new Event('input'))
     const shownMicros = () => 1e6 * Number.parseFloat(where.lastChild?.textContent ?? '')
-    while (Math.abs(shownMicros() - slider.valueAsNumber) > 2_000) {
-      if (performance.now() - started > 10_000) throw new Error('the moment is not shown')
-      await new Promise((resolve) => setTimeout(resolve, 2))
+    const sleep = (ms: number) => new Promise((resolve) => setTimeout(resolve, ms))
+    const timesMs: number[] = []
+    for (const share of wanted) {
+      await sleep(100)
+      const started = performance.now()
+      slider.valueAsNumber = share * Number(slider.max)
+      slider.dispatchEvent(new Event('input'))
+      while (Math.abs(shownMicros() - slider.valueAsNumber) > 2_000) {
+        if (performance.now() - started > 10_000) throw new Error('the moment is not shown')
+        await new Promise(requestAnimationFrame)
+      }
+      // The next task comes after the frame is painted.
+      await sleep(0)
+      timesMs.push(performance.now() - started)
     }
-    return performance.now() - started
-  }, share)
+    return timesMs
+  }, shares)
 }

@@ -1,20 +1,28 @@
 import type { Film } from '@quorate/core/film'
 
-/** A window of a long run, compressed to some 40 bytes an event. */
+/** A window of a long run, compressed to some 45 bytes an event. */
 export interface PackedFilm extends Pick<Film, 'fromMicros' | 'toMicros' | 'isOver'> {
   readonly bytes: ArrayBuffer
 }
 
 export async function packed(film: Film): Promise<PackedFilm> {
   const { fromMicros, toMicros, isOver } = film
-  const bytes = await through(JSON.stringify(film), new CompressionStream('deflate')).arrayBuffer()
-  return { fromMicros, toMicros, isOver, bytes }
+  const stream = new Response(JSON.stringify(film)).body?.pipeThrough(
+    new CompressionStream('deflate'),
+  )
+  return { fromMicros, toMicros, isOver, bytes: await new Response(stream).arrayBuffer() }
 }
 
-export function unpacked({ bytes }: PackedFilm): Promise<Film> {
-  return through(bytes, new DecompressionStream('deflate')).json()
-}
-
-function through(content: BodyInit, stream: GenericTransformStream): Response {
-  return new Response(new Response(content).body?.pipeThrough(stream))
+/** Without a `Response`, which would wait for a later task: the page would draw a frame of the old window first. */
+export async function unpacked({ bytes }: PackedFilm): Promise<Film> {
+  const { readable, writable } = new DecompressionStream('deflate')
+  const writer = writable.getWriter()
+  void writer.write(new Uint8Array(bytes))
+  void writer.close()
+  const reader = readable.getReader()
+  const decoder = new TextDecoder()
+  let text = ''
+  for (let piece = await reader.read(); !piece.done; piece = await reader.read())
+    text += decoder.decode(piece.value, { stream: true })
+  return JSON.parse(text)
 }

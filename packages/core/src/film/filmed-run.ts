@@ -51,7 +51,7 @@ export class FilmedRun {
     const { world } = camera.experiment
     // The window before is filmed too, to learn when timers were set and who has voted.
     const ahead = (window - 1) * this.#eventsInWindow - world.trace.length
-    if (ahead > 0 && this.#maySkip) {
+    if (ahead > 0 && !this.showsWholePast) {
       camera.skip(Math.min(ahead, maximumEvents * skippingSpeed))
       this.#fromMicros = world.nowMicros
       return undefined
@@ -69,8 +69,8 @@ export class FilmedRun {
   }
 
   /** Blocks and ballots are drawn with their whole past, so the camera must see all of it. */
-  get #maySkip(): boolean {
+  get showsWholePast(): boolean {
     const { looks } = this.#plan.protocol
-    return !looks?.chain && !looks?.ballot
+    return Boolean(looks?.chain ?? looks?.ballot)
   }
 }

@@ -35,6 +35,19 @@ function listText(size: number, values: Iterable<unknown>): string {
   return (values instanceof Set ? elements.sort((a, b) => a - b) : elements).join(' ')
 }
 
+/** The size of a collection of which `valueText` is sure to show no more. */
+export function shownSizeOf(value: unknown): number | undefined {
+  if (Array.isArray(value)) {
+    const { length } = value
+    return length === 0 || length > mostElements || typeof value[0] !== 'number'
+      ? length
+      : undefined
+  }
+  return value instanceof Map || (value instanceof Set && value.size > mostElements)
+    ? value.size
+    : undefined
+}
+
 export function sizeText(size: number): string {
   if (size === 0) return 'none'
   return size === 1 ? '1 entry' : `${size} entries`

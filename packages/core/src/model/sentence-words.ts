@@ -42,7 +42,8 @@ export function capital(text: string): string {
 
 /** The nodes that a node can talk with now, itself among them: those of its side that are up and run. */
 export function reachedBy(node: NodeId, { sides, down, paused }: Situation): NodeId[] {
-  const reached = new Set([node, ...sides.filter((side) => side.includes(node)).flat()])
+  const reached = new Set([node])
+  for (const side of sides) if (side.includes(node)) for (const other of side) reached.add(other)
   return [...reached]
     .filter((other) => !down.includes(other) && !paused.includes(other))
     .sort((left, right) => left - right)

@@ -35,8 +35,8 @@ export function Logs({ player, columns }: { readonly player: Player; readonly co
             <th scope="col">
               <span class="unseen">node</span>
             </th>
-            {indexes.map((index) => (
-              <th key={index} scope="col">
+            {indexes.map((index, column) => (
+              <th key={column} scope="col">
                 {index}
               </th>
             ))}
@@ -83,11 +83,11 @@ function LogRow({
       <th scope="row" class={leads ? 'leads' : ''}>
         {node}
       </th>
-      {indexes.map((index) => {
+      {indexes.map((index, column) => {
         const cell = log?.cell(index)
-        if (!log || !cell) return <td key={index} />
+        if (!log || !cell) return <td key={column} />
         return (
-          <td key={index}>
+          <td key={column}>
             {index < log.firstIndex ? (
               <span class="entry kept" title="in the snapshot" />
             ) : (

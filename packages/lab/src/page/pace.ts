@@ -19,8 +19,11 @@ const longestSilence = 1.5
 /** For a film that has steps and no time. */
 const stepsPerFlight = 1.5
 
-export function paceOf(film: Film): Pace {
-  const flightMicros = film.scenario ? usualFlight(film.messages) : stepsPerFlight * 1e6
+/** @param keptMicros the flight of the window before. It stays if it nearly fits, so that scale and speed do not jitter. */
+export function paceOf(film: Film, keptMicros = 0): Pace {
+  const usualMicros = film.scenario ? usualFlight(film.messages) : stepsPerFlight * 1e6
+  const flightMicros =
+    Math.abs(usualMicros - keptMicros) < keptMicros / 4 ? keptMicros : usualMicros
   const mostMicros = flightMicros * longestSilence
   /** Where silence ends, and how much had been left out by then. */
   const ends: Micros[] = [film.fromMicros]

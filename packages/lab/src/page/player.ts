@@ -56,7 +56,12 @@ export class Player {
   )
   /** A counterexample and a history have steps, but no time. */
   readonly isTimed = computed(() => this.film.value.scenario !== undefined)
-  readonly pace = computed(() => paceOf(this.film.value))
+  private flightMicros: Micros = 0
+  readonly pace = computed(() => {
+    const pace = paceOf(this.film.value, this.flightMicros)
+    this.flightMicros = pace.flightMicros
+    return pace
+  })
   readonly cut = computed(() => cutAt(this.film.value, this.shownMicros.value))
   readonly order = computed(() => nodeOrder(this.film.value.nodes, this.cut.value))
   /** The groups of nodes that reach each other: one, if the network is whole. */
@@ -141,6 +146,7 @@ export class Player {
 
   /** The next film will be of another run. */
   forgetRun(): void {
+    this.flightMicros = 0
     this.whole.value = undefined
     this.packed.value = undefined
     this.chosenEvent.value = undefined

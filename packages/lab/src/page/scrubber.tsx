@@ -47,15 +47,7 @@ export function Scrubber({
       <div class="track">
         <Reigns {...parts} />
         <Faults {...parts} />
-        {outline.marks.map(({ kind, atMicros, period }, place) =>
-          kind === 'elected' ? null : (
-            <div
-              key={place}
-              class={`commit ${toneOf(period)}`}
-              style={{ left: parts.at(atMicros) }}
-            />
-          ),
-        )}
+        <Commits {...parts} />
         {packedMicros < shown.endMicros.value && (
           <div class="unfilmed" style={{ left: parts.at(packedMicros) }}>
             <span>not filmed yet</span>
@@ -138,6 +130,22 @@ function Reigns({ outline: { reigns }, at, endMicros }: PartProps) {
       </div>
     )
   })
+}
+
+/** One path for each colour: hundreds of elements would slow every frame. */
+function Commits({ outline: { marks }, endMicros }: PartProps) {
+  const commits = marks.filter(({ kind }) => kind !== 'elected')
+  return (
+    <svg class="commits" aria-hidden="true" viewBox="0 0 1000 1" preserveAspectRatio="none">
+      {[...Map.groupBy(commits, ({ period }) => toneOf(period))].map(([tone, some]) => (
+        <path
+          key={tone}
+          class={tone}
+          d={some.map(({ atMicros }) => `M${(1000 * atMicros) / endMicros} 0v1`).join('')}
+        />
+      ))}
+    </svg>
+  )
 }
 
 function Faults({ outline: { faults }, at, endMicros }: PartProps) {

@@ -4,9 +4,9 @@ import { type PackedFilm, unpacked } from '../packed-film.ts'
 import { Filming } from './filming.ts'
 import type { FilmNews } from './messages.ts'
 
-async function newsOf(mostBytes: number) {
+async function newsOf(mostBytes: number, clients = 2) {
   const news: FilmNews[] = []
-  const plan = planOf({ protocol: 'raft', network: 'wan', clients: 2, for: '30s' })
+  const plan = planOf({ protocol: 'raft', network: 'wan', clients, for: '30s' })
   const filming = new Filming(plan, mostBytes, (one) => one.kind !== 'progress' && news.push(one))
   filming.wantedMicros = 0
   while (filming.hasWork) await filming.slice()
@@ -29,4 +29,12 @@ test('packing stops at its limit of memory', async () => {
   const { windows } = await newsOf(200_000)
   expect(windows.at(-1)?.isOver).toBe(false)
   expect(windows.reduce((sum, { bytes }) => sum + bytes.byteLength, 0)).toBeLessThan(200_000)
+})
+
+test('a long run has short windows, which together have every step once', async () => {
+  const { windows } = await newsOf(1e9, 12)
+  const films = await Promise.all(windows.map(unpacked))
+  const events = films.flatMap(({ steps }) => steps.map(({ event }) => event))
+  expect(films[1]?.steps).toHaveLength(500)
+  expect(events).toEqual([...events.keys()])
 })

@@ -7,7 +7,9 @@ import type { FilmNews } from './messages.ts'
 const eventsPerSlice = 500
 const surveyedPerSlice = 5_000
 /** The page draws its scrubber anew for each batch. */
-const windowsPerBatch = 8
+const windowsPerBatch = 16
+/** A jump unpacks one window, and takes a third longer with one of the usual size. */
+const eventsInShortWindow = 500
 
 /**
  * The work on one run, in slices and in the order of need: the window that the page waits for, then the
@@ -61,8 +63,17 @@ export class Filming {
     this.tell({ kind: 'outcome', outcome })
   }
 
+  /** Each window begins with all nodes, blocks and ballots. Where these are many, short windows would mostly repeat them. */
+  private get hasShortWindows(): boolean {
+    const events = this.run.survey.outcome?.report.metrics.events ?? 0
+    return events > 20_000 && this.plan.nodes <= 16 && !this.run.showsWholePast
+  }
+
   private async pack(): Promise<void> {
-    this.camera ??= new Camera(this.plan)
+    this.camera ??= new Camera(
+      this.plan,
+      this.hasShortWindows ? { eventsInWindow: eventsInShortWindow } : {},
+    )
     if (!this.camera.advance(eventsPerSlice)) return
     const film = this.camera.film()
     const window = await packed(film)

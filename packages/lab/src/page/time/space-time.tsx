@@ -7,7 +7,7 @@ import { LaneHeads } from './lane-heads.tsx'
 import { lanesOf } from './lanes.ts'
 import { MarkLabels } from './mark-labels.tsx'
 import { type Plate, paintChosen, paintTile } from './paint-tile.ts'
-import { TimeLabels } from './time-labels.tsx'
+import { scaleOf, TimeLabels } from './time-labels.tsx'
 import { useInks } from './use-inks.ts'
 import { useSize } from './use-size.ts'
 
@@ -96,7 +96,10 @@ function Scrolled({
   const clock = useRef<HTMLSpanElement>(null)
   const follow = () => {
     const { y, top } = scrollOf(plate, player.shownMicros.value, height)
-    const now = clockText(player.shownMicros.value, player.isTimed.value ? 3 : 0)
+    const now = clockText(
+      player.shownMicros.value,
+      player.isTimed.value ? Math.max(3, scaleOf(plate).digits) : 0,
+    )
     for (const moved of [sheet.current, labels.current])
       if (moved) moved.style.transform = `translateY(${-top}px)`
     for (const moved of [future.current, line.current])
@@ -113,18 +116,27 @@ function Scrolled({
   )
   useRoving(labels, '.mark-label')
   const count = Math.ceil(height / tileHeight) + 1
-  const tiles = Array.from({ length: count }, (_, at) => first.value + at)
+  // A new canvas is costly, so each stays in its place and takes every `count`th tile.
+  const tiles = Array.from(
+    { length: count },
+    (_, place) => place + count * Math.ceil((first.value - place) / count),
+  )
   return (
     <>
       <div class="sheet" ref={sheet}>
         {tiles.map((tile) => (
-          <Tile key={tile} plate={plate} top={tile * tileHeight} />
+          <Tile key={tile % count} plate={plate} top={tile * tileHeight} />
         ))}
       </div>
       <div class="future" ref={future} />
       <div class="sheet" ref={labels}>
         {tiles.map((tile) => (
-          <Tile key={tile} plate={plate} top={tile * tileHeight} chosen={player.shownStep.value} />
+          <Tile
+            key={tile % count}
+            plate={plate}
+            top={tile * tileHeight}
+            chosen={player.shownStep.value}
+          />
         ))}
         <TimeLabels plate={plate} top={first.value * tileHeight} height={count * tileHeight} />
         <MarkLabels

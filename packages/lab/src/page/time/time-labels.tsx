@@ -15,8 +15,8 @@ export function TimeLabels({
 }) {
   return (
     <>
-      {timesIn(plate, top, height).map(({ micros, text }) => (
-        <span key={micros} class="time-label" style={{ top: `${plate.yOf(micros)}px` }}>
+      {timesIn(plate, top, height).map(({ micros, text }, place) => (
+        <span key={place} class="time-label" style={{ top: `${plate.yOf(micros)}px` }}>
           {text}
         </span>
       ))}
@@ -24,9 +24,15 @@ export function TimeLabels({
   )
 }
 
-function timesIn(plate: Plate, top: number, height: number): { micros: number; text: string }[] {
+/** How far apart the times are, and how many digits they need after the point. */
+export function scaleOf(plate: Plate): { readonly stepMicros: number; readonly digits: number } {
   const stepMicros = plate.film.scenario ? roundStep(plate.microsIn(mostApart)) : 1e6
   const digits = Math.max(0, 6 - Math.floor(Math.log10(stepMicros)))
+  return { stepMicros, digits }
+}
+
+function timesIn(plate: Plate, top: number, height: number): { micros: number; text: string }[] {
+  const { stepMicros, digits } = scaleOf(plate)
   const times: { micros: number; text: string }[] = []
   let y = top - mostApart
   while (y < top + height) {
