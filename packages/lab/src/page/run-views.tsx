@@ -57,7 +57,9 @@ export function RunViews(props: Props) {
       ) : run.isReady.value ? (
         <Columns {...props} />
       ) : (
-        <main />
+        <main class="unready">
+          {isNarrow.value && run.refusal.value !== undefined && props.sentence}
+        </main>
       )}
       {run.isReady.value && !isBeside && <Footer player={player} />}
     </>

@@ -136,12 +136,12 @@ function Reigns({ outline: { reigns }, at, endMicros }: PartProps) {
 function Commits({ outline: { marks }, endMicros }: PartProps) {
   const commits = marks.filter(({ kind }) => kind !== 'elected')
   return (
-    <svg class="commits" aria-hidden="true" viewBox="0 0 1000 1" preserveAspectRatio="none">
+    <svg class="commits" aria-hidden="true" viewBox="0 0 1000 9" preserveAspectRatio="none">
       {[...Map.groupBy(commits, ({ period }) => toneOf(period))].map(([tone, some]) => (
         <path
           key={tone}
           class={tone}
-          d={some.map(({ atMicros }) => `M${(1000 * atMicros) / endMicros} 0v1`).join('')}
+          d={some.map(({ atMicros }) => `M${(1000 * atMicros) / endMicros} 0v9`).join('')}
         />
       ))}
     </svg>

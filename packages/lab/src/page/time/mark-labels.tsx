@@ -45,7 +45,7 @@ export function MarkLabels({
             key={`${y} ${text}`}
             type="button"
             title={text}
-            class={`mark-label ${kind}${atMicros > latest ? ' later' : ''}${step === player.shownStep.value ? ' chosen' : ''}`}
+            class={`mark-label of-${kind}${atMicros > latest ? ' later' : ''}${step === player.shownStep.value ? ' chosen' : ''}`}
             style={{ top: `${y}px`, left: `${plate.labelX}px` }}
             onClick={() => (step === undefined ? player.goTo(atMicros) : player.choose(step))}
           >
