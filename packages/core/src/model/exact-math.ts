@@ -100,7 +100,8 @@ function powOfPositive(x: number, exponent: number): number {
 function expOfSum(x: number, tail: number): number {
   if (!(x <= largestArgument)) return Number.isNaN(x) ? x : Number.POSITIVE_INFINITY
   if (x < smallestArgument) return 0
-  const k = Math.floor(x * inverseLn2 + 0.5)
+  // Most arguments are small, and the processor need not wait for the rounding then.
+  const k = Math.abs(x) < 0.34 ? 0 : Math.floor(x * inverseLn2 + 0.5)
   const high = x - k * ln2High
   const low = k * ln2Low - tail
   const r = high - low
@@ -112,7 +113,8 @@ function expOfSum(x: number, tail: number): number {
         t *
           (-2.7777777777015593e-3 +
             t * (6.613756321437934e-5 + t * (-1.6533902205465252e-6 + t * 4.1381367970572385e-8))))
-  return timesPowerOfTwo(1 - (low - (r * c) / (2 - c) - high), k)
+  const reduced = 1 - (low - (r * c) / (2 - c) - high)
+  return k === 0 ? reduced : timesPowerOfTwo(reduced, k)
 }
 
 /** ln((1 + s) / (1 − s)) / s − 2, by a minimax polynomial in s². */

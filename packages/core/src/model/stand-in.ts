@@ -9,20 +9,25 @@ import type { NodeId } from './identity.ts'
  * override `durable`, which is called while the fields are out of date.
  */
 export interface StandIn<N> {
+  standsInFor(id: NodeId): boolean
   /**
-   * Handles a message if it stands in for the receiver already, and the host need not be called.
-   * @returns false if it did nothing
+   * Begins to stand in for a node, if the message that it is about to get makes that worthwhile. The node's fields
+   * are then out of date until `handBack`.
    */
-  absorb(to: NodeId, from: NodeId, message: unknown): boolean
+  takeOver(node: N, message: unknown): boolean
   /**
-   * Handles a message if it is routine. From then on it stands in for the node, whose fields are out
-   * of date until `handBack`.
-   * @returns false if the class must handle the message, after `handBack`
+   * Handles a message to a node that it stands in for. It sends only by `sendOnLinks`.
+   * @param link from the receiver to the sender; negative if there is none
    */
-  receive(to: NodeId, node: N, from: NodeId, message: unknown): boolean
+  receive(to: NodeId, from: NodeId, link: number, message: unknown): Handling
+  /** Handles a timer of any node, without a record. @returns false if it did nothing */
+  timeout(id: NodeId, timer: string): boolean
   /** Brings a node's fields up to date, if it stood in for the node, and stops doing so. */
   handBack(id: NodeId): void
 }
+
+/** `recorded`: done, and a record was persisted. `not routine`: the class must handle it, after `handBack`. */
+export type Handling = 'done' | 'recorded' | 'not routine'
 
 /** What a stand-in gets beside the hosts of the single nodes. */
 export interface StandInHost {
@@ -33,8 +38,6 @@ export interface StandInHost {
     readonly linkNumbers: number
     /** A node's links have consecutive numbers, in the order of its `peers`, from this one on. */
     firstLinkOf(node: NodeId): number
-    /** Negative if the two are no peers. */
-    linkOf(from: NodeId, to: NodeId): number
   }
   /** The same as `sendEagerly` on the first `count` of a node's `links`. */
   sendOnLinks(from: NodeId, links: Int32Array, count: number, message: unknown): void

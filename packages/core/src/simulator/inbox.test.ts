@@ -5,9 +5,7 @@ import { type Arrival, Inbox } from './inbox.ts'
 const arrival = (hash: number): Arrival => ({
   kind: 'message',
   from: 0,
-  message: undefined,
-  hash,
-  sentIn: -1,
+  parcel: { message: undefined, kind: 0, bytes: 0, hash, name: undefined, sentIn: -1 },
 })
 
 test('an inbox is first come, first served, however it grows and shrinks', () => {
@@ -22,7 +20,8 @@ test('an inbox is first come, first served, however it grows and shrinks', () =>
         for (let i = 0; i > step; i--) {
           const next = inbox.shift()
           if (served === came) expect(next).toBeUndefined()
-          else if ((next as { hash: number }).hash !== served++) throw new Error('out of order')
+          else if ((next as { parcel: { hash: number } }).parcel.hash !== served++)
+            throw new Error('out of order')
         }
         expect(inbox.size).toBe(came - served)
       }

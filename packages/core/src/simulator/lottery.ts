@@ -53,8 +53,12 @@ export class Lottery {
   }
 
   #sum(): number {
-    this.#sumOfRates ??= this.#rates.reduce((sum, rate) => sum + rate, 0)
-    return this.#sumOfRates
+    if (this.#sumOfRates !== undefined) return this.#sumOfRates
+    // Not by `reduce`, which is several times slower. When the difficulty changes, this runs for each node.
+    let sum = 0
+    for (let node = 0; node < this.#rates.length; node += 1) sum += this.#rates[node] as number
+    this.#sumOfRates = sum
+    return sum
   }
 
   /** Microseconds until anybody's next success; undefined where nobody mines. */

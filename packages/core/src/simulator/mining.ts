@@ -1,13 +1,14 @@
 import type { Micros, NodeId } from '../model/index.ts'
 import type { Lottery } from './lottery.ts'
 import { queuedKind } from './queued-kind.ts'
+import type { ScheduledEvent } from './scheduled-event.ts'
 import type { TimingWheel } from './timing-wheel.ts'
 
 /** Draws the next block of a world from its lottery, and draws again whenever the miners or their difficulties change. */
 export class Mining {
   readonly #lottery: Lottery
   readonly #wheel: TimingWheel
-  #handle: number | undefined = undefined
+  #nextBlock: ScheduledEvent | undefined = undefined
   #stale = false
 
   constructor(lottery: Lottery, wheel: TimingWheel) {
@@ -31,16 +32,23 @@ export class Mining {
   settle(nowMicros: Micros): void {
     if (!this.#stale) return
     this.#stale = false
-    if (this.#handle !== undefined) this.#wheel.cancel(this.#handle)
-    this.#handle = undefined
+    if (this.#nextBlock !== undefined) this.#wheel.cancel(this.#nextBlock)
+    this.#nextBlock = undefined
     const delay = this.#lottery.drawDelayMicros()
     if (delay === undefined || nowMicros + delay > Number.MAX_SAFE_INTEGER) return
-    this.#handle = this.#wheel.schedule(nowMicros + delay, queuedKind.lottery, 0, 0, 0, undefined)
+    this.#nextBlock = this.#wheel.schedule(
+      nowMicros + delay,
+      queuedKind.lottery,
+      0,
+      0,
+      0,
+      undefined,
+    )
   }
 
   /** The drawn time has come. Returns who found a block. */
   drawWinner(): NodeId {
-    this.#handle = undefined
+    this.#nextBlock = undefined
     this.#stale = true
     return this.#lottery.drawWinner()
   }

@@ -1,14 +1,13 @@
 import type { Micros, NodeId } from '../model/index.ts'
 import { queuedKind } from './queued-kind.ts'
-import type { TimerSlot, TimingWheel } from './timing-wheel.ts'
+import type { Timer, TimingWheel } from './timing-wheel.ts'
 import type { World } from './world.ts'
 
 /** The timers of one node, by the names that its protocol declares: places in the world's timing wheel. */
 export class NodeTimers {
   readonly #wheel: TimingWheel
   readonly #names: readonly string[]
-  /** The others follow it. */
-  readonly #firstSlot: TimerSlot
+  readonly #timers: readonly Timer[]
   /** The numbers of those that went off while the node was paused, in order; it may still cancel or move them. */
   #firedWhilePaused: Set<number> | undefined = undefined
   /**
@@ -25,10 +24,7 @@ export class NodeTimers {
   ) {
     this.#wheel = wheel
     this.#names = names
-    const slots = names.map((_, timer) =>
-      wheel.addTimer(queuedKind.timeout, place, timer, 0, undefined),
-    )
-    this.#firstSlot = slots[0] ?? 0
+    this.#timers = names.map((_, timer) => wheel.addTimer(queuedKind.timeout, place, timer))
     const { schedule } = options
     this.#listed = schedule && names.map((name) => [...schedule.timeoutsOf(node, name)])
   }
@@ -36,12 +32,12 @@ export class NodeTimers {
   set(name: string, deadlineMicros: Micros): void {
     const timer = this.#numberOf(name)
     this.#firedWhilePaused?.delete(timer)
-    const slot = this.#firstSlot + timer
+    const slot = this.#timers[timer] as Timer
     if (!this.#listed) this.#wheel.setTimer(slot, deadlineMicros)
     else this.#setListed(slot, this.#listed[timer] ?? [], deadlineMicros)
   }
 
-  #setListed(slot: TimerSlot, times: readonly Micros[], deadlineMicros: Micros): void {
+  #setListed(slot: Timer, times: readonly Micros[], deadlineMicros: Micros): void {
     const goesOff = times.find((micros) => micros >= deadlineMicros)
     if (goesOff === undefined) this.#wheel.cancelTimer(slot)
     else this.#wheel.setTimer(slot, goesOff)
@@ -49,7 +45,7 @@ export class NodeTimers {
 
   /** When a timer goes off; undefined while it is not set. */
   dueMicros(name: string): Micros | undefined {
-    return this.#wheel.deadlineOf(this.#firstSlot + this.#numberOf(name))
+    return this.#wheel.deadlineOf(this.#timers[this.#numberOf(name)] as Timer)
   }
 
   /** A timer goes off. Where the run follows a schedule, that entry is used up. */
@@ -63,7 +59,7 @@ export class NodeTimers {
   cancel(name: string): void {
     const timer = this.#numberOf(name)
     this.#firedWhilePaused?.delete(timer)
-    this.#wheel.cancelTimer(this.#firstSlot + timer)
+    this.#wheel.cancelTimer(this.#timers[timer] as Timer)
   }
 
   /** The node died, and its timers with it. */

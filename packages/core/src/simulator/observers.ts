@@ -2,6 +2,7 @@ import type {
   AnyNode,
   Checker,
   LogPosition,
+  Micros,
   Moment,
   NodeId,
   Outcome,
@@ -41,9 +42,10 @@ export class Observers {
   readonly #trace: Trace
   /** One for all calls: see `Moment`. */
   readonly #moment = { event: 0, timeMicros: 0 }
-  nowMicros = 0
+  readonly #clock: { readonly nowMicros: Micros }
 
-  constructor(checkers: readonly Checker[], trace: Trace) {
+  constructor(checkers: readonly Checker[], trace: Trace, clock: { readonly nowMicros: Micros }) {
+    this.#clock = clock
     this.#checkers = checkers
     this.#trace = trace
     this.#stepped = checkers.filter((checker) => checker.stepped)
@@ -57,7 +59,7 @@ export class Observers {
   /** The current event and time. */
   moment(): Moment {
     this.#moment.event = this.#trace.current
-    this.#moment.timeMicros = this.nowMicros
+    this.#moment.timeMicros = this.#clock.nowMicros
     return this.#moment
   }
 

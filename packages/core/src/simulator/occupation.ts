@@ -57,7 +57,7 @@ export class Occupation {
   setTurn(life: number): void {
     if (this.#turnIsSet || this.#inbox.size === 0) return
     const turn = Math.max(this.#world.nowMicros, this.#busyUntilMicros)
-    this.#world.wheel.add(turn, queuedKind.turn, this.#place, life, 0, undefined)
+    this.#world.wheel.schedule(turn, queuedKind.turn, this.#place, life, 0, undefined)
     this.#turnIsSet = true
   }
 

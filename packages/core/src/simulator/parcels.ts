@@ -1,40 +1,41 @@
 import type { AnyNodeClass, Measured } from '../model/index.ts'
+import { noEvent } from './causes.ts'
+import type { MessageName } from './in-flight/message-name.ts'
 import type { SchemaSamples } from './schema-samples.ts'
 
+/** A message on its way, with its kind, size and hash. */
+export interface Parcel extends Readonly<Measured> {
+  readonly message: unknown
+  readonly kind: number
+  /** Where messages have names: its name, and the event in which it was sent. */
+  readonly name: MessageName | undefined
+  readonly sentIn: number
+}
+
 /**
- * The kinds, sizes and hashes of messages. Many nodes get the very same object, from a broadcast or as a
- * block spreads, so the last message of each kind is remembered.
+ * Makes parcels without names. Many nodes get the very same message, from a broadcast or as a block spreads,
+ * so the last parcel of each kind is used again.
  */
-export class MessageMeasures {
+export class Parcels {
   readonly #type: AnyNodeClass['schema']['message']
   readonly #samples: SchemaSamples | undefined
   /** By kind. */
-  readonly #latest: (Measured & { message: unknown })[]
-  #lastAsked: unknown = undefined
-  #lastKind = 0
+  readonly #latest: (Parcel | undefined)[]
 
   constructor(type: AnyNodeClass['schema']['message'], samples: SchemaSamples | undefined) {
     this.#type = type
     this.#samples = samples
-    this.#latest = type.kinds.map(() => ({ bytes: 0, hash: 0, message: undefined }))
+    this.#latest = type.kinds.map(() => undefined)
   }
 
-  kindOf(message: unknown): number {
-    if (message !== this.#lastAsked) {
-      this.#lastKind = this.#type.kindOf(message as never)
-      this.#lastAsked = message
-    }
-    return this.#lastKind
-  }
-
-  /** The result holds until the next call. */
-  of(message: unknown): Readonly<Measured> {
-    const latest = this.#latest[this.kindOf(message)] as Measured & { message: unknown }
-    if (message !== latest.message) {
-      this.#samples?.message(message)
-      this.#type.measure(message as never, latest)
-      latest.message = message
-    }
-    return latest
+  of(message: unknown): Parcel {
+    const kind = this.#type.kindOf(message as never)
+    const latest = this.#latest[kind]
+    if (latest !== undefined && latest.message === message) return latest
+    this.#samples?.message(message)
+    const parcel = { message, kind, bytes: 0, hash: 0, name: undefined, sentIn: noEvent }
+    this.#type.measure(message as never, parcel)
+    this.#latest[kind] = parcel
+    return parcel
   }
 }

@@ -1,5 +1,6 @@
 /** The kinds of events in a world's queue. */
 export const queuedKind = {
+  /** A parcel from the node `a`. `b` is the link back to that node, where the sender knew it. */
   deliver: 0,
   /** A node that was busy may have time now for the first arrival that waits. */
   turn: 1,
@@ -10,6 +11,4 @@ export const queuedKind = {
   wake: 6,
   lottery: 7,
   action: 8,
-  /** Like `deliver`, but with a name and the event in which the message was sent. */
-  deliverLetter: 9,
 } as const

@@ -18,6 +18,7 @@ import type { Arrival } from './inbox.ts'
 import { NodeServices } from './node-services.ts'
 import type { Observers } from './observers.ts'
 import { Outbox } from './outbox.ts'
+import type { Parcel } from './parcels.ts'
 import { queuedKind } from './queued-kind.ts'
 import { RecordFolding } from './record-folding.ts'
 import type { SimulatedNodeParts } from './simulated-node-parts.ts'
@@ -87,16 +88,8 @@ export class SimulatedNode extends NodeServices implements AttackerHost<unknown,
   }
 
   #send(to: NodeId, message: unknown, sentIn: number, sentMicros: Micros): void {
-    const { transmission } = this.world
-    transmission.message(
-      this.self,
-      this.place,
-      to,
-      message,
-      this.occupation.departureMicros,
-      sentIn,
-      sentMicros,
-    )
+    const leaves = this.occupation.departureMicros
+    this.world.transmission.message(this.self, this.place, to, message, leaves, sentIn, sentMicros)
   }
 
   persist(record: unknown): LogPosition {
@@ -124,26 +117,19 @@ export class SimulatedNode extends NodeServices implements AttackerHost<unknown,
   }
 
   #reply(request: RequestId, outcome: Outcome, sentIn: number): void {
-    const { transmission } = this.world
+    const leaves = this.occupation.departureMicros
     this.#observers.replied(this.self, request, outcome)
-    transmission.reply(
-      this.self,
-      this.place,
-      request,
-      outcome,
-      this.occupation.departureMicros,
-      sentIn,
-    )
+    this.world.transmission.reply(this.self, this.place, request, outcome, leaves, sentIn)
   }
 
   // What happens to the node.
 
   /** A message has reached the node: it is handled now, or when the node has time. */
-  arriveMessage(from: NodeId, message: unknown, hash: number, sentIn: number): void {
+  arriveMessage(from: NodeId, parcel: Parcel): void {
     const node = this.#node
     if (!node) return
-    if (this.occupation.free && !this.paused) this.#receive(node, from, message, hash, sentIn)
-    else this.#wait({ kind: 'message', from, message, hash, sentIn })
+    if (this.occupation.free && !this.paused) this.#receive(node, from, parcel)
+    else this.#wait({ kind: 'message', from, parcel })
   }
 
   /** The same for a client's request. */
@@ -164,24 +150,35 @@ export class SimulatedNode extends NodeServices implements AttackerHost<unknown,
     const node = this.#node
     if (!node || life !== this.#life) return
     const arrival = this.occupation.takeTurn(this.paused)
-    if (arrival?.kind === 'message') {
-      const { from, message, hash, sentIn } = arrival
-      this.#receive(node, from, message, hash, sentIn)
-      // More may wait, and a message that is absorbed would overtake them.
-      this.#standIn?.handBack(this.self)
-    } else if (arrival) this.#propose(node, arrival.request)
+    if (arrival?.kind === 'message') this.#receive(node, arrival.from, arrival.parcel)
+    else if (arrival) this.#propose(node, arrival.request)
     if (!this.paused) this.occupation.setTurn(this.#life)
   }
 
-  #receive(node: AnyNode, from: NodeId, message: unknown, hash: number, sentIn: number): void {
+  /** Returns whether the stand-in takes the node over, for a message that has come. It must overtake nothing. */
+  offerToStandIn(message: unknown): boolean {
+    const node = this.occupation.free && !this.paused ? this.#node : undefined
+    return node !== undefined && (this.#standIn?.takeOver(node, message) ?? false)
+  }
+
+  /** Does what the stand-in has left of a step. */
+  afterStandIn(handling: 'recorded' | 'not routine', from: NodeId, message: unknown): void {
+    this.occupation.beginStep()
+    if (handling === 'recorded') return this.#stepped()
+    this.#standIn?.handBack(this.self)
+    this.#handle(this.#node as AnyNode, from, message)
+  }
+
+  #receive(node: AnyNode, from: NodeId, parcel: Parcel): void {
     this.occupation.beginStep()
     this.occupation.spend(this.world.options.costs.messageMicros)
-    this.world.noteDelivery(this.self, from, message, hash, sentIn)
+    this.world.noteDelivery(this.self, from, parcel)
+    this.#handle(node, from, parcel.message)
+  }
+
+  #handle(node: AnyNode, from: NodeId, message: unknown): void {
     try {
-      if (!this.#standIn?.receive(this.self, node, from, message)) {
-        this.#standIn?.handBack(this.self)
-        node.receive(from, message)
-      }
+      node.receive(from, message)
     } catch (error) {
       return this.#failed(error)
     }
@@ -216,10 +213,12 @@ export class SimulatedNode extends NodeServices implements AttackerHost<unknown,
     }
     const { trace, nowMicros, options } = this.world
     if (options.schedule) this.timers.wentOff(timer, nowMicros)
-    this.#beginStep()
     trace.add(eventCode.timeout, nowMicros, this.self, -1, timer, 0)
+    const name = this.#class.schema.timers[timer] as string
+    if (this.#standIn?.timeout(this.self, name)) return
+    this.#beginStep()
     try {
-      node.timeout(this.#class.schema.timers[timer] as string)
+      node.timeout(name)
     } catch (error) {
       return this.#failed(error)
     }
@@ -296,7 +295,7 @@ export class SimulatedNode extends NodeServices implements AttackerHost<unknown,
     if (this.#persisted !== this.#durable) {
       const syncedAt = this.disk.startSync(this.occupation.departureMicros)
       if (syncedAt !== undefined) {
-        this.world.wheel.add(syncedAt, queuedKind.sync, this.place, this.#life, 0, undefined)
+        this.world.wheel.schedule(syncedAt, queuedKind.sync, this.place, this.#life, 0, undefined)
       }
     }
     const fields =

@@ -1,6 +1,8 @@
 import fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
-import { TimingWheel } from './timing-wheel.ts'
+import { Random } from '../model/random.ts'
+import type { ScheduledEvent } from './scheduled-event.ts'
+import { type Timer, TimingWheel } from './timing-wheel.ts'
 
 /** The same queue, written for clarity alone: a list, searched for the least (time, sequence). */
 class SortedList {
@@ -55,14 +57,15 @@ type Step =
   | { do: 'cancelTimer'; timer: number }
   | { do: 'pop'; within: number }
 
-/** Delays at every level of the wheel, at and around the borders between levels, and equal ones. */
+/** Delays of every size, around one turn of a new wheel, and equal ones. */
 const delay = fc.oneof(
   fc.constantFrom(
     0,
     1,
-    1023,
-    1024,
-    1025,
+    2039,
+    2040,
+    2047,
+    2048,
     2 ** 20 - 1,
     2 ** 20,
     2 ** 30 - 1,
@@ -88,12 +91,16 @@ const step: fc.Arbitrary<Step> = fc.oneof(
 function compare(steps: readonly Step[]): void {
   const wheel = new TimingWheel()
   const list = new SortedList()
-  const handles: number[] = []
-  for (let id = 0; id < timers; id++) wheel.addTimer(timerKind, id, 0, 0, undefined)
+  const handles: ScheduledEvent[] = []
+  const made = Array.from({ length: timers }, (_, id) => wheel.addTimer(timerKind, id, 0))
+  const pending = () =>
+    wheel.scheduledOf(eventKind).length +
+    made.filter((one) => wheel.deadlineOf(one) !== undefined).length
   const pop = (limit: number): void => {
-    const popped = wheel.pop(limit)
-      ? `${wheel.kind === timerKind ? 'timer' : 'event'} ${wheel.node} at ${wheel.time}, ${wheel.pending} pending`
-      : `nothing by ${wheel.time}, ${wheel.pending} pending`
+    const event = wheel.pop(limit)
+    const popped = event
+      ? `${event.kind === timerKind ? 'timer' : 'event'} ${event.node} at ${wheel.time}, ${pending()} pending`
+      : `nothing by ${wheel.time}, ${pending()} pending`
     expect(popped).toBe(list.pop(limit))
   }
   const after = (delay: number): number => Math.min(wheel.time + delay, Number.MAX_SAFE_INTEGER)
@@ -111,24 +118,25 @@ function compare(steps: readonly Step[]): void {
         break
       }
       case 'setTimer':
-        wheel.setTimer(step.timer, after(step.delay))
+        wheel.setTimer(made[step.timer] as Timer, after(step.delay))
         list.setTimer(step.timer, after(step.delay))
         break
       case 'cancelTimer':
-        wheel.cancelTimer(step.timer)
+        wheel.cancelTimer(made[step.timer] as Timer)
         list.cancelTimer(step.timer)
         break
       case 'pop':
         pop(after(step.within))
     }
   }
-  while (wheel.pending > 0) pop(Number.MAX_SAFE_INTEGER)
+  while (pending() > 0) pop(Number.MAX_SAFE_INTEGER)
   pop(Number.MAX_SAFE_INTEGER)
 }
 
 function popped(wheel: TimingWheel): string[] {
   const seen: string[] = []
-  while (wheel.pop()) seen.push(`${wheel.payload}@${wheel.time}`)
+  for (let event = wheel.pop(); event; event = wheel.pop())
+    seen.push(`${event.payload ?? 'timer'}@${wheel.time}`)
   return seen
 }
 
@@ -140,12 +148,27 @@ describe('a timing wheel', () => {
     )
   })
 
+  test('does so too while it adjusts its slots to events that crowd, and that thin out', () => {
+    const random = new Random(1)
+    const steps: Step[] = []
+    for (const spread of [2_000, 3_000_000, 40, 2 ** 40, 5, 100_000]) {
+      for (let i = 0; i < 2_000; i++) {
+        steps.push({ do: 'schedule', delay: random.below(spread) })
+        if (i % 8 === 0) steps.push({ do: 'cancel', which: random.below(1 + steps.length / 2) })
+        if (i % 50 === 0) steps.push({ do: 'setTimer', timer: 0, delay: random.below(spread) })
+        if (i >= 200) steps.push({ do: 'pop', within: spread })
+      }
+      for (let i = 0; i < 200; i++) steps.push({ do: 'pop', within: spread })
+    }
+    compare(steps)
+  })
+
   test('shows an event as it was scheduled', () => {
     const wheel = new TimingWheel()
     const payload = { text: 'hello' }
     wheel.schedule(17, 3, 5, -7, 2_000_000_000, payload)
-    expect(wheel.pop()).toBe(true)
-    const { time, kind, node, a, b } = wheel
+    const event = wheel.pop() as ScheduledEvent
+    const { timeMicros: time, kind, node, a, b } = event
     expect({ time, kind, node, a, b }).toEqual({
       time: 17,
       kind: 3,
@@ -153,10 +176,10 @@ describe('a timing wheel', () => {
       a: -7,
       b: 2_000_000_000,
     })
-    expect(wheel.payload).toBe(payload)
+    expect(event.payload).toBe(payload)
   })
 
-  test('keeps the order of scheduling among ten thousand events of one time, though they come from three levels', () => {
+  test('keeps the order of scheduling among ten thousand events of one time, from the heap and from a slot', () => {
     const wheel = new TimingWheel()
     const time = 5_000_000
     const schedule = (count: number): void => {
@@ -169,22 +192,21 @@ describe('a timing wheel', () => {
     wheel.pop(time - 2)
     schedule(3_000)
     for (let i = 0; i < 10_000; i++) {
-      expect(wheel.pop()).toBe(true)
-      if (wheel.node !== i || wheel.time !== time) expect.fail(`event ${wheel.node} in place ${i}`)
+      const node = wheel.pop()?.node
+      if (node !== i || wheel.time !== time) expect.fail(`event ${node} in place ${i}`)
     }
-    expect(wheel.pop()).toBe(false)
+    expect(wheel.pop()).toBeUndefined()
   })
 
   test('lets a timer that was moved fire once, at its last deadline, in the order of its last arming', () => {
     const wheel = new TimingWheel()
-    const timer = wheel.addTimer(timerKind, 0, 0, 0, 'timer')
+    const timer = wheel.addTimer(timerKind, 0, 0)
     wheel.setTimer(timer, 10)
     wheel.schedule(50, eventKind, 0, 0, 0, 'before')
     wheel.setTimer(timer, 50)
     wheel.schedule(50, eventKind, 0, 0, 0, 'after')
     wheel.schedule(30, eventKind, 0, 0, 0, 'early')
     expect(wheel.deadlineOf(timer)).toBe(50)
-    expect(wheel.pending).toBe(4)
     expect(popped(wheel)).toEqual(['early@30', 'before@50', 'timer@50', 'after@50'])
     expect(wheel.deadlineOf(timer)).toBeUndefined()
   })
@@ -193,7 +215,7 @@ describe('a timing wheel', () => {
     const wheel = new TimingWheel()
     wheel.schedule(70_000_000, eventKind, 0, 0, 0, 'late')
     wheel.schedule(70_000_001, eventKind, 0, 0, 0, 'later')
-    expect(wheel.pop(60_000_000)).toBe(false)
+    expect(wheel.pop(60_000_000)).toBeUndefined()
     expect(wheel.time).toBe(60_000_000)
     wheel.schedule(61_000_000, eventKind, 0, 0, 0, 'new')
     expect(popped(wheel)).toEqual(['new@61000000', 'late@70000000', 'later@70000001'])
@@ -206,17 +228,17 @@ describe('a timing wheel', () => {
     const second = wheel.schedule(1, eventKind, 0, 0, 0, 'second')
     expect(wheel.cancel(first)).toBe(false)
     expect(wheel.cancel(second)).toBe(true)
-    expect(wheel.pop()).toBe(false)
+    expect(wheel.pop()).toBeUndefined()
   })
 
   test('refuses the past, fractions and what is no number', () => {
     const wheel = new TimingWheel()
-    const timer = wheel.addTimer(timerKind, 0, 0, 0, undefined)
+    const timer = wheel.addTimer(timerKind, 0, 0)
     wheel.pop(100)
     for (const time of [99, 100.5, Number.NaN, Number.POSITIVE_INFINITY, 2 ** 53]) {
       expect(() => wheel.schedule(time, 1, 0, 0, 0, undefined)).toThrow(/integer of microseconds/)
       expect(() => wheel.setTimer(timer, time)).toThrow(/from 100 \(now\)/)
     }
-    expect(wheel.pending).toBe(0)
+    expect(wheel.pop()).toBeUndefined()
   })
 })

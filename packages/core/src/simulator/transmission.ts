@@ -11,11 +11,11 @@ import {
 } from '../model/index.ts'
 import type { Adversary } from './adversary.ts'
 import type { Causes } from './causes.ts'
-import type { Letter } from './in-flight/in-flight.ts'
 import { MessageCount } from './in-flight/message-count.ts'
 import type { MessageName } from './in-flight/message-name.ts'
-import { MessageMeasures } from './message-measures.ts'
+import { noLink } from './network/connections.ts'
 import type { Network } from './network/network.ts'
+import { type Parcel, Parcels } from './parcels.ts'
 import { queuedKind } from './queued-kind.ts'
 import type { SchemaSamples } from './schema-samples.ts'
 import type { Journal } from './steps/journal.ts'
@@ -49,7 +49,7 @@ const envelopeBytes = 16
 export class Transmission {
   messages = 0
   bytes = 0
-  readonly measures: MessageMeasures
+  readonly #parcels: Parcels
   readonly #schema: AnyNodeClass['schema']
   readonly #passing: Passing
   readonly #network: Network
@@ -92,7 +92,7 @@ export class Transmission {
     readonly namesMessages: boolean
   }) {
     this.#schema = parts.schema
-    this.measures = new MessageMeasures(parts.schema.message, parts.samples)
+    this.#parcels = new Parcels(parts.schema.message, parts.samples)
     this.#passing = parts.passing
     this.#network = parts.network
     this.#wheel = parts.wheel
@@ -120,19 +120,22 @@ export class Transmission {
       }
       return
     }
-    const { bytes, hash } = this.measures.of(message)
+    const parcel = this.#parcels.of(message)
+    const { bytes } = parcel
     this.messages += count
     this.bytes += count * bytes
     network.planOnLinks(from, links, count, bytes, now)
     for (let i = 0; i < count; i++) {
-      const to = connections.receiverOf(links[i] as number)
-      this.#wheel.add(
-        network.arrivalMicros[i] as number,
+      const link = links[i] as number
+      const arrival = network.arrivalMicros[i] as number
+      const to = connections.receiverOf(link)
+      this.#wheel.schedule(
+        arrival,
         queuedKind.deliver,
         to,
         from,
-        hash,
-        message,
+        connections.reverseOf(link),
+        parcel,
       )
     }
   }
@@ -153,11 +156,21 @@ export class Transmission {
     sentIn: number,
     sentMicros: Micros,
   ): void {
+    if (this.#isPlain && this.#network.isCalm) return this.#carryPlainly(from, to, sent, departure)
     this.#sentIn = sentIn
     this.#sentMicros = sentMicros
     const message = this.#passing === 'reference' ? sent : this.handOver(sent)
     if (this.#adversary) this.#tamperedMessage(this.#adversary, from, place, to, message, departure)
     else this.#carry(from, place, to, message, departure, departure)
+  }
+
+  /** What is left of `#carry` where nothing can happen to a message, and nobody watches it. */
+  #carryPlainly(from: NodeId, to: NodeId, message: unknown, departure: Micros): void {
+    const parcel = this.#parcels.of(message)
+    this.messages++
+    this.bytes += parcel.bytes
+    const arrival = this.#network.calmArrival(from, to, parcel.bytes, departure)
+    this.#wheel.schedule(arrival, queuedKind.deliver, to, from, noLink, parcel)
   }
 
   #tamperedMessage(
@@ -182,23 +195,28 @@ export class Transmission {
     departure: Micros,
     leaves: Micros,
   ): void {
-    const { bytes, hash } = this.measures.of(message)
+    const parcel = this.#parcels.of(message)
+    const { kind, bytes, hash } = parcel
     this.messages++
     this.bytes += bytes
-    if (this.#journal) this.#note(this.#schema.message.kindOf(message as never), from, to, hash)
-    if (this.#count) this.#name = this.#nameOf(this.#count, from, to, message)
+    if (this.#journal) this.#note(kind, from, to, hash)
+    if (this.#count) this.#name = this.#nameOf(this.#count, from, to, kind)
     if (this.#steps && from !== to) {
-      const kind = this.#schema.message.kinds[this.#schema.message.kindOf(message as never)]
-      const arrivals = this.#arrivals(this.#steps, kind as string, from, to, leaves)
+      const arrivals = this.#arrivals(
+        this.#steps,
+        this.#schema.message.kinds[kind] as string,
+        from,
+        to,
+        leaves,
+      )
       for (const arrival of arrivals) {
         this.#taken(from, to, message, leaves, arrival)
-        this.#deliver(from, place, to, message, hash, arrival, leaves)
+        this.#deliver(from, place, to, parcel, arrival, leaves)
       }
       return
     }
     const copies = this.#network.plan(from, to, bytes, leaves)
     if (copies === 0) {
-      const kind = this.#schema.message.kindOf(message as never)
       this.#trace.add(eventCode.lost, departure, to, from, kind, hash)
       this.#causes?.note(this.#trace.length - 1, this.#sentIn, message)
       this.#taken(from, to, message, leaves, this.#network.arrivalMicros[0] as number)
@@ -206,7 +224,7 @@ export class Transmission {
     for (let copy = 0; copy < copies; copy++) {
       const arrival = this.#network.arrivalMicros[copy] as number
       this.#taken(from, to, message, leaves, arrival)
-      this.#deliver(from, place, to, message, hash, arrival, leaves)
+      this.#deliver(from, place, to, parcel, arrival, leaves)
     }
   }
 
@@ -224,8 +242,7 @@ export class Transmission {
     })
   }
 
-  #nameOf(count: MessageCount, from: NodeId, to: NodeId, message: unknown): MessageName {
-    const kind = this.#schema.message.kindOf(message as never)
+  #nameOf(count: MessageCount, from: NodeId, to: NodeId, kind: number): MessageName {
     const sentMicros = this.#sentMicros
     const nth = count.next(kind, from, to, sentMicros)
     return { from, to, message: this.#schema.message.kinds[kind] as string, nth, sentMicros }
@@ -251,28 +268,25 @@ export class Transmission {
     from: NodeId,
     fromPlace: number,
     to: NodeId,
-    message: unknown,
-    hash: number,
+    parcel: Parcel,
     arrival: Micros,
     leaves: Micros,
   ): void {
     const adversary = this.#adversary
     const second = adversary?.secondCopyOf(to)
     if (!adversary || second === undefined) {
-      this.#schedule(arrival, to, from, hash, message)
+      this.#schedule(arrival, to, from, parcel)
       return
     }
     for (const place of [to, second]) {
       if (adversary.hears(from, fromPlace, to, place, leaves))
-        this.#schedule(arrival, place, from, hash, message)
+        this.#schedule(arrival, place, from, parcel)
     }
   }
 
-  #schedule(arrival: Micros, place: number, from: NodeId, hash: number, message: unknown): void {
-    if (this.#name) {
-      const letter: Letter = { message, sentIn: this.#sentIn, name: this.#name }
-      this.#wheel.add(arrival, queuedKind.deliverLetter, place, from, hash, letter)
-    } else this.#wheel.add(arrival, queuedKind.deliver, place, from, hash, message)
+  #schedule(arrival: Micros, place: number, from: NodeId, parcel: Parcel): void {
+    const named = this.#name ? { ...parcel, name: this.#name, sentIn: this.#sentIn } : parcel
+    this.#wheel.schedule(arrival, queuedKind.deliver, place, from, noLink, named)
   }
 
   /** Sends a client's request to a node. It may be lost without notice. */
@@ -286,9 +300,10 @@ export class Transmission {
 
   /** Lets a request arrive at a time: at both copies of a twin. */
   arrive(to: NodeId, request: Request, arrival: Micros): void {
-    this.#wheel.add(arrival, queuedKind.request, to, 0, 0, request)
+    this.#wheel.schedule(arrival, queuedKind.request, to, 0, 0, request)
     const second = this.#adversary?.secondCopyOf(to)
-    if (second !== undefined) this.#wheel.add(arrival, queuedKind.request, second, 0, 0, request)
+    if (second !== undefined)
+      this.#wheel.schedule(arrival, queuedKind.request, second, 0, 0, request)
   }
 
   /**
@@ -316,13 +331,13 @@ export class Transmission {
     if (this.#journal) this.#note(noMessage, from, client, 0)
     if (this.#steps) {
       for (const arrival of this.#arrivals(this.#steps, 'answer', from, client, leaves))
-        this.#wheel.add(arrival, queuedKind.reply, client, from, 0, reply)
+        this.#wheel.schedule(arrival, queuedKind.reply, client, from, 0, reply)
       return
     }
     const copies = this.#network.plan(from, endpoint, carried + envelopeBytes, leaves)
     if (copies === 0) return
     const arrival = this.#network.arrivalMicros[0] as number
-    this.#wheel.add(arrival, queuedKind.reply, client, from, 0, reply)
+    this.#wheel.schedule(arrival, queuedKind.reply, client, from, 0, reply)
   }
 
   /** The message as it was when it was sent, even if it has to wait before it leaves. */

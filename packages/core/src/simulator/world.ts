@@ -14,20 +14,23 @@ import { Adversary, classOf } from './adversary.ts'
 import type { ByzantineStrategy } from './byzantine.ts'
 import { Causes, noEvent } from './causes.ts'
 import { hostsOf } from './hosts.ts'
-import { InFlight, type Letter, type MessageInFlight } from './in-flight/in-flight.ts'
+import { InFlight, type MessageInFlight } from './in-flight/in-flight.ts'
 import type { MessageName } from './in-flight/message-name.ts'
 import { Lottery } from './lottery.ts'
 import { Mining } from './mining.ts'
+import { noLink } from './network/connections.ts'
 import { Network } from './network/network.ts'
 import { Observers } from './observers.ts'
+import type { Parcel } from './parcels.ts'
 import { queuedKind } from './queued-kind.ts'
+import type { ScheduledEvent } from './scheduled-event.ts'
 import { SchemaSamples } from './schema-samples.ts'
 import { IdealSignatures } from './signatures.ts'
 import type { SimulatedNode } from './simulated-node.ts'
 import { type StandingIn, standingInOf } from './standing-in.ts'
 import { Journal } from './steps/journal.ts'
 import { Streams } from './streams.ts'
-import { type TimerSlot, TimingWheel } from './timing-wheel.ts'
+import { type Timer, TimingWheel } from './timing-wheel.ts'
 import { eventCode, Trace } from './trace.ts'
 import { type Request, type SentReply, Transmission } from './transmission.ts'
 import type { WorldOptions } from './world-options.ts'
@@ -85,7 +88,7 @@ export class World {
   onOutput: ((node: NodeId, output: Output) => void) | undefined = undefined
   readonly #workload: Workload | undefined
   /** Each client's alarm, in the timing wheel. */
-  readonly #alarms: readonly TimerSlot[]
+  readonly #alarms: readonly Timer[]
 
   constructor(options: WorldOptions, workload?: Workload) {
     this.options = options
@@ -94,8 +97,8 @@ export class World {
     this.trace = new Trace(options.recordTrace || options.schedule !== undefined)
     this.journal = options.recordSendings ? new Journal() : undefined
     this.causes = options.recordCauses ? new Causes(options.onContent, options.onTaken) : undefined
-    this.observers = new Observers(options.checkers, this.trace)
-    this.#unobserved = new Observers([], this.trace)
+    this.observers = new Observers(options.checkers, this.trace, this)
+    this.#unobserved = new Observers([], this.trace, this)
     const random = new Streams(new Random(options.seed))
     this.#streams = random
     this.faultRandom = random.split('faults')
@@ -139,7 +142,7 @@ export class World {
       if (sinceMicros !== undefined) this.at(sinceMicros, () => this.#turn(liar, strategy))
     }
     this.#alarms = Array.from({ length: clients }, (_, client) =>
-      this.wheel.addTimer(queuedKind.wake, client, 0, 0, undefined),
+      this.wheel.addTimer(queuedKind.wake, client, 0),
     )
   }
 
@@ -184,12 +187,13 @@ export class World {
     this.mining.settle(this.nowMicros)
     while (!this.stopped) {
       if (this.trace.length >= last) return 'events'
-      if (!this.wheel.pop(limitMicros)) {
-        this.#setNow(Math.max(this.nowMicros, limitMicros))
+      const event = this.wheel.pop(limitMicros)
+      if (event === undefined) {
+        this.nowMicros = Math.max(this.nowMicros, limitMicros)
         return 'time'
       }
-      this.#setNow(this.wheel.time)
-      this.#dispatch()
+      this.nowMicros = event.timeMicros
+      this.#dispatch(event)
       this.mining.settle(this.nowMicros)
       this.observers.glance()
       if (this.observers.violation) this.stopped = true
@@ -197,21 +201,11 @@ export class World {
     return 'stopped'
   }
 
-  #setNow(micros: Micros): void {
-    this.nowMicros = micros
-    this.observers.nowMicros = micros
-  }
-
   /** Each queued event is one step of one node, one of the clients, or one action. */
-  #dispatch(): void {
-    const { kind, node, a, b, payload } = this.wheel
+  #dispatch({ kind, node, a, b, payload }: ScheduledEvent): void {
     switch (kind) {
       case queuedKind.deliver:
-        return this.#deliver(node, a, payload, b, noEvent)
-      case queuedKind.deliverLetter: {
-        const { message, sentIn } = payload as Letter
-        return this.#deliver(node, a, message, b, sentIn)
-      }
+        return this.#deliver(node, a, b, payload as Parcel)
       case queuedKind.request:
         return this.#at(node).arriveRequest(payload as Request)
       case queuedKind.timeout:
@@ -231,16 +225,23 @@ export class World {
     }
   }
 
-  #deliver(place: number, from: NodeId, message: unknown, hash: number, sentIn: number): void {
-    // What is absorbed touches neither host nor node. Of thousands, few are in the processor's cache.
-    if (this.standingIn?.standIn.absorb(place, from, message))
-      this.noteDelivery(place, from, message, hash, sentIn)
-    else this.#at(place).arriveMessage(from, message, hash, sentIn)
+  #deliver(place: number, from: NodeId, linkBack: number, parcel: Parcel): void {
+    const standIn = this.standingIn?.standIn
+    const { message } = parcel
+    if (
+      standIn === undefined ||
+      !(standIn.standsInFor(place) || this.#at(place).offerToStandIn(message))
+    )
+      return this.#at(place).arriveMessage(from, parcel)
+    this.noteDelivery(place, from, parcel)
+    const link = linkBack === noLink ? this.network.connections.linkOf(place, from) : linkBack
+    // Most messages touch neither host nor node. Of thousands, few are in the processor's cache.
+    const handling = standIn.receive(place, from, link, message)
+    if (handling !== 'done') this.#at(place).afterStandIn(handling, from, message)
   }
 
   /** Notes in the trace that a node handles a message now. */
-  noteDelivery(to: NodeId, from: NodeId, message: unknown, hash: number, sentIn: number): void {
-    const kind = this.transmission.measures.kindOf(message)
+  noteDelivery(to: NodeId, from: NodeId, { message, kind, hash, sentIn }: Parcel): void {
     this.trace.add(eventCode.deliver, this.nowMicros, to, from, kind, hash)
     this.causes?.note(this.trace.current, sentIn, message)
   }
@@ -295,9 +296,8 @@ export class World {
   drop(name: MessageName): boolean {
     const dropped = this.flights.drop(name)
     if (!dropped) return false
-    const { message, sentIn } = dropped.payload as Letter
-    const kind = this.options.node.schema.message.kindOf(message as never)
-    this.trace.add(eventCode.lost, this.nowMicros, name.to, name.from, kind, dropped.b)
+    const { message, kind, hash, sentIn } = dropped.payload as Parcel
+    this.trace.add(eventCode.lost, this.nowMicros, name.to, name.from, kind, hash)
     this.causes?.note(this.trace.length - 1, sentIn, message)
     return true
   }
@@ -349,7 +349,7 @@ export class World {
 
   /** Wakes a client at a time, which replaces the one asked for before. */
   wakeAt(timeMicros: Micros, client: number): void {
-    this.wheel.setTimer(this.#alarms[client] as TimerSlot, timeMicros)
+    this.wheel.setTimer(this.#alarms[client] as Timer, timeMicros)
   }
 
   #at(place: number): SimulatedNode {

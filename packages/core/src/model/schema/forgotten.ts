@@ -38,7 +38,7 @@ export function checkNoFieldForgotten(fields: FieldOperations, source: FieldObje
   // The explorer does this after every step, so all fields share one buffer.
   writer.reset()
   fields.write(writer, source)
-  const reader = new Reader(writer.finish())
+  const reader = new Reader(writer.buffer, 0, writer.length)
   for (let i = 0; i < fields.names.length; i += 1) {
     const name = fields.names[i] as string
     const forgotten = firstForgotten(source[name], (fields.types[i] as Type<unknown>).read(reader))
@@ -54,6 +54,14 @@ function firstForgotten(value: unknown, copy: unknown): string | undefined {
   if (value instanceof Set) return forgottenBeside(value)
   if (value instanceof Map) {
     return forgottenInMap(value, copy as Map<unknown, unknown>) ?? forgottenBeside(value)
+  }
+  if (Array.isArray(value) && Object.values(value).length === value.length) {
+    // It has nothing beside its elements. To name these by `Object.keys` would take far longer.
+    for (let i = 0; i < value.length; i += 1) {
+      const forgotten = firstForgotten(value[i], (copy as unknown[])[i])
+      if (forgotten !== undefined) return `[${i}]${forgotten}`
+    }
+    return undefined
   }
   for (const key of Object.keys(value)) {
     const forgotten = firstForgotten((value as FieldObject)[key], (copy as FieldObject)[key])

@@ -1,14 +1,12 @@
 import type { Micros } from '../../model/index.ts'
+import type { Parcel } from '../parcels.ts'
 import { queuedKind } from '../queued-kind.ts'
 import type { ScheduledEvent } from '../scheduled-event.ts'
 import type { TimingWheel } from '../timing-wheel.ts'
 import { isSameMessage, type MessageName } from './message-name.ts'
 
 /** A message on its way to a node, where messages have names. */
-export interface Letter {
-  readonly message: unknown
-  /** The event in which it was sent. */
-  readonly sentIn: number
+interface Letter extends Parcel {
   readonly name: MessageName
 }
 
@@ -49,7 +47,7 @@ export class InFlight {
   /** Takes a message out. Returns what it was; undefined if it is not on its way. */
   drop(name: MessageName): ScheduledEvent | undefined {
     const copies = this.#copiesOf(name)
-    for (const copy of copies) this.#wheel.cancel(copy.handle)
+    for (const copy of copies) this.#wheel.cancel(copy)
     return copies[0]
   }
 
@@ -61,7 +59,7 @@ export class InFlight {
   move(name: MessageName, arrival: (planned: Micros) => Micros): Micros | undefined {
     let latest: Micros | undefined
     for (const copy of this.#copiesOf(name)) {
-      this.#wheel.cancel(copy.handle)
+      this.#wheel.cancel(copy)
       latest = this.#arriveAt(arrival(copy.timeMicros), copy)
     }
     return latest
@@ -81,12 +79,13 @@ export class InFlight {
 
   #letters(): ScheduledEvent[] {
     return this.#wheel
-      .scheduledOf(queuedKind.deliverLetter)
+      .scheduledOf(queuedKind.deliver)
+      .filter(({ payload }) => (payload as Parcel).name !== undefined)
       .sort((left, right) => left.timeMicros - right.timeMicros || left.sequence - right.sequence)
   }
 
   #arriveAt(micros: Micros, { node, a, b, payload }: ScheduledEvent): Micros {
-    this.#wheel.schedule(micros, queuedKind.deliverLetter, node, a, b, payload)
+    this.#wheel.schedule(micros, queuedKind.deliver, node, a, b, payload)
     return micros
   }
 }

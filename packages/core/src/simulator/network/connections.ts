@@ -17,6 +17,8 @@ export interface Connections {
   linkOf(from: number, to: number): number
   /** A node's links have consecutive numbers, in the order of `neighboursOf`, from this one on. */
   firstLinkOf(node: NodeId): number
+  /** The link that goes the other way. */
+  reverseOf(link: number): number
   /** Whom a link leads to. */
   receiverOf(link: number): NodeId
 }

@@ -108,7 +108,7 @@ export class Links {
   }
 
   #pageOf(link: number): Float64Array {
-    const page = Math.floor(link / linksPerPage)
+    const page = (link / linksPerPage) | 0
     const known = this.#latest[page]
     if (known) return known
     const made = new Float64Array(linksPerPage)

@@ -24,6 +24,10 @@ export class Mesh implements Connections {
     return place < Math.floor(link / this.nodes) ? place : place + 1
   }
 
+  reverseOf(link: number): number {
+    return this.linkOf(this.receiverOf(link), Math.floor(link / this.nodes))
+  }
+
   linkOf(from: number, to: number): number {
     if (from >= this.nodes || to >= this.nodes || from === to) return noLink
     return this.firstLinkOf(from) + (to < from ? to : to - 1)

@@ -134,9 +134,16 @@ export class Network {
     )
   }
 
+  /** The same as `plan` while the network is calm: one copy arrives, at this time. */
+  calmArrival(from: Endpoint, to: Endpoint, bytes: number, now: Micros): Micros {
+    if (from === to) return now
+    const latency = this.#drawLatency(from, to, this.#latencyRandom)
+    const arrival = Math.min(this.#transmit(from, to, bytes, now) + latency, now + this.boundMicros)
+    return this.#links.inOrder(from, to, Math.ceil(arrival))
+  }
+
   /**
-   * The same as `plan` for the first `count` of a node's `links`, while the
-   * network is calm. `arrivalMicros` then has one time for each.
+   * The same for the first `count` of a node's `links`. `arrivalMicros` then has one time for each.
    */
   planOnLinks(from: Endpoint, links: Int32Array, count: number, bytes: number, now: Micros): void {
     const { connections, arrivalMicros } = this

@@ -13,6 +13,7 @@ export class PeerLinks implements Connections {
   readonly #begins: Int32Array
   /** The receiver of each link: ascending for each sender. */
   readonly #receivers: Int32Array
+  readonly #reverses: Int32Array
   /** The link asked for last. A node that sends to all its neighbours asks for the one after it. */
   #last = 0
 
@@ -26,6 +27,9 @@ export class PeerLinks implements Connections {
     })
     this.#receivers = Int32Array.from(neighbours.flat())
     this.linkNumbers = this.#receivers.length
+    this.#reverses = new Int32Array(this.linkNumbers)
+    for (let from = 0, link = 0; from < this.nodes; from++)
+      for (const to of this.neighboursOf(from)) this.#reverses[link++] = this.linkOf(to, from)
   }
 
   neighboursOf(node: NodeId): readonly NodeId[] {
@@ -38,6 +42,10 @@ export class PeerLinks implements Connections {
 
   receiverOf(link: number): NodeId {
     return this.#receivers[link] as NodeId
+  }
+
+  reverseOf(link: number): number {
+    return this.#reverses[link] as number
   }
 
   linkOf(from: number, to: number): number {

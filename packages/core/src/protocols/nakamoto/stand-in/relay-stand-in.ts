@@ -1,4 +1,5 @@
 import type { NodeId, StandIn, StandInHost } from '../../../model/index.ts'
+import type { Handling } from '../../../model/stand-in.ts'
 import { hasModelledPart, sharedBlock } from '../block-relay.ts'
 import type { Message, NakamotoMessage } from '../nakamoto.messages.ts'
 import type { Nakamoto } from '../nakamoto.ts'
@@ -18,7 +19,9 @@ import { type RoutineBlock, routineBlockOf } from './routine-block.ts'
  *   blockTransactions     the rest comes
  *   headers               the node takes the block, and announces it
  *
- * All else goes to the class: mining, forks, payments, timeouts, and blocks that no node has validated
+ * It also announces the tip again, when no block has come for long.
+ *
+ * All else goes to the class: mining, forks, payments, overdue requests, and blocks that no node has validated
  * yet. This file is no part of the protocol, and only saves time. Each method names the function that it
  * must agree with, and `experiments/stand-in.test.ts` checks that it does.
  *
@@ -43,35 +46,55 @@ export class RelayStandIn implements StandIn<Nakamoto> {
     this.links = new Int32Array(nodes)
   }
 
-  /** As `isOldNews`. */
-  absorb(to: NodeId, from: NodeId, message: unknown): boolean {
-    const quiet = this.nodes[to]
-    if (quiet === undefined) return false
-    if (message === quiet.tip.announcement) return true
-    const next = quiet.next?.entry
-    if (next === undefined || message !== next.announcement) return false
-    const link = this.host.connections.linkOf(to, from)
-    if (link >= 0) this.announced[link] = next.height
-    return true
+  standsInFor(id: NodeId): boolean {
+    return this.nodes[id] !== undefined
   }
 
-  receive(to: NodeId, node: Nakamoto, from: NodeId, message: NakamotoMessage): boolean {
-    const quiet = this.nodes[to] ?? this.takeOver(node, message)
-    if (quiet === undefined) return false
-    const link = this.host.connections.linkOf(to, from)
-    if (link < 0) return false
-    const { tip, next } = quiet
+  receive(to: NodeId, from: NodeId, link: number, message: NakamotoMessage): Handling {
+    const quiet = this.nodes[to] as QuietNode
+    // As `isOldNews`. Three messages of four end here.
+    if (message === quiet.tip.announcement) return 'done'
+    if (link < 0) return 'not routine'
+    const next = quiet.next?.entry
+    if (next === undefined || message !== next.announcement)
+      return this.receiveNews(quiet, from, link, message)
+    this.announced[link] = next.height
+    return 'done'
+  }
+
+  private receiveNews(
+    quiet: QuietNode,
+    from: NodeId,
+    link: number,
+    message: NakamotoMessage,
+  ): Handling {
+    const { self, tip, next, compact } = quiet
+    const { latest } = this
     // As `receiveGetData` and `receiveGetBlockTransactions`.
-    if (message === tip.request)
-      return tip.compact !== undefined && this.send(to, link, tip.compact)
-    if (message === this.latest?.restRequest)
-      return tip === this.latest.entry && this.send(to, link, this.latest.rest)
+    if (message === tip.request && tip.compact !== undefined)
+      return this.send(self, link, tip.compact)
+    if (message === latest?.restRequest && tip === latest.entry)
+      return this.send(self, link, latest.rest)
     if (next === undefined)
-      return message.kind === 'headers' && this.request(quiet, from, link, message)
-    if (from !== quiet.source) return false
-    if (quiet.compact !== undefined)
-      return message === next.rest && this.receiveRest(quiet, next, quiet.compact)
-    return message === next.entry.compact && this.receiveCompact(quiet, link, next, message.compact)
+      return message.kind === 'headers' ? this.request(quiet, from, link, message) : 'not routine'
+    if (from !== quiet.source) return 'not routine'
+    if (compact !== undefined)
+      return message === next.rest ? this.receiveRest(quiet, next, compact) : 'not routine'
+    return message === next.entry.compact
+      ? this.receiveCompact(quiet, link, next, message.compact)
+      : 'not routine'
+  }
+
+  /** As `resync`, where the node has nothing to fetch. */
+  timeout(id: NodeId, timer: string): boolean {
+    const quiet = this.nodes[id]
+    if (timer !== 'resync' || quiet === undefined || quiet.next !== undefined) return false
+    const { node, tip, firstLink, endLink } = quiet
+    if (node.headers.size + node.unconfirmed.size > 0) return false
+    node.restartResync()
+    for (let link = firstLink; link < endLink; link += 1) this.links[link - firstLink] = link
+    this.host.sendOnLinks(id, this.links, endLink - firstLink, tip.announcement)
+    return true
   }
 
   handBack(id: NodeId): void {
@@ -80,13 +103,12 @@ export class RelayStandIn implements StandIn<Nakamoto> {
   }
 
   /** It begins to stand in for a quiet node when that hears of the next block. */
-  private takeOver(node: Nakamoto, message: NakamotoMessage): QuietNode | undefined {
-    if (message.kind !== 'headers' || message.headers[0]?.previous !== node.activeTip)
-      return undefined
-    if (!isQuiet(node) || this.routine(node, message) === undefined) return undefined
+  takeOver(node: Nakamoto, message: NakamotoMessage): boolean {
+    if (message.kind !== 'headers' || message.headers[0]?.previous !== node.activeTip) return false
+    if (!isQuiet(node) || this.routine(node, message) === undefined) return false
     const quiet = new QuietNode(node, this.host.connections.firstLinkOf(node.host.self))
     this.nodes[quiet.self] = quiet
-    return quiet
+    return true
   }
 
   private routine(node: Nakamoto, message: Message<'headers'>): RoutineBlock | undefined {
@@ -102,12 +124,12 @@ export class RelayStandIn implements StandIn<Nakamoto> {
     from: NodeId,
     link: number,
     message: Message<'headers'>,
-  ): boolean {
+  ): Handling {
     const { self, host } = quiet
     const next = this.routine(quiet.node, message)
-    if (next?.entry.parent !== quiet.tip || next.finder === self) return false
+    if (next?.entry.parent !== quiet.tip || next.finder === self) return 'not routine'
     const now = host.now()
-    if (now < next.earliestMicros || quiet.late?.includes(from)) return false
+    if (now < next.earliestMicros || quiet.late?.includes(from)) return 'not routine'
     this.announced[link] = next.entry.height
     quiet.next = next
     quiet.source = from
@@ -123,10 +145,10 @@ export class RelayStandIn implements StandIn<Nakamoto> {
     link: number,
     next: RoutineBlock,
     compact: CompactBlock,
-  ): boolean {
+  ): Handling {
     const { self, host } = quiet
     const block = sharedBlock(next.entry, compact)
-    if (block === undefined) return false
+    if (block === undefined) return 'not routine'
     if (hasModelledPart(host, next.parameters)) return this.take(quiet, next, block)
     quiet.deadline = host.now() + next.requestMicros
     quiet.compact = compact
@@ -134,13 +156,13 @@ export class RelayStandIn implements StandIn<Nakamoto> {
   }
 
   /** As `receiveBlockTransactions`. */
-  private receiveRest(quiet: QuietNode, next: RoutineBlock, compact: CompactBlock): boolean {
+  private receiveRest(quiet: QuietNode, next: RoutineBlock, compact: CompactBlock): Handling {
     const block = sharedBlock(next.entry, compact)
-    return block !== undefined && this.take(quiet, next, block)
+    return block === undefined ? 'not routine' : this.take(quiet, next, block)
   }
 
   /** As `takeBlock`, `extend` and `tipChanged`. */
-  private take(quiet: QuietNode, next: RoutineBlock, block: Block): true {
+  private take(quiet: QuietNode, next: RoutineBlock, block: Block): Handling {
     const { self, host } = quiet
     const { entry } = next
     quiet.tip = entry
@@ -154,7 +176,7 @@ export class RelayStandIn implements StandIn<Nakamoto> {
       this.host.sendOnLinks(self, this.links, count, entry.announcement)
     if (self < next.parameters.miners) host.mine(next.nextBits)
     host.setTimer('resync', next.resyncMicros)
-    return true
+    return 'recorded'
   }
 
   /** As `announce`: puts the links to the peers that lack the tip into `links`, and counts them. */
@@ -166,9 +188,9 @@ export class RelayStandIn implements StandIn<Nakamoto> {
     return count
   }
 
-  private send(from: NodeId, link: number, message: NakamotoMessage): true {
+  private send(from: NodeId, link: number, message: NakamotoMessage): Handling {
     this.links[0] = link
     this.host.sendOnLinks(from, this.links, 1, message)
-    return true
+    return 'done'
   }
 }
