@@ -14,7 +14,9 @@ const OLDEST_NODE_FOR_SOURCES = [22, 18]
 const SOURCES = '--conditions=quorate-source'
 
 // What Node.js makes of the modules is kept among the temporary files: a start takes half the time.
-module.enableCompileCache?.()
+// Other threads find the place in their environment.
+const cache = module.enableCompileCache?.().directory
+if (cache !== undefined) process.env.NODE_COMPILE_CACHE ??= cache
 
 const source = fileURLToPath(new URL('../src/main.ts', import.meta.url))
 const bundle = new URL('../bundle/main.js', import.meta.url)

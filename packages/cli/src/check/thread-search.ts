@@ -12,7 +12,7 @@ import { type InSlices, type SharedMemory, SharedWork } from './shared-work.ts'
  * small.
  */
 const maximumPerLook = 256
-const slotsPerExpanded = 1_024
+const slotsPerExpanded = 2_048
 
 /** One thread's part of a search. */
 export class ThreadSearch {
@@ -72,7 +72,7 @@ export class ThreadSearch {
     if (this.#work.claimed >= this.#stateLimit) this.#work.stop()
   }
 
-  /** Few enough that the new states fit into the half of the table that is free. */
+  /** Few enough that the new states fit into the quarter of the table that is free. */
   #statesPerLook(): number {
     return Math.max(1, Math.min(maximumPerLook, this.#table.slots / slotsPerExpanded))
   }
@@ -83,7 +83,7 @@ export class ThreadSearch {
     this.#reported = claimed
     if (this.#work.moving) yield* this.#work.standStill()
     this.#catchUp()
-    if (this.#work.claimed * 2 > this.#work.slots) yield* this.#grow()
+    if (this.#work.claimed > 0.75 * this.#work.slots) yield* this.#grow()
   }
 
   #share(): void {

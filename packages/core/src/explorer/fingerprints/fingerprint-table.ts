@@ -116,7 +116,7 @@ export class FingerprintTable implements Visited {
       Atomics.store(this.#words, at + 1, high)
     }
     this.claimed += 1
-    if (!this.#fixed && this.claimed * 2 > this.#mask) {
+    if (!this.#fixed && this.claimed > 0.75 * this.#mask) {
       this.moveTo(new Int32Array(this.#words.length * 2))
     }
   }

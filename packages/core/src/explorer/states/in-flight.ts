@@ -1,5 +1,7 @@
 /** Nothing to remove. */
 const absent = -1
+/** Above every envelope. */
+const beyondAll = 2 ** 30 - 1
 
 /**
  * Writes the next envelopes in flight to `into`, from `target` on: those in flight now, without one copy
@@ -23,19 +25,16 @@ export function mergeEnvelopes(
   let nextSent = firstSent
   const stopSent = firstSent + sentCount
   let toRemove = removed
+  let upcoming = sentCount > 0 ? (sent[firstSent] as number) : beyondAll
   for (let at = start; at < stop; at += 1) {
     const envelope = words[at] as number
-    if (envelope === toRemove) {
-      toRemove = absent
-      continue
-    }
-    while (nextSent < stopSent && (sent[nextSent] as number) < envelope) {
-      into[write] = sent[nextSent] as number
+    while (upcoming < envelope) {
+      into[write++] = upcoming
       nextSent += 1
-      write += 1
+      upcoming = nextSent < stopSent ? (sent[nextSent] as number) : beyondAll
     }
-    into[write] = envelope
-    write += 1
+    if (envelope === toRemove) toRemove = absent
+    else into[write++] = envelope
   }
   for (; nextSent < stopSent; nextSent += 1, write += 1) into[write] = sent[nextSent] as number
   return write - target

@@ -29,13 +29,14 @@ export class VectorTable implements StateStore {
   /** The first chunk grows, so that small tables are small. When the last chunk is full, another one begins. */
   readonly #chunks: Int32Array[] = [new Int32Array(firstWords)]
   #last = this.#chunks[0] as Int32Array
+  #spare = new Int32Array(0)
   /** How many words there are before the last chunk. */
   #lastBegin = 0
   /** Of each chunk that is full, where its last vector ends. */
   readonly #chunkEnds: number[] = []
   /** By vector, how many words there are before it, in all chunks. */
   #starts = new Uint32Array(initialVectors)
-  /** A hash table at most half full: in each slot a vector's hash and its place plus one; 0 is free. */
+  /** A hash table at most three quarters full: in each slot a vector's hash and its place plus one; 0 is free. */
   #slots = new Int32Array(initialVectors * 2 * 2)
 
   /**
@@ -96,8 +97,13 @@ export class VectorTable implements StateStore {
     if (this.#lastBegin + 2 * chunkWords > maximumWords) return Number.POSITIVE_INFINITY
     const soon = this.count + vectorsAhead
     const starts = soon > this.#starts.length ? 2 * this.#starts.byteLength : 0
-    const slots = soon * 4 > this.#slots.length ? 2 * this.#slots.byteLength : 0
+    const slots = soon > this.#mostVectors ? 2 * this.#slots.byteLength : 0
     return this.bytes + starts + slots + 4 * chunkWords
+  }
+
+  /** How many the hash table takes before it grows. */
+  get #mostVectors(): number {
+    return (this.#slots.length / 8) * 3
   }
 
   #endOf(chunk: number): number {
@@ -113,10 +119,22 @@ export class VectorTable implements StateStore {
     } else {
       this.#chunkEnds.push(this.end)
       this.#lastBegin += chunkWords
-      this.#last = new Int32Array(chunkWords)
+      this.#last = this.#newChunk()
       this.end = 0
     }
     this.#chunks[this.#lastBegin >>> chunkBits] = this.#last
+  }
+
+  /**
+   * Chunks are cut from larger buffers, since V8 collects all garbage after every few new ones. What is not
+   * written yet takes no memory.
+   */
+  #newChunk(): Int32Array {
+    if (this.#spare.length === 0)
+      this.#spare = new Int32Array(Math.min(4 * this.#lastBegin, 32 * chunkWords))
+    const chunk = this.#spare.subarray(0, chunkWords)
+    this.#spare = this.#spare.subarray(chunkWords)
+    return chunk
   }
 
   #hashAtEnd(length: number): number {
@@ -152,7 +170,7 @@ export class VectorTable implements StateStore {
     this.#slots[slot + 1] = place + 1
     this.count += 1
     this.end += length
-    if (this.count * 4 > this.#slots.length) this.#growSlots()
+    if (this.count > this.#mostVectors) this.#growSlots()
     return place
   }
 
