@@ -324,3 +324,22 @@ describe('when all nodes have crashed', () => {
     expect(world.told(9, 1)).toBe('1 2 3')
   })
 })
+
+test.each([
+  ['little', 1, 'leader'],
+  ['more than a promise can carry', 9 << 20, 'candidate'],
+])('a node that lacks %s stands for election, and gets what it lacks', (_what, bytes, role) => {
+  const world = new MultiPaxosScript()
+  world.elect(0)
+  world.write(0, 'a'.repeat(bytes), 1, 1)
+  world.deliver(among([0, 1]))
+  world.timeout(0, 'heartbeat')
+  world.deliver(among([0, 1]))
+  world.drop()
+  for (const node of [1, 2, 2]) world.timeout(node, 'leader')
+  world.deliver(among([1, 2]))
+  expect(world.node(2).role).toBe(role)
+  if (role !== 'leader') world.elect(1, [1, 2])
+  for (let beat = 0; beat < 3; beat += 1) world.heartbeat(role === 'leader' ? 2 : 1)
+  expect(world.journal(2)).toHaveLength(bytes)
+})

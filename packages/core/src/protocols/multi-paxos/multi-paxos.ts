@@ -68,6 +68,9 @@ export type Value = Infer<typeof Value>
 export const PValue = shared('PValue', { ballot: natural, value: Value })
 export type PValue = Infer<typeof PValue>
 
+/** A quarter of the longest message between processes. The rest is room for values that are not chosen yet. */
+const mostLackingBytes = 8 << 20
+
 const MultiPaxosMessage = union({
   /** Phase 1a, of all slots from `slot` on at once. */
   prepare: { ballot: natural, slot: natural },
@@ -404,6 +407,11 @@ export class MultiPaxos extends machine({
       offerSnapshot(this, from)
       return
     }
+    if (this.isFarBehind(slot)) {
+      // This node will stand itself, and must outbid what the candidate has promised to itself.
+      this.highestSeen = Math.max(this.highestSeen, ballot)
+      return
+    }
     if (ballot > this.promised) {
       if (this.role !== 'replica') this.stepDown()
       this.promise(ballot)
@@ -414,6 +422,19 @@ export class MultiPaxos extends machine({
       this.leader = undefined
     }
     this.host.send(from, { kind: 'promise', ballot, slot, pvalues: this.logFrom(slot) })
+  }
+
+  /**
+   * Does a candidate lack more chosen values than a promise can carry? An acceptor is free to ignore it. The node
+   * that has executed most is never ignored, and as the leader it sends the others what they lack in parts.
+   */
+  private isFarBehind(slot: number): boolean {
+    let bytes = 0
+    for (let at = slot; at <= this.executedSlot && bytes <= mostLackingBytes; at += 1) {
+      const pvalue = this.log[at - this.discardedSlot - 1]
+      if (pvalue !== undefined) bytes += PValue.size(pvalue)
+    }
+    return bytes > mostLackingBytes
   }
 
   /** Does the log still hold all that was accepted from a slot on? */
