@@ -1,8 +1,8 @@
-import { readFileSync } from 'node:fs'
 import { keptRevisions } from '@quorate/core/machines/etcd'
 import { protocolNamed } from '@quorate/core/protocols'
 import type { Retention } from './etcd/compactor.ts'
 import { type GivenFlags, NodeOptionsError, optionalNumber, parseNatural } from './flag-values.ts'
+import { readPasswordFile } from './password-file.ts'
 
 /** The options of a node that concern its clients. */
 export interface ClientSideOptions {
@@ -51,21 +51,12 @@ export function parseClientFlags(
   }
 }
 
-/** The first line of the file. */
 function readPassword(path: string | undefined): string | undefined {
   if (path === undefined) return undefined
-  let text: string
-  try {
-    text = new TextDecoder('utf-8', { fatal: true }).decode(readFileSync(path))
-  } catch (error) {
-    const { syscall, code } = error as NodeJS.ErrnoException
-    throw new NodeOptionsError(
-      `--root-password-file ${path} ${syscall ? `cannot be read (${code})` : 'is not UTF-8 text'}`,
-    )
-  }
-  const [password] = text.split(/\r?\n/)
-  if (password) return password
-  throw new NodeOptionsError(`--root-password-file ${path} has no password on its first line`)
+  return readPasswordFile(
+    path,
+    (problem) => new NodeOptionsError(`--root-password-file ${problem}`),
+  )
 }
 
 function parseRetention(text: string | undefined): Retention | undefined {

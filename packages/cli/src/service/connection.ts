@@ -4,6 +4,7 @@ import {
   type ConnectOptions,
   connect,
   RefusedError,
+  readPasswordFile,
   UnknownOutcomeError,
 } from '@quorate/cluster'
 import { type Command, Option } from 'commander'
@@ -135,7 +136,9 @@ function loginOf({ user, passwordFile }: ConnectionFlags, local: ClusterSettings
   const file = passwordFile ?? (user === undefined ? local?.rootPasswordFile : undefined)
   if (user === undefined && file === undefined) return {}
   const password =
-    file === undefined ? process.env.QUORATE_PASSWORD : readText(file).split(/\r?\n/)[0]
+    file === undefined
+      ? process.env.QUORATE_PASSWORD
+      : readPasswordFile(file, (problem) => new UsageError(problem))
   if (password === undefined)
     throw new UsageError('--user needs --password-file or QUORATE_PASSWORD')
   return { user: user ?? 'root', password }
