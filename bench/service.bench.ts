@@ -9,8 +9,11 @@ import { type Contender, leaderOf, processorMicros, startContender } from './ser
 import { drivers } from './service/drivers.ts'
 
 const keys = 10_000
-const rounds = 5
-const roundMs = 1_000
+/** Code that runs once for each call is compiled for the last time after about so many. */
+const settlingCalls = 20_000
+/** Many short rounds, since the speed of a shared machine changes within seconds. */
+const rounds = 15
+const roundMs = 500
 const kills = 15
 const operations = ['put', 'read'] as const
 
@@ -67,7 +70,12 @@ async function compare(pairings: readonly Pairing[], counts: readonly number[]):
     // Writes every key, and lets the compiler of Node.js settle, for many clients and for few.
     for (const pairing of pairings) {
       await load(pairing, operation, 64, keys)
-      await load(pairing, operation, counts[0] as number, keys / 4)
+      await load(
+        pairing,
+        operation,
+        counts[0] as number,
+        pairing[0].name === 'etcd' ? 0 : settlingCalls,
+      )
     }
     for (const clients of counts) {
       const results = pairings.map((pairing) => ({

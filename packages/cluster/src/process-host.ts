@@ -27,6 +27,7 @@ import { Disk } from './storage/disk.ts'
 import { NodeStorage } from './storage/node-storage.ts'
 import { nextRandom } from './system-random.ts'
 import { Timers } from './timers.ts'
+import { WaitingAnswers } from './waiting-answers.ts'
 
 /** What a host needs from the network. In a cluster it is a `Transport`. */
 export interface Network {
@@ -81,7 +82,7 @@ export class ProcessHost implements Host<unknown, unknown, string> {
   readonly #timers: Timers
   readonly #outbox: Outbox
   readonly #proofOfWork: ProofOfWork
-  readonly #answers = new Map<string, (outcome: Outcome) => void>()
+  readonly #answers = new WaitingAnswers()
   readonly #storage: NodeStorage
   #node: AnyNode | undefined
   #state: 'starting' | 'running' | 'stopped' = 'starting'
@@ -171,13 +172,13 @@ export class ProcessHost implements Host<unknown, unknown, string> {
    * request is proposed again, only the later `answer` is called.
    */
   propose(command: unknown, request: RequestId, answer: (outcome: Outcome) => void): void {
-    this.#answers.set(nameOf(request), answer)
+    this.#answers.set(request, answer)
     this.#step(() => this.node.propose(command, request))
   }
 
   /** Drops a client's `answer`, since the client no longer waits for it. */
   forget(request: RequestId, answer: (outcome: Outcome) => void): void {
-    if (this.#answers.get(nameOf(request)) === answer) this.#answers.delete(nameOf(request))
+    this.#answers.take(request, answer)
   }
 
   /** Lets the node name so many nodes, as members join. */
@@ -350,13 +351,8 @@ export class ProcessHost implements Host<unknown, unknown, string> {
       case 'message':
         this.#options.network.send(departure.to, departure.frame)
         break
-      case 'reply': {
-        const name = nameOf(departure.request)
-        const answer = this.#answers.get(name)
-        this.#answers.delete(name)
-        answer?.(departure.outcome)
-        break
-      }
+      case 'reply':
+        this.#answers.take(departure.request)?.(departure.outcome)
     }
   }
 
@@ -381,8 +377,4 @@ export class ProcessHost implements Host<unknown, unknown, string> {
     this.#halt()
     this.#options.failed(error)
   }
-}
-
-function nameOf({ client, sequence }: RequestId): string {
-  return `${client}:${sequence}`
 }

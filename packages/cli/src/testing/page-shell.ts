@@ -26,7 +26,7 @@ trap 'for file in */up.pid; do test ! -f $file || npx quorate down --data $(dirn
     PATH: process.env.PATH,
     NODE: process.execPath,
     LAUNCHER: launcher,
-    QUORATE_PORT: String(await firstOfFreePorts(4)),
+    QUORATE_PORT: String(await firstOfFreePorts(5)),
     QUORATE_TIMEOUT: '60s',
   }
   const { stdout } = await promisify(execFile)('sh', ['-c', prelude + script], {

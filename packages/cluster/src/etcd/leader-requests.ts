@@ -6,6 +6,8 @@ import type { Standing } from './standing.ts'
 export const patienceMs = 7_000
 /** How often waiting requests are looked at. */
 const lookMs = 10
+/** The same on a leader that is working on all of them. Each look wakes the process. */
+const leaderLookMs = 50
 
 /** One try to get something from a leader. It calls one of these, or none if it never learns the outcome. */
 export interface Attempt<T> {
@@ -51,7 +53,7 @@ export class LeaderRequests {
   /** @throws CallError: `timedOut` if it may have taken effect */
   run<T>(start: Try<T>, deadlineMs = performance.now() + patienceMs): Promise<T> {
     if (this.#isStopped) return Promise.reject(failures.stopped())
-    this.#timer ??= setTimeout(() => this.#look(), lookMs)
+    this.#timer ??= this.#nextLook(false)
     return new Promise<unknown>((resolve, reject) => {
       const request = {
         start,
@@ -116,12 +118,21 @@ export class LeaderRequests {
   #look(): void {
     const nowMs = performance.now()
     const { leader, term } = this.#standing
+    let isAnyDue = false
     for (const request of this.#waiting) {
+      isAnyDue ||= request.isDue
       const hasMoved = request.leader !== leader || request.term !== term
       if (nowMs > request.deadlineMs) this.#giveUp(request, failures.noLeader)
       else if (hasMoved || request.isDue) this.#attempt(request)
     }
-    this.#timer = this.#waiting.size > 0 ? this.#timer?.refresh() : undefined
+    this.#timer = this.#waiting.size > 0 ? this.#nextLook(isAnyDue) : undefined
+  }
+
+  #nextLook(isAnyDue: boolean): NodeJS.Timeout {
+    return setTimeout(
+      () => this.#look(),
+      this.#standing.isLeader && !isAnyDue ? leaderLookMs : lookMs,
+    )
   }
 
   #giveUp(request: Request, notDone: () => CallError): void {

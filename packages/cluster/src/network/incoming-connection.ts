@@ -38,6 +38,9 @@ export interface IncomingConnectionOptions {
   closed(connection: IncomingConnection): void
 }
 
+const longChunkBytes = 8 << 10
+const sliceMs = 5
+
 /** A connection that a peer has opened, for its messages to this node. */
 export class IncomingConnection {
   readonly #options: IncomingConnectionOptions
@@ -46,6 +49,9 @@ export class IncomingConnection {
   readonly #challenge = randomBytes(challengeBytes)
   #hello: Hello | undefined
   #isOpen = false
+  #isPaused = false
+  /** The time spent on long chunks since it last let the node see to other things. */
+  #busyMs = 0
   /** Ends the connection if the handshake takes too long, even if the peer keeps sending. */
   #deadline: NodeJS.Timeout
   #alive: NodeJS.Timeout | undefined
@@ -54,7 +60,7 @@ export class IncomingConnection {
     this.#socket = socket
     this.#options = options
     this.#deadline = setTimeout(() => this.close(), handshakeTimeoutMs)
-    socket.on('data', (chunk) => this.#feed(chunk as Buffer))
+    socket.on('data', (chunk) => this.#take(chunk as Buffer))
     socket.on('error', () => {})
     socket.on('close', () => {
       clearTimeout(this.#deadline)
@@ -69,16 +75,30 @@ export class IncomingConnection {
   }
 
   pause(): void {
+    this.#isPaused = true
     this.#socket.pause()
   }
 
   resume(): void {
+    this.#isPaused = false
     this.#socket.resume()
   }
 
   close(): void {
     this.#decoder.stop()
     this.#socket.destroy()
+  }
+
+  /** Node.js reads up to 2 MB of a socket in one turn. So many entries would keep a node that catches up from all else. */
+  #take(chunk: Uint8Array): void {
+    if (chunk.length < longChunkBytes) return this.#feed(chunk)
+    const startMs = performance.now()
+    this.#feed(chunk)
+    this.#busyMs += performance.now() - startMs
+    if (this.#busyMs < sliceMs) return
+    this.#busyMs = 0
+    this.#socket.pause()
+    setImmediate(() => this.#isPaused || this.#socket.resume())
   }
 
   #feed(chunk: Uint8Array): void {

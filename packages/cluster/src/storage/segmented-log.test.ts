@@ -1,4 +1,4 @@
-import { appendFileSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { appendFileSync, cpSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
 import { ListLog } from '../testing/list-log.ts'
@@ -64,6 +64,18 @@ test.for([files[0], files[2]])(
     }
   },
 )
+
+test('spare zeros that a crash leaves behind are cut off, and nothing else', async () => {
+  const [directory, crashed] = [temporaryDirectory(), temporaryDirectory()]
+  const segmentIn = (folder: string) => readFileSync(join(folder, 'log-0000000000000000'))
+  const log = await ListLog.open(directory, { isSegmented: true })
+  await appendAll(log)
+  cpSync(directory, crashed, { recursive: true })
+  await log.close()
+  expect(segmentIn(crashed).length).toBeGreaterThan(segmentIn(directory).length)
+  await (await ListLog.open(crashed, { isSegmented: true })).close()
+  expect(segmentIn(crashed)).toEqual(segmentIn(directory))
+})
 
 test('a directory of a later format is refused', async () => {
   const directory = await writtenLog()

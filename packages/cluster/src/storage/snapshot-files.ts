@@ -19,9 +19,9 @@ export interface SnapshotFilesOptions {
 
 /**
  * A snapshot is due once the log has grown by this share of the last one. So a byte of the log costs at most
- * about six bytes of snapshots, however much data there is. A larger share would make a start slower.
+ * about ten bytes of snapshots, however much data there is. A larger share would make a start slower.
  */
-const logShare = 1 / 6
+const logShare = 1 / 10
 /** A snapshot this small is written whenever the protocol wants it. */
 const smallBytes = 1 << 20
 /** So many bytes of log are worth a snapshot, however few entries they are: the log is in memory too. */

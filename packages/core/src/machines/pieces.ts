@@ -26,6 +26,8 @@ const lengthBytes = 8
 export class PieceReader {
   private readonly pieces: Iterator<Uint8Array>
   private reader = new Reader(new Uint8Array())
+  /** The rest of a piece whose beginning is in `reader`. */
+  private remainder: Uint8Array | undefined = undefined
 
   constructor(pieces: Iterable<Uint8Array>) {
     this.pieces = pieces[Symbol.iterator]()
@@ -52,16 +54,24 @@ export class PieceReader {
     while (!this.isAtEnd) yield this.reader.raw(this.reader.left)
   }
 
+  private nextPiece(): Uint8Array | undefined {
+    const next = this.pieces.next()
+    return next.done ? undefined : next.value
+  }
+
   /** A reader with at least so many bytes left, if there are so many. */
   private having(wanted: number): Reader {
     let { left } = this.reader
     if (left >= wanted) return this.reader
     const parts = left > 0 ? [this.reader.raw(left)] : []
     while (left < wanted) {
-      const next = this.pieces.next()
-      if (next.done) break
-      parts.push(next.value)
-      left += next.value.length
+      const piece: Uint8Array | undefined = this.remainder ?? this.nextPiece()
+      if (piece === undefined) break
+      // Parts must be copied to join them, so no more than is wanted goes there.
+      const taken = left === 0 ? piece.length : Math.min(piece.length, wanted - left)
+      this.remainder = taken < piece.length ? piece.subarray(taken) : undefined
+      parts.push(piece.subarray(0, taken))
+      left += taken
     }
     this.reader = new Reader(parts.length === 1 ? (parts[0] as Uint8Array) : joinPieces(parts))
     return this.reader

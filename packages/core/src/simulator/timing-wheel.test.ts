@@ -136,7 +136,7 @@ function compare(steps: readonly Step[]): void {
 function popped(wheel: TimingWheel): string[] {
   const seen: string[] = []
   for (let event = wheel.pop(); event; event = wheel.pop())
-    seen.push(`${event.payload ?? 'timer'}@${wheel.time}`)
+    seen.push(`${event.kind === timerKind ? 'timer' : String(event.payload)}@${wheel.time}`)
   return seen
 }
 

@@ -1,10 +1,10 @@
 import { Reader } from '../../model/schema/reader.ts'
 import { Writer } from '../../model/schema/writer.ts'
-import { Change, writeChange } from './change.ts'
+import { Change, noChange, writeChange } from './change.ts'
 import type { KeyValue } from './messages.ts'
 
 /** A part takes no more records once it has so many bytes. One part is cleared at a time. */
-const partBytes = 60 << 10
+const partBytes = 64 << 10
 /** About what a change takes beside its record: its row, and its key's place in an index. */
 const overheadBytes = 100
 
@@ -32,24 +32,39 @@ export class ChangeList {
   private readonly parts: Part[] = []
   private nextSerial = 0
 
+  /** Returns its serial number. */
+  append(change: KeyValue, before: number): number {
+    this.partWith(before)?.supersede(before, change.modRevision)
+    const part = this.partWithRoom()
+    writeChange(part.records, change)
+    return this.addRow(part, change, before, part.records.length)
+  }
+
   /**
-   * @param record the change's record, where the caller has it
-   * @returns its serial number
+   * Appends a group of records from a snapshot, without links between them.
+   * @param read reads one record
    */
-  append(change: KeyValue, before: number, record?: Uint8Array): number {
-    const { modRevision, version } = change
+  appendRecords(records: Uint8Array, read: (reader: Reader) => KeyValue): void {
     const part = this.partWithRoom()
     const start = part.records.length
-    if (record === undefined) writeChange(part.records, change)
-    else part.records.raw(record)
+    part.records.raw(records)
+    for (const reader = new Reader(records); reader.left > 0; )
+      this.addRow(part, read(reader), noChange, start + reader.position)
+  }
+
+  private addRow(
+    part: Part,
+    { modRevision, version }: KeyValue,
+    before: number,
+    end: number,
+  ): number {
     const until = version === 0 ? modRevision : Number.POSITIVE_INFINITY
-    part.addRow(this.nextSerial, before, modRevision, until)
-    this.bytes += part.records.length - start + overheadBytes
-    this.partWith(before)?.supersede(before, modRevision)
+    this.bytes += end - part.startOf(part.length) + overheadBytes
+    part.addRow(this.nextSerial, before, modRevision, until, end)
     return this.nextSerial++
   }
 
-  /** Notes that one change is the next of the same key after another, where `append` was not told. */
+  /** Notes that one change is the next of the same key after another, after `appendRecords`. */
   link(before: number, serial: number): void {
     const part = this.partWith(serial) as Part
     const row = part.rowOf(serial) as number
@@ -138,6 +153,7 @@ export class ChangeList {
     return this.parts.slice(number).map((part) => ({ part, length: part.length }))
   }
 
+  /** A new part is empty, so it must get a row before anything is looked up. */
   private partWithRoom(): Part {
     const last = this.parts.at(-1)
     if (last !== undefined && last.records.length < partBytes) return last
@@ -241,8 +257,7 @@ class Part {
     if (row !== undefined) this.set(row, untilAt, Math.min(this.at(row, untilAt), revision))
   }
 
-  /** Adds the row of the record that was written last. */
-  addRow(serial: number, before: number, revision: number, until: number): void {
+  addRow(serial: number, before: number, revision: number, until: number, end: number): void {
     const start = this.length * rowLength
     if (start === this.rows.length) {
       const larger = new Float64Array(2 * start)
@@ -253,7 +268,7 @@ class Part {
     this.rows[start + beforeAt] = before
     this.rows[start + revisionAt] = revision
     this.rows[start + untilAt] = until
-    this.rows[start + endAt] = this.records.length
+    this.rows[start + endAt] = end
     this.length += 1
   }
 
@@ -265,6 +280,7 @@ class Part {
         from.at(row, beforeAt),
         from.at(row, revisionAt),
         from.at(row, untilAt),
+        this.records.length,
       )
     }
     return this

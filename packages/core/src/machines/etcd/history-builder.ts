@@ -24,17 +24,21 @@ export class HistoryBuilder {
     this.leases = leases
   }
 
-  /** Reads the record of one change. @throws DecodeError */
-  read(reader: Reader): void {
+  /** Takes a group of records. @throws DecodeError */
+  add(records: Uint8Array): void {
+    this.changes.appendRecords(records, (reader) => this.read(reader))
+  }
+
+  private read(reader: Reader): Change {
     const { buffer, position: start } = reader
     const keyLength = reader.count(1)
     this.keys.add(buffer, reader.position, reader.position + keyLength)
     reader.position = start
     // Only its numbers are needed, so no string is made of its key.
     const change = new Change(reader, noChange, '')
-    this.changes.append(change, noChange, buffer.subarray(start, reader.position))
     if (change.version === 0) this.kinds.byte(kinds.deletion)
     else this.kinds.byte(change.lease === 0n ? kinds.put : kinds.leasedPut)
+    return change
   }
 
   *finishing(revision: number, compacted: number): Generator<void, History> {

@@ -35,15 +35,18 @@ export class History {
     return this.changes.bytes
   }
 
-  /** Adds a change of the revision `revision`, which is the latest or the next. Undefined deletes. */
+  /**
+   * Adds a change of the revision `revision`, which is the latest or the next. Undefined deletes.
+   * @param before what the key is now, where the caller has looked it up already
+   */
   add(
     key: string,
     content: { readonly value: string; readonly lease: bigint } | undefined,
     revision: number,
+    before = content && this.at(key, Number.POSITIVE_INFINITY),
   ): void {
     this.sortInherited()
     this.clear()
-    const before = content && this.at(key, Number.POSITIVE_INFINITY)
     this.append({
       key,
       createRevision: content === undefined ? 0 : (before?.createRevision ?? revision),
@@ -58,7 +61,7 @@ export class History {
     const { key, version, modRevision } = change
     const serial = this.changes.append(change, this.serialOf(key))
     if (version > 0) {
-      this.deleted.delete(key)
+      if (version === 1) this.deleted.delete(key)
       this.live.set(key, serial)
     } else {
       this.live.delete(key)

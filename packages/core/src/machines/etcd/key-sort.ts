@@ -1,9 +1,15 @@
 import { Writer } from '../../model/schema/writer.ts'
+import { reserve } from './protobuf.ts'
 
 /** So few keys are sorted by insertion. */
 const fewKeys = 12
 /** The sort pauses after it has looked at so many keys. */
 const keysPerStep = 20_000
+
+/** A digit is a byte plus one, or 0 after the end of its key. To reach a key is slow, so three are fetched at once. */
+const digitsAtOnce = 3
+const digitBits = 9
+const digitMask = (1 << digitBits) - 1
 
 /** Keys from `start` to before `end` in the order so far, which share their first `depth` bytes. */
 type Unsorted = readonly [start: number, end: number, depth: number]
@@ -17,9 +23,13 @@ export class KeySort {
   /** Where each key begins in `bytes`, and where the last one ends. */
   private starts = new Uint32Array(16)
   private length = 0
+  /** The length of the prefix that all keys have. */
+  private sharedBytes = 0
   private order = new Uint32Array()
-  private spare = new Uint32Array()
-  private digits = new Uint16Array()
+  /** The next digits of the key at each place of `order`, the very next in the lowest bits. */
+  private digits = new Int32Array()
+  /** Both, while they are being moved. */
+  private spare = new Int32Array()
   private readonly counts = new Uint32Array(257)
   // The range of the digits that were counted.
   private lowest = this.counts.length
@@ -31,7 +41,14 @@ export class KeySort {
 
   /** Keys are numbered from 0, in the order in which they are added. */
   add(from: Uint8Array, start: number, end: number): void {
-    for (let at = start; at < end; at += 1) this.keys.byte(from[at] as number)
+    const bytes = reserve(this.keys, end - start)
+    const shift = this.keys.length - start
+    for (let at = start; at < end; at += 1) bytes[shift + at] = from[at] as number
+    this.keys.length += end - start
+    const most = this.length === 0 ? end - start : Math.min(this.sharedBytes, end - start)
+    let shared = 0
+    while (shared < most && bytes[shared] === from[start + shared]) shared += 1
+    this.sharedBytes = shared
     this.length += 1
     if (this.length === this.starts.length) {
       const larger = new Uint32Array(2 * this.length)
@@ -61,10 +78,10 @@ export class KeySort {
   *sorting(): Generator<void, Uint32Array> {
     const { length } = this
     this.order = new Uint32Array(length)
-    this.spare = new Uint32Array(length)
-    this.digits = new Uint16Array(length)
+    this.spare = new Int32Array(2 * length)
+    this.digits = new Int32Array(length)
     for (let key = 0; key < length; key += 1) this.order[key] = key
-    const left: Unsorted[] = [[0, length, 0]]
+    const left: Unsorted[] = [[0, length, this.sharedBytes]]
     let lookedAt = 0
     for (let range = left.pop(); range !== undefined; range = left.pop()) {
       lookedAt += range[1] - range[0]
@@ -82,15 +99,26 @@ export class KeySort {
     return this.order
   }
 
-  /** Notes and counts the digits of keys at one depth. Digit 0 is that of a key that has ended. */
+  private digitsOf(key: number, depth: number): number {
+    const start = this.startOf(key) + depth
+    let digits = 0
+    for (let at = Math.min(this.startOf(key + 1), start + digitsAtOnce) - 1; at >= start; at -= 1)
+      digits = (digits << digitBits) | ((this.bytes[at] as number) + 1)
+    return digits
+  }
+
+  /** Counts the digits of some keys at one depth. */
   private count(start: number, end: number, depth: number): void {
-    const { order, spare, digits, counts, bytes } = this
+    const { order, spare, digits, counts } = this
+    // In a loop of its own, the processor fetches many keys at a time.
+    if ((depth - this.sharedBytes) % digitsAtOnce === 0)
+      for (let place = start; place < end; place += 1)
+        digits[place] = this.digitsOf(order[place] as number, depth)
     for (let place = start; place < end; place += 1) {
-      const key = order[place] as number
-      const at = this.startOf(key) + depth
-      const digit = at < this.startOf(key + 1) ? (bytes[at] as number) + 1 : 0
-      digits[place] = digit
-      spare[place] = key
+      const next = digits[place] as number
+      const digit = next & digitMask
+      spare[2 * place] = order[place] as number
+      spare[2 * place + 1] = next
       ;(counts[digit] as number) += 1
       if (digit < this.lowest) this.lowest = digit
       if (digit > this.highest) this.highest = digit
@@ -108,10 +136,13 @@ export class KeySort {
       counts[digit] = place
       place += count
     }
-    if (lowest === highest) counts[lowest] = end
-    else
-      for (let place = start; place < end; place += 1)
-        order[(counts[digits[place] as number] as number)++] = spare[place] as number
+    for (let from = start; from < end; from += 1) {
+      const key = spare[2 * from] as number
+      const next = spare[2 * from + 1] as number
+      const to = (counts[next & digitMask] as number)++
+      order[to] = key
+      digits[to] = next >> digitBits
+    }
     for (let digit = lowest, from = start; digit <= highest; digit += 1) {
       const to = counts[digit] as number
       if (digit > 0 && to - from > fewKeys) left.push([from, to, depth + 1])

@@ -117,7 +117,7 @@ export function put({ history, leases }: KeySpace, request: PutRequest): PutResp
   }
   if (before !== undefined) leases.detach(before.lease, key)
   leases.attach(content.lease, key)
-  history.add(key, content, history.revision + 1)
+  history.add(key, content, history.revision + 1, before)
   return { header: undefined, prevKv: prevKv ? before : undefined }
 }
 

@@ -86,7 +86,7 @@ function insertLength(writer: Writer, start: number): void {
 }
 
 /** The writer's buffer, with room for so many more bytes. */
-function reserve(writer: Writer, count: number): Uint8Array {
+export function reserve(writer: Writer, count: number): Uint8Array {
   if (writer.length + count > writer.buffer.length) {
     writer.raw(new Uint8Array(count))
     writer.length -= count

@@ -1,5 +1,4 @@
 import { DecodeError } from '../../model/schema/decode-error.ts'
-import { Reader } from '../../model/schema/reader.ts'
 import { bytes } from '../../model/schema/scalars.ts'
 import { encode } from '../../model/schema/type.ts'
 import { Writer } from '../../model/schema/writer.ts'
@@ -55,9 +54,12 @@ export function snapshotPieces(
   })()
 }
 
-function* readingGroups(reader: PieceReader, read: (group: Reader) => void): Generator<void, void> {
-  for (let group = new Reader(reader.bytes()); group.left > 0; group = new Reader(reader.bytes())) {
-    while (group.left > 0) read(group)
+function* readingGroups(
+  reader: PieceReader,
+  take: (group: Uint8Array) => void,
+): Generator<void, void> {
+  for (let group = reader.bytes(); group.length > 0; group = reader.bytes()) {
+    take(group)
     yield
   }
 }
@@ -93,8 +95,8 @@ export function* readingSnapshot(pieces: Iterable<Uint8Array>): Generator<void, 
   for (const { id, ttlSeconds } of granted) leases.grant(id, ttlSeconds)
   const settings = reader.bytes()
   const builder = new HistoryBuilder(leases)
-  yield* readingGroups(reader, (group) => builder.read(group))
-  if (found === 2) yield* readingGroups(reader, (group) => group.bytes())
+  yield* readingGroups(reader, (group) => builder.add(group))
+  if (found === 2) yield* readingGroups(reader, () => {})
   if (!reader.isAtEnd) throw new DecodeError('bytes after the end of a snapshot')
   const history = yield* builder.finishing(revision, compacted)
   return { history, leases, settings }

@@ -49,7 +49,7 @@ export function compiledFields(
       assign(source, target) { ${each((name) => `target.${name} = source.${name};`)} },
     }`
   try {
-    // oxlint-disable-next-line typescript/no-implied-eval -- the code holds nothing from outside but the checked names
+    // oxlint-disable-next-line typescript/no-implied-eval, no-restricted-globals -- the code reaches only `types`, and holds only the checked names
     return new Function('types', code)(types)
   } catch (error) {
     if (error instanceof EvalError) return undefined

@@ -1,0 +1,27 @@
+import { expect, test } from 'vitest'
+import { HeaderDecoder } from './hpack.ts'
+
+test('a repeated block follows the table as it changes', () => {
+  const decoder = new HeaderDecoder()
+  const valuesOf = (block: string) =>
+    decoder
+      .decode(Buffer.from(block, 'latin1'))
+      .map(([, value]) => value)
+      .join('')
+  const [newest, second] = ['\xbe', '\xbf']
+  const remember = (value: string) => `\x40\x01n\x01${value}`
+  const blocks = [
+    remember('1'),
+    newest,
+    newest,
+    remember('2'),
+    newest,
+    second,
+    remember('3'),
+    remember('3'),
+    second,
+  ]
+  expect(blocks.map(valuesOf).join('')).toBe('111221333')
+  valuesOf('\x20')
+  expect(() => valuesOf(second)).toThrow('no field 63')
+})

@@ -1,0 +1,45 @@
+import { randomInt } from 'node:crypto'
+import { mixNumber, type Outcome, type RequestId } from '@quorate/core/model'
+
+type Answer = (outcome: Outcome) => void
+
+interface Waiting {
+  readonly request: RequestId
+  readonly answer: Answer
+}
+
+/** Who waits for the outcome of which request. They are kept by a hash: to make a text of each name is slow. */
+export class WaitingAnswers {
+  readonly #byHash = new Map<number, Waiting[]>()
+  readonly #seed = randomInt(2 ** 30)
+
+  /** Replaces an earlier answer to the same request. */
+  set(request: RequestId, answer: Answer): void {
+    const hash = this.#hashOf(request)
+    const others = this.#byHash.get(hash)?.filter((one) => !isSame(one.request, request))
+    this.#byHash.set(hash, others ? [...others, { request, answer }] : [{ request, answer }])
+  }
+
+  /** Takes an answer out. @param only if given, any other answer stays */
+  take(request: RequestId, only?: Answer): Answer | undefined {
+    const hash = this.#hashOf(request)
+    const all = this.#byHash.get(hash) ?? []
+    const found = all.find((one) => isSame(one.request, request))
+    if (found === undefined || (only !== undefined && only !== found.answer)) return undefined
+    if (all.length === 1) this.#byHash.delete(hash)
+    else all.splice(all.indexOf(found), 1)
+    return found.answer
+  }
+
+  clear(): void {
+    this.#byHash.clear()
+  }
+
+  #hashOf({ client, sequence }: RequestId): number {
+    return mixNumber(mixNumber(this.#seed, client), sequence) >>> 12
+  }
+}
+
+function isSame(one: RequestId, other: RequestId): boolean {
+  return one.client === other.client && one.sequence === other.sequence
+}
