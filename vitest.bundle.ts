@@ -2,8 +2,12 @@ import { spawnSync } from 'node:child_process'
 
 /** The command's tests start it hundreds of times: they run the bundle that users install, made here anew. */
 export default function setup(): void {
-  const filters = process.argv.slice(2).filter((word) => /^[^-].*[\\/]/.test(word))
-  const isNeeded = filters.length === 0 || filters.some((filter) => filter.includes('packages/cli'))
+  const words = process.argv.slice(2)
+  const filters = words.filter((word, i) => !/^(-|run$)/.test(word) && words[i - 1] !== '--project')
+  // Any other filter may match a test of the command, which must never run an old bundle.
+  const isNeeded =
+    filters.length === 0 ||
+    !filters.every((filter) => /^packages.(core|cluster|lab|bitcoin)/.test(filter))
   if (!isNeeded) return
   const { status } = spawnSync(process.execPath, ['scripts/bundle.js', '--tests'], {
     cwd: import.meta.dirname,

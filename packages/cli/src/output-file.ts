@@ -24,16 +24,20 @@ export class OutputFile {
    * /dev/stdout.
    */
   readonly #temporary: string | undefined
+  readonly #mode: number
 
   /** @throws UsageError if the file cannot be written */
   constructor(path: string, mode = 0o666) {
+    this.#mode = mode
     try {
       const target = existing(path)
       if (target?.isFolder) throw new UsageError(`cannot write '${path}': it is a folder`)
       this.#path = target?.path ?? path
       this.#temporary =
         target === undefined || target.isFile ? `${this.#path}.${randomUUID()}.part` : undefined
-      closeSync(openSync(this.#temporary ?? this.#path, this.#temporary ? 'wx' : 'w', mode))
+      closeSync(this.#open())
+      // A command that is killed during its work leaves nothing behind.
+      this.discard()
     } catch (error) {
       if (error instanceof UsageError) throw error
       throw new UsageError(`cannot write '${path}': ${plainReason(error)}`)
@@ -47,7 +51,7 @@ export class OutputFile {
   write(content: Uint8Array | Iterable<Uint8Array>): void {
     try {
       const pieces = content instanceof Uint8Array ? [content] : content
-      const file = openSync(this.#temporary ?? this.#path, 'w')
+      const file = this.#open()
       try {
         for (const piece of pieces) writeFileSync(file, piece)
         if (this.#temporary !== undefined) fsyncSync(file)
@@ -58,6 +62,10 @@ export class OutputFile {
     } catch (error) {
       throw new UsageError(`cannot write '${this.#path}': ${plainReason(error)}`)
     }
+  }
+
+  #open(): number {
+    return openSync(this.#temporary ?? this.#path, this.#temporary ? 'wx' : 'w', this.#mode)
   }
 
   /** Deletes the file if it was begun and not finished. */

@@ -1,4 +1,5 @@
-import { readdirSync, readFileSync, writeFileSync } from 'node:fs'
+import { once } from 'node:events'
+import { readdirSync, readFileSync, watch, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, expect, test } from 'vitest'
 import { quorate, quorateJson, start, temporaryFolder } from '../testing/command.ts'
@@ -186,9 +187,11 @@ describe('quorate check', () => {
   test('Ctrl-C ends it with what is known so far', async () => {
     // A world without end. Its trace file shows that the search has begun.
     const folder = temporaryFolder()
+    const watcher = watch(folder)
     const endless = ['check', 'paxos', '--world', 'two proposers', '--timeouts', 'any']
     const running = start([...endless, '--trace', join(folder, 'a.json')])
-    while (readdirSync(folder).length === 0) await new Promise((wake) => setTimeout(wake, 20))
+    await once(watcher, 'change')
+    watcher.close()
     await new Promise((wake) => setTimeout(wake, 400))
     running.process.kill('SIGINT')
     const { exitCode, stdout } = await running.result

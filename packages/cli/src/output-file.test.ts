@@ -1,0 +1,14 @@
+import { readdirSync, statSync } from 'node:fs'
+import { join } from 'node:path'
+import { expect, test } from 'vitest'
+import { OutputFile } from './output-file.ts'
+import { temporaryFolder } from './testing/command.ts'
+
+test('nothing is on disk until it is written, and then only the file, with its mode', () => {
+  const folder = temporaryFolder()
+  const file = new OutputFile(join(folder, 'result'), 0o600)
+  expect(readdirSync(folder)).toEqual([])
+  file.write(Uint8Array.of(1))
+  expect(readdirSync(folder)).toEqual(['result'])
+  expect(statSync(join(folder, 'result')).mode & 0o777).toBe(0o600)
+})
