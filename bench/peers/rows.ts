@@ -23,8 +23,8 @@ const twoProposers = ['paxos', '--world', 'two proposers']
 
 export const rows: readonly Row[] = [
   { name: 'nakamoto-300', what: 'Nakamoto, 300 nodes, 1,000 blocks', sides: chain(300, 1000) },
-  { name: 'nakamoto-1k', what: 'Nakamoto, 1,000 nodes, 300 blocks', sides: chain(1000, 300) },
-  { name: 'nakamoto-10k', what: 'Nakamoto, 10,000 nodes, 30 blocks', sides: chain(10_000, 30) },
+  { name: 'nakamoto-1k', what: 'Nakamoto, 1,000 nodes, 1,000 blocks', sides: chain(1000, 1000) },
+  { name: 'nakamoto-10k', what: 'Nakamoto, 10,000 nodes, 100 blocks', sides: chain(10_000, 100) },
   {
     name: 'simulated-raft',
     what: 'simulated Raft, 5 nodes, everything on',
