@@ -39,7 +39,9 @@ export function shared<const F extends Fields>(name: string, fields: F): SharedT
 
   type Value = SharedValue<F>
   const inside = (value: object): Shared => {
-    if (value.constructor !== Shared) throw new TypeError(`this value was not made by ${name}(...)`)
+    // The first test is quicker, but a field may have that name.
+    if (value.constructor !== Shared && !(value instanceof Shared))
+      throw new TypeError(`this value was not made by ${name}(...)`)
     return value as Shared
   }
   const fieldsOf = (value: Value): FieldObject => value as unknown as FieldObject
