@@ -2,7 +2,7 @@ import { DecodeError } from '../../model/schema/decode-error.ts'
 import type { Reader } from '../../model/schema/reader.ts'
 import type { Writer } from '../../model/schema/writer.ts'
 import type { KeyValue } from './messages.ts'
-import { byteString } from './protobuf.ts'
+import { byteString, compareBytes } from './protobuf.ts'
 
 /** The serial number of no change. */
 export const noChange = -1
@@ -46,6 +46,11 @@ export class Change implements KeyValue {
     this.valueEnd = reader.position
     this.lease = readLease(reader)
     this.before = before
+  }
+
+  /** As `compareBytes`, without decoding the value. */
+  compareValue(other: string): number {
+    return compareBytes(this.bytes, this.valueStart, this.valueEnd, other)
   }
 
   /** Decoded only when it is asked for, which most callers never do. */

@@ -1,26 +1,35 @@
+import type { Change } from './change.ts'
 import type { Cost } from './cost.ts'
 import type { History } from './history.ts'
-import { type Compare, comparisons, comparisonTargets, type KeyValue } from './messages.ts'
+import { type Compare, comparisons, comparisonTargets } from './messages.ts'
 import { currentIn } from './reading.ts'
 
 /** Whether a comparison of a transaction is true of every key in its range. */
 export function holds(history: History, comparison: Compare, cost: Cost): boolean {
   const found = currentIn(history, comparison, cost)
-  if (found.length > 0) return found.every((pair) => compares(comparison, pair))
+  if (found.length > 0)
+    return found.every((change) => {
+      cost.compare(comparison.value)
+      return compares(comparison, change)
+    })
   return comparison.target !== comparisonTargets.value && compares(comparison, absent)
 }
 
+type Compared = Pick<
+  Change,
+  'createRevision' | 'modRevision' | 'version' | 'lease' | 'compareValue'
+>
+
 /** What a key that does not exist is compared as. */
-const absent: KeyValue = {
-  key: '',
+const absent: Compared = {
   createRevision: 0,
   modRevision: 0,
   version: 0,
-  value: '',
+  compareValue: (other) => -other.length,
   lease: 0n,
 }
 
-function compares(comparison: Compare, found: KeyValue): boolean {
+function compares(comparison: Compare, found: Compared): boolean {
   const [left, right] = comparedOf(comparison, found)
   switch (comparison.result) {
     case comparisons.equal:
@@ -36,9 +45,9 @@ function compares(comparison: Compare, found: KeyValue): boolean {
   }
 }
 
-type Comparable = number | bigint | string
+type Comparable = number | bigint
 
-function comparedOf(wanted: Compare, found: KeyValue): readonly [Comparable, Comparable] {
+function comparedOf(wanted: Compare, found: Compared): readonly [Comparable, Comparable] {
   switch (wanted.target) {
     case comparisonTargets.version:
       return [found.version, wanted.version]
@@ -47,7 +56,7 @@ function comparedOf(wanted: Compare, found: KeyValue): readonly [Comparable, Com
     case comparisonTargets.mod:
       return [found.modRevision, wanted.modRevision]
     case comparisonTargets.value:
-      return [found.value, wanted.value]
+      return [found.compareValue(wanted.value), 0]
     default:
       return [found.lease, wanted.lease]
   }

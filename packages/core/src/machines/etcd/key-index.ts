@@ -1,4 +1,4 @@
-import { byteString } from './protobuf.ts'
+import { byteString, compareBytes } from './protobuf.ts'
 
 /** A page is split in two once it has more keys or bytes than this. */
 const mostKeys = 128
@@ -132,15 +132,7 @@ class Page {
 
   /** Negative if the key at this place comes before `key`, and 0 if they are equal. */
   compare(place: number, key: string): number {
-    const { bytes } = this
-    const start = this.startOf(place)
-    const length = (this.ends[place] as number) - start
-    const shared = Math.min(length, key.length)
-    for (let i = 0; i < shared; i += 1) {
-      const difference = (bytes[start + i] as number) - key.charCodeAt(i)
-      if (difference !== 0) return difference
-    }
-    return length - key.length
+    return compareBytes(this.bytes, this.startOf(place), this.ends[place] as number, key)
   }
 
   firstAtLeast(key: string): number {

@@ -271,6 +271,16 @@ export function byteString(from: Uint8Array, start = 0, end = from.length): stri
   return parts.join('')
 }
 
+/** Negative if these bytes come before those of such a string, and 0 if they are equal. */
+export function compareBytes(bytes: Uint8Array, start: number, end: number, text: string): number {
+  const shared = Math.min(end - start, text.length)
+  for (let i = 0; i < shared; i += 1) {
+    const difference = (bytes[start + i] as number) - text.charCodeAt(i)
+    if (difference !== 0) return difference
+  }
+  return end - start - text.length
+}
+
 /** The bytes of such a string. */
 export function bytesOf(text: string): Uint8Array {
   const result = new Uint8Array(text.length)

@@ -78,7 +78,7 @@ function find(
 }
 
 /** What it costs to pass over one change, as a share of looking up a key. */
-const passingShare = 1 / 16
+const passingShare = 1 / 4
 
 function versionAt(
   history: History,

@@ -5,6 +5,7 @@ import { calls, encodeCall } from './calls.ts'
 import { mostKeysARequest } from './cost.ts'
 import { LeaseClock } from './lease-clock.ts'
 import {
+  comparisonTargets,
   deleteRequest,
   keyValue,
   leaseExpiry,
@@ -45,6 +46,27 @@ test('a transaction cannot blow up its answer by reading its own put again and a
   expect(byteString(run(new EtcdStore(), calls.transaction, transaction, { success }))).toContain(
     'more than 32 MiB',
   )
+})
+
+test('long values that are compared, and old versions that are passed, count as work', () => {
+  const store = new EtcdStore()
+  const value = 'x'.repeat(20_000)
+  for (let key = 0; key < 100; key += 1) store.write(`long ${key}`, value)
+  for (let version = 0; version < 5_000; version += 1)
+    run(store, calls.put, putRequest, { key: 'hot' })
+  const comparison = { key: 'l', rangeEnd: 'm', target: comparisonTargets.value, value }
+  const oldRead = { requestRange: { key: 'hot', revision: 2 } }
+  const refused = (times: number) =>
+    [{ compare: Array(times).fill(comparison) }, { success: Array(times).fill(oldRead) }].map(
+      (request) =>
+        byteString(run(store, calls.transaction, transaction, request)).includes(
+          'more than 100000 keys',
+        ),
+    )
+  expect([refused(1), refused(100)]).toEqual([
+    [false, false],
+    [true, true],
+  ])
 })
 
 test('a lease that is over is not renewed, and only the latest clock can end it', () => {

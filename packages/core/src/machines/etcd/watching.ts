@@ -29,7 +29,7 @@ export function nextEvents(history: History, cursor: WatchCursor): Event[] | 'co
   for (const change of history.from(cursor.next)) {
     if (bytes > stepBytes && change.modRevision >= cursor.next) return events
     cursor.next = change.modRevision + 1
-    bytes += changeBytes
+    bytes += changeBytes + change.key.length
     const type = change.version > 0 ? eventTypes.put : eventTypes.delete
     if (!isWithin(change.key, cursor.range) || cursor.filters?.includes(type)) continue
     const event = {
