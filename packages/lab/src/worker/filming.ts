@@ -7,9 +7,9 @@ import type { FilmNews } from './messages.ts'
 const eventsPerSlice = 500
 const surveyedPerSlice = 5_000
 /** The page draws its scrubber anew for each batch. */
-const windowsPerBatch = 16
-/** A jump unpacks one window, and takes a third longer with one of the usual size. */
-const eventsInShortWindow = 500
+const windowsPerBatch = 32
+/** A jump unpacks one window, so a short one makes it quicker. */
+const eventsInShortWindow = 250
 
 /**
  * The work on one run, in slices and in the order of need: the window that the page waits for, then the
