@@ -14,6 +14,9 @@ const leftOut: { readonly [file: string]: readonly string[] } = {
   'simulator/faults/chaos.ts': ['drawChaos'],
   'protocols/raft/raft.variety.ts': ['raftVariety'],
   'simulator/network/peer-graph.ts': ['peerGraph'],
+  'simulator/standing-in/standing-in.ts': ['standingInOf'],
+  'simulator/network/rounded-exp.ts': ['roundedExp'],
+  'simulator/network/peer-links.ts': ['PeerLinks'],
   'experiments/chain-figures.ts': ['ChainFigures', 'longestChainOf'],
   'film/filmed-chain.ts': ['ChainCamera'],
   // Runs that list their steps, as shrunk runs do.

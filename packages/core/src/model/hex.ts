@@ -1,12 +1,19 @@
-/** The two hexadecimal digits of every byte. */
-const pairs: readonly string[] = Array.from({ length: 256 }, (_, byte) =>
-  byte.toString(16).padStart(2, '0'),
-)
+const digitCodes = Array.from('0123456789abcdef', (digit) => digit.charCodeAt(0))
+const bytesPerPiece = 1024
 
 /** The bytes as lower-case hexadecimal digits, two a byte. */
 export function toHex(bytes: Uint8Array): string {
   let text = ''
-  for (let i = 0; i < bytes.length; i += 1) text += pairs[bytes[i] as number]
+  // In large pieces: V8 keeps a text that grew by `+=` as a chain of its parts, which is slow to read.
+  for (let start = 0; start < bytes.length; start += bytesPerPiece) {
+    const codes = new Array<number>(2 * Math.min(bytesPerPiece, bytes.length - start))
+    for (let i = 0; i < codes.length; i += 2) {
+      const byte = bytes[start + (i >> 1)] as number
+      codes[i] = digitCodes[byte >> 4] as number
+      codes[i + 1] = digitCodes[byte & 15] as number
+    }
+    text += String.fromCharCode.apply(undefined, codes)
+  }
   return text
 }
 

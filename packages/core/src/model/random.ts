@@ -166,11 +166,14 @@ export class Random {
   #standardExponential(): number {
     const word = this.nextUint32()
     const layer = word & (layers - 1)
-    const x = ((word >>> 8) + 0.5) * ((edges[layer] as number) / twoTo24)
-    return x < (edges[layer + 1] as number) ? x : this.#nearTheCurve(layer, x)
+    const x = pointOf(word)
+    // Without the `+`, V8 allocates `x` on the heap, to give both branches one form.
+    return x < (edges[layer + 1] as number) ? x : +this.#nearTheCurve(word)
   }
 
-  #nearTheCurve(layer: number, x: number): number {
+  #nearTheCurve(word: number): number {
+    const layer = word & (layers - 1)
+    const x = pointOf(word)
     // The distribution has no memory: past the beginning of the tail it begins anew.
     if (layer === 0) return (edges[1] as number) + this.#standardExponential()
     const low = heights[layer] as number
@@ -212,6 +215,25 @@ export class Random {
       this.#nameLow ^= scramble(this.#nameHigh + Math.imul(salt, round + 2))
     }
   }
+}
+
+/** As `Random.next`, for a stream whose `state()` is kept in a row of numbers, from `at` on. */
+export function nextInRow(words: Int32Array, at: number): number {
+  const word0 = words[at] as number
+  const word1 = words[at + 1] as number
+  const word2 = (words[at + 2] as number) ^ word0
+  const word3 = (words[at + 3] as number) ^ word1
+  words[at] = word0 ^ word3
+  words[at + 1] = word1 ^ word2
+  words[at + 2] = word2 ^ (word1 << 9)
+  words[at + 3] = (word3 << 11) | (word3 >>> 21)
+  const times5 = Math.imul(word1, 5)
+  return (Math.imul((times5 << 7) | (times5 >>> 25), 9) >>> 0) / twoTo32
+}
+
+/** The low bits of a word choose a layer of the ziggurat, and the others a point in it. */
+function pointOf(word: number): number {
+  return ((word >>> 8) + 0.5) * ((edges[word & (layers - 1)] as number) / twoTo24)
 }
 
 /** The finaliser of MurmurHash3: every bit of the input changes every bit of the output with probability one half. */

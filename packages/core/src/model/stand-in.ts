@@ -1,35 +1,37 @@
-import type { NodeId } from './identity.ts'
+import type { Micros, NodeId, Output } from './index.ts'
 
 /**
  * A shortcut for a host of many nodes. It handles a protocol's routine messages in the place of the
  * class, and writes to the node's fields only when somebody needs them.
  *
- * It must make the same calls to the node's host as the class would, in the same order. So a run is
- * the same with and without it, event for event, and no host has to use it. The class must not
- * override `durable`, which is called while the fields are out of date.
+ * It must ask the same of its host as the class would, in the same order. So a run is the same with and
+ * without it, event for event, and no host has to use it. The class must not override `durable`, which is
+ * not called for a stand-in's records.
  */
 export interface StandIn<N> {
-  standsInFor(id: NodeId): boolean
   /**
    * Begins to stand in for a node, if the message that it is about to get makes that worthwhile. The node's fields
    * are then out of date until `handBack`.
    */
   takeOver(node: N, message: unknown): boolean
   /**
-   * Handles a message to a node that it stands in for. It sends only by `sendOnLinks`.
-   * @param link from the receiver to the sender; negative if there is none
+   * Handles a message to a node that it stands in for, if that needs no call to the host.
+   * @param link from the receiver to the sender
+   * @returns false if it did nothing
    */
+  takesAsOldNews(to: NodeId, link: number, message: unknown): boolean
+  /** Handles any other message to such a node. */
   receive(to: NodeId, from: NodeId, link: number, message: unknown): Handling
-  /** Handles a timer of any node, without a record. @returns false if it did nothing */
-  timeout(id: NodeId, timer: string): boolean
-  /** Brings a node's fields up to date, if it stood in for the node, and stops doing so. */
-  handBack(id: NodeId): void
+  /** Handles a timer of such a node, without a record. @returns false if it did nothing */
+  timeout(id: NodeId, timer: number): boolean
+  /** Brings such a node's fields up to date, and stops standing in for it. @returns the records that it has persisted */
+  handBack(id: NodeId): readonly unknown[]
 }
 
 /** `recorded`: done, and a record was persisted. `not routine`: the class must handle it, after `handBack`. */
 export type Handling = 'done' | 'recorded' | 'not routine'
 
-/** What a stand-in gets beside the hosts of the single nodes. */
+/** The calls of `Host`, for any node that is stood in for. A timer is given by its place in the schema. */
 export interface StandInHost {
   /** The links from nodes to their peers. They have numbers, so that facts about them fit in a column. */
   readonly connections: {
@@ -41,4 +43,13 @@ export interface StandInHost {
   }
   /** The same as `sendEagerly` on the first `count` of a node's `links`. */
   sendOnLinks(from: NodeId, links: Int32Array, count: number, message: unknown): void
+  now(id: NodeId): Micros
+  random(id: NodeId): number
+  setTimer(id: NodeId, timer: number, delay: Micros): void
+  cancelTimer(id: NodeId, timer: number): void
+  /** A record is on its way to the disk. No other may be persisted meanwhile. */
+  isSyncing(id: NodeId): boolean
+  persist(id: NodeId, record: unknown): void
+  output(id: NodeId, output: Output): void
+  mine(id: NodeId, nBits: number): void
 }

@@ -65,7 +65,7 @@ export class Disk {
   durablePosition: LogPosition = 0
 
   readonly #model: DiskModel
-  readonly #random: Random
+  readonly random: Random
   /** The records from `#firstPosition` on: what came before is folded into `#checkpoint`. */
   #records: unknown[] = []
   #firstPosition: LogPosition = 0
@@ -78,12 +78,16 @@ export class Disk {
 
   constructor(model: DiskModel, random: Random) {
     this.#model = model
-    this.#random = random
+    this.random = random
   }
 
   /** How many records were appended, durable or not. */
   get position(): LogPosition {
     return this.#firstPosition + this.#records.length
+  }
+
+  get isSynced(): boolean {
+    return this.position === this.durablePosition
   }
 
   get syncing(): boolean {
@@ -97,16 +101,24 @@ export class Disk {
     return this.position
   }
 
+  /** Adds records whose syncs have ended, to a disk that is synced and does not lie. */
+  appendSynced(records: readonly unknown[]): void {
+    if (records.length === 0) return
+    for (const record of records) this.#records.push(record)
+    this.durablePosition = this.position
+    this.#stablePosition = this.position
+  }
+
   /**
    * Begins a sync of all that was appended. Returns when it is going to end, or undefined if one is
    * in flight already or nothing is left to sync.
    */
   startSync(nowMicros: Micros): Micros | undefined {
-    if (this.#syncingTo >= 0 || this.position === this.durablePosition) return undefined
+    if (this.#syncingTo >= 0 || this.isSynced) return undefined
     this.#syncingTo = this.position
-    const duration = this.#syncMicros(this.#unsyncedBytes)
+    const duration = syncMicrosOf(this.#model, this.#unsyncedBytes, this.random.next())
     this.#unsyncedBytes = 0
-    return nowMicros + duration
+    return nowMicros + Math.round(duration * this.slowness)
   }
 
   /** Ends the sync in flight. Returns the position up to which records are durable now. */
@@ -124,8 +136,8 @@ export class Disk {
    */
   crash(): void {
     const atRisk = this.position - this.#stablePosition
-    const kept = atRisk === 0 ? 0 : this.#random.below(atRisk + 1)
-    const torn = kept < atRisk && this.#random.bernoulli(this.#model.tornProbability)
+    const kept = atRisk === 0 ? 0 : this.random.below(atRisk + 1)
+    const torn = kept < atRisk && this.random.bernoulli(this.#model.tornProbability)
     this.#records.length = this.#stablePosition + kept - this.#firstPosition
     this.#stablePosition = this.position
     this.durablePosition = this.position
@@ -214,11 +226,10 @@ export class Disk {
     this.condition = 'corrupt'
     return true
   }
+}
 
-  #syncMicros(bytes: number): Micros {
-    const { syncMicros, syncJitter, bytesPerSecond } = this.#model
-    const jitter = 1 + syncJitter * this.#random.uniform(-1, 1)
-    const transfer = (bytes * 1_000_000) / bytesPerSecond
-    return Math.round((syncMicros * jitter + transfer) * this.slowness)
-  }
+/** How long a sync of so many bytes takes, not rounded. @param drawn a random number from 0 to 1 */
+export function syncMicrosOf(model: DiskModel, bytes: number, drawn: number): number {
+  const { syncMicros, syncJitter, bytesPerSecond } = model
+  return syncMicros * (1 + syncJitter * (2 * drawn - 1)) + (bytes * 1_000_000) / bytesPerSecond
 }

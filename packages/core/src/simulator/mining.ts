@@ -30,7 +30,10 @@ export class Mining {
 
   /** After every step: the search has no memory, so drawing again is as good as going on. */
   settle(nowMicros: Micros): void {
-    if (!this.#stale) return
+    if (this.#stale) this.#drawAgain(nowMicros)
+  }
+
+  #drawAgain(nowMicros: Micros): void {
     this.#stale = false
     if (this.#nextBlock !== undefined) this.#wheel.cancel(this.#nextBlock)
     this.#nextBlock = undefined

@@ -10,6 +10,13 @@ import type { World } from './world.ts'
 /** The longest delay of a timer, 142 years: a longer one counts as this, and never goes off. */
 const longestDelayMicros = 2 ** 52
 
+/** When a timer goes off. Its delay is measured by the clock, if one is given. */
+export function deadlineAfter(nowMicros: Micros, delay: Micros, clock?: Clock): Micros {
+  const localDelay = Math.min(Math.max(0, Math.round(delay)), longestDelayMicros)
+  const deadline = nowMicros + (clock ? clock.globalDelay(localDelay) : localDelay)
+  return Math.min(deadline, Number.MAX_SAFE_INTEGER)
+}
+
 /**
  * What a simulated node has besides messages and a disk: what it knows of the others, a clock, timers,
  * random numbers, and signatures, hashes and proof of work, which cost it time.
@@ -19,9 +26,9 @@ export abstract class NodeServices {
   readonly accomplices: readonly NodeId[]
   readonly nodes: readonly NodeId[]
   readonly arena: Map<string, unknown>
-  readonly clock: Clock
+  protected readonly ownClock: Clock
   readonly occupation: Occupation
-  readonly #random: Random
+  protected readonly stream: Random
   readonly timers: NodeTimers
   protected readonly world: World
 
@@ -34,10 +41,15 @@ export abstract class NodeServices {
     this.accomplices = parts.accomplices
     this.nodes = parts.nodes
     this.arena = parts.arena
-    this.clock = parts.clock
-    this.#random = parts.random
+    this.ownClock = parts.clock
+    this.stream = parts.random
     this.timers = new NodeTimers(world, self, parts.place, parts.nodeClass.schema.timers)
     this.occupation = new Occupation(world, parts.place)
+  }
+
+  get clock(): Clock {
+    this.world.standingIn?.show(this.self)
+    return this.ownClock
   }
 
   get peers(): readonly NodeId[] {
@@ -46,13 +58,11 @@ export abstract class NodeServices {
   }
 
   now(): Micros {
-    return this.clock.localNow(this.world.nowMicros)
+    return this.ownClock.localNow(this.world.nowMicros)
   }
 
   setTimer(timer: string, delay: Micros): void {
-    const localDelay = Math.min(Math.max(0, Math.round(delay)), longestDelayMicros)
-    const deadline = this.world.nowMicros + this.clock.globalDelay(localDelay)
-    this.timers.set(timer, Math.min(deadline, Number.MAX_SAFE_INTEGER))
+    this.timers.set(timer, deadlineAfter(this.world.nowMicros, delay, this.ownClock))
   }
 
   cancelTimer(timer: string): void {
@@ -61,7 +71,7 @@ export abstract class NodeServices {
 
   random(): number {
     const { journal, options, nowMicros } = this.world
-    const value = options.schedule?.draw(this.self, nowMicros) ?? this.#random.next()
+    const value = options.schedule?.draw(this.self, nowMicros) ?? this.stream.next()
     journal?.drawings.push({ node: this.self, timeMicros: nowMicros, value })
     return value
   }

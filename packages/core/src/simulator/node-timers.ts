@@ -7,7 +7,8 @@ import type { World } from './world.ts'
 export class NodeTimers {
   readonly #wheel: TimingWheel
   readonly #names: readonly string[]
-  readonly #timers: readonly Timer[]
+  /** Its first timer in the wheel. The others follow, in the order of their names. */
+  readonly first: Timer
   /** The numbers of those that went off while the node was paused, in order; it may still cancel or move them. */
   #firedWhilePaused: Set<number> | undefined = undefined
   /**
@@ -24,7 +25,7 @@ export class NodeTimers {
   ) {
     this.#wheel = wheel
     this.#names = names
-    this.#timers = names.map((_, timer) => wheel.addTimer(queuedKind.timeout, place, timer))
+    this.first = names.map((_, timer) => wheel.addTimer(queuedKind.timeout, place, timer))[0] ?? 0
     const { schedule } = options
     this.#listed = schedule && names.map((name) => [...schedule.timeoutsOf(node, name)])
   }
@@ -32,7 +33,7 @@ export class NodeTimers {
   set(name: string, deadlineMicros: Micros): void {
     const timer = this.#numberOf(name)
     this.#firedWhilePaused?.delete(timer)
-    const slot = this.#timers[timer] as Timer
+    const slot = this.first + timer
     if (!this.#listed) this.#wheel.setTimer(slot, deadlineMicros)
     else this.#setListed(slot, this.#listed[timer] ?? [], deadlineMicros)
   }
@@ -45,7 +46,7 @@ export class NodeTimers {
 
   /** When a timer goes off; undefined while it is not set. */
   dueMicros(name: string): Micros | undefined {
-    return this.#wheel.deadlineOf(this.#timers[this.#numberOf(name)] as Timer)
+    return this.#wheel.deadlineOf(this.first + this.#numberOf(name))
   }
 
   /** A timer goes off. Where the run follows a schedule, that entry is used up. */
@@ -59,7 +60,7 @@ export class NodeTimers {
   cancel(name: string): void {
     const timer = this.#numberOf(name)
     this.#firedWhilePaused?.delete(timer)
-    this.#wheel.cancelTimer(this.#timers[timer] as Timer)
+    this.#wheel.cancelTimer(this.first + timer)
   }
 
   /** The node died, and its timers with it. */

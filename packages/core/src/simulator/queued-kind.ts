@@ -1,6 +1,6 @@
 /** The kinds of events in a world's queue. */
 export const queuedKind = {
-  /** A parcel from the node `a`. `b` is the link back to that node, where the sender knew it. */
+  /** A parcel from the node `a`. */
   deliver: 0,
   /** A node that was busy may have time now for the first arrival that waits. */
   turn: 1,

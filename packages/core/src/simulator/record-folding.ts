@@ -1,11 +1,13 @@
 import type { AnyNode, AnyNodeClass, Host, LogPosition, ParameterValues } from '../model/index.ts'
 import type { Disk } from './disk.ts'
+import type { WorldOptions } from './world-options.ts'
 
 /**
- * After this many records a disk replaces them by the state that they lead to, since a long run has
- * millions.
+ * After this many records a disk replaces them by the state that they lead to, since a long run has millions.
+ * Soon, so that they are still in the processor's cache, and young for the garbage collector. But the nodes of a
+ * chain share their records, and the state takes more memory than these.
  */
-const recordsPerCheckpoint = 16_384
+const recordsPerCheckpoint = { chain: 16_384, other: 256 }
 
 /**
  * Makes a node from what its disk has, and keeps the list of records short. That saves memory and
@@ -18,18 +20,21 @@ export class RecordFolding {
   readonly #host: Host<unknown, unknown, string>
   readonly #parameters: ParameterValues
   readonly #disk: Disk
-  #dueAt: LogPosition = recordsPerCheckpoint
+  readonly #recordsApart: number
+  /** The checkpoint, as long as no other disk has it too. */
+  #own: AnyNode | undefined = undefined
 
   constructor(
     nodeClass: AnyNodeClass,
     host: Host<unknown, unknown, string>,
-    parameters: ParameterValues,
+    { parameters, protocol }: WorldOptions,
     disk: Disk,
   ) {
     this.#class = nodeClass
     this.#host = host
     this.#parameters = parameters
     this.#disk = disk
+    this.#recordsApart = recordsPerCheckpoint[protocol.shape === 'chain' ? 'chain' : 'other']
   }
 
   /** A new node with what the disk's checkpoint and these records, which follow it, lead to. */
@@ -52,10 +57,21 @@ export class RecordFolding {
 
   /** The records up to `position` are durable: folds them, if they are many. */
   synced(position: LogPosition): void {
-    if (position < this.#dueAt) return
-    this.#dueAt = position + recordsPerCheckpoint
     const disk = this.#disk
-    const records = disk.recover().slice(0, position - disk.checkpointPosition)
-    disk.checkpoint(this.revived(records), position)
+    if (position - disk.checkpointPosition >= this.#recordsApart && !disk.lying)
+      this.#fold(position)
+  }
+
+  /** Another disk is about to get the checkpoint, which must then stay as it is. */
+  share(): void {
+    this.#own = undefined
+  }
+
+  #fold(position: LogPosition): void {
+    const disk = this.#disk
+    const node = this.#own && this.#own === disk.checkpointState ? this.#own : this.revived([])
+    for (let at = disk.checkpointPosition; at < position; at++) node.apply(disk.recordAt(at))
+    disk.checkpoint(node, position)
+    this.#own = node
   }
 }

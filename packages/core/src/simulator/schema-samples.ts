@@ -7,7 +7,7 @@ const messagesApart = 1_000
 /** How many nodes' states are checked when the run is over. */
 const nodesLookedAt = 8
 /** After this many bytes no further state is checked: long runs of chains would take seconds. */
-const stateBytesLookedAt = 1_000_000
+const stateBytesLookedAt = 200_000
 
 /**
  * Checks some messages and states for parts that their schema does not declare. The simulator would

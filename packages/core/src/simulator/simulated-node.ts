@@ -8,7 +8,6 @@ import type {
   Outcome,
   Output,
   RequestId,
-  StandIn,
   StateMachine,
   Type,
 } from '../model/index.ts'
@@ -22,6 +21,7 @@ import type { Parcel } from './parcels.ts'
 import { queuedKind } from './queued-kind.ts'
 import { RecordFolding } from './record-folding.ts'
 import type { SimulatedNodeParts } from './simulated-node-parts.ts'
+import type { HostParts } from './standing-in/host-rows.ts'
 import { eventCode } from './trace.ts'
 import { handOver, type Request } from './transmission.ts'
 import type { World } from './world.ts'
@@ -32,11 +32,9 @@ import type { World } from './world.ts'
  */
 export class SimulatedNode extends NodeServices implements AttackerHost<unknown, unknown, string> {
   readonly place: number
-  readonly disk: Disk
+  readonly #disk: Disk
   application: StateMachine
   #node: AnyNode | undefined = undefined
-  /** Undefined where the class handles every message, as it does for every liar. */
-  readonly #standIn: StandIn<AnyNode> | undefined
   paused = false
   #class: AnyNodeClass
   #observers: Observers
@@ -44,8 +42,8 @@ export class SimulatedNode extends NodeServices implements AttackerHost<unknown,
   #life = 0
   /** Whether a sync ended while the node was paused: there is one at a time. */
   #syncedWhilePaused = false
-  #persisted: LogPosition = 0
-  #durable: LogPosition = 0
+  /** Later records may have survived the last crash. The observers hear of those at the next start. */
+  #durableAtCrash: LogPosition = 0
   readonly #outbox = new Outbox()
   #folding: RecordFolding
 
@@ -54,10 +52,9 @@ export class SimulatedNode extends NodeServices implements AttackerHost<unknown,
     this.place = parts.place
     this.#class = parts.nodeClass
     this.#observers = parts.observers
-    this.disk = parts.disk
-    this.#folding = new RecordFolding(parts.nodeClass, this, world.options.parameters, parts.disk)
+    this.#disk = parts.disk
+    this.#folding = new RecordFolding(parts.nodeClass, this, world.options, parts.disk)
     this.application = world.options.machine()
-    this.#standIn = world.options.byzantine.has(self) ? undefined : world.standingIn?.standIn
   }
 
   /** The running protocol; undefined while the node is down. */
@@ -66,20 +63,25 @@ export class SimulatedNode extends NodeServices implements AttackerHost<unknown,
     return this.#node
   }
 
+  get disk(): Disk {
+    this.world.standingIn?.show(this.self)
+    return this.#disk
+  }
+
   /** The class is about to take a step. */
   #beginStep(): void {
-    this.#standIn?.handBack(this.self)
+    this.world.standingIn?.handBack(this.place)
     this.occupation.beginStep()
   }
 
   // What the protocol asks for.
 
   send(to: NodeId, message: unknown): void {
-    if (this.#persisted === this.#durable) return this.sendEagerly(to, message)
+    if (this.#disk.isSynced) return this.sendEagerly(to, message)
     const { transmission, trace, nowMicros: sentMicros } = this.world
     const held = transmission.handOver(message)
     const { current: event } = trace
-    const position = this.#persisted
+    const position = this.#disk.position
     this.#outbox.hold({ kind: 'message', position, event, sentMicros, to, message: held })
   }
 
@@ -97,8 +99,7 @@ export class SimulatedNode extends NodeServices implements AttackerHost<unknown,
     const kept = handOver(this.world.options.passing, type, record)
     this.#folding.shadow?.apply(kept)
     this.#observers.recorded(this.self, kept)
-    this.#persisted = this.disk.append(kept, type.size(kept))
-    return this.#persisted
+    return this.#disk.append(kept, type.size(kept))
   }
 
   output(event: Output): void {
@@ -108,8 +109,9 @@ export class SimulatedNode extends NodeServices implements AttackerHost<unknown,
 
   reply(request: RequestId, outcome: Outcome): void {
     const { current: event } = this.world.trace
-    if (this.#persisted === this.#durable) this.#reply(request, outcome, event)
-    else this.#outbox.hold({ kind: 'reply', position: this.#persisted, event, request, outcome })
+    if (this.#disk.isSynced) this.#reply(request, outcome, event)
+    else
+      this.#outbox.hold({ kind: 'reply', position: this.#disk.position, event, request, outcome })
   }
 
   replyEagerly(request: RequestId, outcome: Outcome): void {
@@ -155,17 +157,20 @@ export class SimulatedNode extends NodeServices implements AttackerHost<unknown,
     if (!this.paused) this.occupation.setTurn(this.#life)
   }
 
-  /** Returns whether the stand-in takes the node over, for a message that has come. It must overtake nothing. */
-  offerToStandIn(message: unknown): boolean {
+  /** What a stand-in needs to take the node over. Undefined while the node cannot take a message at once. */
+  partsIfFree(): (HostParts & { readonly node: AnyNode }) | undefined {
     const node = this.occupation.free && !this.paused ? this.#node : undefined
-    return node !== undefined && (this.#standIn?.takeOver(node, message) ?? false)
+    const { ownClock: clock, stream: random, timers } = this
+    return (
+      node && { node, clock, random, disk: this.#disk, firstTimer: timers.first, life: this.#life }
+    )
   }
 
   /** Does what the stand-in has left of a step. */
   afterStandIn(handling: 'recorded' | 'not routine', from: NodeId, message: unknown): void {
     this.occupation.beginStep()
     if (handling === 'recorded') return this.#stepped()
-    this.#standIn?.handBack(this.self)
+    this.world.standingIn?.handBack(this.place)
     this.#handle(this.#node as AnyNode, from, message)
   }
 
@@ -215,7 +220,7 @@ export class SimulatedNode extends NodeServices implements AttackerHost<unknown,
     if (options.schedule) this.timers.wentOff(timer, nowMicros)
     trace.add(eventCode.timeout, nowMicros, this.self, -1, timer, 0)
     const name = this.#class.schema.timers[timer] as string
-    if (this.#standIn?.timeout(this.self, name)) return
+    if (this.world.standingIn?.timeout(this.place, timer)) return
     this.#beginStep()
     try {
       node.timeout(name)
@@ -235,8 +240,9 @@ export class SimulatedNode extends NodeServices implements AttackerHost<unknown,
     }
     const { trace, nowMicros } = this.world
     this.occupation.beginStep()
-    const position = this.disk.completeSync()
-    this.#reached(position)
+    const before = this.#disk.durablePosition
+    const position = this.#disk.completeSync()
+    this.#observers.written(this.self, this.#disk, before, position)
     this.#folding.synced(position)
     trace.add(eventCode.durable, nowMicros, this.self, -1, -1, position | 0)
     this.#release(position)
@@ -246,12 +252,6 @@ export class SimulatedNode extends NodeServices implements AttackerHost<unknown,
       return this.#failed(error)
     }
     this.#stepped()
-  }
-
-  /** All records up to `position` are on the disk. */
-  #reached(position: LogPosition): void {
-    this.#observers.written(this.self, this.disk, this.#durable, position)
-    this.#durable = position
   }
 
   /** Lets what waited for these records leave. */
@@ -292,8 +292,8 @@ export class SimulatedNode extends NodeServices implements AttackerHost<unknown,
 
   /** A step has been taken: its records go to the disk, and the observers look at the node. */
   #stepped(): void {
-    if (this.#persisted !== this.#durable) {
-      const syncedAt = this.disk.startSync(this.occupation.departureMicros)
+    if (!this.#disk.isSynced) {
+      const syncedAt = this.#disk.startSync(this.occupation.departureMicros)
       if (syncedAt !== undefined) {
         this.world.wheel.schedule(syncedAt, queuedKind.sync, this.place, this.#life, 0, undefined)
       }
@@ -311,14 +311,14 @@ export class SimulatedNode extends NodeServices implements AttackerHost<unknown,
 
   /** Starts the node from what its disk has. A node whose disk is corrupt stays down: what it once promised cannot be known. */
   boot(code: number): void {
-    if (this.#node || this.disk.condition === 'corrupt') return
+    if (this.#node || this.#disk.condition === 'corrupt') return
     const { options, trace, nowMicros } = this.world
-    const records = this.disk.recover()
+    const records = this.#disk.recover()
     this.application = options.machine()
-    this.#reached(this.disk.durablePosition)
-    this.#persisted = this.#durable
+    this.#observers.written(this.self, this.#disk, this.#durableAtCrash, this.#disk.durablePosition)
+    this.#durableAtCrash = this.#disk.durablePosition
     this.occupation.beginStep()
-    trace.add(code, nowMicros, this.self, -1, -1, this.disk.position)
+    trace.add(code, nowMicros, this.self, -1, -1, this.#disk.position)
     try {
       const node = this.#folding.revived(records)
       if (options.verifyFold) this.#folding.shadow = this.#folding.revived(records)
@@ -334,8 +334,9 @@ export class SimulatedNode extends NodeServices implements AttackerHost<unknown,
     if (!this.#node) return
     const { trace, nowMicros, mining } = this.world
     trace.add(eventCode.crash, nowMicros, this.self, -1, -1, 0)
-    this.#standIn?.handBack(this.self)
-    this.disk.crash()
+    this.world.standingIn?.handBack(this.place)
+    this.#durableAtCrash = this.#disk.durablePosition
+    this.#disk.crash()
     this.#node = undefined
     this.#folding.shadow = undefined
     this.#life++
@@ -363,16 +364,16 @@ export class SimulatedNode extends NodeServices implements AttackerHost<unknown,
     const attacks = nodeClass !== this.#class
     if (attacks) this.crash()
     this.#observers = observers
-    if (!attacks) return
+    if (!attacks) return this.#folding.share()
     this.#class = nodeClass
-    this.#folding = new RecordFolding(nodeClass, this, this.world.options.parameters, this.disk)
+    this.#folding = new RecordFolding(nodeClass, this, this.world.options, this.#disk)
     if (wasUp) this.restart()
   }
 
   /** A second copy starts from what the disk of the first holds. */
   startFrom(disk: Disk): void {
-    this.disk.become(disk)
-    this.disk.crash()
+    this.#disk.become(disk)
+    this.#disk.crash()
     this.boot(eventCode.start)
   }
 
@@ -381,7 +382,7 @@ export class SimulatedNode extends NodeServices implements AttackerHost<unknown,
    * come first, then its disk, then messages.
    */
   pause(): void {
-    this.#standIn?.handBack(this.self)
+    this.world.standingIn?.handBack(this.place)
     if (this.#node) this.paused = true
   }
 

@@ -1,18 +1,16 @@
 import { EventHeap } from './event-heap.ts'
 import { comesBefore, notInHeap, ScheduledEvent } from './scheduled-event.ts'
 
-/** A timer. When it fires, its event has this `kind`, `node` and `a`. The other fields are the wheel's own. */
-export interface Timer {
-  readonly kind: number
-  readonly node: number
-  readonly a: number
-  deadline: number
-  /** The sequence number of its latest arming, or `disarmed`. */
-  arming: number
-  /** Its event in the heap, which comes up at the deadline or earlier. */
-  reminder: ScheduledEvent | undefined
-}
+/** The number of a timer. They count from 0, in the order of adding. */
+export type Timer = number
 
+// A timer's row: its deadline, the sequence number of its latest arming, and the time of its reminder.
+const deadlineAt = 0
+const armingAt = 1
+const remindedAt = 2
+const rowLength = 3
+
+const never = Number.POSITIVE_INFINITY
 const disarmed = -1
 /** The kinds of the wheel's own events: a reminder of one timer, and one of all timers that are due in a period. */
 const reminderKind = -1
@@ -45,10 +43,17 @@ const heapCost = 128
 export class TimingWheel {
   /** The time of the event popped last, or the limit of a `pop` that found none. */
   time = 0
-  #nextSequence = 0
+  nextSequence = 0
+  /** No event comes before this time. It may be too early, until `lookAhead`. */
+  idleUntil = Number.NEGATIVE_INFINITY
   readonly #heap = new EventHeap()
-  /** By the number of their period. */
-  readonly #sharedReminders = new Map<number, ScheduledEvent>()
+  /** Rows, not objects: the timers of a thousand nodes must fit into the processor's cache. */
+  #timers = new Float64Array(2 * rowLength)
+  /** By timer: what its event has, and its reminder while that is in the heap and its own. */
+  readonly #timerEvents: Pick<ScheduledEvent, 'kind' | 'node' | 'a'>[] = []
+  readonly #ownReminders: (ScheduledEvent | undefined)[] = []
+  /** The timers that share a reminder, by the number of their period. */
+  readonly #sharedReminders = new Map<number, Timer[]>()
   /** The last event of each slot. A slot is a ring: after its last event comes its first. */
   #slots = emptySlots(fewestSlots)
   #inSlots = 0
@@ -72,10 +77,23 @@ export class TimingWheel {
     payload: unknown,
   ): ScheduledEvent {
     if (!(time >= this.time && Number.isSafeInteger(time))) this.#refuse(time)
-    const event = new ScheduledEvent(time, this.#nextSequence++, kind, node, a, b, payload)
+    const event = new ScheduledEvent(time, this.nextSequence++, kind, node, a, b, payload)
+    if (time < this.idleUntil) this.idleUntil = time
     this.#put(event)
     if (this.#crowdedCost + this.#sparseCost > 64 * this.#slots.length) this.#adjust()
     return event
+  }
+
+  /** Adds an event that has its sequence number already. */
+  insert(event: ScheduledEvent): void {
+    if (event.timeMicros < this.idleUntil) this.idleUntil = event.timeMicros
+    this.#heap.add(event)
+  }
+
+  /** Moves `idleUntil` to the first event or reminder. */
+  lookAhead(): void {
+    const inSlots = this.#inSlots === 0 ? undefined : this.#slots[this.#firstSlot()]?.next
+    this.idleUntil = Math.min(this.#heap.firstMicros, inSlots?.timeMicros ?? never)
   }
 
   /** Takes an event out. False if it has happened already, or was cancelled. */
@@ -97,9 +115,19 @@ export class TimingWheel {
     return [...this.#eventsInSlots(), ...this.#heap.events].filter((event) => event.kind === kind)
   }
 
-  /** Makes a timer, disarmed. */
+  /** Makes a timer, disarmed. When it fires, its event has this `kind`, `node` and `a`. */
   addTimer(kind: number, node: number, a: number): Timer {
-    return { kind, node, a, deadline: Number.NaN, arming: disarmed, reminder: undefined }
+    const timer = this.#timerEvents.push({ kind, node, a }) - 1
+    const row = timer * rowLength
+    if (row === this.#timers.length) {
+      const timers = new Float64Array(8 * row)
+      timers.set(this.#timers)
+      this.#timers = timers
+    }
+    this.#timers[row + armingAt] = disarmed
+    this.#timers[row + remindedAt] = never
+    this.#ownReminders.push(undefined)
+    return timer
   }
 
   /**
@@ -109,22 +137,22 @@ export class TimingWheel {
    */
   setTimer(timer: Timer, deadline: number): void {
     if (!(deadline >= this.time && Number.isSafeInteger(deadline))) this.#refuse(deadline)
-    const { reminder } = timer
-    timer.deadline = deadline
-    timer.arming = this.#nextSequence++
-    if (reminder !== undefined && reminder.timeMicros <= deadline) return
-    if (reminder?.kind === reminderKind) this.#heap.delete(reminder)
-    this.#remind(timer, this.time)
+    const timers = this.#timers
+    const row = timer * rowLength
+    timers[row + deadlineAt] = deadline
+    timers[row + armingAt] = this.nextSequence++
+    if ((timers[row + remindedAt] as number) > deadline) this.#remind(timer, periodOf(this.time))
   }
 
   /** Disarms a timer; it need not be armed. */
   cancelTimer(timer: Timer): void {
-    timer.arming = disarmed
+    this.#timers[timer * rowLength + armingAt] = disarmed
   }
 
   /** When a timer is going to fire, or undefined while it is not armed. */
   deadlineOf(timer: Timer): number | undefined {
-    return timer.arming === disarmed ? undefined : timer.deadline
+    const row = timer * rowLength
+    return this.#timers[row + armingAt] === disarmed ? undefined : this.#timers[row + deadlineAt]
   }
 
   /**
@@ -133,15 +161,10 @@ export class TimingWheel {
    */
   pop(limit: number = Number.POSITIVE_INFINITY): ScheduledEvent | undefined {
     if (this.#inSlots === 0) return this.#popHeap(limit, undefined)
-    const slots = this.#slots
-    const mask = slots.length - 1
-    const start = this.#slotOf(this.time)
-    let slot = start
-    while (slots[slot] === undefined) slot = (slot + 1) & mask
-    const last = slots[slot] as ScheduledEvent
+    const slot = this.#firstSlot()
+    const last = this.#slots[slot] as ScheduledEvent
     const first = last.next as ScheduledEvent
     const { timeMicros } = first
-    this.#sparseCost += (slot - start) & mask
     if (timeMicros > limit) return this.#popHeap(limit, undefined)
     const earlier = timeMicros < this.#heap.firstMicros ? undefined : this.#popHeap(limit, first)
     if (earlier !== undefined) return earlier
@@ -166,54 +189,64 @@ export class TimingWheel {
     return undefined
   }
 
-  #remind(timer: Timer, now: number): void {
-    const period = Math.floor(timer.deadline / periodMicros)
-    if (period * periodMicros > now) {
-      timer.reminder = this.#sharedReminders.get(period) ?? this.#addSharedReminder(period)
-      ;(timer.reminder.payload as Timer[]).push(timer)
+  #firstSlot(): number {
+    const slots = this.#slots
+    const mask = slots.length - 1
+    const start = this.#slotOf(this.time)
+    let slot = start
+    while (slots[slot] === undefined) slot = (slot + 1) & mask
+    this.#sparseCost += (slot - start) & mask
+    return slot
+  }
+
+  /** Gives a timer a new reminder, which comes up at its deadline or earlier. */
+  #remind(timer: Timer, periodNow: number): void {
+    const timers = this.#timers
+    const row = timer * rowLength
+    const own = this.#ownReminders[timer]
+    if (own !== undefined) {
+      this.cancel(own)
+      this.#ownReminders[timer] = undefined
+    }
+    const deadline = timers[row + deadlineAt] as number
+    const arming = timers[row + armingAt] as number
+    const period = periodOf(deadline)
+    if (arming === disarmed) timers[row + remindedAt] = never
+    else if (period > periodNow) {
+      timers[row + remindedAt] = period * periodMicros
+      ;(this.#sharedReminders.get(period) ?? this.#addSharedReminder(period)).push(timer)
     } else {
-      timer.reminder = new ScheduledEvent(
-        timer.deadline,
-        timer.arming,
-        reminderKind,
-        0,
-        0,
-        0,
-        timer,
-      )
-      this.#heap.add(timer.reminder)
+      const reminder = new ScheduledEvent(deadline, arming, reminderKind, 0, timer, 0, undefined)
+      timers[row + remindedAt] = deadline
+      this.#ownReminders[timer] = reminder
+      this.insert(reminder)
     }
   }
 
   /** It comes before all other events of its time. */
-  #addSharedReminder(period: number): ScheduledEvent {
-    const reminder = new ScheduledEvent(period * periodMicros, -1, sharedReminderKind, 0, 0, 0, [])
-    this.#sharedReminders.set(period, reminder)
-    this.#heap.add(reminder)
-    return reminder
+  #addSharedReminder(period: number): Timer[] {
+    const timers: Timer[] = []
+    this.#sharedReminders.set(period, timers)
+    this.insert(new ScheduledEvent(period * periodMicros, -1, sharedReminderKind, 0, 0, 0, timers))
+    return timers
   }
 
   /** Returns the event of the timer that fires now, if one does. */
   #reminded(reminder: ScheduledEvent): ScheduledEvent | undefined {
-    const { timeMicros, sequence, payload } = reminder
+    const { timeMicros, sequence, a: timer } = reminder
+    const period = periodOf(timeMicros)
     if (reminder.kind === sharedReminderKind) {
-      this.#sharedReminders.delete(timeMicros / periodMicros)
-      for (const timer of payload as Timer[])
-        if (timer.reminder === reminder) this.#renew(timer, timeMicros)
+      this.#sharedReminders.delete(period)
+      for (const one of reminder.payload as Timer[])
+        if (this.#timers[one * rowLength + remindedAt] === timeMicros) this.#remind(one, period)
       return undefined
     }
-    const timer = payload as Timer
-    const fires = timer.arming === sequence
-    if (fires) timer.arming = disarmed
-    this.#renew(timer, timeMicros)
-    return fires
-      ? new ScheduledEvent(timeMicros, sequence, timer.kind, timer.node, timer.a, 0, undefined)
-      : undefined
-  }
-
-  #renew(timer: Timer, now: number): void {
-    if (timer.arming === disarmed) timer.reminder = undefined
-    else this.#remind(timer, now)
+    const fires = this.#timers[timer * rowLength + armingAt] === sequence
+    if (fires) this.cancelTimer(timer)
+    this.#remind(timer, period)
+    if (!fires) return undefined
+    const { kind, node, a } = this.#timerEvents[timer] as ScheduledEvent
+    return new ScheduledEvent(timeMicros, sequence, kind, node, a, 0, undefined)
   }
 
   #refuse(time: number): never {
@@ -298,6 +331,10 @@ export class TimingWheel {
     this.#crowdedCost = 0
     this.#sparseCost = 0
   }
+}
+
+function periodOf(micros: number): number {
+  return Math.floor(micros / periodMicros)
 }
 
 function linkAfter(before: ScheduledEvent, event: ScheduledEvent): void {

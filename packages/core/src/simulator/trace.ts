@@ -37,6 +37,7 @@ export interface TraceEvent {
 
 /** Bytes of one recorded event: time (8), node (4), peer (4), payload (4), detail (2), kind (1), unused (1). */
 export const traceEventBytes = 24
+const twoTo32 = 2 ** 32
 const eventsPerChunk = 1 << 14
 /** The first chunk begins with room for so many, and doubles: most runs of a shrinking are that short. */
 const fewestEvents = 1 << 7
@@ -68,21 +69,31 @@ export class Trace {
     detail: number,
     payload: number,
   ): void {
+    this.addInHalves(kind, timeMicros | 0, (timeMicros / twoTo32) | 0, node, peer, detail, payload)
+  }
+
+  /** The same with the low and the high 32 bits of the time: V8 allocates a larger number to pass it. */
+  addInHalves(
+    kind: number,
+    low: number,
+    high: number,
+    node: number,
+    peer: number,
+    detail: number,
+    payload: number,
+  ): void {
+    if (this.#recording)
+      this.#store(kind, high * twoTo32 + (low >>> 0), node, peer, detail, payload)
     const who = (node << 16) ^ (peer & 0xffff)
     const what = (kind << 16) ^ (detail & 0xffff)
-    const low = timeMicros | 0
     const first = mix(
       mix(this.#first, low ^ Math.imul(payload, 0x27d4eb2f)),
       who ^ Math.imul(what, 0x165667b1),
     )
     // Each field enters one lane by itself, so no change of a single field is lost. The lanes
     // combine the fields in different ways, so both collide together only by chance.
-    this.#second = mix(
-      mix(this.#second, payload ^ Math.floor(timeMicros / 0x1_0000_0000)),
-      first ^ what,
-    )
+    this.#second = mix(mix(this.#second, payload ^ high), first ^ what)
     this.#first = first
-    if (this.#recording) this.#store(kind, timeMicros, node, peer, detail, payload)
     if (kind !== eventCode.lost) this.current = this.length
     this.length += 1
   }

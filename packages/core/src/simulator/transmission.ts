@@ -13,7 +13,6 @@ import type { Adversary } from './adversary.ts'
 import type { Causes } from './causes.ts'
 import { MessageCount } from './in-flight/message-count.ts'
 import type { MessageName } from './in-flight/message-name.ts'
-import { noLink } from './network/connections.ts'
 import type { Network } from './network/network.ts'
 import { type Parcel, Parcels } from './parcels.ts'
 import { queuedKind } from './queued-kind.ts'
@@ -109,35 +108,19 @@ export class Transmission {
     this.#isPlain = parts.passing === 'reference' && watcher === undefined
   }
 
-  /** The same as `message` for the first `count` of a node's `links`. */
-  sendOnLinks(from: NodeId, links: Int32Array, count: number, message: unknown, now: Micros): void {
-    const network = this.#network
-    const { connections } = network
-    if (!this.#isPlain || !network.isCalm) {
-      for (let i = 0; i < count; i++) {
-        const to = connections.receiverOf(links[i] as number)
-        this.message(from, from, to, message, now, this.#trace.current, now)
-      }
-      return
-    }
-    const parcel = this.#parcels.of(message)
-    const { bytes } = parcel
-    this.messages += count
-    this.bytes += count * bytes
-    network.planOnLinks(from, links, count, bytes, now)
-    for (let i = 0; i < count; i++) {
-      const link = links[i] as number
-      const arrival = network.arrivalMicros[i] as number
-      const to = connections.receiverOf(link)
-      this.#wheel.schedule(
-        arrival,
-        queuedKind.deliver,
-        to,
-        from,
-        connections.reverseOf(link),
-        parcel,
-      )
-    }
+  /** Nothing can happen to a message that is sent now, and nobody watches it. */
+  get isUndisturbed(): boolean {
+    return this.#isPlain && this.#network.isCalm
+  }
+
+  parcelOf(message: unknown): Parcel {
+    return this.#parcels.of(message)
+  }
+
+  /** Counts a message that is sent to so many nodes. */
+  count({ bytes }: Parcel, receivers: number): void {
+    this.messages += receivers
+    this.bytes += receivers * bytes
   }
 
   /**
@@ -156,7 +139,7 @@ export class Transmission {
     sentIn: number,
     sentMicros: Micros,
   ): void {
-    if (this.#isPlain && this.#network.isCalm) return this.#carryPlainly(from, to, sent, departure)
+    if (this.isUndisturbed) return this.#carryPlainly(from, to, sent, departure)
     this.#sentIn = sentIn
     this.#sentMicros = sentMicros
     const message = this.#passing === 'reference' ? sent : this.handOver(sent)
@@ -164,13 +147,12 @@ export class Transmission {
     else this.#carry(from, place, to, message, departure, departure)
   }
 
-  /** What is left of `#carry` where nothing can happen to a message, and nobody watches it. */
+  /** What is left of `#carry` for an undisturbed message. */
   #carryPlainly(from: NodeId, to: NodeId, message: unknown, departure: Micros): void {
     const parcel = this.#parcels.of(message)
-    this.messages++
-    this.bytes += parcel.bytes
+    this.count(parcel, 1)
     const arrival = this.#network.calmArrival(from, to, parcel.bytes, departure)
-    this.#wheel.schedule(arrival, queuedKind.deliver, to, from, noLink, parcel)
+    this.#wheel.schedule(arrival, queuedKind.deliver, to, from, 0, parcel)
   }
 
   #tamperedMessage(
@@ -197,8 +179,7 @@ export class Transmission {
   ): void {
     const parcel = this.#parcels.of(message)
     const { kind, bytes, hash } = parcel
-    this.messages++
-    this.bytes += bytes
+    this.count(parcel, 1)
     if (this.#journal) this.#note(kind, from, to, hash)
     if (this.#count) this.#name = this.#nameOf(this.#count, from, to, kind)
     if (this.#steps && from !== to) {
@@ -286,7 +267,7 @@ export class Transmission {
 
   #schedule(arrival: Micros, place: number, from: NodeId, parcel: Parcel): void {
     const named = this.#name ? { ...parcel, name: this.#name, sentIn: this.#sentIn } : parcel
-    this.#wheel.schedule(arrival, queuedKind.deliver, place, from, noLink, named)
+    this.#wheel.schedule(arrival, queuedKind.deliver, place, from, 0, named)
   }
 
   /** Sends a client's request to a node. It may be lost without notice. */

@@ -18,7 +18,6 @@ import { InFlight, type MessageInFlight } from './in-flight/in-flight.ts'
 import type { MessageName } from './in-flight/message-name.ts'
 import { Lottery } from './lottery.ts'
 import { Mining } from './mining.ts'
-import { noLink } from './network/connections.ts'
 import { Network } from './network/network.ts'
 import { Observers } from './observers.ts'
 import type { Parcel } from './parcels.ts'
@@ -27,7 +26,7 @@ import type { ScheduledEvent } from './scheduled-event.ts'
 import { SchemaSamples } from './schema-samples.ts'
 import { IdealSignatures } from './signatures.ts'
 import type { SimulatedNode } from './simulated-node.ts'
-import { type StandingIn, standingInOf } from './standing-in.ts'
+import { type StandingIn, standingInOf } from './standing-in/standing-in.ts'
 import { Journal } from './steps/journal.ts'
 import { Streams } from './streams.ts'
 import { type Timer, TimingWheel } from './timing-wheel.ts'
@@ -134,7 +133,7 @@ export class World {
     const expectedHashes = protocol.expectedHashes ?? (() => Number.POSITIVE_INFINITY)
     const lottery = new Lottery(random.split('lottery'), options.hashesPerSecond, expectedHashes)
     this.mining = new Mining(lottery, wheel)
-    this.standingIn = standingInOf(this)
+    this.standingIn = protocol.standIn && standingInOf(this)
     this.#places = hostsOf(this, random, this.#adversary, this.#unobserved)
     this.hosts = this.#places.slice(0, nodes)
     for (const [liar, strategy] of byzantine) {
@@ -185,35 +184,48 @@ export class World {
   #run(limitMicros: Micros, last: number): 'time' | 'events' | 'stopped' {
     // The caller may have stopped a miner since the last call.
     this.mining.settle(this.nowMicros)
-    while (!this.stopped) {
+    const { standingIn } = this
+    for (;;) {
+      standingIn?.wave.run(standingIn, limitMicros, last)
+      if (this.stopped) return 'stopped'
       if (this.trace.length >= last) return 'events'
-      const event = this.wheel.pop(limitMicros)
-      if (event === undefined) {
+      const untilMicros = standingIn
+        ? Math.min(limitMicros, standingIn.wave.firstMicros - 1)
+        : limitMicros
+      const event = this.wheel.pop(untilMicros)
+      if (event !== undefined) {
+        this.nowMicros = event.timeMicros
+        this.#dispatch(event)
+        this.endEvent()
+      } else if (!(untilMicros < limitMicros)) {
         this.nowMicros = Math.max(this.nowMicros, limitMicros)
         return 'time'
       }
-      this.nowMicros = event.timeMicros
-      this.#dispatch(event)
-      this.mining.settle(this.nowMicros)
-      this.observers.glance()
-      if (this.observers.violation) this.stopped = true
     }
-    return 'stopped'
+  }
+
+  /** What follows every event. */
+  endEvent(): void {
+    this.mining.settle(this.nowMicros)
+    this.observers.glance()
+    if (this.observers.violation) this.stopped = true
   }
 
   /** Each queued event is one step of one node, one of the clients, or one action. */
-  #dispatch({ kind, node, a, b, payload }: ScheduledEvent): void {
+  #dispatch({ kind, node, a, payload }: ScheduledEvent): void {
     switch (kind) {
       case queuedKind.deliver:
-        return this.#deliver(node, a, b, payload as Parcel)
+        if (this.standingIn) return this.standingIn.deliver(node, a, payload as Parcel)
+        return this.hostAt(node).arriveMessage(a, payload as Parcel)
       case queuedKind.request:
-        return this.#at(node).arriveRequest(payload as Request)
+        return this.hostAt(node).arriveRequest(payload as Request)
       case queuedKind.timeout:
-        return this.#at(node).timeout(a)
+        return this.hostAt(node).timeout(a)
       case queuedKind.turn:
-        return this.#at(node).begin(a)
+        return this.hostAt(node).begin(a)
       case queuedKind.sync:
-        return this.#at(node).synced(a)
+        if (this.standingIn) return this.standingIn.synced(node, a)
+        return this.hostAt(node).synced(a)
       case queuedKind.lottery:
         return this.hostOf(this.mining.drawWinner()).mined()
       case queuedKind.reply:
@@ -221,23 +233,9 @@ export class World {
       case queuedKind.wake:
         return this.#workload?.woken(this, node)
       default:
+        this.standingIn?.showAgain()
         return (payload as () => void)()
     }
-  }
-
-  #deliver(place: number, from: NodeId, linkBack: number, parcel: Parcel): void {
-    const standIn = this.standingIn?.standIn
-    const { message } = parcel
-    if (
-      standIn === undefined ||
-      !(standIn.standsInFor(place) || this.#at(place).offerToStandIn(message))
-    )
-      return this.#at(place).arriveMessage(from, parcel)
-    this.noteDelivery(place, from, parcel)
-    const link = linkBack === noLink ? this.network.connections.linkOf(place, from) : linkBack
-    // Most messages touch neither host nor node. Of thousands, few are in the processor's cache.
-    const handling = standIn.receive(place, from, link, message)
-    if (handling !== 'done') this.#at(place).afterStandIn(handling, from, message)
   }
 
   /** Notes in the trace that a node handles a message now. */
@@ -284,7 +282,7 @@ export class World {
   copiesOf(id: NodeId): readonly SimulatedNode[] {
     const second = this.#adversary?.secondCopyOf(id)
     const host = this.hostOf(id)
-    return second === undefined ? [host] : [host, this.#at(second)]
+    return second === undefined ? [host] : [host, this.hostAt(second)]
   }
 
   /** The messages on their way, in the order of their arrival, where messages have names. */
@@ -304,6 +302,7 @@ export class World {
 
   /** Lets everything that is drawn from now on come from another seed. */
   reseed(seed: number): void {
+    for (const { self } of this.hosts) this.standingIn?.handBack(self)
     this.#streams.reseed(seed)
   }
 
@@ -352,7 +351,8 @@ export class World {
     this.wheel.setTimer(this.#alarms[client] as Timer, timeMicros)
   }
 
-  #at(place: number): SimulatedNode {
+  /** A node, or the second copy of a twin. */
+  hostAt(place: number): SimulatedNode {
     const host = this.#places[place]
     if (!host) throw new RangeError(`nobody is at place ${place}`)
     return host

@@ -216,7 +216,7 @@ export function receiveCompactBlock(
 }
 
 /** A simulated block stands for more transactions than it has. Are those all in the pool? Chance decides. */
-export function hasModelledPart(
+function hasModelledPart(
   host: Nakamoto['host'],
   { compactBlockUsage }: Nakamoto['parameters'],
 ): boolean {

@@ -1,6 +1,7 @@
 import { exp } from '../../model/exact-math.ts'
 import type { Micros } from '../../model/index.ts'
 import type { Random } from '../../model/random.ts'
+import { roundedExp } from './rounded-exp.ts'
 
 /**
  * How long the first bit of a message takes from one place to another.
@@ -31,80 +32,60 @@ const logNormal = 2
 const exponential = 3
 const pareto = 4
 
-/** The latency models of every pair of regions, in columns, so that a draw costs no indirection. */
+// A model as a row of numbers. A latency has a fixed part, and a drawn part of some size and shape.
+type Row = readonly [kind: number, floor: number, scale: number, shape: number]
+const rowLength = 4
+
+/** The latency models of every pair of regions, in rows, so that a draw costs no indirection. */
 export class LatencyTable {
   readonly #regions: number
-  readonly #kinds: Uint8Array
-  /**
-   * The fixed part of each latency. The drawn part has its size in `#scales` and its shape in
-   * `#shapes`.
-   */
-  readonly #floors: Float64Array
-  readonly #scales: Float64Array
-  readonly #shapes: Float64Array
+  readonly #rows: Float64Array
 
   /** @param models from each region (row) to each (column) */
   constructor(models: readonly (readonly LatencyModel[])[]) {
     const pairs = models.flat()
     this.#regions = models.length
-    this.#kinds = new Uint8Array(pairs.length)
-    this.#floors = new Float64Array(pairs.length)
-    this.#scales = new Float64Array(pairs.length)
-    this.#shapes = new Float64Array(pairs.length)
-    pairs.forEach((model, pair) => {
-      this.#set(pair, model)
-    })
+    this.#rows = new Float64Array(pairs.length * rowLength)
+    for (const [pair, model] of pairs.entries()) this.#rows.set(rowOf(model), pair * rowLength)
   }
 
   /** For one message from a region to another, to the nearest microsecond. */
   draw(from: number, to: number, random: Random): Micros {
-    const pair = from * this.#regions + to
-    const scale = this.#scales[pair] as number
-    let drawn = 0
-    switch (this.#kinds[pair] as number) {
-      case uniform:
-        drawn = scale * random.next()
-        break
-      case logNormal:
-        drawn = random.logNormal(scale, this.#shapes[pair] as number)
-        break
-      case exponential:
-        drawn = random.exponential(scale)
-        break
-      case pareto:
-        drawn = random.pareto(scale, this.#shapes[pair] as number)
-    }
+    const rows = this.#rows
+    const row = (from * this.#regions + to) * rowLength
+    const kind = rows[row] as number
+    const floor = rows[row + 1] as number
+    const scale = rows[row + 2] as number
+    const shape = rows[row + 3] as number
+    if (kind === pareto) return roundedExp(floor, scale, random.exponential(1) / shape)
     // Not `Math.round`: it branches on the fraction, which no processor can predict.
-    return Math.floor((this.#floors[pair] as number) + drawn + 0.5)
+    return Math.floor(floor + drawnPart(kind, scale, shape, random) + 0.5)
   }
+}
 
-  #set(pair: number, model: LatencyModel): void {
-    switch (model.kind) {
-      case 'constant':
-        this.#kinds[pair] = constant
-        this.#floors[pair] = model.micros
-        break
-      case 'uniform':
-        this.#kinds[pair] = uniform
-        this.#floors[pair] = model.lowMicros
-        this.#scales[pair] = model.highMicros - model.lowMicros
-        break
-      case 'logNormal':
-        this.#kinds[pair] = logNormal
-        this.#scales[pair] = model.medianMicros
-        this.#shapes[pair] = model.sigma
-        break
-      case 'measured':
-        this.#kinds[pair] = exponential
-        this.#floors[pair] = model.meanMicros * (1 - model.jitter)
-        this.#scales[pair] = model.meanMicros * model.jitter
-        break
-      case 'pareto':
-        this.#kinds[pair] = pareto
-        this.#floors[pair] = model.addedMicros
-        this.#scales[pair] = model.scaleMicros
-        this.#shapes[pair] = model.shape
-    }
+function drawnPart(kind: number, scale: number, shape: number, random: Random): number {
+  if (kind === exponential) return random.exponential(scale)
+  if (kind === uniform) return scale * random.next()
+  return kind === logNormal ? random.logNormal(scale, shape) : 0
+}
+
+function rowOf(model: LatencyModel): Row {
+  switch (model.kind) {
+    case 'constant':
+      return [constant, model.micros, 0, 0]
+    case 'uniform':
+      return [uniform, model.lowMicros, model.highMicros - model.lowMicros, 0]
+    case 'logNormal':
+      return [logNormal, 0, model.medianMicros, model.sigma]
+    case 'measured':
+      return [
+        exponential,
+        model.meanMicros * (1 - model.jitter),
+        model.meanMicros * model.jitter,
+        0,
+      ]
+    case 'pareto':
+      return [pareto, model.addedMicros, model.scaleMicros, model.shape]
   }
 }
 

@@ -8,7 +8,8 @@ export type CutId = number
 export type Crosses = (from: number, to: number) => boolean
 
 /** How many links share a page of arrivals. */
-const linksPerPage = 256
+const pageBits = 8
+const linksPerPage = 1 << pageBits
 
 /**
  * The faults of single links: cuts, and loss and delay beyond the network's own. Also the latest
@@ -93,7 +94,7 @@ export class Links {
   /** The same for a link whose number is known. */
   inOrderOn(link: number, arrival: number): number {
     const page = this.#pageOf(link)
-    const place = link % linksPerPage
+    const place = link & (linksPerPage - 1)
     const latest = page[place] as number
     if (arrival < latest) return latest
     page[place] = arrival
@@ -108,7 +109,7 @@ export class Links {
   }
 
   #pageOf(link: number): Float64Array {
-    const page = (link / linksPerPage) | 0
+    const page = link >> pageBits
     const known = this.#latest[page]
     if (known) return known
     const made = new Float64Array(linksPerPage)

@@ -145,7 +145,13 @@ export class Network {
   /**
    * The same for the first `count` of a node's `links`. `arrivalMicros` then has one time for each.
    */
-  planOnLinks(from: Endpoint, links: Int32Array, count: number, bytes: number, now: Micros): void {
+  planOnLinks(
+    from: Endpoint,
+    links: Int32Array,
+    count: number,
+    bytes: number,
+    { nowMicros: now }: { readonly nowMicros: Micros },
+  ): void {
     const { connections, arrivalMicros } = this
     // The draws have a loop of their own, so that the processor works on several at once.
     for (let i = 0; i < count; i++) {

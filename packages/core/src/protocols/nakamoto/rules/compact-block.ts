@@ -56,13 +56,13 @@ export type Reconstruction =
 
 /** The block as one sends it, its coinbase prefilled. */
 export function compactBlockOf(block: Block, nonce: Uint8Array): CompactBlock {
-  const key = shortIdKey(block.header, nonce)
   const [coinbase, ...others] = block.transactions
   if (coinbase === undefined) throw new RangeError(`block ${block.id} has no transactions`)
+  const key = others.length > 0 ? shortIdKey(block.header, nonce) : undefined
   return {
     header: block.header,
     nonce,
-    shortIds: others.map((transaction) => shortIdOf(key, transaction.witnessId)),
+    shortIds: key ? others.map((transaction) => shortIdOf(key, transaction.witnessId)) : [],
     prefilled: [{ index: 0, transaction: coinbase }],
   }
 }

@@ -1,12 +1,15 @@
 import type { NodeId, StandIn, StandInHost } from '../../../model/index.ts'
 import type { Handling } from '../../../model/stand-in.ts'
-import { hasModelledPart, sharedBlock } from '../block-relay.ts'
+import type { BlockEntry } from '../block-index.ts'
+import { sharedBlock } from '../block-relay.ts'
 import type { Message, NakamotoMessage } from '../nakamoto.messages.ts'
-import type { Nakamoto } from '../nakamoto.ts'
+import { Nakamoto } from '../nakamoto.ts'
 import type { Block } from '../rules/block.ts'
-import type { CompactBlock } from '../rules/compact-block.ts'
-import { isQuiet, QuietNode } from './quiet-node.ts'
-import { type RoutineBlock, routineBlockOf } from './routine-block.ts'
+import { isQuiet, QuietNodes } from './quiet-nodes.ts'
+import { isRestOf, type RoutineBlock, routineBlockOf } from './routine-block.ts'
+
+const requestTimer = Nakamoto.schema.timers.indexOf('request')
+const resyncTimer = Nakamoto.schema.timers.indexOf('resync')
 
 /**
  * Stands in for nodes that only pass on the next block. In a large network nearly all messages belong
@@ -28,86 +31,64 @@ import { type RoutineBlock, routineBlockOf } from './routine-block.ts'
  * All nodes send the same objects for a block (see `BlockEntry`), so messages are compared by identity.
  */
 export class RelayStandIn implements StandIn<Nakamoto> {
-  /** By number, the nodes that it stands in for. */
-  private readonly nodes: (QuietNode | undefined)[]
+  private readonly host: StandInHost
+  private readonly quiet: QuietNodes
   /** The block that was last found to be routine. */
   private latest: RoutineBlock | undefined = undefined
-  private readonly host: StandInHost
-  /** `peerBest` by link: the height of a block that the peer has announced, or 0 if it is unchanged. */
-  private readonly announced: Int32Array
   /** Room for the links that a message is sent on. */
   private readonly links: Int32Array
 
   constructor(host: StandInHost) {
-    const { nodes, linkNumbers } = host.connections
     this.host = host
-    this.announced = new Int32Array(linkNumbers)
-    this.nodes = new Array<undefined>(nodes).fill(undefined)
-    this.links = new Int32Array(nodes)
-  }
-
-  standsInFor(id: NodeId): boolean {
-    return this.nodes[id] !== undefined
-  }
-
-  receive(to: NodeId, from: NodeId, link: number, message: NakamotoMessage): Handling {
-    const quiet = this.nodes[to] as QuietNode
-    // As `isOldNews`. Three messages of four end here.
-    if (message === quiet.tip.announcement) return 'done'
-    if (link < 0) return 'not routine'
-    const next = quiet.next?.entry
-    if (next === undefined || message !== next.announcement)
-      return this.receiveNews(quiet, from, link, message)
-    this.announced[link] = next.height
-    return 'done'
-  }
-
-  private receiveNews(
-    quiet: QuietNode,
-    from: NodeId,
-    link: number,
-    message: NakamotoMessage,
-  ): Handling {
-    const { self, tip, next, compact } = quiet
-    const { latest } = this
-    // As `receiveGetData` and `receiveGetBlockTransactions`.
-    if (message === tip.request && tip.compact !== undefined)
-      return this.send(self, link, tip.compact)
-    if (message === latest?.restRequest && tip === latest.entry)
-      return this.send(self, link, latest.rest)
-    if (next === undefined)
-      return message.kind === 'headers' ? this.request(quiet, from, link, message) : 'not routine'
-    if (from !== quiet.source) return 'not routine'
-    if (compact !== undefined)
-      return message === next.rest ? this.receiveRest(quiet, next, compact) : 'not routine'
-    return message === next.entry.compact
-      ? this.receiveCompact(quiet, link, next, message.compact)
-      : 'not routine'
-  }
-
-  /** As `resync`, where the node has nothing to fetch. */
-  timeout(id: NodeId, timer: string): boolean {
-    const quiet = this.nodes[id]
-    if (timer !== 'resync' || quiet === undefined || quiet.next !== undefined) return false
-    const { node, tip, firstLink, endLink } = quiet
-    if (node.headers.size + node.unconfirmed.size > 0) return false
-    node.restartResync()
-    for (let link = firstLink; link < endLink; link += 1) this.links[link - firstLink] = link
-    this.host.sendOnLinks(id, this.links, endLink - firstLink, tip.announcement)
-    return true
-  }
-
-  handBack(id: NodeId): void {
-    this.nodes[id]?.writeBack(this.announced)
-    this.nodes[id] = undefined
+    this.quiet = new QuietNodes(host.connections)
+    this.links = new Int32Array(host.connections.nodes)
   }
 
   /** It begins to stand in for a quiet node when that hears of the next block. */
   takeOver(node: Nakamoto, message: NakamotoMessage): boolean {
     if (message.kind !== 'headers' || message.headers[0]?.previous !== node.activeTip) return false
     if (!isQuiet(node) || this.routine(node, message) === undefined) return false
-    const quiet = new QuietNode(node, this.host.connections.firstLinkOf(node.host.self))
-    this.nodes[quiet.self] = quiet
+    this.quiet.read(node)
+    return true
+  }
+
+  handBack(id: NodeId): readonly unknown[] {
+    return this.quiet.writeBack(id, this.host.connections.firstLinkOf(id))
+  }
+
+  /** As `isOldNews`. Three messages of four end here. */
+  takesAsOldNews(to: NodeId, link: number, message: NakamotoMessage): boolean {
+    const { quiet } = this
+    if (message === (quiet.tips[to] as BlockEntry).announcement) return true
+    const next = quiet.next[to]
+    if (next === undefined || message !== next.entry.announcement) return false
+    quiet.announced[link] = next.entry.height
+    return true
+  }
+
+  receive(to: NodeId, from: NodeId, link: number, message: NakamotoMessage): Handling {
+    const { quiet, latest } = this
+    const tip = quiet.tips[to] as BlockEntry
+    const next = quiet.next[to]
+    // As `receiveGetData` and `receiveGetBlockTransactions`.
+    if (message === tip.request && tip.compact !== undefined)
+      return this.send(to, link, tip.compact)
+    if (message === latest?.restRequest && tip === latest.entry)
+      return this.send(to, link, latest.rest)
+    if (next === undefined)
+      return message.kind === 'headers' ? this.request(to, from, link, message) : 'not routine'
+    return from === quiet.sources[to] ? this.receiveAnswer(to, link, next, message) : 'not routine'
+  }
+
+  /** As `resync`, where the node has nothing to fetch. */
+  timeout(id: NodeId, timer: number): boolean {
+    const { quiet, host } = this
+    const node = quiet.nodes[id] as Nakamoto
+    if (timer !== resyncTimer || quiet.next[id] !== undefined) return false
+    if (node.headers.size + node.unconfirmed.size > 0) return false
+    host.setTimer(id, resyncTimer, node.resyncMicros())
+    const count = this.chooseLinks(id, -1)
+    host.sendOnLinks(id, this.links, count, (quiet.tips[id] as BlockEntry).announcement)
     return true
   }
 
@@ -119,71 +100,71 @@ export class RelayStandIn implements StandIn<Nakamoto> {
   }
 
   /** As `receiveHeaders` and `requestNext`. */
-  private request(
-    quiet: QuietNode,
-    from: NodeId,
-    link: number,
-    message: Message<'headers'>,
-  ): Handling {
-    const { self, host } = quiet
-    const next = this.routine(quiet.node, message)
-    if (next?.entry.parent !== quiet.tip || next.finder === self) return 'not routine'
-    const now = host.now()
-    if (now < next.earliestMicros || quiet.late?.includes(from)) return 'not routine'
-    this.announced[link] = next.entry.height
-    quiet.next = next
-    quiet.source = from
-    quiet.deadline = now + next.requestMicros
-    quiet.compact = undefined
-    host.setTimer('request', next.requestMicros)
+  private request(self: NodeId, from: NodeId, link: number, message: Message<'headers'>): Handling {
+    const { quiet, host } = this
+    const next = this.routine(quiet.nodes[self] as Nakamoto, message)
+    if (next === undefined || next.entry.parent !== quiet.tips[self]) return 'not routine'
+    if (next.finder === self || host.isSyncing(self)) return 'not routine'
+    const now = host.now(self)
+    if (now < next.earliestMicros || quiet.late[self]?.includes(from)) return 'not routine'
+    quiet.announced[link] = next.entry.height
+    quiet.next[self] = next
+    quiet.sources[self] = from
+    quiet.deadlines[self] = now + next.requestMicros
+    quiet.hasCompact[self] = 0
+    host.setTimer(self, requestTimer, next.requestMicros)
     return this.send(self, link, next.entry.request)
   }
 
-  /** As `receiveCompactBlock` and `askForRest`. */
-  private receiveCompact(
-    quiet: QuietNode,
+  /** As `receiveCompactBlock`, `askForRest` and `receiveBlockTransactions`. */
+  private receiveAnswer(
+    self: NodeId,
     link: number,
     next: RoutineBlock,
-    compact: CompactBlock,
+    message: NakamotoMessage,
   ): Handling {
-    const { self, host } = quiet
-    const block = sharedBlock(next.entry, compact)
-    if (block === undefined) return 'not routine'
-    if (hasModelledPart(host, next.parameters)) return this.take(quiet, next, block)
-    quiet.deadline = host.now() + next.requestMicros
-    quiet.compact = compact
+    const { quiet, host } = this
+    const { entry } = next
+    const block = entry.compact && sharedBlock(entry, entry.compact.compact)
+    const hasCompact = quiet.hasCompact[self] === 1
+    const isAwaited = hasCompact ? isRestOf(next, message) : message === entry.compact
+    if (block === undefined || !isAwaited) return 'not routine'
+    const usage = next.parameters.compactBlockUsage
+    if (hasCompact || usage === 1 || host.random(self) < usage) return this.take(self, next, block)
+    quiet.deadlines[self] = host.now(self) + next.requestMicros
+    quiet.hasCompact[self] = 1
     return this.send(self, link, next.restRequest)
   }
 
-  /** As `receiveBlockTransactions`. */
-  private receiveRest(quiet: QuietNode, next: RoutineBlock, compact: CompactBlock): Handling {
-    const block = sharedBlock(next.entry, compact)
-    return block === undefined ? 'not routine' : this.take(quiet, next, block)
-  }
-
   /** As `takeBlock`, `extend` and `tipChanged`. */
-  private take(quiet: QuietNode, next: RoutineBlock, block: Block): Handling {
-    const { self, host } = quiet
+  private take(self: NodeId, next: RoutineBlock, block: Block): Handling {
+    const { quiet, host } = this
     const { entry } = next
-    quiet.tip = entry
-    quiet.next = undefined
+    quiet.tips[self] = entry
+    quiet.next[self] = undefined
     // First of all: whoever is told of the block may look at the node, which hands it back.
-    const count = this.chooseLinks(quiet)
-    host.cancelTimer('request')
-    host.persist(entry.extension(block))
-    host.output(entry.extended)
-    if (host.now() < next.pastMicros)
-      this.host.sendOnLinks(self, this.links, count, entry.announcement)
-    if (self < next.parameters.miners) host.mine(next.nextBits)
-    host.setTimer('resync', next.resyncMicros)
+    const count = this.chooseLinks(self, entry.height)
+    host.cancelTimer(self, requestTimer)
+    host.persist(self, entry.extension(block))
+    host.output(self, entry.extended)
+    if (host.now(self) < next.pastMicros)
+      host.sendOnLinks(self, this.links, count, entry.announcement)
+    if (self < next.parameters.miners) host.mine(self, next.nextBits)
+    host.setTimer(self, resyncTimer, next.resyncMicros)
     return 'recorded'
   }
 
-  /** As `announce`: puts the links to the peers that lack the tip into `links`, and counts them. */
-  private chooseLinks({ tip, firstLink, endLink }: QuietNode): number {
+  /** As `announce`: puts the links to the peers that have not announced this height into `links`, and counts them. */
+  private chooseLinks(self: NodeId, height: number): number {
+    const { links } = this
+    const { announced, peerCounts } = this.quiet
+    const first = this.host.connections.firstLinkOf(self)
+    const end = first + (peerCounts[self] as number)
     let count = 0
-    for (let link = firstLink; link < endLink; link += 1) {
-      if (this.announced[link] !== tip.height) this.links[count++] = link
+    for (let link = first; link < end; link += 1) {
+      links[count] = link
+      // Adds 1 if they differ. A branch here could not be predicted.
+      count += 1 - (Math.clz32((announced[link] as number) ^ height) >> 5)
     }
     return count
   }

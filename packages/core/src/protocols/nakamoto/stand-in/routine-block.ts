@@ -2,11 +2,11 @@ import { type Micros, microsPerSecond, type NodeId } from '../../../model/index.
 import type { BlockEntry } from '../block-index.ts'
 import { longPastSpacings, restOfBlock } from '../block-relay.ts'
 import { checkHeader } from '../header-tree.ts'
-import type { Message } from '../nakamoto.messages.ts'
+import type { Message, NakamotoMessage } from '../nakamoto.messages.ts'
 import type { Nakamoto } from '../nakamoto.ts'
 import { requestTimeoutMicros } from '../peer-keeping.ts'
 
-/** A valid block without payments, and what is the same for all nodes that take it. */
+/** A valid block that pays only its finder, and what is the same for all nodes that take it. */
 export interface RoutineBlock {
   readonly entry: BlockEntry
   readonly finder: NodeId
@@ -36,6 +36,8 @@ export function routineBlockOf(
   const entry = node.index.entries.get(header.id)
   if (entry?.announcement !== message || entry.parent === undefined) return undefined
   if (entry.sound?.transactions.length !== 1 || entry.effects === undefined) return undefined
+  const { finder, spent, createdOwners } = entry.effects
+  if (spent.length > 0 || createdOwners.some((owner) => owner !== finder)) return undefined
   if (checkHeader(node, header, entry.parent) !== undefined) return undefined
   const nextBits = node.requiredBits(entry, 0)
   // On a test network the difficulty may fall with the time.
@@ -44,7 +46,7 @@ export function routineBlockOf(
   const seconds = header.time - node.originSeconds()
   return {
     entry,
-    finder: entry.effects.finder,
+    finder,
     earliestMicros: Math.ceil(seconds - futureLimitSeconds) * microsPerSecond,
     pastMicros: Math.floor(seconds + longPastSpacings * targetSpacingSeconds + 1) * microsPerSecond,
     nextBits,
@@ -54,4 +56,9 @@ export function routineBlockOf(
     requestMicros: requestTimeoutMicros(node),
     resyncMicros: node.resyncMicros(),
   }
+}
+
+/** Does this message complete the block? The class makes a message of its own for that. */
+export function isRestOf({ entry }: RoutineBlock, message: NakamotoMessage): boolean {
+  return message.kind === 'blockTransactions' && message.block === entry.id
 }

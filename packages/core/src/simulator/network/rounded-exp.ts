@@ -1,0 +1,25 @@
+import { exp } from '../../model/exact-math.ts'
+
+const stepsPerUnit = 64
+const tableEnd = 8
+const powers = Float64Array.from({ length: tableEnd * stepsPerUnit }, (_, step) =>
+  exp(step / stepsPerUnit),
+)
+/** A bound on the estimate's relative error, which is about (1/64)^4 / 24. */
+const mostError = 4e-9
+
+/**
+ * The integer nearest to `added + scale * exp(x)`, for arguments that are not negative. A chain draws millions of
+ * such latencies. An estimate from a table nearly always decides the integer, and `exp` decides the rest.
+ */
+export function roundedExp(added: number, scale: number, x: number): number {
+  if (x < tableEnd) {
+    const step = (x * stepsPerUnit) | 0
+    const rest = x - step / stepsPerUnit
+    const ofRest = 1 + rest + rest * rest * (0.5 + rest * (1 / 6))
+    const estimate = added + 0.5 + scale * (powers[step] as number) * ofRest
+    const rounded = Math.floor(estimate * (1 + mostError))
+    if (rounded < estimate * (1 - mostError)) return rounded
+  }
+  return Math.floor(added + scale * exp(x) + 0.5)
+}

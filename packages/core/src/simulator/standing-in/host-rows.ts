@@ -1,0 +1,151 @@
+import type { Micros, NodeId, Output, StandInHost, Type } from '../../model/index.ts'
+import { nextInRow, type Random, type RandomState } from '../../model/random.ts'
+import type { Clock } from '../clock.ts'
+import { type Disk, syncMicrosOf } from '../disk.ts'
+import { deadlineAfter } from '../node-services.ts'
+import type { Timer } from '../timing-wheel.ts'
+import { eventCode } from '../trace.ts'
+import type { World } from '../world.ts'
+import type { Wave } from './wave.ts'
+
+/** What a row takes the place of. */
+export interface HostParts {
+  readonly clock: Clock
+  readonly disk: Disk
+  readonly random: Random
+  readonly firstTimer: Timer
+  readonly life: number
+}
+
+// The cells of a row. The first two are random streams.
+const streamLength = 6
+const randomAt = 0
+const diskRandomAt = 6
+const firstTimerAt = 12
+const lifeAt = 13
+const positionAt = 14
+const diskAt = 15
+const rowLength = 16
+
+// What a disk is doing with its last record.
+const idle = 0
+const appended = 1
+const syncing = 2
+
+/**
+ * The hosts of the nodes that are stood in for, as one row of numbers each. A `SimulatedNode` with its parts is
+ * some twenty objects. In a large network none of them is in the processor's cache when the next block comes.
+ */
+export class HostRows implements StandInHost {
+  readonly connections: StandInHost['connections']
+  readonly #world: World
+  readonly #wave: Wave
+  readonly #cells: Int32Array
+  readonly #clockOffsetsMicros: Float64Array
+  /** The record that was persisted last. All nodes persist the same one. */
+  #record: unknown = undefined
+  #recordBytes = 0
+
+  constructor(world: World, wave: Wave) {
+    this.connections = world.network.connections
+    this.#world = world
+    this.#wave = wave
+    this.#cells = new Int32Array(world.options.nodes * rowLength)
+    this.#clockOffsetsMicros = new Float64Array(world.options.nodes)
+  }
+
+  /** A row has no room for faults, or for work that is not finished. */
+  static canHold({ clock, disk }: HostParts): boolean {
+    return disk.isSynced && clock.driftPpm === 0 && disk.slowness === 1 && !disk.lying
+  }
+
+  read(id: NodeId, { clock, disk, random, firstTimer, life }: HostParts): void {
+    const { nowMicros } = this.#world
+    const row = [...random.state(), ...disk.random.state(), firstTimer, life, disk.position, idle]
+    this.#cells.set(row, id * rowLength)
+    this.#clockOffsetsMicros[id] = clock.localNow(nowMicros) - nowMicros
+  }
+
+  /** @param records those that were persisted since `read` */
+  writeBack(id: NodeId, { disk, random }: HostParts, records: readonly unknown[]): void {
+    const row = id * rowLength
+    const doing = this.#cells[row + diskAt]
+    disk.appendSynced(doing === idle ? records : records.slice(0, -1))
+    if (doing !== idle) disk.append(records.at(-1), this.#recordBytes)
+    // The end of that sync is in a queue already, and its draw is undone below.
+    if (doing === syncing) disk.startSync(0)
+    random.become(this.#streamAt(row + randomAt))
+    disk.random.become(this.#streamAt(row + diskRandomAt))
+    this.#cells[row + diskAt] = idle
+  }
+
+  #streamAt(at: number): RandomState {
+    return Array.from(this.#cells.subarray(at, at + streamLength)) as unknown as RandomState
+  }
+
+  sendOnLinks(from: NodeId, links: Int32Array, count: number, message: unknown): void {
+    this.#wave.send(from, links, count, message)
+  }
+
+  now(id: NodeId): Micros {
+    return this.#world.nowMicros + (this.#clockOffsetsMicros[id] as number)
+  }
+
+  random(id: NodeId): number {
+    return nextInRow(this.#cells, id * rowLength + randomAt)
+  }
+
+  setTimer(id: NodeId, timer: number, delay: Micros): void {
+    const { wheel, nowMicros } = this.#world
+    const first = this.#cells[id * rowLength + firstTimerAt] as Timer
+    wheel.setTimer(first + timer, deadlineAfter(nowMicros, delay))
+  }
+
+  cancelTimer(id: NodeId, timer: number): void {
+    this.#world.wheel.cancelTimer((this.#cells[id * rowLength + firstTimerAt] as Timer) + timer)
+  }
+
+  isSyncing(id: NodeId): boolean {
+    return this.#cells[id * rowLength + diskAt] !== idle
+  }
+
+  persist(id: NodeId, record: unknown): void {
+    if (record !== this.#record) {
+      this.#record = record
+      this.#recordBytes = (this.#world.options.node.schema.record as Type<unknown>).size(record)
+    }
+    this.#cells[id * rowLength + diskAt] = appended
+    this.#world.observers.recorded(id, record)
+  }
+
+  output(id: NodeId, output: Output): void {
+    this.#world.onOutput?.(id, output)
+    this.#world.observers.output(id, output)
+  }
+
+  mine(id: NodeId, nBits: number): void {
+    this.#world.mining.mine(id, nBits)
+  }
+
+  /** A step has ended: its record goes to the disk. */
+  startSync(id: NodeId): void {
+    const cells = this.#cells
+    const row = id * rowLength
+    const drawn = nextInRow(cells, row + diskRandomAt)
+    const takesMicros = syncMicrosOf(this.#world.options.disk, this.#recordBytes, drawn)
+    cells[row + diskAt] = syncing
+    this.#wave.addSync(Math.round(takesMicros), id, cells[row + lifeAt] as number)
+  }
+
+  /** A sync has ended. False if it is not that of the node's row. */
+  synced(id: NodeId, life: number): boolean {
+    const cells = this.#cells
+    const row = id * rowLength
+    if (cells[row + diskAt] !== syncing || cells[row + lifeAt] !== life) return false
+    const { trace, nowMicros } = this.#world
+    const position = ++(cells[row + positionAt] as number)
+    cells[row + diskAt] = idle
+    trace.add(eventCode.durable, nowMicros, id, -1, -1, position)
+    return true
+  }
+}

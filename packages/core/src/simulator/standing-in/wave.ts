@@ -1,0 +1,178 @@
+import type { Micros, NodeId } from '../../model/index.ts'
+import { meanLatency } from '../network/latency.ts'
+import type { Network } from '../network/network.ts'
+import type { Parcel } from '../parcels.ts'
+import { queuedKind } from '../queued-kind.ts'
+import { ScheduledEvent } from '../scheduled-event.ts'
+import { eventCode } from '../trace.ts'
+import type { World } from '../world.ts'
+import { noRow, RowQueue } from './row-queue.ts'
+import type { StandingIn } from './standing-in.ts'
+
+// The cells of a row. `a` is as in a `ScheduledEvent`, and `b` is the link back to the sender.
+const sequenceAt = 2
+const nodeAt = 3
+const aAt = 4
+const bAt = 5
+const parcelAt = 6
+
+/** In place of a parcel's number: the row is the end of a sync. */
+const noParcel = -1
+/** The wave carries at most so many different messages, until it has run empty. */
+const mostParcels = 64
+
+/**
+ * The events of a stand-in on a calm network: its messages, and the syncs of its records.
+ *
+ * They are rows of numbers beside the timing wheel, and have a short loop of their own. Objects would push the
+ * nodes out of the processor's cache. The order is the same as if the wheel had them all, and whatever does not
+ * fit here goes there.
+ */
+export class Wave {
+  readonly #world: World
+  readonly #rows: RowQueue
+  #parcels: Parcel[] = []
+  /** The times of rows count from here, so that they fit into 32 bits. */
+  #originMicros: Micros = Number.NaN
+
+  constructor(world: World) {
+    this.#world = world
+    this.#rows = queueFor(world.network)
+  }
+
+  /** The time of its first event; Infinity if it has none. */
+  get firstMicros(): Micros {
+    const rows = this.#rows
+    if (rows.size === 0) return Number.POSITIVE_INFINITY
+    return this.#originMicros + rows.timeOf(rows.first())
+  }
+
+  /** Sends a message on the first `count` of a node's `links`. */
+  send(from: NodeId, links: Int32Array, count: number, message: unknown): void {
+    const { network, transmission, wheel } = this.#world
+    const { connections, arrivalMicros } = network
+    const rows = this.#rows
+    if (rows.size === 0) this.#begin()
+    const number = transmission.isUndisturbed ? this.#numberOf(message) : noParcel
+    if (number === noParcel) return this.#sendOneByOne(from, links, count, message)
+    const parcel = this.#parcels[number] as Parcel
+    transmission.count(parcel, count)
+    network.planOnLinks(from, links, count, parcel.bytes, this.#world)
+    const { horizon } = rows
+    for (let i = 0; i < count; i++) {
+      const to = connections.receiverOf(links[i] as number)
+      const linkBack = connections.reverseOf(links[i] as number)
+      const time = (arrivalMicros[i] as number) - this.#originMicros
+      const row = time < horizon ? rows.add(time | 0) : noRow
+      if (row !== noRow) this.#fill(row, to, from, linkBack, number)
+      else wheel.schedule(arrivalMicros[i] as number, queuedKind.deliver, to, from, 0, parcel)
+    }
+  }
+
+  /** Lets a sync of a node end so much later. */
+  addSync(takesMicros: Micros, place: number, life: number): void {
+    const { wheel, nowMicros } = this.#world
+    const rows = this.#rows
+    if (rows.size === 0) this.#begin()
+    const time = nowMicros + takesMicros - this.#originMicros
+    const row = time < rows.horizon ? rows.add(time | 0) : noRow
+    if (row !== noRow) this.#fill(row, place, life, 0, noParcel)
+    else wheel.schedule(nowMicros + takesMicros, queuedKind.sync, place, life, 0, undefined)
+  }
+
+  /** Lets its events happen until the wheel has an earlier one, the world stops, or a limit is reached. */
+  run(standingIn: StandingIn, limitMicros: Micros, lastEvent: number): void {
+    const world = this.#world
+    const { wheel, trace } = world
+    const { standIn } = standingIn
+    const rows = this.#rows
+    if (rows.size > 0) wheel.lookAhead()
+    while (rows.size > 0 && trace.length < lastEvent && !world.stopped) {
+      const row = rows.first()
+      const micros = this.#originMicros + rows.timeOf(row)
+      if (micros > limitMicros || micros > wheel.idleUntil) return
+      rows.remove(row)
+      if (micros === wheel.idleUntil) {
+        this.#giveToWheel(row)
+        continue
+      }
+      wheel.time = micros
+      world.nowMicros = micros
+      const { cells } = rows
+      const node = cells[row + nodeAt] as number
+      const a = cells[row + aAt] as number
+      const b = cells[row + bAt] as number
+      const number = cells[row + parcelAt] as number
+      const parcel = number === noParcel ? undefined : this.#parcels[number]
+      if (parcel === undefined) standingIn.synced(node, a)
+      else if (!standingIn.standsInFor(node)) standingIn.deliver(node, a, parcel)
+      else {
+        const { kind, hash, message } = parcel
+        trace.addInHalves(
+          eventCode.deliver,
+          micros | 0,
+          (micros / 2 ** 32) | 0,
+          node,
+          a,
+          kind,
+          hash,
+        )
+        if (!standIn.takesAsOldNews(node, b, message)) standingIn.receive(node, a, b, message)
+      }
+      world.endEvent()
+    }
+  }
+
+  #begin(): void {
+    this.#originMicros = this.#world.nowMicros
+    this.#parcels = []
+    this.#rows.rewind()
+  }
+
+  #numberOf(message: unknown): number {
+    const parcels = this.#parcels
+    for (let number = parcels.length - 1; number >= 0; number--)
+      if ((parcels[number] as Parcel).message === message) return number
+    if (parcels.length === mostParcels) return noParcel
+    return parcels.push(this.#world.transmission.parcelOf(message)) - 1
+  }
+
+  #fill(row: number, node: number, a: number, b: number, parcel: number): void {
+    const { cells } = this.#rows
+    cells[row + sequenceAt] = this.#world.wheel.nextSequence++
+    cells[row + nodeAt] = node
+    cells[row + aAt] = a
+    cells[row + bAt] = b
+    cells[row + parcelAt] = parcel
+  }
+
+  #sendOneByOne(from: NodeId, links: Int32Array, count: number, message: unknown): void {
+    const { network, transmission, trace, nowMicros } = this.#world
+    for (let i = 0; i < count; i++) {
+      const to = network.connections.receiverOf(links[i] as number)
+      transmission.message(from, from, to, message, nowMicros, trace.current, nowMicros)
+    }
+  }
+
+  /** The wheel may have events of the same time as this row. It puts them in order. */
+  #giveToWheel(row: number): void {
+    const { wheel } = this.#world
+    const cell = (at: number) => this.#rows.cells[row + at] as number
+    const parcel = this.#parcels[cell(parcelAt)]
+    const kind = parcel ? queuedKind.deliver : queuedKind.sync
+    // The row has only the lowest 32 bits of its sequence number.
+    const sequence = wheel.nextSequence - ((wheel.nextSequence - cell(sequenceAt)) >>> 0)
+    wheel.insert(
+      new ScheduledEvent(wheel.idleUntil, sequence, kind, cell(nodeAt), cell(aAt), 0, parcel),
+    )
+  }
+}
+
+/** A queue with a few slots for each link, which reaches some dozens of latencies ahead. */
+function queueFor({ profile, connections }: Network): RowQueue {
+  const bitsOf = (number: number) => 32 - Math.clz32(Math.min(2 ** 29, number))
+  const models = profile.latency.flat()
+  const latencyMicros = models.reduce((sum, model) => sum + meanLatency(model), 0) / models.length
+  const slotBits = Math.max(8, Math.min(20, bitsOf(4 * connections.linkNumbers)))
+  return new RowQueue(slotBits, Math.max(0, bitsOf(64 * latencyMicros) - slotBits))
+}
