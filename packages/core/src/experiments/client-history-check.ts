@@ -101,9 +101,9 @@ function inLogOrder(
 ): History<KeyValueAction, KeyValueOutcome> {
   const byIndex: (KeyValueOperation | undefined)[] = []
   for (const [session, numbers] of writes ?? []) {
-    for (const [place, number] of numbers.entries()) {
+    for (let place = 0; place < numbers.length; place++) {
       const index = log?.indexOf(session, place + 1)
-      if (index !== undefined) byIndex[index] = byNumber[number]
+      if (index !== undefined) byIndex[index] = byNumber[numbers[place] as number]
     }
   }
   return byIndex.filter((operation) => operation !== undefined)

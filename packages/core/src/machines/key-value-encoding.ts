@@ -48,14 +48,23 @@ export const textValues: ValueForm<string> = {
   read: readText,
 }
 
+/** Up to this length, a loop copies faster than a call into the engine. */
+const shortValueBytes = 24
+
 /** Values as the bytes of their text, for the store. */
 export const byteValues: ValueForm<Uint8Array> = {
   length: (value) => value.length,
-  write: (value, target, offset) => target.set(value, offset),
+  write(value, target, offset) {
+    if (value.length > shortValueBytes) target.set(value, offset)
+    else for (let i = 0; i < value.length; i++) target[offset + i] = value[i] as number
+  },
   read(bytes, start, end) {
     if (!isUtf8(bytes, start, end))
       throw new KeyValueFormatError(`value at byte ${start} is not UTF-8`)
-    return bytes.slice(start, end)
+    if (end - start > shortValueBytes) return bytes.slice(start, end)
+    const value = new Uint8Array(end - start)
+    for (let i = start; i < end; i++) value[i - start] = bytes[i] as number
+    return value
   },
 }
 

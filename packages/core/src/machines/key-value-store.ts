@@ -21,7 +21,8 @@ type ErrorResult = Extract<Result, { kind: 'error' }>
  */
 export class KeyValueStore implements StateMachine {
   private values = new Map<string, Uint8Array>()
-  private keys = new SortedKeys()
+  /** Made for the first range, and kept up to date from then on. */
+  private keys: SortedKeys | undefined = undefined
   private readonly undoNotes = new UndoNotes<Uint8Array>()
   private readonly shared: SharedCommands | undefined
 
@@ -46,7 +47,7 @@ export class KeyValueStore implements StateMachine {
   }
 
   snapshot(): Uint8Array {
-    return encodeSnapshot([...this.keys.from('')], this.values)
+    return encodeSnapshot(this.sortedKeys(), this.values)
   }
 
   /**
@@ -56,7 +57,7 @@ export class KeyValueStore implements StateMachine {
    */
   restore(snapshot: Uint8Array): void {
     this.values = decodeSnapshot(snapshot)
-    this.keys = SortedKeys.of([...this.values.keys()])
+    this.keys = undefined
     this.undoNotes.forget(0)
   }
 
@@ -91,9 +92,14 @@ export class KeyValueStore implements StateMachine {
     }
   }
 
+  private sortedKeys(): string[] {
+    return this.keys ? [...this.keys.from('')] : [...this.values.keys()].sort()
+  }
+
   private range(prefix: string, limit: number): Result {
     const entries: KeyValueEntry<Uint8Array>[] = []
     let bytes = 0
+    this.keys ??= SortedKeys.of(this.sortedKeys())
     for (const key of this.keys.from(prefix)) {
       if (!key.startsWith(prefix)) break
       const value = this.values.get(key) as Uint8Array
@@ -122,10 +128,10 @@ export class KeyValueStore implements StateMachine {
   ): void {
     if (next !== undefined) {
       this.values.set(key, next)
-      if (previous === undefined) this.keys.add(key)
+      if (previous === undefined) this.keys?.add(key)
     } else if (previous !== undefined) {
       this.values.delete(key)
-      this.keys.delete(key)
+      this.keys?.delete(key)
     }
   }
 }

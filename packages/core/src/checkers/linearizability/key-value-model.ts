@@ -44,27 +44,36 @@ function specify(
   operations: History<KeyValueAction, KeyValueOutcome>,
   cellOf: (count: number) => Cell,
 ): Specification {
+  if (isOfOneKey(operations)) {
+    // The state is then the key's value.
+    const cell = cellOf(operations.length)
+    operations.forEach((operation, number) => {
+      checkKinds(operation)
+      prepare(cell, number, operation)
+    })
+    return cell
+  }
   const places = new Map<string, number[]>()
-  let ranges = false
   for (let index = 0; index < operations.length; index++) {
     const operation = operations[index] as KeyValueOperation
     checkKinds(operation)
     const { command, result } = operation
     if (command.kind !== 'range') {
       placesOf(places, command.key).push(index)
-    } else {
-      ranges = true
-      if (result?.kind === 'range') for (const { key } of result.entries) placesOf(places, key)
+    } else if (result?.kind === 'range') {
+      for (const { key } of result.entries) placesOf(places, key)
     }
   }
   const perKey = [...places]
     .sort(([a], [b]) => (a < b ? -1 : 1))
     .map(([key, own]) => keyOperations(key, own, operations, cellOf))
-  const [first] = perKey
-  // On a single key the state is its value.
-  return first !== undefined && perKey.length === 1 && !ranges
-    ? first.cell
-    : new ManyKeys(operations, perKey)
+  return new ManyKeys(operations, perKey)
+}
+
+function isOfOneKey(operations: History<KeyValueAction, KeyValueOutcome>): boolean {
+  const first = operations[0]?.command
+  if (first === undefined || first.kind === 'range') return false
+  return operations.every(({ command }) => command.kind !== 'range' && command.key === first.key)
 }
 
 /** The list of `key`, which is empty at first. */

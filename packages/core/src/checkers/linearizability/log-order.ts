@@ -47,9 +47,18 @@ function numbersOf(
   logged: History<unknown, unknown>,
   operations: History<unknown, unknown>,
 ): number[] {
-  const numbers = new Map<unknown, number>()
-  for (let number = 0; number < operations.length; number++) numbers.set(operations[number], number)
-  return logged.map((operation) => numbers.get(operation)).filter((number) => number !== undefined)
+  const numbers: number[] = []
+  for (const operation of logged) {
+    let low = 0
+    for (let high = operations.length; low < high; ) {
+      const middle = (low + high) >>> 1
+      if ((operations[middle]?.call as number) < operation.call) low = middle + 1
+      else high = middle
+    }
+    const number = operations.indexOf(operation, low)
+    if (number >= 0) numbers.push(number)
+  }
+  return numbers
 }
 
 /**
@@ -74,8 +83,7 @@ function orderByLog(
   if (versions === undefined) return undefined
   const isLogged = new Uint8Array(operations.length)
   for (const number of changes) isLogged[number] = 1
-  /** By version: the operations that change nothing and find it, by call. */
-  const found: (number[] | undefined)[] = []
+  const pure: number[] = []
   const earlier = new EarlierPlaces(operations, specification)
   for (let number = 0; number < operations.length; number++) {
     const { call, return: returned } = operations[number] as Operation<unknown, unknown>
@@ -89,16 +97,26 @@ function orderByLog(
     }
     if ((versions.latestCalls[version] as number) > returned) return undefined
     earlier.note(number, version)
-    const finders = found[version]
-    if (finders === undefined) found[version] = [number]
-    else finders.push(number)
+    pure.push(number)
   }
-  const order = found[0] ?? []
-  for (let place = 0; place < changes.length; place++) {
-    order.push(changes[place] as number)
-    const finders = found[place + 1]
-    if (finders !== undefined) for (const number of finders) order.push(number)
+  return merged(changes, pure, earlier.places)
+}
+
+/** Puts each operation that changes nothing after the change that made its version: a counting sort. */
+function merged(
+  changes: readonly number[],
+  pure: readonly number[],
+  versions: Int32Array,
+): number[] {
+  const order = new Array<number>(changes.length + pure.length).fill(0)
+  const starts = new Int32Array(changes.length + 2)
+  for (const number of pure) (starts[(versions[number] as number) + 1] as number)++
+  for (let version = 1; version <= changes.length; version++) {
+    const place = (starts[version - 1] as number) + (starts[version] as number)
+    order[place] = changes[version - 1] as number
+    starts[version] = place + 1
   }
+  for (const number of pure) order[(starts[versions[number] as number] as number)++] = number
   return order
 }
 
@@ -107,7 +125,7 @@ interface Versions {
   readonly states: readonly number[]
   /** By version: the latest call of a change up to it. */
   readonly latestCalls: readonly number[]
-  /** The first version that an operation called then may find. */
+  /** The first version that an operation called then may find. Must be asked in the order of calls. */
   firstAt(call: number): number
 }
 
@@ -141,15 +159,10 @@ function versionsAfter(
       returned ?? Number.POSITIVE_INFINITY,
     )
   }
+  let first = 0
   const firstAt = (call: number) => {
-    let low = 0
-    let high = changes.length
-    while (low < high) {
-      const middle = (low + high) >>> 1
-      if ((earliestReturns[middle] as number) < call) low = middle + 1
-      else high = middle
-    }
-    return low
+    while ((earliestReturns[first] as number) < call) first++
+    return first
   }
   return { states, latestCalls, firstAt }
 }
@@ -161,7 +174,7 @@ function versionsAfter(
 class EarlierPlaces {
   private readonly operations: History<unknown, unknown>
   private readonly byReturn: readonly number[]
-  private readonly places: Int32Array
+  readonly places: Int32Array
   private passed = 0
   private latest = 0
 
@@ -169,9 +182,10 @@ class EarlierPlaces {
     this.operations = operations
     this.places = new Int32Array(operations.length)
     const returned = (number: number) => operations[number]?.return as number
-    this.byReturn = [...operations.keys()]
-      .filter((number) => returned(number) !== undefined && specification.isPure(number))
-      .sort((left, right) => returned(left) - returned(right))
+    const pure: number[] = []
+    for (let number = 0; number < operations.length; number++)
+      if (returned(number) !== undefined && specification.isPure(number)) pure.push(number)
+    this.byReturn = pure.sort((left, right) => returned(left) - returned(right))
   }
 
   note(number: number, place: number): void {

@@ -82,12 +82,16 @@ export class FieldOperations {
    */
   define(target: object): void {
     for (let i = 0; i < this.names.length; i += 1) {
-      Object.defineProperty(target, this.names[i] as string, {
-        value: (this.types[i] as Type<unknown>).initial(),
+      const name = this.names[i] as string
+      const value = (this.types[i] as Type<unknown>).initial()
+      Object.defineProperty(target, name, {
+        value,
         writable: true,
         enumerable: true,
         configurable: true,
       })
+      // V8 takes a field that was written once for a constant, and throws its code away when it changes.
+      ;(target as FieldObject)[name] = value
     }
   }
 

@@ -85,10 +85,11 @@ export function textLength(text: string): number {
 
 /** How many bytes `Writer.natural` takes for this value. */
 export function naturalSize(value: number): number {
-  if (value < 0x80) return 1
-  if (value < 0x4000) return 2
-  if (value < 0x20_0000) return 3
-  if (value < 0x1000_0000) return 4
+  // One branch for most values: V8 compiles every caller again when a growing index reaches a new one.
+  return value < 0x1000_0000 ? ((38 - Math.clz32(value | 1)) / 7) | 0 : largeNaturalSize(value)
+}
+
+function largeNaturalSize(value: number): number {
   if (value < 0x8_0000_0000) return 5
   if (value < 0x400_0000_0000) return 6
   return value < 0x2_0000_0000_0000 ? 7 : 8
