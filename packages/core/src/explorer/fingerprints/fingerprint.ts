@@ -112,6 +112,7 @@ export class Fingerprints<N extends AnyNode> {
     const { world } = this.#setting
     const explored = this.#setting.nodes[node] as ExploredNode<N>
     const { state: operations, schema } = explored.nodeClass
+    const hashes = this.#envelopes.upTo(world.envelopes.count - 1)
     const writer = this.#begin(parts.node, node)
     const { state, fields, disk, application } = explored.parts(place)
     writer.byte(fields ? 1 : 0)
@@ -122,33 +123,32 @@ export class Fingerprints<N extends AnyNode> {
     const record = schema.record as Type<unknown>
     writer.natural(unsynced.length)
     for (const one of unsynced) record.write(writer, world.record(one))
-    writer.natural(outbox.length)
-    for (const { kind, place: departing, behind } of outbox) {
-      writer.natural(behind)
-      writer.byte(kind === 'message' ? 0 : 1)
-      if (kind === 'message') this.#writeEnvelope(departing)
-      else writePlain(writer, world.replies.at(departing))
-    }
+    const replies = outbox.filter(({ kind }) => kind !== 'message')
+    writePlain(
+      writer,
+      replies.map((one) => [one.behind, world.replies.at(one.place)]),
+    )
+    // The outbox has its messages in the order of their places, which differ from thread to thread.
+    const messages = outbox
+      .filter(({ kind }) => kind === 'message')
+      .map((one) => `${one.behind} ${hashes[2 * one.place]} ${hashes[2 * one.place + 1]}`)
+    writePlain(writer, messages.sort())
     return writer.finish()
   }
 
   #envelopeBytes(place: number): Uint8Array {
-    this.#begin(parts.envelope, 0)
-    this.#writeEnvelope(place)
-    return this.#writer.finish()
+    const { envelopes } = this.#setting.world
+    const writer = this.#begin(parts.envelope, 0)
+    writer.natural(envelopes.from(place))
+    writer.natural(envelopes.to(place))
+    const message = this.#setting.nodeClass.schema.message as Type<unknown>
+    message.write(writer, envelopes.message(place))
+    return writer.finish()
   }
 
   #historyBytes(place: number): Uint8Array {
     writePlain(this.#begin(parts.history, 0), this.#setting.histories?.at(place))
     return this.#writer.finish()
-  }
-
-  #writeEnvelope(place: number): void {
-    const { envelopes } = this.#setting.world
-    this.#writer.natural(envelopes.from(place))
-    this.#writer.natural(envelopes.to(place))
-    const message = this.#setting.nodeClass.schema.message as Type<unknown>
-    message.write(this.#writer, envelopes.message(place))
   }
 
   #begin(part: number, index: number): Writer {

@@ -6,9 +6,11 @@ import type { Visited } from '../fingerprints/seen-states.ts'
 import type { ExploreOptions } from '../setup/options.ts'
 import { plainSettingOf } from '../setup/plain-setting.ts'
 import type { Setting } from '../setup/setting.ts'
+import { CommutingDeliveries } from '../states/commuting-deliveries.ts'
 import { StateSpace } from '../states/state-space.ts'
 import type { Visitor } from '../states/visitor.ts'
 import { type Tally, tallied } from './combined-result.ts'
+import { CommutingOnStack } from './commuting-on-stack.ts'
 import type { ExplorationResult, ExploredViolation, SearchProgress } from './exploration.ts'
 import { type Finding, Judge } from './judge.ts'
 import { expanded, left, SearchStack, waiting } from './search-stack.ts'
@@ -33,6 +35,7 @@ export interface SharedSearch {
  * that are within the bound only by the shorter path would be missed.
  */
 export class DepthFirst<N extends AnyNode> implements Visitor {
+  readonly commuting: CommutingOnStack | undefined
   readonly #options: ExploreOptions<N>
   readonly #setting: Setting<N>
   readonly #visited: Visited
@@ -73,6 +76,12 @@ export class DepthFirst<N extends AnyNode> implements Visitor {
       this.#space,
       (state) => this.#stack.depths[state] as number,
     )
+    // A bound on the depth, or a table that overlooks states, may close the other way to a state.
+    const isWhole = !Number.isFinite(this.#depthLimit) && this.#visited instanceof FingerprintTable
+    this.commuting =
+      isWhole && CommutingDeliveries.holdIn(this.#setting)
+        ? new CommutingOnStack(this.#stack)
+        : undefined
     if (begins) this.#space.begin(this)
     else this.#beginWithNothing()
   }
@@ -173,6 +182,7 @@ export class DepthFirst<N extends AnyNode> implements Visitor {
       if (!this.#follow(from, way[i] as number, way[i + 1] as number)) {
         throw new Error(`a state was handed over that cannot be reached: step ${i / 2}`)
       }
+      this.commuting?.addForeign()
     }
   }
 
@@ -220,12 +230,16 @@ export class DepthFirst<N extends AnyNode> implements Visitor {
   #expand(state: number): void {
     const { fates, lows, highs, depths } = this.#stack
     fates[state] = left
-    const [low, high, depth] = [lows[state], highs[state], depths[state]]
-    const expansion = this.#visited.expand(low as number, high as number, depth as number)
+    const expansion = this.#visited.expand(
+      lows[state] as number,
+      highs[state] as number,
+      depths[state] as number,
+    )
     if (expansion === 'no') return
     fates[state] = expanded
     this.#counting = expansion === 'first'
     this.#stack.parent = state
+    this.commuting?.goTo(state)
     const moved = this.#space.expand(state, this)
     if (!moved) this.#judge.judgeSettled(state)
   }

@@ -9,6 +9,8 @@ const never: Budget = { limit: 0, word: undefined }
 
 /** What can happen to nodes without a message or a client, and is not forbidden by the bounds. */
 export class BoundedEvents<N extends AnyNode> {
+  /** False in a world that has only messages and commands. */
+  readonly exist: boolean
   readonly #setting: Setting<N>
   /** By the place of a node, and by its own state. */
   readonly #events: (readonly LocalEvent[])[][]
@@ -17,6 +19,12 @@ export class BoundedEvents<N extends AnyNode> {
 
   constructor(setting: Setting<N>) {
     this.#setting = setting
+    const { timeouts, crashes, blocks } = setting.budgets
+    // An opening may leave a node down, which can then restart.
+    this.exist =
+      typeof setting.opening !== 'string' ||
+      setting.world.disk !== 'instant' ||
+      [...timeouts, crashes, blocks].some(({ limit }) => limit > 0)
     this.#events = setting.nodes.map(() => [])
   }
 

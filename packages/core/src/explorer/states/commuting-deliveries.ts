@@ -1,5 +1,6 @@
 import type { AnyNode } from '../../model/machine.ts'
 import type { Setting } from '../setup/setting.ts'
+import type { Commuting } from './visitor.ts'
 
 /** The queue holds no higher number. A bound that is too low only saves less work. */
 const highestEnvelope = 0xffff
@@ -15,7 +16,7 @@ const highestEnvelope = 0xffff
  * Deliveries come first in an expansion, in the order of their envelopes. So an envelope in s is such a
  * b if it goes to another node, and is below all envelopes that a received or sent.
  */
-export class CommutingDeliveries {
+export class CommutingDeliveries implements Commuting {
   /** Of the step that led to the expanded state: the place of its node, and its least envelope. */
   #place = 0
   #leastEnvelope = 0
@@ -35,11 +36,6 @@ export class CommutingDeliveries {
     return this.#queue.byteLength
   }
 
-  /**
-   * A new state was reached by a step of the node or copy at `place`.
-   * @param received the envelope that the step received, or −1; 0 if no node took a step
-   * @param sent the least envelope that it sent, if any
-   */
   add(place: number, received: number, sent = highestEnvelope): void {
     if (this.#written === this.#queue.length) this.#makeRoom()
     this.#queue[this.#written++] = place
@@ -52,7 +48,6 @@ export class CommutingDeliveries {
     this.#leastEnvelope = this.#queue[this.#read++] as number
   }
 
-  /** For a delivery that changes no history, to the node or copy at `place`. */
   leadsToKnown(place: number, envelope: number): boolean {
     return envelope < this.#leastEnvelope && place !== this.#place
   }

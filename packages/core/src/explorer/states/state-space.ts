@@ -139,7 +139,7 @@ export class StateSpace<N extends AnyNode> {
     if (this.#setting.liars.anyHearsAtOnce && this.#deliverToLiar()) return true
     this.#lockstep?.lookAt(this.#words, this.#start, this.#stop)
     this.#deliverAll()
-    for (let place = 0; place < this.#setting.nodes.length; place += 1) {
+    for (let place = 0; place < this.#setting.nodes.length && this.#ownEvents.exist; place += 1) {
       if (!this.#isLeftOut(place)) this.#happenAt(place)
     }
     for (let command = 0; command < this.#setting.commands.length; command += 1) {
@@ -383,7 +383,9 @@ export class StateSpace<N extends AnyNode> {
     const place = this.states.enter(length)
     if (this.states.added) {
       const received = this.#outcomePlace === absent ? 0 : removed
-      this.#visitor?.commuting?.add(this.#place, received, count > 0 ? sent[first] : undefined)
+      const least = count > 0 ? sent[first] : undefined
+      const greatest = count > 0 ? sent[first + count - 1] : undefined
+      this.#visitor?.commuting?.add(this.#place, received, least, greatest)
     }
     this.#visitor?.reached(place, this.states.added)
   }
