@@ -21,4 +21,5 @@ test('a password is the same however its file was saved', () => {
 test('a file without a readable password is refused', () => {
   expect(() => read('\nsecret')).toThrow('no password on its first line')
   expect(() => read(Buffer.from('sécret', 'latin1'))).toThrow('not UTF-8')
+  expect(() => read('secret\n'.repeat(10_000))).toThrow('too large')
 })

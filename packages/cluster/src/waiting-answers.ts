@@ -8,7 +8,7 @@ interface Waiting {
   readonly answer: Answer
 }
 
-/** Who waits for the outcome of which request. They are kept by a hash: to make a text of each name is slow. */
+/** Who waits for the outcome of which request. The key is a hash of the request's name, which is cheaper than a string. */
 export class WaitingAnswers {
   readonly #byHash = new Map<number, Waiting[]>()
   readonly #seed = randomInt(2 ** 30)

@@ -11,16 +11,8 @@ const onlyOfHttp1 = new Set([
   'upgrade',
 ])
 
-/** A client that repeats its headers gives the very same list again. */
-let last: { readonly list: readonly HeaderField[]; readonly fields: Fields | undefined } | undefined
-
 /** The headers of a request; undefined if they are malformed (RFC 9113, sections 8.2 and 8.3). */
 export function requestFields(list: readonly HeaderField[]): Fields | undefined {
-  if (list !== last?.list) last = { list, fields: checked(list) }
-  return last.fields
-}
-
-function checked(list: readonly HeaderField[]): Fields | undefined {
   const fields = new Map<string, string>()
   let hasOrdinary = false
   for (const field of list) {

@@ -51,6 +51,10 @@ class Session implements Http2Session {
   /** Once `warned`, the client is to open no more streams. Once `draining`, it has heard so. */
   #state: 'open' | 'warned' | 'draining' | 'ended' = 'open'
   #lastStream = 0
+  /** A client that repeats its headers gives the very same list again. */
+  #checked:
+    | { readonly list: unknown; readonly headers: ReturnType<typeof requestFields> }
+    | undefined
   #owedBytes = 0
   #framesLeft = framesPerTurn
   #isWaiting = false
@@ -186,7 +190,8 @@ class Session implements Http2Session {
     if (id % 2 === 0) throw new ConnectionError('protocol', "a client's streams have odd numbers")
     if (id <= this.#lastStream) return this.#takeTrailers(frame, list.every(isOrdinary))
     this.#lastStream = id
-    const headers = requestFields(list)
+    if (list !== this.#checked?.list) this.#checked = { list, headers: requestFields(list) }
+    const { headers } = this.#checked
     if (headers === undefined) return this.#reset(id, errorCodes.protocol)
     if (this.#state === 'draining' || this.#streams.size >= mostStreams)
       return this.#reset(id, errorCodes.refusedStream)

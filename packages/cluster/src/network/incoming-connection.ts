@@ -89,7 +89,7 @@ export class IncomingConnection {
     this.#socket.destroy()
   }
 
-  /** Node.js reads up to 2 MB of a socket in one turn. So many entries would keep a node that catches up from all else. */
+  /** Node.js reads up to 2 MB of a socket in one turn. A node that catches up pauses now and then, so that it can answer others. */
   #take(chunk: Uint8Array): void {
     if (chunk.length < longChunkBytes) return this.#feed(chunk)
     const startMs = performance.now()

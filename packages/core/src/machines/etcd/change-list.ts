@@ -64,7 +64,7 @@ export class ChangeList {
     return this.nextSerial++
   }
 
-  /** Notes that one change is the next of the same key after another, after `appendRecords`. */
+  /** Notes that the change `serial` replaces the change `before` of the same key. Both must be in the list. */
   link(before: number, serial: number): void {
     const part = this.partWith(serial) as Part
     const row = part.rowOf(serial) as number

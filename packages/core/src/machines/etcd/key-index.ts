@@ -1,4 +1,4 @@
-import { byteString, compareBytes } from './protobuf.ts'
+import { byteString, compareBytes, copyBytes } from './protobuf.ts'
 
 /** A page is split in two once it has more keys or bytes than this. */
 const mostKeys = 128
@@ -151,7 +151,7 @@ class Page {
     const { length } = key
     this.fit(usedBytes + length)
     this.bytes.copyWithin(start + length, start, usedBytes)
-    for (let i = 0; i < length; i += 1) this.bytes[start + i] = key.charCodeAt(i)
+    copyBytes(key, this.bytes, start)
     ends.push(0)
     values.push(0)
     for (let later = ends.length - 1; later > place; later -= 1) {

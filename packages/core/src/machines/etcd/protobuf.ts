@@ -288,6 +288,7 @@ export function bytesOf(text: string): Uint8Array {
   return result
 }
 
-function copyBytes(text: string, to: Uint8Array, start: number): void {
+/** Writes the bytes of a byte string into an array. */
+export function copyBytes(text: string, to: Uint8Array, start: number): void {
   for (let index = 0; index < text.length; index += 1) to[start + index] = text.charCodeAt(index)
 }
