@@ -8,7 +8,7 @@ import { type Row, rows } from './peers/rows.ts'
 const help = `Usage: npm run bench -- peers [--rows NAME,...] [--rounds N] [--json]
 
   --rows    only the rows whose names begin with one of these
-  --rounds  how often each side runs [2]; short rows run five times as often
+  --rounds  how often each side runs [2]; short rows run more often
   --json    one line of JSON for each row, with every measurement
 
 Rows:
@@ -41,12 +41,12 @@ async function compare({
   name,
   what,
   sides,
-  isShort,
+  roundFactor = 1,
   clock = 'processorSeconds',
 }: Row): Promise<void> {
   showProgress(`${name}: building`)
   const [ours, peer] = await sides()
-  const count = isShort ? 5 * roundCount : roundCount
+  const count = roundFactor * roundCount
   const rounds: Round[] = []
   while (rounds.length < count) {
     showProgress(`${name}: round ${rounds.length + 1} of ${count}`)

@@ -11,8 +11,8 @@ export interface Row {
   readonly what: string
   /** Processor time where absent. */
   readonly clock?: Clock
-  /** A row that takes milliseconds varies more, and gets more rounds. */
-  readonly isShort?: true
+  /** A row that takes milliseconds varies more, and gets so many times the rounds. */
+  readonly roundFactor?: number
   /** Builds what the row needs. */
   readonly sides: () => Promise<readonly [ours: Side, peer: Side]>
 }
@@ -67,6 +67,8 @@ export const rows: readonly Row[] = [
     name: 'history-bad',
     what: 'a bad history of 50 clients',
     ...histories('kv/c50-bad.txt', 'decide'),
+    // Porcupine takes from 5 to 300 ms, by the key that it happens to search first.
+    roundFactor: 25,
   },
   {
     name: 'history-bad-why',
@@ -123,7 +125,10 @@ function steppedRaft(proposals: number, batch: number): Row['sides'] {
 }
 
 /** The histories come with porcupine's module. One of its logs is empty. */
-function histories(pattern: string, task: 'decide' | 'explain'): Pick<Row, 'sides' | 'isShort'> {
+function histories(
+  pattern: string,
+  task: 'decide' | 'explain',
+): Pick<Row, 'sides' | 'roundFactor'> {
   const sides: Row['sides'] = async () => {
     const all = globSync(join(porcupine().moduleFolder, 'test_data', pattern))
     const files = all.filter((file) => statSync(file).size > 0).sort()
@@ -132,7 +137,7 @@ function histories(pattern: string, task: 'decide' | 'explain'): Pick<Row, 'side
       executable(porcupine(), files),
     ]
   }
-  return { sides, isShort: true }
+  return { sides, roundFactor: 5 }
 }
 
 type Words = readonly (string | number)[]
