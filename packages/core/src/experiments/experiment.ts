@@ -9,6 +9,7 @@ import { ClientHistoryCheck } from './client-history-check.ts'
 import { Clients } from './clients.ts'
 import { Decisions } from './decisions.ts'
 import { isAsExpected } from './expectation.ts'
+import { lateProperty } from './late-property.ts'
 import { withLemmas } from './lemma-checker.ts'
 import { missedMessages } from './missed-messages.ts'
 import { obstacleOf } from './obstacle.ts'
@@ -35,6 +36,7 @@ export type { ExperimentOptions }
 
 /** While progress is due and has not been seen, a run is extended by this much at a time. */
 const graceMicros = 100_000
+const withReplay = lateProperty('replay')
 
 /**
  * One run of a plan: the world, its clients, its faults, its checkers and its figures. It advances
@@ -81,14 +83,15 @@ export class Experiment {
       this.asked?.forms,
       options.mostOperations,
     )
-    if (this.clients.proposals) this.clients.proposals.onAnswer = () => this.stopOnceAllDecided()
+    // Bound, here and below: V8 makes an arrow that is assigned to a property among its old objects.
+    if (this.clients.proposals) this.clients.proposals.onAnswer = this.stopOnceAllDecided.bind(this)
     this.checkers = withLemmas(
       propertiesOf(plan, () => this.progress.sinceMicros, this.clients.store?.checkers),
       plan,
       () => this.outside().length > 0,
     )
     this.world = new World(worldOptionsOf(plan, this.checkers, options), this.clients.all)
-    this.world.onOutput = (node, output) => this.output(node, output)
+    this.world.onOutput = this.output.bind(this)
     this.faults = new FaultDriver(this.world, [...plan.faults, ...chaosOf(plan, this.world)])
     if (plan.chaos) this.world.at(healingMicrosOf(plan), () => this.faults.healForGood())
     this.demandProgressLater()
@@ -274,7 +277,7 @@ export class Experiment {
     const verdict = verdictOf(properties, outside, plan.protocol, this.ending())
     const { expect } = plan.scenario
     const events = world.trace.length
-    return {
+    const report: Omit<RunReport, 'replay'> = {
       schema: 'quorate.run/1',
       protocol: plan.scenario.protocol,
       nodes: plan.nodes,
@@ -311,11 +314,9 @@ export class Experiment {
       ...(plan.protocol.shape === 'decision' ? { decided: this.decided.report() } : {}),
       ...(this.chain ? { chain: this.chain.report(longestChainOf(world, plan.protocol)) } : {}),
       traceHash: world.trace.hash,
-      // Made when it is read: it takes longer than a short run, and sweeps have no use for most.
-      get replay() {
-        return replayCommand(plan.scenario)
-      },
     }
+    // Made when it is read: it takes longer than a short run, and sweeps have no use for most.
+    return withReplay(report, () => replayCommand(plan.scenario))
   }
 
   private ending(): Ending {

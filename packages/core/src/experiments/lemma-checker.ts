@@ -27,7 +27,7 @@ export function withLemmas(
   const mayLeave = given > 0 || outsideOf(plan, []).length > 0
   if (!mayLeave) return checkers
   return checkers.map((checker) =>
-    lemmas.includes(checker.property) ? lemmaChecker(checker, isOutside) : checker,
+    lemmas.includes(checker.property) ? new Lemma(checker, isOutside) : checker,
   )
 }
 
@@ -50,31 +50,40 @@ const observations: {
  * Does the same as `checker`, except while the run is outside of what the protocol assumes. What
  * breaks then is no violation, so the run goes on, and shows whether what the protocol promises
  * breaks as well.
+ *
+ * It is a class, since the getters of an object literal would keep each finished run alive until a full collection.
  */
-function lemmaChecker(checker: Checker, isOutside: () => boolean): LemmaChecker {
-  let wasOutside: boolean | undefined
-  const lemma: LemmaChecker = {
-    property: checker.property,
-    kind: checker.kind,
-    get violation() {
-      return wasOutside ? undefined : checker.violation
-    },
-    get undecided() {
-      return checker.undecided
-    },
-    get beyond() {
-      return wasOutside ? checker.violation : undefined
-    },
+class Lemma implements LemmaChecker {
+  readonly property: string
+  readonly kind: Checker['kind']
+  private readonly checker: Checker
+  private wasOutside: boolean | undefined
+
+  constructor(checker: Checker, isOutside: () => boolean) {
+    this.property = checker.property
+    this.kind = checker.kind
+    this.checker = checker
+    for (const name of Object.keys(observations) as (keyof typeof observations)[]) {
+      const observe = checker[name] as ((...told: unknown[]) => void) | undefined
+      if (!observe) continue
+      Object.assign(this, {
+        [name]: (...told: unknown[]) => {
+          observe.apply(checker, told)
+          if (this.wasOutside === undefined && checker.violation) this.wasOutside = isOutside()
+        },
+      })
+    }
   }
-  for (const name of Object.keys(observations) as (keyof typeof observations)[]) {
-    const observe = checker[name] as ((...told: unknown[]) => void) | undefined
-    if (!observe) continue
-    Object.assign(lemma, {
-      [name]: (...told: unknown[]) => {
-        observe.apply(checker, told)
-        if (wasOutside === undefined && checker.violation) wasOutside = isOutside()
-      },
-    })
+
+  get violation(): Violation | undefined {
+    return this.wasOutside ? undefined : this.checker.violation
   }
-  return lemma
+
+  get undecided(): Checker['undecided'] {
+    return this.checker.undecided
+  }
+
+  get beyond(): Violation | undefined {
+    return this.wasOutside ? this.checker.violation : undefined
+  }
 }

@@ -6,9 +6,12 @@ import { StateMachineSafety } from '../checkers/state-machine-safety.ts'
 import type { Checker } from '../model/index.ts'
 import { usualBound } from '../simulator/network/synchrony.ts'
 import { hostProperties } from '../simulator/observers.ts'
+import { lateProperty } from './late-property.ts'
 import type { Plan } from './plan.ts'
 import { faultsEndOf } from './plan-figures.ts'
 import { StoreCheckers } from './store/simulated-store.ts'
+
+const withSettledMicros = lateProperty('settledMicros')
 
 /**
  * The checkers of a run: what every protocol of its shape promises, and what its own paper adds.
@@ -22,15 +25,13 @@ export function propertiesOf(
   store = plan.workload === 'store' ? new StoreCheckers() : undefined,
 ): Checker[] {
   const nodes = Array.from({ length: plan.nodes }, (_, node) => node)
-  const own = plan.protocol.checkers({
+  const context = {
     nodes,
     parameters: plan.parameters,
     byzantine: new Set(plan.byzantine.keys()),
     boundMicros: usualBound(plan.network),
-    get settledMicros() {
-      return settled()
-    },
-  })
+  }
+  const own = plan.protocol.checkers(withSettledMicros(context, settled))
   switch (plan.protocol.shape) {
     case 'decision':
       return [...own, new Agreement(), new Integrity()]

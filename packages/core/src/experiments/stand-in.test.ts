@@ -2,9 +2,14 @@ import { afterEach, describe, expect, test, vi } from 'vitest'
 import { Random } from '../model/random.ts'
 import { nakamoto } from '../protocols/nakamoto/nakamoto.protocol.ts'
 import { Nakamoto } from '../protocols/nakamoto/nakamoto.ts'
+import { RelayStandIn } from '../protocols/nakamoto/stand-in/relay-stand-in.ts'
+import type { Disk } from '../simulator/disk.ts'
 import { Experiment, type ExperimentOptions } from './experiment.ts'
 import { planOf } from './plan.ts'
 import type { Scenario } from './scenario.ts'
+import { shrink } from './shrinking/shrinking.ts'
+
+afterEach(() => vi.restoreAllMocks())
 
 const usual: Scenario = {
   protocol: 'nakamoto',
@@ -18,15 +23,22 @@ function scenarioWith(settings: Partial<Scenario>): Scenario {
   return { ...usual, ...settings, parameters: { ...usual.parameters, ...settings.parameters } }
 }
 
-/** The fields and timers in which the nodes of two runs differ. */
+function summaryOf(disk: Disk): string {
+  const records = disk.condition === 'corrupt' ? [] : disk.recover()
+  const hashes = records.map((record) => Nakamoto.schema.record.hash(0, record as never))
+  return [hashes, disk.durablePosition, disk.syncing, disk.random.state()].join(' ')
+}
+
+/** The fields, timers and disks in which the nodes of two runs differ. */
 function differences(one: Experiment, other: Experiment): string[] {
-  return one.world.hosts.flatMap(({ self, node, timers }) => {
+  return one.world.hosts.flatMap(({ self, node, timers, disk }) => {
     const twin = other.world.hostOf(self)
     const fields = node ? Nakamoto.state.differing(node as never, twin.node as never) : []
     const due = Nakamoto.schema.timers.filter(
       (timer) => timers.dueMicros(timer) !== twin.timers.dueMicros(timer),
     )
-    return [...fields, ...due].map((name) => `${name} of node ${self}`)
+    const disks = summaryOf(disk) === summaryOf(twin.disk) ? [] : ['disk']
+    return [...fields, ...due, ...disks].map((name) => `${name} of node ${self}`)
   })
 }
 
@@ -43,6 +55,10 @@ function compare(scenario: Scenario): void {
     expect(differences(quick, plain)).toEqual([])
   }
   expect(quick.report(0)).toEqual(plain.report(0))
+  // Looking at nodes hands them back, so one more run goes without.
+  const unseen = new Experiment(planOf(scenario)).complete()
+  expect(unseen.report(0)).toEqual(plain.report(0))
+  expect(differences(unseen, plain)).toEqual([])
 }
 
 const settings: { readonly [name: string]: Partial<Scenario> } = {
@@ -53,6 +69,14 @@ const settings: { readonly [name: string]: Partial<Scenario> } = {
     parameters: { targetSpacingSeconds: 1, confirmations: 50 },
   },
   'a mesh in which few mine': { network: 'wan', nodes: 6, parameters: { miners: 2 } },
+  'many events at the same time': {
+    network: { name: 'even', regions: ['here'], oneWayLatencyMs: [[1]], jitter: 0 },
+    disk: 'none',
+  },
+  'disks that are slower than blocks': { disk: '8s', faults: ['crash:1,2,3@60s+1ms'] },
+  'faults of disks, and other luck': {
+    faults: ['disk-slow:1,2:50x@30s+60s', 'disk-lies:3@40s+60s', 'crash:3@95s+1s', 'reseed:7@120s'],
+  },
   'requests that time out': { parameters: { requestTimeoutMs: 400, compactBlockUsage: 0.5 } },
   'blocks that are pushed': { nodes: 6, parameters: { pushingPeers: 2 } },
   payments: { nodes: 8, workload: 'payments', clients: 1, for: '400s' },
@@ -92,14 +116,13 @@ describe('a run is the same as if the class handled every message', () => {
     for (let seed = 1; seed <= seeds; seed++) compare(scenarioWith({ ...setting, seed }))
   })
 
-  test('in what diagrams and shrinking are made from', () => {
+  test('in what diagrams are made from', () => {
     const recorded = (standIn: boolean) => {
       const told: unknown[] = []
       const { world } = new Experiment(planOf(scenarioWith({ nodes: 6 })), {
         standIn,
         recordTrace: true,
         recordCauses: true,
-        recordSendings: true,
         onContent: (event, content) => told.push(event, content),
         onTaken: (taken) => told.push(taken),
       }).complete()
@@ -107,9 +130,22 @@ describe('a run is the same as if the class handled every message', () => {
         world.trace.at(event),
         world.causes?.of(event),
       ])
-      return JSON.stringify([events, told, world.journal])
+      return JSON.stringify([events, told])
     }
     expect(recorded(true)).toBe(recorded(false))
+  })
+
+  test('when it is shrunk', () => {
+    const scenario = scenarioWith({
+      nodes: 6,
+      parameters: { confirmations: 2 },
+      faults: ['partition:0,1,2|3,4,5@40s+120s'],
+    })
+    const shrunk = () => shrink(scenario, { maximumEvents: 20_000 })
+    const quick = shrunk()
+    vi.spyOn(RelayStandIn.prototype, 'takeOver').mockReturnValue(false)
+    expect(quick?.property).toBe('common prefix')
+    expect(quick).toEqual(shrunk())
   })
 
   test('for somebody who looks at a node in the middle of its step', () => {
@@ -140,8 +176,6 @@ describe('a run is the same as if the class handled every message', () => {
 })
 
 describe('the class handles', () => {
-  afterEach(() => vi.restoreAllMocks())
-
   function shareOfClass(protocol: string, options: ExperimentOptions = {}): number {
     const receive = vi.spyOn(Nakamoto.prototype, 'receive')
     const { world } = new Experiment(

@@ -4,7 +4,7 @@ import { fromHex, toHex } from './hex.ts'
 
 test('bytes turn into the digits that Node.js writes, and back', () => {
   fc.assert(
-    fc.property(fc.uint8Array({ maxLength: 100 }), (bytes) => {
+    fc.property(fc.uint8Array({ maxLength: 2_500, size: 'max' }), (bytes) => {
       expect(toHex(bytes)).toBe(Buffer.from(bytes).toString('hex'))
       expect(fromHex(toHex(bytes))).toEqual(bytes)
       expect(fromHex(toHex(bytes).toUpperCase())).toEqual(bytes)

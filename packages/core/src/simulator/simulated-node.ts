@@ -243,10 +243,10 @@ export class SimulatedNode extends NodeServices implements AttackerHost<unknown,
     const before = this.#disk.durablePosition
     const position = this.#disk.completeSync()
     this.#observers.written(this.self, this.#disk, before, position)
-    this.#folding.synced(position)
     trace.add(eventCode.durable, nowMicros, this.self, -1, -1, position | 0)
     this.#release(position)
     try {
+      this.#folding.synced(position)
       node.durable(position)
     } catch (error) {
       return this.#failed(error)

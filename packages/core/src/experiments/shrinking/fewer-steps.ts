@@ -139,6 +139,15 @@ function stepsIn(
   )
 }
 
+/** Hundreds of candidates have nearly the same steps. */
+const knownTexts = new WeakMap<Step, string>()
+
 function texts(steps: readonly Step[]): string[] {
-  return steps.map((step) => formatStep(step))
+  return steps.map((step) => {
+    const known = knownTexts.get(step)
+    if (known !== undefined) return known
+    const text = formatStep(step)
+    knownTexts.set(step, text)
+    return text
+  })
 }

@@ -1,4 +1,4 @@
-import { mixText } from '../../model/schema/hash.ts'
+import { mix, mixText } from '../../model/schema/hash.ts'
 import type { Scenario } from '../scenario.ts'
 
 /**
@@ -10,18 +10,27 @@ import type { Scenario } from '../scenario.ts'
  */
 export class TriedScenarios {
   private readonly events = new Map<string, number>()
+  /** Steps and faults come again and again, so each gets a number, which is hashed in place of its text. */
+  private readonly numbers = new Map<string, number>()
 
   add(scenario: Scenario, events: number): void {
-    const hash = hashOf(scenario)
+    const hash = this.hashOf(scenario)
     this.events.set(hash, Math.max(events, this.events.get(hash) ?? 0))
   }
 
   has(scenario: Scenario, events: number): boolean {
-    return events <= (this.events.get(hashOf(scenario)) ?? Number.NEGATIVE_INFINITY)
+    return events <= (this.events.get(this.hashOf(scenario)) ?? Number.NEGATIVE_INFINITY)
   }
-}
 
-function hashOf(scenario: Scenario): string {
-  const text = JSON.stringify(scenario)
-  return `${mixText(0, text)} ${mixText(1, text)}`
+  private hashOf({ steps, faults, ...rest }: Scenario): string {
+    const text = JSON.stringify([rest, steps?.length, faults?.length])
+    let low = mixText(0, text)
+    let high = mixText(1, text)
+    for (const line of [...(steps ?? []), ...(faults ?? [])]) {
+      const number = this.numbers.get(line) ?? this.numbers.set(line, this.numbers.size).size - 1
+      low = mix(low, number)
+      high = mix(high, ~number)
+    }
+    return `${low} ${high}`
+  }
 }

@@ -1,16 +1,19 @@
 import type { Micros, NodeId } from '../../model/index.ts'
 
+const mostNodes = 2 ** 16
+const mostKinds = 256
+
 /**
  * Counts the messages of one kind that one step sends on one link, so that each has a name of its
  * own.
  */
 export class MessageCount {
   /** By kind and link, the latest time of sending, and how many were sent then. */
-  readonly #latest = new Map<string, { sentMicros: Micros; count: number }>()
+  readonly #latest = new Map<number, { sentMicros: Micros; count: number }>()
 
   /** The number of the next message, from 1 on. */
   next(kind: number, from: NodeId, to: NodeId, sentMicros: Micros): number {
-    const name = `${kind} ${from}>${to}`
+    const name = (from * mostNodes + to) * mostKinds + kind
     const latest = this.#latest.get(name)
     if (latest?.sentMicros === sentMicros) return ++latest.count
     if (latest) {
