@@ -19,8 +19,8 @@ function searched(options: ExploreOptions) {
   let one = new DepthFirst<AnyNode>(options, { visited, begins: true })
   let other = new DepthFirst<AnyNode>(options, { visited, begins: false })
   for (let turn = 0; !(one.exhausted && other.exhausted); turn += 1) {
-    if (turn === 1000 || one.violated) return undefined
     one.advance(3)
+    if (turn === 1000 || one.violated) return undefined
     const way = other.exhausted ? one.handOver() : undefined
     if (way) other.takeOver(way)
     ;[one, other] = [other, one]
