@@ -16,6 +16,7 @@ const leftOut: { readonly [file: string]: readonly string[] } = {
   'simulator/network/peer-graph.ts': ['peerGraph'],
   'simulator/standing-in/standing-in.ts': ['standingInOf'],
   'simulator/network/rounded-exp.ts': ['roundedExp'],
+  'simulator/network/calm-links.ts': ['planOnCalmLinks'],
   'simulator/network/peer-links.ts': ['PeerLinks'],
   'experiments/chain-figures.ts': ['ChainFigures', 'longestChainOf'],
   'film/filmed-chain.ts': ['ChainCamera'],

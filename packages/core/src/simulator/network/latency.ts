@@ -38,21 +38,21 @@ const rowLength = 4
 
 /** The latency models of every pair of regions, in rows, so that a draw costs no indirection. */
 export class LatencyTable {
-  readonly #regions: number
-  readonly #rows: Float64Array
+  declare private readonly regions: number
+  declare private readonly rows: Float64Array
 
   /** @param models from each region (row) to each (column) */
   constructor(models: readonly (readonly LatencyModel[])[]) {
     const pairs = models.flat()
-    this.#regions = models.length
-    this.#rows = new Float64Array(pairs.length * rowLength)
-    for (const [pair, model] of pairs.entries()) this.#rows.set(rowOf(model), pair * rowLength)
+    this.regions = models.length
+    this.rows = new Float64Array(pairs.length * rowLength)
+    for (const [pair, model] of pairs.entries()) this.rows.set(rowOf(model), pair * rowLength)
   }
 
   /** For one message from a region to another, to the nearest microsecond. */
   draw(from: number, to: number, random: Random): Micros {
-    const rows = this.#rows
-    const row = (from * this.#regions + to) * rowLength
+    const rows = this.rows
+    const row = (from * this.regions + to) * rowLength
     const kind = rows[row] as number
     const floor = rows[row + 1] as number
     const scale = rows[row + 2] as number

@@ -23,7 +23,7 @@ export class Links {
   readonly #delay = new Map<number, Micros>()
   readonly #connections: Connections
   /** The latest arrival so far on each link that has a number. A page is made when one of its links is used. */
-  readonly #latest: (Float64Array | undefined)[]
+  declare private readonly latest: (Float64Array | undefined)[]
   /** The same for links without a number. */
   readonly #latestOfOthers = new Map<number, number>()
 
@@ -32,7 +32,7 @@ export class Links {
     this.#endpoints = endpoints
     this.#connections = connections
     const pages = Math.ceil(connections.linkNumbers / linksPerPage)
-    this.#latest = new Array<Float64Array | undefined>(pages)
+    this.latest = new Array<Float64Array | undefined>(pages)
   }
 
   /** No link has a fault. */
@@ -93,7 +93,7 @@ export class Links {
 
   /** The same for a link whose number is known. */
   inOrderOn(link: number, arrival: number): number {
-    const page = this.#pageOf(link)
+    const page = this.latest[link >> pageBits] ?? this.#addPage(link)
     const place = link & (linksPerPage - 1)
     const latest = page[place] as number
     if (arrival < latest) return latest
@@ -108,12 +108,9 @@ export class Links {
     return arrival
   }
 
-  #pageOf(link: number): Float64Array {
-    const page = link >> pageBits
-    const known = this.#latest[page]
-    if (known) return known
+  #addPage(link: number): Float64Array {
     const made = new Float64Array(linksPerPage)
-    this.#latest[page] = made
+    this.latest[link >> pageBits] = made
     return made
   }
 }

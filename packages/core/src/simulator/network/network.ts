@@ -1,5 +1,6 @@
 import type { Micros } from '../../model/index.ts'
 import type { Random } from '../../model/random.ts'
+import { type PlanOnLinks, planOnCalmLinks } from './calm-links.ts'
 import type { Connections } from './connections.ts'
 import { LatencyTable } from './latency.ts'
 import { type CutId, Links } from './link.ts'
@@ -142,28 +143,21 @@ export class Network {
     return this.#links.inOrder(from, to, Math.ceil(arrival))
   }
 
-  /**
-   * The same for the first `count` of a node's `links`. `arrivalMicros` then has one time for each.
-   */
-  planOnLinks(
-    from: Endpoint,
-    links: Int32Array,
-    count: number,
-    bytes: number,
-    { nowMicros: now }: { readonly nowMicros: Micros },
-  ): void {
-    const { connections, arrivalMicros } = this
-    // The draws have a loop of their own, so that the processor works on several at once.
-    for (let i = 0; i < count; i++) {
-      const to = connections.receiverOf(links[i] as number)
-      arrivalMicros[i] = this.#drawLatency(from, to, this.#latencyRandom)
+  /** Makes a function that does the same for many links of one node. */
+  planOnCalmLinks(clock: { readonly nowMicros: Micros }): PlanOnLinks {
+    const parts = {
+      connections: this.connections,
+      regions: this.#regions,
+      latency: this.#latency,
+      random: this.#latencyRandom,
+      uploadMicrosPerByte: this.#uploadMicrosPerByte,
+      downloadMicrosPerByte: this.#downloadMicrosPerByte,
+      uplinkFree: this.#uplinkFree,
+      order: this.#links,
+      boundMicros: this.boundMicros,
+      arrivalMicros: this.arrivalMicros,
     }
-    for (let i = 0; i < count; i++) {
-      const link = links[i] as number
-      const departed = this.#transmit(from, connections.receiverOf(link), bytes, now)
-      const arrival = Math.min(departed + (arrivalMicros[i] as number), now + this.boundMicros)
-      arrivalMicros[i] = this.#links.inOrderOn(link, Math.ceil(arrival))
-    }
+    return planOnCalmLinks(parts, clock)
   }
 
   /** Whether messages from one endpoint can reach another, apart from loss. */

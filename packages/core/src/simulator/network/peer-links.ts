@@ -10,10 +10,10 @@ export class PeerLinks implements Connections {
   readonly linkNumbers: number
   readonly #neighbours: readonly (readonly NodeId[])[]
   /** Where each sender's links begin, and after the last of them where they end. */
-  readonly #begins: Int32Array
+  declare private readonly begins: Int32Array
   /** The receiver of each link: ascending for each sender. */
-  readonly #receivers: Int32Array
-  readonly #reverses: Int32Array
+  declare private readonly receivers: Int32Array
+  declare private readonly reverses: Int32Array
   /** The link asked for last. A node that sends to all its neighbours asks for the one after it. */
   #last = 0
 
@@ -21,15 +21,15 @@ export class PeerLinks implements Connections {
   constructor(neighbours: readonly (readonly NodeId[])[]) {
     this.nodes = neighbours.length
     this.#neighbours = neighbours
-    this.#begins = new Int32Array(neighbours.length + 1)
+    this.begins = new Int32Array(neighbours.length + 1)
     neighbours.forEach(({ length }, node) => {
-      this.#begins[node + 1] = (this.#begins[node] as number) + length
+      this.begins[node + 1] = (this.begins[node] as number) + length
     })
-    this.#receivers = Int32Array.from(neighbours.flat())
-    this.linkNumbers = this.#receivers.length
-    this.#reverses = new Int32Array(this.linkNumbers)
+    this.receivers = Int32Array.from(neighbours.flat())
+    this.linkNumbers = this.receivers.length
+    this.reverses = new Int32Array(this.linkNumbers)
     for (let from = 0, link = 0; from < this.nodes; from++)
-      for (const to of this.neighboursOf(from)) this.#reverses[link++] = this.linkOf(to, from)
+      for (const to of this.neighboursOf(from)) this.reverses[link++] = this.linkOf(to, from)
   }
 
   neighboursOf(node: NodeId): readonly NodeId[] {
@@ -37,20 +37,20 @@ export class PeerLinks implements Connections {
   }
 
   firstLinkOf(node: NodeId): number {
-    return this.#begins[node] as number
+    return this.begins[node] as number
   }
 
   receiverOf(link: number): NodeId {
-    return this.#receivers[link] as NodeId
+    return this.receivers[link] as NodeId
   }
 
   reverseOf(link: number): number {
-    return this.#reverses[link] as number
+    return this.reverses[link] as number
   }
 
   linkOf(from: number, to: number): number {
-    const begins = this.#begins
-    const receivers = this.#receivers
+    const begins = this.begins
+    const receivers = this.receivers
     if (from + 1 >= begins.length) return noLink
     let low = begins[from] as number
     let high = (begins[from + 1] as number) - 1

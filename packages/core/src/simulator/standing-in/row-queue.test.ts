@@ -33,7 +33,7 @@ test.each([
 })
 
 test('a crowded slot refuses rows, and the next one takes them', () => {
-  const queue = new RowQueue(5, 0)
+  const queue = new RowQueue(7, 0)
   expect(Array.from({ length: 20 }, () => queue.add(3)).indexOf(noRow)).toBe(17)
   expect(queue.add(4)).not.toBe(noRow)
 })

@@ -15,26 +15,28 @@ const latestTime = 2 ** 30
  * It is a ring of slots, each a short sorted list. It refuses a row that would take long to place.
  */
 export class RowQueue {
-  /** The rows, one after another. `add` may replace the array. */
-  cells = new Int32Array(64 * rowLength)
+  /** The rows, one after another. */
+  declare readonly cells: Int32Array
   size = 0
-  readonly #firstRows: Int32Array
+  declare private readonly firstRows: Int32Array
   /** One bit for each slot that has a row. */
-  readonly #filled: Int32Array
-  readonly #widthBits: number
-  readonly #mask: number
+  declare private readonly filled: Int32Array
+  declare private readonly widthBits: number
+  declare private readonly mask: number
   /** The list of the rows that can be used again, and the end of those that were ever used. */
   #free = noRow
   #end = rowLength
   /** No row is earlier than this. */
   #time = 0
 
-  /** It has 2^slotBits slots, at least 32, of 2^widthBits units of time each. */
+  /** It has 2^slotBits slots, at least 32, of 2^widthBits units of time each, and room for a quarter as many rows. */
   constructor(slotBits: number, widthBits: number) {
-    this.#firstRows = new Int32Array(1 << slotBits)
-    this.#filled = new Int32Array(1 << (slotBits - 5))
-    this.#widthBits = widthBits
-    this.#mask = (1 << slotBits) - 1
+    // Memory that is never written costs nothing.
+    this.cells = new Int32Array((rowLength << slotBits) / 4)
+    this.firstRows = new Int32Array(1 << slotBits)
+    this.filled = new Int32Array(1 << (slotBits - 5))
+    this.widthBits = widthBits
+    this.mask = (1 << slotBits) - 1
   }
 
   /** Lets time begin at 0 again. The queue must be empty. */
@@ -44,19 +46,19 @@ export class RowQueue {
 
   /** The first time that is too far ahead. */
   get horizon(): number {
-    return Math.min(latestTime, this.#time + this.#mask * (1 << this.#widthBits))
+    return Math.min(latestTime, this.#time + this.mask * (1 << this.widthBits))
   }
 
   /**
    * @param time not before that of the row removed last, and before `horizon`
-   * @returns the place of the new row in `cells`, or `noRow` if its slot is crowded
+   * @returns the place of the new row in `cells`, or `noRow` if its slot is crowded or the queue full
    */
   add(time: number): number {
-    if (this.#free === noRow) this.#makeRow()
+    if (this.#free === noRow && !this.#makeRow()) return noRow
     const { cells } = this
-    const slot = (time >> this.#widthBits) & this.#mask
+    const slot = (time >> this.widthBits) & this.mask
     let before = noRow
-    let after = this.#firstRows[slot] as number
+    let after = this.firstRows[slot] as number
     for (let passed = 0; after !== noRow && (cells[after + timeAt] as number) <= time; passed++) {
       if (passed === mostPassed) return noRow
       before = after
@@ -66,23 +68,23 @@ export class RowQueue {
     this.#free = cells[row + nextAt] as number
     cells[row + timeAt] = time
     cells[row + nextAt] = after
-    if (before === noRow) this.#firstRows[slot] = row
+    if (before === noRow) this.firstRows[slot] = row
     else cells[before + nextAt] = row
-    ;(this.#filled[slot >> 5] as number) |= 1 << slot
+    ;(this.filled[slot >> 5] as number) |= 1 << slot
     this.size++
     return row
   }
 
   /** The place of the earliest row. The queue must not be empty. */
   first(): number {
-    const slot = (this.#time >> this.#widthBits) & this.#mask
+    const slot = (this.#time >> this.widthBits) & this.mask
     let word = slot >> 5
-    let bits = (this.#filled[word] as number) & (-1 << slot)
+    let bits = (this.filled[word] as number) & (-1 << slot)
     while (bits === 0) {
-      word = (word + 1) & (this.#mask >> 5)
-      bits = this.#filled[word] as number
+      word = (word + 1) & (this.mask >> 5)
+      bits = this.filled[word] as number
     }
-    return this.#firstRows[(word << 5) + 31 - Math.clz32(bits & -bits)] as number
+    return this.firstRows[(word << 5) + 31 - Math.clz32(bits & -bits)] as number
   }
 
   timeOf(row: number): number {
@@ -94,23 +96,20 @@ export class RowQueue {
     const { cells } = this
     const time = cells[first + timeAt] as number
     const next = cells[first + nextAt] as number
-    const slot = (time >> this.#widthBits) & this.#mask
-    this.#firstRows[slot] = next
+    const slot = (time >> this.widthBits) & this.mask
+    this.firstRows[slot] = next
     // Clears the bit if `next` is 0. A branch here could not be predicted.
-    ;(this.#filled[slot >> 5] as number) ^= ((next - 1) >>> 31) << slot
+    ;(this.filled[slot >> 5] as number) ^= ((next - 1) >>> 31) << slot
     cells[first + nextAt] = this.#free
     this.#free = first
     this.#time = time
     this.size--
   }
 
-  #makeRow(): void {
-    if (this.#end === this.cells.length) {
-      const cells = new Int32Array(2 * this.#end)
-      cells.set(this.cells)
-      this.cells = cells
-    }
+  #makeRow(): boolean {
+    if (this.#end === this.cells.length) return false
     this.#free = this.#end
     this.#end += rowLength
+    return true
   }
 }

@@ -1,4 +1,5 @@
 import type { Micros, NodeId } from '../../model/index.ts'
+import type { PlanOnLinks } from '../network/calm-links.ts'
 import { meanLatency } from '../network/latency.ts'
 import type { Network } from '../network/network.ts'
 import type { Parcel } from '../parcels.ts'
@@ -27,37 +28,46 @@ const mostParcels = 64
  * They are rows of numbers beside the timing wheel, and have a short loop of their own. Objects would push the
  * nodes out of the processor's cache. The order is the same as if the wheel had them all, and whatever does not
  * fit here goes there.
+ *
+ * `send` and `run` are arrows, and the fields that they read are only declared, here and in the parts. Each field is
+ * then written once, and V8 compiles it as a constant.
  */
 export class Wave {
-  readonly #world: World
-  readonly #rows: RowQueue
+  declare private readonly world: World
+  declare private readonly rows: RowQueue
+  declare private readonly plan: PlanOnLinks
+  declare private readonly connections: Network['connections']
+  declare private readonly arrivalMicros: Float64Array
   #parcels: Parcel[] = []
   /** The times of rows count from here, so that they fit into 32 bits. */
   #originMicros: Micros = Number.NaN
 
   constructor(world: World) {
-    this.#world = world
-    this.#rows = queueFor(world.network)
+    this.world = world
+    this.rows = queueFor(world.network)
+    this.plan = world.network.planOnCalmLinks(world)
+    this.connections = world.network.connections
+    this.arrivalMicros = world.network.arrivalMicros
   }
 
   /** The time of its first event; Infinity if it has none. */
   get firstMicros(): Micros {
-    const rows = this.#rows
+    const rows = this.rows
     if (rows.size === 0) return Number.POSITIVE_INFINITY
     return this.#originMicros + rows.timeOf(rows.first())
   }
 
   /** Sends a message on the first `count` of a node's `links`. */
-  send(from: NodeId, links: Int32Array, count: number, message: unknown): void {
-    const { network, transmission, wheel } = this.#world
-    const { connections, arrivalMicros } = network
-    const rows = this.#rows
+  readonly send = (from: NodeId, links: Int32Array, count: number, message: unknown): void => {
+    const { transmission, wheel } = this.world
+    const { connections, arrivalMicros } = this
+    const rows = this.rows
     if (rows.size === 0) this.#begin()
     const number = transmission.isUndisturbed ? this.#numberOf(message) : noParcel
     if (number === noParcel) return this.#sendOneByOne(from, links, count, message)
     const parcel = this.#parcels[number] as Parcel
     transmission.count(parcel, count)
-    network.planOnLinks(from, links, count, parcel.bytes, this.#world)
+    this.plan(from, links, count, parcel.bytes)
     const { horizon } = rows
     for (let i = 0; i < count; i++) {
       const to = connections.receiverOf(links[i] as number)
@@ -71,8 +81,8 @@ export class Wave {
 
   /** Lets a sync of a node end so much later. */
   addSync(takesMicros: Micros, place: number, life: number): void {
-    const { wheel, nowMicros } = this.#world
-    const rows = this.#rows
+    const { wheel, nowMicros } = this.world
+    const rows = this.rows
     if (rows.size === 0) this.#begin()
     const time = nowMicros + takesMicros - this.#originMicros
     const row = time < rows.horizon ? rows.add(time | 0) : noRow
@@ -81,11 +91,11 @@ export class Wave {
   }
 
   /** Lets its events happen until the wheel has an earlier one, the world stops, or a limit is reached. */
-  run(standingIn: StandingIn, limitMicros: Micros, lastEvent: number): void {
-    const world = this.#world
+  readonly run = (standingIn: StandingIn, limitMicros: Micros, lastEvent: number): void => {
+    const world = this.world
     const { wheel, trace } = world
     const { standIn } = standingIn
-    const rows = this.#rows
+    const rows = this.rows
     if (rows.size > 0) wheel.lookAhead()
     while (rows.size > 0 && trace.length < lastEvent && !world.stopped) {
       const row = rows.first()
@@ -124,9 +134,9 @@ export class Wave {
   }
 
   #begin(): void {
-    this.#originMicros = this.#world.nowMicros
+    this.#originMicros = this.world.nowMicros
     this.#parcels = []
-    this.#rows.rewind()
+    this.rows.rewind()
   }
 
   #numberOf(message: unknown): number {
@@ -134,12 +144,12 @@ export class Wave {
     for (let number = parcels.length - 1; number >= 0; number--)
       if ((parcels[number] as Parcel).message === message) return number
     if (parcels.length === mostParcels) return noParcel
-    return parcels.push(this.#world.transmission.parcelOf(message)) - 1
+    return parcels.push(this.world.transmission.parcelOf(message)) - 1
   }
 
   #fill(row: number, node: number, a: number, b: number, parcel: number): void {
-    const { cells } = this.#rows
-    cells[row + sequenceAt] = this.#world.wheel.nextSequence++
+    const { cells } = this.rows
+    cells[row + sequenceAt] = this.world.wheel.nextSequence++
     cells[row + nodeAt] = node
     cells[row + aAt] = a
     cells[row + bAt] = b
@@ -147,7 +157,7 @@ export class Wave {
   }
 
   #sendOneByOne(from: NodeId, links: Int32Array, count: number, message: unknown): void {
-    const { network, transmission, trace, nowMicros } = this.#world
+    const { network, transmission, trace, nowMicros } = this.world
     for (let i = 0; i < count; i++) {
       const to = network.connections.receiverOf(links[i] as number)
       transmission.message(from, from, to, message, nowMicros, trace.current, nowMicros)
@@ -156,8 +166,8 @@ export class Wave {
 
   /** The wheel may have events of the same time as this row. It puts them in order. */
   #giveToWheel(row: number): void {
-    const { wheel } = this.#world
-    const cell = (at: number) => this.#rows.cells[row + at] as number
+    const { wheel } = this.world
+    const cell = (at: number) => this.rows.cells[row + at] as number
     const parcel = this.#parcels[cell(parcelAt)]
     const kind = parcel ? queuedKind.deliver : queuedKind.sync
     // The row has only the lowest 32 bits of its sequence number.
