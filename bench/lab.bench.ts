@@ -4,6 +4,7 @@
  * any moment of a long run. Thread time is the processor time of the page's thread, so other work on the machine
  * changes it little. `LAB_EVENTS` sets the length of the long run.
  */
+import { greatestOf } from '@quorate/core/model'
 import type { Page } from 'playwright-core'
 import { buildAndServe } from '../packages/lab/src/testing/built-page.ts'
 import { chromiumFound, launchChromium, unlessFound } from '../packages/lab/src/testing/chromium.ts'
@@ -15,6 +16,7 @@ if (!chromiumFound) {
 }
 
 const frames = 120
+const visits = 5
 const calm = 'network=wan&clients=2&think-time=100ms&for=3s&at=2s'
 /** Raft on five nodes with its usual clients has about so many events for each decision. */
 const eventsPerDecision = 20
@@ -119,20 +121,23 @@ async function measureLongRun(events: number): Promise<void> {
     { length: 41 },
     (_, turn) => shares[Math.floor(shares.length * ((turn * 0.618) % 1))] ?? 1,
   )
-  const timesMs = await jump(page, targets)
+  const timesMs = await jump(page, Array.from({ length: visits }, () => targets).flat())
   print(
     'a jump to any moment, thread time',
     ((await threadMs()) - before) / timesMs.length,
     'ms',
     50,
   )
-  print(
-    'a jump to any moment, median by the clock',
-    timesMs.sort((one, other) => one - other)[20] ?? 0,
-    'ms',
-    50,
+  const medianOf = (list: number[]) =>
+    list.toSorted((one, other) => one - other)[list.length >> 1] ?? 0
+  // Several visits tell a moment that is slow from a machine that was busy. Each visit unpacks its window anew.
+  const ofMoments = targets.map((_, moment) =>
+    medianOf(timesMs.filter((_, turn) => turn % targets.length === moment)),
   )
-  print('the same, the slowest of 41', timesMs.at(-1) ?? 0, 'ms')
+  print('a jump to any moment, median by the clock', medianOf(timesMs), 'ms', 50)
+  print(`the slowest of 41 moments, median of ${visits} visits`, greatestOf(ofMoments), 'ms', 50)
+  print(`the slowest of all ${timesMs.length} jumps`, greatestOf(timesMs), 'ms')
+  print('jumps over 50 ms', (100 * timesMs.filter((ms) => ms > 50).length) / timesMs.length, '%')
   await tools.send('HeapProfiler.collectGarbage')
   const { usedSize, backingStorageSize } = await tools.send('Runtime.getHeapUsage')
   print('memory of the page, without its worker', (usedSize + backingStorageSize) / 1e6, 'MB', 100)

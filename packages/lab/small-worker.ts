@@ -12,6 +12,7 @@ const leftOut: { readonly [file: string]: readonly string[] } = {
   'checkers/linearizability/lost-appends.ts': ['lostAppend'],
   // Chaos and chains.
   'simulator/faults/chaos.ts': ['drawChaos'],
+  'experiments/drawn-settings.ts': ['withDrawnSettings'],
   'protocols/raft/raft.variety.ts': ['raftVariety'],
   'simulator/network/peer-graph.ts': ['peerGraph'],
   'simulator/standing-in/standing-in.ts': ['standingInOf'],

@@ -37,7 +37,11 @@ export function scenarioOf(settings: readonly Setting[]): Scenario {
     scenario[field] = read(field, text, name, scenario[field])
   }
   const exact = textOf(settings, 'exact')
-  if (exact === undefined) return withDrawnSettings(scenarioFrom(scenario))
+  if (exact === undefined) {
+    const given = scenarioFrom(scenario)
+    // The small worker cannot draw settings.
+    return given.chaos ? withDrawnSettings(given) : given
+  }
   for (const [field, value] of Object.entries(unsaidIn(exact))) {
     const given = scenario[field]
     scenario[field] = Array.isArray(value) ? value.concat(given ?? []) : (given ?? value)

@@ -20,6 +20,7 @@ type Held =
 
 /** How far the cursor moves in a second, in the lengths of a usual message, at the speed 1. */
 const flightsPerSecond = 0.75
+const tickMs = 66
 
 /**
  * A film and the moment of it that is being looked at. Every view of a film reads this one cursor. To move
@@ -49,6 +50,12 @@ export class Player {
     if (hasMoment(this.film.value, now)) this.lastShownMicros = now
     return this.lastShownMicros
   })
+  /** While it plays: the cursor as it was a few frames ago. */
+  private readonly tickMicros = signal<Micros>(0)
+  /** The cursor for digits and dials. Nobody can read them in every frame, and each change costs a repaint. */
+  readonly readMicros = computed(
+    () => (this.isPlaying.value ? this.tickMicros : this.cursorMicros).value,
+  )
   readonly endMicros = computed(() => (this.whole.value ?? this.film.value).endMicros)
   readonly verdicts = computed(() => (this.whole.value ?? this.film.value).verdicts)
   readonly outline = computed(
@@ -231,6 +238,7 @@ export class Player {
 
   private start(): void {
     this.chosenEvent.value = undefined
+    this.tickMicros.value = this.cursorMicros.peek()
     this.isPlaying.value = true
     // Where motion is not wanted, the run is shown as one still picture a second.
     const leastMs = wantsNoMotion() ? 1_000 : 0
@@ -239,6 +247,8 @@ export class Player {
       if (now - earlier > leastMs) {
         // A hidden tab gets no frames. It goes on where it was.
         this.move(Math.min(1, (now - earlier) / 1000))
+        if (Math.floor(now / tickMs) !== Math.floor(earlier / tickMs))
+          this.tickMicros.value = this.cursorMicros.peek()
         earlier = now
       }
       if (this.isPlaying.peek()) this.frame = requestAnimationFrame(draw)

@@ -38,7 +38,7 @@ export function Transport({ player }: { readonly player: Player }) {
 }
 
 function Clock({ player }: { readonly player: Player }) {
-  const now = player.cursorMicros.value
+  const now = player.readMicros.value
   const [number, unit] = player.isTimed.value
     ? seconds(now, 4).split(' ')
     : [`Step ${Math.floor(now / 1e6)}`]

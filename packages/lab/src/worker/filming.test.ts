@@ -35,6 +35,6 @@ test('a long run has short windows, which together have every step once', async 
   const { windows } = await newsOf(1e9, 12)
   const films = await Promise.all(windows.map(unpacked))
   const events = films.flatMap(({ steps }) => steps.map(({ event }) => event))
-  expect(films[1]?.steps).toHaveLength(500)
+  expect(films[1]?.steps).toHaveLength(250)
   expect(events).toEqual([...events.keys()])
 })

@@ -52,13 +52,13 @@ function Grips({ player, geometry }: Props) {
   return (
     <div ref={grips}>
       {flying.length <= mostArrows &&
-        flying.map((place) => {
+        flying.map((place, rank) => {
           const message = player.film.value.messages[place] as FilmedMessage
           if (message.lost === 'cut') return null
           const { at } = flightOf(message, player.shownMicros.value, cuts, geometry)
           return (
             <button
-              key={place}
+              key={rank}
               type="button"
               class="grip"
               title={message.glance.text}

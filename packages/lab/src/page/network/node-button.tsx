@@ -68,7 +68,7 @@ function TimeLeft({
   const left = useMemo(
     () =>
       computed(() => {
-        const share = (dueMicros - player.shownMicros.value) / Math.max(1, dueMicros - setMicros)
+        const share = (dueMicros - player.readMicros.value) / Math.max(1, dueMicros - setMicros)
         return Math.round(round * Math.max(0, Math.min(1, share)))
       }),
     [player, setMicros, dueMicros, round],

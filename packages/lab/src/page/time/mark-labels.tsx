@@ -35,14 +35,17 @@ export function MarkLabels({
     () => computed(() => labels[placeAt(labels, player.shownMicros.value)]?.atMicros ?? -1),
     [labels, player],
   ).value
+  const first = labels.findIndex(({ y }) => y > top)
+  // Keys count from the first label that was shown of this window. So a jump to another uses the same buttons.
+  const origin = useMemo(() => first, [labels])
   if (plate.labelX >= plate.width) return null
   return (
     <>
       {labels
         .filter(({ y }) => y > top && y < top + height)
-        .map(({ atMicros, y, text, kind, step }) => (
+        .map(({ atMicros, y, text, kind, step }, place) => (
           <button
-            key={`${y} ${text}`}
+            key={first + place - origin}
             type="button"
             title={text}
             class={`mark-label of-${kind}${atMicros > latest ? ' later' : ''}${step === player.shownStep.value ? ' chosen' : ''}`}

@@ -22,6 +22,9 @@ export interface Plate {
   microsIn(pixels: number): Micros
 }
 
+/** What lies so many pixels outside a tile may reach into it. */
+const reach = 20
+
 /** Draws the part of the diagram from this height on, so many pixels high. */
 export function paintTile(
   pen: CanvasRenderingContext2D,
@@ -29,9 +32,8 @@ export function paintTile(
   top: number,
   height: number,
 ): void {
-  // What begins a little before the tile may reach into it.
-  const from = plate.microsAt(Math.max(0, top - 20))
-  const to = plate.microsAt(top + height + 20)
+  const from = plate.microsAt(Math.max(0, top - reach))
+  const to = plate.microsAt(top + height + reach)
   pen.save()
   pen.translate(0, -top)
   pen.lineJoin = 'round'
@@ -45,6 +47,20 @@ export function paintTile(
 
 /** Of more messages in a tile than this, an even sample is drawn: they would only cover each other. */
 const mostMessages = 600
+
+/** Whether `paintChosen` may draw anything between two heights. */
+export function showsChosen(
+  { film, broken, yOf }: Plate,
+  top: number,
+  bottom: number,
+  chosen: number,
+): boolean {
+  const last = film.steps[chosen]?.atMicros ?? 0
+  let first = last
+  for (const place of causalPast(film, chosen))
+    first = Math.min(first, (film.messages[place] as FilmedMessage).sentMicros)
+  return broken.length > 0 || (yOf(first) < bottom + reach && yOf(last) > top - reach)
+}
 
 /** Draws what the chosen step rests on, a ring around it, and the steps of a violation. */
 export function paintChosen(

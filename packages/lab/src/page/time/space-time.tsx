@@ -6,7 +6,7 @@ import { useRoving } from '../use-roving.ts'
 import { LaneHeads } from './lane-heads.tsx'
 import { lanesOf } from './lanes.ts'
 import { MarkLabels } from './mark-labels.tsx'
-import { type Plate, paintChosen, paintTile } from './paint-tile.ts'
+import { type Plate, paintChosen, paintTile, showsChosen } from './paint-tile.ts'
 import { scaleOf, TimeLabels } from './time-labels.tsx'
 import { useInks } from './use-inks.ts'
 import { useSize } from './use-size.ts'
@@ -97,7 +97,7 @@ function Scrolled({
   const follow = () => {
     const { y, top } = scrollOf(plate, player.shownMicros.value, height)
     const now = clockText(
-      player.shownMicros.value,
+      player.readMicros.value,
       player.isTimed.value ? Math.max(3, scaleOf(plate).digits) : 0,
     )
     for (const moved of [sheet.current, labels.current])
@@ -170,9 +170,10 @@ function Tile({
 }) {
   const canvas = useRef<HTMLCanvasElement>(null)
   const sharpness = Math.min(2, devicePixelRatio)
+  const isBlank = chosen !== undefined && !showsChosen(plate, top, top + tileHeight, chosen)
   useLayoutEffect(() => {
     const pen = canvas.current?.getContext('2d')
-    if (!pen) return
+    if (!pen || isBlank) return
     pen.reset()
     pen.scale(sharpness, sharpness)
     if (chosen === undefined) paintTile(pen, plate, top, tileHeight)
@@ -181,6 +182,7 @@ function Tile({
   return (
     <canvas
       ref={canvas}
+      hidden={isBlank}
       width={plate.width * sharpness}
       height={tileHeight * sharpness}
       style={{ top: `${top}px`, width: `${plate.width}px`, height: `${tileHeight}px` }}
