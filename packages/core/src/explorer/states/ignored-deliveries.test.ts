@@ -5,7 +5,7 @@ import { IgnoredDeliveries } from './ignored-deliveries.ts'
 test('knows the delivery that was just added', () => {
   const ignored = new IgnoredDeliveries()
   ignored.add(0, 7)
-  expect(ignored.has(0, 7)).toBe(true)
+  expect(ignored.lacks(0, 7)).toBe(0)
 })
 
 test('reports only what a plain set has too, even where slots collide', () => {
@@ -15,7 +15,7 @@ test('reports only what a plain set has too, even where slots collide', () => {
       const ignored = new IgnoredDeliveries()
       const plain = new Set<string>()
       for (const delivery of deliveries) {
-        if (!plain.has(delivery.join())) expect(ignored.has(...delivery)).toBe(false)
+        if (!plain.has(delivery.join())) expect(ignored.lacks(...delivery)).toBe(1)
         ignored.add(...delivery)
         plain.add(delivery.join())
       }

@@ -12,9 +12,14 @@ export class IgnoredDeliveries {
   /** The state plus one; 0 is free. */
   readonly #locals = new Int32Array(slots)
 
-  /** @param local the state of the node that the envelope is addressed to */
-  has(local: number, envelope: number): boolean {
-    return this.#locals[slotOf(local, envelope)] === local + 1 && envelope < slots
+  /**
+   * 0 if the delivery is known to change nothing, else 1. It is computed without a branch.
+   * @param local the state of the node that the envelope is addressed to
+   */
+  lacks(local: number, envelope: number): number {
+    const known = this.#locals[slotOf(local, envelope)] as number
+    const difference = (known ^ (local + 1)) | (envelope & -slots)
+    return (difference | (0 - difference)) >>> 31
   }
 
   add(local: number, envelope: number): void {

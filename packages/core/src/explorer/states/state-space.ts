@@ -65,6 +65,8 @@ export class StateSpace<N extends AnyNode> {
   #visitor: Visitor | undefined = undefined
   /** Whether a message or the disk has changed anything. */
   #moved = false
+  /** Its envelopes that are not known to be ignored. */
+  #heeded = new Int32Array(0)
 
   /** The array in which the next state is being written. */
   #into: Int32Array = new Int32Array(0)
@@ -73,6 +75,7 @@ export class StateSpace<N extends AnyNode> {
   #event: LocalEvent | 'lose' | 'duplicate' = 0
   #place = 0
   #outcomePlace = absent
+  #traces = 0
   #envelope = absent
   readonly #duplicate = new Int32Array(1)
 
@@ -188,12 +191,21 @@ export class StateSpace<N extends AnyNode> {
     const stop = this.#stop
     const ignored = this.#ignored
     const addressees = this.#addressees.all()
-    let previous = absent
+    if (this.#heeded.length < stop - start) this.#heeded = new Int32Array(2 * (stop - start))
+    const heeded = this.#heeded
+    let count = 0
+    // Most envelopes are ignored. A loop without calls and branches sorts them out fastest.
     for (let at = start + this.#envelopeWords; at < stop; at += 1) {
       const envelope = words[at] as number
+      heeded[count] = envelope
+      count += ignored.lacks(words[start + (addressees[envelope] as number)] as number, envelope)
+    }
+    let previous = absent
+    for (let i = 0; i < count; i += 1) {
+      const envelope = heeded[i] as number
       const to = addressees[envelope] as number
       const local = words[start + to] as number
-      if (ignored.has(local, envelope) || envelope === previous) continue
+      if (envelope === previous) continue
       previous = envelope
       if (!this.#isLeftOut(to) && !this.#deliver(to, local, envelope)) ignored.add(local, envelope)
     }
@@ -294,24 +306,25 @@ export class StateSpace<N extends AnyNode> {
     const { words } = steps
     this.#event = event
     this.#place = place
-    const commutes = removed !== absent && this.#visitor?.commuting?.leadsToKnown(place, removed)
+    const commuting = removed === absent ? undefined : this.#visitor?.commuting
     let happened = false
     let left = words[at] as number
     for (at += 1; left > 0; left -= 1) {
       const sent = words[at + sentWord] as number
       const next = words[at + nextWord] as number
       this.#outcomePlace = words[at + outcomeWord] as number
+      this.#traces = words[at + traceWord] as number
       const isTransition = sent > 0 || next !== local || this.#setting.ignored === 'consumed'
       happened ||= isTransition
       if (next === threw) this.#tellThrown()
-      else if (isTransition && commutes && words[at + traceWord] === 0) {
+      else if (isTransition && commuting?.leadsToKnown(place, this.#traces, removed)) {
         this.#visitor?.reached(absent, false)
         this.#moved = true
       } else if (isTransition) {
         const end = this.#compose(sent, budget)
         this.#into[end + place] = next
         if (command !== absent) this.#notePut(command)
-        if (words[at + traceWord] === 1) this.#noteInHistory(removed)
+        if (this.#traces === 1) this.#noteInHistory(removed)
         this.#tell(words, at + envelopesWord, sent, removed)
         if (removed !== absent || kindOf(event) === 'sync') this.#moved = true
       }
@@ -385,7 +398,7 @@ export class StateSpace<N extends AnyNode> {
       const received = this.#outcomePlace === absent ? 0 : removed
       const least = count > 0 ? sent[first] : undefined
       const greatest = count > 0 ? sent[first + count - 1] : undefined
-      this.#visitor?.commuting?.add(this.#place, received, least, greatest)
+      this.#visitor?.commuting?.add(this.#place, this.#traces, received, least, greatest)
     }
     this.#visitor?.reached(place, this.states.added)
   }

@@ -1,4 +1,3 @@
-import { finish, mix } from '../../model/schema/hash.ts'
 import type { LocalEvent } from '../node/local-event.ts'
 import type { StepOutcome } from '../node/step-outcome.ts'
 
@@ -34,7 +33,7 @@ export class StepTable {
   /** The place of the step; below zero where it is not known. */
   find(local: number, event: LocalEvent): number {
     const slots = this.#slots
-    let slot = finish(mix(local, event)) & this.#mask
+    let slot = hashOf(local, event) & this.#mask
     for (;;) {
       const at = slot * slotWords
       const place = (slots[at + 2] as number) - 1
@@ -79,7 +78,7 @@ export class StepTable {
   }
 
   #fill(local: number, event: LocalEvent, content: number): void {
-    let slot = finish(mix(local, event)) & this.#mask
+    let slot = hashOf(local, event) & this.#mask
     while (this.#slots[slot * slotWords + 2] !== 0) slot = (slot + 1) & this.#mask
     const at = slot * slotWords
     this.#slots[at] = local
@@ -96,4 +95,10 @@ export class StepTable {
       if (content > 0) this.#fill(before[at] as number, before[at + 1] as number, content)
     }
   }
+}
+
+/** Every transition is looked up, so the hash is a short one. */
+function hashOf(local: number, event: LocalEvent): number {
+  const product = Math.imul(Math.imul(local, 0x85ebca6b) + event, 0x9e3779b1)
+  return product ^ (product >>> 16)
 }

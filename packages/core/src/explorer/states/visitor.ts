@@ -4,12 +4,19 @@ import type { NodeId } from '../../model/identity.ts'
 export interface Commuting {
   /**
    * A new state was reached by a step of the node or copy at `place`.
+   * @param traces 1 if the step may change the history, else 0
    * @param received the envelope that the step received, or −1; 0 if no node took a step
    * @param leastSent the least envelope that it sent, if any; `greatestSent` likewise
    */
-  add(place: number, received: number, leastSent?: number, greatestSent?: number): void
-  /** For a delivery that changes no history, to the node or copy at `place`. */
-  leadsToKnown(place: number, envelope: number): boolean
+  add(
+    place: number,
+    traces: number,
+    received: number,
+    leastSent?: number,
+    greatestSent?: number,
+  ): void
+  /** For a delivery to the node or copy at `place`. */
+  leadsToKnown(place: number, traces: number, envelope: number): boolean
 }
 
 /** Is told of each transition from a state that is expanded. */

@@ -141,9 +141,11 @@ export class VectorTable implements StateStore {
     const words = this.#last
     const { end } = this
     let hash = length
-    // One multiplication a word is enough, since a hit is confirmed word by word.
-    for (let i = end; i < end + length; i += 1) {
-      hash = Math.imul(((hash << 13) | (hash >>> 19)) ^ (words[i] as number), 0x9e3779b1)
+    // A weak hash is enough, since a hit is confirmed word by word. It takes two words at a time.
+    if (length & 1) hash = Math.imul(hash + (words[end] as number), 0x9e3779b1)
+    for (let i = end + (length & 1); i < end + length; i += 2) {
+      const pair = Math.imul(words[i] as number, 0x85ebca6b) ^ (words[i + 1] as number)
+      hash = Math.imul(((hash << 13) | (hash >>> 19)) ^ pair, 0x9e3779b1)
     }
     return finish(hash)
   }

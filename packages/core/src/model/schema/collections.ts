@@ -28,7 +28,7 @@ export function set<T extends number | string>(element: Type<T>): Type<Set<T>> {
     initial: () => new Set(),
     write: (writer, values) => {
       writer.natural(values.size)
-      for (const value of [...values].sort(key.compare)) key.write(writer, value)
+      for (const value of sorted(values, key.compare)) key.write(writer, value)
     },
     read: (reader) => {
       const count = reader.count(key.minimumBytes)
@@ -142,8 +142,6 @@ export function map<K extends number | string, V>(
 ): Type<Map<K, V>> {
   const key = asKey(keyType)
   boundable(keyType, 'map')
-  const sorted = (entries: ReadonlyMap<K, V>): [K, V][] =>
-    [...entries].sort((left, right) => key.compare(left[0], right[0]))
   return {
     name: `map(${keyType.name}, ${value.name})`,
     minimumBytes: 1,
@@ -152,9 +150,9 @@ export function map<K extends number | string, V>(
     initial: () => new Map(),
     write: (writer, entries) => {
       writer.natural(entries.size)
-      for (const [name, content] of sorted(entries)) {
+      for (const name of sorted(entries.keys(), key.compare)) {
         key.write(writer, name)
-        value.write(writer, content)
+        value.write(writer, entries.get(name) as V)
       }
     },
     read: (reader) => {
@@ -201,7 +199,10 @@ export function map<K extends number | string, V>(
     // Not by assignment, which gives the name `__proto__` a special meaning.
     view: (entries) =>
       Object.fromEntries(
-        sorted(entries).map(([name, content]) => [String(name), value.view(content)]),
+        sorted(entries.keys(), key.compare).map((name) => [
+          String(name),
+          value.view(entries.get(name) as V),
+        ]),
       ),
     rename:
       key.rename === unchanged && value.rename === unchanged
@@ -241,4 +242,17 @@ function freezeCollection(): never {
   throw new RangeError(
     'a message must not hold a set or a map: their order is not part of their value; send a list',
   )
+}
+
+/** A few keys are sorted by insertion: the engine's `sort` takes longer to set up. */
+function sorted<K>(keys: Iterable<K>, compare: (left: K, right: K) => number): K[] {
+  const list = [...keys]
+  if (list.length > 8) return list.sort(compare)
+  for (let i = 1; i < list.length; i += 1) {
+    const key = list[i] as K
+    let at = i
+    for (; at > 0 && compare(list[at - 1] as K, key) > 0; at -= 1) list[at] = list[at - 1] as K
+    list[at] = key
+  }
+  return list
 }
