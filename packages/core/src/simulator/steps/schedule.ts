@@ -60,8 +60,7 @@ export class Schedule {
     this.sendings.set(sentMicros, ofTime)
     let sending = ofTime.find((other) => isSame(other, what.kind, what.from, what.to))
     if (!sending) {
-      // No spread: V8 would give each of these objects a shape of its own.
-      sending = { kind: what.kind, from: what.from, to: what.to, sent: 0, arrivals: [] }
+      sending = { ...what, sent: 0, arrivals: [] }
       ofTime.push(sending)
     }
     sending.arrivals.push({ nth, takesMicros })
