@@ -75,6 +75,7 @@ export class StateSpace<N extends AnyNode> {
   #event: LocalEvent | 'lose' | 'duplicate' = 0
   #place = 0
   #outcomePlace = absent
+  /** 1 if the step may change the history, else 0. */
   #traces = 0
   #envelope = absent
   readonly #duplicate = new Int32Array(1)
