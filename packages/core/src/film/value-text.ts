@@ -12,7 +12,7 @@ const longestText = 60
 export function valueText(type: Type<unknown>, value: unknown): string {
   if (value === undefined) return 'none'
   if (typeof value === 'boolean') return value ? 'yes' : 'no'
-  if (typeof value === 'string') return value === '' ? 'none' : shortened(value)
+  if (typeof value === 'string') return shortened(value)
   if (typeof value === 'number' || typeof value === 'bigint') return String(value)
   if (value instanceof Uint8Array) return bytesText(value)
   if (Array.isArray(value)) return listText(value.length, value)
@@ -53,6 +53,12 @@ export function sizeText(size: number): string {
   return size === 1 ? '1 entry' : `${size} entries`
 }
 
-function shortened(text: string): string {
+function shortened(whole: string): string {
+  if (whole === '') return 'none'
+  // Eight digits tell hashes apart, once the zeros of a proof of work are left out.
+  const text = whole.replace(
+    /[0-9a-f]{64,}/g,
+    (hash) => `${(hash.replace(/^0+/, '') || hash).slice(0, 8)}…`,
+  )
   return text.length <= longestText ? text : `${text.slice(0, longestText - 1)}…`
 }

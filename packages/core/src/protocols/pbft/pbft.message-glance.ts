@@ -12,7 +12,7 @@ export function pbftMessageGlance(given: unknown): MessageGlance {
       return { sense: 'carries', period: view + 1, text }
     }
     case 'prepare': {
-      const text = `was proposed the same as number ${message.sequence}`
+      const text = `accepts the proposal for number ${message.sequence}`
       return { sense: 'gives', period: message.view + 1, text }
     }
     case 'commit': {

@@ -102,16 +102,15 @@ function NodeWords({
 }) {
   const { glance, condition, lies } = at ?? {}
   const period = glance?.period
+  const periodText = ` ${period?.name} ${period?.number}`
+  const role = (condition === 'up' ? glance?.role : condition) ?? ''
   return (
     <span class={`words ${besideOf(place)}`}>
       <span class={glance?.standing === 'leads' ? 'role leads' : 'role'}>
-        {condition === 'up' ? glance?.role : condition}
+        {role.endsWith(periodText) ? role.slice(0, -periodText.length) : role}
       </span>
       {period && condition !== 'down' && (
-        <span class={`period ${toneOf(period)}`}>
-          {' '}
-          {period.name} {period.number}
-        </span>
+        <span class={`period ${toneOf(period)}`}>{periodText} </span>
       )}
       {glance?.value &&
         player.film.value.protocol.shape !== 'log' &&

@@ -1,0 +1,14 @@
+import { expect, test } from 'vitest'
+import { text } from '../model/index.ts'
+import { valueText } from './value-text.ts'
+
+test.for([
+  ['', 'none'],
+  ['decade', 'decade'],
+  ['0000c43c2eb1'.padEnd(64, 'e'), 'c43c2eb1…'],
+  ['0'.repeat(64), '00000000…'],
+  [`${'ab'.repeat(32)}:1`, 'abababab…:1'],
+  ['x'.repeat(61), `${'x'.repeat(59)}…`],
+])('%j is shown as %j', ([value, shown]) => {
+  expect(valueText(text, value)).toBe(shown)
+})
