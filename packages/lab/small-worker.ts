@@ -3,7 +3,9 @@ import { leftOutText } from './src/worker/left-out.ts'
 
 /** Parts of the core that few runs need, by their files. */
 const leftOut: { readonly [file: string]: readonly string[] } = {
-  // The search for an order is needed only if the log does not explain what clients were told.
+  // These are needed only if a run has not proved as it went that its history is linearizable.
+  'checkers/linearizability/log-order.ts': ['unexplainedByLog'],
+  'checkers/linearizability/cell.ts': ['Cell'],
   'checkers/linearizability/linearizability.ts': ['linearizabilityCheck'],
   'checkers/linearizability/many-keys.ts': ['ManyKeys'],
   'checkers/linearizability/zones.ts': ['orderByZones'],

@@ -3,6 +3,7 @@ import { HistoryRecorder } from '../checkers/history.ts'
 import type { KeyValueCommand, KeyValueResult } from '../machines/key-value-command.ts'
 import { Random } from '../model/random.ts'
 import { Answers } from '../simulator/workload/answers.ts'
+import type { KeyValueWorkload } from '../simulator/workload/key-value.ts'
 import { ClientHistoryCheck } from './client-history-check.ts'
 import { Experiment } from './experiment.ts'
 import { planOf } from './plan.ts'
@@ -35,6 +36,9 @@ describe('the check of what clients were told', () => {
     'needs no search for what the log of %s explains, however many clients there are',
     (protocol) => {
       const experiment = run({ protocol, network: 'wan', clients: 300, for: '3s' })
+      const { points } = experiment.clients.keyValue as KeyValueWorkload
+      expect(points.holds).toBe(true)
+      points.holds = false
       const parts = new Set<string>()
       while (!experiment.decide()) parts.add(experiment.deciding)
       // One slice for each of the twenty keys.
@@ -46,6 +50,14 @@ describe('the check of what clients were told', () => {
       })
     },
   )
+
+  test('is over at once where the run has proved it, also with writes that were given up', () => {
+    const faults = ['isolate:0,1@2s+30s', 'loss:60%@3s+30s']
+    const experiment = run({ protocol: 'raft', network: 'wan', clients: 30, for: '40s', faults })
+    const open = experiment.clients.keyValue?.history.history().filter(({ result }) => !result)
+    expect(open?.length).toBeGreaterThan(30)
+    expect(experiment.decide()).toBe(true)
+  })
 
   test('is done once, and again only when clients were told more', () => {
     const experiment = new Experiment(
@@ -62,6 +74,7 @@ describe('the check of what clients were told', () => {
 
   test('that is interrupted leaves the verdict open, and says so', () => {
     const experiment = run({ protocol: 'raft', clients: 30, thinkTime: '50ms', for: '3s' })
+    ;(experiment.clients.keyValue as KeyValueWorkload).points.holds = false
     experiment.decide()
     experiment.decide()
     experiment.leaveUndecided()

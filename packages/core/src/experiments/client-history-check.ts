@@ -27,11 +27,9 @@ interface SearchLimits {
 /** Half a minute of work, more or less, and half a gigabyte. */
 const usualLimits: SearchLimits = { maxStates: 2_000_000, maxBytes: 1 << 29, maxSteps: 100_000_000 }
 
-/**
- * What the clients of a run asked and were told; with `writes`, the log may explain the answers.
- */
+/** What the clients of a run asked and were told. `points` and `writes` may spare the search. */
 export type ToldClients = Pick<KeyValueWorkload, 'history' | 'answers'> &
-  Partial<Pick<KeyValueWorkload, 'writes'>>
+  Partial<Pick<KeyValueWorkload, 'points' | 'writes'>>
 
 const property = { name: 'linearizability', kind: 'safety' } as const
 
@@ -39,9 +37,9 @@ const property = { name: 'linearizability', kind: 'safety' } as const
  * Decides, in slices of some milliseconds, whether the answers that the clients of a run got are
  * linearizable.
  *
- * First it tries the order that the writes have in the log. If that explains the answers, it is the
- * proof, however many clients there are. For keys where it does not, a search decides, within
- * limits.
+ * Most runs have proved that as they went (`LinearizationPoints`). For the others, it first tries the
+ * order that the writes have in the log. If that explains the answers, it is the proof, however many
+ * clients there are. For keys where it does not, a search decides, within limits.
  */
 export class ClientHistoryCheck {
   /** The revision of the history that is checked. */
@@ -78,6 +76,7 @@ function* decide(
   log: ExactlyOnce | undefined,
   limits: SearchLimits,
 ): Generator<string, PropertyReport, void> {
+  if (clients.points?.holds) return { ...property, held: true }
   const byNumber = clients.history.byNumber()
   const history = byNumber.filter((operation) => operation !== undefined)
   const ordering = unexplainedByLog(history, inLogOrder(clients, log, byNumber), keyValueModel)

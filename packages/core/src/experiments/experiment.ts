@@ -138,7 +138,10 @@ export class Experiment {
     else if (output.kind === 'decided') this.noteDecision(node, output.value)
     else if (output.kind === 'committed' && output.index > this.committedIndex) {
       this.committedIndex = output.index
-      if (output.applied && output.request) this.decisions++
+      if (output.applied && output.request) {
+        this.decisions++
+        this.clients.keyValue?.ran(this.world, output.request)
+      }
     }
     if (this.plan.until !== undefined && this.decisions >= this.plan.until)
       this.world.stopped = true

@@ -1,5 +1,9 @@
 import { HistoryRecorder } from '../../checkers/history.ts'
 import {
+  LinearizationPoints,
+  type OpenOperation,
+} from '../../checkers/linearizability/linearization-points.ts'
+import {
   decodeResult,
   type KeyValueCommand,
   type KeyValueResult,
@@ -84,7 +88,7 @@ export const trustingClients: ClientRule = { asks: 'one', matchingReplies: () =>
 
 interface Pending {
   readonly operation: number
-  readonly command: KeyValueCommand
+  readonly open: OpenOperation
   readonly form: unknown
   readonly request: RequestId
   readonly answers: MatchingAnswers
@@ -112,6 +116,8 @@ export class KeyValueWorkload implements Workload {
    * has sequence number 1.
    */
   readonly writes = new Map<number, number[]>()
+  /** Proves the history linearizable as it grows, if it is told when writes run: see `ran`. */
+  readonly points = new LinearizationPoints()
   /** Operations answered with a result. */
   completed = 0
   /** The limit of operations, once it has ended the run. */
@@ -129,6 +135,8 @@ export class KeyValueWorkload implements Workload {
   private readonly rule: ClientRule
   private readonly clients: ClientState[]
   private readonly commands: DrawnCommands
+  /** By their numbers: the writes that were given up, and may still take place. */
+  private readonly abandoned = new Map<number, OpenOperation>()
 
   constructor(
     settings: KeyValueSettings,
@@ -181,6 +189,15 @@ export class KeyValueWorkload implements Workload {
 
   markProgress(): void {
     this.completedSinceMark.fill(0)
+  }
+
+  /** A node has run this request. */
+  ran(world: World, { client, sequence }: RequestId): void {
+    const operation = this.writes.get(client)?.[sequence - 1]
+    if (operation === undefined) return
+    const { pending } = this.clients[client % world.options.clients] as ClientState
+    const open = pending?.operation === operation ? pending.open : this.abandoned.get(operation)
+    if (open) this.points.takeEffect(open)
   }
 
   woken(world: World, client: number): void {
@@ -241,7 +258,7 @@ export class KeyValueWorkload implements Workload {
     if (!reading) this.noteWrite(state.session, operation)
     state.pending = {
       operation,
-      command,
+      open: this.points.call(command),
       form: reading
         ? this.forms.read(body, random.bernoulli(this.settings.leaseShare), signature)
         : this.forms.write(body, signature),
@@ -287,10 +304,11 @@ export class KeyValueWorkload implements Workload {
     result: Uint8Array,
     from: NodeId,
   ): void {
-    const decoded = resultOf(pending.command, result)
+    const decoded = resultOf(pending.open.command, result)
     // An answer that makes no sense is ignored.
     if (decoded === undefined) return
     this.history.return(pending.operation, world.nowMicros, decoded)
+    this.points.return(pending.open, decoded)
     this.answers.note(state.client, pending.calledMicros, from, world.moment().event)
     this.completed++
     this.completedSinceMark[state.client] = (this.completedSinceMark[state.client] as number) + 1
@@ -318,8 +336,11 @@ export class KeyValueWorkload implements Workload {
 
   /** Gives up. A read changes nothing, and what was refused every time did not take place; anything else stays open. */
   private abandon(world: World, state: ClientState, pending: Pending): void {
-    const reading = pending.command.kind === 'get'
-    if (reading || !pending.uncertain) this.history.refuse(pending.operation)
+    const reading = pending.open.command.kind === 'get'
+    if (reading || !pending.uncertain) {
+      this.history.refuse(pending.operation)
+      this.points.refuse(pending.open)
+    } else this.abandoned.set(pending.operation, pending.open)
     this.givenUp++
     this.onLatency?.(world.nowMicros - pending.dueMicros)
     state.pending = undefined
