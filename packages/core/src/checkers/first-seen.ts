@@ -1,28 +1,45 @@
 import type { NodeId } from '../model/index.ts'
+import { NumberRows } from './number-rows.ts'
+
+const nodeAt = 0
+const eventAt = 1
+const factsAt = 2
 
 /**
- * Which node did something first, and in which event, by an index that counts up. Kept in columns:
- * a long run has millions of them, which as objects would take most of its checkers' memory.
+ * Which node did something first, and in which event, by an index that counts up. With it, a checker keeps some
+ * numbers of its own about what was done: its facts.
  */
 export class FirstSeen {
-  private readonly nodes: NodeId[] = []
-  private readonly events: number[] = []
+  private readonly rows: NumberRows
+
+  /** @param facts how many there are for each index */
+  constructor(facts: number) {
+    this.rows = new NumberRows(factsAt + facts)
+  }
 
   has(index: number): boolean {
-    return this.nodes[index] !== undefined
+    return !Number.isNaN(this.rows.get(index, nodeAt))
   }
 
   note(index: number, node: NodeId, event: number): void {
-    this.nodes[index] = node
-    this.events[index] = event
+    this.rows.set(index, nodeAt, node)
+    this.rows.set(index, eventAt, event)
+  }
+
+  noteFact(index: number, fact: number, value: number): void {
+    this.rows.set(index, factsAt + fact, value)
   }
 
   /** The node that was first. The index must have been noted. */
   nodeAt(index: number): NodeId {
-    return this.nodes[index] as NodeId
+    return this.rows.get(index, nodeAt)
   }
 
   eventAt(index: number): number {
-    return this.events[index] as number
+    return this.rows.get(index, eventAt)
+  }
+
+  factAt(index: number, fact: number): number {
+    return this.rows.get(index, factsAt + fact)
   }
 }

@@ -1,3 +1,5 @@
+import { NumberRows } from './number-rows.ts'
+
 /**
  * The history of a run as its clients saw it: what each asked, when, and what it was answered.
  *
@@ -47,6 +49,10 @@ export function checkHistory(history: History<unknown, unknown>): void {
   }
 }
 
+const clientAt = 0
+const callAt = 1
+const returnAt = 2
+
 /**
  * Collects a history while a run goes on. Calls are numbered in the order they are reported, and kept
  * in columns, since a long run has millions of them.
@@ -54,35 +60,32 @@ export function checkHistory(history: History<unknown, unknown>): void {
 export class HistoryRecorder<Command, Result> {
   /** Goes up with every report: as long as it is the same, so is the history. */
   revision = 0
-  private readonly clients: number[] = []
-  private readonly calls: number[] = []
+  private readonly numbers = new NumberRows(3)
   private readonly commands: Command[] = []
   /** Undefined while an operation is open. */
-  private readonly returns: (number | undefined)[] = []
   private readonly results: (Result | undefined)[] = []
   private readonly refused = new Set<number>()
 
   /** How many operations were called. */
   get length(): number {
-    return this.clients.length
+    return this.commands.length
   }
 
   /** Returns the number of the operation, by which its end is reported. */
   call(client: number, time: number, command: Command): number {
     this.revision++
-    this.clients.push(client)
-    this.calls.push(time)
-    this.commands.push(command)
-    this.returns.push(undefined)
+    const operation = this.commands.push(command) - 1
     this.results.push(undefined)
-    return this.clients.length - 1
+    this.numbers.set(operation, clientAt, client)
+    this.numbers.set(operation, callAt, time)
+    return operation
   }
 
   /** The operation was answered. One that never is stays open: its outcome is unknown. */
   return(operation: number, time: number, result: Result): void {
     this.checkOpen(operation)
     this.revision++
-    this.returns[operation] = time
+    this.numbers.set(operation, returnAt, time)
     this.results[operation] = result
   }
 
@@ -100,22 +103,27 @@ export class HistoryRecorder<Command, Result> {
 
   /** The same by number; undefined where an operation has left the history. */
   byNumber(): (Operation<Command, Result> | undefined)[] {
-    return this.calls.map((call, number) =>
+    return this.commands.map((command, number) =>
       this.refused.has(number)
         ? undefined
         : {
-            client: this.clients[number] as number,
-            call,
-            return: this.returns[number],
-            command: this.commands[number] as Command,
+            client: this.numbers.get(number, clientAt),
+            call: this.numbers.get(number, callAt),
+            return: this.returnOf(number),
+            command,
             result: this.results[number],
           },
     )
   }
 
+  private returnOf(operation: number): number | undefined {
+    const time = this.numbers.get(operation, returnAt)
+    return Number.isNaN(time) ? undefined : time
+  }
+
   private checkOpen(operation: number): void {
-    const isKnown = operation >= 0 && operation < this.clients.length
-    if (isKnown && this.returns[operation] === undefined && !this.refused.has(operation)) return
+    const isKnown = operation >= 0 && operation < this.length
+    if (isKnown && this.returnOf(operation) === undefined && !this.refused.has(operation)) return
     throw new HistoryError(`operation ${operation} is not open`)
   }
 }

@@ -1,4 +1,11 @@
+import { NumberRows } from './number-rows.ts'
+
 const bytesPerChunk = 1 << 16
+
+// Where a string is.
+const chunkAt = 0
+const startAt = 1
+const lengthAt = 2
 
 /**
  * Many short byte strings, packed into a few large arrays. An array for each would take ten times
@@ -6,31 +13,28 @@ const bytesPerChunk = 1 << 16
  */
 export class PackedBytes {
   private readonly chunks: Uint8Array[] = []
-  private readonly starts: number[] = []
-  private readonly chunkNumbers: number[] = []
-  private readonly lengths: number[] = []
+  private readonly places = new NumberRows(3)
   /** How much of the last chunk is used. At first there is no chunk, so no room. */
   private used = Number.POSITIVE_INFINITY
 
-  /** Keeps a copy under this number, which must be small, since it is a place in an array. */
+  /** Keeps a copy under this number. */
   set(number: number, bytes: Uint8Array): void {
     if (this.used + bytes.length > bytesPerChunk) {
       this.chunks.push(new Uint8Array(Math.max(bytesPerChunk, bytes.length)))
       this.used = 0
     }
-    this.chunkNumbers[number] = this.chunks.length - 1
-    this.starts[number] = this.used
-    this.lengths[number] = bytes.length
+    this.places.set(number, chunkAt, this.chunks.length - 1)
+    this.places.set(number, startAt, this.used)
+    this.places.set(number, lengthAt, bytes.length)
     this.chunks.at(-1)?.set(bytes, this.used)
     this.used += bytes.length
   }
 
   /** Whether these are the bytes that were kept under this number. */
   isSame(number: number, bytes: Uint8Array): boolean {
-    const start = this.starts[number]
-    const chunk = this.chunks[this.chunkNumbers[number] as number]
-    if (start === undefined || chunk === undefined) return false
-    if (this.lengths[number] !== bytes.length) return false
+    if (this.places.get(number, lengthAt) !== bytes.length) return false
+    const start = this.places.get(number, startAt)
+    const chunk = this.chunks[this.places.get(number, chunkAt)] as Uint8Array
     // In place: to make a view of the chunk takes longer than to compare a usual command.
     for (let i = 0; i < bytes.length; i++) if (chunk[start + i] !== bytes[i]) return false
     return true

@@ -9,11 +9,11 @@ export class PrefixOrder implements Checker {
   readonly kind = 'safety'
   violation: Violation | undefined
   /** The index committed last in a node's current life. */
-  private readonly latest = new Map<NodeId, { index: number; event: number }>()
+  private readonly latest: ({ index: number; event: number } | undefined)[] = []
 
   output(node: NodeId, output: Output, moment: Moment): void {
     if (output.kind !== 'committed' && output.kind !== 'restored') return
-    const latest = this.latest.get(node)
+    const latest = this.latest[node]
     const { index } = output
     if (latest && !this.violation) {
       const inOrder =
@@ -27,7 +27,7 @@ export class PrefixOrder implements Checker {
         }
       }
     }
-    if (!latest) this.latest.set(node, { index, event: moment.event })
+    if (!latest) this.latest[node] = { index, event: moment.event }
     else {
       latest.index = index
       latest.event = moment.event
@@ -35,6 +35,6 @@ export class PrefixOrder implements Checker {
   }
 
   crashed(node: NodeId): void {
-    this.latest.delete(node)
+    this.latest[node] = undefined
   }
 }

@@ -11,8 +11,11 @@ export class ElectionSafety implements Checker<Raft> {
   private readonly led: number[] = []
 
   stepped(id: NodeId, node: Raft, moment: Moment): void {
-    if (node.role !== 'leader' || this.led[id] === node.currentTerm) return
-    const term = node.currentTerm
+    if (node.role === 'leader' && this.led[id] !== node.currentTerm)
+      this.elected(id, node.currentTerm, moment)
+  }
+
+  private elected(id: NodeId, term: number, moment: Moment): void {
     this.led[id] = term
     const other = this.leaders.get(term)
     if (other === undefined) {

@@ -3,6 +3,10 @@ import { type Checker, type Moment, mix, type NodeId, type Violation } from '../
 import { Entry, type RaftRecord } from './raft.messages.ts'
 import type { Raft } from './raft.ts'
 
+// What is kept of an entry: its term, and a hash of it and of the term before it.
+const termFact = 0
+const fingerprintFact = 1
+
 /** An entry that some log has held, at an index where one of another term was seen first. */
 interface Seen {
   readonly term: number
@@ -22,10 +26,8 @@ export class LogMatching implements Checker<Raft> {
   readonly property = 'log matching'
   readonly kind = 'safety'
   violation: Violation | undefined
-  /** By index: the term of the entry that was seen there first, a hash of it and of the term before it, and who had it. */
-  private readonly terms: number[] = []
-  private readonly fingerprints: number[] = []
-  private readonly first = new FirstSeen()
+  /** By index: the entry that was seen there first. */
+  private readonly first = new FirstSeen(2)
   /** By index, seldom: what was seen there of other terms. */
   private readonly others = new Map<number, Seen[]>()
   /** What the node that is taking a step has appended in it. */
@@ -37,7 +39,10 @@ export class LogMatching implements Checker<Raft> {
   }
 
   stepped(id: NodeId, node: Raft, moment: Moment): void {
-    if (this.appended.length === 0) return
+    if (this.appended.length > 0) this.seeAppended(id, node, moment)
+  }
+
+  private seeAppended(id: NodeId, node: Raft, moment: Moment): void {
     for (const { index, entries } of this.appended) {
       // The entry before may be gone from the log, with a snapshot in its place: then it is not compared.
       let before = index > node.discardedIndex ? node.termAt(index - 1) : undefined
@@ -55,11 +60,12 @@ export class LogMatching implements Checker<Raft> {
     const { term } = entry
     const fingerprint = mix(Entry.hash(0, entry), before)
     if (!this.first.has(index)) {
-      this.terms[index] = term
-      this.fingerprints[index] = fingerprint
+      this.first.noteFact(index, termFact, term)
+      this.first.noteFact(index, fingerprintFact, fingerprint)
       this.first.note(index, id, moment.event)
-    } else if (this.terms[index] !== term) this.seeOther(id, index, term, fingerprint, moment)
-    else if (this.fingerprints[index] !== fingerprint) {
+    } else if (this.first.factAt(index, termFact) !== term)
+      this.seeOther(id, index, term, fingerprint, moment)
+    else if (this.first.factAt(index, fingerprintFact) !== fingerprint) {
       this.report(id, index, term, this.first.nodeAt(index), this.first.eventAt(index), moment)
     }
   }

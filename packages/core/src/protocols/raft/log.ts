@@ -63,7 +63,7 @@ export abstract class RaftLog extends machine({
   private applySnapshot(snapshot: Snapshot, discardedIndex: number): void {
     if (snapshot.index >= this.discardedIndex && this.termAt(snapshot.index) === snapshot.term) {
       const discardedTerm = this.termAt(discardedIndex)
-      this.log.splice(0, discardedIndex - this.discardedIndex)
+      this.log = this.log.slice(discardedIndex - this.discardedIndex)
       this.discardedIndex = discardedIndex
       this.discardedTerm = discardedTerm
       this.dropConfigurations((at) => at <= snapshot.index)

@@ -1,6 +1,8 @@
 import type { Checker, Moment, NodeId, Violation } from '../../model/index.ts'
 import type { Raft } from './raft.ts'
 
+const noTerm = -1
+
 /**
  * One lease: while a leader trusts its lease, nobody else leads (dissertation, §6.4.1). Otherwise a read may be
  * out of date, but only if a client asks the old leader at that very moment. So this is checked whenever a leader
@@ -13,15 +15,16 @@ export class OneLease implements Checker<Raft> {
   /** Those that led when last seen, in which term. */
   private readonly leaders = new Map<NodeId, { readonly node: Raft; readonly term: number }>()
   /** The same terms by node, since every step looks one up. */
-  private readonly terms: (number | undefined)[] = []
+  private readonly terms: number[] = []
 
   stepped(id: NodeId, node: Raft, moment: Moment): void {
-    const led = this.terms[id]
-    if (node.role !== 'leader') {
-      if (led !== undefined) this.forget(id)
-      return
-    }
-    if (led === node.currentTerm) return
+    const term = node.role === 'leader' ? node.currentTerm : noTerm
+    if (this.terms[id] === term) return
+    if (term === noTerm) this.forget(id)
+    else this.elected(id, node, moment)
+  }
+
+  private elected(id: NodeId, node: Raft, moment: Moment): void {
     this.terms[id] = node.currentTerm
     this.leaders.set(id, { node, term: node.currentTerm })
     for (const [other, { node: leader, term }] of this.leaders) {
@@ -40,7 +43,7 @@ export class OneLease implements Checker<Raft> {
   }
 
   private forget(id: NodeId): void {
-    this.terms[id] = undefined
+    this.terms[id] = noTerm
     this.leaders.delete(id)
   }
 }

@@ -1,6 +1,13 @@
 import type { Checker, Moment, NodeId, Violation } from '../../model/index.ts'
 import type { Raft } from './raft.ts'
 
+/** A node's term, its vote, and as a candidate the number of its votes, when it was last seen. */
+interface Seen {
+  readonly term: number
+  readonly votedFor: NodeId | undefined
+  votes: number
+}
+
 /**
  * Vote durability: a vote that a candidate has counted is never forgotten nor given again, whatever
  * crashes (dissertation, §3.8). Election safety rests on it, and fails much more rarely.
@@ -13,20 +20,23 @@ export class VoteDurability implements Checker<Raft> {
   private readonly counted: Map<number, { readonly for: NodeId; readonly event: number }>[] = []
   /** For each voter: the latest term in which its vote was counted. */
   private readonly latest: number[] = []
-  /** For each node: its term, its vote, and as a candidate the number of its votes, when last seen. */
-  private readonly seen: { term: number; votedFor: NodeId | undefined; votes: number }[] = []
+  private readonly seen: Seen[] = []
 
   stepped(id: NodeId, node: Raft, moment: Moment): void {
-    this.seen[id] ??= { term: -1, votedFor: undefined, votes: 0 }
-    const seen = this.seen[id]
-    if (seen.term !== node.currentTerm || seen.votedFor !== node.votedFor) {
-      seen.term = node.currentTerm
-      seen.votedFor = node.votedFor
-      seen.votes = 0
-      this.checkVote(id, node.currentTerm, node.votedFor, moment)
-    }
+    let seen = this.seen[id]
+    if (seen?.term !== node.currentTerm || seen.votedFor !== node.votedFor)
+      seen = this.voteChanged(id, node, moment)
     if (node.role !== 'candidate' && node.role !== 'leader') return
-    if (seen.votes === node.votes.size) return
+    if (seen.votes !== node.votes.size) this.countAll(id, node, seen, moment)
+  }
+
+  private voteChanged(id: NodeId, { currentTerm, votedFor }: Raft, moment: Moment): Seen {
+    this.checkVote(id, currentTerm, votedFor, moment)
+    this.seen[id] = { term: currentTerm, votedFor, votes: 0 }
+    return this.seen[id]
+  }
+
+  private countAll(id: NodeId, node: Raft, seen: Seen, moment: Moment): void {
     seen.votes = node.votes.size
     for (const voter of node.votes) this.count(voter, node.currentTerm, id, moment)
   }

@@ -1,3 +1,4 @@
+import { NumberRows } from '../../checkers/number-rows.ts'
 import type { Micros, NodeId } from '../../model/index.ts'
 
 /** The answer to the operation that this client called at this time: a client has one at a time. */
@@ -8,18 +9,22 @@ export interface Answer {
   readonly event: number
 }
 
-/** Where and when each answer came from, to name it in a violation: in columns, since a long run has millions. */
+const clientAt = 0
+const callAt = 1
+const nodeAt = 2
+const eventAt = 3
+
+/** Where and when each answer came from, to name it in a violation. */
 export class Answers implements Iterable<Answer> {
-  private readonly clients: number[] = []
-  private readonly calls: Micros[] = []
-  private readonly nodes: NodeId[] = []
-  private readonly events: number[] = []
+  private readonly rows = new NumberRows(4)
+  private count = 0
 
   note(client: number, callMicros: Micros, node: NodeId, event: number): void {
-    this.clients.push(client)
-    this.calls.push(callMicros)
-    this.nodes.push(node)
-    this.events.push(event)
+    const row = this.count++
+    this.rows.set(row, clientAt, client)
+    this.rows.set(row, callAt, callMicros)
+    this.rows.set(row, nodeAt, node)
+    this.rows.set(row, eventAt, event)
   }
 
   /** The answer to an operation, if it had one. */
@@ -32,12 +37,12 @@ export class Answers implements Iterable<Answer> {
 
   /** In the order in which they came. */
   *[Symbol.iterator](): Generator<Answer, void> {
-    for (let i = 0; i < this.clients.length; i++) {
+    for (let row = 0; row < this.count; row++) {
       yield {
-        client: this.clients[i] as number,
-        callMicros: this.calls[i] as Micros,
-        node: this.nodes[i] as NodeId,
-        event: this.events[i] as number,
+        client: this.rows.get(row, clientAt),
+        callMicros: this.rows.get(row, callAt),
+        node: this.rows.get(row, nodeAt),
+        event: this.rows.get(row, eventAt),
       }
     }
   }
