@@ -7,6 +7,7 @@ import type { ChainReport, ForkReport } from './report.ts'
 const forksShown = 5
 
 interface Mined {
+  readonly block: string
   readonly height: number
   readonly miner: NodeId
   readonly timeMicros: Micros
@@ -22,6 +23,8 @@ export class ChainFigures {
   height = 0
   private readonly nodes: number
   private readonly mined = new Map<string, Mined>()
+  /** Nearly every node adopts this one, so it is not looked up. */
+  private newest: Mined | undefined = undefined
   private maxReorgDepth = 0
 
   constructor(nodes: number) {
@@ -31,14 +34,16 @@ export class ChainFigures {
   output(node: NodeId, output: Output, nowMicros: Micros): void {
     switch (output.kind) {
       case 'mined':
-        this.mined.set(output.block, {
+        this.newest = {
+          block: output.block,
           height: output.height,
           miner: node,
           timeMicros: nowMicros,
           has: new Uint8Array(this.nodes),
           reached: 0,
           delayMicros: { p50: 0, p90: 0, p100: 0 },
-        })
+        }
+        this.mined.set(output.block, this.newest)
         return
       case 'adopted':
         if (output.height > this.height) this.height = output.height
@@ -51,7 +56,7 @@ export class ChainFigures {
   }
 
   private reached(node: NodeId, block: string, nowMicros: Micros): void {
-    const mined = this.mined.get(block)
+    const mined = block === this.newest?.block ? this.newest : this.mined.get(block)
     if (!mined || mined.has[node] === 1) return
     mined.has[node] = 1
     mined.reached++

@@ -18,7 +18,10 @@ export function hostsOf(
   unobserved: Observers,
 ): SimulatedNode[] {
   const { options, observers } = world
-  const nodes = Array.from({ length: options.nodes }, (_, node) => node)
+  // Filled afterwards, so that V8 keeps it as a list of any values. It would otherwise convert it in the middle
+  // of the run, when a schema first measures it, and throw away all code that has seen it.
+  const nodes = Array.from<NodeId>({ length: options.nodes })
+  for (let node = 0; node < nodes.length; node++) nodes[node] = node
   const arena = new Map<string, unknown>()
   const clocks = random.split('clocks')
   const build = (self: NodeId, place: number): SimulatedNode => {

@@ -64,7 +64,7 @@ export class Observers {
   }
 
   /**
-   * The loop is written out, here and in `output`. Each call then meets one class, and the engine can
+   * The loop is written out, here and in `recorded` and `output`. Each call then meets one class, and the engine can
    * inline it. Most checkers return at once, so in a loop the calls cost more than the checks.
    */
   stepped(id: NodeId, node: AnyNode): void {
@@ -86,7 +86,13 @@ export class Observers {
   recorded(id: NodeId, record: unknown): void {
     if (this.#recorded.length === 0) return
     const moment = this.moment()
-    for (const checker of this.#recorded) checker.recorded?.(id, record, moment)
+    const checkers = this.#recorded
+    const { length } = checkers
+    if (length > 0) checkers[0]?.recorded?.(id, record, moment)
+    if (length > 1) checkers[1]?.recorded?.(id, record, moment)
+    if (length > 2) checkers[2]?.recorded?.(id, record, moment)
+    if (length > 3) checkers[3]?.recorded?.(id, record, moment)
+    for (let i = 4; i < length; i++) checkers[i]?.recorded?.(id, record, moment)
   }
 
   /** The records of a node from one position to another have reached its disk. */

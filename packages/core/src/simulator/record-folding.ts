@@ -7,7 +7,7 @@ import type { WorldOptions } from './world-options.ts'
  * Soon, so that they are still in the processor's cache, and young for the garbage collector. But the nodes of a
  * chain share their records, and the state takes more memory than these.
  */
-const recordsPerCheckpoint = { chain: 16_384, other: 256 }
+const recordsPerCheckpoint = { chain: 16_384, other: 32 }
 
 /**
  * Makes a node from what its disk has, and keeps the list of records short. That saves memory and

@@ -35,7 +35,12 @@ export function shared<const F extends Fields>(name: string, fields: F): SharedT
   const operations = new FieldOperations(fields)
   operations.refuseUnordered(name)
 
-  class Shared extends Remembering {}
+  class Shared extends Remembering {
+    // biome-ignore lint/complexity/noUselessConstructor: V8 calls the default one in a slower way
+    constructor() {
+      super()
+    }
+  }
 
   type Value = SharedValue<F>
   const inside = (value: object): Shared => {

@@ -31,6 +31,7 @@ export class ChainQuality implements Checker<Nakamoto> {
   readonly kind = 'safety'
   violation: Violation | undefined
   private readonly byzantine: ReadonlySet<NodeId>
+  private readonly hasAttackers: boolean
   private readonly miners = new Map<Identifier, NodeId>()
   /** Blocks that attackers found, as far as an honest node has them. */
   private readonly attackers = new Set<Identifier>()
@@ -38,11 +39,14 @@ export class ChainQuality implements Checker<Nakamoto> {
 
   constructor(byzantine: ReadonlySet<NodeId>) {
     this.byzantine = byzantine
+    this.hasAttackers = byzantine.size > 0
   }
 
   recorded(_node: NodeId, record: unknown): void {
-    if (this.byzantine.size === 0) return
-    const known = record as NakamotoRecord
+    if (this.hasAttackers) this.noteFinder(record as NakamotoRecord)
+  }
+
+  private noteFinder(known: NakamotoRecord): void {
     if (known.kind !== 'block') return
     const reward = known.block.transactions[0]?.outputs[0]
     if (reward !== undefined && this.byzantine.has(ownerNode(reward.lockingScript))) {

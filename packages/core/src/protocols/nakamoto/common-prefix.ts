@@ -31,6 +31,8 @@ export class CommonPrefix implements Checker<Nakamoto> {
   private readonly ends: (ChainEnd | undefined)[]
   /** Every block that any node ever adopted. */
   private readonly known: Map<Identifier, ChainEnd>
+  /** The block asked for last: all nodes adopt the newest. */
+  private last: ChainEnd
   /** By height: the first block that had enough confirmations. */
   private readonly final: FinalBlock[] = []
 
@@ -38,6 +40,7 @@ export class CommonPrefix implements Checker<Nakamoto> {
     this.confirmations = confirmations
     const root = { id: genesis, height: 0, parent: undefined }
     this.known = new Map([[genesis, root]])
+    this.last = root
     this.ends = new Array<ChainEnd>(nodes).fill(root)
   }
 
@@ -70,8 +73,11 @@ export class CommonPrefix implements Checker<Nakamoto> {
   }
 
   private after(parent: ChainEnd, id: Identifier): ChainEnd {
-    const known = this.known.get(id)
-    if (known !== undefined) return known
+    if (id !== this.last.id) this.last = this.known.get(id) ?? this.add(parent, id)
+    return this.last
+  }
+
+  private add(parent: ChainEnd, id: Identifier): ChainEnd {
     const end = { id, height: parent.height + 1, parent }
     this.known.set(id, end)
     return end

@@ -16,6 +16,8 @@ const linksPerPage = 1 << pageBits
  * arrival on each link, which keeps messages in order. A link is an ordered pair of endpoints.
  */
 export class Links {
+  /** No link has a fault. It is kept up to date, since it is read for every message. */
+  areSound = true
   readonly #endpoints: number
   #cuts: readonly { readonly id: CutId; readonly crosses: Crosses }[] = []
   #nextCut: CutId = 1
@@ -35,9 +37,8 @@ export class Links {
     this.latest = new Array<Float64Array | undefined>(pages)
   }
 
-  /** No link has a fault. */
-  get areSound(): boolean {
-    return this.#cuts.length + this.#loss.size + this.#delay.size === 0
+  #faultsChanged(): void {
+    this.areSound = this.#cuts.length + this.#loss.size + this.#delay.size === 0
   }
 
   isCut(from: number, to: number): boolean {
@@ -50,12 +51,14 @@ export class Links {
   cut(crosses: Crosses): CutId {
     const id = this.#nextCut++
     this.#cuts = [...this.#cuts, { id, crosses }]
+    this.#faultsChanged()
     return id
   }
 
   /** Heals one cut, or all. */
   heal(id?: CutId): void {
     this.#cuts = id === undefined ? [] : this.#cuts.filter((cut) => cut.id !== id)
+    this.#faultsChanged()
   }
 
   /** The probability with which a link loses a message, beyond the network's own. */
@@ -66,6 +69,7 @@ export class Links {
   setLoss(from: number, to: number, probability: number): void {
     if (probability === 0) this.#loss.delete(from * this.#endpoints + to)
     else this.#loss.set(from * this.#endpoints + to, probability)
+    this.#faultsChanged()
   }
 
   /** What a link adds to the delay of every message. */
@@ -76,12 +80,14 @@ export class Links {
   setDelay(from: number, to: number, micros: Micros): void {
     if (micros === 0) this.#delay.delete(from * this.#endpoints + to)
     else this.#delay.set(from * this.#endpoints + to, micros)
+    this.#faultsChanged()
   }
 
   /** Ends all loss and delay of single links; cuts remain. */
   clear(): void {
     this.#loss.clear()
     this.#delay.clear()
+    this.#faultsChanged()
   }
 
   /** The arrival of a message that may not overtake an earlier one of its link: the same or later. */

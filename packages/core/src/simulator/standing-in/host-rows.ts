@@ -18,7 +18,6 @@ export interface HostParts {
 }
 
 // The cells of a row. The first two are random streams.
-const streamLength = 6
 const randomAt = 0
 const diskRandomAt = 6
 const firstTimerAt = 12
@@ -80,7 +79,8 @@ export class HostRows implements StandInHost {
   }
 
   #streamAt(at: number): RandomState {
-    return Array.from(this.#cells.subarray(at, at + streamLength)) as unknown as RandomState
+    const word = (place: number) => this.#cells[at + place] as number
+    return [word(0), word(1), word(2), word(3), word(4), word(5)]
   }
 
   sendOnLinks(from: NodeId, links: Int32Array, count: number, message: unknown): void {

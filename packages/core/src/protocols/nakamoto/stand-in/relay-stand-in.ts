@@ -44,10 +44,15 @@ export class RelayStandIn implements StandIn<Nakamoto> {
     this.links = new Int32Array(host.connections.nodes)
   }
 
-  /** It begins to stand in for a quiet node when that hears of the next block. */
+  /** It begins to stand in for a quiet node when that hears of the next block, or is asked for the newest. */
   takeOver(node: Nakamoto, message: NakamotoMessage): boolean {
-    if (message.kind !== 'headers' || message.headers[0]?.previous !== node.activeTip) return false
-    if (!isQuiet(node) || this.routine(node, message) === undefined) return false
+    const newest = this.latest?.entry
+    const isRoutine =
+      message.kind === 'headers'
+        ? message.headers[0]?.previous === node.activeTip &&
+          this.routine(node, message) !== undefined
+        : message === newest?.request && newest.compact !== undefined && newest === node.tip
+    if (!isRoutine || !isQuiet(node)) return false
     this.quiet.read(node)
     return true
   }
