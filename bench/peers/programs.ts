@@ -19,9 +19,11 @@ export interface Program {
   readonly path: string
 }
 
+const simulate = join(here, 'quorate/simulate.ts')
+
 /** This checkout, bundled as it is for users. */
 export const checkout = once(async (): Promise<Program> => {
-  const drivers = ['simulate', 'check-histories', 'step-raft', 'cost-at-exit']
+  const drivers = ['check-histories', 'step-raft', 'cost-at-exit']
   const path = await bundle('checkout', join(root, 'packages/core'), [
     ...drivers.map((name) => join(here, `quorate/${name}.ts`)),
     join(root, 'packages/cli/src/main.ts'),
@@ -36,7 +38,13 @@ export const checkout = once(async (): Promise<Program> => {
   return { name: `Quorate ${commit ?? ''}`.trim(), path }
 })
 
-/** The released commit, taken from git and bundled in the same way. */
+/** This checkout's simulator alone, in one file. */
+export const simulator = once(async (): Promise<Program> => {
+  const path = await bundle('simulator', join(root, 'packages/core'), [simulate])
+  return { name: (await checkout()).name, path }
+})
+
+/** That of the released commit, taken from git and bundled in the same way. */
 export const release = once(async (): Promise<Program> => {
   if (spawnSync('git', ['cat-file', '-e', releasedCommit], { cwd: root }).status !== 0) {
     throw new Missing(`git does not have the commit ${releasedCommit}`)
@@ -47,8 +55,7 @@ export const release = once(async (): Promise<Program> => {
     const archive = join(sources, 'core.tar')
     outputOf(['git', 'archive', '--output', archive, releasedCommit, 'packages/core'], root)
     outputOf(['tar', '-xf', archive], sources)
-    const drivers = [join(here, 'quorate/simulate.ts')]
-    const path = await bundle('release', join(sources, 'packages/core'), drivers)
+    const path = await bundle('release', join(sources, 'packages/core'), [simulate])
     return { name: `Quorate ${releasedCommit}`, path }
   } finally {
     rmSync(sources, { recursive: true })

@@ -4,7 +4,15 @@ import { availableParallelism } from 'node:os'
 import { join } from 'node:path'
 import type { Scenario } from '@quorate/core/experiments'
 import type { Clock, Side } from './comparison.ts'
-import { checkout, etcdRaft, type Program, porcupine, release, stateright } from './programs.ts'
+import {
+  checkout,
+  etcdRaft,
+  type Program,
+  porcupine,
+  release,
+  simulator,
+  stateright,
+} from './programs.ts'
 
 export interface Row {
   readonly name: string
@@ -89,7 +97,7 @@ function chain(nodes: number, blocks: number): Row['sides'] {
 function simulation(scenario: Scenario): Row['sides'] {
   const words = [JSON.stringify(scenario)]
   return async () => [
-    script(await checkout(), 'simulate', words),
+    script(await simulator(), 'simulate', words),
     script(await release(), 'simulate', words),
   ]
 }
