@@ -4,7 +4,8 @@ import { printMeasurement } from '../measurement.ts'
 
 printMeasurement('process', () => {
   const experiment = new Experiment(planOf(JSON.parse(process.argv[2] as string)))
-  experiment.complete()
+  // In slices, as `quorate run` does.
+  while (!experiment.advance(20_000));
   const { verdict, metrics, traceHash } = experiment.report(0)
   return `${verdict}, ${metrics.decisions} decisions, trace ${traceHash}`
 })

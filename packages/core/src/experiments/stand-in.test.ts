@@ -189,6 +189,17 @@ describe('the class handles', () => {
     expect(shareOfClass('nakamoto')).toBeLessThan(0.3)
   })
 
+  test('no more of them if the run advances in slices, as that of the command does', () => {
+    const receive = vi.spyOn(Nakamoto.prototype, 'receive')
+    const handled = (eventsPerSlice: number) => {
+      receive.mockClear()
+      const experiment = new Experiment(planOf(usual))
+      while (!experiment.advance(eventsPerSlice));
+      return receive.mock.calls.length
+    }
+    expect(handled(100)).toBe(handled(Number.POSITIVE_INFINITY))
+  })
+
   test('every message where that is asked for', () => {
     expect(shareOfClass('nakamoto', { standIn: false })).toBeGreaterThan(0.99)
   })

@@ -52,6 +52,11 @@ export abstract class NodeServices {
     return this.ownClock
   }
 
+  /** Unlike `clock`, this gives nothing out that could be kept. So a stand-in may keep the node. */
+  get driftPpm(): number {
+    return this.ownClock.driftPpm
+  }
+
   get peers(): readonly NodeId[] {
     this.#peers ??= this.world.network.connections.neighboursOf(this.self)
     return this.#peers

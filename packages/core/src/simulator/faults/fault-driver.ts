@@ -48,7 +48,7 @@ export class FaultDriver {
 
   constructor(world: World, faults: readonly Fault[]) {
     this.world = world
-    this.ownDriftPpm = world.hosts.map((host) => host.clock.driftPpm)
+    this.ownDriftPpm = world.hosts.map((host) => host.driftPpm)
     for (const fault of faults) this.schedule(fault)
   }
 
