@@ -12,7 +12,7 @@ const help = `Usage: npm run bench -- peers [--rows NAME,...] [--rounds N] [--js
   --json    one line of JSON for each row, with every measurement
 
 Rows:
-${rows.map(({ name, what }) => `  ${name.padEnd(18)}${what}`).join('\n')}
+${rows.map(({ name, what }) => `  ${name.padEnd(24)}${what}`).join('\n')}
 
 Example: npm run bench -- peers --rows explorer,history-bad --rounds 5`
 

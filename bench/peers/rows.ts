@@ -27,7 +27,7 @@ export interface Row {
 
 const cores = availableParallelism()
 const threeClients = ['--model', 'paxos-register', '--param', 'clients=3']
-const twoProposers = ['paxos', '--world', 'two proposers']
+const raft: Scenario = { protocol: 'raft', nodes: 5, network: 'lan', seed: 1 }
 
 export const rows: readonly Row[] = [
   { name: 'nakamoto-300', what: 'Nakamoto, 300 nodes, 1,000 blocks', sides: chain(300, 1000) },
@@ -35,8 +35,13 @@ export const rows: readonly Row[] = [
   { name: 'nakamoto-10k', what: 'Nakamoto, 10,000 nodes, 100 blocks', sides: chain(10_000, 100) },
   {
     name: 'simulated-raft',
-    what: 'simulated Raft, 5 nodes, everything on',
-    sides: simulation({ protocol: 'raft', nodes: 5, network: 'lan', for: '10s', seed: 1 }),
+    what: 'simulated Raft, 5 nodes, 10 seconds',
+    sides: simulation({ ...raft, for: '10s' }),
+  },
+  {
+    name: 'simulated-raft-long',
+    what: 'the same for a minute',
+    sides: simulation({ ...raft, for: '60s' }),
   },
   {
     name: 'explorer-breadth',
@@ -52,12 +57,16 @@ export const rows: readonly Row[] = [
   },
   {
     name: 'explorer-threads',
-    what: 'two proposers, 2 threads, wall time',
-    clock: 'wallSeconds',
-    sides: async () => [
-      await check(twoProposers, 'depth-first', 2),
-      { ...(await check(twoProposers, 'depth-first', 1)), name: 'Quorate in 1 thread' },
-    ],
+    what: '2 M states, 2 threads, wall time',
+    ...twoThreads('paxos', 'two proposers'),
+  },
+  {
+    name: 'explorer-threads-large',
+    what: '10 M states, 2 threads, wall time',
+    ...twoThreads(
+      'pbft',
+      'four replicas, a backup with two faces: one for the primary, one for the others',
+    ),
   },
   { name: 'raft-single', what: 'Raft in memory, one at a time', sides: steppedRaft(640_000, 1) },
   {
@@ -107,6 +116,15 @@ function exploration(search: string, threads: number): Row['sides'] {
     await check(threeClients, search, threads),
     executable(stateright(), [3, search, threads]),
   ]
+}
+
+function twoThreads(protocol: string, world: string): Pick<Row, 'sides' | 'clock'> {
+  const inThreads = (count: number) => check([protocol, '--world', world], 'depth-first', count)
+  const sides: Row['sides'] = async () => [
+    await inThreads(2),
+    { ...(await inThreads(1)), name: 'Quorate in 1 thread' },
+  ]
+  return { sides, clock: 'wallSeconds' }
 }
 
 /** The command `quorate check` itself. */

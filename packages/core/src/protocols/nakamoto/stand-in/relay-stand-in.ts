@@ -46,13 +46,14 @@ export class RelayStandIn implements StandIn<Nakamoto> {
 
   /** It begins to stand in for a quiet node when that hears of the next block, or is asked for the newest. */
   takeOver(node: Nakamoto, message: NakamotoMessage): boolean {
-    const newest = this.latest?.entry
-    const isRoutine =
-      message.kind === 'headers'
-        ? message.headers[0]?.previous === node.activeTip &&
-          this.routine(node, message) !== undefined
-        : message === newest?.request && newest.compact !== undefined && newest === node.tip
-    if (!isRoutine || !isQuiet(node)) return false
+    if (message.kind === 'headers') {
+      if (message.headers[0]?.previous !== node.activeTip) return false
+      if (!isQuiet(node) || this.routine(node, message) === undefined) return false
+    } else {
+      const newest = this.latest?.entry
+      if (message !== newest?.request || newest.compact === undefined) return false
+      if (node.tip !== newest || !isQuiet(node)) return false
+    }
     this.quiet.read(node)
     return true
   }
