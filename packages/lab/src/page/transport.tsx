@@ -2,6 +2,7 @@ import type { FilmedMark } from '@quorate/core/film'
 import type { Player } from './player.ts'
 import { ChoiceWord } from './scenario/word.tsx'
 import { seconds } from './time-text.ts'
+import { isNarrow } from './viewport.ts'
 
 /** The clock, and the keys that move it. */
 export function Transport({ player }: { readonly player: Player }) {
@@ -76,8 +77,9 @@ function Speed({ player }: { readonly player: Player }) {
 /** How fast the cursor moves where there is no silence: `1/20 of real time`. */
 function speedText(flightMicros: number, speed: number): string {
   const real = (flightMicros * 0.75 * speed) / 1_000_000
-  if (real >= 0.95) return `${rounded(real)} × real time`
-  return `1/${rounded(1 / real)} of real time`
+  const factor = real >= 0.95 ? rounded(real) : `1/${rounded(1 / real)}`
+  if (isNarrow.value) return `${factor} ×`
+  return real >= 0.95 ? `${factor} × real time` : `${factor} of real time`
 }
 
 function rounded(number: number): string {

@@ -8,6 +8,9 @@ import type { Run } from './run.ts'
 import { VerdictMark } from './verdict-mark.tsx'
 import { isNarrow } from './viewport.ts'
 
+/** Of more properties than these, some may have no room in the strip. */
+const namedOnAnyScreen = 3
+
 const Report = lazy(() => import('./report/report.tsx'))
 
 /**
@@ -119,6 +122,7 @@ function Held({ verdicts }: { readonly verdicts: readonly FilmedVerdict[] }) {
           </li>
         ))}
       </ul>
+      {held.length > namedOnAnyScreen && <small>{held.length} in all</small>}
       <ul>
         {open.slice(0, 2).map(({ property, status, detail }) => (
           <li key={property} title={detail}>

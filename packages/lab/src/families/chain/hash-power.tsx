@@ -30,7 +30,7 @@ export default function HashPower({ reel }: FamilyProps) {
               ))}
             </span>
             <b>{Math.round(100 * work.share)}%</b>
-            <small>{nameOf(work)}</small>
+            <small title={nameOf(work)}>{nameOf(work)}</small>
           </li>
         ))}
       </ul>

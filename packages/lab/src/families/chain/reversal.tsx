@@ -43,7 +43,7 @@ export function Reversal({
         )}
       </dl>
       <svg
-        viewBox={`-40 -8 ${chart.width + 52} ${chart.height + 34}`}
+        viewBox={`-44 -8 ${chart.width + 56} ${chart.height + 34}`}
         role="img"
         aria-label={`The chance falls with every block: ${byDepth.map((chance, blocks) => `${blocks}: ${percent(chance)}`).join(', ')}`}
       >

@@ -27,7 +27,7 @@ export function NodeMark({
           {at?.lies && (
             <path
               class="other-face"
-              d={`M0 ${-radius}a${radius} ${radius} 0 0 1 0 ${2 * radius}z`}
+              d={`M0 ${-radius}a${radius} ${radius} 0 0 1 0 ${2 * radius}`}
             />
           )}
           {at?.condition === 'paused' && (

@@ -26,7 +26,7 @@ export function Ring({
   const order = player.order.value
   const ring = useRef<HTMLFieldSetElement>(null)
   const { width, height } = useSize(ring)
-  const { beside, above } = order.length > mostWithWords ? { beside: 20, above: 20 } : room
+  const { beside, above } = order.length > mostWithWords ? { beside: 30, above: 32 } : room
   const radius = Math.max(56, Math.floor(Math.min(width / 2 - beside, height / 2 - above)))
   const geometry = useMemo(() => ringGeometry(order, radius), [order, radius])
   useRoving(ring, '.node')
