@@ -122,7 +122,7 @@ function Held({ verdicts }: { readonly verdicts: readonly FilmedVerdict[] }) {
           </li>
         ))}
       </ul>
-      {held.length > namedOnAnyScreen && <small>{held.length} in all</small>}
+      {held.length > namedOnAnyScreen && <small>{held.length} hold</small>}
       <ul>
         {open.slice(0, 2).map(({ property, status, detail }) => (
           <li key={property} title={detail}>
