@@ -18,7 +18,9 @@ export class StateMachineSafety implements Checker {
 
   output(node: NodeId, output: Output, moment: Moment): void {
     if (output.kind !== 'committed' || this.violation) return
-    const { index, term, command } = output
+    const { index, command } = output
+    // The types of a user's protocol may never have been checked.
+    const term = output.term ?? 0
     if (!this.first.has(index)) {
       this.first.noteFact(index, termFact, term)
       this.commands.set(index, command)
