@@ -41,6 +41,11 @@ test('another term at an index is a violation too, though the command is the sam
   expect(told([0, committed(1, 1, 5)], [1, committed(1, 2, 5)]).violation?.nodes).toEqual([0, 1])
 })
 
+test('entries of a protocol that leaves the term out are the same', () => {
+  const entry = committed(1, undefined as never, 5)
+  expect(told([0, entry], [1, entry]).violation).toBeUndefined()
+})
+
 test('a node that contradicts itself, as after a crash, is a violation too', () => {
   expect(told([3, committed(7, 1, 5)], [3, committed(7, 1)]).violation?.nodes).toEqual([3, 3])
 })
