@@ -28,9 +28,8 @@ export class StandingIn {
   deliver(place: number, from: NodeId, parcel: Parcel): void {
     const world = this.#world
     const { message } = parcel
-    const isTaken = this.standsInFor(place) || this.#takeOver(place, message)
-    const link = isTaken ? world.network.connections.linkOf(place, from) : noLink
-    if (link === noLink) {
+    const link = world.network.connections.linkOf(place, from)
+    if (link === noLink || !(this.standsInFor(place) || this.#takeOver(place, message))) {
       this.handBack(place)
       return world.hostAt(place).arriveMessage(from, parcel)
     }
