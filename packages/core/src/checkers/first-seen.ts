@@ -6,8 +6,8 @@ const eventAt = 1
 const factsAt = 2
 
 /**
- * Which node did something first, and in which event, by an index that counts up. With it, a checker keeps some
- * numbers of its own about what was done: its facts.
+ * Which node did something first, and in which event, by an index that counts up. A checker can keep further
+ * numbers for each index, such as a term. These are called facts.
  */
 export class FirstSeen {
   private readonly rows: NumberRows

@@ -189,7 +189,7 @@ describe('the class handles', () => {
     expect(shareOfClass('nakamoto')).toBeLessThan(0.3)
   })
 
-  test('no more of them if the run advances in slices, as that of the command does', () => {
+  test('as many messages in a sliced run as in an unsliced one', () => {
     const receive = vi.spyOn(Nakamoto.prototype, 'receive')
     const handled = (eventsPerSlice: number) => {
       receive.mockClear()

@@ -52,7 +52,7 @@ export abstract class NodeServices {
     return this.ownClock
   }
 
-  /** Unlike `clock`, this gives nothing out that could be kept. So a stand-in may keep the node. */
+  /** Use this to read the drift. Reading `clock` would hand the node back from its stand-in after every slice. */
   get driftPpm(): number {
     return this.ownClock.driftPpm
   }

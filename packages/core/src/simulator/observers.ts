@@ -64,8 +64,9 @@ export class Observers {
   }
 
   /**
-   * The loop is written out, here and in `recorded` and `output`. Each call then meets one class, and the engine can
-   * inline it. Most checkers return at once, so in a loop the calls cost more than the checks.
+   * The loop is written out, here and in `recorded` and `output`. Each call then meets one class, and
+   * the engine can inline it. Most checkers return at once, so in a loop the calls cost more than the
+   * checks. Only short methods are inlined, so checkers do their rare work in other methods.
    */
   stepped(id: NodeId, node: AnyNode): void {
     if (this.#stepped.length === 0) return

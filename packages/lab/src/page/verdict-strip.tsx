@@ -8,7 +8,7 @@ import type { Run } from './run.ts'
 import { VerdictMark } from './verdict-mark.tsx'
 import { isNarrow } from './viewport.ts'
 
-/** Of more properties than these, some may have no room in the strip. */
+/** The strip always has room for so many names. If more properties hold, it also shows their count. */
 const namedOnAnyScreen = 3
 
 const Report = lazy(() => import('./report/report.tsx'))

@@ -31,6 +31,7 @@ export class ChainQuality implements Checker<Nakamoto> {
   readonly kind = 'safety'
   violation: Violation | undefined
   private readonly byzantine: ReadonlySet<NodeId>
+  /** Kept, since every record asks, and the size of a set costs a call. */
   private readonly hasAttackers: boolean
   private readonly miners = new Map<Identifier, NodeId>()
   /** Blocks that attackers found, as far as an honest node has them. */

@@ -63,6 +63,7 @@ export abstract class RaftLog extends machine({
   private applySnapshot(snapshot: Snapshot, discardedIndex: number): void {
     if (snapshot.index >= this.discardedIndex && this.termAt(snapshot.index) === snapshot.term) {
       const discardedTerm = this.termAt(discardedIndex)
+      // Not `splice`, which would build a list of all that it drops.
       this.log = this.log.slice(discardedIndex - this.discardedIndex)
       this.discardedIndex = discardedIndex
       this.discardedTerm = discardedTerm

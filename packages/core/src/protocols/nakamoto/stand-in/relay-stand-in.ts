@@ -44,7 +44,7 @@ export class RelayStandIn implements StandIn<Nakamoto> {
     this.links = new Int32Array(host.connections.nodes)
   }
 
-  /** It begins to stand in for a quiet node when that hears of the next block, or is asked for the newest. */
+  /** It takes over a quiet node that hears of the next block, or that is asked for the newest block. */
   takeOver(node: Nakamoto, message: NakamotoMessage): boolean {
     if (message.kind === 'headers') {
       if (message.headers[0]?.previous !== node.activeTip) return false
