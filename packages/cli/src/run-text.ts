@@ -73,10 +73,10 @@ function becauseOf({ because, properties }: RunReport): string | undefined {
 }
 
 function propertyText(property: PropertyReport, columns: number): string {
-  const { name, kind, held, undecided, witness, beyond } = property
+  const { name, kind, held, undecided, witness } = property
   const mark = held ? '✓' : undecided === undefined ? '×' : '…'
   const label = `  ${mark} ${kind}`
-  const { nodes = [], events = [] } = witness ?? beyond ?? {}
+  const { nodes = [], events = [] } = witness ?? {}
   const where = [
     ...(nodes.length > 0 ? [`${named(nodes, 'node')}`] : []),
     ...(events.length > 0 ? [`${named(events, 'event')}`] : []),
@@ -170,7 +170,7 @@ function virtualTime(seconds: number): string {
 const fewestForHistogram = 20
 
 function latencyLines({ metrics }: RunReport, { latency }: Experiment, row: Row): string[] {
-  const { latencyMs, givenUp, stillWaiting } = metrics
+  const { latencyMs, givenUp, stillWaiting, longestOutageMs } = metrics
   if (!latencyMs) return []
   const { p50, p99, max } = latencyMs
   const figures = `p50 ${rounded(p50)} ms, p99 ${rounded(p99)} ms, at most ${rounded(max)} ms`
@@ -178,7 +178,12 @@ function latencyLines({ metrics }: RunReport, { latency }: Experiment, row: Row)
     ...(givenUp > 0 ? [`${whole(givenUp)} given up`] : []),
     ...(stillWaiting > 0 ? [`${whole(stillWaiting)} still waiting at the end`] : []),
   ].join(', ')
-  const rows = [row('latency', figures), ...(without === '' ? [] : [row('unanswered', without)])]
+  const outage = timeSpan(Math.round((longestOutageMs ?? 0) * 1000))
+  const rows = [
+    row('outage', `${outage}, the longest time without any answer`),
+    row('latency', figures),
+    ...(without === '' ? [] : [row('unanswered', without)]),
+  ]
   if (latency.count < fewestForHistogram) return rows
   const indent = ' '.repeat(labelWidth)
   return [...rows, ...histogramLines(latency.ranges()).map((line) => indent + line)]

@@ -120,6 +120,16 @@ describe.skipIf(!chromiumFound)(`the page in a browser${unlessFound}`, { timeout
         expect(await user.traceHash()).toBe(hashHere(user.fragment))
       })
 
+      test('a violation outside of the assumptions is shown as one, with a note', async () => {
+        const user = await open(
+          '#protocol=pbft&nodes=4&network=wan&clients=2&reads=0&allow-excess-faults&byzantine=0=equivocates&byzantine=3=equivocates&at=4s',
+          way,
+        )
+        await user.sees('outside of what PBFT assumes')
+        expect(await user.read('.verdicts')).toMatch(/^Violated.*“state-machine safety”/s)
+        expect(await user.barriers()).toEqual([])
+      })
+
       test('protocols side by side share a cursor and a hand', async () => {
         const user = await open('#compare=raft,pbft&for=4s&at=2s', way)
         await user.press(/^3 /)

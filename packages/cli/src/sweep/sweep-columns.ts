@@ -19,6 +19,7 @@ export interface Column {
 const columns: readonly Column[] = [
   { name: 'latencyP50Ms', title: 'p50', unit: 'ms', by: 'median' },
   { name: 'latencyP99Ms', title: 'p99', unit: 'ms', by: 'median' },
+  { name: 'longestOutageMs', title: 'outage', unit: 'ms', by: 'median' },
   { name: 'staleRate', title: 'stale', unit: 'share of blocks', by: 'mean' },
   { name: 'maxReorgDepth', title: 'reorganised', unit: 'blocks', by: 'mean' },
   { name: 'byzantineShare', title: 'Byzantine', unit: 'share of the chain', by: 'mean' },
@@ -64,7 +65,7 @@ function percent(share: number): string {
 /** Explains the brackets and, if needed, `of 7`. */
 export function intervalsText({ points }: SweepReport): string {
   const text =
-    'In brackets: 95% intervals. Shares are by Wilson’s score, p50 and p99 (in ms) medians over the runs by their ranks, other figures means by Student’s t.'
+    'In brackets: 95% intervals. Shares are by Wilson’s score, p50, p99 and the longest outage (in ms) medians over the runs by their ranks, other figures means by Student’s t.'
   const partial = points.some(({ measures, runs }) =>
     Object.values(measures).some((measure) => measure.runs < runs),
   )

@@ -51,22 +51,24 @@ const violated = [
   'run nakamoto --nodes 4 --network lan --byzantine 0=selfish-mining --hash-power 45',
   'run nakamoto --nodes 4 --network lan --byzantine 0=time-warp --hash-power 90',
   'run nakamoto --nodes 6 --network lan --byzantine 0=eclipse',
+  'run hotstuff --byzantine 2=twins:1min',
+  'run lamport-clocks --fault disk-lies',
   'run paxos --nodes 3 --network wan --byzantine 0=twins',
   'run perfect-failure-detector --fault delay',
   'run perfect-failure-detector --fault partition',
   'run perfect-failure-detector --synchrony async',
   'run raft --nodes 3 --byzantine 0=twins',
   'run tendermint --nodes 3 --byzantine 2=equivocates',
+  'run tendermint --nodes 4 --fault disk-loss',
   'run tendermint --param heaviestWeight=3',
+  'run vector-clocks --fault disk-loss',
 ]
 
 const inconclusive = [
   'run ben-or --nodes 4 --fault crash:0,1@0s',
   'run failure-detector --synchrony async',
-  'run hotstuff --byzantine 2=twins:1min',
   'run hotstuff --nodes 3 --byzantine 2=silent',
   'run hotstuff --synchrony partial:1h',
-  'run lamport-clocks --fault disk-lies',
   'run multi-paxos --fault crash:0,1,2',
   'run paxos --fault delay:20ms@0s+60s --for 60s --param backoffMs=0',
   'run paxos --network wan --fault crash:0,1,2',
@@ -76,8 +78,6 @@ const inconclusive = [
   'run raft --fault crash:0,1,2',
   'run tendermint --byzantine 2=silent --byzantine 3=silent',
   'run tendermint --network wan --synchrony async',
-  'run tendermint --nodes 4 --fault disk-loss',
-  'run vector-clocks --fault disk-loss',
 ]
 
 const held = ['linearizable nil.log --nil-reads unknown']

@@ -41,6 +41,12 @@ test('another term at an index is a violation too, though the command is the sam
   expect(told([0, committed(1, 1, 5)], [1, committed(1, 2, 5)]).violation?.nodes).toEqual([0, 1])
 })
 
+test('another request at an index is a violation, though the command is the same', () => {
+  const of = (client: number) => ({ ...committed(1, 1, 5), request: { client, sequence: 1 } })
+  expect(told([0, of(7)], [1, of(7)]).violation).toBeUndefined()
+  expect(told([0, of(7)], [1, of(8)]).violation?.nodes).toEqual([0, 1])
+})
+
 test('entries of a protocol that leaves the term out are the same', () => {
   const entry = committed(1, undefined as never, 5)
   expect(told([0, entry], [1, entry]).violation).toBeUndefined()

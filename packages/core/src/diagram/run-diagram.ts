@@ -1,4 +1,5 @@
 import { Experiment, type Plan, type PropertyReport } from '../experiments/index.ts'
+import { mainViolation } from '../experiments/verdict.ts'
 import { outputText } from '../experiments/words/output-words.ts'
 import { answerWords, commandWords, faultWords } from '../experiments/words/run-words.ts'
 import { type ViewWords, wordsOf } from '../experiments/words/view-words.ts'
@@ -68,7 +69,7 @@ export function diagramOfWatched(
 
 /** The property that is violated in a run so far, if any. */
 export function brokenIn(experiment: Experiment): PropertyReport | undefined {
-  return experiment.properties().find(({ witness }) => witness)
+  return mainViolation(experiment.properties())
 }
 
 function advanceTo(experiment: Experiment, events: number): void {

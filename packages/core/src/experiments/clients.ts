@@ -45,7 +45,7 @@ export class Clients {
    */
   constructor(
     plan: Plan,
-    onLatency: (micros: Micros) => void,
+    onLatency: (micros: Micros, isGivenUp?: boolean) => void,
     requests: RequestForms = plan.protocol.requests,
     mostOperations = usualKeyValueSettings.mostOperations,
   ) {

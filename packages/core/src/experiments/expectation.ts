@@ -3,8 +3,7 @@ import type { Scenario } from './scenario.ts'
 
 /**
  * Whether a run showed what its scenario expects: the verdict, and if a property is named, the
- * verdict on that property. Outside of what the protocol assumes, an expected violation is a
- * property that breaks there.
+ * verdict on that property.
  */
 export function isAsExpected(
   expect: NonNullable<Scenario['expect']>,
@@ -12,7 +11,7 @@ export function isAsExpected(
   properties: readonly PropertyReport[],
 ): boolean {
   if (expect.verdict === 'violated') {
-    const broken = properties.filter(({ witness, beyond }) => witness ?? beyond)
+    const broken = properties.filter(({ witness }) => witness)
     return broken.some(({ name }) => name === (expect.property ?? name))
   }
   if (verdict !== expect.verdict) return false

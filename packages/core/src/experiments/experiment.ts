@@ -13,6 +13,7 @@ import { lateProperty } from './late-property.ts'
 import { withLemmas } from './lemma-checker.ts'
 import { missedMessages } from './missed-messages.ts'
 import { obstacleOf } from './obstacle.ts'
+import { Outages } from './outages.ts'
 import { outsideOf } from './outside-model.ts'
 import type { Plan } from './plan.ts'
 import {
@@ -29,7 +30,7 @@ import { replayCommand } from './replay-command.ts'
 import type { PropertyReport, RunReport } from './report.ts'
 import { RememberedForms } from './request-text.ts'
 import { type Ending, endingOf, reportOf, verdictOf } from './verdict.ts'
-import { withWaiting } from './waiting.ts'
+import { latencyFigures, withWaiting } from './waiting.ts'
 import { type ExperimentOptions, worldOptionsOf } from './world-options.ts'
 
 export type { ExperimentOptions }
@@ -69,6 +70,7 @@ export class Experiment {
   private halted: string | undefined
   /** How long clients waited for what was answered or given up. */
   private readonly waited = new LatencyHistogram()
+  private readonly outages = new Outages(() => this.clients.waits(this.world))
   private clientCheck: ClientHistoryCheck | undefined
 
   constructor(plan: Plan, options: ExperimentOptions = {}) {
@@ -77,13 +79,9 @@ export class Experiment {
     this.chain = plan.protocol.shape === 'chain' ? new ChainFigures(plan.nodes) : undefined
     this.progress = new Progress(faultsEndOf(plan), lastTroubleOf(plan), progressBoundOf(plan))
     this.asked = options.recordSendings ? new RememberedForms(plan.protocol.requests) : undefined
-    this.clients = new Clients(
-      plan,
-      (micros) => this.waited.record(micros),
-      this.asked?.forms,
-      options.mostOperations,
-    )
     // Bound, here and below: V8 makes an arrow that is assigned to a property among its old objects.
+    const onLatency = this.operationEnded.bind(this)
+    this.clients = new Clients(plan, onLatency, this.asked?.forms, options.mostOperations)
     if (this.clients.proposals) this.clients.proposals.onAnswer = this.stopOnceAllDecided.bind(this)
     this.checkers = withLemmas(
       propertiesOf(plan, () => this.progress.sinceMicros, this.clients.store?.checkers),
@@ -103,6 +101,11 @@ export class Experiment {
   /** How long clients have waited until now, answered or not. */
   get latency(): LatencyHistogram {
     return withWaiting(this.waited, this.clients.waits(this.world)).latency
+  }
+
+  private operationEnded(waitedMicros: Micros, isGivenUp = false): void {
+    this.waited.record(waitedMicros)
+    this.outages.ended(this.world.nowMicros, waitedMicros, isGivenUp)
   }
 
   /** Once the faults are over, begins to count which clients are served. */
@@ -274,6 +277,7 @@ export class Experiment {
   report(wallSeconds: number): RunReport {
     const { plan, world, clients } = this
     const { latency, stillWaiting } = withWaiting(this.waited, clients.waits(world))
+    const outageMicros = this.outages.longestMicros(world.nowMicros)
     const properties = this.properties()
     const outside = this.outside()
     const missed = missedMessages(this.faults.strikes)
@@ -299,16 +303,10 @@ export class Experiment {
         messagesPerDecision:
           this.decisions === 0 ? null : world.transmission.messages / this.decisions,
         bytes: world.transmission.bytes,
-        latencyMs:
-          latency.count === 0
-            ? null
-            : {
-                p50: latency.percentile(50) / 1000,
-                p99: latency.percentile(99) / 1000,
-                max: latency.maximumMicros / 1000,
-              },
+        latencyMs: latencyFigures(latency),
         givenUp: clients.served?.givenUp ?? 0,
         stillWaiting,
+        longestOutageMs: latency.count === 0 ? null : outageMicros / 1000,
         faults: this.faults.strikes.length,
         events,
         wallSeconds,
@@ -347,9 +345,8 @@ export class Experiment {
    */
   properties(withLinearizability = true): PropertyReport[] {
     const { world } = this
-    const [outside] = this.outside()
-    const obstacle = this.isOver ? (this.obstacle() ?? outside) : undefined
-    const reports = this.checkers.map((checker) => reportOf(checker, obstacle, outside))
+    const obstacle = this.isOver ? this.obstacle() : undefined
+    const reports = this.checkers.map((checker) => reportOf(checker, obstacle))
     const assertion = world.violation
     if (assertion && !reports.some((report) => report.name === assertion.property)) {
       const { property, ...witness } = assertion
@@ -365,9 +362,7 @@ export class Experiment {
   private progressReport(): PropertyReport {
     const { plan, world } = this
     const reached = plan.until !== undefined && this.decisions >= plan.until
-    const obstacle = world.violation
-      ? 'the run ended with a violation'
-      : (this.obstacle() ?? this.outside()[0])
+    const obstacle = world.violation ? 'the run ended with a violation' : this.obstacle()
     const waiting = reached ? 0 : this.waiting()
     const who: Liveness =
       plan.protocol.shape === 'decision'

@@ -5,8 +5,8 @@ import type { Plan } from './plan.ts'
 /** A checker of a lemma: a step of a protocol's proof. */
 export interface LemmaChecker extends Checker {
   /**
-   * How the lemma broke while the run was outside of what the protocol assumes. This is no failure
-   * of the protocol.
+   * How the lemma broke while the run was outside of what the protocol assumes. It is kept apart
+   * from `violation`, which would end the run.
    */
   readonly beyond: Violation | undefined
 }
@@ -47,9 +47,9 @@ const observations: {
 }
 
 /**
- * Does the same as `checker`, except while the run is outside of what the protocol assumes. What
- * breaks then is no violation, so the run goes on, and shows whether what the protocol promises
- * breaks as well.
+ * Does the same as `checker`, except while the run is outside of what the protocol assumes. A
+ * violation is then reported as `beyond`, so the run goes on and shows whether a property that the
+ * protocol promises to its users breaks as well.
  *
  * It is a class, since the getters of an object literal would keep each finished run alive until a full collection.
  */

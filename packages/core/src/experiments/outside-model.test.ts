@@ -7,6 +7,8 @@ import { brokenAssumption } from './outside-model.ts'
 import { planOf } from './plan.ts'
 import type { RunReport } from './report.ts'
 import type { Scenario } from './scenario.ts'
+import { shrink } from './shrinking/shrinking.ts'
+import { sweepRun } from './sweep/run-row.ts'
 
 /** Protocols grouped by what they assume. */
 const generals = ['byzantine-generals', 'signed-generals']
@@ -144,6 +146,17 @@ describe('what a protocol does not assume', () => {
     expect(outside('raft', ['0=twins'])).toEqual(['0=twins:500ms: Raft assumes that no node lies'])
     expect(outside('byzantine-generals', [], { synchrony: 'async' })).toHaveLength(1)
   })
+
+  test('includes more Byzantine nodes than its parameters allow', () => {
+    const outside = (protocol: string, byzantine: string[], parameters: Record<string, number>) =>
+      run({ protocol, nodes: 4, byzantine, parameters, for: '300ms' }).outside
+    expect(outside('tendermint', ['1=silent'], { heaviestWeight: 3 })).toBeUndefined()
+    expect(outside('tendermint', ['0=silent'], { heaviestWeight: 3 })?.[0]).toMatch('voting power')
+    expect(outside('signed-generals', ['1=silent'], { traitors: 1 })).toBeUndefined()
+    expect(outside('signed-generals', ['1=silent', '2=silent'], { traitors: 1 })?.[0]).toMatch(
+      'the number of traitors is at most m = 1',
+    )
+  })
 })
 
 describe('a run outside of what its protocol assumes', () => {
@@ -158,11 +171,13 @@ describe('a run outside of what its protocol assumes', () => {
         faults: ['disk-loss:3@4s+200ms'],
         for: '5s',
       })
-      expect(report).toMatchObject({ verdict: 'inconclusive', virtualSeconds: 5 })
+      expect(report).toMatchObject({ verdict: 'violated', virtualSeconds: 5 })
       expect(report.because).toMatch(/^vote durability: node 3 .* assumes that a disk keeps/)
-      const open = report.properties.filter(({ held }) => !held)
-      expect(open).toEqual([expect.objectContaining({ name: 'vote durability' })])
-      expect(open[0]?.beyond?.nodes).toContain(3)
+      const broken = report.properties.filter(({ held }) => !held)
+      expect(broken.map(({ name }) => name)).toEqual(['vote durability'])
+      expect(broken[0]?.witness?.nodes).toContain(3)
+      expect(broken[0]?.beyond).toEqual(broken[0]?.witness)
+      expect(broken[0]).not.toHaveProperty('undecided')
     },
   )
 
@@ -177,6 +192,58 @@ describe('a run outside of what its protocol assumes', () => {
     })
     expect(report.verdict).toBe('violated')
     expect(report.because).toMatch(/^agreement: .*; outside of what Tendermint assumes \(1 faulty/)
+  })
+
+  const twoEquivocate: Scenario = {
+    protocol: 'pbft',
+    nodes: 4,
+    network: 'wan',
+    clients: 2,
+    reads: 0,
+    thinkTime: '250ms',
+    for: '4s',
+    byzantine: ['0=equivocates', '3=equivocates'],
+    allowExcessFaults: true,
+  }
+
+  test.each([1, 2, 3])(
+    'violates state-machine safety if one replica executes an empty batch in place of a request (seed %i)',
+    (seed) => {
+      const report = run({ ...twoEquivocate, seed })
+      expect(report.verdict).toBe('violated')
+      expect(report.because).toMatch(
+        /^state-machine safety: nodes [12] and [12] executed different batches.*; outside of what PBFT assumes \(2 faulty/,
+      )
+      expect(report.properties.filter(({ witness }) => witness).map(({ name }) => name)).toEqual([
+        'prepared certificates agree',
+        'committed certificates agree',
+        'state-machine safety',
+      ])
+    },
+  )
+
+  test('is listed by a sweep, and shrunk, under the property that its verdict names', () => {
+    expect(sweepRun(0, twoEquivocate).violated?.[0]).toBe('state-machine safety')
+    expect(shrink(twoEquivocate, { maximumEvents: 5_000 })?.property).toBe('state-machine safety')
+  })
+
+  test('that violates only a lemma can be shrunk', () => {
+    const lostDisk = { protocol: 'raft', nodes: 4, faults: ['disk-loss:3@4s+200ms'], for: '5s' }
+    const shrunk = shrink({ ...lostDisk, thinkTime: '200ms' }, { maximumEvents: 20_000 })
+    expect(shrunk?.property).toBe('vote durability')
+    expect(run(shrunk?.scenario as Scenario)).toMatchObject({ asExpected: true })
+  })
+
+  test('violates a liveness property only if the premise of that property is met', () => {
+    // Ben-Or never sends a message again, so it does not recover from a short partition.
+    const lossy = (fault: string) => run({ protocol: 'ben-or', faults: [fault], for: '70s' })
+    const healed = lossy('partition:0,1|2,3|4@0s+1s')
+    expect(healed.verdict).toBe('violated')
+    expect(healed.because).toMatch(/^termination: .*; outside of what Ben-Or assumes/)
+    expect(lossy('partition:0,1|2,3|4@0s')).toMatchObject({
+      verdict: 'inconclusive',
+      because: 'termination: the network is still broken at the end',
+    })
   })
 
   test('counts as inside until its fault strikes: a planted bug is still found before', () => {

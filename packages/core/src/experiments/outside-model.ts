@@ -9,8 +9,8 @@ import { counted, timeSpan } from './quantity.ts'
 
 /**
  * What has happened in a run so far that its protocol assumes never happens, each in one sentence.
- * What breaks after that is no failure of the protocol. What it assumes is taken from its
- * declaration.
+ * A property that breaks after that is still violated, but it does not show a bug in the protocol.
+ * The assumptions are taken from the protocol's declaration.
  * @param strikes the faults that have struck
  */
 export function outsideOf(plan: Plan, strikes: readonly Strike[]): string[] {
@@ -120,7 +120,7 @@ function assumedOfOutages(
 
 /** More nodes that lie, or have failed for good, than the protocol tolerates. */
 function nodesOutside(
-  { protocol, nodes, byzantine, hashShares }: Plan,
+  { protocol, nodes, byzantine, hashShares, parameters }: Plan,
   strikes: readonly Strike[],
 ): string[] {
   const { title, family, resilience } = protocol
@@ -143,10 +143,12 @@ function nodesOutside(
       if (action.kind === 'crash') for (const node of struck) faulty.add(node)
   }
   const most = resilience.maximumFaulty(nodes)
-  if (faulty.size <= most) return []
-  const which = [...faulty].sort((left, right) => left - right).join(', ')
-  const among = `${counted(faulty.size, 'faulty node')} (${which}) among ${nodes}`
-  return [`${among}: ${title} (${resilience.bound}) tolerates ${most}`]
+  if (faulty.size === 0) return []
+  const which = [...faulty].sort((left, right) => left - right)
+  const among = `${counted(faulty.size, 'faulty node')} (${which.join(', ')}) among ${nodes}`
+  if (faulty.size > most) return [`${among}: ${title} (${resilience.bound}) tolerates ${most}`]
+  const assumption = protocol.brokenByFaulty?.(which, nodes, parameters)
+  return assumption === undefined ? [] : [`${among}: ${title} assumes that ${assumption}`]
 }
 
 /** A network without a bound under a protocol that counts on one. */

@@ -23,7 +23,7 @@ export interface Liveness {
 
 /**
  * The liveness that is demanded of a run: once the faults are over, every client gets an answer
- * within a bound. It is demanded only while the run keeps what the protocol assumes.
+ * within a bound. It is demanded only if enough nodes are up and the network is timely.
  */
 export class Progress {
   /** When the faults are over; progress counts from then. */
@@ -62,8 +62,7 @@ export class Progress {
   /**
    * @param waiting how many have waited in vain since the mark
    * @param who those that wait, and for what: clients for an answer, nodes for a decision
-   * @param obstacle why progress cannot be demanded, if it cannot: the assumption that the run does
-   * not keep
+   * @param obstacle why progress cannot be demanded, if it cannot
    */
   report(
     waiting: number,

@@ -1,9 +1,10 @@
 import { Agreement } from '../checkers/agreement.ts'
+import { BatchedStateMachineSafety } from '../checkers/batched-state-machine-safety.ts'
 import { ExactlyOnce } from '../checkers/exactly-once.ts'
 import { Integrity } from '../checkers/integrity.ts'
 import { PrefixOrder } from '../checkers/prefix-order.ts'
 import { StateMachineSafety } from '../checkers/state-machine-safety.ts'
-import type { Checker } from '../model/index.ts'
+import type { Checker, Protocol } from '../model/index.ts'
 import { usualBound } from '../simulator/network/synchrony.ts'
 import { hostProperties } from '../simulator/observers.ts'
 import { lateProperty } from './late-property.ts'
@@ -38,7 +39,7 @@ export function propertiesOf(
     case 'log':
       return [
         ...own,
-        new StateMachineSafety(),
+        stateMachineSafetyOf(plan.protocol),
         new PrefixOrder(),
         new ExactlyOnce(),
         ...(store?.all ?? []),
@@ -47,6 +48,11 @@ export function propertiesOf(
     case 'none':
       return own
   }
+}
+
+function stateMachineSafetyOf(protocol: Protocol): Checker {
+  const executedBy = protocol.executedBatches?.bind(protocol)
+  return executedBy ? new BatchedStateMachineSafety(executedBy) : new StateMachineSafety()
 }
 
 /** The names of all the properties that a run of this plan may report. */

@@ -10,9 +10,12 @@ export interface PropertyReport {
   readonly held: boolean
   /** If it did not hold: the nodes, the events, and one sentence. */
   readonly witness?: Pick<Violation, 'message' | 'nodes' | 'events'>
-  /** Why nothing can be said: a limit that was reached, or an assumption that the run did not keep. */
+  /** Why nothing can be said: a limit was reached, or the premise of a liveness property was not met. */
   readonly undecided?: string
-  /** How it broke outside of what the protocol assumes, if that is no failure of the protocol. */
+  /**
+   * Equal to `witness` if the property is a lemma that broke outside of what the protocol assumes.
+   * The run went on after it.
+   */
   readonly beyond?: Pick<Violation, 'message' | 'nodes' | 'events'>
 }
 
@@ -93,6 +96,11 @@ export interface RunReport {
     readonly givenUp: number
     /** Operations that still had no answer at the end, and had waited longer than 99% of the others. */
     readonly stillWaiting: number
+    /**
+     * The longest time in which clients waited and none of them got an answer. Null if nobody
+     * waited. Every run reports it; reports that were stored by older versions do not have it.
+     */
+    readonly longestOutageMs?: number | null
     readonly faults: number
     readonly events: number
     readonly wallSeconds: number

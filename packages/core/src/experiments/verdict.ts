@@ -42,6 +42,15 @@ export function endingOf({ nowMicros, isOver, halted, mostOperations, missed }: 
 }
 
 /**
+ * The violated property that the verdict names, and that is drawn and shrunk. One that ended the run
+ * comes before the lemmas that the run went on after.
+ */
+export function mainViolation(properties: readonly PropertyReport[]): PropertyReport | undefined {
+  const violated = properties.filter(({ witness }) => witness)
+  return violated.find(({ beyond }) => !beyond) ?? violated[0]
+}
+
+/**
  * The verdict of a run, and why it is not `held`.
  * @param outside what happened in the run that the protocol assumes never happens
  */
@@ -51,7 +60,7 @@ export function verdictOf(
   { title }: Protocol,
   { interrupted, shortfall }: Ending,
 ): { readonly verdict: Verdict; readonly because?: string } {
-  const violated = properties.find((property) => property.witness)
+  const violated = mainViolation(properties)
   if (violated) {
     const because = `${violated.name}: ${violated.witness?.message}`
     const [first] = outside
@@ -69,19 +78,17 @@ export function verdictOf(
 
 /**
  * The report on a checker's property.
- * @param obstacle why no liveness can be demanded, if it cannot
- * @param outside the first thing that happened that the protocol assumes never happens, if any
+ * @param obstacle why the premise of liveness is not met, if it is not
  */
 export function reportOf(
   checker: Checker | LemmaChecker,
   obstacle: string | undefined,
-  outside: string | undefined,
 ): PropertyReport {
   const { property: name, kind, violation } = checker
   const broken = 'beyond' in checker ? checker.beyond : undefined
   if (broken) {
     const { property: _, ...beyond } = broken
-    return { name, kind, held: false, undecided: `${broken.message} (${outside})`, beyond }
+    return { name, kind, held: false, witness: beyond, beyond }
   }
   const undecided = violation && kind === 'liveness' ? obstacle : checker.undecided
   if (undecided !== undefined) return { name, kind, held: false, undecided }

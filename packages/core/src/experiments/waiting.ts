@@ -1,5 +1,6 @@
 import type { Micros } from '../model/index.ts'
 import { LatencyHistogram } from '../simulator/percentiles.ts'
+import type { RunReport } from './report.ts'
 
 /**
  * How long clients waited, including those that still do: without them an outage that lasts to the
@@ -17,4 +18,14 @@ export function withWaiting(
   const usualMicros = ended.percentile(99)
   for (const micros of waits) if (micros > usualMicros) latency.record(micros)
   return { latency, stillWaiting: latency.count - ended.count }
+}
+
+/** Latency as a report states it, in milliseconds; null if nobody waited. */
+export function latencyFigures(latency: LatencyHistogram): RunReport['metrics']['latencyMs'] {
+  if (latency.count === 0) return null
+  return {
+    p50: latency.percentile(50) / 1000,
+    p99: latency.percentile(99) / 1000,
+    max: latency.maximumMicros / 1000,
+  }
 }

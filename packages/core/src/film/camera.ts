@@ -137,7 +137,7 @@ export class Camera {
     const { nowMicros } = world
     for (const { id, isDown } of this.#nodes) if (isDown) this.#messages.wasDown(id, nowMicros)
     const film: Film = {
-      protocol: filmedProtocol(plan.protocol),
+      protocol: filmedProtocol(plan.protocol, plan.mutant?.name),
       scenario: plan.scenario,
       nodes: plan.nodes,
       fromMicros: this.#fromMicros,

@@ -45,12 +45,13 @@ export function filmOfCounterexample(found: Counterexample, replay: Counterexamp
   const endMicros = steps.length * microsPerSecond
   const camera = new PathCamera(options, opening, endMicros)
   for (const step of steps) camera.take(step)
+  const bug = options.protocol?.mutants.find(({ name }) => found.protocol.endsWith(`+${name}`))
   const cycle = lasso === undefined ? '' : `; the steps from ${lasso + 1} on repeat for ever`
   return {
     ...blankFilm,
     ...camera.filmed,
     protocol: options.protocol
-      ? filmedProtocol(options.protocol)
+      ? filmedProtocol(options.protocol, bug?.name)
       : { ...blankFilm.protocol, title: found.protocol },
     nodes: options.nodes,
     toMicros: endMicros,

@@ -40,6 +40,8 @@ export interface FilmedProtocol {
   readonly title: string
   readonly family: string
   readonly shape: 'decision' | 'log' | 'chain' | 'none'
+  /** The name of the planted bug, if the nodes run one. */
+  readonly bug?: string
   /** The names of its own attacks. */
   readonly attacks: readonly string[]
 }

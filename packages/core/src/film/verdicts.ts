@@ -45,12 +45,12 @@ export function verdictsAtEnd(experiment: Experiment): FilmedVerdict[] {
   })
 }
 
-function outcomeOf({ held, witness, undecided, beyond }: PropertyReport): {
+function outcomeOf({ held, witness, undecided }: PropertyReport): {
   readonly status: FilmedVerdict['status']
   readonly detail: string
   readonly events: readonly number[]
 } {
   if (held) return { status: 'held', detail: '', events: [] }
   if (witness) return { status: 'violated', detail: witness.message, events: witness.events }
-  return { status: 'inconclusive', detail: undecided ?? '', events: beyond?.events ?? [] }
+  return { status: 'inconclusive', detail: undecided ?? '', events: [] }
 }

@@ -55,6 +55,7 @@ export type {
   Beyond,
   ClientRule,
   ClockAssumption,
+  ExecutedBatches,
   Mutant,
   Paper,
   Protocol,

@@ -51,6 +51,17 @@ export interface Protocol<N extends AnyNode = AnyNode> {
    */
   checkParameters?(parameters: ParameterValues, nodes: number, allowExcessFaults: boolean): void
   /**
+   * For a protocol whose parameters can lower its tolerance below `resilience`.
+   * @param faulty no more nodes than `resilience` allows
+   * @returns the assumption that these faulty nodes break, as the rest of a sentence; undefined if
+   * the protocol tolerates them
+   */
+  brokenByFaulty?(
+    faulty: readonly NodeId[],
+    nodes: number,
+    parameters: ParameterValues,
+  ): string | undefined
+  /**
    * How a workload's requests become this protocol's commands. Those that it does not support are
    * absent.
    */
@@ -97,8 +108,13 @@ export interface Protocol<N extends AnyNode = AnyNode> {
   /** Fresh checkers of the named properties, for one run. */
   checkers(context: CheckerContext): Checker<N>[]
   /**
+   * For a protocol that orders batches or blocks, which may be empty: how far a node has executed.
+   * State-machine safety then compares the batches as well as the entries.
+   */
+  executedBatches?(node: N): ExecutedBatches
+  /**
    * Properties that are steps of the proof, not promises to users. In a run outside of what the
-   * protocol assumes, such as one with a lost disk, they may break without ending the run.
+   * protocol assumes, such as one with a lost disk, their violation is reported but does not end the run.
    */
   readonly lemmas?: readonly string[]
   /** What must hold of the live nodes at every moment, as pure predicates: for the explorer. */
@@ -205,6 +221,12 @@ export interface Attack<N extends AnyNode = AnyNode> {
   readonly node: AnyNodeClass<N>
   /** Chaos may draw it. False for attacks that mean something only in a setting of their own. */
   readonly inChaos: boolean
+}
+
+/** How many batches a node has executed, and how many log entries they contained in all. */
+export interface ExecutedBatches {
+  readonly batches: number
+  readonly entries: number
 }
 
 /** A run one step outside of what is promised. */

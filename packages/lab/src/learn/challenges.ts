@@ -59,7 +59,7 @@ export const challenges: readonly Challenge[] = [
 
 /** Whether a property broke, within the protocol's assumptions or outside of them. */
 function breaks({ properties }: RunReport, property: string): boolean {
-  return properties.some(({ name, witness, beyond }) => name === property && (witness ?? beyond))
+  return properties.some(({ name, witness }) => name === property && witness)
 }
 
 /** How an attempt stands. */

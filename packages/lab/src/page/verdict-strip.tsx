@@ -7,6 +7,7 @@ import type { Player } from './player.ts'
 import type { Run } from './run.ts'
 import { VerdictMark } from './verdict-mark.tsx'
 import { isNarrow } from './viewport.ts'
+import { violationsOf } from './violations.ts'
 
 /** The strip always has room for so many names. If more properties hold, it also shows their count. */
 const namedOnAnyScreen = 3
@@ -31,9 +32,10 @@ export function VerdictStrip({
   const known = new Map(
     all.filter(({ atMicros }) => atMicros <= knownMicros).map((one) => [one.property, one]),
   )
-  const [broken] = all
-    .filter(({ status }) => status === 'violated')
-    .sort((one, other) => one.atMicros - other.atMicros)
+  const violations = violationsOf(all)
+  // The latest one that the cursor has passed, or else the first to come.
+  const broken = violations.findLast(({ atMicros }) => atMicros <= knownMicros) ?? violations[0]
+  const outside = run.outcome.value?.report.outside
   const isPast = broken !== undefined && broken.atMicros <= knownMicros
   const refusal = run.refusal.value
   const isOpenEnded = player.film.value.scenario !== undefined && !run.outcome.value && !refusal
@@ -61,6 +63,11 @@ export function VerdictStrip({
           'Held so far'
         )}
       </p>
+      {outside && broken && (
+        <small class="outside" title={outside.join('\n')}>
+          outside of what {player.film.value.protocol.title} assumes
+        </small>
+      )}
       {refusal ? (
         <p class="what" role="alert">
           {refusal}
@@ -148,7 +155,7 @@ function Violated({
       <p class="what">
         <VerdictMark status="violated" />
         <span title={detail}>
-          <b>{sentence(property)}.</b> {sentence(detail)}
+          <b>Property “{property}”:</b> {detail}
         </span>
       </p>
       {named.map((event) => (

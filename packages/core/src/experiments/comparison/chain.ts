@@ -1,8 +1,8 @@
 import { Experiment } from '../experiment.ts'
+import { longestGap } from '../longest-gap.ts'
 import { planOf } from '../plan.ts'
 import type { Verdict } from '../report.ts'
 import type { Scenario } from '../scenario.ts'
-import { longestGap } from './longest-gap.ts'
 import type { Through } from './outage.ts'
 
 /** Bitcoin's: a megabyte of payments of a quarter of a kilobyte, ten minutes apart. */

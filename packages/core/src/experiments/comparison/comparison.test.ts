@@ -1,10 +1,10 @@
 import { describe, expect, test } from 'vitest'
 import { nakamoto } from '../../protocols/nakamoto/nakamoto.protocol.ts'
 import { raft } from '../../protocols/raft/raft.protocol.ts'
+import { longestGap } from '../longest-gap.ts'
 import { aloneWith } from './alone.ts'
 import { checkComparison, compared, usualComparison } from './comparison.ts'
 import { finalityOf } from './finality.ts'
-import { longestGap } from './longest-gap.ts'
 
 const settings = { ...usualComparison, nodes: 4, network: 'lan', clients: [4, 32] }
 

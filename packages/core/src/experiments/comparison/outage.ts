@@ -1,9 +1,9 @@
 import type { Micros, NodeId, Protocol } from '../../model/index.ts'
 import { Experiment } from '../experiment.ts'
+import { longestGap } from '../longest-gap.ts'
 import { planOf } from '../plan.ts'
 import type { Verdict } from '../report.ts'
 import type { Scenario } from '../scenario.ts'
-import { longestGap } from './longest-gap.ts'
 
 const struckMicros = 6_000_000
 const lastingMicros = 6_000_000

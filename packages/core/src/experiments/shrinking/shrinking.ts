@@ -2,6 +2,7 @@ import { Experiment } from '../experiment.ts'
 import { type Plan, planOf } from '../plan.ts'
 import type { PropertyReport } from '../report.ts'
 import { type Scenario, ScenarioError, scenarioSchema } from '../scenario.ts'
+import { mainViolation } from '../verdict.ts'
 import { type Candidate, lengthOf, type Reductions, type Search } from './reduction.ts'
 import { reductions } from './reductions.ts'
 import { type RunSize, sizeOf } from './run-size.ts'
@@ -317,9 +318,8 @@ function inReadingOrder(scenario: Scenario): Scenario {
   return Object.fromEntries(said.map((name) => [name, scenario[name]])) as unknown as Scenario
 }
 
-/** The violated property of this name; without a name, the first violated one. */
+/** The violated property of this name; without a name, the one that the verdict names. */
 function violatedIn(experiment: Experiment, name: string | undefined): PropertyReport | undefined {
-  return experiment
-    .properties(name === undefined || name === 'linearizability')
-    .find((property) => property.witness && (name === undefined || property.name === name))
+  const properties = experiment.properties(name === undefined || name === 'linearizability')
+  return mainViolation(properties.filter((property) => property.name === (name ?? property.name)))
 }

@@ -19,7 +19,7 @@ export class StoreWorkload implements Workload {
   givenUp = 0
   /** The limit of operations, once it has ended the run. */
   reachedLimit: number | undefined
-  onLatency: ((micros: Micros) => void) | undefined = undefined
+  onLatency: ((micros: Micros, isGivenUp?: boolean) => void) | undefined = undefined
   private readonly plan: Plan
   private readonly mostOperations: number
   private operations = 0
@@ -75,7 +75,7 @@ export class StoreWorkload implements Workload {
   }
 
   private ended(world: World, client: number, waitedMicros: Micros, isAnswered: boolean): void {
-    this.onLatency?.(waitedMicros)
+    this.onLatency?.(waitedMicros, !isAnswered)
     if (isAnswered) this.completedSinceMark[client] = (this.completedSinceMark[client] ?? 0) + 1
     else this.givenUp += 1
     this.operations += 1

@@ -4,6 +4,7 @@ import { planOf } from '../plan.ts'
 import type { ChainReport, RunReport, Verdict } from '../report.ts'
 import type { Scenario } from '../scenario.ts'
 import { checkData } from '../scenario-shape.ts'
+import { mainViolation } from '../verdict.ts'
 import { count, record, text } from './row-shape.ts'
 
 /**
@@ -19,7 +20,7 @@ export interface RunRow {
   readonly because?: string
   /** Whether that is what the scenario expects; absent if it expects nothing. */
   readonly asExpected?: boolean
-  /** The properties that were violated. */
+  /** The properties that were violated, beginning with the one that `because` names. */
   readonly violated?: readonly string[]
   /** The properties that were left open. */
   readonly undecided?: readonly string[]
@@ -31,6 +32,8 @@ export interface RunRow {
   readonly latencyMs?: NonNullable<RunReport['metrics']['latencyMs']>
   /** Operations that clients gave up; absent if there are none. */
   readonly givenUp?: number
+  /** The longest time without any answer; absent if no client waited, and in older rows. */
+  readonly longestOutageMs?: number
   readonly faults: number
   readonly events: number
   readonly chain?: {
@@ -51,7 +54,10 @@ export function sweepRun(run: number, scenario: Scenario): RunRow {
 
 function rowOf(run: number, report: RunReport): RunRow {
   const { metrics, properties, chain } = report
-  const violated = properties.filter(({ witness }) => witness).map(({ name }) => name)
+  const { longestOutageMs } = metrics
+  const main = mainViolation(properties)
+  const others = properties.filter((property) => property.witness && property !== main)
+  const violated = main ? [main, ...others].map(({ name }) => name) : []
   const undecided = properties.filter((property) => property.undecided).map(({ name }) => name)
   return {
     run,
@@ -67,6 +73,7 @@ function rowOf(run: number, report: RunReport): RunRow {
     bytes: metrics.bytes,
     ...(metrics.latencyMs ? { latencyMs: metrics.latencyMs } : {}),
     ...(metrics.givenUp > 0 ? { givenUp: metrics.givenUp } : {}),
+    ...(typeof longestOutageMs === 'number' ? { longestOutageMs } : {}),
     faults: metrics.faults,
     events: metrics.events,
     ...(chain ? { chain: chainOf(chain, report.byzantine) } : {}),
@@ -107,6 +114,7 @@ const rowShape: JsonShape = record(
     undecided: names,
     latencyMs: record({ p50: measure, p99: measure, max: measure }),
     givenUp: count,
+    longestOutageMs: measure,
     chain: record(
       { height: count, blocks: count, staleRate: measure, maxReorgDepth: count },
       { byzantineShare: measure },

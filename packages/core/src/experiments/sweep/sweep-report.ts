@@ -79,6 +79,7 @@ export interface SweepReport {
 const measureOf = {
   latencyP50Ms: ({ latencyMs }: RunRow) => latencyMs?.p50,
   latencyP99Ms: ({ latencyMs }: RunRow) => latencyMs?.p99,
+  longestOutageMs: ({ longestOutageMs }: RunRow) => longestOutageMs,
   messagesPerDecision: ({ messages, decisions }: RunRow) => ratio(messages, decisions),
   bytesPerDecision: ({ bytes, decisions }: RunRow) => ratio(bytes, decisions),
   decisions: ({ decisions }: RunRow) => decisions,

@@ -43,3 +43,8 @@ export function checkTraitors(
     `parameter traitors is ${traitors}: among ${among} it must be at most ${allowed} (${bound}), or allow it with --allow-excess-faults`,
   )
 }
+
+/** The assumption that these faulty generals break in a run of OM(m) or SM(m), if there are more than m. */
+export function excessOf(faulty: readonly number[], m: number): string | undefined {
+  return faulty.length > m ? `the number of traitors is at most m = ${m}` : undefined
+}

@@ -3,7 +3,7 @@ import { commander, type GeneralsCommand, OralGenerals, orders } from './byzanti
 import { generalsInvariants } from './generals.invariants.ts'
 import { oralLooks } from './generals.looks.ts'
 import { narrateGenerals } from './generals.narration.ts'
-import { checkTraitors, largestDriftPpm, roundFor } from './generals.parameters.ts'
+import { checkTraitors, excessOf, largestDriftPpm, roundFor } from './generals.parameters.ts'
 import { oralVariety } from './generals.variety.ts'
 import { oralWorlds } from './generals.worlds.ts'
 import { generalsCheckers } from './interactive-consistency.ts'
@@ -58,6 +58,7 @@ export const byzantineGenerals: Protocol<OralGenerals> = {
   },
   checkParameters: ({ traitors = 0 }, nodes, allowExcessFaults) =>
     checkTraitors(traitors, nodes, resilience, allowExcessFaults),
+  brokenByFaulty: (faulty, _nodes, { traitors = 0 }) => excessOf(faulty, traitors),
   clocks: { largestJumpMicros: 0, largestDriftPpm },
   roleOf: (node) => (node.host.self === commander ? 'commander' : 'lieutenant'),
   leader: 'commander',

@@ -3,7 +3,7 @@ import { commander, type GeneralsCommand, orders, SignedGenerals } from './byzan
 import { generalsInvariants } from './generals.invariants.ts'
 import { signedLooks } from './generals.looks.ts'
 import { narrateGenerals } from './generals.narration.ts'
-import { checkTraitors, largestDriftPpm, roundFor } from './generals.parameters.ts'
+import { checkTraitors, excessOf, largestDriftPpm, roundFor } from './generals.parameters.ts'
 import { signedVariety } from './generals.variety.ts'
 import { signedWorlds } from './generals.worlds.ts'
 import { generalsCheckers } from './interactive-consistency.ts'
@@ -50,6 +50,7 @@ export const signedGenerals: Protocol<SignedGenerals> = {
   },
   checkParameters: ({ traitors = 0 }, nodes, allowExcessFaults) =>
     checkTraitors(traitors, nodes, resilience, allowExcessFaults),
+  brokenByFaulty: (faulty, _nodes, { traitors = 0 }) => excessOf(faulty, traitors),
   clocks: { largestJumpMicros: 0, largestDriftPpm },
   roleOf: (node) => (node.host.self === commander ? 'commander' : 'lieutenant'),
   leader: 'commander',

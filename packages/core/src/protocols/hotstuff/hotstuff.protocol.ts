@@ -60,6 +60,7 @@ export const hotstuff: Protocol<HotStuff> = {
   roleOf: (node) => (node.leaderOf(node.curView) === node.host.self ? 'leader' : 'replica'),
   leader: 'leader',
   checkers: hotStuffCheckers,
+  executedBatches: ({ executed, lastIndex }) => ({ batches: executed.height, entries: lastIndex }),
   lemmas: [
     'certificate uniqueness',
     'committed branch',

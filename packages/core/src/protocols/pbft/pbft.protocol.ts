@@ -61,6 +61,7 @@ export const pbft: Protocol<Pbft> = {
   },
   leader: 'primary',
   checkers: pbftCheckers,
+  executedBatches: ({ executed, index }) => ({ batches: executed, entries: index }),
   lemmas: [
     'prepared certificates agree',
     'committed certificates agree',

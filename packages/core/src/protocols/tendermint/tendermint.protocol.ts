@@ -46,6 +46,11 @@ export const tendermint: Protocol<Tendermint> = {
   channels: 'lossy',
   crashes: 'recover',
   resilience: { bound: 'n > 3f', maximumFaulty },
+  brokenByFaulty(faulty, nodes, { heaviestWeight = 1 }) {
+    const power = faulty.length + (faulty.includes(0) ? heaviestWeight - 1 : 0)
+    const isTolerated = 3 * power < nodes - 1 + heaviestWeight
+    return isTolerated ? undefined : 'faulty nodes have less than a third of the voting power'
+  },
   finality: 'immediate',
   roles: ['proposer', 'validator'],
   paper: {
@@ -73,6 +78,7 @@ export const tendermint: Protocol<Tendermint> = {
     node.proposer(node.height, node.round) === node.host.self ? 'proposer' : 'validator',
   leader: 'proposer',
   checkers: tendermintCheckers,
+  executedBatches: ({ executed, index }) => ({ batches: executed, entries: index }),
   lemmas: [
     'vote durability',
     'certificates have a quorum',

@@ -129,7 +129,7 @@ export class KeyValueWorkload implements Workload {
   /** Where and when each answer came from, to name it in a violation. */
   readonly answers = new Answers()
   /** Told how long a client waited for each operation, until it was answered or given up. */
-  onLatency: ((micros: Micros) => void) | undefined = undefined
+  onLatency: ((micros: Micros, isGivenUp?: boolean) => void) | undefined = undefined
   private readonly settings: KeyValueSettings
   private readonly forms: Required<Pick<RequestForms, 'read' | 'write'>>
   private readonly rule: ClientRule
@@ -342,7 +342,7 @@ export class KeyValueWorkload implements Workload {
       this.points.refuse(pending.open)
     } else this.abandoned.set(pending.operation, pending.open)
     this.givenUp++
-    this.onLatency?.(world.nowMicros - pending.dueMicros)
+    this.onLatency?.(world.nowMicros - pending.dueMicros, true)
     state.pending = undefined
     this.rest(world, state, this.backoff(world, pending))
   }

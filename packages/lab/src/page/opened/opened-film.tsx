@@ -11,6 +11,7 @@ export default function OpenedFilm({ name, film }: { readonly name: string; read
     shown.show(film)
     return shown
   })
+  const { title, bug } = film.protocol
   return (
     <>
       <Top screen="Lab">
@@ -18,7 +19,7 @@ export default function OpenedFilm({ name, film }: { readonly name: string; read
           <b>{name}</b>:{' '}
           {film.family.history
             ? 'a recorded history'
-            : `a counterexample for ${film.protocol.title}`}
+            : `a counterexample for ${title}${bug === undefined ? '' : ` with the planted bug ${bug}`}`}
         </p>
       </Top>
       <RunViews run={run} />

@@ -4,6 +4,7 @@ import {
   counted,
   type RunReport,
   rounded,
+  timeSpan,
   whole,
 } from '@quorate/core/experiments'
 import { greatestOf } from '@quorate/core/model'
@@ -18,7 +19,14 @@ export interface Figure {
 export function figuresOf(report: RunReport): readonly Figure[] {
   const { metrics, virtualSeconds, chain, decided = [], byzantine = [] } = report
   const what = chain ? 'block' : 'decision'
-  const { messages, messagesPerDecision: each, latencyMs, events, faults } = metrics
+  const {
+    messages,
+    messagesPerDecision: each,
+    latencyMs,
+    longestOutageMs,
+    events,
+    faults,
+  } = metrics
   return [
     {
       value: whole(metrics.decisions),
@@ -36,6 +44,11 @@ export function figuresOf(report: RunReport): readonly Figure[] {
             value: `${rounded(latencyMs.p50)} ms`,
             label: 'median latency',
             note: `p99 ${rounded(latencyMs.p99)} ms, at most ${rounded(latencyMs.max)} ms`,
+          },
+          {
+            value: timeSpan(Math.round((longestOutageMs ?? 0) * 1000)),
+            label: 'longest outage',
+            note: 'without any answer',
           },
         ]
       : []),

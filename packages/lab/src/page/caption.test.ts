@@ -1,0 +1,35 @@
+import type { Film, FilmedVerdict } from '@quorate/core/film'
+import { expect, test } from 'vitest'
+import { captionOf } from './caption.ts'
+
+const paxos: Film['protocol'] = {
+  name: 'paxos',
+  title: 'Paxos',
+  family: 'crash',
+  shape: 'decision',
+  attacks: [],
+}
+const told = { title: 'A value is chosen.', reason: 'No other value can win.' }
+const violations = ['promises kept', 'agreement'].map(
+  (property): FilmedVerdict => ({
+    property,
+    status: 'violated',
+    atMicros: 5,
+    detail: '',
+    events: [],
+    moments: [],
+  }),
+)
+
+test('a guarantee is shown only if the run has no planted bug and violates nothing', () => {
+  expect(captionOf(told, paxos, [], 0)).toEqual(told)
+  expect(captionOf(told, paxos, violations, 0)).toEqual({ title: told.title, reason: '' })
+  expect(captionOf(told, { ...paxos, bug: 'forgets' }, [], 0).reason).toBe(
+    'This Paxos has the planted bug forgets.',
+  )
+})
+
+test('after a violation the caption names the latest one', () => {
+  expect(captionOf(told, paxos, violations, 1).title).toBe('The run has violated “promises kept”.')
+  expect(captionOf(told, paxos, violations, 2).title).toBe('The run has violated “agreement”.')
+})

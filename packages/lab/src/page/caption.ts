@@ -1,0 +1,26 @@
+import type { Film, FilmedVerdict } from '@quorate/core/film'
+import type { Told } from '@quorate/core/model'
+
+/**
+ * The caption of a moment. A protocol's own captions explain it by its guarantees, such as "no other
+ * value can win". Those are false in a run that has a planted bug or violates a property, so such a
+ * run shows only what happens, and after the violation, what broke. The captions of a chain promise
+ * nothing and describe attacks too, so they are always shown.
+ * @param told the protocol's own caption
+ * @param violations those of the whole run, earliest first
+ * @param past how many of them have happened by this moment
+ */
+export function captionOf(
+  told: Told | undefined,
+  { title: protocol, bug, shape }: Film['protocol'],
+  violations: readonly FilmedVerdict[],
+  past: number,
+): Told {
+  const { title = '', reason = '' } = told ?? {}
+  if (shape === 'chain' && bug === undefined) return { title, reason }
+  const planted = bug === undefined ? '' : `This ${protocol} has the planted bug ${bug}.`
+  const latest = violations[past - 1]
+  if (latest === undefined)
+    return { title, reason: bug === undefined && violations.length === 0 ? reason : planted }
+  return { title: `The run has violated “${latest.property}”.`, reason: planted }
+}
