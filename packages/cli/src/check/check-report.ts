@@ -10,6 +10,7 @@ import type {
 import { greatestOf } from '@quorate/core/model'
 import { canProve, certaintyText } from './certainty-text.ts'
 import type { CheckedWorld, CheckSubject } from './check-subject.ts'
+import { type ExploredWorld, leftOutOf } from './left-out.ts'
 import type { Searched } from './search-world.ts'
 
 type CheckVerdict = ExplorationResult['verdict']
@@ -36,6 +37,8 @@ export interface CheckedWorldReport {
   readonly generatedStates: number
   readonly depth: number
   readonly complete: boolean
+  /** Set for a large world that was only sampled. Only a violation in it counts for the overall verdict. */
+  readonly sampled?: true
   /** How certain it is that no state was taken for another one. */
   readonly certainty: Certainty
   /** The number of states that others have published for the same model. */
@@ -91,6 +94,21 @@ export interface CheckReport
   readonly subject: string
   readonly search: string
   readonly worlds: readonly CheckedWorldReport[]
+  readonly skipped: readonly SkippedWorld[]
+  /** For the verdict `held`: what it says nothing about, in words. */
+  readonly leftOut?: readonly string[]
+}
+
+/** A world whose opening the protocol does not follow, for example after an edit. */
+export interface SkippedWorld {
+  readonly name: string
+  readonly because: string
+}
+
+/** What the searches of a subject's worlds came to. */
+export interface CheckOutcome {
+  readonly searched: readonly { readonly world: CheckedWorld; readonly searched: Searched }[]
+  readonly skipped: readonly SkippedWorld[]
 }
 
 export function worldReport(world: CheckedWorld, searched: Searched): CheckedWorldReport {
@@ -108,6 +126,7 @@ export function worldReport(world: CheckedWorld, searched: Searched): CheckedWor
     generatedStates: result.generatedStates,
     depth: result.depth,
     complete: result.complete,
+    ...(world.sampled ? { sampled: true } : {}),
     certainty: result.certainty,
     ...(world.expectedStates === undefined ? {} : { expectedStates: world.expectedStates }),
     properties,
@@ -209,12 +228,15 @@ function withoutPath({
 export function checkReport(
   subject: CheckSubject,
   search: string,
-  worlds: readonly CheckedWorldReport[],
+  { searched, skipped }: CheckOutcome,
   interrupted: boolean,
 ): CheckReport {
+  const worlds = searched.map((one) => worldReport(one.world, one.searched))
   const sum = (of: (world: CheckedWorldReport) => number) =>
     worlds.reduce((total, world) => total + of(world), 0)
-  const inconclusive = worlds.filter(({ verdict }) => verdict === 'inconclusive')
+  const inconclusive = worlds.filter(
+    ({ verdict, sampled }) => verdict === 'inconclusive' && (interrupted || !sampled),
+  )
   const decisive =
     worlds.find(({ verdict }) => verdict === 'violated') ?? inconclusive.at(interrupted ? -1 : 0)
   const seconds = sum((world) => world.seconds)
@@ -232,12 +254,25 @@ export function checkReport(
       worlds.map((world) => world.depth),
       0,
     ),
-    complete: worlds.length === subject.worlds.length && worlds.every((world) => world.complete),
+    complete:
+      worlds.length === subject.worlds.length &&
+      worlds.every(
+        ({ complete, sampled, verdict }) =>
+          complete || (sampled && verdict !== 'violated' && !interrupted),
+      ),
     properties: merged(worlds),
     seconds,
     statesPerSecond: perSecond(uniqueStates, seconds),
     worlds,
+    skipped,
+    ...(decisive ? {} : { leftOut: leftOutOf(subject.protocol, exploredWorlds(searched)) }),
   }
+}
+
+function exploredWorlds(searched: CheckOutcome['searched']): ExploredWorld[] {
+  return searched
+    .filter((one) => one.searched.result.complete)
+    .map((one) => ({ world: one.world, messageKinds: one.searched.result.messageKinds }))
 }
 
 /** Each property once: it holds if it holds in every world, and is possible if any world shows it. */
@@ -267,6 +302,7 @@ function propertiesOf(options: ExploreOptions, result: ExplorationResult): Check
   const names = new Set([
     ...invariants.map(({ property }) => property),
     ...(options.history?.always ?? []).map(({ property }) => property),
+    ...(options.history?.settled ?? []).map(({ property }) => property),
     ...(options.settled ?? []).map(({ property }) => property),
     ...(violation ? [violation.property] : []),
   ])

@@ -6,7 +6,7 @@ import {
   worldFrom,
   worldOptions,
 } from '@quorate/core/explorer'
-import type { Goal } from '@quorate/core/model'
+import type { Goal, Protocol } from '@quorate/core/model'
 import { type Variant, variantNamed } from '@quorate/core/protocols'
 import { UsageError } from '../exit-codes.ts'
 import { readDataFile } from '../scenario-file.ts'
@@ -31,6 +31,8 @@ export interface CheckedWorld {
   readonly goal?: Goal
   /** Whether the user asked for liveness, rather than the world's own declaration. */
   readonly asked?: boolean
+  /** Set for a large world that was not asked for by name: it is sampled, not explored in full. */
+  readonly sampled?: boolean
   /** The number of states that others have published. */
   readonly expectedStates?: number
 }
@@ -40,6 +42,8 @@ export interface CheckSubject {
   /** As it is typed. */
   readonly name: string
   readonly title: string
+  /** Undefined for a reference model. */
+  readonly protocol?: Protocol
   readonly worlds: readonly CheckedWorld[]
 }
 
@@ -63,10 +67,13 @@ export function protocolSubject(
       what: worldText(checked),
       data: checked,
       ...optionsOf(variant, checked),
-      ...goalOf(variant, checked, liveness),
+      ...(checked.large && wanted === undefined
+        ? { sampled: true }
+        : goalOf(variant, checked, liveness)),
     }
   })
-  return { name, title: mutant ? `${protocol.title} with ${mutant.name}` : protocol.title, worlds }
+  const title = mutant ? `${protocol.title} with ${mutant.name}` : protocol.title
+  return { name, title, protocol, worlds }
 }
 
 /**
@@ -110,7 +117,7 @@ export function asUsage<T>(make: () => T): T {
   try {
     return make()
   } catch (error) {
-    if (error instanceof RangeError) throw new UsageError(error.message)
+    if (error instanceof RangeError) throw new UsageError(error.message, { cause: error })
     throw error
   }
 }
@@ -141,7 +148,9 @@ function worldsOf(
   // What the flags do not say is taken from the protocol's first world, its smallest.
   const [smallest] = own
   const plain = { name: 'as asked', nodes: variant.protocol.usualNodes }
-  return [smallest ? { ...smallest, name: 'as asked' } : plain]
+  return [
+    smallest ? { ...smallest, name: 'as asked', ...(smallest.large && { large: false }) } : plain,
+  ]
 }
 
 function worldNamed(own: readonly CheckWorld[], wanted: string, protocol: string): CheckWorld {

@@ -6,7 +6,12 @@ import { columnsOf, labelled, wrapped } from '../text-layout.ts'
 import { styledAs, verdictWords } from '../verdict-style.ts'
 import { canProve, certaintyText } from './certainty-text.ts'
 import type { FoundCounterexample } from './check-counterexample.ts'
-import type { CheckedProperty, CheckedWorldReport, CheckReport } from './check-report.ts'
+import type {
+  CheckedProperty,
+  CheckedWorldReport,
+  CheckReport,
+  SkippedWorld,
+} from './check-report.ts'
 import type { CheckSubject } from './check-subject.ts'
 
 /** An exploration, for a person to read: the verdict, each world, the properties, and the steps that break one. */
@@ -18,9 +23,13 @@ export function checkText(
 ): string {
   const paragraphs = [
     heading(report, subject, columns),
-    report.worlds.flatMap((world, i) => worldLines(world, subject.worlds[i]?.what ?? '', columns)),
+    [
+      ...report.worlds.flatMap((world) => worldLines(world, subject, columns)),
+      ...report.skipped.flatMap((world) => skippedLines(world, columns)),
+    ],
     report.properties.map((property) => propertyLine(property, report.complete, columns)),
     assumptionLines(report, columns),
+    leftOutLines(report, columns),
     found ? counterexampleLines(report, found) : [],
   ]
   const shown = paragraphs.filter((lines) => lines.length > 0)
@@ -30,9 +39,8 @@ export function checkText(
 function heading(report: CheckReport, subject: CheckSubject, columns: number): string[] {
   const { verdict, because, uniqueStates, generatedStates, seconds, statesPerSecond } = report
   const word = verdictWords[verdict]
-  const all = report.complete ? 'every order of events' : 'not every order of events'
   const [first = '', ...more] = wrapped(
-    because === undefined ? `${word}: ${all}` : `${word}: ${because}`,
+    because === undefined ? `${word}: ${coverageText(report)}` : `${word}: ${because}`,
     columns,
   )
   const figures = `${counted(uniqueStates, 'state')}, ${counted(generatedStates, 'transition')}, ${wallTime(seconds)}, ${whole(statesPerSecond)} states a second`
@@ -44,7 +52,37 @@ function heading(report: CheckReport, subject: CheckSubject, columns: number): s
   ]
 }
 
-function worldLines(world: CheckedWorldReport, what: string, columns: number): string[] {
+/** How many worlds were explored in full, and how many were not. */
+function coverageText({ worlds, skipped }: CheckReport): string {
+  const sampled = worlds.filter((world) => world.sampled).length
+  const explored = `every order of events in ${counted(worlds.length - sampled, 'small world')}`
+  const others = [
+    ...(sampled > 0 ? [`${counted(sampled, 'large world')} sampled`] : []),
+    ...(skipped.length > 0 ? [`${counted(skipped.length, 'world')} skipped`] : []),
+  ]
+  return [explored, ...others].join('; ')
+}
+
+function skippedLines({ name, because }: SkippedWorld, columns: number): string[] {
+  return [
+    `${styledAs('inconclusive', '-')} ${styleText('bold', name)}`,
+    labelled('', 2, `skipped: ${because}`, columns),
+  ]
+}
+
+function leftOutLines({ leftOut, skipped }: CheckReport, columns: number): string[] {
+  if (!leftOut) return []
+  const items = [...leftOut, ...skipped.map(({ name }) => `the skipped world ‘${name}’`)]
+  return [
+    styleText('bold', 'Not covered by this verdict'),
+    ...items.map((item) => labelled('-', 2, item, columns)),
+  ]
+}
+
+function worldLines(world: CheckedWorldReport, subject: CheckSubject, columns: number): string[] {
+  const index = subject.worlds.findIndex(({ name }) => name === world.name)
+  const what = subject.worlds[index]?.what ?? ''
+  const isSample = world.sampled && world.verdict !== 'violated'
   const word = verdictWords[world.verdict].slice(0, 1)
   const mark = styledAs(world.verdict, word)
   const figures = `${counted(world.uniqueStates, 'state')} in up to ${counted(world.depth, 'event')}, ${wallTime(world.seconds)}${world.complete ? '' : ', not all seen'}${world.expectedStates === undefined ? '' : `; others have counted ${whole(world.expectedStates)}${world.symmetry ? ' states, without symmetry' : ''}`}`
@@ -55,6 +93,16 @@ function worldLines(world: CheckedWorldReport, what: string, columns: number): s
     labelled('', 2, what, columns),
     labelled('', 2, figures, columns),
     ...(sure === undefined ? [] : [labelled('', 2, sure, columns)]),
+    ...(isSample
+      ? [
+          labelled(
+            '',
+            2,
+            `large, so only sampled: ${certaintyText(world.certainty)}; --world ${index + 1} searches it in full`,
+            columns,
+          ),
+        ]
+      : []),
     ...(world.symmetry ? [labelled('', 2, orbitsText(world.symmetry.group), columns)] : []),
     ...(world.reduction ? [labelled('', 2, reducedText, columns)] : []),
     ...livenessLines(world, columns),

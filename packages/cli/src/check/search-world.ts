@@ -7,6 +7,7 @@ import {
   Guided,
   LivenessCheck,
   type LivenessResult,
+  sampleWorld,
 } from '@quorate/core/explorer'
 import type { View } from '@quorate/core/model'
 import { type Ended, untilInterrupted } from '../until-interrupted.ts'
@@ -39,6 +40,11 @@ export async function searchWorld(
   choice: SearchChoice,
 ): Promise<Searched> {
   const { options, name } = world
+  if (world.sampled)
+    return plainly(
+      asUsage(() => sampleWorld(options)),
+      name,
+    )
   switch (choice.name) {
     case 'breadth-first':
       return breadthFirst(world, choice)

@@ -1,6 +1,7 @@
 import { type CheckWorld, worldFrom } from '@quorate/core/explorer'
 import type { Command } from 'commander'
 import { UsageError } from '../exit-codes.ts'
+import { dataIn } from '../input/data-text.ts'
 import { collect, wholeNumber } from '../run-flags.ts'
 
 type WorldCommand = NonNullable<CheckWorld['commands']>[number]
@@ -11,6 +12,8 @@ export interface WorldFlags {
   readonly param?: string[]
   readonly write?: string[]
   readonly propose?: string[]
+  readonly read?: string[]
+  readonly command?: string[]
   readonly timeouts?: string
   readonly crashes?: string
   readonly losses?: string
@@ -36,6 +39,16 @@ export function addWorldFlags(command: Command): Command {
       collect,
     )
     .option('--propose <value[@node]>', 'a client proposes once; may be repeated', collect)
+    .option(
+      '--read <node>',
+      'a client reads once at this node, or at any; may be repeated',
+      collect,
+    )
+    .option(
+      '--command <yaml[@node]>',
+      "any command of the protocol, such as '{kind: transfer}@0'; may be repeated",
+      collect,
+    )
     .option('--timeouts <n>', 'how many in all, or such as election=2,heartbeat=1')
     .option('--crashes <n>', 'how many, each followed by a restart at any moment')
     .option('--losses <n>', 'how many messages may be lost')
@@ -60,6 +73,8 @@ const worldFlagNames = {
   param: '--param',
   write: '--write',
   propose: '--propose',
+  read: '--read',
+  command: '--command',
   timeouts: '--timeouts',
   crashes: '--crashes',
   losses: '--losses',
@@ -90,6 +105,8 @@ export function worldWith(base: CheckWorld, flags: WorldFlags): CheckWorld {
   const commands = [
     ...(flags.write ?? []).map((text) => ({ write: valueIn(text), ...nodeOf(text) })),
     ...(flags.propose ?? []).map((text) => ({ propose: valueIn(text), ...nodeOf(text) })),
+    ...(flags.read ?? []).map(readOf),
+    ...(flags.command ?? []).map(commandOf),
   ] satisfies WorldCommand[]
   const { nodes, disk, ignored, draws, param, atMost, twin, property } = flags
   const given = {
@@ -154,6 +171,26 @@ function boundOf(flag: string, text: string, whole = text): number | 'any' {
     throw new UsageError(`--${flag} '${whole}': write a smaller number, or any`)
   }
   return Number(text)
+}
+
+function readOf(node: string): WorldCommand {
+  if (node === 'any') return { read: true }
+  if (!/^\d+$/.test(node)) throw new UsageError(`--read '${node}': give a node, or any`)
+  return { read: true, node: Number(node) }
+}
+
+function commandOf(text: string): WorldCommand {
+  // An @ inside the braces belongs to the command.
+  const end = text.lastIndexOf('}') + 1
+  const wrong = (why: string) => new UsageError(`--command '${text}': ${why}`)
+  if (end === 0 || !/^(@[^@]*)?$/.test(text.slice(end)))
+    throw wrong("write it like '{kind: transfer, to: 1}@0'")
+  const node = nodeOf(text.slice(end))
+  try {
+    return { command: dataIn(text.slice(0, end)) as NonNullable<WorldCommand['command']>, ...node }
+  } catch (error) {
+    throw wrong((error as Error).message)
+  }
 }
 
 /** The part of `value@node` before the sign. */

@@ -18,6 +18,8 @@ export function worldText(world: CheckWorld): string {
     parts.push(`${field}${whose} only ${is.join(' or ')}`)
   }
   if (world.timing === 'lockstep') parts.push('in lockstep')
+  if (world.clock === 'global') parts.push('no timer fires early')
+  if (world.driftPpm) parts.push(`clocks drift by ${world.driftPpm.join(', ')} ppm`)
   if (typeof world.opening === 'object')
     parts.push(`after ${counted(world.opening.length, 'event')}`)
   if (world.disk === 'asynchronous') parts.push('disks that take their time')
@@ -29,12 +31,15 @@ export function worldText(world: CheckWorld): string {
 }
 
 function commandWords({ commands = [] }: CheckWorld): string[] {
-  const writes = commands.filter(({ write }) => write !== undefined).length
-  const proposals = commands.length - writes
-  return [
-    ...(writes > 0 ? [counted(writes, 'write')] : []),
-    ...(proposals > 0 ? [counted(proposals, 'proposal')] : []),
-  ]
+  const nouns = commands.map(({ write, propose, read, command }) => {
+    if (write !== undefined) return 'write'
+    if (propose !== undefined) return 'proposal'
+    if (read !== undefined) return read === 'lease' ? 'lease read' : 'read'
+    return `${command?.kind as string} command`
+  })
+  return [...new Set(nouns)].map((noun) =>
+    counted(nouns.filter((one) => one === noun).length, noun),
+  )
 }
 
 function twinWords({ twins = [] }: CheckWorld): string[] {

@@ -2,7 +2,7 @@ import { once } from 'node:events'
 import { readdirSync, readFileSync, watch, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, expect, test } from 'vitest'
-import { quorate, quorateJson, start, temporaryFolder } from '../testing/command.ts'
+import { quorate, quorateIn, quorateJson, start, temporaryFolder } from '../testing/command.ts'
 
 describe('quorate check', () => {
   test('explores the worlds of a protocol, and says how much there was to see', async () => {
@@ -33,6 +33,64 @@ describe('quorate check', () => {
     expect(stdout).toContain('✓ held: every order of events')
     expect(stdout).toContain('3 nodes, up to 1 election timeout')
     expect(stdout).toContain('667 states in up to 11 events')
+  })
+
+  test('says what a verdict of held leaves out', async () => {
+    const flags = ['check', 'raft', '--timeouts', 'election=1', '--write', 'a@0']
+    const { stdout } = await quorate(...flags)
+    expect(stdout).toContain(
+      'Not covered by this verdict\n- more than 3 nodes, 1 request or 1 timeout\n',
+    )
+    const { leftOut } = await quorateJson(
+      ...flags,
+      '--read',
+      '0',
+      '--crashes',
+      '1',
+      '--at-most',
+      'commitIndex=0',
+    )
+    expect(stdout).toContain('- commands: read, configure, transfer, addressBook\n')
+    expect(stdout).toContain('- crashes\n')
+    expect(leftOut).toContain('commands: configure, transfer, addressBook, lease read')
+    expect(leftOut).toContain('a crash before a write reaches the disk')
+    expect(leftOut).toContainEqual(expect.stringMatching(/^messages: .*installSnapshot/))
+  })
+
+  test('explores any command of the protocol’s schema, and refuses a wrong one by its field', async () => {
+    const flags = ['check', 'raft', '--nodes', '2', '--timeouts', 'election=1', '--command']
+    const { verdict, leftOut } = await quorateJson(...flags, '{kind: transfer, to: 1}@0')
+    expect(verdict).toBe('held')
+    expect(leftOut.join()).not.toContain('timeoutNow')
+    const wrong = await quorate(...flags, '{kind: transfer, too: 1}')
+    expect(wrong.exitCode).toBe(2)
+    expect(wrong.stderr).toContain("commands[0].command has the unknown field 'too'")
+  })
+
+  test('skips a world whose opening the protocol does not follow, and samples a large one', async () => {
+    const folder = temporaryFolder()
+    await quorateIn(folder, 'new', 'edited')
+    const file = join(folder, 'edited.ts')
+    const worlds = `worlds: [
+      { name: 'stale', nodes: 2, opening: [{ deliver: [0, 1] }] },
+      { name: 'plain', nodes: 2, commands: [{ propose: 'a' }] },
+      { name: 'big', nodes: 3, commands: [{ propose: 'a' }], large: true },
+    ],`
+    writeFileSync(file, readFileSync(file, 'utf8').replace('defineProtocol({', `$& ${worlds}`))
+    const { exitCode, stdout } = await quorate('check', file)
+    expect(exitCode).toBe(0)
+    expect(stdout).toContain('in 1 small world; 1 large world sampled; 1 world skipped')
+    expect(stdout).toContain('- the skipped world ‘stale’')
+    expect(await quorateJson('check', file)).toMatchObject({
+      complete: false,
+      skipped: [{ name: 'stale', because: expect.stringContaining('no message from node 0') }],
+      worlds: [
+        { name: 'plain', verdict: 'held' },
+        { name: 'big', sampled: true },
+      ],
+    })
+    expect(await quorateJson('check', file, '--world', 'big')).toMatchObject({ complete: true })
+    expect(await quorate('check', file, '--world', 'stale')).toMatchObject({ exitCode: 2 })
   })
 
   test('shows a shortest way to a violation, and ends with 1', async () => {

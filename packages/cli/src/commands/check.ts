@@ -1,4 +1,5 @@
 import { shellWord } from '@quorate/core/experiments'
+import { ImpossibleOpening } from '@quorate/core/explorer'
 import { catalogue, variantNamed } from '@quorate/core/protocols'
 import type { Command } from 'commander'
 import {
@@ -6,7 +7,12 @@ import {
   type FoundCounterexample,
   foundCounterexample,
 } from '../check/check-counterexample.ts'
-import { type CheckedWorldReport, checkReport, worldReport } from '../check/check-report.ts'
+import {
+  type CheckOutcome,
+  checkReport,
+  type SkippedWorld,
+  worldReport,
+} from '../check/check-report.ts'
 import {
   asUsage,
   type CheckedWorld,
@@ -44,7 +50,7 @@ interface CheckFlags extends WorldFlags, SearchFlags {
 export function addCheck(program: Command): void {
   const command = program
     .command('check')
-    .description('every order of events in a small world: proof by exhaustion')
+    .description('model-check a protocol: explore every interleaving of a small configuration')
     .argument('[protocol]', 'a protocol of the catalogue, or one with a planted bug')
     .option('--model <name>', 'a model with a published number of states, such as paxos-register')
     .option('--world <name|number|file>', 'one of the worlds of the protocol, or a file')
@@ -62,7 +68,8 @@ export function addCheck(program: Command): void {
 Each protocol comes with small worlds, which are explored one after the other.
 Flags such as --nodes describe a world of your own. Within its bounds, every
 order of deliveries, timeouts, crashes, restarts, losses and duplications is
-tried.
+tried. Worlds marked as large are only sampled by random walks, unless --world
+names them. The verdict "held" lists what its worlds left out.
 
 --liveness checks that the protocol's goal (a decision, progress) is reached
 from every state, and says which fairness this assumes. A run that never reaches
@@ -76,6 +83,8 @@ Examples:
   quorate check raft
   quorate check raft --worlds
   quorate check raft --timeouts election=2 --crashes 1 --at-most currentTerm=1
+  quorate check raft --timeouts election=1 --write a@0 --read 0
+  quorate check raft --timeouts election=1 --command '{kind: transfer, to: 1}@0'
   quorate check raft+two-votes-in-a-term --trace bug.json
   quorate check paxos --propose a@0 --propose b@1 --liveness
   quorate check paxos --world 'two proposers' --search depth-first --threads 2
@@ -94,10 +103,10 @@ async function check(name: string | undefined, flags: CheckFlags): Promise<numbe
   const files = new CounterexampleFiles(flags)
   try {
     // Ctrl-C between two worlds also ends the check, with a report of what is known so far.
-    const { result: reports, interrupted } = await untilInterrupted((signal) =>
+    const { result: outcome, interrupted } = await untilInterrupted((signal) =>
       explored(subject, choice, signal),
     )
-    const report = checkReport(subject, choice.name, reports, interrupted)
+    const report = checkReport(subject, choice.name, outcome, interrupted)
     const found = foundCounterexample(report)
     process.stdout.write(
       flags.json ? `${JSON.stringify(report, null, 2)}\n` : checkText(report, subject, found),
@@ -162,21 +171,39 @@ function checkModelFlags(flags: CheckFlags): void {
   )
 }
 
-/** Explores one world after the other, until a violation or the signal. */
+/**
+ * Explores one world after the other, until a violation or the signal.
+ * @throws UsageError if the protocol follows the opening of none of the worlds to be explored in full
+ */
 async function explored(
   subject: CheckSubject,
   choice: SearchChoice,
   signal: AbortSignal,
-): Promise<CheckedWorldReport[]> {
-  const reports: CheckedWorldReport[] = []
+): Promise<CheckOutcome> {
+  const searched: CheckOutcome['searched'][number][] = []
+  const skipped: SkippedWorld[] = []
   for (const given of subject.worlds) {
-    const world = choice.reduction === 'none' ? given : withoutMoments(given)
-    const searched = await searchWorld(subject.name, world, choice)
-    const report = worldReport(world, searched)
-    reports.push(report)
-    if (signal.aborted || report.verdict === 'violated') break
+    const world = worldFor(choice, given)
+    try {
+      const outcome = await searchWorld(subject.name, world, choice)
+      searched.push({ world, searched: outcome })
+      if (signal.aborted || worldReport(world, outcome).verdict === 'violated')
+        return { searched, skipped }
+    } catch (error) {
+      if (!(error instanceof UsageError && error.cause instanceof ImpossibleOpening)) throw error
+      skipped.push({ name: world.name, because: error.message })
+    }
   }
-  return reports
+  const [first] = skipped
+  if (first && searched.every(({ world }) => world.sampled))
+    throw new UsageError(`${first.name}: ${first.because}`)
+  return { searched, skipped }
+}
+
+function worldFor({ name, reduction }: SearchChoice, world: CheckedWorld): CheckedWorld {
+  // Walks that the user asked for take the place of the default sample.
+  if (name === 'guided') return { ...world, sampled: false }
+  return reduction === 'none' || world.sampled ? world : withoutMoments(world)
 }
 
 /**
@@ -184,7 +211,12 @@ async function explored(
  * and replies remain.
  */
 function withoutMoments({ expectedStates: _, ...world }: CheckedWorld): CheckedWorld {
-  return { ...world, options: { ...world.options, invariants: [], settled: [], sometimes: [] } }
+  const { history } = world.options
+  const kept = history && { history: { ...history, settled: [] } }
+  return {
+    ...world,
+    options: { ...world.options, ...kept, invariants: [], settled: [], sometimes: [] },
+  }
 }
 
 function listWorlds(name: string, asJson: boolean): number {
@@ -193,7 +225,9 @@ function listWorlds(name: string, asJson: boolean): number {
     process.stdout.write(`${JSON.stringify({ schema: 'quorate.worlds/1', worlds }, null, 2)}\n`)
   } else {
     for (const [i, world] of worlds.entries()) {
-      process.stdout.write(`${i + 1}  ${world.name}\n   ${worldText(world)}\n`)
+      process.stdout.write(
+        `${i + 1}  ${world.name}${world.large ? ' (large)' : ''}\n   ${worldText(world)}\n`,
+      )
     }
   }
   return exitCodes.held

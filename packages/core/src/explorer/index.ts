@@ -40,7 +40,7 @@ export {
   explore,
   type SearchProgress,
 } from './search/exploration.ts'
-export { Guided, type GuidedWalks } from './search/guided.ts'
+export { Guided, type GuidedWalks, sampleWorld } from './search/guided.ts'
 export type {
   ExploreOptions,
   IgnoredMessages,
@@ -53,6 +53,7 @@ export type {
 } from './setup/options.ts'
 export { worldOptions } from './setup/world-options.ts'
 export { worldFrom } from './setup/world-shape.ts'
+export { ImpossibleOpening } from './states/opening.ts'
 export type { SymmetryOption } from './symmetry/symmetry.ts'
 export type { Bounds } from './world/bounds.ts'
 export { CommandList } from './world/command-list.ts'

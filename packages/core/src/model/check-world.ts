@@ -1,4 +1,5 @@
 import type { NodeId } from './identity.ts'
+import type { View } from './schema/type.ts'
 
 /** What a client asks for in a small world, once, at any moment. */
 export interface WorldCommand {
@@ -6,6 +7,13 @@ export interface WorldCommand {
   readonly write?: string
   /** Or a value to be decided on. */
   readonly propose?: string
+  /** Or a read of the state machine, which must be linearizable. `lease`: under the leader's lease. */
+  readonly read?: true | 'lease'
+  /**
+   * Or any command of the protocol's schema, such as `{ kind: 'transfer', to: 1 }`. Bytes are given as
+   * text, or as `{ hex: '00ff' }`.
+   */
+  readonly command?: { readonly [field: string]: View }
   /**
    * The node that is asked. `any`, also where absent: one of them. `all`: every node, each at any
    * moment.
@@ -13,8 +21,10 @@ export interface WorldCommand {
   readonly node?: NodeId | 'any' | 'all'
   /** Which copy is asked, where the node is played by twins. */
   readonly copy?: 'first' | 'second'
-  /** The client's number; the command's place in the list where absent. Its requests are numbered from 1. */
+  /** The client's number; the command's place in the list where absent. */
   readonly client?: number
+  /** The number of the client's request (default: 1). Commands with the same client and number are retries. */
+  readonly sequence?: number
 }
 
 /**
@@ -100,14 +110,26 @@ export interface CheckWorld {
   /** `asynchronous`: a crash may come between a write and its being durable. */
   readonly disk?: 'instant' | 'asynchronous'
   readonly positions?: 'renewed' | 'counted'
-  /** `deadlines`: a node's clock is set to a timer's deadline when that fires. */
-  readonly clock?: 'still' | 'deadlines'
+  /**
+   * `deadlines`: a node's clock is set to a timer's deadline when that fires. `global`: all other clocks
+   * advance with it, so a timer can fire late but never early. Leases assume this.
+   */
+  readonly clock?: 'still' | 'deadlines' | 'global'
+  /** With a `global` clock: how much faster (or slower) each node's clock runs, in parts per million. */
+  readonly driftPpm?: readonly number[]
   /** The values that a random draw may give. Each draw is explored with each of them. */
   readonly draws?: readonly number[]
   /** What is demanded, by name, such as `election safety`; all that the protocol promises, where absent. */
   readonly properties?: readonly string[]
   /** False to leave out the check that the nodes reach the protocol's goal in the end. */
   readonly liveness?: boolean
+  /**
+   * Every request must have its reply once no message can change anything. For worlds without faults, in
+   * which the protocol needs no timer to answer.
+   */
+  readonly answered?: boolean
+  /** Too large for a quick check: `quorate check` only samples it, unless asked to explore it in full. */
+  readonly large?: boolean
 }
 
 /** How often something may happen. */

@@ -49,7 +49,7 @@ export function defineProtocol<N extends AnyNode>(
     leader: undefined,
     checkers: () => (family === 'crash' && requests.propose ? [validity()] : []),
     invariants: [],
-    worlds: worldsOf(requests, node.schema.timers),
+    worlds: worldsOf(requests, shape, node.schema.timers),
     mutants: [],
     attacks: [],
     beyond: [],
@@ -131,12 +131,27 @@ function validity(): Checker {
   return new ProposedValue((command) => (command as { readonly value?: Uint8Array }).value)
 }
 
-/** Small worlds that suit most protocols: one client, two, a crash, a timeout, a lost message. */
-function worldsOf({ propose, write }: RequestForms, timers: readonly string[]): CheckWorld[] {
+/** Small worlds that suit most protocols: one client, two, a crash, a timeout, a lost message, reads. */
+function worldsOf(
+  { propose, write, read }: RequestForms,
+  shape: Protocol['shape'],
+  timers: readonly string[],
+): CheckWorld[] {
   // Who leads a log is not known here, and others refuse to write.
   const ask = (text: string, node: number) => (propose ? { propose: text, node } : { write: text })
   const [one, two] = propose || write ? [[ask('a', 0)], [ask('a', 0), ask('b', 1)]] : [[], []]
   const timeouts = timers.length === 0 ? 0 : 1
+  const commands = [{ write: 'a' }, { read: true }] as const
+  const withReads: CheckWorld[] = [
+    { name: 'a write and a read', nodes: 3, commands, bounds: { timeouts } },
+    { name: 'a write and a read, a crash', nodes: 3, commands, bounds: { timeouts, crashes: 1 } },
+    {
+      name: 'a write and two reads',
+      nodes: 3,
+      commands: [...commands, { read: true }],
+      bounds: { timeouts },
+    },
+  ]
   return [
     { name: 'one request', nodes: 3, commands: one, bounds: { timeouts } },
     { name: 'two requests', nodes: 3, commands: two, bounds: { timeouts } },
@@ -146,6 +161,7 @@ function worldsOf({ propose, write }: RequestForms, timers: readonly string[]): 
       commands: two,
       bounds: { timeouts, crashes: 1, losses: 1 },
     },
+    ...(shape === 'log' && write && read ? withReads : []),
   ]
 }
 

@@ -25,6 +25,14 @@ export class Envelopes {
     return this.#table.count
   }
 
+  /** The kinds of the messages that were sent, in alphabetical order. */
+  kinds(): string[] {
+    const kindAt = (place: number) => (this.#messages.at(place) as { readonly kind: string }).kind
+    return [
+      ...new Set(Array.from({ length: this.#messages.count }, (_, place) => kindAt(place))),
+    ].sort()
+  }
+
   /** The place of this envelope. Its message is frozen: a protocol that changes it in flight throws. */
   place(from: NodeId, to: NodeId, message: unknown): number {
     checkNothingForgotten(this.#type, message, 'message')

@@ -1,4 +1,4 @@
-import type { NodeId } from '../../model/identity.ts'
+import type { Micros, NodeId } from '../../model/identity.ts'
 import type { AnyNode, AnyNodeClass } from '../../model/machine.ts'
 import { checkNoFieldForgotten, ForgottenPart } from '../../model/schema/forgotten.ts'
 import type { Renaming } from '../../model/schema/rename.ts'
@@ -118,6 +118,12 @@ export class ExploredNode<N extends AnyNode> {
     return this.#states.at(local)
   }
 
+  /** The same state with its clock advanced to this time. Clocks never go back. */
+  advancedTo(local: number, clockMicros: Micros): number {
+    const state = this.#states.at(local)
+    return clockMicros > state.clockMicros ? this.#states.place({ ...state, clockMicros }) : local
+  }
+
   isUp(local: number): boolean {
     return this.#states.fieldsOf(local) !== none
   }
@@ -139,7 +145,9 @@ export class ExploredNode<N extends AnyNode> {
 
   #learn(local: number, event: LocalEvent): readonly StepOutcome[] {
     const ways = this.#ways(local, event)
-    const outcomes = ways.map((way) => outcomeOf(way, this.#world.nextOutcome()))
+    const invoked =
+      kindOf(event) === 'propose' ? this.#world.asked(argumentOf(event)).request : undefined
+    const outcomes = ways.map((way) => outcomeOf(way, this.#world.nextOutcome(), invoked))
     this.#outcomes[local] ??= new Map()
     this.#outcomes[local].set(event, outcomes)
     this.onNewStep?.(local, event, outcomes)

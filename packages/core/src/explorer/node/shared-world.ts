@@ -19,8 +19,11 @@ import type { Departure } from './local-state.ts'
 import { type Identity, ValueTable } from './value-table.ts'
 import { WorkOracle } from './work-oracle.ts'
 
-/** Whether clocks stand still, or are set to a timer's deadline when it fires. */
-export type ClockModel = 'still' | 'deadlines'
+/**
+ * What a timer does to the clocks when it fires. `still`: nothing. `deadlines`: its node's clock is set to
+ * the deadline. `global`: all other clocks advance with that one.
+ */
+export type ClockModel = 'still' | 'deadlines' | 'global'
 
 /**
  * When records become durable. `instant`: at the end of the step that persisted them. `asynchronous`:

@@ -1,3 +1,4 @@
+import type { RequestId } from '../../model/identity.ts'
 import type { Output, Reply } from '../../model/output.ts'
 
 /** One way that a step of one node can go. */
@@ -17,15 +18,22 @@ export interface StepWay {
 export interface StepOutcome extends StepWay {
   /** No two outcomes of an exploration have the same number, whatever the node, its state and the event. */
   readonly number: number
+  /** The client's request that the step handed to the node, if any. */
+  readonly invoked: RequestId | undefined
 }
 
 /** Outcomes are kept for good, and most of their lists are empty. So these share one. */
 const empty: readonly never[] = []
 const compact = <T>(list: readonly T[]): readonly T[] => (list.length === 0 ? empty : list.slice())
 
-export function outcomeOf(way: StepWay, number: number): StepOutcome {
+export function outcomeOf(
+  way: StepWay,
+  number: number,
+  invoked: RequestId | undefined,
+): StepOutcome {
   return {
     number,
+    invoked,
     next: way.next,
     sent: compact(way.sent),
     outputs: compact(way.outputs),

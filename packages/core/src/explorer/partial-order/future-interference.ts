@@ -12,6 +12,7 @@ import type { StepOutcome } from '../node/step-outcome.ts'
 import type { Setting } from '../setup/setting.ts'
 import { Addressees } from '../states/addressees.ts'
 import { BoundedEvents } from '../states/bounded-events.ts'
+import { isTransition } from '../states/is-transition.ts'
 import type { Budget } from '../world/bounds.ts'
 import { layoutOf, type StateLayout } from '../world/state-layout.ts'
 
@@ -187,7 +188,7 @@ export class FutureInterference<N extends AnyNode> {
     }
     for (let i = 0; i < outcomes.length; i += 1) {
       const outcome = outcomes[i] as StepOutcome
-      if (!this.#matters(local, outcome)) continue
+      if (!this.#matters(place, local, event, outcome)) continue
       this.#noteDemands(place, event, outcome, this.#demands)
       if (outcome.thrown !== undefined) continue
       this.#meetLocal(place, outcome.next)
@@ -223,8 +224,9 @@ export class FutureInterference<N extends AnyNode> {
     const node = this.#setting.nodes[this.#left] as ExploredNode<N>
     const local = this.#localOf(this.#left)
     if (!node.isUp(local)) return false
-    const outcomes = node.known(local, localEvent(deliver, envelope))
-    return outcomes?.some((outcome) => this.#matters(local, outcome)) ?? true
+    const event = localEvent(deliver, envelope)
+    const outcomes = node.known(local, event)
+    return outcomes?.some((outcome) => this.#matters(this.#left, local, event, outcome)) ?? true
   }
 
   /** Takes a step that can happen now. Returns how many transitions it is. */
@@ -232,7 +234,7 @@ export class FutureInterference<N extends AnyNode> {
     const local = this.#localOf(place)
     let count = 0
     for (const outcome of (this.#setting.nodes[place] as ExploredNode<N>).step(local, event)) {
-      if (!this.#matters(local, outcome)) continue
+      if (!this.#matters(place, local, event, outcome)) continue
       this.#noteDemands(place, event, outcome, demands)
       count += 1
     }
@@ -240,9 +242,9 @@ export class FutureInterference<N extends AnyNode> {
   }
 
   /** Whether a way that a step can go is a transition at all. */
-  #matters(local: number, { thrown, next, sent }: StepOutcome): boolean {
-    if (this.#setting.ignored === 'consumed') return true
-    return thrown !== undefined || next !== local || sent.length > 0
+  #matters(place: number, local: number, event: LocalEvent, outcome: StepOutcome): boolean {
+    const { self } = this.#nodes[place] as ExploredNode<N>
+    return isTransition(this.#setting, self, local, event, outcome)
   }
 
   #noteDemands(place: number, event: LocalEvent, outcome: StepOutcome, demands: Demands): void {

@@ -113,7 +113,8 @@ function checkPreserved<N extends AnyNode>(setting: Setting<N>): void {
   const refuse = (what: string): never => {
     throw new UnsoundReduction(`partial-order reduction: ${what}`)
   }
-  const momentary = invariants.find(({ stable }) => !stable) ?? settled[0]
+  const momentary =
+    invariants.find(({ stable }) => !stable) ?? settled[0] ?? setting.histories?.settled[0]
   if (momentary) {
     refuse(
       `'${momentary.property}' is about single moments, of which it leaves some out: ask for properties of a history`,

@@ -47,6 +47,8 @@ export interface ExplorationResult {
   readonly nodeStates: number
   /** Distinct messages, with their senders and addressees. */
   readonly envelopes: number
+  /** The kinds of messages that were sent. Only the breadth-first search reports them. */
+  readonly messageKinds?: readonly string[]
   /** How often a protocol's code was really run for a step. All other steps were remembered. */
   readonly runs: number
   /** For each thing that should be possible, how many events lead to the first state that shows it. Undefined if none does. */
@@ -174,6 +176,7 @@ export class Exploration<N extends AnyNode> implements Visitor {
       bounds,
       nodeStates: nodes.reduce((sum, node) => sum + node.states, 0),
       envelopes: world.envelopes.count,
+      messageKinds: world.envelopes.kinds(),
       runs: nodes.reduce((sum, node) => sum + node.runs, 0),
       sometimes: this.#setting.sometimes.map(({ property }, i) => ({
         property,

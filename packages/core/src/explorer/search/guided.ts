@@ -29,6 +29,18 @@ export interface GuidedWalks {
   readonly prefer?: 'unseen' | 'any'
 }
 
+/** Each new state of a large world runs the protocol's code, so this many take a few seconds. */
+const sampleStates = 25_000
+
+/** The quick search of a world that is too large for a quick exhaustive one: always the same random walks. */
+export function sampleWorld<N extends AnyNode>(options: ExploreOptions<N>): Guided<N> {
+  const states = Math.min(options.bounds?.states ?? sampleStates, sampleStates)
+  return new Guided(
+    { ...options, bounds: { ...options.bounds, states } },
+    { seed: 1, steps: sampleStates },
+  )
+}
+
 const usualLength = 1_000
 /** How likely a state with a known combination of node states is chosen, compared with a new combination. */
 const knownWeight = 0.2

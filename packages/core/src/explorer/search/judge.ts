@@ -88,7 +88,12 @@ export class Judge<N extends AnyNode> {
 
   /** Checks a state in which no message and no disk can change anything. */
   judgeSettled(state: number): void {
-    const { settled, symmetry } = this.#setting
+    const { settled, symmetry, histories } = this.#setting
+    for (const { property, broken } of histories?.settled ?? []) {
+      const found = broken(histories?.at(this.#space.history(state)))
+      if (found)
+        this.finding ??= { property, ...found, state, last: undefined, permutation: undefined }
+    }
     this.#check(settled, state)
     const images = settled.length > 0 ? (symmetry?.permutations.length ?? 0) : 0
     for (let image = 0; image < images; image += 1) this.#check(settled, state, image)

@@ -95,6 +95,8 @@ export interface ExploreOptions<N extends AnyNode = AnyNode> {
   readonly disk?: DiskModel
   readonly positions?: PositionModel
   readonly clock?: ClockModel
+  /** With a `global` clock: how much faster (or slower) each node's clock runs, in parts per million. */
+  readonly driftPpm?: readonly number[]
   /** The values of a random draw: each is tried for every draw. Only 0 where absent. */
   readonly draws?: readonly number[]
   /** The state machine that the commands drive; one that remembers every command where absent. */

@@ -9,10 +9,12 @@ import type { SymmetricWorld } from '../symmetry/permutation.ts'
 import { Symmetry, type SymmetryOption } from '../symmetry/symmetry.ts'
 import { type Bounds, Budgets } from '../world/bounds.ts'
 import { CommandList } from '../world/command-list.ts'
+import { GlobalClock } from '../world/global-clock.ts'
 import { Histories } from '../world/history.ts'
 import { Liars } from '../world/liars.ts'
 import { layoutOf } from '../world/state-layout.ts'
 import { Twins } from '../world/twins.ts'
+import { UnsoundReduction } from '../world/unsound-reduction.ts'
 import type {
   ExploreOptions,
   IgnoredMessages,
@@ -32,6 +34,8 @@ export interface Setting<N extends AnyNode> {
   readonly twins: Twins
   readonly liars: Liars<N>
   readonly timing: Timing
+  /** Undefined unless the clock model is `global`. */
+  readonly globalClock: GlobalClock | undefined
   readonly commands: readonly ExploredCommand[]
   readonly bounds: Bounds
   readonly budgets: Budgets
@@ -97,6 +101,7 @@ export function settingOf<N extends AnyNode>(options: ExploreOptions<N>): Settin
     twins,
     liars,
     timing,
+    globalClock: globalClockOf(options),
     commands,
     bounds,
     budgets: new Budgets(bounds, nodeClass.schema.timers),
@@ -120,6 +125,33 @@ function clockOf({ clock, timing }: Pick<ExploreOptions, 'clock' | 'timing'>): C
   if (timing !== 'lockstep') return clock ?? 'still'
   if (clock === 'still') throw new RangeError('explore: in lockstep clocks do not stand still')
   return 'deadlines'
+}
+
+function globalClockOf({
+  clock,
+  driftPpm,
+  nodes,
+  symmetry = 'none',
+  reduction = 'none',
+}: Pick<ExploreOptions, 'clock' | 'driftPpm' | 'nodes' | 'symmetry' | 'reduction'>):
+  | GlobalClock
+  | undefined {
+  if (clock !== 'global') {
+    if (driftPpm) throw new RangeError("explore: driftPpm needs the clock 'global'")
+    return undefined
+  }
+  if (driftPpm && driftPpm.length !== nodes) {
+    throw new RangeError(
+      `explore: driftPpm has ${driftPpm.length} values: give one for each of the ${nodes} nodes`,
+    )
+  }
+  // Both reductions assume that a step changes only the node that takes it.
+  if (symmetry !== 'none' || reduction !== 'none') {
+    throw new UnsoundReduction(
+      'symmetry and partial-order reduction do not work with a global clock',
+    )
+  }
+  return new GlobalClock(driftPpm ?? [])
 }
 
 function ignoredIn({

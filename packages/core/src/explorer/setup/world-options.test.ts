@@ -47,7 +47,9 @@ describe('a small world as data', () => {
   test('asks for nothing that the protocol does not have', () => {
     expect(() => worldOptions(raft, two)).toThrow('Raft does not decide on proposals')
     const nothing = { ...two, commands: [{}] }
-    expect(() => worldOptions(paxos, nothing)).toThrow('must write or propose')
+    expect(() => worldOptions(paxos, nothing)).toThrow(
+      'commands[0] must have exactly one of write, propose, read and command',
+    )
     const strange = { ...two, atMost: { 'nothing.such': 1 } }
     expect(() => explore(worldOptions(paxos, strange))).toThrow("no field 'nothing.such'")
   })

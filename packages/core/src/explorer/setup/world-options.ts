@@ -1,23 +1,22 @@
-import type { CheckWorld, WorldBound, WorldBounds, WorldCommand } from '../../model/check-world.ts'
+import type { CheckWorld, WorldBound, WorldBounds } from '../../model/check-world.ts'
 import type { Invariant } from '../../model/checker.ts'
-import { clientSigner, signedRequest } from '../../model/client-signature.ts'
-import type { NodeId, RequestId } from '../../model/identity.ts'
+import type { NodeId } from '../../model/identity.ts'
 import type { AnyNode, AnyNodeClass } from '../../model/machine.ts'
 import { didYouMean } from '../../model/nearest-name.ts'
 import type { Protocol } from '../../model/protocol.ts'
-import { Random } from '../../model/random.ts'
-import { utf8Bytes } from '../../model/utf8.ts'
-import { IdealSignatures } from '../../simulator/signatures.ts'
-import type { ExploredCommand } from '../node/shared-world.ts'
 import type { Bounds } from '../world/bounds.ts'
-import { askedFor, finalOutputsHistory } from '../world/final-outputs.ts'
-import type { HistoryVariable } from '../world/history.ts'
+import { CommandList } from '../world/command-list.ts'
+import { askedFor, finalOutputsHistory, type Watched } from '../world/final-outputs.ts'
+import { bothHistories, type HistoryVariable } from '../world/history.ts'
 import type { Attacker } from '../world/liars.ts'
+import { linearizabilityHistory } from '../world/linearizability.ts'
+import { openRequestsHistory } from '../world/open-requests.ts'
 import type { ExploreOptions } from './options.ts'
+import { requestsOf, type WorldRequest } from './world-requests.ts'
 
 /**
  * The options for exploring this world. They demand the protocol's invariants, and that whatever a node
- * ever decided or committed lasts.
+ * ever decided or committed lasts. In a world with reads they also demand linearizability.
  * @param nodeClass the class that the nodes run, such as a planted bug; the protocol's own where absent
  * @throws RangeError, in one line, for anything that the protocol does not have
  */
@@ -27,24 +26,29 @@ export function worldOptions<N extends AnyNode>(
   nodeClass: AnyNodeClass<N> = protocol.node,
 ): ExploreOptions<N> {
   const {
-    commands = [],
+    commands: _commands,
     bounds,
     atMost,
     only,
     attackers,
     name: _,
+    large: _large,
+    answered: _answered,
     liveness: _live,
     properties: wanted,
     ...rest
   } = world
   const constraint =
     atMost || only ? (nodes: ReadonlyMap<NodeId, N>) => isWithin(nodes, world) : undefined
-  const demands = { invariants: protocol.invariants, ...watched(protocol, world) }
+  const requests = requestsOf(protocol, world)
+  const { history, application } = watched(protocol, world, requests)
+  const demands = { invariants: protocol.invariants, ...(history && { history }) }
   return {
     ...rest,
     protocol,
     nodeClass,
-    commands: commands.flatMap((command, place) => commandsOf(protocol, world, command, place)),
+    commands: requests,
+    ...(application && { application }),
     bounds: { ...(protocol.crashes === 'stop' ? { restarts: 0 } : {}), ...boundsOf(bounds) },
     ...(constraint ? { constraint } : {}),
     ...(attackers ? { attackers: attackers.map((one) => attackerOf(protocol, one)) } : {}),
@@ -64,7 +68,9 @@ function demandedOf<N extends AnyNode>(
   names: readonly string[],
   title: string,
 ): Demands<N> {
-  const known = [...invariants, ...(history?.always ?? [])].map(({ property }) => property)
+  const known = [...invariants, ...(history?.always ?? []), ...(history?.settled ?? [])].map(
+    ({ property }) => property,
+  )
   const strange = names.find((name) => !known.includes(name))
   if (strange !== undefined)
     throw new RangeError(
@@ -73,7 +79,15 @@ function demandedOf<N extends AnyNode>(
   const isWanted = ({ property }: { readonly property: string }) => names.includes(property)
   return {
     invariants: invariants.filter(isWanted),
-    ...(history ? { history: { ...history, always: history.always.filter(isWanted) } } : {}),
+    ...(history
+      ? {
+          history: {
+            ...history,
+            always: history.always.filter(isWanted),
+            settled: history.settled?.filter(isWanted) ?? [],
+          },
+        }
+      : {}),
   }
 }
 
@@ -87,60 +101,47 @@ function attackerOf<N extends AnyNode>(
   throw new RangeError(`${title} has no attack '${wanted}': its attacks are ${known}`)
 }
 
+/** The history that a world keeps, and the state machine that its reads need. */
 function watched(
   { shape, family }: Protocol,
-  { commands = [], twins = [], attackers = [] }: CheckWorld,
-): { readonly history?: HistoryVariable<unknown> } {
-  if (shape !== 'decision' && shape !== 'log') return {}
-  const values = commands.map(({ write, propose, client }, place) => {
-    const value = utf8Bytes(write ?? propose ?? '')
-    return shape === 'log' ? askedFor(value, requestOf(client, place)) : askedFor(value)
-  })
-  // Where nodes may lie, a value can be decided that no correct node has proposed.
-  const asked = shape === 'decision' && family !== 'crash' ? undefined : new Set(values)
+  { twins = [], attackers = [], answered }: CheckWorld,
+  requests: readonly WorldRequest[],
+): Pick<ExploreOptions, 'history' | 'application'> {
+  if (shape !== 'decision' && shape !== 'log') {
+    return answered ? { history: openRequestsHistory as HistoryVariable<unknown> } : {}
+  }
   const liars = new Set([...twins, ...attackers].map(({ node }) => node))
-  return { history: finalOutputsHistory({ shape, liars, asked }) as HistoryVariable<unknown> }
-}
-
-/** Every explored world has the same secret for signatures. Its clients sign with it. */
-const signatures = new IdealSignatures(new Random(0))
-
-function requestOf(client: number | undefined, place: number): RequestId {
-  return { client: client ?? place, sequence: 1 }
-}
-
-function commandsOf(
-  protocol: Protocol,
-  { nodes }: CheckWorld,
-  { write, propose, node = 'any', copy, client }: WorldCommand,
-  place: number,
-): ExploredCommand[] {
-  const request = requestOf(client, place)
-  const to = copy ? { copy } : {}
-  const command = commandFor(protocol, request, write, propose)
-  if (node === 'any') return [{ command, request }]
-  if (node === 'all') {
-    return Array.from({ length: nodes }, (_, each) => ({ command, request, node: each }))
+  // Where nodes may lie, a value can be decided that no correct node has proposed.
+  const asked =
+    shape === 'decision' && family !== 'crash' ? undefined : validValues(shape, requests)
+  const readBodies = requests.filter(({ kind }) => kind === 'read').map(({ body }) => body)
+  const hasReads = readBodies.length > 0
+  const histories = [
+    finalOutputsHistory({ shape, liars, asked }),
+    ...(hasReads ? [linearizabilityHistory(requests, liars)] : []),
+    ...(answered ? [openRequestsHistory] : []),
+  ] as HistoryVariable<unknown>[]
+  return {
+    history: histories.reduce(
+      (first, second) => bothHistories(first, second) as HistoryVariable<unknown>,
+    ),
+    ...(hasReads && { application: () => new CommandList(readBodies) }),
   }
-  return [{ command, request, node, ...to }]
 }
 
-function commandFor(
-  { requests, clients, title }: Protocol,
-  request: RequestId,
-  write: string | undefined,
-  propose: string | undefined,
-): unknown {
-  if (propose !== undefined) {
-    if (!requests.propose) throw new RangeError(`${title} does not decide on proposals`)
-    return requests.propose(utf8Bytes(propose))
+/** What may be decided or committed. Undefined if that is not known. */
+function validValues(
+  shape: 'decision' | 'log',
+  requests: readonly WorldRequest[],
+): Watched['asked'] {
+  if (shape === 'decision') {
+    const isKnown = requests.every(({ kind }) => kind !== 'other')
+    return isKnown ? new Set(requests.map(({ body }) => askedFor(body))) : undefined
   }
-  if (write === undefined) throw new RangeError('a command must write or propose something')
-  if (!requests.write) throw new RangeError(`${title} has no log to write to`)
-  const body = utf8Bytes(write)
-  if (!clients?.signs) return requests.write(body)
-  const signature = signatures.sign(clientSigner(request.client), signedRequest(request, body))
-  return requests.write(body, signature)
+  // What the log holds for any other command is the protocol's choice: only the request id must match.
+  const isAskedBy = (key: string, { kind, body, request }: WorldRequest) =>
+    kind === 'other' ? key.endsWith(askedFor(body, request)) : key === askedFor(body, request)
+  return { has: (key) => requests.some((request) => isAskedBy(key, request)) }
 }
 
 function boundsOf(bounds: WorldBounds = {}): Bounds {

@@ -56,9 +56,12 @@ const worldShape: JsonShape = {
         properties: {
           write: text,
           propose: text,
+          read: { type: ['boolean', 'string'] },
+          command: { type: 'object' },
           node: { type: ['integer', 'string'], minimum: 0, maximum: 63 },
           copy: { enum: ['first', 'second'] },
           client: count,
+          sequence: { ...count, minimum: 1 },
         },
       },
     },
@@ -118,10 +121,13 @@ const worldShape: JsonShape = {
     ignored: { enum: ['kept', 'consumed'] },
     disk: { enum: ['instant', 'asynchronous'] },
     positions: { enum: ['renewed', 'counted'] },
-    clock: { enum: ['still', 'deadlines'] },
+    clock: { enum: ['still', 'deadlines', 'global'] },
+    driftPpm: { type: 'array', items: { type: 'integer', minimum: -500_000, maximum: 500_000 } },
     draws: { type: 'array', items: { type: 'number', minimum: 0, maximum: 1 } },
     properties: { type: 'array', items: text },
     liveness: { type: 'boolean' },
+    answered: { type: 'boolean' },
+    large: { type: 'boolean' },
   },
 }
 
@@ -140,7 +146,10 @@ export function worldFrom(data: unknown): CheckWorld {
   checkBound('crashes', crashes)
   checkBound('restarts', restarts)
   checkBound('losses', losses)
-  for (const [i, { node = 'any' }] of (world.commands ?? []).entries()) {
+  for (const [i, { node = 'any', read = true }] of (world.commands ?? []).entries()) {
+    if (read !== true && read !== 'lease') {
+      throw new RangeError(`commands[${i}].read must be true or lease, not ${JSON.stringify(read)}`)
+    }
     if (typeof node === 'string' && node !== 'any' && node !== 'all') {
       throw new RangeError(
         `commands[${i}].node must be a number, any or all, not ${JSON.stringify(node)}`,

@@ -28,9 +28,9 @@ export class CommutingDeliveries implements Commuting {
 
   /** Whether every state is expanded in full, and no step of one node can disable a step of another. */
   static holdIn<N extends AnyNode>(setting: Setting<N>): boolean {
-    const { constraint, symmetry, reduction, timing, liars } = setting
+    const { constraint, symmetry, reduction, timing, globalClock, liars } = setting
     const isWhole = !constraint && !symmetry && reduction === 'none'
-    return isWhole && timing !== 'lockstep' && !liars.anyHearsAtOnce
+    return isWhole && timing !== 'lockstep' && !globalClock && !liars.anyHearsAtOnce
   }
 
   get bytes(): number {

@@ -7,7 +7,7 @@ import { deliver, localEvent, sync } from '../node/local-event.ts'
 import type { StepOutcome } from '../node/step-outcome.ts'
 import type { Opening } from '../setup/options.ts'
 import type { Setting } from '../setup/setting.ts'
-import { checkPossible, type OwnOpeningEvent, placedEvent } from './opening.ts'
+import { checkPossible, ImpossibleOpening, type OwnOpeningEvent, placedEvent } from './opening.ts'
 
 /** No envelope. */
 const absent = -1
@@ -92,7 +92,7 @@ class Beginning<N extends AnyNode> {
     )
     const [envelope] = at < 0 ? [] : this.#inFlight.splice(at, 1)
     if (envelope === undefined) {
-      throw new RangeError(`opening: nothing is in flight: ${JSON.stringify(opened)}`)
+      throw new ImpossibleOpening(opened, `no message from node ${from} to node ${to} is in flight`)
     }
     return this.#deliver(envelope)
   }
@@ -132,7 +132,10 @@ class Beginning<N extends AnyNode> {
     const { envelopes } = this.#setting.world
     for (let delivered = 0; this.#inFlight.length > 0; delivered += 1) {
       if (delivered === maximumSettling) {
-        throw new RangeError(`explore: not settled after ${maximumSettling} messages`)
+        throw new ImpossibleOpening(
+          { settle: among },
+          `the nodes have not settled after ${maximumSettling} messages`,
+        )
       }
       const envelope = this.#inFlight.shift() as number
       const self = envelopes.to(envelope)
@@ -161,9 +164,11 @@ class Beginning<N extends AnyNode> {
 
   #note(place: number, node: NodeId, received: number, outcome: StepOutcome): Thrown | undefined {
     if (outcome.thrown !== undefined) return { thrown: outcome.thrown, node }
+    const { nodes, histories, globalClock } = this.#setting
+    const before = this.#locals[place]
     this.#locals[place] = outcome.next
+    if (before !== undefined) globalClock?.advance(nodes, this.#locals, 0, place, before)
     addAll(this.#inFlight, outcome.sent)
-    const { histories } = this.#setting
     this.#history = histories?.after(this.#history, node, received, outcome) ?? 0
     return undefined
   }

@@ -60,7 +60,7 @@ describe('a world may begin after an opening', () => {
     [{ timeout: 'elections', node: 0 }, /'elections' is no timer/],
     [{ timeout: 'election', node: 3 }, /opening: node 3: must be 0 to 2/],
     [{ put: 1 }, /opening: command 1: must be 0 to 0/],
-    [{ deliver: [0, 1] }, /opening: nothing is in flight: {"deliver":\[0,1\]}/],
+    [{ deliver: [0, 1] }, /cannot happen: .*no message from node 0 to node 1 is in flight/],
     [{ restart: 0 }, /opening: cannot happen/],
   ] as const)('but nothing that cannot happen: %j', ([event, message]) => {
     expect(() => startOf({ opening: [event] })).toThrow(message)

@@ -13,6 +13,13 @@ import {
 } from '../node/local-event.ts'
 import type { Setting } from '../setup/setting.ts'
 
+/** The protocol does not behave as a world's opening expects, for example after an edit. */
+export class ImpossibleOpening extends RangeError {
+  constructor(event: OpeningEvent, reason: string) {
+    super(`opening: cannot happen: ${JSON.stringify(event)}, because ${reason}`)
+  }
+}
+
 /** An event of an opening that happens to one node, and is no delivery. */
 export type OwnOpeningEvent = Exclude<
   OpeningEvent,
@@ -55,7 +62,7 @@ export function placedEvent<N extends AnyNode>(
   return placed(place, localEvent(propose, opened.put), opened.put)
 }
 
-/** @throws RangeError for an event that cannot happen to the node in its state `local` */
+/** @throws ImpossibleOpening for an event that cannot happen to the node in its state `local` */
 export function checkPossible<N extends AnyNode>(
   node: ExploredNode<N>,
   local: number,
@@ -63,5 +70,11 @@ export function checkPossible<N extends AnyNode>(
   opened: OpeningEvent,
 ): void {
   const possible = command === undefined ? node.ownEvents(local).includes(event) : node.isUp(local)
-  if (!possible) throw new RangeError(`opening: cannot happen: ${JSON.stringify(opened)}`)
+  if (possible) return
+  const { self } = node
+  if (!node.isUp(local)) throw new ImpossibleOpening(opened, `node ${self} is down`)
+  if ('timeout' in opened) {
+    throw new ImpossibleOpening(opened, `the ${opened.timeout} timer of node ${self} is not set`)
+  }
+  throw new ImpossibleOpening(opened, `node ${self} is ${'mine' in opened ? 'not mining' : 'up'}`)
 }

@@ -21,6 +21,7 @@ import { BoundedEvents, unbounded } from './bounded-events.ts'
 import { firstStateOf } from './first-state.ts'
 import { IgnoredDeliveries } from './ignored-deliveries.ts'
 import { keepDistinct, mergeEnvelopes } from './in-flight.ts'
+import { isTransition } from './is-transition.ts'
 import { Lockstep } from './lockstep.ts'
 import {
   envelopesWord,
@@ -288,10 +289,7 @@ export class StateSpace<N extends AnyNode> {
     return (this.#words[this.#start + this.#budgetWords + word] as number) < limit
   }
 
-  /**
-   * One node takes a step. Returns whether anything happened. Where ignored messages are kept, a step that
-   * changes nothing and sends nothing is no transition.
-   */
+  /** One node takes a step. Returns whether that is a transition. */
   #step(
     place: number,
     event: LocalEvent,
@@ -305,25 +303,25 @@ export class StateSpace<N extends AnyNode> {
     let at = steps.find(local, event)
     if (at < 0) at = this.#learn(place, local, event)
     const { words } = steps
+    const { nodes, globalClock } = this.#setting
     this.#event = event
     this.#place = place
     const commuting = removed === absent ? undefined : this.#visitor?.commuting
-    let happened = false
     let left = words[at] as number
+    const happened = left > 0
     for (at += 1; left > 0; left -= 1) {
       const sent = words[at + sentWord] as number
       const next = words[at + nextWord] as number
       this.#outcomePlace = words[at + outcomeWord] as number
       this.#traces = words[at + traceWord] as number
-      const isTransition = sent > 0 || next !== local || this.#setting.ignored === 'consumed'
-      happened ||= isTransition
       if (next === threw) this.#tellThrown()
-      else if (isTransition && commuting?.leadsToKnown(place, this.#traces, removed)) {
+      else if (commuting?.leadsToKnown(place, this.#traces, removed)) {
         this.#visitor?.reached(absent, false)
         this.#moved = true
-      } else if (isTransition) {
+      } else {
         const end = this.#compose(sent, budget)
         this.#into[end + place] = next
+        globalClock?.advance(nodes, this.#into, end, place, local)
         if (command !== absent) this.#notePut(command)
         if (this.#traces === 1) this.#noteInHistory(removed)
         this.#tell(words, at + envelopesWord, sent, removed)
@@ -339,12 +337,10 @@ export class StateSpace<N extends AnyNode> {
     const { nodes, histories } = this.#setting
     const node = nodes[place] as ExploredNode<N>
     const envelope = kindOf(event) === 'deliver' ? argumentOf(event) : absent
-    return (this.#steps[place] as StepTable).add(
-      local,
-      event,
-      node.step(local, event),
-      (outcome) => histories?.leavesTrace(node.self, envelope, outcome) ?? false,
-    )
+    const counts = (one: StepOutcome) => isTransition(this.#setting, node.self, local, event, one)
+    const traces = (one: StepOutcome) => histories?.leavesTrace(node.self, envelope, one) ?? false
+    const outcomes = node.step(local, event).filter(counts)
+    return (this.#steps[place] as StepTable).add(local, event, outcomes, traces)
   }
 
   /**

@@ -12,7 +12,7 @@ import {
 } from './step-table.ts'
 
 function outcome(number: number, next: number, sent: number[], thrown?: string): StepOutcome {
-  return { number, next, sent, outputs: [], replies: [], drawn: [], thrown }
+  return { number, invoked: undefined, next, sent, outputs: [], replies: [], drawn: [], thrown }
 }
 
 /** The outcomes at a place of the table, as they were added. */

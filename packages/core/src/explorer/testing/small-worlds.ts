@@ -1,5 +1,5 @@
 import type { AnyNode, CheckWorld, Mutant, Protocol } from '../../model/index.ts'
-import { checkLiveness, Exploration, explore, worldOptions } from '../index.ts'
+import { checkLiveness, Exploration, explore, sampleWorld, worldOptions } from '../index.ts'
 
 /** What the exploration of a world comes to, in figures to compare. */
 export interface WorldCounts {
@@ -59,6 +59,21 @@ export function shortestCounterexample<N extends AnyNode>(
   throw new Error('no world shows it')
 }
 
+/** The property that a planted bug breaks in one of the protocol's worlds, searched as `quorate check` does. */
+export function propertyBrokenBy(
+  protocol: Protocol,
+  bug: string,
+  worldName: string,
+): string | undefined {
+  const mutant = protocol.mutants.find(({ name }) => name === bug)
+  const world = protocol.worlds?.find(({ name }) => name === worldName)
+  if (!mutant || !world) throw new Error(`${protocol.title}: no '${bug}', or no '${worldName}'`)
+  const options = worldOptions(protocol, world, mutant.node)
+  const search = world.large ? sampleWorld(options) : new Exploration(options)
+  search.advance(Number.POSITIVE_INFINITY)
+  return search.result().violation?.property
+}
+
 /**
  * How many steps lead to where a planted bug keeps the goal out of reach, in the first of the
  * protocol's worlds in which it does; undefined where none does.
@@ -70,7 +85,7 @@ export function stepsToHopeless<N extends AnyNode>(
   const mutant = protocol.mutants.find((known) => known.name === name)
   if (!mutant || !protocol.eventually)
     throw new Error(`${protocol.title}: no '${name}', or no goal`)
-  for (const world of protocol.worlds ?? []) {
+  for (const world of smallWorlds(protocol)) {
     const exploration = new Exploration(worldOptions(protocol, world, mutant.node))
     exploration.advance(Number.POSITIVE_INFINITY)
     const { violation } = checkLiveness(exploration, protocol.eventually)
@@ -79,6 +94,10 @@ export function stepsToHopeless<N extends AnyNode>(
   return undefined
 }
 
+function smallWorlds({ worlds = [] }: Protocol): CheckWorld[] {
+  return worlds.filter(({ large }) => !large)
+}
+
 function worldsOf(protocol: Protocol, { world }: Pick<Mutant, 'world'>): readonly CheckWorld[] {
-  return world ? [world] : (protocol.worlds ?? [])
+  return world ? [world] : smallWorlds(protocol)
 }

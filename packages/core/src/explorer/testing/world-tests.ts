@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
 import type { AnyNode, CheckWorld, Protocol } from '../../model/index.ts'
-import { explore, worldOptions } from '../index.ts'
+import { explore, sampleWorld, worldOptions } from '../index.ts'
 import { exploreWorld, shortestCounterexample, type WorldCounts } from './small-worlds.ts'
 
 /** A world in which more states are generated is for `npm run campaign:conformance`. */
@@ -11,7 +11,7 @@ const isCampaign = process.env.QUORATE_LONG_TESTS !== undefined
 /**
  * Tests that a protocol's worlds hold in every order of events, and that no world is missing here. The
  * counts are exact. If you change what a node remembers or sends, they change too: write down the new ones
- * once you are sure that the change was meant.
+ * once you are sure that the change was meant. Large worlds are sampled, as `quorate check` does.
  *
  * @param worlds the worlds to explore, with their counts; leave out those that take too long for a test
  */
@@ -28,7 +28,14 @@ export function testWorlds<N extends AnyNode>(
   })
 
   test('these are all its worlds', () => {
-    expect(worlds.map(({ name }) => name)).toEqual(counts.map(([name]) => name))
+    const small = worlds.filter(({ large }) => !large)
+    expect(small.map(({ name }) => name)).toEqual(counts.map(([name]) => name))
+  })
+
+  test.for(worlds.filter(({ large }) => large))('a sample of: $name', (world) => {
+    const sample = sampleWorld(worldOptions(protocol, world))
+    sample.advance(Number.POSITIVE_INFINITY)
+    expect(sample.result().violation).toBeUndefined()
   })
 }
 

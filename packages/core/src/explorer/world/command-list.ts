@@ -1,18 +1,26 @@
 import { decode, encode, list } from '../../model/schema/index.ts'
-import { bytes } from '../../model/schema/scalars.ts'
+import { bytes, equalBytes } from '../../model/schema/scalars.ts'
 import type { StateMachine } from '../../model/state-machine.ts'
 
-const Commands = list(bytes)
+/** What a `CommandList` answers to a read. */
+export const Commands = list(bytes)
 
 /**
  * A state machine that forgets nothing: its state is the list of the commands that it ran. If any state
  * machine can tell two nodes apart by the commands that they ran, this one can.
  */
 export class CommandList implements StateMachine {
+  readonly #reads: readonly Uint8Array[]
   #commands: Uint8Array[] = []
 
-  /** Returns the command itself. */
+  /** @param reads commands that only read, for protocols that order reads through their log */
+  constructor(reads: readonly Uint8Array[] = []) {
+    this.#reads = reads
+  }
+
+  /** Returns the command itself, or all commands for a read. */
   apply(command: Uint8Array): Uint8Array {
+    if (this.#reads.some((read) => equalBytes(read, command))) return this.query(command)
     this.#commands.push(command)
     return command
   }

@@ -32,7 +32,7 @@ export interface Watched {
   /** Nodes that may say anything. */
   readonly liars: ReadonlySet<NodeId>
   /** The keys of what clients asked for (see `askedFor`). Undefined if something else may become final too. */
-  readonly asked: ReadonlySet<string> | undefined
+  readonly asked: Pick<ReadonlySet<string>, 'has'> | undefined
 }
 
 /** A key for what a client asks for: a value to decide on, or a request. The key of a request names the client too, since nobody else may have made it. */
@@ -91,7 +91,7 @@ const isFinal = (output: Output): output is Final =>
 
 function noted(
   said: Said,
-  asked: ReadonlySet<string> | undefined,
+  asked: Watched['asked'],
   lasting: string,
   node: NodeId,
   place: number,

@@ -1,5 +1,6 @@
-import type { NodeId } from '../../model/identity.ts'
+import type { NodeId, RequestId } from '../../model/identity.ts'
 import type { Output, Reply } from '../../model/output.ts'
+import { mix } from '../../model/schema/hash.ts'
 import type { Renaming } from '../../model/schema/rename.ts'
 import type { SharedWorld } from '../node/shared-world.ts'
 import type { StepOutcome } from '../node/step-outcome.ts'
@@ -18,6 +19,8 @@ export interface Observation {
   readonly node: NodeId
   /** The message that the step delivered, if it delivered one. */
   readonly received: Envelope | undefined
+  /** The client's request that the step handed to the node, if any. */
+  readonly invoked?: RequestId | undefined
   /** The messages that left the node. Their order means nothing. */
   readonly sent: readonly Envelope[]
   readonly outputs: readonly Output[]
@@ -47,12 +50,52 @@ export interface HistoryVariable<H> {
   rename?(history: H, renaming: Renaming): H
   /** What must hold of the history in every state. */
   readonly always: readonly HistoryInvariant<H>[]
+  /** What must hold of it in every state in which no message and no disk can change anything. */
+  readonly settled?: readonly HistoryInvariant<H>[]
 }
 
 export interface HistoryInvariant<H> {
   readonly property: string
   /** The nodes in conflict and one sentence; undefined if the invariant holds. */
   broken(history: H): { readonly nodes: readonly NodeId[]; readonly message: string } | undefined
+}
+
+/** Two history variables as one. */
+export function bothHistories<A, B>(
+  first: HistoryVariable<A>,
+  second: HistoryVariable<B>,
+): HistoryVariable<readonly [A, B]> {
+  const renames = first.rename && second.rename && ([first.rename, second.rename] as const)
+  return {
+    initial: [first.initial, second.initial],
+    observes: (step) => first.observes(step) || second.observes(step),
+    after: ([a, b], step) => [
+      first.observes(step) ? first.after(a, step) : a,
+      second.observes(step) ? second.after(b, step) : b,
+    ],
+    identity: {
+      hash: ([a, b]) => mix(first.identity.hash(a), second.identity.hash(b)),
+      equal: (left, right) =>
+        first.identity.equal(left[0], right[0]) && second.identity.equal(left[1], right[1]),
+    },
+    unordered: Boolean(first.unordered && second.unordered),
+    ...(renames && {
+      rename: ([a, b], renaming) => [renames[0](a, renaming), renames[1](b, renaming)],
+    }),
+    always: ofBoth(first.always, second.always),
+    settled: ofBoth(first.settled, second.settled),
+  }
+}
+
+function ofBoth<A, B>(
+  first: readonly HistoryInvariant<A>[] = [],
+  second: readonly HistoryInvariant<B>[] = [],
+): HistoryInvariant<readonly [A, B]>[] {
+  type Both = readonly [A, B]
+  return [
+    ...first.map(({ property, broken }) => ({ property, broken: ([a]: Both) => broken(a) })),
+    ...second.map(({ property, broken }) => ({ property, broken: ([, b]: Both) => broken(b) })),
+  ]
 }
 
 /** The histories seen, each known by its place, and how steps lead from one to the next. Each is computed once. */
@@ -75,6 +118,10 @@ export class Histories<H> {
 
   get always(): readonly HistoryInvariant<H>[] {
     return this.#variable.always
+  }
+
+  get settled(): readonly HistoryInvariant<H>[] {
+    return this.#variable.settled ?? []
   }
 
   get unordered(): boolean {
@@ -139,10 +186,11 @@ export class Histories<H> {
   }
 
   #observation(node: NodeId, envelope: number, outcome: StepOutcome): Observation {
-    const { sent, outputs, replies } = outcome
+    const { invoked, sent, outputs, replies } = outcome
     return {
       node,
       received: envelope < 0 ? undefined : this.#envelope(envelope),
+      invoked,
       sent: sent.map((place) => this.#envelope(place)),
       outputs,
       replies,

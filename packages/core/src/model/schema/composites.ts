@@ -24,6 +24,7 @@ export function option<T>(type: Type<T>): Type<T | undefined> {
     minimumBytes: 1,
     immutable: type.immutable,
     optional: true,
+    present: type as Type<unknown>,
     unordered: type.unordered,
     initial: () => undefined,
     write: (writer, value) => {
@@ -123,6 +124,7 @@ export function struct<const F extends Fields>(fields: F): Type<FieldValues<F>> 
   type Value = FieldValues<F>
   return {
     name: `{${operations.names.join(', ')}}`,
+    fields,
     minimumBytes: operations.minimumBytes,
     immutable: false,
     unordered: operations.unorderedField !== undefined,
@@ -184,6 +186,7 @@ export function union<const K extends Kinds>(alternatives: K): UnionType<K> {
   return {
     kinds,
     kindOf,
+    alternatives,
     name: kinds.join(' | '),
     minimumBytes:
       1 + operations.reduce((least, fields) => Math.min(least, fields.minimumBytes), 2 ** 31),

@@ -59,6 +59,7 @@ export function shared<const F extends Fields>(name: string, fields: F): SharedT
 
   const type: Type<Value> = {
     name,
+    fields,
     minimumBytes: operations.minimumBytes,
     immutable: true,
     initial: () => {

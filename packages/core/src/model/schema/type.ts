@@ -51,6 +51,12 @@ export interface Type<T> {
   compare?(left: T, right: T): number
   /** For a list, which is written as its length and then each element: their type. */
   readonly element?: Type<unknown>
+  /** For an option: the type of a value that is present. */
+  readonly present?: Type<unknown>
+  /** For a struct or a shared type: its fields. */
+  readonly fields?: { readonly [name: string]: Type<unknown> }
+  /** For a union: the fields of each kind. */
+  readonly alternatives?: { readonly [kind: string]: { readonly [name: string]: Type<unknown> } }
   /** True for a field of a state that must survive a crash. */
   readonly durable?: true
 }

@@ -1,5 +1,5 @@
-import { describe } from 'vitest'
-import type { WorldCounts } from '../../explorer/testing/small-worlds.ts'
+import { describe, expect, test } from 'vitest'
+import { propertyBrokenBy, type WorldCounts } from '../../explorer/testing/small-worlds.ts'
 import {
   testInsertionOrder,
   testShortestCounterexamples,
@@ -33,6 +33,26 @@ const counts = [
     'a snapshot is sent and written, with a crash at any moment',
     { uniqueStates: 1_078, generatedStates: 2_926, depth: 14 },
   ],
+  [
+    'two nodes, a write and two reads, a crash',
+    { uniqueStates: 7_506, generatedStates: 13_966, depth: 15 },
+  ],
+  [
+    'two nodes, two writes and two reads, which must be answered',
+    { uniqueStates: 53_420, generatedStates: 92_051, depth: 16 },
+  ],
+  [
+    'a write at a new leader that the old one does not hear, and a read at any node',
+    { uniqueStates: 87_608, generatedStates: 123_737, depth: 19 },
+  ],
+  [
+    'a leader restarts from its snapshot and is asked for a read',
+    { uniqueStates: 2_657, generatedStates: 4_047, depth: 21 },
+  ],
+  [
+    'a candidate lacks slots that are only in a snapshot',
+    { uniqueStates: 223_813, generatedStates: 929_948, depth: 24 },
+  ],
 ] satisfies [string, WorldCounts][]
 
 describe('Multi-Paxos, every order of events', () => {
@@ -41,8 +61,6 @@ describe('Multi-Paxos, every order of events', () => {
   testInsertionOrder(multiPaxos, 'two nodes, two leaders, a write, a crash')
 })
 
-// Not among them: skipped gaps and acceptances counted across ballots, which take three writes or three
-// leaders and more; reads, whose order against writes only clients can tell.
 describe('a planted bug of Multi-Paxos is found by a shortest way', () => {
   testShortestCounterexamples(multiPaxos, [
     ['promise-not-persisted', 'promises kept', 5],
@@ -56,4 +74,22 @@ describe('a planted bug of Multi-Paxos is found by a shortest way', () => {
     ['snapshot-loses-sessions', 'exactly once', 15],
     ['retry-run-again', 'exactly once', 8],
   ])
+
+  const deposed = 'a write at a new leader that the old one does not hear, and a read at any node'
+  test.for([
+    ['read-without-round', deposed, 'linearizability'],
+    ['read-before-recovery', deposed, 'linearizability'],
+    [
+      'promised-without-the-past',
+      'a candidate lacks slots that are only in a snapshot',
+      'committed entries last',
+    ],
+    [
+      'accepted-taken-for-chosen',
+      'writes and reads, several leaders, snapshots and crashes',
+      'quorum on disk',
+    ],
+  ] as const)('%s, in the world: %s', ([bug, world, property]) => {
+    expect(propertyBrokenBy(multiPaxos, bug, world)).toBe(property)
+  })
 })

@@ -40,6 +40,17 @@ export const leaderAgain: CheckWorld = {
   ],
 }
 
+/** Node 0 leads, and every node follows it. */
+const firstLeader: readonly OpeningEvent[] = [...timeouts(0), { settle: 'all' }]
+
+/** Node 0 has had its first write chosen, and has not told the others yet. Node 1 asks node 2 for a promise. */
+const takeOver: readonly OpeningEvent[] = [
+  ...firstLeader,
+  { put: 0 },
+  { settle: [0, 2] },
+  ...timeouts(2, 1, 1),
+]
+
 /** Leaders that take over from each other, and what they write: every order of it. */
 export const multiPaxosWorlds: readonly CheckWorld[] = [
   {
@@ -85,6 +96,7 @@ export const multiPaxosWorlds: readonly CheckWorld[] = [
   },
   {
     name: 'a snapshot is sent and written, with a crash at any moment',
+    liveness: true,
     nodes: 3,
     parameters: { snapshotSlots: 1, trailingSlots: 0, snapshotMs: 1 },
     commands: [{ write: 'a', node: 0 }],
@@ -96,6 +108,86 @@ export const multiPaxosWorlds: readonly CheckWorld[] = [
       { timeout: 'snapshot', node: 0 },
     ],
     bounds: { timeouts: { heartbeat: 1, snapshot: 2 }, crashes: 1 },
+    disk: 'asynchronous',
+  },
+  {
+    name: 'two nodes, a write and two reads, a crash',
+    nodes: 2,
+    commands: [
+      { write: 'a', node: 0 },
+      { read: true, node: 0 },
+      { read: true, node: 0 },
+    ],
+    opening: firstLeader,
+    bounds: { crashes: 1 },
+  },
+  {
+    name: 'two nodes, two writes and two reads, which must be answered',
+    nodes: 2,
+    parameters: { maxAcceptsInFlight: 1 },
+    commands: [
+      { write: 'a', node: 0 },
+      { write: 'b', node: 0 },
+      { read: true, node: 0 },
+      { read: true, node: 0 },
+    ],
+    opening: firstLeader,
+    answered: true,
+  },
+  {
+    name: 'a write at a new leader that the old one does not hear, and a read at any node',
+    nodes: 3,
+    commands: [{ write: 'a', node: 0 }, { write: 'b', node: 1 }, { read: true }],
+    opening: takeOver,
+    atMost: { promised: 7 },
+    only: [{ field: 'leaderAlive', is: [false], nodes: [0] }],
+  },
+  {
+    name: 'a leader restarts from its snapshot and is asked for a read',
+    liveness: true,
+    nodes: 2,
+    parameters: { snapshotSlots: 1, trailingSlots: 0 },
+    commands: [{ write: 'a', node: 0 }, { read: true }],
+    opening: [...firstLeader, { put: 0 }, { settle: 'all' }],
+    bounds: { crashes: 1, timeouts: { leader: 2 } },
+  },
+  {
+    name: 'a candidate lacks slots that are only in a snapshot',
+    nodes: 3,
+    parameters: { snapshotSlots: 1, trailingSlots: 0 },
+    commands: [
+      { write: 'a', node: 0 },
+      { write: 'b', node: 1 },
+      { read: true, node: 1 },
+    ],
+    opening: [
+      ...firstLeader,
+      { put: 0 },
+      { settle: [0, 2] },
+      { timeout: 'heartbeat', node: 0 },
+      { settle: [0, 2] },
+      ...timeouts(2, 1, 1),
+    ],
+  },
+  {
+    name: 'writes and reads, several leaders, snapshots and crashes',
+    large: true,
+    nodes: 3,
+    parameters: { snapshotSlots: 2, trailingSlots: 0, snapshotMs: 1, maxSlotsPerAccept: 1 },
+    commands: [
+      { write: 'a' },
+      { write: 'b' },
+      { write: 'b', client: 1 },
+      { write: 'c' },
+      { read: true },
+      { read: true },
+    ],
+    opening: firstLeader,
+    bounds: {
+      timeouts: { leader: 8, heartbeat: 3, quorum: 2, catchUp: 2, offer: 1, snapshot: 'any' },
+      crashes: 2,
+      duplications: 1,
+    },
     disk: 'asynchronous',
   },
 ]

@@ -7,7 +7,7 @@ import {
   testWorlds,
 } from '../../explorer/testing/world-tests.ts'
 import { pbft } from './pbft.protocol.ts'
-import { pastDenied, pbftWorlds, twoHaveExecuted } from './pbft.worlds.ts'
+import { pastDenied, twoHaveExecuted } from './pbft.worlds.ts'
 
 const counts = [
   [
@@ -42,9 +42,7 @@ const counts = [
 ] satisfies [string, WorldCounts][]
 
 describe('PBFT in every order of events', () => {
-  // Those with two faces take minutes.
-  const quickWorlds = pbftWorlds.filter(({ twins }) => twins === undefined)
-  testWorlds(pbft, counts, quickWorlds)
+  testWorlds(pbft, counts)
 
   testInsertionOrder(pbft, 'two replicas, two requests and a view change')
 })

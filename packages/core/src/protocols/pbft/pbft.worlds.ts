@@ -14,6 +14,7 @@ const two = {
  */
 export const twoFacedPrimary: CheckWorld = {
   name: 'four replicas, a primary with two faces: one for two of them, one for the third',
+  large: true,
   nodes: 4,
   commands: [
     { write: 'a', node: 0, copy: 'first' },
@@ -28,6 +29,7 @@ export const twoFacedPrimary: CheckWorld = {
  */
 export const twoFacedBackup: CheckWorld = {
   name: 'four replicas, a backup with two faces: one for the primary, one for the others',
+  large: true,
   nodes: 4,
   commands: [{ write: 'a', node: 0 }],
   twins: [{ node: 3, second: [0], hears: 'at once' }],

@@ -8,12 +8,13 @@ import {
   worldOptions,
 } from '../../explorer/index.ts'
 import { naiveExplore } from '../../explorer/testing/naive-explorer.ts'
-import type { WorldCounts } from '../../explorer/testing/small-worlds.ts'
+import { propertyBrokenBy, type WorldCounts } from '../../explorer/testing/small-worlds.ts'
 import {
   testInsertionOrder,
   testShortestCounterexamples,
   testWorlds,
 } from '../../explorer/testing/world-tests.ts'
+import { membershipWorlds } from './membership.worlds.ts'
 import { raftProgress } from './raft.invariants.ts'
 import { raft } from './raft.protocol.ts'
 import { Raft } from './raft.ts'
@@ -54,6 +55,87 @@ const counts = [
     'a snapshot is sent and written, with a crash at any moment',
     { uniqueStates: 5_257, generatedStates: 16_890, depth: 16 },
   ],
+  [
+    'figure 3.7: a leader replicates an entry of an earlier term',
+    { uniqueStates: 61, generatedStates: 95, depth: 12 },
+  ],
+  [
+    'a snapshot is sent in pieces while the leader takes another',
+    { uniqueStates: 146_293, generatedStates: 474_944, depth: 28 },
+  ],
+  [
+    'two servers, batched writes and an address book, one entry applied at a time, a crash',
+    { uniqueStates: 9_699, generatedStates: 20_654, depth: 16 },
+  ],
+  [
+    'a write, and two reads at a follower',
+    { uniqueStates: 124_963, generatedStates: 424_286, depth: 21 },
+  ],
+  [
+    'two reads at any server, which must be answered',
+    { uniqueStates: 2_329, generatedStates: 5_729, depth: 14 },
+  ],
+  [
+    'two servers, a write and a read, which is asked for again or loses its leader',
+    { uniqueStates: 2_789, generatedStates: 6_621, depth: 16 },
+  ],
+  [
+    'two servers, a write and two reads at the follower, which asks twice',
+    { uniqueStates: 8_657, generatedStates: 19_160, depth: 19 },
+  ],
+  [
+    'two servers, a write, two reads at any server, a crash',
+    { uniqueStates: 20_579, generatedStates: 38_739, depth: 17 },
+  ],
+  [
+    'a write at a new leader, and a read at any server',
+    { uniqueStates: 18_852, generatedStates: 53_487, depth: 20 },
+  ],
+  ['a lease read during an election', { uniqueStates: 7_055, generatedStates: 18_239, depth: 27 }],
+  [
+    'a lease read while a candidate asks a voter that may restart',
+    { uniqueStates: 54_054, generatedStates: 162_098, depth: 27 },
+  ],
+  [
+    'a lease read during a leadership transfer',
+    { uniqueStates: 116_972, generatedStates: 363_652, depth: 26 },
+  ],
+  [
+    'a write and a read while a learner is promoted',
+    { uniqueStates: 95_865, generatedStates: 284_523, depth: 22 },
+  ],
+  [
+    'joint consensus: two new servers replace the leader, with a crash',
+    { uniqueStates: 3_233, generatedStates: 6_800, depth: 29 },
+  ],
+  [
+    'joint consensus: three voters become one, during an election',
+    { uniqueStates: 1_251, generatedStates: 2_638, depth: 17 },
+  ],
+  [
+    'a write and a membership change, a snapshot after each entry, a crash',
+    { uniqueStates: 1_885, generatedStates: 3_943, depth: 16 },
+  ],
+  [
+    'four servers, a membership change at an old and at a new leader',
+    { uniqueStates: 17_385, generatedStates: 54_714, depth: 24 },
+  ],
+  [
+    'two membership changes at once, which must be answered',
+    { uniqueStates: 612, generatedStates: 1_183, depth: 26 },
+  ],
+  [
+    'a new leader overwrites a membership change',
+    { uniqueStates: 903, generatedStates: 2_071, depth: 17 },
+  ],
+  [
+    'a leadership transfer and a write, which must be answered',
+    { uniqueStates: 384, generatedStates: 765, depth: 15 },
+  ],
+  [
+    'a write during a leadership transfer, with a crash',
+    { uniqueStates: 20_320, generatedStates: 50_219, depth: 19 },
+  ],
 ] satisfies [string, WorldCounts][]
 
 describe('Raft with three servers, every order of events', () => {
@@ -83,8 +165,6 @@ describe('Raft with three servers, every order of events', () => {
   })
 })
 
-// Bugs of membership changes are not among them, since small worlds have no such changes. Nor are those of
-// reads and leases: only clients and clocks can tell their order against writes.
 describe('a planted bug of Raft is found by a shortest way', () => {
   testShortestCounterexamples(raft, [
     // Each candidate: a timeout, a pre-vote asked and granted, a vote asked and granted.
@@ -102,13 +182,67 @@ describe('a planted bug of Raft is found by a shortest way', () => {
     ['snapshot-loses-sessions', 'exactly once', 7],
     ['snapshot-numbered-late', 'exactly once', 8],
     // After an opening: the leaders of earlier terms have been elected.
-    ['commit-earlier-term', 'leader completeness', 12],
+    ['commit-earlier-term', 'electable logs are complete', 4],
     ['consistency-check-skipped', 'what is counted is written', 6],
     ['longer-log-elected', 'leader completeness', 9],
     ['truncated-entries-counted', 'what is counted is written', 7],
     // The leader leads again, and the old answer arrives.
     ['earlier-terms-counted', 'what is counted is written', 1],
   ])
+
+  test.for([
+    ['read-without-quorum', 'a write at a new leader, and a read at any server', 'linearizability'],
+    ['read-before-commit', 'a write at a new leader, and a read at any server', 'linearizability'],
+    ['read-before-applying', 'a write, and two reads at a follower', 'linearizability'],
+    ['lease-too-long', 'a lease read during an election', 'linearizability'],
+    ['lease-kept-in-transfer', 'a lease read during a leadership transfer', 'linearizability'],
+    [
+      'loyalty-forgotten',
+      'a lease read while a candidate asks a voter that may restart',
+      'linearizability',
+    ],
+    ['learners-counted', 'a write and a read while a learner is promoted', 'quorum on disk'],
+    [
+      'new-voters-alone-counted',
+      'a write and a read while a learner is promoted',
+      'quorum on disk',
+    ],
+    [
+      'joint-consensus-skipped',
+      'joint consensus: three voters become one, during an election',
+      'electable logs are complete',
+    ],
+    [
+      'snapshot-forgets-members',
+      'a new leader overwrites a membership change',
+      'snapshots match the log',
+    ],
+  ] as const)('%s, in the world: %s', ([bug, world, property]) => {
+    expect(propertyBrokenBy(raft, bug, world)).toBe(property)
+  })
+
+  test('changing one voter at a time is safe only after a commit in the leader’s own term (§4.1)', () => {
+    class SingleServerChanges extends Raft {
+      override transitionTo(voters: readonly number[], learners: readonly number[]) {
+        const joint = super.transitionTo(voters, learners)
+        const changed = [...voters, ...joint.oldVoters].filter(
+          (voter) => voters.includes(voter) !== joint.oldVoters.includes(voter),
+        )
+        return changed.length === 1 ? { ...joint, oldVoters: [] } : joint
+      }
+    }
+    class ChangesBeforeCommitting extends SingleServerChanges {
+      override hasCommittedInTerm(): boolean {
+        return true
+      }
+    }
+    const brokenBy = (node: typeof Raft) =>
+      membershipWorlds
+        .filter(({ commands }) => !commands?.some(({ read }) => read))
+        .flatMap((world) => explore(worldOptions(raft, world, node)).violation?.property ?? [])
+    expect(brokenBy(SingleServerChanges)).toEqual([])
+    expect(brokenBy(ChangesBeforeCommitting)).toContain('electable logs are complete')
+  })
 
   test('a vote that is not on disk when a crash comes, step by step', () => {
     const mutant = raft.mutants.find(({ name }) => name === 'vote-not-persisted')

@@ -8,13 +8,16 @@ import type {
   NodeId,
   ParameterValues,
 } from '../../model/index.ts'
+import { appliedStateInvariants } from './applied-state.ts'
+import { configurationInvariants } from './configuration-invariants.ts'
 import { CountedIsWritten } from './counted-is-written.ts'
+import { countedVotes } from './counted-votes.ts'
 import { ElectionSafety } from './election-safety.ts'
 import { LeaderCompleteness } from './leader-completeness.ts'
 import { LogMatching } from './log-matching.ts'
 import { OneLease } from './one-lease.ts'
 import { QuorumOnDisk } from './quorum-on-disk.ts'
-import { Entry } from './raft.messages.ts'
+import { type Configuration, Entry } from './raft.messages.ts'
 import type { raftParameters } from './raft.parameters.ts'
 import type { Raft } from './raft.ts'
 import { VoteDurability } from './vote-durability.ts'
@@ -112,8 +115,9 @@ const committedPrefixesAgree = ofEveryTwo(
  * was committed, and counts as held.
  */
 function holds(server: Raft, leader: Raft, index: number): boolean {
+  if (index <= server.discardedIndex) return true
   if (server.writes.length > 0 && server.durableIndex < index) return false
-  if (index <= server.discardedIndex || index <= leader.discardedIndex) return true
+  if (index <= leader.discardedIndex) return true
   return index <= leader.lastIndex && server.termAt(index) === leader.termAt(index)
 }
 
@@ -152,19 +156,40 @@ const quorumOnDisk: Invariant<Raft> = {
   property: 'quorum on disk',
   broken(nodes) {
     for (const [id, node] of nodes) {
-      const { commitIndex, configuration } = node
+      const { commitIndex } = node
       if (commitIndex === 0) continue
-      const { voters } = configuration
-      const lacking = voters.filter((voter) => {
+      const lacks = (voter: NodeId) => {
         const other = nodes.get(voter)
         return other !== undefined && !holds(other, node, commitIndex)
-      })
-      if (2 * lacking.length < voters.length) continue
+      }
+      const lacksMajority = (voters: readonly NodeId[]) =>
+        voters.length > 0 && 2 * voters.filter(lacks).length >= voters.length
+      const [voters, ...others] = committingConfigurations(node).map(({ voters, oldVoters }) =>
+        [voters, oldVoters].find(lacksMajority),
+      )
+      if (!voters || others.includes(undefined)) continue
+      const lacking = voters.filter(lacks)
       const message = `node ${id} has committed entry ${commitIndex}, which the disks of ${lacking.join(', ')} do not hold, of the voters ${voters.join(', ')}`
       return { nodes: [id, ...lacking.filter((other) => other !== id)], message }
     }
     return undefined
   },
+}
+
+/**
+ * The configurations under which a server's last committed entry may have been committed: the one in force
+ * at that entry, or the next, which a leader uses as soon as it has appended it (§4.1).
+ */
+function committingConfigurations(server: Raft): Pick<Configuration, 'voters' | 'oldVoters'>[] {
+  const { commitIndex, snapshotIndex, configurations } = server
+  const configuration = server.configurationAt(commitIndex)
+  // The next one is appended only after this one is committed.
+  const isChange =
+    commitIndex > snapshotIndex && configurations.some(({ index }) => index === commitIndex)
+  if (isChange) return [configuration]
+  const next = configurations.find(({ index }) => index > commitIndex)
+  // A follower may not have the next one yet. After C_old,new it is known to be C_new (§4.3).
+  return [{ voters: configuration.voters, oldVoters: [] }, ...(next ? [next.configuration] : [])]
 }
 
 /** The leader of a term has in its log what any server of that term, or of an earlier one, has committed (figure 3.2). */
@@ -194,15 +219,19 @@ export const raftInvariants: readonly Invariant<Raft>[] = [
   countedIsWritten,
   quorumOnDisk,
   leaderCompleteness,
+  countedVotes,
+  ...configurationInvariants,
+  ...appliedStateInvariants,
 ]
 
-/** Again and again, a leader commits in its own term, and all others know of it. */
+/** Again and again, a leader commits in its own term, and all other members know of it. */
 export const raftProgress: Goal<Raft> = {
   property: 'progress',
   reached(nodes) {
-    const all = [...nodes.values()]
-    const leader = all.find(({ role }) => role === 'leader')
+    const leader = [...nodes.values()].find(({ role }) => role === 'leader')
     if (leader === undefined) return false
-    return all.every(({ commitIndex }) => commitIndex >= leader.termStart)
+    return [...nodes].every(
+      ([id, { commitIndex }]) => commitIndex >= leader.termStart || !leader.members.includes(id),
+    )
   },
 }

@@ -1,31 +1,12 @@
-import type { CheckWorld, NodeId, OpeningEvent } from '../../model/index.ts'
+import type { CheckWorld, OpeningEvent } from '../../model/index.ts'
+import { membershipWorlds } from './membership.worlds.ts'
+import { elected, electedLate, exchanges, firstLeader } from './raft.openings.ts'
+import { readWorlds } from './reads.worlds.ts'
 
 const three = { nodes: 3, commands: [] } as const
 const write = [{ write: 'a' }] as const
 /** The first server alone stands for leader. */
 const firstStands = [{ field: 'role', is: ['follower'], nodes: [1, 2] }] as const
-
-/** `times` round trips between two servers: a message of `one`, and the answer of `other`. */
-function exchanges(one: NodeId, other: NodeId, times: number): OpeningEvent[] {
-  return Array.from({ length: times }, (): OpeningEvent[] => [
-    { deliver: [one, other] },
-    { deliver: [other, one] },
-  ]).flat()
-}
-
-/** An election timeout at `server`, which the pre-vote and the vote of `by` make leader. */
-function elected(server: NodeId, by: NodeId): OpeningEvent[] {
-  return [{ timeout: 'election', node: server }, ...exchanges(server, by, 2)]
-}
-
-/** The same for a server whose term is out of date: it learns the present one from a first attempt. */
-function electedLate(server: NodeId, by: NodeId): OpeningEvent[] {
-  const learns: OpeningEvent[] = [
-    { timeout: 'election', node: server },
-    ...exchanges(server, by, 1),
-  ]
-  return [...learns, ...elected(server, by)]
-}
 
 /** Server 0 led term 1 and server 1 term 2, each elected by server 2 alone, and no entry has left them. */
 const twoLeaders: readonly OpeningEvent[] = [
@@ -57,6 +38,7 @@ export const figure37: CheckWorld = {
 /** The leader of term 2 sends heartbeats to a server with an entry of term 1 in the same place. */
 export const conflictingLogs: CheckWorld = {
   name: 'two leaders before, whose logs conflict, and two heartbeats',
+  liveness: true,
   ...three,
   opening: [...twoLeaders, { restart: 0 }],
   bounds: { timeouts: { heartbeat: 2 } },
@@ -117,11 +99,76 @@ export const leaderAgain: CheckWorld = {
 /** Server 2 has missed a write that is now only in the leader's snapshot. Writing a snapshot takes time. */
 const slowSnapshot: CheckWorld = {
   name: 'a snapshot is sent and written, with a crash at any moment',
+  liveness: true,
   ...three,
   parameters: { snapshotEntries: 2, trailingEntries: 0, snapshotMs: 1 },
   commands: [{ write: 'a', node: 0 }],
   opening: [...elected(0, 1), { put: 0 }, { settle: [0, 1] }, { timeout: 'snapshot', node: 0 }],
   bounds: { timeouts: { heartbeat: 2, snapshot: 2 }, crashes: 1 },
+}
+
+/** Server 2 lacks a write, and the leader may take a second snapshot while it sends the first. */
+const snapshotInPieces: CheckWorld = {
+  name: 'a snapshot is sent in pieces while the leader takes another',
+  ...three,
+  parameters: {
+    snapshotEntries: 1,
+    trailingEntries: 0,
+    snapshotChunkBytes: 8,
+    maxBytesInFlight: 8,
+    maxAppendsInFlight: 1,
+  },
+  commands: [
+    { write: 'a', node: 0 },
+    { write: 'b', node: 0 },
+  ],
+  opening: [...elected(0, 1), { put: 0 }, { settle: [0, 1] }, { timeout: 'heartbeat', node: 0 }],
+  bounds: { timeouts: { quorum: 2, heartbeat: 1 } },
+}
+
+const batches: CheckWorld = {
+  name: 'two servers, batched writes and an address book, one entry applied at a time, a crash',
+  nodes: 2,
+  parameters: { batchWrites: 1, maxAppliedAtOnce: 1, snapshotEntries: 1 },
+  commands: [
+    { write: 'a', node: 0 },
+    { command: { kind: 'addressBook', book: { version: 1, content: 'addresses' } }, node: 0 },
+    { read: true, node: 0 },
+  ],
+  opening: firstLeader,
+  bounds: { timeouts: { batch: 'any', apply: 'any' }, crashes: 1 },
+}
+
+/** Every feature at once. No search can finish it, but random walks reach what the smaller worlds keep apart. */
+const everything: CheckWorld = {
+  name: 'four servers, every kind of request, elections, snapshots and crashes',
+  large: true,
+  nodes: 4,
+  parameters: {
+    initialVoters: 3,
+    initialLearners: 1,
+    snapshotEntries: 2,
+    trailingEntries: 0,
+    snapshotMs: 1,
+    maxEntriesPerAppend: 1,
+  },
+  commands: [
+    { write: 'a' },
+    { write: 'b' },
+    { write: 'b', client: 1 },
+    { read: true },
+    { read: true },
+    { command: { kind: 'configure', voters: [1, 2, 3], learners: [] } },
+    { command: { kind: 'configure', voters: [0, 1], learners: [2] } },
+    { command: { kind: 'transfer' } },
+  ],
+  opening: firstLeader,
+  bounds: {
+    timeouts: { election: 10, heartbeat: 4, quorum: 2, transfer: 1, reads: 1, snapshot: 'any' },
+    crashes: 2,
+    duplications: 1,
+  },
+  disk: 'asynchronous',
 }
 
 /** Elections, and replication by who is elected. */
@@ -163,4 +210,10 @@ export const raftWorlds: readonly CheckWorld[] = [
   longerLog,
   leaderAgain,
   slowSnapshot,
+  { ...figure37, name: 'figure 3.7: a leader replicates an entry of an earlier term', bounds: {} },
+  snapshotInPieces,
+  batches,
+  ...readWorlds,
+  ...membershipWorlds,
+  everything,
 ]

@@ -1,0 +1,118 @@
+import { counted } from '@quorate/core/experiments'
+import type { CheckWorld } from '@quorate/core/explorer'
+import type { Protocol } from '@quorate/core/model'
+import type { CheckedWorld } from './check-subject.ts'
+
+/** A world whose every state was seen. */
+export interface ExploredWorld {
+  readonly world: CheckedWorld
+  /** The kinds of messages that were sent in it; undefined if the search does not report them. */
+  readonly messageKinds: readonly string[] | undefined
+}
+
+/**
+ * What a protocol has or may meet, and none of these worlds contains. It is derived from the protocol's
+ * schema, so it is also right for a protocol of one's own.
+ * @param protocol undefined for a reference model
+ */
+export function leftOutOf(
+  protocol: Protocol | undefined,
+  explored: readonly ExploredWorld[],
+): string[] {
+  if (!protocol) return ['other values of the parameters', 'crashes and duplicated messages']
+  const worlds = explored.map(({ world }) => world.data as CheckWorld)
+  const none = (has: (world: CheckWorld) => unknown) => !worlds.some(has)
+  const isByzantine = protocol.family === 'byzantine' || protocol.family === 'proof-of-work'
+  const noCrashes = none(({ bounds }) => bounds?.crashes)
+  const hasByzantine = !none(({ twins, attackers }) => twins?.length || attackers?.length)
+  const { timers, record } = protocol.node.schema
+  const hasDisk = protocol.crashes === 'recover' && kindsOf(record).length > 0
+  return [
+    sizeText(worlds),
+    ...listed('commands', unusedCommands(protocol, explored)),
+    ...listed(
+      'timers',
+      timers.filter((timer) => none((world) => mayFire(world, timer))),
+    ),
+    ...listed('messages', unsentMessages(protocol, explored)),
+    noCrashes && 'crashes',
+    !noCrashes &&
+      hasDisk &&
+      none(({ bounds, disk }) => bounds?.crashes && disk === 'asynchronous') &&
+      'a crash before a write reaches the disk',
+    none(({ bounds, network }) => bounds?.duplications || network === 'set') &&
+      'duplicated messages',
+    protocol.node.prototype.connectionLost && 'notifications of a lost connection',
+    isByzantine &&
+      (hasByzantine ? 'Byzantine behaviour other than these twins and attacks' : 'Byzantine nodes'),
+    none(({ clock = 'still', timing }) => clock !== 'still' || timing === 'lockstep') &&
+      'clocks that advance',
+    !none(({ opening }) => typeof opening === 'object') &&
+      'other orders of the events in an opening',
+    worlds.length > 1 && 'combinations of what only different worlds contain',
+  ].filter((item) => typeof item === 'string')
+}
+
+function listed(what: string, names: readonly string[]): string[] {
+  return names.length === 0 ? [] : [`${what}: ${names.join(', ')}`]
+}
+
+function kindsOf(union: unknown): readonly string[] {
+  return (union as { readonly kinds?: readonly string[] }).kinds ?? []
+}
+
+function sizeText(worlds: readonly CheckWorld[]): string {
+  const count = (bound: number | 'any' = 0) => (bound === 'any' ? Number.POSITIVE_INFINITY : bound)
+  const timeoutsOf = ({ bounds: { timeouts } = {} }: CheckWorld) =>
+    typeof timeouts === 'object'
+      ? Object.values(timeouts).reduce((sum: number, bound) => sum + count(bound), 0)
+      : count(timeouts)
+  const limit = (of: (world: CheckWorld) => number, one: string, many = `${one}s`) => {
+    const max = worlds.reduce((so, world) => Math.max(so, of(world)), 0)
+    return max === 0 || !Number.isFinite(max)
+      ? []
+      : [max === 1 ? counted(1, one) : `${max} ${many}`]
+  }
+  const limits = [
+    ...limit(({ nodes }) => nodes, 'node'),
+    ...limit(({ commands = [] }) => commands.length, 'request'),
+    ...limit(timeoutsOf, 'timeout'),
+    ...limit(({ bounds }) => count(bounds?.crashes), 'crash', 'crashes'),
+    ...limit(({ bounds }) => count(bounds?.blocks), 'block'),
+  ]
+  return `more than ${limits.join(', ').replace(/, (?=[^,]*$)/, ' or ')}`
+}
+
+function mayFire({ bounds: { timeouts } = {} }: CheckWorld, timer: string): boolean {
+  return Boolean(typeof timeouts === 'object' ? timeouts[timer] : timeouts)
+}
+
+function unusedCommands(
+  { node, requests, shape }: Protocol,
+  explored: readonly ExploredWorld[],
+): string[] {
+  const kindOf = (command: unknown) => (command as { readonly kind: string }).kind
+  const used = explored
+    .flatMap(({ world }) => world.options.commands ?? [])
+    .map(({ command }) => command)
+  const unused = kindsOf(node.schema.command).filter(
+    (kind) => !used.some((one) => kindOf(one) === kind),
+  )
+  if (!requests.read || shape !== 'log' || unused.includes('read')) return unused
+  // Reads and lease reads need not be kinds of their own.
+  const checked = explored.filter(({ world }) => world.options.application !== undefined)
+  if (checked.length === 0) return [...unused, 'read']
+  const hasClock = checked.some(({ world }) => world.options.clock === 'global')
+  return !hasClock && hasLeases(requests) ? [...unused, 'lease read'] : unused
+}
+
+function hasLeases({ read }: Protocol['requests']): boolean {
+  const body = new Uint8Array(0)
+  return JSON.stringify(read?.(body, true, body)) !== JSON.stringify(read?.(body, false, body))
+}
+
+function unsentMessages({ node }: Protocol, explored: readonly ExploredWorld[]): string[] {
+  const mayBeSent = (kind: string) =>
+    explored.some(({ messageKinds }) => messageKinds?.includes(kind) ?? true)
+  return kindsOf(node.schema.message).filter((kind) => !mayBeSent(kind))
+}

@@ -1,0 +1,102 @@
+import type { CheckWorld, WorldCommand } from '../../model/check-world.ts'
+import { clientSigner, signedRequest } from '../../model/client-signature.ts'
+import type { RequestId } from '../../model/identity.ts'
+import type { Protocol } from '../../model/protocol.ts'
+import { Random } from '../../model/random.ts'
+import { equalBytes, type Type } from '../../model/schema/index.ts'
+import { utf8Bytes } from '../../model/utf8.ts'
+import { IdealSignatures } from '../../simulator/signatures.ts'
+import type { ExploredCommand } from '../node/shared-world.ts'
+import type { Operation } from '../world/linearizability.ts'
+import { parseValue } from './parse-value.ts'
+
+/** A command of a world in the protocol's own form, and what it means to the checkers. */
+export type WorldRequest = ExploredCommand & Operation
+
+type Meaning = Pick<WorldRequest, 'kind' | 'body' | 'command'>
+
+/** Every explored world has the same secret for signatures. Its clients sign with it. */
+const signatures = new IdealSignatures(new Random(0))
+/** The body of every read: the state machine answers with its whole state. */
+const readBody = utf8Bytes('?')
+
+/**
+ * The requests of a world. A command for `all` nodes becomes one request for each node.
+ * @throws RangeError for a command that the protocol does not have
+ */
+export function requestsOf(
+  protocol: Protocol,
+  { commands = [], nodes }: CheckWorld,
+): WorldRequest[] {
+  const requests = commands.flatMap((given, index): WorldRequest[] => {
+    const { node = 'any', copy, client = index, sequence = 1 } = given
+    const request = { client, sequence }
+    const common = { request, ...meaningOf(protocol, given, request, `commands[${index}]`) }
+    if (node === 'any') return [common]
+    if (node === 'all')
+      return Array.from({ length: nodes }, (_, each) => ({ ...common, node: each }))
+    return [{ ...common, node, ...(copy && { copy }) }]
+  })
+  const reads = requests.filter(({ kind }) => kind === 'read')
+  const isReadBody = (body: Uint8Array) => reads.some((read) => equalBytes(read.body, body))
+  if (requests.some(({ kind, body }) => kind === 'write' && isReadBody(body))) {
+    throw new RangeError(
+      "a write has the same body as a read ('?' by default): write another value",
+    )
+  }
+  return requests
+}
+
+function meaningOf(
+  protocol: Protocol,
+  given: WorldCommand,
+  request: RequestId,
+  path: string,
+): Meaning {
+  const { requests, clients, title, shape } = protocol
+  const { write, propose, read, command } = given
+  if ([write, propose, read, command].filter((one) => one !== undefined).length !== 1) {
+    throw new RangeError(`${path} must have exactly one of write, propose, read and command`)
+  }
+  const sign = (body: Uint8Array) =>
+    clients?.signs
+      ? signatures.sign(clientSigner(request.client), signedRequest(request, body))
+      : undefined
+  if (propose !== undefined) {
+    if (!requests.propose) throw new RangeError(`${title} does not decide on proposals`)
+    const body = utf8Bytes(propose)
+    return { kind: 'propose', body, command: requests.propose(body) }
+  }
+  if (write !== undefined) {
+    if (!requests.write) throw new RangeError(`${title} has no log to write to`)
+    const body = utf8Bytes(write)
+    return { kind: 'write', body, command: requests.write(body, sign(body)) }
+  }
+  if (read !== undefined) {
+    if (!requests.read || shape !== 'log')
+      throw new RangeError(`${title} has no linearizable reads`)
+    return {
+      kind: 'read',
+      body: readBody,
+      command: requests.read(readBody, read === 'lease', sign(readBody)),
+    }
+  }
+  const type = protocol.node.schema.command as Type<unknown>
+  return recognised(protocol, parseValue(type, command, `${path}.command`))
+}
+
+/** A write, a read or a proposal is checked in the same way when it is spelled out as a command. */
+function recognised({ requests, clients, node }: Protocol, command: unknown): Meaning {
+  const type = node.schema.command as Type<unknown>
+  const is = (other: unknown) => other !== undefined && type.equal(command, other)
+  const bodies = clients?.signs
+    ? []
+    : Object.values(command as object).filter((field) => field instanceof Uint8Array)
+  for (const body of bodies) {
+    if (is(requests.propose?.(body))) return { kind: 'propose', body, command }
+    if (is(requests.write?.(body))) return { kind: 'write', body, command }
+    if (is(requests.read?.(body, false)) || is(requests.read?.(body, true)))
+      return { kind: 'read', body, command }
+  }
+  return { kind: 'other', body: new Uint8Array(0), command }
+}

@@ -1,0 +1,25 @@
+import type { NodeId } from '../../model/identity.ts'
+import type { AnyNode } from '../../model/machine.ts'
+import { argumentOf, kindOf, type LocalEvent } from '../node/local-event.ts'
+import type { StepOutcome } from '../node/step-outcome.ts'
+import type { Setting } from '../setup/setting.ts'
+
+/**
+ * Whether an outcome of a step is a transition. Where ignored messages are kept, a step that changes
+ * nothing and sends nothing is not, unless the history notices its request or its result: a read that a node answers from
+ * its own state changes nothing, and can still be stale.
+ * @param local the node's state before the step
+ */
+export function isTransition<N extends AnyNode>(
+  { ignored, histories }: Setting<N>,
+  node: NodeId,
+  local: number,
+  event: LocalEvent,
+  outcome: StepOutcome,
+): boolean {
+  const { thrown, next, sent, invoked, outputs, replies } = outcome
+  if (ignored === 'consumed' || thrown !== undefined || next !== local || sent.length > 0)
+    return true
+  if (!histories || (!invoked && outputs.length === 0 && replies.length === 0)) return false
+  return histories.leavesTrace(node, kindOf(event) === 'deliver' ? argumentOf(event) : -1, outcome)
+}

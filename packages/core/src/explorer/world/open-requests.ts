@@ -1,0 +1,39 @@
+import type { NodeId, RequestId } from '../../model/identity.ts'
+import { mixText } from '../../model/schema/index.ts'
+import type { HistoryVariable } from './history.ts'
+
+/** The requests without a reply, in alphabetical order, each with the node that got it. */
+type OpenRequests = readonly (readonly [request: string, node: NodeId])[]
+
+const nameOf = ({ client, sequence }: RequestId) => `request ${sequence} of client ${client}`
+
+/**
+ * Every request is answered or refused by the time no message or disk can change anything. Safety alone
+ * would accept a protocol that never finishes a read or a membership change.
+ */
+export const openRequestsHistory: HistoryVariable<OpenRequests> = {
+  initial: [],
+  observes: ({ invoked, replies }) => invoked !== undefined || replies.length > 0,
+  after(open, { node, invoked, replies }) {
+    const nodes = new Map(open)
+    if (invoked) nodes.set(nameOf(invoked), node)
+    for (const { request } of replies) nodes.delete(nameOf(request))
+    return [...nodes].sort(([left], [right]) => (left < right ? -1 : 1))
+  },
+  identity: {
+    hash: (open) => mixText(0, open.join()),
+    equal: (left, right) => left.join() === right.join(),
+  },
+  rename: (open, renaming) => open.map(([request, node]) => [request, renaming[node] as NodeId]),
+  always: [],
+  settled: [
+    {
+      property: 'requests are answered',
+      broken: ([first]) =>
+        first && {
+          nodes: [first[1]],
+          message: `node ${first[1]} has not answered ${first[0]}, and no message can change that`,
+        },
+    },
+  ],
+}
