@@ -1,0 +1,39 @@
+import { once } from 'node:events'
+import { Worker } from 'node:worker_threads'
+import type { Baseline, BaselineTask } from './baseline-worker.ts'
+import type { MutantResult, MutantTask } from './mutant-worker.ts'
+
+/** Processor time beyond the budget, for loading and for the last chaos run. */
+const graceSeconds = 15
+const resourceLimits = { maxOldGenerationSizeMb: 3_000 }
+
+export async function measureBaseline(workerData: BaselineTask): Promise<Baseline> {
+  const worker = new Worker(new URL('./baseline-worker.ts', import.meta.url), { workerData })
+  const [baseline] = await once(worker, 'message')
+  await worker.terminate()
+  return baseline
+}
+
+/** Each mutant gets a thread of its own, since a module cannot be loaded twice and a mutant may never return. */
+export async function testMutant(workerData: MutantTask): Promise<MutantResult> {
+  if (workerData.searches.length === 0) return { status: 'not reached' }
+  const worker = new Worker(new URL('./mutant-worker.ts', import.meta.url), {
+    workerData,
+    resourceLimits,
+  })
+  const { promise, resolve } = Promise.withResolvers<MutantResult>()
+  worker.once('message', resolve)
+  worker.once('error', (error) => resolve({ status: 'crashed', because: String(error) }))
+  const checkTime = async () => {
+    // This fails only if the thread has ended, and then its result has arrived.
+    const usage = await worker.cpuUsage().catch(() => undefined)
+    if (usage && (usage.user + usage.system) / 1e6 > workerData.budgetSeconds + graceSeconds) {
+      resolve({ status: 'crashed', because: 'a step or a run does not end' })
+    }
+  }
+  const watchdog = setInterval(() => void checkTime(), 1_000)
+  const result = await promise
+  clearInterval(watchdog)
+  await worker.terminate()
+  return result
+}
