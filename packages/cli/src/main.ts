@@ -33,8 +33,12 @@ program.hook('preAction', async (_program, command) => {
   if (!commands[command.name()]?.loadsProtocols) return
   const { protocol } = command.opts<{ readonly protocol?: string }>()
   const words = protocol === undefined ? command.args : [...command.args, protocol]
-  const { loadProtocols, protocolsNamedBy } = await import('./own-files/own-protocol.ts')
+  const { loadedFiles, loadProtocols, protocolsNamedBy } = await import(
+    './own-files/own-protocol.ts'
+  )
   await loadProtocols(protocolsNamedBy(words))
+  // A protocol that uses promises or timers of its own can throw outside of any step.
+  if (loadedFiles().length > 0) process.on('uncaughtException', exitWith)
 })
 
 showTextAlone(process.stdout)
@@ -57,7 +61,6 @@ process.stderr.on('error', () => {})
 const refusals = [
   'UsageError',
   'ScenarioError',
-  'ForgottenPart',
   'UnsoundProtocol',
   'UnsoundReduction',
   'NodeOptionsError',
@@ -68,17 +71,26 @@ const refusals = [
   'CompactedError',
 ]
 
+/** True once an uncaught exception is being reported. Further ones are then ignored. */
+let isExiting = false
+
 try {
   await addCommands(program, process.argv.slice(2))
   // Without arguments, print the help.
   if (process.argv.length <= 2) program.outputHelp()
   else await program.parseAsync()
 } catch (error) {
-  process.exitCode = explain(error)
+  process.exitCode = await explain(error)
+}
+
+function exitWith(error: unknown): void {
+  if (isExiting) return
+  isExiting = true
+  void explain(error).then((code) => process.exit(code))
 }
 
 /** Prints in one line what went wrong, and returns the exit code. */
-function explain(error: unknown): number {
+async function explain(error: unknown): Promise<number> {
   if (error instanceof CommanderError) {
     if (error.exitCode === 0) return exitCodes.held
     const what = error.message
@@ -88,6 +100,9 @@ function explain(error: unknown): number {
     return wrongUse(`${what}; see quorate --help`)
   }
   if (error instanceof Error && refusals.includes(error.name)) return wrongUse(error.message)
+  const { protocolErrorText } = await import('@quorate/core/model')
+  const inProtocol = protocolErrorText(error)
+  if (inProtocol !== undefined) return wrongUse(inProtocol)
   const detail = error instanceof Error ? (error.stack ?? error.message) : String(error)
   process.stderr.write(`quorate: internal error, please report it: ${detail}\n`)
   return exitCodes.internalError

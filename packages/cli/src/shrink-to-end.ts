@@ -1,4 +1,6 @@
 import { type Scenario, Shrinking, type Shrunk, sizeText, whole } from '@quorate/core/experiments'
+import { protocolErrorText } from '@quorate/core/model'
+import { oneLine } from './exit-codes.ts'
 import { inSlices } from './until-interrupted.ts'
 
 /** Events between two looks at the clock, the terminal and the signals. */
@@ -6,17 +8,26 @@ const eventsPerSlice = 20_000
 
 /**
  * Reduces a violated run to its end, with a live line on stderr. Ctrl-C ends it early, with the best so far.
- * @returns `shrunk` is undefined if it was interrupted before the original run had been repeated
+ * @returns `shrunk` is undefined if it was interrupted before the original run had been repeated, or
+ * if an error in a user's protocol ended it
  */
 export async function shrinkToEnd(
   scenario: Scenario,
 ): Promise<{ readonly shrunk: Shrunk | undefined; readonly interrupted: boolean }> {
   const shrinking = new Shrinking(scenario)
-  const { interrupted } = await inSlices(
-    () => shrinking.advance(eventsPerSlice),
-    () => liveLine(shrinking),
-  )
-  return { shrunk: shrinking.result, interrupted }
+  try {
+    const { interrupted } = await inSlices(
+      () => shrinking.advance(eventsPerSlice),
+      () => liveLine(shrinking),
+    )
+    return { shrunk: shrinking.result, interrupted }
+  } catch (error) {
+    const cause = protocolErrorText(error)
+    if (cause === undefined) throw error
+    // The verdict of the original run stands.
+    process.stderr.write(`quorate: the run was not shrunk: ${oneLine(cause)}\n`)
+    return { shrunk: undefined, interrupted: false }
+  }
 }
 
 function liveLine({ result, tests }: Shrinking): string {

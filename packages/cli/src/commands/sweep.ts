@@ -181,7 +181,8 @@ function usualPath({ sweep, hash }: SweepPlan): string {
 }
 
 function exitCodeOf({ crashed, failed, verdicts, sweep }: SweepReport): number {
-  if (crashed.length > 0) return exitCodes.internalError
+  if (crashed.some(({ inProtocol }) => !inProtocol)) return exitCodes.internalError
+  if (crashed.length > 0) return exitCodes.wrongUse
   if (failed > 0) return exitCodes.violated
   const open = verdicts.inconclusive > 0 && sweep.scenario.expect === undefined
   return open ? exitCodes.inconclusive : exitCodes.held

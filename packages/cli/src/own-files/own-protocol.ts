@@ -1,7 +1,8 @@
 import { createHash } from 'node:crypto'
 import { closeSync, existsSync, openSync, readFileSync, readSync, statSync } from 'node:fs'
-import { dirname, resolve } from 'node:path'
+import { basename, dirname, resolve } from 'node:path'
 import { getEnvironmentData, setEnvironmentData } from 'node:worker_threads'
+import { thrownText } from '@quorate/core/model'
 import { makeFileKnown, protocolFile } from '@quorate/core/own-protocols'
 import { oneLine, UsageError } from '../exit-codes.ts'
 import { importFile } from './import-file.ts'
@@ -9,7 +10,8 @@ import { importFile } from './import-file.ts'
 /** The key under which new threads find the list of protocol files that are loaded here. */
 const inherited = 'quorate: files of protocols'
 
-function loadedFiles(): readonly string[] {
+/** The files of the protocols that are loaded. */
+export function loadedFiles(): readonly string[] {
   return (getEnvironmentData(inherited) ?? []) as readonly string[]
 }
 
@@ -58,6 +60,8 @@ export async function loadInheritedProtocols(): Promise<void> {
 }
 
 async function loadProtocol(file: string): Promise<void> {
+  // The line in the user's file can be far down the stack when a check of the schema fails.
+  Error.stackTraceLimit = Math.max(Error.stackTraceLimit, 50)
   if (!existsSync(file)) throw new UsageError(`there is no file ${file}`)
   const exported = await exportsOf(file)
   try {
@@ -72,8 +76,17 @@ async function exportsOf(file: string): Promise<{ readonly [name: string]: unkno
   try {
     return await importFile(file)
   } catch (error) {
-    throw new UsageError(`${file} cannot be loaded: ${oneLine(String(error))}`)
+    throw new UsageError(`${file} cannot be loaded: ${oneLine(loadErrorText(error))}`)
   }
+}
+
+function loadErrorText(error: unknown): string {
+  if (!(error instanceof Error)) return thrownText(error)
+  // A file with a syntax error never runs, so Node.js names the place ahead of the stack.
+  const [, place] = /^(\S+:\d+)\n/.exec(error.stack ?? '') ?? []
+  if (!(error instanceof SyntaxError) || place === undefined)
+    return `${error.name}: ${thrownText(error)}`
+  return `${error.name}: ${error.message}, at ${basename(place)}`
 }
 
 /**

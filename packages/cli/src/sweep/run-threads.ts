@@ -2,7 +2,7 @@ import { extname } from 'node:path'
 import { Worker } from 'node:worker_threads'
 import { type Deferred, deferred } from '../deferred.ts'
 import { threadArguments } from '../thread-arguments.ts'
-import { outOfMemory, type Result, type Task } from './task.ts'
+import { crashOf, outOfMemory, type Result, type Task } from './task.ts'
 
 interface Thread {
   readonly worker: Worker
@@ -65,7 +65,7 @@ export class RunThreads {
       if (this.#closed || signal?.aborted) throw new ThreadsStopped()
       const [place] = thread.at as unknown as [number]
       const task = rest[place] as Task
-      crashed.set(task, { kind: 'crashed', run: task.run, message: answer.message })
+      crashed.set(task, crashOf(task, answer, answer.message))
       rest = rest.filter((each) => each !== task)
     }
     return tasks.map((task) => crashed.get(task) as Result)

@@ -107,7 +107,8 @@ export class SweepResults implements Keeper {
     return true
   }
 
-  #crash({ run, message }: CrashedRun): void {
-    if (!this.#rows[run]) this.#crashed.set(run, { run, message })
+  #crash({ run, message, inProtocol }: CrashedRun): void {
+    if (!this.#rows[run])
+      this.#crashed.set(run, { run, message, ...(inProtocol && { inProtocol }) })
   }
 }

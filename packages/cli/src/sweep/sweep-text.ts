@@ -1,5 +1,6 @@
 import { styleText } from 'node:util'
 import {
+  type CrashedRun,
   counted,
   type FailureReport,
   type PointReport,
@@ -135,14 +136,18 @@ const crashesTold = 5
 function crashBlocks({ crashed }: SweepReport, width: number): string[] {
   const told = crashed
     .slice(0, crashesTold)
-    .map(({ message, replay }) =>
+    .map((crash) =>
       [
-        message === outOfMemory
-          ? `${styledAs('inconclusive', 'a run did not end')}: ${message}`
-          : `${styledAs('violated', 'internal error')}, please report it: ${message.trim()}`,
-        labelledCommand('    again', labelWidth + 4, asTyped(replay), width),
+        crashText(crash),
+        labelledCommand('    again', labelWidth + 4, asTyped(crash.replay), width),
       ].join('\n'),
     )
   if (crashed.length <= crashesTold) return told
   return [...told, `${counted(crashed.length, 'run')} without a result in all; --json has each`]
+}
+
+function crashText({ message, inProtocol }: CrashedRun): string {
+  if (inProtocol) return `${styledAs('violated', 'error in the protocol')}: ${message}`
+  if (message === outOfMemory) return `${styledAs('inconclusive', 'a run did not end')}: ${message}`
+  return `${styledAs('violated', 'internal error')}, please report it: ${message.trim()}`
 }

@@ -1,7 +1,7 @@
 import { parentPort, workerData } from 'node:worker_threads'
 import { shrunkRun, sweepRun } from '@quorate/core/experiments'
 import { loadInheritedProtocols } from '../own-files/own-protocol.ts'
-import type { Result, Task } from './task.ts'
+import { crashOf, type Result, type Task } from './task.ts'
 
 await loadInheritedProtocols()
 
@@ -21,8 +21,8 @@ function done(task: Task): Result {
   try {
     return resultOf(task)
   } catch (error) {
-    const message = error instanceof Error ? (error.stack ?? error.message) : String(error)
-    return { kind: 'crashed', run: task.run, message }
+    const details = error instanceof Error ? (error.stack ?? error.message) : String(error)
+    return crashOf(task, error, details)
   }
 }
 

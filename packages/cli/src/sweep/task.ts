@@ -7,6 +7,7 @@ import {
   type ShrunkRow,
   shrunkRowFrom,
 } from '@quorate/core/experiments'
+import { protocolErrorText } from '@quorate/core/model'
 
 /** A unit of work for an engine: one run of the sweep, or the shrinking of a failed run. */
 export interface Task {
@@ -44,4 +45,14 @@ export function resultFrom(data: unknown): Exclude<Result, { kind: 'crashed' }> 
 
 function fieldsOf(data: unknown): { readonly [field: string]: unknown } {
   return typeof data === 'object' && data !== null ? (data as { [field: string]: unknown }) : {}
+}
+
+/**
+ * The result of a task that threw.
+ * @param details the message if the mistake is not in a user's protocol
+ */
+export function crashOf({ run }: Task, error: unknown, details: string): Result {
+  const message = protocolErrorText(error)
+  if (message === undefined) return { kind: 'crashed', run, message: details }
+  return { kind: 'crashed', run, message, inProtocol: true }
 }

@@ -85,5 +85,5 @@ describe('validity', () => {
 
 test('a value is shown as the text that it is, or as its bytes', () => {
   expect(valueText(bytes('attack'))).toBe("'attack'")
-  expect(valueText(Uint8Array.of(0xff, 0x01))).toBe('0xff01')
+  expect(valueText(Uint8Array.of(0xff, 0x01))).toBe('ff01')
 })

@@ -1,3 +1,4 @@
+import { commandWords } from '../checkers/value-text.ts'
 import { outputText, replyText } from '../experiments/words/output-words.ts'
 import { viewText, wordsOf } from '../experiments/words/view-words.ts'
 import type { Opening, ReplayedStep, Step } from '../explorer/index.ts'
@@ -75,11 +76,11 @@ function addStep(builder: DiagramBuilder, replayed: ReplayedStep<AnyNode>): void
   const { step, sent, outputs, replies, thrown } = replayed
   addEvent(builder, step)
   const node = 'node' in step ? step.node : step.to
-  for (const output of outputs) builder.mark(node, 'output', outputText(output))
+  for (const output of outputs) builder.mark(node, 'output', outputText(output, commandWords))
   for (const reply of replies) builder.mark(node, 'reply', replyText(reply))
   if (thrown !== undefined) builder.mark(node, 'violation', `stops itself: ${thrown}`)
   for (const { from, to, message } of sent) {
-    builder.send(from, to, JSON.stringify(message), wordsOf(message))
+    builder.send(from, to, JSON.stringify(message), wordsOf(message, commandWords))
   }
 }
 
@@ -91,20 +92,24 @@ function addEvent(builder: DiagramBuilder, step: Step): void {
     case 'lose': {
       const { kind, from, to, message } = step
       const fate = kind === 'lose' ? 'lost' : 'delivered'
-      builder.end(fate, from, to, JSON.stringify(message), wordsOf(message))
+      builder.end(fate, from, to, JSON.stringify(message), wordsOf(message, commandWords))
       if (step.drawn) builder.note('narration', `node ${to} draws ${step.drawn.join(' and ')}`)
       return
     }
     case 'duplicate': {
       const { from, to, message } = step
-      const words = wordsOf(message)
+      const words = wordsOf(message, commandWords)
       builder.duplicate(from, to, JSON.stringify(message), words)
       return builder.note('network', `${words.label} from node ${from} to node ${to} is duplicated`)
     }
     case 'timeout':
       return builder.mark(step.node, 'timeout', `times out (${step.timer})${drawn}`)
     case 'propose':
-      return builder.mark(step.node, 'command', `is asked: ${viewText(step.command)}${drawn}`)
+      return builder.mark(
+        step.node,
+        'command',
+        `is asked: ${viewText(step.command, commandWords)}${drawn}`,
+      )
     case 'mine':
       return builder.mark(step.node, 'mined', `finds a block${drawn}`)
     case 'sync':

@@ -11,9 +11,9 @@ import {
 } from '../checkers/linearizability/linearizability.ts'
 import { unexplainedByLog } from '../checkers/linearizability/log-order.ts'
 import { stepsPerSlice } from '../checkers/linearizability/search.ts'
+import { answerText, commandText } from '../checkers/operation-text.ts'
 import { formatDuration } from '../simulator/faults/units.ts'
 import type { KeyValueWorkload } from '../simulator/workload/key-value.ts'
-import { answerText, commandText } from './operation-text.ts'
 import { counted, whole } from './quantity.ts'
 import type { PropertyReport } from './report.ts'
 

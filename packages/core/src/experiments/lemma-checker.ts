@@ -1,3 +1,4 @@
+import { checkerObservations } from '../model/checker.ts'
 import type { Checker, Violation } from '../model/index.ts'
 import { outsideOf } from './outside-model.ts'
 import type { Plan } from './plan.ts'
@@ -31,21 +32,6 @@ export function withLemmas(
   )
 }
 
-/** Everything that a checker may observe. The type makes sure that nothing is missing. */
-const observations: {
-  readonly [name in Exclude<keyof Checker, 'property' | 'kind' | 'violation' | 'undecided'>]-?: true
-} = {
-  stepped: true,
-  recorded: true,
-  written: true,
-  proposed: true,
-  output: true,
-  replied: true,
-  crashed: true,
-  restarted: true,
-  finished: true,
-}
-
 /**
  * Does the same as `checker`, except while the run is outside of what the protocol assumes. A
  * violation is then reported as `beyond`, so the run goes on and shows whether a property that the
@@ -63,7 +49,7 @@ class Lemma implements LemmaChecker {
     this.property = checker.property
     this.kind = checker.kind
     this.checker = checker
-    for (const name of Object.keys(observations) as (keyof typeof observations)[]) {
+    for (const name of checkerObservations) {
       const observe = checker[name] as ((...told: unknown[]) => void) | undefined
       if (!observe) continue
       Object.assign(this, {

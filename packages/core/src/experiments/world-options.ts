@@ -1,6 +1,7 @@
 import { KeyValueStore } from '../machines/key-value-store.ts'
 import { SharedCommands } from '../machines/shared-commands.ts'
 import type { Checker } from '../model/index.ts'
+import { ownProtocolNamed } from '../own-protocols/known.ts'
 import type { OnContent, Taken } from '../simulator/causes.ts'
 import { Schedule } from '../simulator/steps/schedule.ts'
 import type { WorldOptions } from '../simulator/world.ts'
@@ -71,5 +72,6 @@ export function worldOptionsOf(
     verifyFold: options.verifyFold ?? false,
     standIn: options.standIn ?? true,
     checksSchema: options.checksSchema ?? true,
+    checksCalls: ownProtocolNamed(plan.protocol.name) !== undefined,
   }
 }

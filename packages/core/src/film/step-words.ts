@@ -1,6 +1,6 @@
+import { answerText } from '../checkers/operation-text.ts'
+import { commandWords } from '../checkers/value-text.ts'
 import type { Plan } from '../experiments/index.ts'
-import { answerText } from '../experiments/operation-text.ts'
-import { commandWords } from '../experiments/words/run-words.ts'
 import { viewText } from '../experiments/words/view-words.ts'
 import { decodeResult } from '../machines/key-value-command.ts'
 import { toHex } from '../model/hex.ts'

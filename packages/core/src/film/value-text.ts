@@ -1,4 +1,5 @@
-import { hexText, viewText } from '../experiments/words/view-words.ts'
+import { hexText } from '../checkers/value-text.ts'
+import { viewText } from '../experiments/words/view-words.ts'
 import { toHex } from '../model/hex.ts'
 import type { Type } from '../model/schema/type.ts'
 

@@ -69,6 +69,24 @@ export interface Checker<N extends AnyNode = AnyNode> {
   finished?(nodes: ReadonlyMap<NodeId, N>, moment: Moment): void
 }
 
+/** The type makes sure that no method is missing. */
+const observations: {
+  readonly [name in Exclude<keyof Checker, 'property' | 'kind' | 'violation' | 'undecided'>]-?: true
+} = {
+  stepped: true,
+  recorded: true,
+  written: true,
+  proposed: true,
+  output: true,
+  replied: true,
+  crashed: true,
+  restarted: true,
+  finished: true,
+}
+
+/** The names of the methods by which a checker observes a run. */
+export const checkerObservations = Object.keys(observations) as (keyof typeof observations)[]
+
 /** A property of one moment: a pure predicate over the nodes that are alive. */
 export interface Invariant<N extends AnyNode = AnyNode> {
   readonly property: string

@@ -62,6 +62,7 @@ export type {
   RequestForms,
   Resilience,
 } from './protocol.ts'
+export { ProtocolError, protocolErrorText, thrownText } from './protocol-error.ts'
 export type { ProtocolNode } from './protocol-node.ts'
 export { Random } from './random.ts'
 export { requestId } from './request-id.ts'

@@ -10,6 +10,7 @@ import {
   type Type,
 } from '../model/index.ts'
 import type { Random } from '../model/random.ts'
+import { guardedCallbacks } from './guarded-callbacks.ts'
 import { makeKnown } from './known.ts'
 
 /**
@@ -32,6 +33,8 @@ export function defineProtocol<N extends AnyNode>(
   check(declaration)
   const { name, family, shape, node } = declaration
   const requests = declaration.requests ?? requestsOf(declaration)
+  const given = Object.entries(declaration).filter(([, member]) => member !== undefined)
+  const declared = Object.fromEntries(given) as typeof declaration
   const defaults: Omit<Protocol<N>, 'name' | 'family' | 'shape' | 'node' | 'requests'> = {
     title: name,
     summary: 'A protocol of one’s own.',
@@ -56,10 +59,11 @@ export function defineProtocol<N extends AnyNode>(
     variety,
     narrate: (nodes) => (nodes.size === 1 ? 'One node is up.' : `${nodes.size} nodes are up.`),
   }
-  return makeKnown({ ...defaults, ...declaration, requests })
+  return makeKnown({ ...defaults, ...declared, requests, ...guardedCallbacks(declaration) })
 }
 
-function check({ name, family, shape, node }: Partial<ProtocolDeclaration>): void {
+function check(declaration: Partial<ProtocolDeclaration>): void {
+  const { name, family, shape, node } = declaration
   const oneOf = (values: readonly string[]) => values.map((value) => `'${value}'`).join(', ')
   if (typeof name !== 'string' || !/^[^\s+]+$/.test(name))
     throw new RangeError('a protocol needs a name without spaces or +, such as my-protocol')
@@ -70,10 +74,21 @@ function check({ name, family, shape, node }: Partial<ProtocolDeclaration>): voi
     throw wrong(`shape says what it answers: one of ${oneOf(shapes)}`)
   if (typeof node !== 'function' || node.schema === undefined || node.state === undefined)
     throw wrong('node is its class, which extends machine({ ... })')
-  const missing = (['start', 'receive', 'timeout', 'propose', 'apply'] as const).find(
-    (method) => typeof node.prototype[method] !== 'function',
-  )
+  const methods = ['start', 'receive', 'timeout', 'propose', 'apply', 'durable'] as const
+  const missing = methods.find((method) => typeof node.prototype[method] !== 'function')
   if (missing) throw wrong(`its class has no method ${missing}`)
+  const waits = methods.find(
+    (method) => node.prototype[method].constructor.name === 'AsyncFunction',
+  )
+  if (waits) throw wrong(`its method ${waits} must not be async: a step of a node cannot wait`)
+  const notArray = (
+    ['invariants', 'worlds', 'mutants', 'attacks', 'roles', 'beyond'] as const
+  ).find((member) => declaration[member] !== undefined && !Array.isArray(declaration[member]))
+  if (notArray) throw wrong(`${notArray} must be an array`)
+  for (const variant of [...(declaration.mutants ?? []), ...(declaration.attacks ?? [])]) {
+    if (typeof variant?.name !== 'string' || variant.node?.schema === undefined)
+      throw wrong('each of its mutants and attacks needs a name, and a class as its node')
+  }
   const parameters: { readonly [name: string]: Partial<ParameterDeclaration> } =
     node.schema.parameters
   for (const [parameter, { initial = NaN, minimum = NaN, maximum = NaN }] of Object.entries(

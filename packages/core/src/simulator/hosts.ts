@@ -1,5 +1,6 @@
 import type { NodeId } from '../model/index.ts'
 import { type Adversary, classOf } from './adversary.ts'
+import { CheckedNode } from './checked-node.ts'
 import { Clock } from './clock.ts'
 import { Disk } from './disk.ts'
 import type { Observers } from './observers.ts'
@@ -24,11 +25,12 @@ export function hostsOf(
   for (let node = 0; node < nodes.length; node++) nodes[node] = node
   const arena = new Map<string, unknown>()
   const clocks = random.split('clocks')
+  const Host = options.checksCalls ? CheckedNode : SimulatedNode
   const build = (self: NodeId, place: number): SimulatedNode => {
     const own = random.under(place === self ? `node ${self}` : `twin ${self}`)
     const strategy = adversary?.strategyOf(self)
     const isHonest = strategy === undefined && place === self
-    return new SimulatedNode(world, self, {
+    return new Host(world, self, {
       place,
       nodeClass: classOf(strategy, options.node, options.protocol.attacks),
       accomplices: adversary?.accomplices ?? [],

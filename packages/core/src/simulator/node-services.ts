@@ -1,3 +1,4 @@
+import { checkDelay } from '../model/host-calls.ts'
 import type { Digest, Micros, NodeId, Signature } from '../model/index.ts'
 import type { Random } from '../model/random.ts'
 import { sha256 } from '../model/sha256.ts'
@@ -67,6 +68,7 @@ export abstract class NodeServices {
   }
 
   setTimer(timer: string, delay: Micros): void {
+    checkDelay(timer, delay)
     this.timers.set(timer, deadlineAfter(this.world.nowMicros, delay, this.ownClock))
   }
 

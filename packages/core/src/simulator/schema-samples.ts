@@ -1,5 +1,6 @@
 import type { AnyNode, AnyNodeClass } from '../model/index.ts'
-import { checkNoFieldForgotten, checkNothingForgotten } from '../model/index.ts'
+import { checkNoFieldForgotten, checkNothingForgotten, ForgottenPart } from '../model/index.ts'
+import { ProtocolError, thrownText } from '../model/protocol-error.ts'
 
 /** The first messages of a run are all checked, and after them one in `messagesApart`. */
 const firstMessages = 100
@@ -29,14 +30,21 @@ export class SchemaSamples {
     checkNothingForgotten(this.#class.schema.message, message as never, 'message')
   }
 
-  /** @throws ForgottenPart */
+  /** @throws ForgottenPart, or ProtocolError for a field whose value has the wrong type */
   states(nodes: Iterable<AnyNode>): void {
     const { state } = this.#class
     let left = nodesLookedAt
     let bytes = 0
     for (const node of nodes) {
       if (left === 0 || bytes > stateBytesLookedAt) return
-      checkNoFieldForgotten(state, node as never)
+      try {
+        checkNoFieldForgotten(state, node as never)
+      } catch (error) {
+        if (error instanceof ForgottenPart) throw error
+        throw new ProtocolError(
+          `node ${node.host.self} at the end of the run: ${thrownText(error)}`,
+        )
+      }
       left -= 1
       bytes += state.size(node as never)
     }

@@ -1,3 +1,4 @@
+import { checkReceiver } from '../model/host-calls.ts'
 import type {
   AnyNode,
   AnyNodeClass,
@@ -12,6 +13,7 @@ import type {
   Type,
 } from '../model/index.ts'
 import { ForgottenPart, mixNumber } from '../model/index.ts'
+import { ProtocolError, thrownText } from '../model/protocol-error.ts'
 import type { Disk } from './disk.ts'
 import type { Arrival } from './inbox.ts'
 import { NodeServices } from './node-services.ts'
@@ -78,6 +80,7 @@ export class SimulatedNode extends NodeServices implements AttackerHost<unknown,
 
   send(to: NodeId, message: unknown): void {
     if (this.#disk.isSynced) return this.sendEagerly(to, message)
+    checkReceiver(to, message, this.nodes.length)
     const { transmission, trace, nowMicros: sentMicros } = this.world
     const held = transmission.handOver(message)
     const { current: event } = trace
@@ -86,6 +89,7 @@ export class SimulatedNode extends NodeServices implements AttackerHost<unknown,
   }
 
   sendEagerly(to: NodeId, message: unknown): void {
+    checkReceiver(to, message, this.nodes.length)
     this.#send(to, message, this.world.trace.current, this.world.nowMicros)
   }
 
@@ -244,8 +248,8 @@ export class SimulatedNode extends NodeServices implements AttackerHost<unknown,
     const position = this.#disk.completeSync()
     this.#observers.written(this.self, this.#disk, before, position)
     trace.add(eventCode.durable, nowMicros, this.self, -1, -1, position | 0)
-    this.#release(position)
     try {
+      this.#release(position)
       this.#folding.synced(position)
       node.durable(position)
     } catch (error) {
@@ -282,11 +286,11 @@ export class SimulatedNode extends NodeServices implements AttackerHost<unknown,
   /**
    * A step ended in an error. A protocol that throws has broken an assertion of its own: a
    * violation, not a failure of the simulator. But where the schema lacks something that the class
-   * uses, no run can be trusted, so that error is thrown on.
+   * uses, or a checker has failed, no run can be trusted, so that error is thrown on.
    */
   #failed(error: unknown): void {
-    if (error instanceof ForgottenPart) throw error
-    const what = error instanceof Error ? error.message : String(error)
+    if (error instanceof ForgottenPart || error instanceof ProtocolError) throw error
+    const what = thrownText(error)
     this.#observers.report('assertion', this.self, `node ${this.self} stopped itself: ${what}`)
   }
 

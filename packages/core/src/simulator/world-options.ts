@@ -64,4 +64,6 @@ export interface WorldOptions {
   readonly standIn?: boolean
   /** False: no message or state is checked for parts that its schema forgets. That is costly in short runs. */
   readonly checksSchema?: boolean
+  /** True: every argument that a node gives to its host is checked against its type. */
+  readonly checksCalls?: boolean
 }

@@ -19,7 +19,7 @@ import type { MessageName } from './in-flight/message-name.ts'
 import { Lottery } from './lottery.ts'
 import { Mining } from './mining.ts'
 import { Network } from './network/network.ts'
-import { Observers } from './observers.ts'
+import { hostProperties, Observers } from './observers.ts'
 import type { Parcel } from './parcels.ts'
 import { queuedKind } from './queued-kind.ts'
 import type { ScheduledEvent } from './scheduled-event.ts'
@@ -259,7 +259,9 @@ export class World {
 
   /** Tells the checkers that the run is over, and looks for violations once more. */
   finish(): void {
-    this.#samples?.states(this.correct().values())
+    // A step that threw may have left its node half changed.
+    if (this.violation?.property !== hostProperties.assertion)
+      this.#samples?.states(this.correct().values())
     this.observers.finished(this.correct())
   }
 

@@ -321,8 +321,15 @@ function resultsFrom(data: unknown, tasks: readonly Task[], plan: SweepPlan): Re
   if (!Array.isArray(data) || data.length !== tasks.length)
     throw new ScenarioError(`there must be ${counted(tasks.length, 'result')}`)
   return tasks.map(({ kind, run }, i) => {
-    const { kind: which, message } = (data[i] ?? {}) as { readonly [field: string]: unknown }
-    if (which === 'crashed') return { kind: 'crashed', run, message: String(message) }
+    const {
+      kind: which,
+      message,
+      inProtocol,
+    } = (data[i] ?? {}) as { readonly [field: string]: unknown }
+    if (which === 'crashed') {
+      const cause = inProtocol === true ? ({ inProtocol } as const) : {}
+      return { kind: 'crashed', run, message: String(message), ...cause }
+    }
     const result = resultFrom(data[i])
     checkBelongs(result, plan)
     if (result.kind !== kind || result.row.run !== run)

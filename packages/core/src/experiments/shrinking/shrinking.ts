@@ -1,11 +1,13 @@
+import { ProtocolError, protocolErrorText } from '../../model/protocol-error.ts'
+import { ownProtocolNamed } from '../../own-protocols/known.ts'
 import { Experiment } from '../experiment.ts'
 import { type Plan, planOf } from '../plan.ts'
 import type { PropertyReport } from '../report.ts'
 import { type Scenario, ScenarioError, scenarioSchema } from '../scenario.ts'
-import { mainViolation } from '../verdict.ts'
 import { type Candidate, lengthOf, type Reductions, type Search } from './reduction.ts'
 import { reductions } from './reductions.ts'
 import { type RunSize, sizeOf } from './run-size.ts'
+import { violatedIn } from './same-violation.ts'
 import { TriedScenarios } from './tried-scenarios.ts'
 import { isWithinModel } from './within-model.ts'
 
@@ -118,14 +120,25 @@ export class Shrinking {
       const { trace } = this.running.world
       const before = trace.length
       const room = this.longest - before
-      const ended = room <= 0 || this.running.advance(Math.min(left, room))
+      if (this.advanceRun(this.running, Math.min(left, room))) left -= setupEvents
       left -= trace.length - before
-      if (ended || trace.length >= this.longest) {
-        this.judge(this.running)
-        left -= setupEvents
-      }
     }
     return this.over
+  }
+
+  /** Advances the current run, and judges it if it ends. Returns whether it did. */
+  private advanceRun(experiment: Experiment, events: number): boolean {
+    let isFailed = false
+    try {
+      const ended = events <= 0 || experiment.advance(events)
+      if (!ended && experiment.world.trace.length < this.longest) return false
+    } catch (error) {
+      // A user's checker may fail only in a smaller world. That candidate is then no reduction.
+      if (!this.search || this.verifying || protocolErrorText(error) === undefined) throw error
+      isFailed = true
+    }
+    this.judge(experiment, isFailed)
+    return true
   }
 
   /** Goes on to the end. */
@@ -155,10 +168,12 @@ export class Shrinking {
     }
   }
 
-  private judge(experiment: Experiment): void {
+  private judge(experiment: Experiment, isFailed: boolean): void {
     this.tests++
     this.testedEvents += lengthOf({ experiment }) + setupEvents
-    const property = violatedIn(experiment, (this.doubted ?? this.best)?.property.name)
+    const property = isFailed
+      ? undefined
+      : violatedIn(experiment, (this.doubted ?? this.best)?.property)
     const { plan } = experiment
     if (this.doubted) this.settleDoubt(this.doubted, property !== undefined)
     else if (this.verifying) this.verified(experiment, property)
@@ -190,8 +205,13 @@ export class Shrinking {
 
   private verified(experiment: Experiment, property: PropertyReport | undefined): void {
     const { plan } = experiment
-    if (!property)
-      throw new Error(`the reduced run does not show the violation of ${this.best?.property.name}`)
+    if (!property) {
+      const what = `the reduced run does not show the violation of ${this.best?.property.name}`
+      if (ownProtocolNamed(plan.protocol.name) === undefined) throw new Error(what)
+      throw new ProtocolError(
+        `${what} when it is repeated, so the protocol is not deterministic: take time and randomness from the host, and keep all state in the node`,
+      )
+    }
     const shown = { scenario: plan.scenario, plan, experiment, property }
     if (this.settled) this.settled = shown
     else this.best = shown
@@ -245,10 +265,11 @@ export class Shrinking {
       const { value: candidate } = step
       const { scenario, longest = notMuchLonger(this.best ? lengthOf(this.best) : 0) } = candidate
       const plan = this.failed.has(scenario, longest) ? undefined : this.planWithin(candidate)
-      if (plan) {
+      const trial = plan && startedTrial(plan, candidate.recordSendings)
+      if (trial) {
         this.longest = longest
         this.isOfSteps = candidate.plan !== undefined
-        return trialOf(plan, candidate.recordSendings)
+        return trial
       }
       answer = false
     }
@@ -302,6 +323,16 @@ function trialOf(plan: Plan, recordSendings = false): Experiment {
   })
 }
 
+/** Undefined if a user's checker fails as the nodes start. */
+function startedTrial(plan: Plan, recordSendings: boolean | undefined): Experiment | undefined {
+  try {
+    return trialOf(plan, recordSendings)
+  } catch (error) {
+    if (protocolErrorText(error) === undefined) throw error
+    return undefined
+  }
+}
+
 /** The most events that a reduction of a run may have. */
 function notMuchLonger(events: number): number {
   return events * longerFactor + longerEvents
@@ -316,10 +347,4 @@ function inReadingOrder(scenario: Scenario): Scenario {
   const names = Object.keys(scenarioSchema.properties) as (keyof Scenario)[]
   const said = names.filter((name) => scenario[name] !== undefined)
   return Object.fromEntries(said.map((name) => [name, scenario[name]])) as unknown as Scenario
-}
-
-/** The violated property of this name; without a name, the one that the verdict names. */
-function violatedIn(experiment: Experiment, name: string | undefined): PropertyReport | undefined {
-  const properties = experiment.properties(name === undefined || name === 'linearizability')
-  return mainViolation(properties.filter((property) => property.name === (name ?? property.name)))
 }

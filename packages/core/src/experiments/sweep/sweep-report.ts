@@ -50,10 +50,12 @@ export interface FailureReport {
   readonly shrunk?: Omit<ShrunkRow, 'run'>
 }
 
-/** A run whose simulation threw an error. It has no verdict: the mistake is the program's own. */
+/** A run whose simulation threw an error. It has no verdict. */
 export interface CrashedRun {
   readonly run: number
   readonly message: string
+  /** True if the mistake is in a user's protocol; absent if it is Quorate's own. */
+  readonly inProtocol?: true
 }
 
 /** What `quorate sweep --json` prints: the same for the same sweep, whoever did the runs and in what order. */

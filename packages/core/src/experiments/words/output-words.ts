@@ -1,6 +1,7 @@
+import { hexText } from '../../checkers/value-text.ts'
 import { toHex } from '../../model/hex.ts'
 import type { Output, Reply } from '../../model/output.ts'
-import { hexText, type ReadBytes } from './view-words.ts'
+import type { ReadBytes } from './view-words.ts'
 
 /** What a node tells the world, as it stands after the node's name: `decides 02`. */
 export function outputText(output: Output, read: ReadBytes = hexText): string {

@@ -1,21 +1,8 @@
-import { decodeCommand, decodeResult } from '../../machines/key-value-command.ts'
-import { fromHex } from '../../model/hex.ts'
+import { answerText } from '../../checkers/operation-text.ts'
+import { decodeResult } from '../../machines/key-value-command.ts'
 import type { Outcome } from '../../model/output.ts'
-import { answerText, commandText } from '../operation-text.ts'
 import { outcomeText } from './output-words.ts'
-import { hexText, type ViewWords } from './view-words.ts'
-
-/**
- * Bytes, given as hexadecimal digits, in words: a command of the key-value store, if they are one.
- */
-export function commandWords(hex: string): string {
-  if (!/^0[1-5](?:[0-9a-f]{2})+$/.test(hex)) return hexText(hex)
-  try {
-    return `'${commandText(decodeCommand(fromHex(hex)))}'`
-  } catch {
-    return hexText(hex)
-  }
-}
+import type { ViewWords } from './view-words.ts'
 
 /** What a client is told. */
 export function answerWords(outcome: Outcome): ViewWords {

@@ -1,7 +1,6 @@
+import { hexText } from '../../checkers/value-text.ts'
 import type { View } from '../../model/schema/type.ts'
 
-/** Of a longer text or hexadecimal number, only the beginning is shown. */
-const longestText = 20
 /** Of a longer list, only the first elements are shown. */
 const mostElements = 4
 /** Fields that are nested deeper are not shown. */
@@ -30,30 +29,9 @@ export function wordsOf(view: View, read: ReadBytes = hexText): ViewWords {
 }
 
 /** Both in one: `requestVote, term 1`. */
-export function viewText(view: View): string {
-  const { label, detail } = wordsOf(view)
+export function viewText(view: View, read: ReadBytes = hexText): string {
+  const { label, detail } = wordsOf(view, read)
   return detail === '' ? label : `${label}, ${detail}`
-}
-
-/**
- * Bytes, given as hexadecimal digits, in words: as text if all of them are readable. Of long ones,
- * only the beginning.
- */
-export function hexText(hex: string): string {
-  const text = readableText(hex)
-  if (text !== undefined)
-    return text.length <= longestText ? `'${text}'` : `'${text.slice(0, longestText)}…'`
-  return hex.length <= longestText ? hex : `${hex.slice(0, 8)}…`
-}
-
-/** The ASCII text that hexadecimal digits stand for, if they do. */
-function readableText(hex: string): string | undefined {
-  if (!/^(?:[2-6][0-9a-f]|7[0-9a-e])+$/.test(hex)) return undefined
-  const codes = hex.match(/../g) ?? []
-  return codes
-    .slice(0, longestText + 1)
-    .map((code) => String.fromCharCode(Number.parseInt(code, 16)))
-    .join('')
 }
 
 function fieldsText(

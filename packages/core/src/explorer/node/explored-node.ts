@@ -1,5 +1,6 @@
 import type { Micros, NodeId } from '../../model/identity.ts'
 import type { AnyNode, AnyNodeClass } from '../../model/machine.ts'
+import { thrownText } from '../../model/protocol-error.ts'
 import { checkNoFieldForgotten, ForgottenPart } from '../../model/schema/forgotten.ts'
 import type { Renaming } from '../../model/schema/rename.ts'
 import type { StateMachine } from '../../model/state-machine.ts'
@@ -220,7 +221,7 @@ export class ExploredNode<N extends AnyNode> {
     } catch (error) {
       // This is no mistake of one step: no step of this class can be trusted.
       if (error instanceof ForgottenPart || error instanceof UnsoundProtocol) throw error
-      thrown = error instanceof Error ? error.message : String(error)
+      thrown = thrownText(error)
     }
     this.#checkNothingChanged(before, event)
     const { outputs, replies, persisted } = this.#host

@@ -53,7 +53,7 @@ describe('the explorer as a host', () => {
         this.host.send(0, { kind: 'poke', times: 1 })
       }
     }
-    expect(violationOf(SendsToItself)).toBe('node 0: node 0 sends to 0: must be one of 1')
+    expect(violationOf(SendsToItself)).toBe('node 0: send(0, poke): a node must not send to itself')
   })
 
   test('arms declared timers alone', () => {

@@ -1,6 +1,16 @@
 import type { AttackerHost, Digest, Signature } from '../../model/host.ts'
+import {
+  checkDelay,
+  checkMessage,
+  checkOutput,
+  checkReceiver,
+  checkReply,
+  sendText,
+} from '../../model/host-calls.ts'
 import type { LogPosition, Micros, NodeId, RequestId } from '../../model/identity.ts'
 import type { Outcome, Output, Reply } from '../../model/output.ts'
+import { checkMatches } from '../../model/schema/mismatch.ts'
+import type { Type } from '../../model/schema/type.ts'
 import { sha256 } from '../../model/sha256.ts'
 import type { StateMachine } from '../../model/state-machine.ts'
 import type { Draws } from './draws.ts'
@@ -97,6 +107,7 @@ export class ExplorerHost implements AttackerHost<unknown, unknown, string> {
   }
 
   setTimer(timer: string, delay: Micros): void {
+    checkDelay(timer, delay)
     const place = this.#world.timerPlace(timer)
     const still = this.#world.clock === 'still'
     this.deadlines[place] = still ? 0 : this.clockMicros + Math.max(0, Math.round(delay))
@@ -107,6 +118,7 @@ export class ExplorerHost implements AttackerHost<unknown, unknown, string> {
   }
 
   persist(record: unknown): LogPosition {
+    checkMatches(this.#world.schema.record as Type<unknown>, record, 'record')
     this.unsynced.push(this.#world.recordPlace(record))
     this.persisted += 1
     return this.persisted
@@ -137,14 +149,17 @@ export class ExplorerHost implements AttackerHost<unknown, unknown, string> {
   }
 
   output(event: Output): void {
+    checkOutput(event)
     this.outputs.push(event)
   }
 
   reply(request: RequestId, outcome: Outcome): void {
+    checkReply(request, outcome, this.nodes.length)
     this.#depart('reply', this.#world.replies.place({ request, outcome }))
   }
 
   replyEagerly(request: RequestId, outcome: Outcome): void {
+    checkReply(request, outcome, this.nodes.length)
     this.replies.push({ request, outcome })
   }
 
@@ -171,11 +186,10 @@ export class ExplorerHost implements AttackerHost<unknown, unknown, string> {
   }
 
   #envelope(to: NodeId, message: unknown): number {
-    if (to === this.self || !this.nodes.includes(to)) {
-      throw new RangeError(
-        `node ${this.self} sends to ${to}: must be one of ${this.peers.join(', ')}`,
-      )
-    }
+    checkReceiver(to, message, this.nodes.length)
+    if (to === this.self)
+      throw new RangeError(`${sendText(to, message)}: a node must not send to itself`)
+    checkMessage(this.#world.schema.message as Type<unknown>, to, message)
     return this.#world.envelopes.place(this.self, to, message)
   }
 }

@@ -96,6 +96,7 @@ export class SharedWorld {
   readonly signatures = new IdealSignatures(new Random(0))
   readonly work = new WorkOracle()
   readonly timers: readonly string[]
+  readonly schema: AnyNodeClass['schema']
   #outcomes = 0
   readonly #record: Type<unknown>
   readonly #records: ValueTable<unknown>
@@ -105,6 +106,7 @@ export class SharedWorld {
 
   constructor(nodeClass: AnyNodeClass, rules: WorldRules) {
     const { schema } = nodeClass
+    this.schema = schema
     this.nodes = Array.from({ length: rules.nodes }, (_, node) => node)
     this.clock = rules.clock
     this.disk = rules.disk

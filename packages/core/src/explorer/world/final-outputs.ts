@@ -1,3 +1,4 @@
+import { valueText } from '../../checkers/value-text.ts'
 import { toHex } from '../../model/hex.ts'
 import type { NodeId, RequestId } from '../../model/identity.ts'
 import type { Output } from '../../model/output.ts'
@@ -13,6 +14,9 @@ interface Said {
 
 /** What was said of one place. */
 interface Words {
+  /** Equal for two outputs if they say the same. */
+  readonly key: string
+  /** The same for people, who see only the beginning of a long value. */
   readonly text: string
   /** The key of what a client asked for (see `askedFor`). Undefined if no client asked for it. */
   readonly value: string | undefined
@@ -64,11 +68,11 @@ export function finalOutputsHistory(watched: Watched): HistoryVariable<Said> {
       }, said),
     identity: {
       hash: ({ first, fault }) =>
-        first.reduce((hash, words) => mixText(hash, words?.text ?? ''), mix(0, fault ? 1 : 0)),
+        first.reduce((hash, words) => mixText(hash, words?.key ?? ''), mix(0, fault ? 1 : 0)),
       equal: (left, right) =>
         left.fault?.property === right.fault?.property &&
         left.first.length === right.first.length &&
-        left.first.every((words, place) => words?.text === right.first[place]?.text),
+        left.first.every((words, place) => words?.key === right.first[place]?.key),
     },
     unordered: true,
     // Only a fault names a node.
@@ -100,7 +104,7 @@ function noted(
   if (said.fault) return said
   const { text, value, ran } = words
   const known = said.first[place]
-  if (known?.text === text) return said
+  if (known?.key === words.key) return said
   const fault = (property: string, why: string): Said => ({
     ...said,
     fault: { property, node, message: `node ${node} has ${text}, ${why}` },
@@ -118,17 +122,20 @@ function noted(
 
 function wordsOf(output: Final): { readonly place: number; readonly words: Words } {
   if (output.kind === 'decided') {
-    const text = `decided ${toHex(output.value)}`
-    return { place: 0, words: { text, value: askedFor(output.value), ran: undefined } }
+    const text = `decided ${valueText(output.value)}`
+    const value = askedFor(output.value)
+    return { place: 0, words: { key: `decided ${value}`, text, value, ran: undefined } }
   }
   const { index, term, command, request, applied } = output
   const where = `at index ${index} in term ${term}`
   if (!request) {
     const text = `committed an entry of its own ${where}`
-    return { place: index, words: { text, value: undefined, ran: undefined } }
+    return { place: index, words: { key: text, text, value: undefined, ran: undefined } }
   }
-  const key = `request ${request.sequence} of client ${request.client}`
-  const text = `${applied ? 'run' : 'passed over'} ${key}, ${toHex(command)}, ${where}`
+  const name = `request ${request.sequence} of client ${request.client}`
+  const what = `${applied ? 'run' : 'passed over'} ${name}`
+  const key = `${what}, ${toHex(command)}, ${where}`
+  const text = `${what}, ${valueText(command)}, ${where}`
   const value = askedFor(command, request)
-  return { place: index, words: { text, value, ran: applied ? key : undefined } }
+  return { place: index, words: { key, text, value, ran: applied ? name : undefined } }
 }

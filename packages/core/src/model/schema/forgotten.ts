@@ -1,4 +1,5 @@
 import type { FieldObject, FieldOperations } from './fields.ts'
+import { checkMatches } from './mismatch.ts'
 import { Reader } from './reader.ts'
 import { decode, encode, type Type } from './type.ts'
 import { Writer } from './writer.ts'
@@ -33,8 +34,20 @@ const writer = new Writer()
 /**
  * The same for each declared field of a state. The node itself refuses fields that are not
  * declared.
+ * @throws RangeError for a field whose value has the wrong type
  */
 export function checkNoFieldForgotten(fields: FieldOperations, source: FieldObject): void {
+  try {
+    compareWithCopy(fields, source)
+  } catch (error) {
+    // A value of the wrong type also fails the comparison, but with a misleading message.
+    for (const [i, name] of fields.names.entries())
+      checkMatches(fields.types[i] as Type<unknown>, source[name], `state.${name}`)
+    throw error
+  }
+}
+
+function compareWithCopy(fields: FieldOperations, source: FieldObject): void {
   // The explorer does this after every step, so all fields share one buffer.
   writer.reset()
   fields.write(writer, source)

@@ -1,7 +1,4 @@
-import type {
-  KeyValueAction,
-  KeyValueOutcome,
-} from '../checkers/linearizability/key-value-model.ts'
+import type { KeyValueAction, KeyValueOutcome } from './linearizability/key-value-model.ts'
 
 /** A command of the key-value store in words: `put k0 = v5`. */
 export function commandText(command: KeyValueAction): string {

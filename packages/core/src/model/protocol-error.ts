@@ -1,0 +1,29 @@
+import { describeValue } from './schema/mismatch.ts'
+import { sourceLocationOf } from './source-location.ts'
+
+/**
+ * A mistake in a user's protocol that leaves a run or a search without a verdict, such as a checker
+ * that throws. An exception in a step of a node is not one: it violates the property `assertion`.
+ */
+export class ProtocolError extends Error {
+  override readonly name = 'ProtocolError'
+}
+
+/** The message of an exception, followed by its file and line if a user's code caused it. */
+export function thrownText(error: unknown): string {
+  if (!(error instanceof Error)) return typeof error === 'string' ? error : describeValue(error)
+  const hint = error.message.endsWith('object is not extensible')
+    ? ' (every field of a node must be declared in its state)'
+    : ''
+  const location = sourceLocationOf(error)
+  return `${error.message}${hint}${location === undefined ? '' : `, at ${location}`}`
+}
+
+/** One line on an exception that a user's protocol caused; undefined for any other exception. */
+export function protocolErrorText(error: unknown): string | undefined {
+  if (!(error instanceof Error)) return undefined
+  // Compares names, since an error that comes from another thread has lost its class.
+  if (error.name === 'ProtocolError') return error.message
+  const isCaused = error.name === 'ForgottenPart' || sourceLocationOf(error) !== undefined
+  return isCaused ? thrownText(error) : undefined
+}

@@ -1,0 +1,162 @@
+import { checkerObservations } from '../model/checker.ts'
+import type {
+  AnyNode,
+  Checker,
+  Invariant,
+  Protocol,
+  RequestForms,
+  Type,
+  Violation,
+} from '../model/index.ts'
+import { ProtocolError, thrownText } from '../model/protocol-error.ts'
+import { checkMatches, describeValue } from '../model/schema/mismatch.ts'
+
+type Callback = (...given: never[]) => unknown
+
+/** Throws a RangeError if a callback's result is not what its caller needs. */
+type ResultCheck = (result: unknown) => void
+
+/** The callbacks of a declaration, and the type of their results. `checkParameters` throws by design. */
+const resultTypes = {
+  roleOf: 'string',
+  narrate: 'string',
+  variety: 'object',
+  usualParameters: 'object',
+  executedBatches: 'object',
+  recoveryMicros: 'number',
+} as const
+
+/**
+ * The callbacks that a user has declared, each wrapped so that an exception or an unusable result
+ * becomes a `ProtocolError` that names the callback.
+ * @throws RangeError for a member that is not a function or not an array, and should be
+ */
+export function guardedCallbacks<N extends AnyNode>(
+  declaration: Partial<Protocol<N>> & Pick<Protocol<N>, 'name' | 'node'>,
+): Partial<Protocol<N>> {
+  const { name, node, checkers, invariants, eventually, resilience, requests } = declaration
+  const guard = new Guard(name)
+  const guarded: { [member: string]: unknown } = {}
+  for (const [member, type] of Object.entries(resultTypes)) {
+    if (member in declaration && declaration[member as keyof typeof resultTypes] !== undefined)
+      guarded[member] = guard.method(declaration, member, member, isOfType(type))
+  }
+  if (checkers) {
+    const make = guard.method(declaration, 'checkers', 'checkers', checkCheckers)
+    guarded.checkers = (context: never) =>
+      (make(context) as Checker[]).map((checker) => new GuardedChecker(checker, guard))
+  }
+  if (invariants) guarded.invariants = invariants.map((one) => guardedInvariant(one, guard))
+  if (eventually) {
+    const reached = guard.method(eventually, 'reached', 'eventually.reached')
+    guarded.eventually = { property: eventually.property, reached }
+  }
+  if (resilience) {
+    const what = 'resilience.maximumFaulty'
+    const maximumFaulty = guard.method(resilience, 'maximumFaulty', what, isOfType('number'))
+    guarded.resilience = { bound: resilience.bound, maximumFaulty }
+  }
+  if (requests) guarded.requests = guardedRequests(requests, node.schema.command, guard)
+  return guarded
+}
+
+/** Wraps the callbacks of one protocol. */
+class Guard {
+  readonly #protocol: string
+
+  constructor(protocol: string) {
+    this.#protocol = protocol
+  }
+
+  /** @param what the method as an error message names it */
+  method(owner: object, name: string, what: string, check?: ResultCheck): Callback {
+    const method = (owner as { readonly [name: string]: unknown } | undefined)?.[name]
+    if (typeof method !== 'function')
+      throw new RangeError(`${this.#protocol}: ${what} must be a function`)
+    return (...given) => {
+      try {
+        const result = method.apply(owner, given)
+        check?.(result)
+        return result
+      } catch (error) {
+        throw error instanceof ProtocolError ? error : this.failure(what, thrownText(error))
+      }
+    }
+  }
+
+  failure(what: string, cause: string): ProtocolError {
+    return new ProtocolError(`${this.#protocol}: ${what} failed: ${cause}`)
+  }
+}
+
+function wrongResult(result: unknown, expected: string): RangeError {
+  return new RangeError(`it returned ${describeValue(result)}, but must return ${expected}`)
+}
+
+function isOfType(type: 'string' | 'number' | 'object'): ResultCheck {
+  return (result) => {
+    if (typeof result !== type || result === null)
+      throw wrongResult(result, type === 'object' ? 'an object' : `a ${type}`)
+  }
+}
+
+function checkCheckers(result: unknown): void {
+  const isChecker = (checker: Partial<Checker> | undefined) =>
+    typeof checker?.property === 'string' &&
+    (checker.kind === 'safety' || checker.kind === 'liveness')
+  if (Array.isArray(result) && result.every(isChecker)) return
+  throw wrongResult(result, "an array of { property, kind: 'safety' or 'liveness', violation }")
+}
+
+function guardedInvariant<N extends AnyNode>(invariant: Invariant<N>, guard: Guard): object {
+  const what = `the invariant '${invariant?.property}'`
+  const broken = guard.method(invariant, 'broken', `broken() of ${what}`, (result) => {
+    const { nodes, message } = (result ?? {}) as { [field: string]: unknown }
+    if (result === undefined || (Array.isArray(nodes) && typeof message === 'string')) return
+    throw wrongResult(result, '{ nodes, message }, or undefined if the invariant holds')
+  })
+  return { ...invariant, property: invariant.property, broken }
+}
+
+function guardedRequests(requests: RequestForms, command: object, guard: Guard): RequestForms {
+  const check: ResultCheck = (result) => checkMatches(command as Type<unknown>, result, 'command')
+  const forms = Object.entries(requests).filter(([, form]) => form !== undefined)
+  return Object.fromEntries(
+    forms.map(([form]) => [form, guard.method(requests, form, `requests.${form}`, check)]),
+  )
+}
+
+/** A user's checker. Unguarded, an exception in it would be blamed on the node that was taking a step. */
+class GuardedChecker implements Checker {
+  readonly property: string
+  readonly kind: Checker['kind']
+  readonly #checker: Checker
+  readonly #guard: Guard
+
+  constructor(checker: Checker, guard: Guard) {
+    this.property = checker.property
+    this.kind = checker.kind
+    this.#checker = checker
+    this.#guard = guard
+    for (const name of checkerObservations) {
+      const what = `${name}() of the checker '${checker.property}'`
+      if (checker[name]) Object.assign(this, { [name]: guard.method(checker, name, what) })
+    }
+  }
+
+  get violation(): Checker['violation'] {
+    const { violation } = this.#checker
+    if (!violation) return undefined
+    const { message, nodes = [], events = [] }: Partial<Violation> = violation
+    if (typeof message === 'string' && Array.isArray(nodes) && Array.isArray(events))
+      return { property: this.property, message, nodes, events }
+    throw this.#guard.failure(
+      `the checker '${this.property}'`,
+      `its violation is ${describeValue(violation)}, but must be { property, message, nodes, events }`,
+    )
+  }
+
+  get undecided(): Checker['undecided'] {
+    return this.#checker.undecided
+  }
+}
