@@ -202,18 +202,19 @@ test('a client that pings and never reads is not read either', async () => {
   expect(sessions[0]?.unreadBytes).toBeLessThan(2 << 20)
 })
 
-test.skipIf(spawnSync('h2spec', ['--version']).error)(
+const isInstalled = (program: string) => spawnSync(program, ['--help']).error === undefined
+/** .ci/run installs h2spec wherever Go is, so there a missing h2spec is a failure. */
+const mustRunH2spec = Boolean(process.env.CI) && isInstalled('go')
+
+test.runIf(mustRunH2spec || isInstalled('h2spec'))(
   'it passes the conformance suite (needs h2spec)',
   async () => {
+    expect(isInstalled('h2spec'), 'h2spec is installed, as in .ci/run').toBe(true)
     const { port } = await startEcho()
-    const { stdout } = await promisify(execFile)('h2spec', [
-      '-h',
-      '127.0.0.1',
-      '-p',
-      String(port),
-      '-o',
-      '20',
-    ]).catch((failure: { stdout: string }) => failure)
+    const options = ['--strict', '--host', '127.0.0.1', '--port', String(port), '--timeout', '20']
+    const { stdout } = await promisify(execFile)('h2spec', options).catch(
+      (failure: { stdout: string }) => failure,
+    )
     expect(stdout.split('Failures:').at(-1)).toMatch(/14\d passed, 0 skipped, 0 failed/)
   },
 )
