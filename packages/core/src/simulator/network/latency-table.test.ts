@@ -24,6 +24,14 @@ describe('a table of latencies', () => {
       'with a title, empty rows and empty columns',
       'Round trips,,,\n,,,\n,Paris,Berlin,\nParis,0,20.5,\n,,,\nBerlin,22,0.25,\n,,,\n',
     ],
+    [
+      'with a country and its unit in the title',
+      'Milliseconds (US)\n,Paris,Berlin\nParis,0,20.5\nBerlin,22,0.25',
+    ],
+    [
+      'with a unit after the quotes',
+      'RTT (s),Paris,Berlin\nParis,,"20.5"ms\nBerlin,"0.022" s,250us',
+    ],
     ['without a corner', 'Paris,Berlin\nParis,0,20.5\nBerlin,22,0.25\n'],
     ['that names its separator', 'sep=|\n|Paris|Berlin\nParis|0|20.5\nBerlin|22|0.25\n'],
   ])('%s is a network', (_, text) => {
@@ -108,6 +116,18 @@ describe('a table of latencies', () => {
     [',a,b\na,0,1,2\nb,1,0', /^line 2 has 3 latencies for 2 regions$/],
     [';a;b\na;0;1,234\nb;1;0', /^line 2: '1,234' may have a decimal comma or thousands/],
     [',a,b\na,0,\nb,,0', /^there is no latency between 'a' and 'b', either way$/],
+    ['a,b\n0,2.1\n2.1,0', /^line 2 does not begin with the name of its region: add a first column/],
+    [
+      '0,5,7\n5,0,9\n7,9,0',
+      /^line 1 has only numbers: the first row of a table names its regions$/,
+    ],
+    [';a;b\na;0;12.5\nb;1,5;0', /^line 2: '12.5' is no number with a decimal comma/],
+    [',a,b\na,0,1 2\nb,1,0', /^line 2: '1 2' is no number with a decimal point/],
+    [',a,b\na,0,"1"x\nb,1,0', /^line 2: '1x' is no latency/],
+    [',a,b\na,0,1constructor\nb,1,0', /^line 2: '1constructor' is no latency/],
+    ['RTT (µs),a,b\na,0,1\nb,1,0', /^line 1 says 'RTT \(µs\)', but a number without a unit/],
+    ['In seconds\n,a,b\na,0,1\nb,1,0', /^line 1 says 'In seconds', but a number without a unit/],
+    ['One-way delay\n,a,b\na,0,1\nb,1,0', /^line 1 says 'One-way delay', but a table holds round/],
   ])('%j is refused with the line and the cause', (text, message) => {
     expect(() => latencyTable(text)).toThrow(message)
   })
@@ -117,4 +137,14 @@ test('what cloudping.co answers is a network', () => {
   const data = { Paris: { Paris: 0, Berlin: 20.5 }, Berlin: { Paris: 22, Berlin: 0.25 } }
   expect(latencyPairs({ metadata: { unit: 'milliseconds' }, data })).toEqual(two)
   expect(latencyPairs({ regions: ['a'], roundTripMs: [[0]] })).toBeUndefined()
+})
+
+test('nothing in latencies by pairs is dropped', () => {
+  const data = { a: { b: 5 } }
+  expect(latencyPairs({ data })?.regions).toEqual(['a', 'b'])
+  expect(() => latencyPairs({ data, jitter: 0.5 })).toThrow("'jitter' has no effect beside 'data'")
+  expect(() => latencyPairs({ data, metadata: { unit: 'seconds' } })).toThrow('is "seconds"')
+  expect(() => latencyPairs({ data: { ...data, b: { a: '7' } } })).toThrow(
+    `the latency from 'b' to 'a' is "7"`,
+  )
 })

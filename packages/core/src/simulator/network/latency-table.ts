@@ -1,3 +1,5 @@
+import { checkUnit, isNetworkSetting } from './network-file.ts'
+
 /** The regions of a network and their round trips, as a network file has them. */
 export interface MeasuredNetwork {
   readonly regions: readonly string[]
@@ -9,13 +11,19 @@ interface Row {
   readonly cells: readonly string[]
 }
 
-const millisPerUnit: { readonly [unit: string]: number } = {
-  '': 1,
-  ms: 1,
-  s: 1_000,
-  us: 0.001,
-  μs: 0.001,
-}
+const millisPerUnit: ReadonlyMap<string, number> = new Map([
+  ['', 1],
+  ['ms', 1],
+  ['s', 1_000],
+  ['us', 0.001],
+  ['μs', 0.001],
+])
+const withDecimalPoint = /^(?:\d*|[1-9]\d{0,2}(?:[,\s]\d{3})+)(?:\.\d+)?$/
+const withDecimalComma = /^(?:\d*|[1-9]\d{0,2}(?:[.\s]\d{3})+)(?:,\d+)?$/
+const numberCell = /^[\d.,\s]*\d\s*(?:[mµμu]?s)?$/i
+/** Words that name another unit than milliseconds. */
+const otherUnit = /\b(?:micro|nano)?sec(?:ond)?s?\b|[([]\s*[uµμn]?s\s*[)\]]|[µμ]s\b/i
+const oneWay = /\bone[ -]?way\b/i
 const missing = /^(|-+|–|—|n\/?a|nan|null|none|\?)$/i
 
 /**
@@ -26,7 +34,10 @@ const missing = /^(|-+|–|—|n\/?a|nan|null|none|\?)$/i
  * @throws RangeError with one line that names the line and says what would be right
  */
 export function latencyTable(text: string): MeasuredNetwork {
-  const [header, ...rows] = rowsOf(text)
+  const {
+    title,
+    rows: [header, ...rows],
+  } = rowsOf(text)
   if (!header || rows.length === 0)
     throw new RangeError(
       'a table of latencies names its regions in the first row and the first column',
@@ -38,6 +49,13 @@ export function latencyTable(text: string): MeasuredNetwork {
   )
   const corner = isRegion ? 0 : 1
   const regions = header.cells.slice(corner)
+  const isWider = rows.some(({ cells }) => cells.length > header.cells.length)
+  if (header.cells.every((cell) => numberCell.test(cell)) && !isWider)
+    throw new RangeError(
+      `line ${header.line} has only numbers: the first row of a table names its regions`,
+    )
+  for (const heading of [...title, { line: header.line, cells: header.cells.slice(0, corner) }])
+    checkHeading(heading, rows)
   const places = placesOf(regions, header.line)
   const decimal = decimalSign(rows)
   const table: (number | undefined)[][] = regions.map(() => [])
@@ -45,7 +63,10 @@ export function latencyTable(text: string): MeasuredNetwork {
   for (const { line, cells } of rows) {
     const [name = '', ...values] = cells
     const place = places.get(plainName(name))
-    if (name === '') throw new RangeError(`line ${line} does not begin with the name of its region`)
+    if (name === '' || (place === undefined && numberCell.test(name)))
+      throw new RangeError(
+        `line ${line} does not begin with the name of its region: add a first column with the names of line ${header.line}`,
+      )
     if (place === undefined)
       throw new RangeError(`line ${line}: '${name}' is none of the regions in line ${header.line}`)
     if (lines[place] !== undefined)
@@ -60,19 +81,47 @@ export function latencyTable(text: string): MeasuredNetwork {
   return { regions, roundTripMs: completed(regions, (from, to) => table[from]?.[to]) }
 }
 
+/** A title or the corner cell may say that the numbers are not what the table is read as. */
+function checkHeading({ line, cells: [text = ''] }: Row, rows: readonly Row[]): void {
+  if (oneWay.test(text))
+    throw new RangeError(
+      `line ${line} says '${text}', but a table holds round trips: double the numbers, or write a network file with oneWayLatencyMs`,
+    )
+  const isBare = (cell: string) => /\d$/.test(cell)
+  // In a title, (US) is a country.
+  if (
+    otherUnit.test(text.replaceAll('US', '')) &&
+    rows.some(({ cells }) => cells.slice(1).some(isBare))
+  )
+    throw new RangeError(
+      `line ${line} says '${text}', but a number without a unit is read as milliseconds: convert the numbers, or write the unit in each cell`,
+    )
+}
+
 /**
  * Reads round trips by pairs of regions, `{"data": {"eu-west-1": {"us-east-1": 67.5}}}`, as
  * cloudping.co answers; undefined for anything else.
- * @throws RangeError for a pair that nobody has measured
+ * @throws RangeError for a pair that nobody has measured, another unit, or a key that would be dropped
  */
 export function latencyPairs(content: object): MeasuredNetwork | undefined {
-  const { data } = content as { readonly data?: unknown }
+  const { data, metadata, ...others } = content as { readonly [key: string]: unknown }
   if (!isRecord(data) || !Object.values(data as object).every(isRecord)) return undefined
   const pairs = data as { readonly [from: string]: { readonly [to: string]: unknown } }
-  const regions = Object.keys(pairs)
+  const setting = Object.keys(others).find(isNetworkSetting)
+  if (setting !== undefined)
+    throw new RangeError(
+      `'${setting}' has no effect beside 'data': write a network file with regions and roundTripMs`,
+    )
+  checkUnit((metadata as { readonly unit?: unknown } | undefined)?.unit ?? others.unit, 'data')
+  const targets = Object.values(pairs).flatMap((row) => Object.keys(row))
+  const regions = [...new Set([...Object.keys(pairs), ...targets])]
   const measured = (from: number, to: number) => {
     const millis = pairs[regions[from] as string]?.[regions[to] as string]
-    return typeof millis === 'number' ? millis : undefined
+    if (typeof millis === 'number') return millis
+    if (millis === undefined || millis === null) return undefined
+    throw new RangeError(
+      `the latency from '${regions[from]}' to '${regions[to]}' is ${JSON.stringify(millis)}: write a number of milliseconds`,
+    )
   }
   return { regions, roundTripMs: completed(regions, measured) }
 }
@@ -116,16 +165,18 @@ function millisIn(cell: string, line: number, sign: '.' | ',' | undefined): numb
   const plain = cell.normalize('NFKC')
   const [, number = '', power = '', unit = ''] =
     /^([\d.,\s]*\d)(e[+-]?\d+)?\s*([a-zμ]*)\.?$/i.exec(plain) ?? []
-  const scale = millisPerUnit[unit.toLowerCase()]
+  const scale = millisPerUnit.get(unit.toLowerCase())
   if (number === '' || scale === undefined) throw noLatency(cell, line)
   if (sign === undefined && number.includes(','))
     throw new RangeError(
       `line ${line}: '${cell}' may have a decimal comma or thousands: write it with a point, or without a comma`,
     )
+  if (!(sign === ',' ? withDecimalComma : withDecimalPoint).test(number))
+    throw new RangeError(
+      `line ${line}: '${cell}' is no number with a decimal ${sign === ',' ? 'comma, as other cells have' : 'point'}: write all numbers in the same way`,
+    )
   const thousands = sign === ',' ? /[.\s]/g : /[,\s]/g
-  const value = Number(number.replace(thousands, '').replace(',', '.') + power)
-  if (Number.isNaN(value)) throw noLatency(cell, line)
-  return value * scale
+  return Number(number.replace(thousands, '').replace(',', '.') + power) * scale
 }
 
 function noLatency(cell: string, line: number): RangeError {
@@ -141,8 +192,8 @@ function decimalSign(rows: readonly Row[]): '.' | ',' | undefined {
   return cells.some((cell) => /\.\d/.test(cell)) ? '.' : undefined
 }
 
-/** The rows of the table, without a title above it and without empty rows and columns. */
-function rowsOf(text: string): Row[] {
+/** The rows of the table and of the title above it, without empty rows and columns. */
+function rowsOf(text: string): { readonly title: Row[]; readonly rows: Row[] } {
   const [, named] = /^sep=(.)\r?\n/i.exec(text) ?? []
   const separator = named ?? separatorOf(text)
   const rows = cellsOf(text, separator).map(({ line, cells }) => ({
@@ -150,7 +201,11 @@ function rowsOf(text: string): Row[] {
     cells: cells.slice(0, cells.findLastIndex((cell) => cell !== '') + 1),
   }))
   const first = rows.findIndex(({ cells }) => cells.length > 1)
-  return first === -1 ? [] : rows.slice(first).filter(({ cells }) => cells.length > 0)
+  if (first === -1) return { title: [], rows: [] }
+  return {
+    title: rows.slice(0, first),
+    rows: rows.slice(first).filter(({ cells }) => cells.length > 0),
+  }
 }
 
 /**
@@ -174,12 +229,13 @@ function cellsOf(text: string, separator: string): Row[] {
   // Any sign may be the separator, and some have a meaning in expressions.
   const sign = `\\u${separator.charCodeAt(0).toString(16).padStart(4, '0')}`
   const cell = new RegExp(
-    `(?: *"((?:[^"]|"")*)"[^${sign}\\r\\n]*|([^${sign}\\r\\n]*))(${sign}|\\r\\n|\\r|\\n|$)`,
+    `(?: *"((?:[^"]|"")*)"([^${sign}\\r\\n]*)|([^${sign}\\r\\n]*))(${sign}|\\r\\n|\\r|\\n|$)`,
     'gy',
   )
   while (cell.lastIndex < text.length) {
-    const [whole, quoted, plain = '', end] = cell.exec(text) as RegExpExecArray
-    cells.push((quoted?.replaceAll('""', '"') ?? plain).replace(/\s+/g, ' ').trim())
+    const [whole, quoted, afterQuotes = '', plain = '', end] = cell.exec(text) as RegExpExecArray
+    const content = quoted === undefined ? plain : quoted.replaceAll('""', '"') + afterQuotes
+    cells.push(content.replace(/\s+/g, ' ').trim())
     line += whole.split(/\r\n|\r|\n/).length - 1
     if (end === separator) continue
     rows.push({ line: startLine, cells })

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest'
 import wanFile from '../../../data/network/wan-ten-cities-2024.json' with { type: 'json' }
-import { parseNetwork } from './network-file.ts'
+import { meantNetwork, parseNetwork } from './network-file.ts'
 import { wan } from './profiles.ts'
 
 const two = {
@@ -131,4 +131,14 @@ describe('a network file', () => {
   ])('%j is refused with one clear line', (file, message) => {
     expect(() => parseNetwork(file)).toThrow(message)
   })
+})
+
+test('a network file is refused if its name is empty, its unit is another, or a key is repeated', () => {
+  const file = { regions: ['a'], roundTripMs: [[1]] }
+  expect(parseNetwork({ ...file, unit: 'millisecond, round trip' }).name).toBe('file')
+  expect(() => parseNetwork({ ...file, name: ' ' })).toThrow('a text that is not empty')
+  for (const unit of ['seconds', 'µs', 'ms, one way', 1]) {
+    expect(() => parseNetwork({ ...file, unit })).toThrow('it must be milliseconds, round trip')
+  }
+  expect(() => meantNetwork({ ...file, jitter: 0, Jitter: 1 })).toThrow("'Jitter' is there twice")
 })

@@ -10,7 +10,7 @@ const keys = {
   name: 'text',
   what: 'text, ignored',
   source: 'text, ignored',
-  unit: 'text, ignored',
+  unit: 'text, which must not contradict the name of the matrix',
   regions: 'names',
   roundTripMs: 'milliseconds from each region (row) to each (column); 0 within one zone',
   oneWayLatencyMs: 'the same one way, instead',
@@ -56,7 +56,8 @@ export function parseNetwork(json: unknown): NetworkProfile {
   const { jitter = usualJitter, ordered = true, name = 'file' } = file
   check(isNumber(jitter, 0, 1), 'jitter', jitter, 'a number from 0 to 1')
   check(typeof ordered === 'boolean', 'ordered', ordered, 'true or false')
-  check(typeof name === 'string', 'name', name, 'a text')
+  check(typeof name === 'string' && name.trim() !== '', 'name', name, 'a text that is not empty')
+  checkUnit(file.unit, file.oneWayLatencyMs === undefined ? 'roundTripMs' : 'oneWayLatencyMs')
   return {
     name,
     summary: `${regions.length} regions, from a file`,
@@ -71,18 +72,45 @@ export function parseNetwork(json: unknown): NetworkProfile {
 }
 
 /**
+ * The unit of a file is only a description, and converts nothing.
+ * @param matrix the key that holds the latencies
+ * @throws RangeError if the unit says that the latencies are something else than they are read as
+ */
+export function checkUnit(unit: unknown, matrix: 'roundTripMs' | 'oneWayLatencyMs' | 'data'): void {
+  if (unit === undefined) return
+  const isOneWay = matrix === 'oneWayLatencyMs'
+  const otherWay = isOneWay ? /\bround[ -]?trip|\brtt\b/i : /\bone[ -]?way\b/i
+  const fits =
+    typeof unit === 'string' && /\b(?:ms|msecs?|milli\w*)\b/i.test(unit) && !otherWay.test(unit)
+  const wanted = `milliseconds, ${isOneWay ? 'one way' : 'round trip'}, as '${matrix}' is read`
+  check(fits, 'unit', unit, wanted)
+}
+
+/** Whether a key of a network file changes the network, and is not only a description. */
+export function isNetworkSetting(typed: string): boolean {
+  const key = keyMeant(typed)
+  return Object.hasOwn(keys, key) && !['what', 'source', 'unit'].includes(key)
+}
+
+function keyMeant(typed: string): string {
+  const plain = typed.trim().toLowerCase()
+  return Object.keys(keys).find((known) => known.toLowerCase() === plain) ?? typed
+}
+
+/**
  * Corrects the slips of a network that a person has typed: `Regions` for `regions`, numbers in
  * quotes. Keys without a value are left out.
+ * @throws RangeError for a key that is there in two spellings
  */
 export function meantNetwork(data: object): { readonly [key: string]: unknown } {
-  const given = Object.entries(data).filter(([, value]) => value !== null)
-  return Object.fromEntries(
-    given.map(([typed, value]) => {
-      const plain = typed.trim().toLowerCase()
-      const key = Object.keys(keys).find((known) => known.toLowerCase() === plain) ?? typed
-      return [key, texts.includes(key) ? value : numbersMeant(value)]
-    }),
-  )
+  const meant = new Map<string, unknown>()
+  for (const [typed, value] of Object.entries(data)) {
+    if (value === null) continue
+    const key = keyMeant(typed)
+    if (meant.has(key)) throw new RangeError(`'${typed}' is there twice, as '${key}': give it once`)
+    meant.set(key, texts.includes(key) ? value : numbersMeant(value))
+  }
+  return Object.fromEntries(meant)
 }
 
 function numbersMeant(value: unknown): unknown {
