@@ -229,6 +229,7 @@ describe.skipIf(!chromiumFound)(`the page in a browser${unlessFound}`, { timeout
       ['#protocol=<b>rift', "unknown protocol '<b>rift': the protocols are "],
       ['#protocol=raft&nodes=five', "nodes is 'five': it must be a whole number"],
       ['#protocol=raft&for=%', "the address has '%': "],
+      ['#protocol=raft&at=soon', "at: 'soon' is not a time"],
       ['#compare=raft', 'Name two to four protocols'],
       ['#learn=magic', "no lesson or challenge called 'magic'"],
       ['#file=index.html', 'not one that quorate lab serves'],

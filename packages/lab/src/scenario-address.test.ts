@@ -85,3 +85,10 @@ describe('a scenario in an address', () => {
     expect(settingsOf('#')).toEqual([])
   })
 })
+
+test.each(['5', '[1]', 'null', '{'])(
+  'exact=%s is refused, because it is no part of a scenario',
+  (text) => {
+    expect(() => scenarioAt(`#protocol=raft&exact=${text}`)).toThrow('exact: write it alone')
+  },
+)

@@ -52,10 +52,12 @@ export function scenarioOf(settings: readonly Setting[]): Scenario {
 /** The fields of a scenario that no flag can say: see `exactSettings`. */
 function unsaidIn(text: string): object {
   try {
-    return { ...JSON.parse(text || '{}') }
+    const fields: unknown = JSON.parse(text || '{}')
+    if (typeof fields === 'object' && fields !== null && !Array.isArray(fields)) return fields
   } catch {
-    throw new ScenarioError('exact: write it alone, or with a part of a scenario in JSON')
+    // Refused below, like JSON that is not an object.
   }
+  throw new ScenarioError('exact: write it alone, or with a part of a scenario in JSON')
 }
 
 function read(field: SettingField, text: string, name: string, earlier: unknown): unknown {

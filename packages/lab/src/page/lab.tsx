@@ -29,6 +29,8 @@ export function Lab({ address }: { readonly address: PageAddress }) {
 
 function sessionAt(address: PageAddress): Session {
   if (address.settings.length > 0) return new Session(address, rememberAddress)
+  if (address.atMicros !== undefined)
+    return new Session({ ...address, settings: homeScene }, rememberAddress)
   const session = new Session({ settings: homeScene, atMicros: homeStartMicros }, rememberAddress)
   playHome(session).catch(complain)
   return session

@@ -1,4 +1,5 @@
 import type { Micros } from '@quorate/core/model'
+import { checkPageSettings, momentOf } from '../address-settings.ts'
 import { fragmentOf, type Setting, settingsOf } from '../setting-texts.ts'
 import { exactText } from './time-text.ts'
 
@@ -8,18 +9,11 @@ export interface PageAddress {
   readonly atMicros?: Micros | undefined
 }
 
-/** @throws RangeError if the address has an invalid escape */
+/** @throws RangeError if the address has an invalid escape or moment, or a setting without effect */
 export function readAddress(fragment: string): PageAddress {
   const all = settingsOf(fragment)
-  const at = all.find(([name]) => name === 'at')?.[1]
-  const seconds = Number(at?.replace(/s$/, ''))
-  return {
-    settings: all.filter(([name]) => name !== 'at'),
-    atMicros:
-      at === undefined || !Number.isFinite(seconds) || seconds < 0
-        ? undefined
-        : Math.round(seconds * 1_000_000),
-  }
+  checkPageSettings(all)
+  return { settings: all.filter(([name]) => name !== 'at'), atMicros: momentOf(all) }
 }
 
 export function writeAddress({ settings, atMicros }: PageAddress): string {

@@ -1,0 +1,34 @@
+import fc from 'fast-check'
+import { expect, test } from 'vitest'
+import { checkPageSettings, momentOf } from './address-settings.ts'
+import { exactText } from './page/time-text.ts'
+import { settingsOf } from './setting-texts.ts'
+
+const momentAt = (text: string) => momentOf(settingsOf(`#protocol=raft&at=${text}`))
+
+test('a moment has any unit of a scenario, or is in seconds', () => {
+  expect(['400ms', '0.4s', '.4', '4e-1s', '400000us'].map(momentAt)).toEqual(Array(5).fill(400_000))
+  expect(momentAt('2min')).toBe(120_000_000)
+  expect(momentOf(settingsOf('#protocol=raft'))).toBeUndefined()
+})
+
+test('a moment comes back as the page wrote it', () => {
+  fc.assert(
+    fc.property(fc.integer({ min: 0, max: 10 ** 14 }), (micros) => {
+      expect(momentAt(exactText(micros))).toBe(micros)
+    }),
+  )
+})
+
+test.each(['', 'soon', '-1s', '5 s', '1,5s'])('the moment %j is refused', (text) => {
+  expect(() => momentAt(text)).toThrow(`at: '${text}' is not a time`)
+})
+
+test.each([
+  ['protocol=raft&at=1s&at=2s', 'at is given twice'],
+  ['compare=raft,pbft&compare=paxos,raft', 'compare is given twice'],
+  ['learn=raft&nodes=7', 'nodes has no effect beside learn'],
+  ['file=opened/a.trace&film=opened/b', 'film has no effect beside file'],
+])('the address #%s is refused', (fragment, message) => {
+  expect(() => checkPageSettings(settingsOf(fragment))).toThrow(message)
+})

@@ -1,0 +1,34 @@
+import type { Micros } from '@quorate/core/model'
+import { parseDuration } from '@quorate/core/simulator'
+import { type Setting, textOf } from './setting-texts.ts'
+
+/** The page reads these settings itself. All others are those of a scenario, and are checked with it. */
+const pageSettings = ['at', 'compare', 'challenge', 'learn', 'file', 'film', 'exact']
+/** Each of these says by itself what the page shows. */
+const completeSettings = ['learn', 'file', 'film']
+
+/** @throws RangeError for a setting that would have no effect */
+export function checkPageSettings(settings: readonly Setting[]): void {
+  const names = settings.map(([name]) => name)
+  const repeated = pageSettings.find((name) => names.indexOf(name) !== names.lastIndexOf(name))
+  if (repeated !== undefined) throw new RangeError(`${repeated} is given twice: give it once`)
+  const complete = completeSettings.find((name) => names.includes(name))
+  const other = names.find((name) => name !== complete)
+  if (complete !== undefined && other !== undefined)
+    throw new RangeError(`${other} has no effect beside ${complete}: remove one of them`)
+}
+
+/**
+ * The moment that `at` names: a time as in a scenario, `400ms`, or a number of seconds.
+ * @throws RangeError if it is neither
+ */
+export function momentOf(settings: readonly Setting[]): Micros | undefined {
+  const at = textOf(settings, 'at')
+  if (at === undefined) return undefined
+  const isSeconds = /^(?:\d+\.?\d*|\.\d+)(?:e[+-]?\d+)?s?$/.test(at)
+  try {
+    return parseDuration(isSeconds ? `${Number.parseFloat(at).toFixed(6)}s` : at)
+  } catch (error) {
+    throw new RangeError(`at: ${(error as Error).message}`)
+  }
+}
