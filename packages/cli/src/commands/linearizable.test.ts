@@ -150,6 +150,27 @@ describe('quorate linearizable', () => {
     expect(JSON.parse(stdout)).toMatchObject({ file: 'standard input', initial: '0' })
   })
 
+  test('refuses a field that it does not understand, unless told to ignore it', async () => {
+    const path = file('{"process":0,"f":"write","value":1,"ttl":5,"shard":2,"call":1,"return":2}')
+    const refused = await quorate('linearizable', path, '--ignore-field', 'shard')
+    expect(refused.exitCode).toBe(2)
+    expect(refused.stderr).toMatch(
+      /^quorate: .*line 1: the write has the field "ttl".*--model.*\n$/,
+    )
+    const flags = ['--ignore-field', 'shard', '--ignore-field', 'ttl']
+    expect((await quorate('linearizable', path, ...flags)).exitCode).toBe(0)
+  })
+
+  test('shows the versions of a store that has them', async () => {
+    const put = (call: number) =>
+      `{ClientId:0 Input:{Op:1 Key:k Value:a Version:0} Call:${call} Output:{Err:OK} Return:${call + 1}}`
+    const { exitCode, stdout } = await quorate('linearizable', file(`${put(1)}\n${put(3)}`))
+    expect(exitCode).toBe(1)
+    expect(stdout).toContain('model kv with versions')
+    expect(stdout).toContain('put "k" "a" at version 0 succeeded')
+    expect(stdout).toContain('held "a" at version 1')
+  })
+
   test('reads what is packed, and UTF-16', async () => {
     const text = '{"client":"a","f":"read","value":null,"call":1,"return":2}'
     const contents = [

@@ -29,6 +29,7 @@ interface LinearizableFlags {
   readonly initial?: Datum
   readonly failedCas?: 'differs' | 'nothing'
   readonly nilReads?: 'value' | 'unknown'
+  readonly ignoreField?: readonly string[]
   readonly limitStates?: number
   readonly limitMemory?: number
   readonly limitSeconds: number
@@ -61,6 +62,11 @@ export function addLinearizable(program: Command): void {
       '--nil-reads <meaning>',
       'what a read of nil tells: value (there was none), or unknown (it tells nothing, as in Knossos) [value]',
       nilReads,
+    )
+    .option(
+      '--ignore-field <name>',
+      'a field that has no effect on the verdict, and should not be refused; may be repeated',
+      (name: string, earlier: readonly string[] | undefined) => [...(earlier ?? []), name],
     )
     .option('--limit-states <n>', 'states searched in each part of a history', limit('states'))
     .option(
@@ -124,12 +130,18 @@ function checkOptions(flags: LinearizableFlags): CheckOptions {
   if (!isBuiltIn && nilReads !== undefined) {
     throw new UsageError('--nil-reads is for register and kv; a model of your own decides itself')
   }
+  if (!isBuiltIn && flags.ignoreField !== undefined) {
+    throw new UsageError(
+      '--ignore-field is for register and kv; a custom model receives every field',
+    )
+  }
   return {
     model: isBuiltIn ? model : { path: existingModel(model) },
     format: flags.format,
     initial,
     failedSwapCompared: flags.failedCas && flags.failedCas === 'differs',
     nilReadUnknown: nilReads && nilReads === 'unknown',
+    ignoredFields: flags.ignoreField ?? [],
     maxStates: flags.limitStates ?? Number.POSITIVE_INFINITY,
     maxBytes: flags.limitMemory,
     maxSeconds: flags.limitSeconds,

@@ -33,6 +33,8 @@ export interface CheckOptions {
   /** Undefined: guessed from the file. */
   readonly failedSwapCompared: boolean | undefined
   readonly nilReadUnknown: boolean | undefined
+  /** Fields that the user declares to have no effect on the verdict. */
+  readonly ignoredFields: readonly string[]
   readonly maxStates: number
   /** Undefined: the default. */
   readonly maxBytes: number | undefined
@@ -46,6 +48,7 @@ export const usualCheck: CheckOptions = {
   initial: undefined,
   failedSwapCompared: undefined,
   nilReadUnknown: undefined,
+  ignoredFields: [],
   maxStates: Number.POSITIVE_INFINITY,
   maxBytes: undefined,
   maxSeconds: 300,
@@ -101,7 +104,8 @@ export async function checkHistoryFile(
           : [],
       codes: modelled.codes ?? [],
       nilReadsLeftOut: options.nilReadUnknown ? (modelled.nilReads ?? 0) : 0,
-      recorded,
+      isVersioned: modelled.isVersioned ?? false,
+      recorded: modelled.decoded ?? recorded,
       origins: modelled.recorded,
       parts,
       seconds: (performance.now() - started) / 1000,
@@ -133,12 +137,13 @@ const unused = sequentialModel<null, OwnCommand, unknown>({ initial: null, step:
 function modelledHistory(
   model: NonNullable<CheckOptions['model']>,
   recorded: RecordedHistory,
-  { initial, failedSwapCompared, nilReadUnknown }: CheckOptions,
+  { initial, failedSwapCompared, nilReadUnknown, ignoredFields }: CheckOptions,
 ): ModelledHistory<unknown, unknown> {
   if (typeof model === 'object') {
     return ownHistory(unused, recorded) as ModelledHistory<unknown, unknown>
   }
   return objectHistory(model, recorded, {
+    ignoredFields,
     ...(initial === undefined ? {} : { initial }),
     ...(failedSwapCompared === undefined ? {} : { failedSwapCompared }),
     ...(nilReadUnknown === undefined ? {} : { nilReadUnknown }),

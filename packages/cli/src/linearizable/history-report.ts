@@ -18,6 +18,8 @@ export interface HistoryReport {
   readonly file: string
   readonly model: string
   readonly isOwnModel: boolean
+  /** Whether the puts of the store are conditional on a version. */
+  readonly isVersioned: boolean
   readonly format: HistoryFormat
   /** Which of these two were guessed from the file's content. */
   readonly guessed: readonly ('model' | 'format')[]
@@ -102,7 +104,7 @@ function doubtOf(readings: readonly LaxReading[]): string {
  * value.
  */
 function neverWritten(
-  { recorded, initial, isInitialGuessed, isOwnModel }: HistoryReport,
+  { recorded, origins, initial, isInitialGuessed, isOwnModel }: HistoryReport,
   operation: RecordedOperation,
 ): string | undefined {
   if (isOwnModel || !isInitialGuessed || operation.outcome !== 'ok') return undefined
@@ -110,7 +112,7 @@ function neverWritten(
   if (found === undefined || found === null) return undefined
   const text = datumText(found)
   if (text === initial) return undefined
-  const isWritten = recorded.operations.some(
+  const isWritten = [...recorded.operations, ...origins.values()].some(
     ({ f, value }) => /^append$/i.test(f) || (!isRead(f) && writtenValues(value).includes(text)),
   )
   return isWritten ? undefined : text

@@ -32,6 +32,7 @@ function contentOf(report: HistoryReport) {
   return {
     file,
     model,
+    isVersioned: report.isVersioned,
     format,
     guessed,
     initial,
@@ -82,12 +83,13 @@ function evidenceOf(report: HistoryReport, outcome: Outcome) {
 }
 
 function documentOf(operation: RecordedOperation) {
-  const { process, f, key, value, outcome, result, callLine, returnLine } = operation
+  const { process, f, key, value, version, outcome, result, callLine, returnLine } = operation
   return {
     process,
     f,
     ...(key === undefined ? {} : { key: plainDatum(key) }),
     value: plainDatum(value),
+    ...(version === undefined ? {} : { version }),
     outcome,
     ...(outcome === 'info' ? {} : { result: plainDatum(result) }),
     callLine,

@@ -63,7 +63,7 @@ export function contentText(report: HistoryReport): string {
     `${counted(operations.length, 'operation')} of ${counted(clients.length, 'client')}`,
     ...(open === 0 ? [] : [`${whole(open)} of them open`]),
     ...(faults.length === 0 ? [] : [counted(faults.length, 'fault')]),
-    `model ${model}${guess('model')}${initial === undefined ? '' : `, at first ${initial}`}`,
+    `model ${model}${report.isVersioned ? ' with versions' : ''}${guess('model')}${initial === undefined ? '' : `, at first ${initial}`}`,
     ...(nilReadsLeftOut === 0 ? [] : [`${counted(nilReadsLeftOut, 'read')} of nil left out`]),
     `format ${format}${guess('format')}`,
     ...(codes.length === 0 ? [] : [`functions by number: ${codes.join(', ')}`]),

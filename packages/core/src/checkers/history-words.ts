@@ -10,17 +10,21 @@ export function operationText(operation: RecordedOperation): string {
 }
 
 /** How it was called: `put "a" "x"`. */
-function callText({ f, key, value }: RecordedOperation): string {
+function callText({ f, key, value, version }: RecordedOperation): string {
   const parts = [f]
   if (key !== undefined) parts.push(datumText(key))
   if (value !== null && !isRead(f)) parts.push(datumText(value))
-  return parts.join(' ')
+  return parts.join(' ') + (isRead(f) ? '' : versionText(version))
 }
 
-function answerText({ f, outcome, value, result }: RecordedOperation): string {
+function versionText(version: number | undefined): string {
+  return version === undefined ? '' : ` at version ${version}`
+}
+
+function answerText({ f, outcome, value, result, version }: RecordedOperation): string {
   if (outcome === 'info') return ' ?'
   if (outcome === 'fail') return ' failed'
-  if (isRead(f)) return ` → ${datumText(result)}`
+  if (isRead(f)) return ` → ${datumText(result)}${versionText(version)}`
   return result === null || datumText(result) === datumText(value) ? '' : ` → ${datumText(result)}`
 }
 
@@ -61,10 +65,10 @@ export function unplacedText(
   return `${told}, but in every order that explains the answers before it, ${held} ${alternatives(possible.states)} while it was under way${deadEnds}`
 }
 
-function outcomeText({ f, outcome, value, result }: RecordedOperation): string {
+function outcomeText({ f, outcome, value, result, version }: RecordedOperation): string {
   if (outcome === 'fail') return 'failed'
   const isDone = !isRead(f) && (result === null || datumText(result) === datumText(value))
-  return isDone ? 'succeeded' : `was answered ${datumText(result)}`
+  return isDone ? 'succeeded' : `was answered ${datumText(result)}${versionText(version)}`
 }
 
 const mostAlternatives = 6

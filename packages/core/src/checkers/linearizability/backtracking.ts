@@ -169,6 +169,9 @@ export class Backtracking {
     const { specification, state, stateWithout } = this
     const next = specification.step(state, candidate)
     if (next === impossible) return impossible
+    // An open operation that leaves the state as it is makes no difference to any other.
+    const isOpen = this.timeline.returnAt[candidate] === never
+    if (isOpen && next === state && !specification.overwrites(candidate)) return impossible
     const mayWait = candidate !== this.pending.firstReturn && this.isUnseen(candidate)
     if (mayWait) return impossible
     if (stateWithout !== none && specification.step(stateWithout, candidate) === next) {

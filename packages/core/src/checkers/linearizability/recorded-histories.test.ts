@@ -1,8 +1,11 @@
 import { describe, expect, it } from 'vitest'
 import { checkLinearizability } from './linearizability.ts'
+import { pairOf } from './recorded/datum.ts'
 import { type ModelledHistory, objectHistory } from './recorded/modelled-history.ts'
 import { guessedObject } from './recorded/object-functions.ts'
 import { guessedFormat, readHistory } from './recorded/read-history.ts'
+import { type PorcupineOperation, porcupineTexts } from './testing/porcupine-text.ts'
+import { verdict } from './testing/recorded-verdict.ts'
 import { ifPresent, referenceText } from './testing/reference-histories.ts'
 
 const verdicts = referenceText('jepsen-etcd/verdicts.json')
@@ -14,6 +17,23 @@ function modelled(text: string, format: string, kind: string): ModelledHistory<u
   const object = guessedObject(recorded)
   expect(object).toBe(kind)
   return objectHistory(object, recorded)
+}
+
+/** A log in the structs of porcupine's model of etcd. What was not answered returns at the end. */
+function inRegisterStructs(log: string): PorcupineOperation[] {
+  return readHistory(log, 'jepsen').operations.map((operation, index) => {
+    const { client, f, value, call, return: end, outcome, result, hasError } = operation
+    const [arg1, arg2] = pairOf(value) ?? [value ?? 0, 0]
+    const exists = f === 'read' && outcome === 'ok' && result !== null
+    const unknown = outcome === 'info' || hasError
+    return {
+      ClientId: client,
+      Input: { op: ['read', 'write', 'cas'].indexOf(f), arg1, arg2 },
+      Call: call,
+      Output: { ok: f === 'cas' && outcome === 'ok', exists, value: exists ? result : 0, unknown },
+      Return: end ?? 1_000_000 + index,
+    }
+  })
 }
 
 describe.skipIf(verdicts === undefined)(
@@ -34,6 +54,15 @@ describe.skipIf(verdicts === undefined)(
       const result = checkLinearizability(history, model)
       expect(result.verdict).toBe(linearizable ? 'linearizable' : 'violated')
       if (result.verdict === 'violated') expect(result.certainty.kind).toBe('exact')
+    })
+
+    it.each(Object.entries(expected))('%s in porcupine’s structs: %s', (file, linearizable) => {
+      const texts = porcupineTexts(
+        inRegisterStructs(referenceText(`jepsen-etcd/${file}`) as string),
+      )
+      expect(new Set(texts.map((text) => verdict(text)))).toEqual(
+        new Set([linearizable ? 'linearizable' : 'violated']),
+      )
     })
   },
 )

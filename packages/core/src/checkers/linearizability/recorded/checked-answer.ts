@@ -2,6 +2,8 @@ import { HistoryError } from '../../history.ts'
 import { type Datum, datumText } from './datum.ts'
 import type { KeyedOperation } from './keyed-operations.ts'
 import type { Action } from './object-functions.ts'
+import type { Field } from './recorded-event.ts'
+import { type IgnoredFields, isZero, StructReader } from './struct-reader.ts'
 
 /**
  * Refuses an operation that lacks a value that it needs, or that has an answer which it cannot
@@ -9,16 +11,47 @@ import type { Action } from './object-functions.ts'
  *
  * @throws HistoryError that says what is missing or wrong
  */
-export function checkAnswer(operation: KeyedOperation, action: Action): void {
+export function checkAnswer(
+  operation: KeyedOperation,
+  action: Action,
+  ignored: IgnoredFields,
+): void {
   const { f, hasValue, callLine, outcome } = operation.recorded
   const writes = action === 'write' || action === 'append'
   if (writes && !hasValue && outcome !== 'fail') {
     throw new HistoryError(`line ${callLine}: the ${f} has no value; nil is a value too`)
   }
+  const unread = unreadField(operation, action)
+  if (unread !== undefined) {
+    const line = unread[0] === 'result' ? operation.recorded.returnLine : callLine
+    new StructReader([], `line ${line}: the ${f}`, ignored).refuse(unread)
+  }
   if (outcome !== 'ok') return
   if (action === 'read') checkFound(operation)
   if (writes) checkWritten(operation)
   if (action === 'cas') checkSwapped(operation)
+}
+
+/**
+ * A value or a result that the action has no use for. It may be a key, a condition, an error code, or
+ * the value that a write replaced.
+ */
+function unreadField(
+  { recorded, key, value, result }: KeyedOperation,
+  action: Action,
+): Field | undefined {
+  const { outcome, resultIn, callLine, returnLine } = recorded
+  if (action === 'delete' && !isZero(value) && value !== key) return ['value', value]
+  if (outcome !== 'ok' || action === 'cas') return undefined
+  if (action === 'read') {
+    const mayMatter = key === undefined || (resultIn === 'answer' && callLine === returnLine)
+    const isUnread = mayMatter && !isZero(value) && datumText(value) !== datumText(result)
+    return isUnread ? ['value', value] : undefined
+  }
+  if (resultIn === 'value' && action !== 'delete') return undefined
+  return isSuccess(result) || datumText(result) === datumText(value)
+    ? undefined
+    : ['result', result]
 }
 
 function checkFound({ recorded: { f, returnLine, resultIn } }: KeyedOperation): void {
@@ -28,10 +61,7 @@ function checkFound({ recorded: { f, returnLine, resultIn } }: KeyedOperation): 
   )
 }
 
-/**
- * A write that ends with a value must end with the one that it began with. Other fields of the
- * answer may hold anything.
- */
+/** A write that ends with a value must end with the one that it began with. */
 function checkWritten({ recorded, value, result }: KeyedOperation): void {
   const { f, resultIn, returnLine } = recorded
   if (resultIn !== 'value' || isSuccess(result) || datumText(result) === datumText(value)) return

@@ -1,8 +1,11 @@
 import { HistoryError } from '../../history.ts'
 import { type Datum, datumText, nameOf } from './datum.ts'
 import { EdnReader } from './edn-reader.ts'
+import { eventFields, eventTime } from './event-fields.ts'
+import { plainName } from './field-names.ts'
 import {
   eventTypeOf,
+  type Field,
   isClientName,
   type RecordedEvent,
   type RecordedFile,
@@ -10,11 +13,12 @@ import {
 } from './recorded-event.ts'
 
 const example = '{:process 0, :type :invoke, :f :write, :value 3}'
+const knownNames = ['process', 'type', 'f', 'key', 'value', 'result', 'time', 'index']
 
 /**
  * Reads a history in EDN, as Jepsen writes history.edn: one map for each event, one after the other
- * or in one vector, with `:process`, `:type`, `:f`, `:value`, and optionally `:key`, `:error`,
- * `:time` and `:index`.
+ * or in one vector, with `:process`, `:type`, `:f`, `:value`, and optionally `:key`, `:result`,
+ * `:error`, `:time` and `:index`.
  *
  * @throws HistoryError at the first line that makes no sense.
  */
@@ -43,11 +47,13 @@ export function readEdnHistory(text: string): RecordedFile {
 
 function eventFrom(map: Datum, line: number): RecordedEvent {
   const fields = new Map<string, Datum>()
+  const others: Field[] = []
   if (typeof map === 'object' && map !== null && map.kind === 'map') {
     for (const [key, value] of map.entries) {
-      const name = nameOf(key)
-      if (fields.has(name)) throw new HistoryError(`line ${line} has :${name} twice`)
+      const name = plainName(nameOf(key))
+      if (fields.has(name)) throw new HistoryError(`line ${line} has :${nameOf(key)} twice`)
       fields.set(name, value)
+      if (!knownNames.includes(name)) others.push([nameOf(key), value])
     }
   }
   const required = (name: string): Datum => {
@@ -63,7 +69,8 @@ function eventFrom(map: Datum, line: number): RecordedEvent {
       `line ${line} has the :type ${written}; expected :invoke, :ok, :fail or :info`,
     )
   }
-  const time = fields.get('time')
+  const answer = fields.get('result')
+  if (type === 'invoke' && (answer ?? null) !== null) others.push(['result', answer as Datum])
   const index = fields.get('index')
   return {
     line,
@@ -73,8 +80,9 @@ function eventFrom(map: Datum, line: number): RecordedEvent {
     f: nameIn(required('f')),
     key: fields.get('key'),
     value: fields.get('value'),
-    hasError: (fields.get('error') ?? fields.get('exception') ?? null) !== null,
-    time: typeof time === 'number' || typeof time === 'bigint' ? time : undefined,
+    ...(answer === undefined ? {} : { answer }),
+    ...eventFields(others, type),
+    time: eventTime([['time', fields.get('time') ?? null], ...others]),
     index: typeof index === 'number' ? index : undefined,
   }
 }

@@ -92,6 +92,7 @@ describe('EDN', () => {
       ['# 1', 'line 1 has no tag where one should be'],
       ['1 2', 'line 1 goes on after the value'],
       ['9'.repeat(2000), 'line 1 has a number of 2000 characters'],
+      ['{:a 1, :a 2}', 'line 1 has :a twice'],
       ['['.repeat(100_000), 'line 1 is nested more than 200 deep'],
       ['#_'.repeat(100_000), 'line 1 is nested more than 200 deep'],
     ]
@@ -116,7 +117,10 @@ describe('EDN', () => {
           fc.record({ kind: fc.constant('tagged'), tag: name, value: tie('datum') }),
           fc.record({
             kind: fc.constant('map'),
-            entries: fc.array(fc.tuple(tie('datum'), tie('datum')), { maxLength: 3 }),
+            entries: fc.uniqueArray(fc.tuple(tie('datum'), tie('datum')), {
+              maxLength: 3,
+              selector: ([key]) => datumText(key),
+            }),
           }),
         ) as fc.Arbitrary<Datum>,
       }

@@ -1,5 +1,5 @@
 import { HistoryError } from '../../history.ts'
-import type { Datum } from './datum.ts'
+import { type Datum, datumText } from './datum.ts'
 
 const maxDepth = 200
 /** Longer numbers take too long to be read. */
@@ -157,6 +157,11 @@ export class EdnReader {
     const entries: [Datum, Datum][] = []
     for (let at = 0; at < items.length; at += 2) {
       entries.push([items[at] as Datum, items[at + 1] as Datum])
+    }
+    const keys = new Set<string>()
+    for (const key of entries.map(([one]) => datumText(one))) {
+      if (keys.has(key)) throw new HistoryError(`line ${from} has ${shortened(key)} twice`)
+      keys.add(key)
     }
     return { kind: 'map', entries }
   }

@@ -1,4 +1,5 @@
 import { HistoryError } from '../../history.ts'
+import { fieldNames, plainName } from './field-names.ts'
 import type { JsonValue } from './json-values.ts'
 
 /**
@@ -7,16 +8,42 @@ import type { JsonValue } from './json-values.ts'
  */
 const beginning = /^[\s\ufeff[]*&?\{\w+:\S/
 /** A value that is not a struct. It goes up to the next name, or to the end of its struct. */
-const plainValue = /[^{}\n]*?(?=\s+\w+:|\s*[}\n]|$)/y
+const plainValue = /[^{}\n]*?(?=\s\w+:|[}\n]|$)/y
+const integer = /^(?:0|-?[1-9]\d*)$/
+const address = /^0x[\da-f]{10,12}$/
+/** The fields that hold what is written and read. Their values are compared, so they need one type. */
+const dataNames = new Set<string>([
+  ...fieldNames.value,
+  ...fieldNames.expected,
+  ...fieldNames.next,
+  'output',
+])
+
+const printAdvice = 'print it with %+v, or write JSON'
+
+/** @throws HistoryError if the text has structs as Go prints them with `%v` or `%#v` */
+export function refuseOtherGoFormats(text: string): void {
+  const start = text.trimStart().slice(0, 1000)
+  const line = text.slice(0, text.length - text.trimStart().length).split('\n').length
+  if (/^\[?&?\{\d+ (?:&?\{|true |false )/.test(start)) {
+    throw new HistoryError(
+      `line ${line} has a Go struct printed with %v, which leaves out the field names; ${printAdvice}`,
+    )
+  }
+  if (/^(?:\[\])?&?\w+\.\w+\{/.test(start)) {
+    throw new HistoryError(`line ${line} has a Go struct printed with %#v; ${printAdvice}`)
+  }
+}
 
 export function looksLikeGo(text: string): boolean {
-  return beginning.test(text.slice(0, 1000))
+  return beginning.test(text.trimStart().slice(0, 1000))
 }
 
 /**
  * The structs that Go prints with `%+v`, one after the other or in a slice:
  * `{ClientId:0 Input:{Op:1 Key:a} Call:1 Output:{Value:x} Return:5}`. The text shows no types: a
- * field counts as a number if it is one in all structs, and otherwise as a text.
+ * field counts as a number if it is one in all structs, and otherwise as a text. All fields that hold
+ * the object's values count as one.
  *
  * @throws HistoryError that names the line where a struct does not end, or has other fields than
  * those before
@@ -33,8 +60,9 @@ class GoReader {
   private text = ''
   private line = 0
   private place = 0
-  /** By path: the names of a struct's fields, and whether all values of a field are integers. */
+  /** The names of the fields of the struct at each path. */
   private readonly names = new Map<string, string>()
+  /** Whether all values are integers, by the result of `typeOf`. */
   private readonly areIntegers = new Map<string, boolean>()
 
   structsIn(text: string, line: number): { readonly line: number; readonly value: Printed }[] {
@@ -46,44 +74,59 @@ class GoReader {
       this.skip(/[\s[\],&]*/y)
       if (this.place === text.length) return structs
       if (text.charAt(this.place) !== '{') throw this.error('has no struct such as {ClientId:0 …}')
-      structs.push({ line, value: this.value('') })
+      structs.push({ line, value: this.value('', '') })
     }
   }
 
   /** The value with its numbers, now that all structs are known. */
-  typed(value: Printed, path: string): unknown {
+  typed(value: Printed, name: string): unknown {
     if (typeof value === 'object') {
       return Object.fromEntries(
-        Object.entries(value).map(([name, own]) => [name, this.typed(own, pathOf(path, name))]),
+        Object.entries(value).map(([field, own]) => [field, this.typed(own, field)]),
       )
     }
-    if (value === '<nil>') return null
-    if (value === 'true' || value === 'false') return value === 'true'
-    if (!this.areIntegers.get(path)) return value
-    return Number.isSafeInteger(Number(value)) ? Number(value) : BigInt(value)
+    const word = value.trim()
+    if (word === '<nil>') return null
+    if (word === 'true' || word === 'false') return word === 'true'
+    const type = typeOf(name)
+    // Spaces at the end of a value matter, since more text may be appended to it.
+    if (!this.areIntegers.get(type)) return type === 'value' ? value : word
+    return Number.isSafeInteger(Number(word)) ? Number(word) : BigInt(word)
   }
 
-  private value(path: string): Printed {
-    this.skip(/&?/y)
+  private value(name: string, path: string): Printed {
+    this.skip(/&(?=\{)/y)
     if (this.text.charAt(this.place) === '{') return this.struct(path)
     const value = this.skip(plainValue)
-    this.areIntegers.set(path, /^-?\d+$/.test(value) && (this.areIntegers.get(path) ?? true))
+    const word = value.trim()
+    const type = typeOf(name)
+    if (type === 'value' && address.test(word)) {
+      throw this.error(
+        `has a pointer, ${word}, in the field ${name}; record its value, or use JSON`,
+      )
+    }
+    if (!['<nil>', 'true', 'false'].includes(word)) {
+      this.areIntegers.set(type, integer.test(word) && (this.areIntegers.get(type) ?? true))
+    }
     return value
   }
 
   private struct(path: string): Printed {
-    const fields: [string, Printed][] = []
+    const fields = new Map<string, Printed>()
     this.place++
     for (;;) {
       this.skip(/\s*/y)
       if (this.text.charAt(this.place) === '}') break
       const name = this.skip(/\w+(?=:)/y)
-      if (name === '') throw this.error('has a struct of Go that does not end with }')
+      if (name === '') throw this.error(this.withoutName())
+      if (fields.has(name)) throw this.error(`has the field ${name} twice`)
       this.place++
-      fields.push([name, this.value(pathOf(path, name))])
+      // The `Value` of an Event is an input or an output, depending on its `Kind`.
+      const isReturn = path === '' && fields.get('Kind') === 'true'
+      fields.set(name, this.value(name, `${isReturn ? 'return' : path}.${name}`))
     }
     this.place++
-    const names = fields.map(([name]) => name).join()
+    const names = [...fields.keys()].join()
     const before = this.names.get(path) ?? names
     this.names.set(path, before)
     if (names !== before) {
@@ -92,6 +135,12 @@ class GoReader {
       )
     }
     return Object.fromEntries(fields)
+  }
+
+  private withoutName(): string {
+    return this.place === this.text.length
+      ? 'has a struct of Go that does not end with }'
+      : `has a Go struct without field names; ${printAdvice}`
   }
 
   private skip(pattern: RegExp): string {
@@ -106,11 +155,8 @@ class GoReader {
   }
 }
 
-/**
- * The path of a field. A value that was written and one that was found have the same, so that they
- * get the same type.
- */
-function pathOf(path: string, name: string): string {
-  const own = name.toLowerCase()
-  return own === 'value' || path === '' ? own : `${path}.${own}`
+/** The fields that share a type have the same result. */
+function typeOf(name: string): string {
+  const plain = plainName(name)
+  return dataNames.has(plain) ? 'value' : plain
 }

@@ -1,9 +1,12 @@
 import { HistoryError } from '../../history.ts'
 import type { Datum } from './datum.ts'
 import { EdnReader } from './edn-reader.ts'
+import { eventFields } from './event-fields.ts'
+import { isMetadata } from './field-names.ts'
 import {
   type EventType,
   eventTypeOf,
+  type Field,
   type RecordedEvent,
   type RecordedFile,
 } from './recorded-event.ts'
@@ -14,8 +17,16 @@ import {
  */
 const eventLine =
   /(?:^|\s)(?:(\d+|:nemesis)\s+:(invoke|ok|fail|info)|(:[a-z][\w-]*)\s+:(info))\s+:(\S+)(?:\s+(\S.*)|\s*)$/i
-/** A line that looks like an event of a client, but is not a valid one. */
-const nearlyEvent = /(?:^|\bjepsen\.util\b.*)\s*\b\d+\s+:[a-zA-Z]\S*(?:\s|$)/
+/** Lines that look like an event of a client, but are not valid. Skipping one would lose an event. */
+const nearlyEvents = [
+  /(?:^|\bjepsen\.util\b.*)\s*\b\d+\s+:[a-zA-Z]\S*(?:\s|$)/,
+  // The type is unknown, or a colon is missing.
+  /(?:^|\s)\d+\s+(?::[a-z]\S*|invoke|ok|fail|info)\s+:?(?:read|write|cas|get|put|append|delete)(?:\s|$)/,
+  // The process is not a number.
+  /\S(?<!:type)\s+:(?:invoke|ok|fail)\s+:[a-z]/,
+  // The line is cut off after the type.
+  /\s\d+\s+:(?:invoke|ok|fail|info)\s*$/,
+]
 const example = 'INFO  jepsen.util - 0\t:invoke\t:write\t3'
 
 /** Whether some line of a text is an event of a Jepsen log. */
@@ -51,7 +62,7 @@ function eventIn(content: string, line: number): RecordedEvent | undefined {
   const process = client ?? other
   const type = eventTypeOf(clientType ?? otherType ?? '')
   if (process === undefined || type === undefined || f === undefined) {
-    if (!nearlyEvent.test(content)) return undefined
+    if (!nearlyEvents.some((pattern) => pattern.test(content))) return undefined
     throw new HistoryError(
       `line ${line}: ${JSON.stringify(shortened(content))} is no event; expected a line such as ${JSON.stringify(example)}`,
     )
@@ -60,9 +71,9 @@ function eventIn(content: string, line: number): RecordedEvent | undefined {
   if (type === 'ok' && rest === undefined) {
     throw new HistoryError(`line ${line}: the ${f} is :ok and has no value; nil is a value too`)
   }
-  const { value, hasError } = isClient
+  const { value, others } = isClient
     ? valueIn(rest, type, line)
-    : { value: rest ?? null, hasError: false }
+    : { value: rest ?? null, others: [] }
   return {
     line,
     process,
@@ -71,28 +82,43 @@ function eventIn(content: string, line: number): RecordedEvent | undefined {
     f,
     key: undefined,
     value,
-    hasError,
+    ...eventFields(others, type),
     time: undefined,
     index: undefined,
   }
 }
 
 /**
- * The value, and whether there is an error: anything after the value or, where the operation went
- * wrong, a keyword in place of the value (`:timed-out`).
+ * The value, and the fields that follow it. Where the operation went wrong, a keyword in place of the
+ * value is its error (`:timed-out`).
  */
 function valueIn(
   text: string | undefined,
   type: EventType,
   line: number,
-): { readonly value: Datum | undefined; readonly hasError: boolean } {
-  if (text === undefined) return { value: undefined, hasError: false }
+): { readonly value: Datum | undefined; readonly others: readonly Field[] } {
+  if (text === undefined) return { value: undefined, others: [] }
   const reader = new EdnReader(text, line)
   const value = reader.read()
   const isKeyword = typeof value === 'object' && value !== null && value.kind === 'keyword'
   const wentWrong = type === 'fail' || type === 'info'
-  if (isKeyword && wentWrong) return { value: undefined, hasError: true }
-  return { value, hasError: reader.rest.trim() !== '' }
+  if (isKeyword && wentWrong) return { value: undefined, others: [['error', value]] }
+  return { value, others: fieldsAfterValue(reader.rest.trim(), type, line) }
+}
+
+/** What follows a value is either fields, such as `:hint 2`, or the error. */
+function fieldsAfterValue(text: string, type: EventType, line: number): readonly Field[] {
+  if (text === '') return []
+  if (/^(?::\S+\s+\S+(?:\s+|$))+$/.test(text)) {
+    const pairs = [...text.matchAll(/:(\S+)\s+(\S+)/g)]
+    const fields = pairs.map(([, name, value]): Field => [name as string, value as string])
+    if (type === 'invoke' || type === 'ok' || fields.every(([name]) => isMetadata(name)))
+      return fields
+  }
+  if (type !== 'invoke') return [['error', text]]
+  throw new HistoryError(
+    `line ${line} has ${JSON.stringify(shortened(text))} after its value; several values go into brackets, such as [key value]`,
+  )
 }
 
 function shortened(text: string): string {

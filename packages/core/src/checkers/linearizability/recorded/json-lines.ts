@@ -1,5 +1,7 @@
 import { HistoryError } from '../../history.ts'
 import type { Datum } from './datum.ts'
+import { eventFields, eventTime, isErrorField } from './event-fields.ts'
+import { isMetadata, mayBeReturnTime, plainName } from './field-names.ts'
 import { goStructsIn, looksLikeGo } from './go-structs.ts'
 import { type Fields, type JsonObject, jsonValuesIn } from './json-values.ts'
 import {
@@ -11,6 +13,7 @@ import {
 import {
   type EventType,
   eventTypeOf,
+  type Field,
   isClientName,
   type RecordedEvent,
   type RecordedFile,
@@ -23,6 +26,26 @@ import { timeInText } from './time-text.ts'
 const event = '{"process":0,"type":"invoke","f":"write","value":3}'
 const whole = '{"process":0,"f":"write","value":3,"call":1,"return":2}'
 const maxDepth = 200
+
+// The fields that are interpreted here. Those that name the process count as metadata.
+const eventNames = ['process', 'type', 'f', 'key', 'value', 'time', 'index']
+const answerNames = [...eventNames, 'result']
+const operationNames = [
+  'process',
+  'type',
+  'ok',
+  'f',
+  'key',
+  'value',
+  'result',
+  'call',
+  'start',
+  'return',
+  'end',
+]
+const porcupineNames = ['input', 'output', 'call', 'return']
+/** These fields count as metadata, but they decide who ran an operation and in which order. */
+const orderNames = ['process', 'client', 'clientid', 'time', 'index']
 
 /**
  * Reads a history from JSON: objects one after the other, or one array of them. Names of fields and
@@ -42,20 +65,27 @@ export function readJsonLines(text: string): RecordedFile {
   const events: RecordedEvent[] = []
   const operations: WholeOperation[] = []
   const porcupineEvents: JsonObject[] = []
-  const ofPorcupine = ({ line, fields }: JsonObject): WholeOperation => {
-    return { ...wholeOperation(fieldsOfOperation(fields), line), isPorcupine: true }
-  }
+  let timed: JsonObject | undefined
+  let untimed: JsonObject | undefined
   for (const object of objectsIn(text)) {
-    const { line, fields } = object
-    if (isPorcupineOperation(fields)) operations.push(ofPorcupine(object))
+    const { fields } = object
+    if (isPorcupineOperation(fields)) operations.push(porcupineOperation(object))
     else if (isPorcupineEvent(fields)) porcupineEvents.push(object)
-    else if ('call' in fields || 'start' in fields) operations.push(wholeOperation(fields, line))
-    else events.push(eventFrom(fields, line))
+    else if ('call' in fields || 'start' in fields) operations.push(plainOperation(object))
+    else {
+      events.push(eventFrom(object))
+      if ((fields.time ?? null) === null) untimed ??= object
+      else timed ??= object
+    }
+  }
+  const [porcupineEvent] = porcupineEvents
+  if (porcupineEvent !== undefined && events.length + operations.length > 0) {
+    throw new HistoryError(
+      `line ${porcupineEvent.line} is an Event of porcupine, which has no time, and line ${(events[0] ?? operations[0])?.line} is not: use one form in a file`,
+    )
   }
   for (const operation of operationsOfEvents(porcupineEvents))
-    operations.push(ofPorcupine(operation))
-  const untimed = events.find(({ time }) => time === undefined)
-  const timed = events.find(({ time }) => time !== undefined)
+    operations.push(porcupineOperation(operation))
   if (untimed && (timed || operations.length > 0)) {
     throw new HistoryError(
       `line ${untimed.line} has no "time", but ${timed ? `line ${timed.line} has one` : 'others have times'}: all need one, or none`,
@@ -70,22 +100,36 @@ function* objectsIn(text: string): Generator<JsonObject> {
     if (typeof value !== 'object' || value === null || Array.isArray(value)) {
       throw new HistoryError(`line ${line} is no object; expected ${event} or ${whole}`)
     }
-    yield { line, fields: inSmallLetters(value as Fields) }
+    yield { line, fields: withPlainNames(value as Fields, line), written: value as Fields }
   }
 }
 
-/**
- * The fields with their names in small letters. Where two names become the same, the one that was
- * in small letters already counts.
- */
-function inSmallLetters(fields: Fields): Fields {
-  const names = Object.keys(fields)
-  if (!names.some((name) => /[A-Z]/.test(name))) return fields
-  const others = names.map((name) => [name.toLowerCase(), fields[name]] as const)
-  return { ...Object.fromEntries(others), ...fields }
+/** @throws HistoryError if two names differ only in their spelling */
+function withPlainNames(written: Fields, line: number): Fields {
+  const names = Object.keys(written)
+  if (names.every((name) => plainName(name) === name)) return written
+  const fields = new Map<string, unknown>()
+  for (const name of names) {
+    const plain = plainName(name)
+    // Such names as `_id` and `id` often stand side by side, and neither is read.
+    if (fields.has(plain) && (!isMetadata(name) || orderNames.includes(plain))) {
+      throw new HistoryError(`line ${line} has the field ${JSON.stringify(name)} twice`)
+    }
+    fields.set(plain, written[name])
+  }
+  return Object.fromEntries(fields)
 }
 
-function eventFrom(fields: Fields, line: number): RecordedEvent {
+/** The fields whose plain names are not among the known ones. `op` may stand for `f`. */
+function otherFields({ line, fields, written }: JsonObject, known: readonly string[]): Field[] {
+  const isFunction = (name: string) => name === 'op' && (fields.f ?? fields.op) === fields.op
+  return Object.keys(written)
+    .filter((name) => !known.includes(plainName(name)) && !isFunction(plainName(name)))
+    .map((name) => [name, datumFrom(written[name], line, JSON.stringify(name))])
+}
+
+function eventFrom(object: JsonObject): RecordedEvent {
+  const { line, fields } = object
   const type = typeof fields.type === 'string' ? eventTypeOf(fields.type) : undefined
   if (type === undefined) {
     throw new HistoryError(
@@ -95,7 +139,9 @@ function eventFrom(fields: Fields, line: number): RecordedEvent {
     )
   }
   const { process, isClient } = processIn(fields, line)
-  const { index } = fields
+  const { index, result } = fields
+  const isResultRead = type !== 'invoke' || result === null
+  const others = otherFields(object, isResultRead ? answerNames : eventNames)
   return {
     line,
     process,
@@ -105,8 +151,8 @@ function eventFrom(fields: Fields, line: number): RecordedEvent {
     key: keyIn(fields, line),
     value: valueIn(fields, line),
     ...(type === 'invoke' ? {} : answerIn(fields, line)),
-    hasError: (fields.error ?? null) !== null,
-    time: timeIn(fields, ['time'], line),
+    ...eventFields(others, type),
+    time: timeIn(fields, ['time'], line) ?? eventTime(others),
     index: typeof index === 'number' ? index : undefined,
   }
 }
@@ -120,7 +166,17 @@ function answerIn({ result }: Fields, line: number): { readonly answer?: Datum }
   return result === undefined ? {} : { answer: datumFrom(result, line, '"result"') }
 }
 
-function wholeOperation(fields: Fields, line: number): WholeOperation {
+function plainOperation(object: JsonObject): WholeOperation {
+  return wholeOperation(object.fields, otherFields(object, operationNames), object.line)
+}
+
+function porcupineOperation(object: JsonObject): WholeOperation {
+  const others = otherFields(object, porcupineNames)
+  const operation = wholeOperation(fieldsOfOperation(object.fields), others, object.line)
+  return { ...operation, isPorcupine: true }
+}
+
+function wholeOperation(fields: Fields, others: readonly Field[], line: number): WholeOperation {
   const { process } = processIn(fields, line)
   const call = timeIn(fields, ['call', 'start'], line)
   const end = timeIn(fields, ['return', 'end'], line)
@@ -129,6 +185,11 @@ function wholeOperation(fields: Fields, line: number): WholeOperation {
     throw new HistoryError(`line ${line} returns at ${end}, before its call at ${call}`)
   }
   const type = outcomeOf(fields, end !== undefined, line)
+  if ([fields.return, fields.end, fields.type].every((field) => field === undefined)) {
+    refuseOtherReturnTime(others, line)
+  }
+  // Without a type, the error code has to say what happened.
+  const { hasError, fields: unread } = eventFields(others, fields.type === undefined ? 'ok' : type)
   return {
     line,
     process,
@@ -139,8 +200,19 @@ function wholeOperation(fields: Fields, line: number): WholeOperation {
     return: end,
     type,
     ...answerIn(fields, line),
-    hasError: (fields.error ?? null) !== null,
+    hasError,
+    fields: unread.filter((field) => !isErrorField(field)),
+    resultFields: unread.filter(isErrorField),
   }
+}
+
+/** An operation without a `return` stays open, which is wrong if another field says when it ended. */
+function refuseOtherReturnTime(others: readonly Field[], line: number): void {
+  const [name] = others.find(([one, value]) => value !== null && mayBeReturnTime(one)) ?? []
+  if (name === undefined) return
+  throw new HistoryError(
+    `line ${line} has the field ${JSON.stringify(name)} but no "return"; give the time of the answer as "return", or "type":"info" if there was none`,
+  )
 }
 
 /** What came of a whole operation: its type, or `ok` as true or false. */
@@ -149,6 +221,9 @@ function outcomeOf(
   isAnswered: boolean,
   line: number,
 ): Exclude<EventType, 'invoke'> {
+  if (ok !== undefined && ok !== null && typeof ok !== 'boolean') {
+    throw new HistoryError(`line ${line} has an "ok" that is neither true nor false`)
+  }
   if (written === undefined) {
     if (!isAnswered) return 'info'
     return ok === false ? 'fail' : 'ok'
@@ -158,6 +233,9 @@ function outcomeOf(
     throw new HistoryError(
       `line ${line} has the "type" ${JSON.stringify(written)}; expected "ok", "fail" or "info"`,
     )
+  }
+  if (typeof ok === 'boolean' && ok !== (type === 'ok')) {
+    throw new HistoryError(`line ${line} has the "type" "${type}", but its "ok" is ${ok}`)
   }
   if (type === 'ok' && !isAnswered) {
     throw new HistoryError(`line ${line} is "ok" and has no "return"`)
@@ -194,8 +272,11 @@ function timeIn(
   names: readonly string[],
   line: number,
 ): number | bigint | undefined {
-  const name = names.find((known) => (fields[known] ?? null) !== null)
+  const [name, other] = names.filter((known) => (fields[known] ?? null) !== null)
   if (name === undefined) return undefined
+  if (other !== undefined && fields[other] !== fields[name]) {
+    throw new HistoryError(`line ${line} has both "${name}" and "${other}", which differ: keep one`)
+  }
   const time = fields[name]
   if (typeof time === 'bigint' || (typeof time === 'number' && Number.isFinite(time))) return time
   const inText = typeof time === 'string' ? timeInText(time) : undefined

@@ -1,5 +1,6 @@
 import { HistoryError } from '../../history.ts'
 import { exactInteger } from './edn-reader.ts'
+import { repeatedKey } from './repeated-key.ts'
 
 export interface JsonValue {
   /** Where it begins. */
@@ -7,12 +8,15 @@ export interface JsonValue {
   readonly value: unknown
 }
 
-/** The fields of an object, by their names in small letters. */
+/** The fields of an object, by their names. */
 export type Fields = { readonly [name: string]: unknown }
 
 export interface JsonObject {
   readonly line: number
+  /** By their plain names. */
   readonly fields: Fields
+  /** By their names as the file spells them. */
+  readonly written: Fields
 }
 
 /** What stands between values: white space of any kind, commas where there was an array. */
@@ -42,6 +46,9 @@ export function* jsonValuesIn(text: string): Generator<JsonValue> {
     }
     const line = lines.at(place)
     const { value, end } = valueAt(text, place, line)
+    const repeated = repeatedKey(text.slice(place, end), value)
+    if (repeated !== undefined)
+      throw new HistoryError(`line ${line} has the field ${repeated} twice`)
     yield { line, value }
     place = end
   }
@@ -116,7 +123,8 @@ function endOfValue(text: string, place: number): number | undefined {
 /** As JSON.parse, with integers that no number holds as bigints. */
 function parsedOrError(text: string): { readonly value: unknown } | Error {
   const parse = (json: string) => {
-    return { value: /\d{16}/.test(json) ? JSON.parse(json, exactly) : JSON.parse(json) }
+    const value: unknown = JSON.parse(json)
+    return { value: /\d{16}/.test(json) ? withExactIntegers(json) : value }
   }
   try {
     return parse(text)
@@ -127,8 +135,25 @@ function parsedOrError(text: string): { readonly value: unknown } | Error {
   }
 }
 
-function exactly(_key: string, value: unknown, context?: { readonly source?: string }): unknown {
-  const source = context?.source
-  const isInteger = typeof value === 'number' && source !== undefined && /^-?\d+$/.test(source)
-  return isInteger && source.length <= 1000 ? exactInteger(BigInt(source)) : value
+const textOrLongInteger = /"[^"\\]*(?:\\.[^"\\]*)*"|(?<![\d.eE+-])(-?\d{16,1000})(?![\d.eE])/gs
+const integerKey = '\uffffinteger'
+
+/**
+ * Parses valid JSON without rounding its integers. They pass through `JSON.parse` as texts, because
+ * Node.js 20 does not show a reviver the digits of a number.
+ */
+function withExactIntegers(json: string): unknown {
+  const wrapped = json.replace(textOrLongInteger, (token, digits: string | undefined) =>
+    digits === undefined ? token : `{"${integerKey}":"${digits}"}`,
+  )
+  return unwrapped(JSON.parse(wrapped))
+}
+
+function unwrapped(value: unknown): unknown {
+  if (typeof value !== 'object' || value === null) return value
+  const fields = value as Record<string, unknown>
+  const digits = fields[integerKey]
+  if (typeof digits === 'string' && /^-?\d+$/.test(digits)) return exactInteger(BigInt(digits))
+  for (const key of Object.keys(fields)) fields[key] = unwrapped(fields[key])
+  return value
 }

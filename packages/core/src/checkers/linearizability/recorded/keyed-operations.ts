@@ -14,15 +14,19 @@ export interface KeyedOperation {
 /**
  * The operations with their keys, which stand in a field of their own or, as in Jepsen's independent
  * tests, in front of the value: `[key value]`. The latter is so if every operation is called with a
- * pair, a read with `[key nil]`, a swap with `[key [old new]]`.
+ * pair, a read with `[key nil]`, a swap with `[key [old new]]` or `[key old new]`.
  *
  * @throws HistoryError if some operations have a key and others none.
  */
 export function keyedOperations(
-  { operations }: RecordedHistory,
+  history: RecordedHistory,
   actionOf: (operation: RecordedOperation) => Action,
 ): readonly KeyedOperation[] {
-  const keyed = operations.find(({ key }) => key !== undefined)
+  const keyed = history.operations.find(({ key }) => key !== undefined)
+  const operations = history.operations.map((operation) =>
+    keyed === undefined && actionOf(operation) === 'cas' ? withNestedCas(operation) : operation,
+  )
+  const flat = operations.find((operation, index) => operation !== history.operations[index])
   const isPair = (operation: RecordedOperation) => isInPair(operation, actionOf(operation))
   const single = operations.find((operation) => !isPair(operation))
   const inPairs = keyed === undefined && single === undefined && operations.length > 0
@@ -30,6 +34,11 @@ export function keyedOperations(
   if (keyed === undefined && single !== undefined && asking !== undefined) {
     throw new HistoryError(
       `line ${single.callLine}: the ${single.f} has ${datumText(single.value)}; expected a key in front, [key value] or [key [old new]], as the ${asking.f} of line ${asking.callLine} has: ${datumText(asking.value)}`,
+    )
+  }
+  if (flat !== undefined && single !== undefined) {
+    throw new HistoryError(
+      `line ${single.callLine}: the ${single.f} has ${datumText(single.value)}; expected a key in front, as the ${flat.f} of line ${flat.callLine} has, if its three values are [key old new]`,
     )
   }
   if (keyed === undefined && !inPairs) {
@@ -44,6 +53,27 @@ export function keyedOperations(
     ...rest,
     key: areTexts && typeof key === 'string' ? key : datumText(key),
   }))
+}
+
+/** Rewrites `[key old new]` as `[key [old new]]`. Any other operation is returned as it is. */
+function withNestedCas(operation: RecordedOperation): RecordedOperation {
+  const value = nested(operation.value)
+  if (value === undefined) return operation
+  const { result } = operation
+  const [key] = pairOf(value) as readonly [Datum, Datum]
+  const isBare = result === null || typeof result === 'boolean'
+  const answer: Datum = isBare
+    ? { kind: 'vector', items: [key, result] }
+    : (nested(result) ?? result)
+  return { ...operation, value, result: answer }
+}
+
+function nested(datum: Datum): Datum | undefined {
+  if (typeof datum !== 'object' || datum === null) return undefined
+  if ((datum.kind !== 'vector' && datum.kind !== 'list') || datum.items.length !== 3)
+    return undefined
+  const [key = null, ...items] = datum.items
+  return { kind: 'vector', items: [key, { kind: 'vector', items }] }
 }
 
 function isInPair({ value }: RecordedOperation, action: Action): boolean {

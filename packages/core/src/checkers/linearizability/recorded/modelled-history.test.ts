@@ -3,14 +3,10 @@ import { describe, expect, it } from 'vitest'
 import { HistoryError } from '../../history.ts'
 import { checkLinearizability } from '../linearizability.ts'
 import { sequentialModel } from '../sequential-model.ts'
-import {
-  type ObjectOptions,
-  type OwnCommand,
-  objectHistory,
-  ownHistory,
-} from './modelled-history.ts'
+import { verdict } from '../testing/recorded-verdict.ts'
+import { type OwnCommand, objectHistory, ownHistory } from './modelled-history.ts'
 import { guessedObject, type ObjectKind } from './object-functions.ts'
-import { guessedFormat, readHistory } from './read-history.ts'
+import { readHistory } from './read-history.ts'
 
 /** Events in short, such as `0 invoke write 3`, as JSON lines; the value is JSON, a key stands in front of a slash. */
 function events(...lines: string[]): string {
@@ -21,12 +17,6 @@ function events(...lines: string[]): string {
       return `{"process":${process},"type":"${type}","f":"${f}",${key === undefined ? '' : `"key":"${key}",`}"value":${value}}`
     })
     .join('\n')
-}
-
-function verdict(text: string, kind?: ObjectKind, options?: ObjectOptions): string {
-  const recorded = readHistory(text, guessedFormat(text))
-  const { history, model } = objectHistory(kind ?? guessedObject(recorded), recorded, options)
-  return checkLinearizability(history, model).verdict
 }
 
 /** One operation after the other, all answered. */
@@ -290,8 +280,8 @@ describe('operations of the Go library porcupine', () => {
     expect(() => verdict(operation({ Op: 7, Key: 'a' }, {}, 1, 2))).toThrow(
       'line 1: the "Input" {"Key" "a", "Op" 7} does not say what was done',
     )
-    expect(() => verdict(operation({ Op: 0, Key: 'a' }, { Text: '1' }, 1, 2))).toThrow(
-      'line 1: the "Output" {"Text" "1"} does not say what was read',
+    expect(() => verdict(operation({ Op: 0, Key: 'a' }, { Node: '1' }, 1, 2))).toThrow(
+      'line 1: the "Output" {"Node" "1"} does not say what was read',
     )
   })
 })
@@ -303,7 +293,7 @@ describe('what would be taken for something else', () => {
       'line 2: the read is ok and has no value that it found; nil is a value too',
     ],
     [
-      '{"process":0,"f":"read","call":1,"return":2,"output":5}',
+      '{"process":0,"f":"read","call":1,"return":2}',
       'line 1: the read is ok and has no value that it found',
     ],
     [
@@ -340,7 +330,8 @@ describe('what would be taken for something else', () => {
     }
     const beside =
       '{"process":0,"f":"put","key":"a","value":"1","result":"old","call":1,"return":2}'
-    expect(verdict(beside)).toBe('linearizable')
+    expect(() => verdict(beside)).toThrow('the put has the field "result" ("old")')
+    expect(verdict(beside, 'kv', { ignoredFields: ['result'] })).toBe('linearizable')
   })
 })
 

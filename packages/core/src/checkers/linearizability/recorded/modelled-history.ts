@@ -4,10 +4,15 @@ import type { SequentialModel } from '../model.ts'
 import { type RegisterCommand, type RegisterResult, registerModelFrom } from '../register-model.ts'
 import { checkAnswer } from './checked-answer.ts'
 import { type Datum, datumText, pairOf, plainDatum } from './datum.ts'
+import { decodedHistory } from './decoded-history.ts'
+import { plainName } from './field-names.ts'
 import { type KeyedOperation, keyedOperations } from './keyed-operations.ts'
 import { actionOf, type ObjectKind } from './object-functions.ts'
-import { outOfStructs, zeroValue } from './porcupine.ts'
+import { zeroValue } from './porcupine.ts'
+import type { Field } from './recorded-event.ts'
 import type { RecordedHistory, RecordedOperation } from './recorded-history.ts'
+import type { IgnoredFields } from './struct-reader.ts'
+import { versionedHistory } from './versioned-history.ts'
 
 /** A recorded history as a model understands it. */
 export interface ModelledHistory<Command, Result> {
@@ -26,6 +31,10 @@ export interface ModelledHistory<Command, Result> {
   readonly nilReads?: number
   /** How numbers that stand for functions were understood: `0 get`. */
   readonly codes?: readonly string[]
+  /** Whether puts are conditional on a version, as in the labs of MIT's course 6.5840. */
+  readonly isVersioned?: boolean
+  /** The recorded history with porcupine's structs and the error codes interpreted. */
+  readonly decoded?: RecordedHistory
 }
 
 export interface ObjectOptions {
@@ -41,6 +50,8 @@ export interface ObjectOptions {
    * understands it. By default it means that the read found nothing.
    */
   readonly nilReadUnknown?: boolean
+  /** Fields that have no effect on the verdict, and so are not refused where they are not understood. */
+  readonly ignoredFields?: readonly string[]
 }
 
 /**
@@ -49,26 +60,42 @@ export interface ObjectOptions {
  * Operations that failed did not take place, and are left out. The exception is a swap that failed
  * without an error: it found another value.
  *
- * @throws HistoryError at the first operation that the object does not have.
+ * @throws HistoryError at the first function, field or error code that the object does not have.
  */
 export function objectHistory(
   kind: ObjectKind,
   recorded: RecordedHistory,
   given: ObjectOptions = {},
 ): ModelledHistory<unknown, unknown> {
-  const { history, codes } = outOfStructs(recorded)
+  const ignored = new Set(given.ignoredFields?.map(plainName))
+  const { history, codes, isVersioned } = decodedHistory(recorded, ignored)
   const zero = zeroValue(recorded, history)
   const options = zero === undefined ? given : { initial: zero, ...given }
   const operations = keyedOperations(history, (operation) => actionOf(kind, operation))
   const { failedSwapCompared = saysWhyItFailed(kind, history), nilReadUnknown = false } = options
-  const told = operations.flatMap((operation) => known(kind, operation, { failedSwapCompared }))
+  const told = operations.flatMap((operation) =>
+    known(kind, operation, { failedSwapCompared, isVersioned, ignored }),
+  )
   // A read that may have found anything says nothing, and changes nothing.
   const all = nilReadUnknown ? told.filter((operation) => !foundNil(operation)) : told
-  const modelled = kind === 'register' ? registers(all, options) : store(all, options)
+  const unversioned = kind === 'register' ? registers : store
+  const modelled = isVersioned
+    ? versionedHistory(all, options.initial ?? null)
+    : unversioned(all, options)
   const model = withKeysOf(operations, modelled.model as SequentialModel<unknown, unknown>)
-  const failedSwaps = all.filter(({ recorded: { outcome } }) => outcome === 'fail').length
+  const failedSwaps = all.filter(
+    ({ action, recorded }) => action === 'cas' && recorded.outcome === 'fail',
+  ).length
   const nilReads = told.filter(foundNil).length
-  return { ...(modelled as ModelledHistory<unknown, unknown>), model, failedSwaps, nilReads, codes }
+  return {
+    ...(modelled as ModelledHistory<unknown, unknown>),
+    model,
+    failedSwaps,
+    nilReads,
+    codes,
+    isVersioned,
+    decoded: history,
+  }
 }
 
 function foundNil({ action, recorded, result }: Known): boolean {
@@ -108,6 +135,9 @@ export interface OwnCommand {
   readonly f: string
   readonly key?: unknown
   readonly value: unknown
+  /** The other fields of the call and of the answer, without metadata; absent if there are none. */
+  readonly fields?: { readonly [name: string]: unknown }
+  readonly resultFields?: { readonly [name: string]: unknown }
 }
 
 /**
@@ -121,7 +151,12 @@ export function ownHistory(
   const took = operations.filter(({ outcome }) => outcome !== 'fail')
   const entries = took.map((operation): [OwnCommand, RecordedOperation] => {
     const key = operation.key === undefined ? {} : { key: plainDatum(operation.key) }
-    return [{ f: operation.f, ...key, value: plainDatum(operation.value) }, operation]
+    const { f, value, fields, resultFields } = operation
+    const others = {
+      ...(fields === undefined ? {} : { fields: plainFields(fields) }),
+      ...(resultFields === undefined ? {} : { resultFields: plainFields(resultFields) }),
+    }
+    return [{ f, ...key, value: plainDatum(value), ...others }, operation]
   })
   return {
     history: entries.map(([command, operation]) =>
@@ -131,6 +166,10 @@ export function ownHistory(
     recorded: new Map(entries),
     initial: undefined,
   }
+}
+
+function plainFields(fields: readonly Field[]): { readonly [name: string]: unknown } {
+  return Object.fromEntries(fields.map(([name, value]) => [name, plainDatum(value)]))
 }
 
 function timed<Command, Result>(
@@ -156,7 +195,11 @@ type Known = KeyedOperation &
 function known(
   kind: ObjectKind,
   operation: KeyedOperation,
-  options: { readonly failedSwapCompared: boolean },
+  options: {
+    readonly failedSwapCompared: boolean
+    readonly isVersioned: boolean
+    readonly ignored: IgnoredFields
+  },
 ): Known[] {
   const { recorded, value, result } = operation
   const action = actionOf(kind, recorded)
@@ -166,8 +209,12 @@ function known(
     )
   }
   if (action !== 'cas') {
-    checkAnswer(operation, action)
-    return recorded.outcome === 'fail' ? [] : [{ ...operation, action }]
+    checkAnswer(operation, action, options.ignored)
+    // A rejection tells something about the state if a delete found no key, or a put another version.
+    const hasObserved =
+      (action === 'delete' && recorded.rejection === 'noKey') ||
+      (action === 'write' && options.isVersioned && recorded.rejection !== undefined)
+    return recorded.outcome === 'fail' && !hasObserved ? [] : [{ ...operation, action }]
   }
   const pair = pairOf(value)
   if (pair === undefined) {
@@ -175,7 +222,7 @@ function known(
       `line ${recorded.callLine}: ${datumText(value)} is no swap; expected [old new], such as [1 2]`,
     )
   }
-  checkAnswer(operation, action)
+  checkAnswer(operation, action, options.ignored)
   const compared = options.failedSwapCompared && !recorded.hasError && pairOf(result) !== undefined
   // Without an answer it is not known when the swap compared.
   const didNothing = !compared || recorded.return === undefined
@@ -265,7 +312,7 @@ function store(
   ])
   return {
     history: entries.map(([command, recorded], index) =>
-      timed(recorded, command, storeResult(command, operations[index] as Known, textOf)),
+      timed(recorded, command, storeResult(command, operations[index] as Known, textOf, initial)),
     ),
     model: keyValueModelFrom(textOf(initial), shown),
     recorded: new Map(entries),
@@ -318,6 +365,8 @@ function storeCommand(
     case 'append':
       return { kind: 'append', key, value: needed(operation.value) }
     case 'delete':
+      // A delete that found no key has only read it.
+      if (operation.recorded.rejection === 'noKey') return { kind: 'get', key }
       // Where nothing is absent, what was deleted reads as if it was never written.
       return initial === null
         ? { kind: 'delete', key }
@@ -336,10 +385,11 @@ function storeResult(
   { kind }: KeyValueAction,
   operation: Known,
   textOf: (value: Datum) => string | undefined,
+  initial: Datum,
 ): KeyValueOutcome {
   switch (kind) {
     case 'get':
-      return { kind, value: textOf(operation.result) }
+      return { kind, value: textOf(operation.action === 'delete' ? initial : operation.result) }
     case 'delete':
       return { kind, existed: undefined }
     case 'compareAndSwap':

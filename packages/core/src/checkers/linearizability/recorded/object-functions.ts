@@ -1,29 +1,11 @@
 import { HistoryError } from '../../history.ts'
 import { pairOf } from './datum.ts'
-import { outOfStructs } from './porcupine.ts'
+import { type Action, actionNamed } from './function-names.ts'
+import { porcupineCall } from './porcupine.ts'
 import type { RecordedHistory, RecordedOperation } from './recorded-history.ts'
+import { customModelAdvice } from './struct-reader.ts'
 
-/** What a function does, by the names it has in histories. */
-export type Action = 'read' | 'write' | 'cas' | 'append' | 'delete'
-
-const names: Readonly<Record<string, Action>> = {
-  read: 'read',
-  get: 'read',
-  r: 'read',
-  write: 'write',
-  put: 'write',
-  set: 'write',
-  w: 'write',
-  cas: 'cas',
-  'compare-and-set': 'cas',
-  'compare-and-swap': 'cas',
-  compareandset: 'cas',
-  compareandswap: 'cas',
-  append: 'append',
-  delete: 'delete',
-  del: 'delete',
-  remove: 'delete',
-}
+export type { Action }
 
 /** The models that are built in. */
 export type ObjectKind = 'register' | 'kv'
@@ -39,20 +21,14 @@ const examples = {
 
 /** @throws HistoryError if the object has no such function. */
 export function actionOf(kind: ObjectKind, operation: RecordedOperation): Action {
-  const action = namedBy(operation)
+  const action = actionNamed(operation.f)
   if (action !== undefined && allowed[kind].includes(action)) return action
   throw unknownFunction(operation, examples[kind])
 }
 
-/** In any letter case. */
-function namedBy({ f }: RecordedOperation): Action | undefined {
-  const name = f.toLowerCase()
-  return Object.hasOwn(names, name) ? names[name] : undefined
-}
-
 function unknownFunction({ f, callLine }: RecordedOperation, example: string): HistoryError {
   return new HistoryError(
-    `line ${callLine} has the function ${JSON.stringify(f)}; ${example}; another object needs a model of its own`,
+    `line ${callLine} has the function ${JSON.stringify(f)}; ${example}; for another object, ${customModelAdvice}`,
   )
 }
 
@@ -62,10 +38,10 @@ function unknownFunction({ f, callLine }: RecordedOperation, example: string): H
  *
  * @throws HistoryError if they fit neither.
  */
-export function guessedObject(recorded: RecordedHistory): ObjectKind {
-  const { operations } = outOfStructs(recorded).history
-  const isOfStore = operations.map((operation) => {
-    const action = namedBy(operation)
+export function guessedObject({ operations }: RecordedHistory): ObjectKind {
+  const isOfStore = operations.map((recorded) => {
+    const operation = recorded.isPorcupine ? { ...recorded, ...porcupineCall(recorded) } : recorded
+    const action = actionNamed(operation.f)
     if (action === undefined) {
       throw unknownFunction(operation, `${examples.register}, ${examples.kv}`)
     }

@@ -1,4 +1,5 @@
 import { HistoryError } from '../../history.ts'
+import { plainName } from './field-names.ts'
 import type { Fields, JsonObject } from './json-values.ts'
 
 /** The largest time in Go, which stands for an answer that never came. */
@@ -10,14 +11,15 @@ export function isPorcupineOperation(fields: Fields): boolean {
 }
 
 /** Its fields by the names that operations have here: `value` is the Input, `result` the Output. */
-export function fieldsOfOperation({ clientid, input, output, call, return: end }: Fields): Fields {
+export function fieldsOfOperation(fields: Fields): Fields {
+  const { clientid, client, process, input, output, call, return: end } = fields
   return {
-    process: clientid ?? 0,
+    process: clientid ?? client ?? process ?? 0,
     f: functionNamed(input),
     value: input,
     result: output ?? null,
     call,
-    ...(end === never ? {} : { return: end }),
+    return: end === never ? null : end,
   }
 }
 
@@ -40,10 +42,17 @@ export function isPorcupineEvent({ kind, id }: Fields): boolean {
  * @throws HistoryError if a return has no call
  */
 export function operationsOfEvents(events: readonly JsonObject[]): readonly JsonObject[] {
-  const open = new Map<unknown, { readonly line: number; fields: Fields }>()
-  const operations: { readonly line: number; fields: Fields }[] = []
-  for (const [place, { line, fields }] of events.entries()) {
+  type Begun = { readonly line: number; fields: Fields; written: Fields }
+  const open = new Map<unknown, Begun>()
+  const operations: Begun[] = []
+  for (const [place, { line, fields, written }] of events.entries()) {
     const { kind, id, value, clientid } = fields
+    const others = Object.fromEntries(
+      Object.entries(written).filter(([name]) => !['kind', 'value'].includes(plainName(name))),
+    )
+    if ('call' in fields || 'return' in fields || 'output' in fields || 'input' in fields) {
+      throw new HistoryError(`line ${line} mixes the fields of porcupine's Event and Operation`)
+    }
     const begun = open.get(id)
     if (kind === false) {
       if (begun !== undefined) {
@@ -51,7 +60,8 @@ export function operationsOfEvents(events: readonly JsonObject[]): readonly Json
           `line ${line} calls ${String(id)} again, which is open since line ${begun.line}`,
         )
       }
-      const called = { line, fields: { clientid, input: value, call: place, return: never } }
+      const call = { clientid, input: value, call: place, return: never }
+      const called = { line, fields: call, written: others }
       open.set(id, called)
       operations.push(called)
     } else if (begun === undefined) {
@@ -60,6 +70,7 @@ export function operationsOfEvents(events: readonly JsonObject[]): readonly Json
       )
     } else {
       begun.fields = { ...begun.fields, output: value, return: place }
+      begun.written = { ...begun.written, ...others }
       open.delete(id)
     }
   }

@@ -1,51 +1,148 @@
 import { HistoryError } from '../../history.ts'
 import { type Datum, datumText, nameOf } from './datum.ts'
+import { fieldNames, isMetadata, mayBeKey, plainName } from './field-names.ts'
+import { type Action, actionNamed } from './function-names.ts'
+import { porcupineAnswer } from './porcupine-output.ts'
+import type { Field } from './recorded-event.ts'
 import type { RecordedHistory, RecordedOperation } from './recorded-history.ts'
-
-/** The fields of a struct, by their names in small letters. */
-type Struct = ReadonlyMap<string, Datum>
-
-const names = {
-  function: ['op', 'operation', 'f', 'kind', 'type', 'method', 'action', 'cmd', 'command'],
-  key: ['key', 'k'],
-  value: ['value', 'val', 'v'],
-  expected: ['expected', 'expect', 'old', 'oldvalue', 'from', 'arg1'],
-  next: ['new', 'newvalue', 'to', 'arg2', 'value', 'val', 'v'],
-  found: ['found', 'exists', 'exist'],
-  swapped: ['swapped', 'ok', 'success'],
-  done: ['ok', 'success'],
-  unknown: ['unknown', 'timeout', 'timedout', 'failed'],
-  error: ['err', 'error'],
-} as const
+import { customModelAdvice, type IgnoredFields, isZero, StructReader } from './struct-reader.ts'
 
 const example = '{"Op":"put","Key":"a","Value":"1"}'
 
-/** Operations of the Go library porcupine as those of a register or a store. */
-interface OutOfStructs {
-  readonly history: RecordedHistory
-  /** What numbers were taken to mean that stand for functions: `0 get`, `false write`. */
-  readonly codes: readonly string[]
-}
-
 /**
- * Translates porcupine's operations. Their struct `Input` says what was done. `Output` is a struct
- * that says what was found, or the found value itself. Functions may be numbers there. They are
- * taken as in porcupine's examples: 0 is get, 1 put, 2 append or, with two values, a swap; of a
- * register `false` is a write and `true` a read.
- *
- * @throws HistoryError at the first operation whose structs do not say what was done
+ * Translates the operations of the Go library porcupine into those of a register or a store. The
+ * struct `Input` says what was called. `Output` is a struct too, or the value that was read.
  */
-export function outOfStructs(history: RecordedHistory): OutOfStructs {
-  if (!history.operations.some(({ isPorcupine }) => isPorcupine)) return { history, codes: [] }
-  const codes = new Set<string>()
-  const operations = history.operations.map((operation) =>
-    operation.isPorcupine ? outOfStruct(operation, codes) : operation,
+export class PorcupineDecoder {
+  /** How the numbers that stand for functions were understood: `0 get`, `false write`. */
+  readonly codes = new Set<string>()
+  /** Whether puts are conditional on a version, as in the labs of MIT's course 6.5840. */
+  readonly isVersioned: boolean
+  /** The actions for which some `Output` has `ok: true`. */
+  private readonly reportingOk = new Set<Action | undefined>()
+  private readonly ignored: IgnoredFields
+
+  constructor(operations: readonly RecordedOperation[], ignored: IgnoredFields) {
+    this.ignored = ignored
+    const own = operations.filter(({ isPorcupine }) => isPorcupine)
+    this.isVersioned =
+      !ignored.has('version') &&
+      own.some(({ value }) => has(value, fieldNames.version) && has(value, fieldNames.key)) &&
+      own.some(({ result }) => has(result, fieldNames.error))
+    for (const operation of own) {
+      if (fieldOf(operation.result, fieldNames.ok) === true) {
+        this.reportingOk.add(actionNamed(porcupineCall(operation).f))
+      }
+    }
+  }
+
+  /** @throws HistoryError if the structs do not say what was done, or say more than is understood */
+  decoded(operation: RecordedOperation): RecordedOperation {
+    const { isPorcupine: _, ...rest } = operation
+    const { f, key, code } = porcupineCall(operation)
+    const action = actionNamed(f)
+    // The caller refuses the function, and names those that its model has.
+    if (action === undefined) return { ...rest, f, key }
+    if (code !== undefined) this.codes.add(`${code} ${f}`)
+    const call = { ...rest, f, key, ...this.argumentsOf(operation, action, code === undefined) }
+    if (code !== undefined && action === 'append' && isZero(call.value)) {
+      throw new HistoryError(
+        `line ${call.callLine}: the function ${code} is append in porcupine's examples, but here it has nothing to append; name the function, such as "Op":"delete", or ${customModelAdvice}`,
+      )
+    }
+    if (operation.outcome !== 'ok') return { ...call, result: null, resultIn: undefined }
+    // Porcupine's model of etcd sets `ok` only for a cas, and leaves it false elsewhere.
+    const isEtcdForm =
+      has(operation.value, ['arg1']) ||
+      (has(operation.result, fieldNames.found) && has(operation.result, fieldNames.unknown))
+    const answer = porcupineAnswer(call, action, fieldsOf(operation.result), {
+      ignored: this.ignored,
+      isVersioned: this.isVersioned,
+      isOkUnused: isEtcdForm && !this.reportingOk.has(action),
+    })
+    return { ...call, ...answer }
+  }
+
+  private argumentsOf(
+    { value: struct, callLine }: RecordedOperation,
+    action: Action,
+    isNamed: boolean,
+  ): Pick<RecordedOperation, 'value' | 'hasValue' | 'version'> {
+    const place = `line ${callLine}: the "Input"`
+    const input = new StructReader(fieldsOf(struct) ?? [], place, this.ignored)
+    input.take(fieldNames.function)
+    const hasKey = input.take(fieldNames.key) !== undefined
+    const value = valueIn(input, action, place)
+    const version = this.isVersioned ? versionIn(input, action, place) : {}
+    // The arguments of a read are placeholders, unless its number was misunderstood.
+    const arePlaceholders = action === 'read' && isNamed
+    input.skip([...fieldNames.expected, ...fieldNames.next], arePlaceholders ? () => true : isZero)
+    input.finish((name) => isMetadata(name) && (hasKey || !mayBeKey(name)))
+    return { value: value ?? null, hasValue: value !== undefined, ...version }
+  }
+}
+
+function valueIn(input: StructReader, action: Action, place: string): Datum | undefined {
+  if (action === 'read' || action === 'delete') return null
+  if (action !== 'cas') return input.take(fieldNames.value)
+  const [expected, next] = [input.take(fieldNames.expected), input.take(fieldNames.next)]
+  if (expected !== undefined && next !== undefined) {
+    return { kind: 'vector', items: [expected, next] }
+  }
+  throw new HistoryError(
+    `${place} of a cas needs the expected and the new value, such as {"Op":"cas","Old":1,"New":2}; for other fields, ${customModelAdvice}`,
   )
-  return { history: { ...history, operations }, codes: [...codes].sort() }
+}
+
+function versionIn(input: StructReader, action: Action, place: string): { version?: number } {
+  if (action === 'read') {
+    input.skip(fieldNames.version)
+    return {}
+  }
+  if (action !== 'write') {
+    throw new HistoryError(
+      `${place} calls ${action}, but a store with the field "Version" has only get and put; ${customModelAdvice}`,
+    )
+  }
+  const version = input.take(fieldNames.version)
+  if (typeof version === 'number' && Number.isSafeInteger(version) && version >= 0) {
+    return { version }
+  }
+  throw new HistoryError(
+    `${place} of a put has ${version === undefined ? 'no "Version"' : `the "Version" ${datumText(version)}`}; expected a whole number from 0`,
+  )
 }
 
 /**
- * What a register or a key has at first in Go, where nothing is `nil`: 0, false or the empty text.
+ * The function and the key in an operation's `Input`. Numbers stand for functions as in porcupine's
+ * examples: 0 is get, 1 put, and 2 append or, with two values, cas; `false` is write and `true` read.
+ *
+ * @throws HistoryError if the `Input` names no function
+ */
+export function porcupineCall({ value: input, callLine }: RecordedOperation): {
+  readonly f: string
+  readonly key: Datum | undefined
+  readonly code?: string
+} {
+  if (fieldsOf(input)?.length === 0) {
+    throw new HistoryError(
+      `line ${callLine}: the "Input" is empty; Go writes only those fields of a struct that begin with a capital letter`,
+    )
+  }
+  const code = fieldOf(input, fieldNames.function)
+  const key = fieldOf(input, fieldNames.key)
+  if (typeof code === 'string' && code !== '') return { f: code, key }
+  const [read, write] = key === undefined ? ['read', 'write'] : ['get', 'put']
+  if (code === 0 || code === true) return { f: read, key, code: String(code) }
+  if (code === 1 || code === false) return { f: write, key, code: String(code) }
+  if (code === 2) return { f: has(input, fieldNames.expected) ? 'cas' : 'append', key, code: '2' }
+  throw new HistoryError(
+    `line ${callLine}: the "Input" ${datumText(input)} does not say what was done; expected something such as ${example}; for another object, ${customModelAdvice}`,
+  )
+}
+
+/**
+ * What a register or a key holds at first in Go, where nothing is `nil`: 0, false or the empty text.
  * Undefined: the operations are not porcupine's, or reads say by themselves whether there was something.
  */
 export function zeroValue(
@@ -53,9 +150,8 @@ export function zeroValue(
   { operations }: RecordedHistory,
 ): Datum | undefined {
   if (!recorded.operations.some(({ isPorcupine }) => isPorcupine)) return undefined
-  const found = operations.filter(({ f, outcome }) => isRead(f) && outcome === 'ok')
-  const saysWhether = ({ result }: RecordedOperation) =>
-    fieldOf(fieldsOf(result), names.found) !== undefined
+  const found = operations.filter(({ f, outcome }) => actionNamed(f) === 'read' && outcome === 'ok')
+  const saysWhether = ({ result }: RecordedOperation) => has(result, fieldNames.found)
   if (recorded.operations.some(saysWhether) || found.some(({ result }) => result === null)) {
     return undefined
   }
@@ -63,118 +159,17 @@ export function zeroValue(
   return zeros[typeof found[0]?.result]
 }
 
-function outOfStruct(operation: RecordedOperation, codes: Set<string>): RecordedOperation {
-  const input = structOf(operation.value, 'Input', operation)
-  const f = functionIn(input, operation, codes)
-  const { isPorcupine: _, ...rest } = operation
-  const told = { ...rest, f, key: fieldOf(input, names.key), hasValue: true }
-  if (/^(?:cas|compare)/i.test(f)) {
-    const items = [fieldOf(input, names.expected) ?? null, fieldOf(input, names.next) ?? null]
-    return { ...told, value: { kind: 'vector', items }, ...swapIn(operation) }
-  }
-  if (isRead(f)) return { ...told, value: null, ...readIn(operation) }
-  return { ...told, value: fieldOf(input, names.value) ?? null, ...writeIn(operation) }
+/** Undefined if the value is not a struct. */
+function fieldsOf(datum: Datum): readonly Field[] | undefined {
+  if (typeof datum !== 'object' || datum === null || datum.kind !== 'map') return undefined
+  return datum.entries.map(([name, value]) => [nameOf(name), value])
 }
 
-function isRead(f: string): boolean {
-  return /^(?:get|read|r)$/i.test(f)
+function fieldOf(struct: Datum, names: readonly string[]): Datum | undefined {
+  const fields = new Map(fieldsOf(struct)?.map(([name, value]) => [plainName(name), value]))
+  return names.map((name) => fields.get(name)).find((value) => value !== undefined)
 }
 
-type Answer = Partial<Pick<RecordedOperation, 'outcome' | 'return' | 'result' | 'resultIn'>>
-
-const notKnown: Answer = { outcome: 'info', return: undefined, result: null, resultIn: undefined }
-
-function readIn(operation: RecordedOperation): Answer {
-  const { result, outcome } = operation
-  if (outcome !== 'ok') return {}
-  if (!isMap(result)) return { resultIn: 'answer' }
-  const output = structOf(result, 'Output', operation)
-  const error = errorIn(output)
-  const isFound = fieldOf(output, names.found)
-  if (/no.?key|not.?found/i.test(error)) return { result: null, resultIn: 'answer' }
-  if (isNotKnown(output)) return notKnown
-  if (isFound === false) return { result: null, resultIn: 'answer' }
-  // `ok: false` means an unknown outcome. But in an output that also says whether there was
-  // something, it is about swaps.
-  if (isFound === undefined && fieldOf(output, names.done) === false) return notKnown
-  const found = fieldOf(output, names.value)
-  if (found !== undefined) return { result: found, resultIn: 'answer' }
-  throw new HistoryError(
-    `line ${operation.returnLine}: the "Output" ${datumText(result)} does not say what was read; expected a value, or {"Value":"1"}`,
-  )
-}
-
-function writeIn({ result }: RecordedOperation): Answer {
-  const output = isMap(result) ? fieldsOf(result) : new Map()
-  const isUnknown = isNotKnown(output) || fieldOf(output, names.done) === false
-  return isUnknown ? notKnown : { result: null, resultIn: undefined }
-}
-
-function swapIn({ result }: RecordedOperation): Answer {
-  const output = isMap(result) ? fieldsOf(result) : new Map()
-  if (isNotKnown(output)) return notKnown
-  const swapped = isMap(result) ? fieldOf(output, names.swapped) : result
-  return { result: typeof swapped === 'boolean' ? swapped : null, resultIn: 'answer' }
-}
-
-/** An error after which nobody knows whether anything was done. */
-function isNotKnown(output: Struct): boolean {
-  return errorIn(output) !== '' || fieldOf(output, names.unknown) === true
-}
-
-function errorIn(output: Struct): string {
-  const error = fieldOf(output, names.error) ?? ''
-  const text = typeof error === 'string' ? error : datumText(error)
-  return /^ok$/i.test(text) ? '' : text
-}
-
-function functionIn(
-  input: Struct,
-  { callLine, value }: RecordedOperation,
-  codes: Set<string>,
-): string {
-  const told = fieldOf(input, names.function)
-  if (typeof told === 'string' && told !== '') return told
-  const hasKey = fieldOf(input, names.key) !== undefined
-  const [read, write] = hasKey ? ['get', 'put'] : ['read', 'write']
-  const isSwap = fieldOf(input, names.expected) !== undefined
-  const known = new Map<Datum | undefined, string>([
-    [0, read as string],
-    [1, write as string],
-    [2, isSwap ? 'cas' : 'append'],
-    [true, read as string],
-    [false, write as string],
-  ])
-  const f = known.get(told)
-  if (f === undefined) {
-    throw new HistoryError(
-      `line ${callLine}: the "Input" ${datumText(value)} does not say what was done; expected something such as ${example}; another object needs a model of its own`,
-    )
-  }
-  codes.add(`${datumText(told ?? null)} ${f}`)
-  return f
-}
-
-function structOf(datum: Datum, what: string, { callLine }: RecordedOperation): Struct {
-  const fields = fieldsOf(datum)
-  if (fields.size > 0) return fields
-  throw new HistoryError(
-    isMap(datum)
-      ? `line ${callLine}: the "${what}" is empty; Go writes only those fields of a struct that begin with a capital letter`
-      : `line ${callLine}: the "${what}" ${datumText(datum)} does not say what was done; expected something such as ${example}; another object needs a model of its own`,
-  )
-}
-
-function isMap(datum: Datum): datum is Extract<Datum, { kind: 'map' }> {
-  return typeof datum === 'object' && datum !== null && datum.kind === 'map'
-}
-
-function fieldsOf(datum: Datum): Struct {
-  if (!isMap(datum)) return new Map()
-  return new Map(datum.entries.map(([name, value]) => [nameOf(name).toLowerCase(), value]))
-}
-
-function fieldOf(fields: Struct, known: readonly string[]): Datum | undefined {
-  const name = known.find((one) => fields.has(one))
-  return name === undefined ? undefined : fields.get(name)
+function has(struct: Datum, names: readonly string[]): boolean {
+  return fieldOf(struct, names) !== undefined
 }

@@ -1,6 +1,6 @@
 import { HistoryError } from '../../history.ts'
 import { readEdnHistory } from './edn-history.ts'
-import { looksLikeGo } from './go-structs.ts'
+import { looksLikeGo, refuseOtherGoFormats } from './go-structs.ts'
 import { hasJepsenEvent, readJepsenLog } from './jepsen-log.ts'
 import { looksLikeJson, readJsonLines } from './json-lines.ts'
 import type { RecordedFile } from './recorded-event.ts'
@@ -16,13 +16,22 @@ const readers: Readonly<Record<HistoryFormat, (text: string) => RecordedFile>> =
   jsonl: readJsonLines,
 }
 
+/** A line that begins with `//`, `;` or `#`, but not with a tag or another form of EDN. */
+const comment = /[ \t]*(?:\/\/|;|#(?![_{(]|[\w./-]+ ?[{[(]|\d+\s)).*/
+const commentLines = new RegExp(`^${comment.source}`, 'gm')
+const commentOrBlank = new RegExp(`(?:${comment.source}|[ \\t]*)\\n`, 'y')
+
 /**
  * Reads a recorded history.
  * @throws HistoryError that names the line, and says what is wrong there and what would be right
  */
 export function readHistory(text: string, format: HistoryFormat): RecordedHistory {
   try {
-    const history = recordedHistory(readers[format](plainText(text)))
+    const plain = plainText(text)
+    refuseOtherGoFormats(plain)
+    // EDN has comments of its own, and its strings may go over several lines.
+    const content = format === 'edn' ? plain : plain.replaceAll(commentLines, '')
+    const history = recordedHistory(readers[format](content))
     // An empty history would be linearizable, whatever should have been recorded.
     if (history.operations.length === 0) {
       throw new HistoryError('the history has no operation of a client')
@@ -38,12 +47,21 @@ export function readHistory(text: string, format: HistoryFormat): RecordedHistor
 
 /**
  * The text with the line ends of Unix. Left out are a byte order mark, which some editors put in
- * front, and the code fences of a page from which the text was copied.
+ * front, the code fences of a page from which the text was copied, and comments at the top.
  */
 function plainText(text: string): string {
   const marked = text.startsWith('\ufeff') ? text.slice(1) : text
   const content = /^\s*```/.test(marked) ? marked.replaceAll(/^\s*```.*$/gm, '') : marked
-  return content.includes('\r') ? content.replaceAll(/\r\n?/g, '\n') : content
+  return withoutHeader(content.includes('\r') ? content.replaceAll(/\r\n?/g, '\n') : content)
+}
+
+/** Empties the comment lines at the top, so that the other lines keep their numbers. */
+function withoutHeader(text: string): string {
+  let lines = 0
+  let end = 0
+  for (commentOrBlank.lastIndex = 0; commentOrBlank.test(text); lines++)
+    end = commentOrBlank.lastIndex
+  return '\n'.repeat(lines) + text.slice(end)
 }
 
 /**
@@ -53,15 +71,18 @@ function plainText(text: string): string {
 export function guessedFormat(written: string): HistoryFormat {
   const text = plainText(written)
   if (looksLikeJson(text) || looksLikeGo(text)) return 'jsonl'
+  refuseOtherGoFormats(text)
   if (/^[\s[]*\{'/.test(text)) {
     throw new HistoryError('line 1 is a dict of Python; expected JSON, which json.dumps writes')
   }
   // A log may begin with a bracket, but not with a brace.
   if (!/^[\s,\ufeff]*\{/.test(text) && hasJepsenEvent(text)) return 'jepsen'
   if (/^[\s,\ufeff]*(?:[[({]|[;#])/.test(text)) return 'edn'
+  const start = text.search(/\S/)
+  if (start < 0) throw new HistoryError('the file is empty: a history has at least one event')
+  const line = text.slice(0, start).split('\n').length
+  const [beginning] = text.slice(start, start + 40).split('\n')
   throw new HistoryError(
-    text.trim() === ''
-      ? 'the file is empty: a history has at least one event'
-      : 'this is no history: expected a Jepsen log, EDN ({:process 0, :type :invoke, :f :read, :value nil}) or JSON lines ({"process":0,"type":"invoke","f":"read"})',
+    `this is no history: line ${line} begins with ${JSON.stringify(beginning)}; expected a Jepsen log, EDN ({:process 0, :type :invoke, :f :read, :value nil}) or JSON lines ({"process":0,"type":"invoke","f":"read"})`,
   )
 }

@@ -1,5 +1,8 @@
 import type { Datum } from './datum.ts'
 
+/** A field's name as the file spells it, and its value. */
+export type Field = readonly [name: string, value: Datum]
+
 /** How Jepsen's events begin and end operations. */
 export type EventType = 'invoke' | 'ok' | 'fail' | 'info'
 
@@ -40,6 +43,8 @@ export interface RecordedEvent {
   readonly answer?: Datum
   /** Whether it says what went wrong. */
   readonly hasError: boolean
+  /** The fields that the reader did not interpret and that are not metadata. */
+  readonly fields: readonly Field[]
   /** When it happened, by the file's clock. */
   readonly time: number | bigint | undefined
   /** Its place among all events, if the file numbers them. */
@@ -63,6 +68,9 @@ export interface WholeOperation {
   /** What was answered, if it stands beside the value. */
   readonly answer?: Datum
   readonly hasError: boolean
+  /** The fields that the reader did not interpret and that are not metadata. */
+  readonly fields: readonly Field[]
+  readonly resultFields: readonly Field[]
   /** An operation of the Go library porcupine: `value` is its Input, `answer` its Output. */
   readonly isPorcupine?: boolean
 }

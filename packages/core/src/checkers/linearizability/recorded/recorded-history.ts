@@ -1,6 +1,8 @@
 import { HistoryError } from '../../history.ts'
 import { type Datum, datumText } from './datum.ts'
+import { checkLineOrder } from './line-order.ts'
 import {
+  type Field,
   type RecordedEvent,
   type RecordedFile,
   type WholeOperation,
@@ -32,6 +34,16 @@ export interface RecordedOperation {
   readonly return: number | undefined
   /** An operation of the Go library porcupine: `value` is its Input, `result` its Output. */
   readonly isPorcupine?: boolean
+  /**
+   * The fields of the call and of the answer that the reader did not interpret, without metadata
+   * such as timestamps. A custom model receives them; a built-in model refuses those it does not know.
+   */
+  readonly fields?: readonly Field[]
+  readonly resultFields?: readonly Field[]
+  /** In a store with versions: the version that a put expects, or that a get returned. */
+  readonly version?: number
+  /** Why the operation failed, if its error code says so. */
+  readonly rejection?: 'noKey' | 'wrongVersion'
 }
 
 /** Something done by a process that is not a client, such as Jepsen's nemesis. */
@@ -66,6 +78,9 @@ type Begun = { -readonly [Field in keyof RecordedOperation]: RecordedOperation[F
  */
 export function recordedHistory(file: RecordedFile): RecordedHistory {
   const events = inOrder(file)
+  if (!file.isTimed && events.some(({ index }) => index === undefined || index === -1)) {
+    checkLineOrder(events)
+  }
   const times = new Places(file, events)
   const pairing = new Pairing(file.isTimed)
   for (const [index, event] of events.entries()) pairing.event(event, times.ofEvent(event, index))
@@ -176,6 +191,7 @@ class Pairing {
 
   whole(operation: WholeOperation, call: number, end: number | undefined): void {
     const { process, f, key, value, type, answer, hasError, line, isPorcupine } = operation
+    const { fields, resultFields } = operation
     this.operations.push({
       process,
       client: this.client(process),
@@ -191,10 +207,12 @@ class Pairing {
       call,
       return: type === 'info' ? undefined : end,
       ...(isPorcupine ? { isPorcupine } : {}),
+      ...(fields.length > 0 ? { fields } : {}),
+      ...(resultFields.length > 0 ? { resultFields } : {}),
     })
   }
 
-  private begin({ process, f, key, value, line }: RecordedEvent, place: number): void {
+  private begin({ process, f, key, value, line, fields }: RecordedEvent, place: number): void {
     const open = this.open.get(process)
     if (open !== undefined) {
       throw new HistoryError(
@@ -217,6 +235,7 @@ class Pairing {
       call: place,
       return: undefined,
     }
+    if (fields.length > 0) begun.fields = fields
     this.open.set(process, begun)
     this.operations.push(begun)
   }
@@ -244,6 +263,8 @@ class Pairing {
     open.outcome = outcome
     Object.assign(open, resultOf(value, answer))
     open.hasError = hasError
+    const fields = [...event.fields, ...displacedValue(open.value, value, answer)]
+    if (fields.length > 0) open.resultFields = fields
     open.returnLine = line
     if (outcome !== 'info') open.return = place
   }
@@ -254,6 +275,17 @@ class Pairing {
     this.clients.set(process, this.clients.size)
     return this.clients.size - 1
   }
+}
+
+/** The `value` of an event that has a `result` too, if it repeats neither that nor the call's value. */
+function displacedValue(
+  called: Datum,
+  value: Datum | undefined,
+  answer: Datum | undefined,
+): readonly Field[] {
+  if (answer === undefined || value === undefined || value === null) return []
+  const isRepeated = [called, answer].some((other) => datumText(other) === datumText(value))
+  return isRepeated ? [] : [['value', value]]
 }
 
 /** An answer has a field of its own, or takes that of the value. */

@@ -1,0 +1,27 @@
+import { plainName } from './field-names.ts'
+
+/** What a function does, by the names it has in histories. */
+export type Action = 'read' | 'write' | 'cas' | 'append' | 'delete'
+
+const names: Readonly<Record<string, Action>> = {
+  read: 'read',
+  get: 'read',
+  r: 'read',
+  write: 'write',
+  put: 'write',
+  set: 'write',
+  w: 'write',
+  cas: 'cas',
+  compareandset: 'cas',
+  compareandswap: 'cas',
+  append: 'append',
+  delete: 'delete',
+  del: 'delete',
+  remove: 'delete',
+}
+
+/** What the function with this name does, in any spelling; undefined if no built-in model has it. */
+export function actionNamed(f: string): Action | undefined {
+  const name = plainName(f)
+  return Object.hasOwn(names, name) ? names[name] : undefined
+}
