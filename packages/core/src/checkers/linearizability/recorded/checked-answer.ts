@@ -3,7 +3,7 @@ import { type Datum, datumText } from './datum.ts'
 import type { KeyedOperation } from './keyed-operations.ts'
 import type { Action } from './object-functions.ts'
 import type { Field } from './recorded-event.ts'
-import { type IgnoredFields, isZero, StructReader } from './struct-reader.ts'
+import { type IgnoredFields, isZero, refuseField } from './struct-reader.ts'
 
 /**
  * Refuses an operation that lacks a value that it needs, or that has an answer which it cannot
@@ -24,7 +24,7 @@ export function checkAnswer(
   const unread = unreadField(operation, action)
   if (unread !== undefined) {
     const line = unread[0] === 'result' ? operation.recorded.returnLine : callLine
-    new StructReader([], `line ${line}: the ${f}`, ignored).refuse(unread)
+    refuseField(`line ${line}: the ${f}`, unread, ignored)
   }
   if (outcome !== 'ok') return
   if (action === 'read') checkFound(operation)

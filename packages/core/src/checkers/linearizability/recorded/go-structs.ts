@@ -17,6 +17,7 @@ const dataNames = new Set<string>([
   ...fieldNames.expected,
   ...fieldNames.next,
   'output',
+  'result',
 ])
 
 const printAdvice = 'print it with %+v, or write JSON'
@@ -155,7 +156,7 @@ class GoReader {
   }
 }
 
-/** The fields that share a type have the same result. */
+/** A name for the type of a field, which all fields that hold the object's values share. */
 function typeOf(name: string): string {
   const plain = plainName(name)
   return dataNames.has(plain) ? 'value' : plain

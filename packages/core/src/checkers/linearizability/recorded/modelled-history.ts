@@ -1,4 +1,4 @@
-import { type History, HistoryError, type Operation } from '../../history.ts'
+import { type History, HistoryError } from '../../history.ts'
 import { type KeyValueAction, type KeyValueOutcome, keyValueModelFrom } from '../key-value-model.ts'
 import type { SequentialModel } from '../model.ts'
 import { type RegisterCommand, type RegisterResult, registerModelFrom } from '../register-model.ts'
@@ -12,6 +12,7 @@ import { zeroValue } from './porcupine.ts'
 import type { Field } from './recorded-event.ts'
 import type { RecordedHistory, RecordedOperation } from './recorded-history.ts'
 import type { IgnoredFields } from './struct-reader.ts'
+import { timed } from './timed-operation.ts'
 import { versionedHistory } from './versioned-history.ts'
 
 /** A recorded history as a model understands it. */
@@ -170,14 +171,6 @@ export function ownHistory(
 
 function plainFields(fields: readonly Field[]): { readonly [name: string]: unknown } {
   return Object.fromEntries(fields.map(([name, value]) => [name, plainDatum(value)]))
-}
-
-function timed<Command, Result>(
-  { client, call, return: end }: RecordedOperation,
-  command: Command,
-  result: Result,
-): Operation<Command, Result> {
-  return { client, call, return: end, command, result: end === undefined ? undefined : result }
 }
 
 /** An operation on a cell that may have taken place. */

@@ -6,7 +6,13 @@ import { fieldNames, isMetadata } from './field-names.ts'
 import type { Action } from './function-names.ts'
 import type { Field } from './recorded-event.ts'
 import type { RecordedOperation } from './recorded-history.ts'
-import { customModelAdvice, type IgnoredFields, isZero, StructReader } from './struct-reader.ts'
+import {
+  customModelAdvice,
+  type IgnoredFields,
+  isZero,
+  refuseField,
+  StructReader,
+} from './struct-reader.ts'
 
 /** What the rest of the history says about the meaning of an `Output`. */
 export interface OutputContext {
@@ -58,7 +64,7 @@ function plainAnswer(call: RecordedOperation, action: Action, { ignored }: Outpu
   if (error !== undefined && error !== 'none') return errorOutcome(action, error)
   if (action === 'cas') throw silentOutput(call, action, '')
   if (error === 'none' || result === true || result === 0 || isEcho(result, call)) return done
-  new StructReader([], `line ${returnLine}: the ${f}`, ignored).refuse(['Output', result])
+  refuseField(`line ${returnLine}: the ${f}`, ['Output', result], ignored)
   return done
 }
 

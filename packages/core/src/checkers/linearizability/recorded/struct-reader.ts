@@ -85,12 +85,25 @@ export class StructReader {
   }
 
   /** @throws HistoryError unless the user has asked to ignore the field */
-  refuse([name, value]: Field, why = 'the built-in models do not understand it'): void {
-    if (this.ignored.has(plainName(name))) return
-    throw new HistoryError(
-      `${this.place} has the field ${JSON.stringify(name)} (${shortText(value)}), which could change the verdict: ${why}; ${customModelAdvice}, or pass --ignore-field ${name} if it has no effect`,
-    )
+  refuse(field: Field, why?: string): void {
+    refuseField(this.place, field, this.ignored, why)
   }
+}
+
+/**
+ * @param place begins the message: `line 3: the write`
+ * @throws HistoryError unless the user has asked to ignore the field
+ */
+export function refuseField(
+  place: string,
+  [name, value]: Field,
+  ignored: IgnoredFields,
+  why = 'the built-in models do not understand it',
+): void {
+  if (ignored.has(plainName(name))) return
+  throw new HistoryError(
+    `${place} has the field ${JSON.stringify(name)} (${shortText(value)}), which could change the verdict: ${why}; ${customModelAdvice}, or pass --ignore-field ${name} if it has no effect`,
+  )
 }
 
 function shortText(value: Datum): string {

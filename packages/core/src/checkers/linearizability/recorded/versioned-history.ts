@@ -1,24 +1,25 @@
-import { HistoryError, type Operation } from '../../history.ts'
+import { HistoryError } from '../../history.ts'
 import { type VersionedCommand, type VersionedResult, versionedModel } from '../versioned-model.ts'
 import { type Datum, datumText } from './datum.ts'
 import { actionNamed } from './function-names.ts'
 import type { KeyedOperation } from './keyed-operations.ts'
+import { timed } from './timed-operation.ts'
 
 /** The gets and puts of a store with versions, and its model. */
 export function versionedHistory(operations: readonly KeyedOperation[], initial: Datum) {
-  const entries = operations.map((operation) => [modelled(operation), operation.recorded] as const)
+  const entries = operations.map(
+    (operation) =>
+      [
+        timed(operation.recorded, commandOf(operation), resultOf(operation)),
+        operation.recorded,
+      ] as const,
+  )
   return {
     history: entries.map(([operation]) => operation),
     model: versionedModel(initial === null ? undefined : datumText(initial)),
     recorded: new Map(entries.map(([{ command }, recorded]) => [command, recorded])),
     initial: datumText(initial),
   }
-}
-
-function modelled(operation: KeyedOperation): Operation<VersionedCommand, VersionedResult> {
-  const { client, call, return: end } = operation.recorded
-  const result = end === undefined ? undefined : resultOf(operation)
-  return { client, call, return: end, command: commandOf(operation), result }
 }
 
 function commandOf({ key = '', value, recorded }: KeyedOperation): VersionedCommand {

@@ -1,0 +1,11 @@
+import type { Operation } from '../../history.ts'
+import type { RecordedOperation } from './recorded-history.ts'
+
+/** A command and its result at the times of a recorded operation. An open operation has no result. */
+export function timed<Command, Result>(
+  { client, call, return: end }: RecordedOperation,
+  command: Command,
+  result: Result,
+): Operation<Command, Result> {
+  return { client, call, return: end, command, result: end === undefined ? undefined : result }
+}
