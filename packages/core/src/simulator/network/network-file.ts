@@ -5,23 +5,22 @@ import type { NetworkProfile, Placement, Topology } from './profile.ts'
 /** The share of an average latency that varies, where a file does not say. */
 const usualJitter = 0.05
 
-/** What a network file may contain, and what it means. */
-const keys = {
-  name: 'text',
-  what: 'text, ignored',
-  source: 'text, ignored',
-  unit: 'text, which must not contradict the name of the matrix',
-  regions: 'names',
-  roundTripMs: 'milliseconds from each region (row) to each (column); 0 within one zone',
-  oneWayLatencyMs: 'the same one way, instead',
-  jitter: 'the share of a latency that varies',
-  uploadBitsPerSecond: 'of a node, for each region',
-  downloadBitsPerSecond: 'of a node, for each region',
-  nodeShare: 'of each region; without it nodes take the regions in turn',
-  outboundDegreeCumulative:
-    'share of nodes that open at most 1, 2, ... links; without it all are linked',
-  ordered: 'whether the messages of a link arrive in order; true without it',
-} as const
+/** What a network file may contain. docs/files.md says what each key means. */
+const keys = [
+  'name',
+  'what',
+  'source',
+  'unit',
+  'regions',
+  'roundTripMs',
+  'oneWayLatencyMs',
+  'jitter',
+  'uploadBitsPerSecond',
+  'downloadBitsPerSecond',
+  'nodeShare',
+  'outboundDegreeCumulative',
+  'ordered',
+] as const
 
 /**
  * More regions would hardly matter in a run of 10,000 nodes, and each pair of them has a latency of
@@ -32,7 +31,7 @@ const mostRegions = 1_000
 /** The keys whose values are texts, and stay so. */
 const texts: readonly string[] = ['name', 'what', 'source', 'unit', 'regions']
 
-type NetworkFile = { readonly [key in keyof typeof keys]?: unknown }
+type NetworkFile = { readonly [key in (typeof keys)[number]]?: unknown }
 
 /**
  * A network described by a JSON document: `regions` and `roundTripMs` or `oneWayLatencyMs`, and
@@ -44,10 +43,9 @@ export function parseNetwork(json: unknown): NetworkProfile {
     throw new RangeError(`the network file must be an object with 'regions' and 'roundTripMs'`)
   }
   for (const key of Object.keys(json)) {
-    if (!Object.hasOwn(keys, key)) {
-      const known = Object.keys(keys)
+    if (!keys.some((known) => known === key)) {
       throw new RangeError(
-        `unknown key '${key}' in the network file: the keys are ${known.join(', ')}${didYouMean(key, known)}`,
+        `unknown key '${key}' in the network file: the keys are ${keys.join(', ')}${didYouMean(key, keys)}`,
       )
     }
   }
@@ -89,12 +87,12 @@ export function checkUnit(unit: unknown, matrix: 'roundTripMs' | 'oneWayLatencyM
 /** Whether a key of a network file changes the network, and is not only a description. */
 export function isNetworkSetting(typed: string): boolean {
   const key = keyMeant(typed)
-  return Object.hasOwn(keys, key) && !['what', 'source', 'unit'].includes(key)
+  return keys.some((known) => known === key) && !['what', 'source', 'unit'].includes(key)
 }
 
 function keyMeant(typed: string): string {
   const plain = typed.trim().toLowerCase()
-  return Object.keys(keys).find((known) => known.toLowerCase() === plain) ?? typed
+  return keys.find((known) => known.toLowerCase() === plain) ?? typed
 }
 
 /**
