@@ -49,7 +49,7 @@ export function guardedCallbacks<N extends AnyNode>(
   if (invariants) guarded.invariants = invariants.map((one) => guardedInvariant(one, guard))
   if (eventually) {
     const reached = guard.method(eventually, 'reached', 'eventually.reached')
-    guarded.eventually = { property: eventually.property, reached }
+    guarded.eventually = { ...eventually, property: eventually.property, reached }
   }
   if (resilience) {
     const what = 'resilience.maximumFaulty'
@@ -112,7 +112,7 @@ function guardedInvariant<N extends AnyNode>(invariant: Invariant<N>, guard: Gua
   const what = `the invariant '${invariant?.property}'`
   const broken = guard.method(invariant, 'broken', `broken() of ${what}`, (result) => {
     const { nodes, message } = (result ?? {}) as { [field: string]: unknown }
-    if (result === undefined || (Array.isArray(nodes) && typeof message === 'string')) return
+    if (!result || (Array.isArray(nodes) && typeof message === 'string')) return
     throw wrongResult(result, '{ nodes, message }, or undefined if the invariant holds')
   })
   return { ...invariant, property: invariant.property, broken }
@@ -121,9 +121,12 @@ function guardedInvariant<N extends AnyNode>(invariant: Invariant<N>, guard: Gua
 function guardedRequests(requests: RequestForms, command: object, guard: Guard): RequestForms {
   const check: ResultCheck = (result) => checkMatches(command as Type<unknown>, result, 'command')
   const forms = Object.entries(requests).filter(([, form]) => form !== undefined)
-  return Object.fromEntries(
-    forms.map(([form]) => [form, guard.method(requests, form, `requests.${form}`, check)]),
-  )
+  const guarded = forms.map(([form]) => [
+    form,
+    guard.method(requests, form, `requests.${form}`, check),
+  ])
+  // If `requests` is an instance of a class, its methods are not among its entries, and must stay.
+  return Object.assign(Object.create(requests), Object.fromEntries(guarded))
 }
 
 /** A user's checker. Unguarded, an exception in it would be blamed on the node that was taking a step. */
@@ -147,7 +150,7 @@ class GuardedChecker implements Checker {
   get violation(): Checker['violation'] {
     const { violation } = this.#checker
     if (!violation) return undefined
-    const { message, nodes = [], events = [] }: Partial<Violation> = violation
+    const { message, nodes = [], events = [] } = violation as Partial<Violation>
     if (typeof message === 'string' && Array.isArray(nodes) && Array.isArray(events))
       return { property: this.property, message, nodes, events }
     throw this.#guard.failure(
