@@ -9,6 +9,7 @@ import { ClientHistoryCheck } from './client-history-check.ts'
 import { Clients } from './clients.ts'
 import { Decisions } from './decisions.ts'
 import { isAsExpected } from './expectation.ts'
+import { completePlan, type GivenPlan } from './given-plan.ts'
 import { lateProperty } from './late-property.ts'
 import { withLemmas } from './lemma-checker.ts'
 import { missedMessages } from './missed-messages.ts'
@@ -73,7 +74,8 @@ export class Experiment {
   private readonly outages = new Outages(() => this.clients.waits(this.world))
   private clientCheck: ClientHistoryCheck | undefined
 
-  constructor(plan: Plan, options: ExperimentOptions = {}) {
+  constructor(given: GivenPlan, options: ExperimentOptions = {}) {
+    const plan = completePlan(given)
     this.plan = plan
     this.limitMicros = plan.endMicros
     this.chain = plan.protocol.shape === 'chain' ? new ChainFigures(plan.nodes) : undefined

@@ -94,5 +94,7 @@ export const scenarioSchema = {
   additionalProperties: false,
   properties: Object.fromEntries(
     Object.entries(described).map(([field, setting]) => [field, shapeOf(setting)]),
-  ),
+  ) as { readonly [name in keyof typeof described]: JsonShape } & {
+    readonly [name: string]: JsonShape
+  },
 } as const satisfies JsonShape & { readonly $schema: string; readonly title: string }

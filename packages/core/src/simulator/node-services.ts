@@ -5,6 +5,7 @@ import { sha256 } from '../model/sha256.ts'
 import type { Clock } from './clock.ts'
 import { NodeTimers } from './node-timers.ts'
 import { Occupation } from './occupation.ts'
+import type { Parcel } from './parcels.ts'
 import type { SimulatedNodeParts } from './simulated-node-parts.ts'
 import type { World } from './world.ts'
 
@@ -61,6 +62,18 @@ export abstract class NodeServices {
   get peers(): readonly NodeId[] {
     this.#peers ??= this.world.network.connections.neighboursOf(this.self)
     return this.#peers
+  }
+
+  /** A message has reached the node: it is handled now, or when the node has time. */
+  abstract arriveParcel(from: NodeId, parcel: Parcel): void
+
+  /** The same as `arriveParcel`, for a parcel or for its parts. */
+  arriveMessage(from: NodeId, parcel: Parcel): void
+  arriveMessage(from: NodeId, message: unknown, hash: number, sentIn: number): void
+  arriveMessage(from: NodeId, content: unknown, hash?: number, sentIn?: number): void {
+    if (hash === undefined || sentIn === undefined)
+      return this.arriveParcel(from, content as Parcel)
+    this.arriveParcel(from, { ...this.world.transmission.parcelOf(content), hash, sentIn })
   }
 
   now(): Micros {

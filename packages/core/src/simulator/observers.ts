@@ -56,6 +56,10 @@ export class Observers {
     this.#replied = checkers.filter((checker) => checker.replied)
   }
 
+  get nowMicros(): Micros {
+    return this.#clock.nowMicros
+  }
+
   /** The current event and time. */
   moment(): Moment {
     this.#moment.event = this.#trace.current

@@ -131,7 +131,7 @@ export class SimulatedNode extends NodeServices implements AttackerHost<unknown,
   // What happens to the node.
 
   /** A message has reached the node: it is handled now, or when the node has time. */
-  arriveMessage(from: NodeId, parcel: Parcel): void {
+  arriveParcel(from: NodeId, parcel: Parcel): void {
     const node = this.#node
     if (!node) return
     if (this.occupation.free && !this.paused) this.#receive(node, from, parcel)

@@ -4,6 +4,9 @@ import { comesBefore, notInHeap, ScheduledEvent } from './scheduled-event.ts'
 /** The number of a timer. They count from 0, in the order of adding. */
 export type Timer = number
 
+/** What an event is scheduled with. */
+type EventContent = Pick<ScheduledEvent, 'kind' | 'node' | 'a' | 'b' | 'payload'>
+
 // A timer's row: its deadline, the sequence number of its latest arming, and the time of its reminder.
 const deadlineAt = 0
 const armingAt = 1
@@ -41,8 +44,14 @@ const heapCost = 128
  * start. Most are moved or cancelled before that, and so never get into the heap.
  */
 export class TimingWheel {
-  /** The time of the event popped last, or the limit of a `pop` that found none. */
+  /** The time of the event taken last, or the limit of a `take` that found none. */
   time = 0
+  // What the event of the latest `pop` was scheduled with. The world uses `take`, which saves these writes.
+  kind = 0
+  node = 0
+  a = 0
+  b = 0
+  payload: unknown = undefined
   nextSequence = 0
   /** No event comes before this time. It may be too early, until `lookAhead`. */
   idleUntil = Number.NEGATIVE_INFINITY
@@ -50,7 +59,7 @@ export class TimingWheel {
   /** Rows, not objects: the timers of a thousand nodes must fit into the processor's cache. */
   #timers = new Float64Array(2 * rowLength)
   /** By timer: what its event has, and its reminder while that is in the heap and its own. */
-  readonly #timerEvents: Pick<ScheduledEvent, 'kind' | 'node' | 'a'>[] = []
+  readonly #timerEvents: EventContent[] = []
   readonly #ownReminders: (ScheduledEvent | undefined)[] = []
   /** The timers that share a reminder, by the number of their period. */
   readonly #sharedReminders = new Map<number, Timer[]>()
@@ -115,9 +124,9 @@ export class TimingWheel {
     return [...this.#eventsInSlots(), ...this.#heap.events].filter((event) => event.kind === kind)
   }
 
-  /** Makes a timer, disarmed. When it fires, its event has this `kind`, `node` and `a`. */
-  addTimer(kind: number, node: number, a: number): Timer {
-    const timer = this.#timerEvents.push({ kind, node, a }) - 1
+  /** Makes a timer, disarmed. When it fires, its event has these values. */
+  addTimer(kind: number, node: number, a: number, b = 0, payload?: unknown): Timer {
+    const timer = this.#timerEvents.push({ kind, node, a, b, payload }) - 1
     const row = timer * rowLength
     if (row === this.#timers.length) {
       const timers = new Float64Array(8 * row)
@@ -155,11 +164,27 @@ export class TimingWheel {
     return this.#timers[row + armingAt] === disarmed ? undefined : this.#timers[row + deadlineAt]
   }
 
+  /** How many scheduled events and armed timers are still to come. It goes through the whole heap. */
+  get pending(): number {
+    const scheduled = this.#heap.events.filter(({ kind }) => kind >= 0)
+    const armed = this.#timerEvents.filter((_, timer) => this.deadlineOf(timer) !== undefined)
+    return this.#inSlots + scheduled.length + armed.length
+  }
+
+  /** Like `take`, and also shows the event in `kind`, `node`, `a`, `b` and `payload`. */
+  pop(limit: number = Number.POSITIVE_INFINITY): ScheduledEvent | undefined {
+    const event = this.take(limit)
+    if (event === undefined) return undefined
+    const { kind, node, a, b, payload } = event
+    Object.assign(this, { kind, node, a, b, payload })
+    return event
+  }
+
   /**
    * Takes out the next event. Undefined if there is none up to and including `limit`; then the wheel's
    * time is the limit, if finite.
    */
-  pop(limit: number = Number.POSITIVE_INFINITY): ScheduledEvent | undefined {
+  take(limit: number): ScheduledEvent | undefined {
     if (this.#inSlots === 0) return this.#popHeap(limit, undefined)
     const slot = this.#firstSlot()
     const last = this.#slots[slot] as ScheduledEvent
@@ -245,8 +270,8 @@ export class TimingWheel {
     if (fires) this.cancelTimer(timer)
     this.#remind(timer, period)
     if (!fires) return undefined
-    const { kind, node, a } = this.#timerEvents[timer] as ScheduledEvent
-    return new ScheduledEvent(timeMicros, sequence, kind, node, a, 0, undefined)
+    const { kind, node, a, b, payload } = this.#timerEvents[timer] as EventContent
+    return new ScheduledEvent(timeMicros, sequence, kind, node, a, b, payload)
   }
 
   #refuse(time: number): never {

@@ -137,7 +137,7 @@ export class Transmission {
     sent: unknown,
     departure: Micros,
     sentIn: number,
-    sentMicros: Micros,
+    sentMicros: Micros = departure,
   ): void {
     if (this.isUndisturbed) return this.#carryPlainly(from, to, sent, departure)
     this.#sentIn = sentIn

@@ -192,7 +192,7 @@ export class World {
       const untilMicros = standingIn
         ? Math.min(limitMicros, standingIn.wave.firstMicros - 1)
         : limitMicros
-      const event = this.wheel.pop(untilMicros)
+      const event = this.wheel.take(untilMicros)
       if (event !== undefined) {
         this.nowMicros = event.timeMicros
         this.#dispatch(event)
@@ -216,7 +216,7 @@ export class World {
     switch (kind) {
       case queuedKind.deliver:
         if (this.standingIn) return this.standingIn.deliver(node, a, payload as Parcel)
-        return this.hostAt(node).arriveMessage(a, payload as Parcel)
+        return this.hostAt(node).arriveParcel(a, payload as Parcel)
       case queuedKind.request:
         return this.hostAt(node).arriveRequest(payload as Request)
       case queuedKind.timeout:

@@ -46,6 +46,8 @@ export class Network {
   /** Δ of the synchrony; Infinity where it promises none. */
   readonly boundMicros: number
 
+  /** Made on first use: a mesh of n nodes has n² entries. */
+  #neighbours: readonly (readonly Endpoint[])[] | undefined = undefined
   readonly #endpoints: number
   readonly #regions: Int32Array
   readonly #latency: LatencyTable
@@ -192,9 +194,18 @@ export class Network {
     return this.#links.cut((one, other) => senders.has(one) && receivers.has(other))
   }
 
-  /** Cuts each of some endpoints off from all others, both ways. */
-  isolate(endpoints: readonly Endpoint[]): CutId {
-    const cutOff = this.#setOf(endpoints)
+  /** Whom each node has a link to, in ascending order. For one node, `connections` is cheaper. */
+  get neighbours(): readonly (readonly Endpoint[])[] {
+    const { connections } = this
+    this.#neighbours ??= Array.from({ length: connections.nodes }, (_, node) =>
+      connections.neighboursOf(node),
+    )
+    return this.#neighbours
+  }
+
+  /** Cuts one endpoint, or each of several, off from all others, both ways. */
+  isolate(endpoints: Endpoint | readonly Endpoint[]): CutId {
+    const cutOff = this.#setOf(typeof endpoints === 'number' ? [endpoints] : endpoints)
     return this.#links.cut((from, to) => cutOff.has(from) || cutOff.has(to))
   }
 

@@ -31,7 +31,7 @@ export class StandingIn {
     const link = world.network.connections.linkOf(place, from)
     if (link === noLink || !(this.standsInFor(place) || this.#takeOver(place, message))) {
       this.handBack(place)
-      return world.hostAt(place).arriveMessage(from, parcel)
+      return world.hostAt(place).arriveParcel(from, parcel)
     }
     world.noteDelivery(place, from, parcel)
     if (!this.standIn.takesAsOldNews(place, link, message)) this.receive(place, from, link, message)
