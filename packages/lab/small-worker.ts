@@ -15,7 +15,9 @@ const leftOut: { readonly [file: string]: readonly string[] } = {
   // Chaos and chains.
   'simulator/faults/chaos.ts': ['drawChaos'],
   'experiments/drawn-settings.ts': ['withDrawnSettings'],
-  'protocols/raft/raft.variety.ts': ['raftVariety'],
+  'protocols/raft/raft.variety.ts': ['raftVariety', 'raftTriggerVariety'],
+  'simulator/triggers/trigger-watcher.ts': ['TriggerWatcher'],
+  'simulator/faults/old-messages.ts': ['OldMessages'],
   'simulator/network/peer-graph.ts': ['peerGraph'],
   'simulator/standing-in/standing-in.ts': ['standingInOf'],
   'simulator/network/rounded-exp.ts': ['roundedExp'],
@@ -28,6 +30,10 @@ const leftOut: { readonly [file: string]: readonly string[] } = {
   'simulator/steps/schedule.ts': ['Schedule'],
   'experiments/listed-clients.ts': ['ListedClients'],
   'experiments/request-text.ts': ['RememberedForms', 'parseRequest', 'commandOf'],
+  // Scripted requests.
+  'experiments/request-spec.ts': ['parseScriptedRequest', 'usesKeys'],
+  'experiments/scripted-requests.ts': ['ScriptedRequests'],
+  'simulator/workload/scripted-commands.ts': ['ScriptedCommands'],
   // Other workloads, and users' protocols.
   'experiments/store/simulated-store.ts': ['StoreCheckers', 'storeServerOf', 'StoreWorkload'],
   'simulator/workload/administrator.ts': ['Administrator'],

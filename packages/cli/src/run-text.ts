@@ -113,6 +113,7 @@ function figures(report: RunReport, experiment: Experiment, columns: number): st
     row('messages', `${whole(metrics.messages)}${each}, ${byteCount(metrics.bytes)}`),
     ...(metrics.faults > 0 ? [row('faults', whole(metrics.faults))] : []),
     ...(report.outside ?? []).map((what, i) => row(i === 0 ? 'outside' : '', what)),
+    ...requestLines(report).map((line, i) => row(i === 0 ? 'requests' : '', line)),
     ...(report.missed ?? []).map((what, i) => row(i === 0 ? 'missed' : '', what)),
     ...latencyLines(report, experiment, row),
     ...(chain ? chainLines(chain, row) : []),
@@ -233,4 +234,12 @@ function forkLines(chain: ChainReport): string[] {
  */
 export function asTyped(command: string): string {
   return process.env.npm_command === undefined ? command : `npx ${command}`
+}
+
+const maxRequestRows = 10
+
+/** What became of the scripted requests. A repeating one may have been sent hundreds of times. */
+function requestLines({ requests = [] }: RunReport): string[] {
+  const more = requests.length - maxRequestRows
+  return [...requests.slice(0, maxRequestRows), ...(more > 0 ? [`and ${more} more`] : [])]
 }

@@ -1,5 +1,5 @@
 import { styleText } from 'node:util'
-import { replayCommand, shellWord, whole } from '@quorate/core/experiments'
+import { replayCommand, shellWord, triggersOf, whole } from '@quorate/core/experiments'
 import { greatestOf } from '@quorate/core/model'
 import { catalogue, protocolNamed as knownProtocol } from '@quorate/core/protocols'
 import { didYouMean, plainName } from '@quorate/core/settings'
@@ -67,7 +67,7 @@ function faultsText(columns: number): string {
     ].join('\n'),
   )
   const heading =
-    'A fault is a kind, its target, @ when, + for how long. A target is node numbers (0,2), a role such as leader, quorum, minority, all or random.'
+    'A fault is a kind, its target, @ when, + for how long. A target is node numbers (0,2), a role such as leader, quorum, minority, all or random. When is a time, or a trigger that quorate list PROTOCOL names; the target it is the node that fired the trigger.'
   return `${[...wrapped(heading, columns), '', ...lines].join('\n')}\n`
 }
 
@@ -99,6 +99,7 @@ function listDocument(protocols: readonly Protocol[]) {
       paper: protocol.paper,
       usualNodes: protocol.usualNodes,
       parameters: protocol.node.schema.parameters,
+      triggers: triggersOf(protocol),
       attacks: protocol.attacks.map(({ name, what }) => ({ name, what })),
       beyond: protocol.beyond.map(({ name, what, scenario }) => ({ name, what, scenario })),
       plantedBugs: protocol.mutants.map(({ name, bug, breaks }) => ({ name, bug, breaks })),
@@ -119,6 +120,7 @@ function protocolLines(protocol: Protocol, columns: number): string[] {
   return [
     ...promises(protocol, columns),
     ...parameters(protocol, columns),
+    ...triggers(protocol, columns),
     ...attacks(protocol, columns),
     ...beyond(protocol, columns),
     ...plantedBugs(protocol, columns),
@@ -201,6 +203,15 @@ function plantedBugs({ name, mutants }: Protocol, columns: number): string[] {
     labelled(`    ${mutant.name}`, width + 6, mutant.bug, columns),
   )
   return ['', `  planted bugs, run as ${name}+NAME`, ...rows]
+}
+
+function triggers(protocol: Protocol, columns: number): string[] {
+  const all = triggersOf(protocol)
+  const width = widest(all.map(({ name }) => name))
+  const rows = all.map(({ name, what }) => labelled(`    ${name}`, width + 6, what, columns))
+  const heading =
+    '  triggers, used as --fault crash:it@NAME+1s, as are received-KIND and wrote-KIND for each kind of message and record'
+  return ['', ...wrapped(heading, columns), ...rows]
 }
 
 function attacks(protocol: Protocol, columns: number): string[] {

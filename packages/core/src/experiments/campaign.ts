@@ -34,7 +34,7 @@ export function storeVariants(): {
 
 /** One run of a campaign, to its end. */
 export function campaignRun(variant: string, seed: number, workload?: string): RunReport {
-  const scenario = { ...campaignScenario(variant, seed), ...(workload && { workload }) }
+  const scenario = campaignScenario(variant, seed, workload === undefined ? {} : { workload })
   return new Experiment(planOf(scenario)).complete().report(0)
 }
 

@@ -1,21 +1,35 @@
 import type { Micros, RequestForms } from '../model/index.ts'
 import { Administrator } from '../simulator/workload/administrator.ts'
 import { ClientGroups } from '../simulator/workload/client-groups.ts'
-import { KeyValueWorkload, usualKeyValueSettings } from '../simulator/workload/key-value.ts'
+import { KeyValueWorkload } from '../simulator/workload/key-value.ts'
+import { usualKeyValueSettings } from '../simulator/workload/key-value-settings.ts'
 import { PaymentWorkload } from '../simulator/workload/payments.ts'
 import { ProposalWorkload } from '../simulator/workload/proposals.ts'
+import { ScriptedCommands } from '../simulator/workload/scripted-commands.ts'
 import type { Workload, World } from '../simulator/world.ts'
 import { ListedClients } from './listed-clients.ts'
 import type { Plan } from './plan.ts'
-import { faultyShare } from './plan-figures.ts'
+import { clientTimeoutOf, faultyShare } from './plan-figures.ts'
+import { usesKeys } from './request-spec.ts'
 import { StoreWorkload } from './store/simulated-store.ts'
 
 /** Proposals are made within this time from the start, unless nodes begin in lockstep. */
 const proposalSpreadMicros = 10_000
 
-/** How many clients there are: those of the workload, and the administrator. */
-export function clientsOf({ clients, workload, nodes, membershipChanges }: Plan): number {
-  return clients + (workload === 'store' ? nodes : 0) + (membershipChanges ? 1 : 0)
+/** With few keys, a read that misses a write is likely to be of the key that was written. */
+const variedKeys = 3
+
+/** How many clients there are: those of the workload, those of scripted requests, and the administrator. */
+export function clientsOf(plan: Plan): number {
+  const { clients, workload, nodes, membershipChanges } = plan
+  const ofWorkload = clients + (workload === 'store' ? nodes : 0)
+  return ofWorkload + scriptedClientsOf(plan) + (membershipChanges ? 1 : 0)
+}
+
+/** One for each request that reads or writes keys, and after them one for all other requests. */
+export function scriptedClientsOf({ requests = [] }: Plan): number {
+  const ofKeys = requests.filter(usesKeys).length
+  return ofKeys + (ofKeys < requests.length ? 1 : 0)
 }
 
 /** The clients of a run: those of its workload, and an administrator if the members change. */
@@ -24,6 +38,10 @@ export class Clients {
   readonly store: StoreWorkload | undefined
   readonly proposals: ProposalWorkload | undefined
   readonly payments: PaymentWorkload | undefined
+  /** Sends the scripted requests that do not read or write keys. */
+  scripted: ScriptedCommands | undefined
+  /** Turns requests into the protocol's commands. */
+  readonly forms: RequestForms
   /** Takes the place of all others if the steps of the run are listed. */
   readonly listed: ListedClients | undefined
   /** The clients whose waits are measured. */
@@ -49,6 +67,7 @@ export class Clients {
     requests: RequestForms = plan.protocol.requests,
     mostOperations = usualKeyValueSettings.mostOperations,
   ) {
+    this.forms = requests
     if (plan.steps) {
       const asks = plan.steps.filter((step) => step.kind === 'ask')
       const { nodes } = plan
@@ -67,6 +86,10 @@ export class Clients {
           operationsPerSecond: plan.operationsPerSecond,
           readShare: plan.readShare ?? usualKeyValueSettings.readShare,
           mostOperations,
+          keys: plan.variedRequests ? variedKeys : usualKeyValueSettings.keys,
+          timeoutMicros: clientTimeoutOf(plan, usualKeyValueSettings.timeoutMicros),
+          scriptedClients: plan.requests?.filter(usesKeys).length ?? 0,
+          spreadsReads: plan.variedRequests ?? false,
         },
         { read, write },
         plan.protocol.clients,
@@ -119,6 +142,11 @@ export class Clients {
     requests: RequestForms,
   ): Workload | undefined {
     const groups = ofWorkload ? [{ workload: ofWorkload, firstClient: 0 }] : []
+    if (plan.requests?.some((request) => !usesKeys(request))) {
+      const client = clientsOf(plan) - (plan.membershipChanges ? 2 : 1)
+      this.scripted = new ScriptedCommands(client)
+      groups.push({ workload: this.scripted, firstClient: client })
+    }
     if (plan.membershipChanges) {
       const pace = Math.max(200_000, plan.endMicros / 20)
       const until = plan.endMicros * faultyShare

@@ -14,6 +14,14 @@ import {
 import { usualBound } from '../simulator/network/synchrony.ts'
 import { type Plan, planOf } from './plan.ts'
 import { type Scenario, ScenarioError } from './scenario.ts'
+import { toleratesTriggeredChaos, withTriggeredChaos } from './triggered-chaos.ts'
+
+/**
+ * Smaller seeds draw no triggered faults. They are the seeds that people try first and share in
+ * commands and lab addresses, which so keep their meaning, and their runs are easier to follow.
+ */
+const firstTriggeredSeed = 12
+const triggeredShare = 2 / 3
 
 /**
  * The scenario of one run of a campaign: chaos, with settings that the seed draws too. A planted bug
@@ -24,13 +32,23 @@ import { type Scenario, ScenarioError } from './scenario.ts'
 export function campaignScenario(
   variant: string,
   seed: number,
-  settled?: SettledSettings,
+  settled?: SettledSettings & Pick<Scenario, 'workload'>,
 ): Scenario {
   const { protocol, mutant } = variantNamed(variant)
-  const variety: Partial<Scenario> = protocol.variety(new Random(seed).split('variety'), settled)
+  const { workload, ...sizes } = settled ?? {}
+  const plain: Partial<Scenario> = protocol.variety(new Random(seed).split('variety'), sizes)
+  const draw = new Random(seed).split('triggers')
+  const isTriggered =
+    seed >= firstTriggeredSeed &&
+    toleratesTriggeredChaos(protocol) &&
+    draw.bernoulli(triggeredShare)
+  const variety = isTriggered
+    ? withTriggeredChaos(plain, protocol, workload?.split('+')[0], draw)
+    : plain
   return {
     ...variety,
     ...(mutant?.scenario as Partial<Scenario> | undefined),
+    ...(workload && { workload }),
     protocol: variant,
     seed,
     chaos: true,
@@ -76,18 +94,23 @@ function withoutLastingFaults({ scenario, faults, synchrony, endMicros }: Plan):
 /** The settings that depend on the speed of the network. */
 const timedSettings = ['synchrony', 'for', 'thinkTime', 'parameters'] as const
 
-function drawnFor({ protocol, seed = 1, nodes, network, until, rate }: Scenario) {
-  const usual = campaignScenario(protocol, seed)
+function drawnFor(given: Scenario) {
+  const { protocol, seed = 1, nodes, network, until, rate, workload, membershipChanges } = given
+  const ofWorkload = workload === undefined ? {} : { workload }
+  const usual = campaignScenario(protocol, seed, ofWorkload)
   const left: (keyof Scenario)[] = ['seed']
   // A run has either `until` or `for`, and either `rate` or `thinkTime`.
   if (until !== undefined) left.push('for')
   if (rate !== undefined) left.push('thinkTime')
+  // The requests that chaos draws are membership changes.
+  if (membershipChanges === false) left.push('requests')
   const asDrawn =
     (nodes ?? usual.nodes) === usual.nodes && (network ?? usual.network) === usual.network
   if (asDrawn) return without(usual, left)
   const known = variantNamed(protocol).protocol.shape === 'chain' ? chainNetworks : networks
   const similar = network === undefined ? undefined : similarNetwork(network, known)
   const settled = {
+    ...ofWorkload,
     ...(nodes === undefined ? {} : { nodes }),
     ...(similar ? { network: similar.name } : {}),
   }

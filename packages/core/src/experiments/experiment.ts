@@ -12,7 +12,7 @@ import { isAsExpected } from './expectation.ts'
 import { completePlan, type GivenPlan } from './given-plan.ts'
 import { lateProperty } from './late-property.ts'
 import { withLemmas } from './lemma-checker.ts'
-import { missedMessages } from './missed-messages.ts'
+import { missedFaults } from './missed-faults.ts'
 import { obstacleOf } from './obstacle.ts'
 import { Outages } from './outages.ts'
 import { outsideOf } from './outside-model.ts'
@@ -21,6 +21,7 @@ import {
   byzantineOf,
   chaosOf,
   faultsEndOf,
+  hasFault,
   healingMicrosOf,
   lastTroubleOf,
   progressBoundOf,
@@ -30,6 +31,8 @@ import { propertiesOf } from './properties.ts'
 import { replayCommand } from './replay-command.ts'
 import type { PropertyReport, RunReport } from './report.ts'
 import { RememberedForms } from './request-text.ts'
+import { triggerWatcherOf } from './run-triggers.ts'
+import { ScriptedRequests } from './scripted-requests.ts'
 import { type Ending, endingOf, reportOf, verdictOf } from './verdict.ts'
 import { latencyFigures, withWaiting } from './waiting.ts'
 import { type ExperimentOptions, worldOptionsOf } from './world-options.ts'
@@ -55,6 +58,8 @@ export class Experiment {
   readonly asked: RememberedForms | undefined
   private readonly checkers: readonly Checker[]
   readonly faults: FaultDriver
+  /** Undefined if the scenario scripts no request. */
+  readonly requests: ScriptedRequests | undefined
   private readonly progress: Progress
   /** The greatest index that any node has committed. */
   private committedIndex = 0
@@ -90,9 +95,19 @@ export class Experiment {
       plan,
       () => this.outside().length > 0,
     )
-    this.world = new World(worldOptionsOf(plan, this.checkers, options), this.clients.all)
+    const triggers = triggerWatcherOf(plan)
+    const observers = triggers ? [...this.checkers, triggers] : this.checkers
+    if (this.clients.store) this.clients.store.triggers = triggers
+    this.world = new World(worldOptionsOf(plan, observers, options), this.clients.all)
     this.world.onOutput = this.output.bind(this)
-    this.faults = new FaultDriver(this.world, [...plan.faults, ...chaosOf(plan, this.world)])
+    this.faults = new FaultDriver(this.world, [...plan.faults, ...chaosOf(plan, this.world)], {
+      triggers,
+      // Chaos heals triggered faults with all others.
+      ...(plan.chaos ? {} : { onTriggered: this.postponeProgress.bind(this) }),
+      keepsOldMessages: hasFault(plan, 'redeliver'),
+    })
+    this.requests =
+      plan.requests && new ScriptedRequests(plan, this.world, this.clients, this.faults)
     if (plan.chaos) this.world.at(healingMicrosOf(plan), () => this.faults.healForGood())
     this.demandProgressLater()
     // They come last, so that whatever else begins at their time begins as it would without them.
@@ -133,7 +148,10 @@ export class Experiment {
   /** Adds a fault now. Progress is then demanded only once this one is over too. */
   private intervene(fault: Fault): void {
     this.faults.strike(fault)
-    const overMicros = this.world.nowMicros + (fault.forMicros ?? 0)
+    this.postponeProgress(this.world.nowMicros + (fault.forMicros ?? 0))
+  }
+
+  private postponeProgress(overMicros: Micros): void {
     if (this.progress.postpone(overMicros)) this.demandProgressLater()
   }
 
@@ -282,7 +300,7 @@ export class Experiment {
     const outageMicros = this.outages.longestMicros(world.nowMicros)
     const properties = this.properties()
     const outside = this.outside()
-    const missed = missedMessages(this.faults.strikes)
+    const missed = missedFaults(plan, this.faults)
     const verdict = verdictOf(properties, outside, plan.protocol, this.ending())
     const { expect } = plan.scenario
     const events = world.trace.length
@@ -297,6 +315,7 @@ export class Experiment {
       ...verdict,
       ...(outside.length > 0 ? { outside } : {}),
       ...(missed.length > 0 ? { missed } : {}),
+      ...(this.requests ? { requests: this.requests.report() } : {}),
       ...(expect ? { asExpected: isAsExpected(expect, verdict.verdict, properties) } : {}),
       properties,
       metrics: {

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest'
 import { catalogue } from '../protocols/catalogue.ts'
-import { faultKinds } from '../simulator/faults/fault-spec.ts'
+import { faultKinds } from '../simulator/faults/fault-kinds.ts'
 import type { TraceEvent } from '../simulator/trace.ts'
 import { Experiment } from './experiment.ts'
 import { planOf } from './plan.ts'

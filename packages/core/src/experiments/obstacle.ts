@@ -1,4 +1,6 @@
 import type { FaultDriver } from '../simulator/faults/fault-driver.ts'
+import { formatDuration } from '../simulator/faults/units.ts'
+import type { Step } from '../simulator/steps/step.ts'
 import type { World } from '../simulator/world.ts'
 import type { Plan } from './plan.ts'
 
@@ -7,7 +9,7 @@ import type { Plan } from './plan.ts'
  * Undefined if nothing is.
  */
 export function obstacleOf(plan: Plan, world: World, faults: FaultDriver): string | undefined {
-  if (plan.steps) return 'what the steps of the run do not list is still to come'
+  if (plan.steps) return obstacleOfSteps(plan.steps)
   const faulty = world.hosts.filter(
     (host) => !host.node || host.paused || plan.byzantine.has(host.self),
   )
@@ -20,4 +22,15 @@ export function obstacleOf(plan: Plan, world: World, faults: FaultDriver): strin
   }
   if (faults.networkBroken) return 'the network is still broken at the end'
   return undefined
+}
+
+/** Steps that list only requests were most likely meant as `requests`, so the text shows that form. */
+function obstacleOfSteps(steps: readonly Step[]): string {
+  const asks = steps.filter((step) => step.kind === 'ask')
+  if (asks.length === 0 || asks.length < steps.length)
+    return 'what the steps of the run do not list is still to come'
+  const requests = asks.map(
+    ({ command, sentMicros }) => `'${command}@${formatDuration(sentMicros)}'`,
+  )
+  return `steps list all that happens, and these list no message or timeout; to script a request in a normal run, replace them with requests: [${requests.slice(0, 3).join(', ')}${requests.length > 3 ? ', ...' : ''}]`
 }

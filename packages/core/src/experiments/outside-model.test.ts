@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest'
 import { catalogue } from '../protocols/catalogue.ts'
-import { faultForms } from '../simulator/faults/fault-spec.ts'
+import { faultForms } from '../simulator/faults/fault-kinds.ts'
 import { campaignScenario } from './campaign.ts'
 import { Experiment } from './experiment.ts'
 import { brokenAssumption } from './outside-model.ts'
@@ -33,6 +33,8 @@ const faults: readonly [string, readonly string[]][] = [
   ['isolate:1@100ms+30d', [...reliable, ...chain]],
   ['loss:20%@0s+100ms', reliable],
   ['duplicate:20%@0s', []],
+  ['reset:1@100ms', reliable],
+  ['redeliver:1@100ms', neverLate],
   ['reorder:20%@0s+100ms', neverLate],
   ['delay:50ms@100ms+50ms', neverLate],
   ['slow:1:10x@100ms+50ms', neverLate],

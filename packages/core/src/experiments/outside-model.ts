@@ -45,7 +45,12 @@ export function brokenAssumption(
     case 'reseed':
       return undefined
     case 'drop':
+    case 'reset':
       return protocol.channels === 'reliable' ? 'every message arrives' : undefined
+    case 'redeliver':
+      return protocol.synchrony === 'synchronous' && protocol.shape !== 'chain'
+        ? 'nodes and messages are never late'
+        : undefined
     case 'restart':
       return recovers ? undefined : staysDown
     case 'crash':

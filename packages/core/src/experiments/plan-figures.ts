@@ -1,7 +1,8 @@
 import type { Micros } from '../model/index.ts'
 import { greatestOf } from '../model/index.ts'
 import { drawChaos } from '../simulator/faults/chaos.ts'
-import type { Fault } from '../simulator/faults/fault.ts'
+import type { Fault, FaultAction } from '../simulator/faults/fault.ts'
+import { usualBound } from '../simulator/network/synchrony.ts'
 import type { World } from '../simulator/world.ts'
 import { formatStrategy } from './adversaries.ts'
 import type { Plan } from './plan.ts'
@@ -21,7 +22,9 @@ export function faultsEndOf(plan: Plan): Micros {
  * stays as it was.
  */
 export function healingMicrosOf(plan: Plan): Micros {
-  const ends = plan.faults.map((fault) => fault.atMicros + (fault.forMicros ?? 0))
+  // When a triggered fault ends is known only once it has struck.
+  const timed = plan.faults.filter(({ chain }) => !chain)
+  const ends = timed.map((fault) => fault.atMicros + (fault.forMicros ?? 0))
   const gst = plan.synchrony.kind === 'partial' ? plan.synchrony.gstMicros : 0
   const chaos = plan.chaos ? Math.round(plan.endMicros * faultyShare) : 0
   return greatestOf([0, gst, chaos, ...ends])
@@ -64,6 +67,15 @@ export function chaosOf(plan: Plan, world: World): Fault[] {
   })
 }
 
+/**
+ * How long a client waits for an answer before it asks another node. With varied requests that is a
+ * few round trips, or one lost request would keep a client out of most of a short run.
+ */
+export function clientTimeoutOf({ variedRequests, network }: Plan, defaultMicros: Micros): Micros {
+  if (!variedRequests) return defaultMicros
+  return Math.min(defaultMicros, Math.max(100_000, Math.round(4 * usualBound(network))))
+}
+
 /** Each node's hash power. Together they find blocks at the target spacing at first. */
 export function hashesPerSecondOf(plan: Plan): number[] {
   const total = plan.protocol.initialHashesPerSecond?.(plan.parameters) ?? 0
@@ -87,7 +99,16 @@ export function byzantineOf({ byzantine }: Plan): string[] {
 }
 
 /** Whether a fault of the run is aimed at single messages, which then need names. */
-export function reachesMessages({ faults, interventions, timedInterventions }: Plan): boolean {
+export function reachesMessages(plan: Plan): boolean {
+  return actionsOf(plan).some((action) => 'message' in action)
+}
+
+/** Whether the scenario has a fault of this kind. */
+export function hasFault(plan: Plan, kind: FaultAction['kind']): boolean {
+  return actionsOf(plan).some((action) => action.kind === kind)
+}
+
+function actionsOf({ faults, interventions, timedInterventions }: Plan): FaultAction[] {
   const all = [...faults, ...interventions.map(({ fault }) => fault), ...timedInterventions]
-  return all.some(({ action }) => 'message' in action)
+  return all.map(({ action }) => action)
 }

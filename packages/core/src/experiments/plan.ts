@@ -16,7 +16,6 @@ import type { ByzantineStrategy } from '../simulator/byzantine.ts'
 import { type Costs, noCosts, usualCosts } from '../simulator/costs.ts'
 import { type DiskModel, instantDisk, usualDisk } from '../simulator/disk.ts'
 import type { Fault } from '../simulator/faults/fault.ts'
-import { parseFault } from '../simulator/faults/fault-spec.ts'
 import { longestMicros, parseDuration } from '../simulator/faults/units.ts'
 import { type NetworkProfile, parseNetwork, profileNamed } from '../simulator/network/profiles.ts'
 import { type Synchrony, usualBound } from '../simulator/network/synchrony.ts'
@@ -25,9 +24,11 @@ import { formatStep, parseStep } from '../simulator/steps/step-spec.ts'
 import type { Passing } from '../simulator/transmission.ts'
 import { checkFaults, drawByzantine, parseByzantine } from './adversaries.ts'
 import { clientsOf } from './clients.ts'
+import { scriptOf } from './plan-script.ts'
 import { propertiesKnown } from './properties.ts'
+import type { ScriptedRequest } from './request-spec.ts'
 import { commandOf, parseRequest } from './request-text.ts'
-import { type Scenario, ScenarioError } from './scenario.ts'
+import { type Scenario, ScenarioError, within } from './scenario.ts'
 import { scenarioFrom } from './scenario-shape.ts'
 
 type WorkloadName = 'key-value' | 'store' | 'proposals' | 'payments' | 'none'
@@ -43,6 +44,8 @@ export interface Plan {
   readonly network: NetworkProfile
   readonly synchrony: Synchrony
   readonly faults: readonly Fault[]
+  /** Absent if the scenario scripts none. */
+  readonly requests?: readonly ScriptedRequest[]
   readonly chaos: boolean
   readonly byzantine: ReadonlyMap<NodeId, ByzantineStrategy>
   /** Virtual time at which the run ends at the latest. */
@@ -56,6 +59,7 @@ export interface Plan {
   readonly operationsPerSecond: number | undefined
   /** The share of operations that only read; undefined: as usual. */
   readonly readShare: number | undefined
+  readonly variedRequests?: boolean
   readonly parameters: ParameterValues
   readonly passing: Passing
   readonly disk: DiskModel
@@ -105,12 +109,6 @@ export function planOf(wanted: Scenario | OwnScenario): Plan {
     return values
   })
   const workload = workloadOf(scenario, protocol)
-  const messages = node.schema.message.kinds
-  const faultOf = (spec: string) => parseFault(spec, nodes, protocol.roles, messages)
-  const interventions = (scenario.interventions ?? []).map((given, i) => {
-    const { event, fault } = typeof given === 'string' ? { event: undefined, fault: given } : given
-    return { event, fault: within(`interventions[${i}]: `, () => faultOf(fault)) }
-  })
   const plan: Plan = {
     scenario,
     protocol,
@@ -120,7 +118,7 @@ export function planOf(wanted: Scenario | OwnScenario): Plan {
     nodes,
     network,
     synchrony: within('synchrony: ', () => synchronyOf(scenario.synchrony, protocol)),
-    faults: (scenario.faults ?? []).map((spec) => within('', () => faultOf(spec))),
+    ...scriptOf(scenario, { protocol, node, nodes, workload }),
     chaos: scenario.chaos ?? false,
     byzantine: within('', () => byzantineOf(scenario, nodes, protocol)),
     endMicros: within('for: ', () => endOf(scenario, protocol, parameters)),
@@ -132,6 +130,7 @@ export function planOf(wanted: Scenario | OwnScenario): Plan {
     ),
     operationsPerSecond: within('rate: ', () => rateOf(scenario, workload)),
     readShare: within('reads: ', () => readShareOf(scenario, workload)),
+    ...within('variedRequests: ', () => variedRequestsOf(scenario, workload)),
     parameters,
     passing: (scenario.passing ?? 'reference') as Passing,
     disk: within('disk: ', () => diskOf(scenario.disk ?? 'usual')),
@@ -140,12 +139,6 @@ export function planOf(wanted: Scenario | OwnScenario): Plan {
     costs: chain ? noCosts : usualCosts,
     hashShares: within('hashPower: ', () => hashSharesOf(scenario.hashPower, nodes, protocol)),
     membershipChanges: within('membershipChanges: ', () => membershipChangesOf(scenario, protocol)),
-    interventions: interventions
-      .flatMap(({ event, fault }) => (event === undefined ? [] : [{ event, fault }]))
-      .sort((left, right) => left.event - right.event),
-    timedInterventions: interventions.flatMap(({ event, fault }) =>
-      event === undefined ? [fault] : [],
-    ),
     steps: undefined,
   }
   if (scenario.steps) return planWithSteps(plan, scenario.steps)
@@ -166,6 +159,8 @@ function networkOf({ network }: Scenario, { shape }: Protocol): NetworkProfile {
 
 function planWithSteps(plan: Plan, specs: readonly string[]): Plan {
   if (plan.chaos) throw new ScenarioError('steps: chaos draws what steps list: give one of the two')
+  if (plan.requests)
+    throw new ScenarioError('requests: steps list every request of a run: give one of the two')
   const why = whyNotToWithhold(plan)
   if (why !== undefined) throw new ScenarioError(`steps: ${why}: leave them out`)
   const { schema } = plan.node
@@ -205,16 +200,6 @@ export function whyNotToWithhold({
   if (protocol.synchrony === 'synchronous' || protocol.longestOutageMicros)
     return `${protocol.title} needs every message in time, and what steps do not list comes late`
   return undefined
-}
-
-/** @param place put before the reason, unless that names its place itself */
-function within<T>(place: string, decide: () => T): T {
-  try {
-    return decide()
-  } catch (error) {
-    if (error instanceof RangeError) throw new ScenarioError(place + error.message)
-    throw error
-  }
 }
 
 /** The blocks that a network is measured to carry, as a chain protocol's parameters. */
@@ -341,6 +326,16 @@ function readShareOf({ reads }: Scenario, workload: WorkloadName): number | unde
   if (reads !== undefined && workload !== 'key-value' && workload !== 'store')
     throw new RangeError(`'${workload}' has no reads: leave it out`)
   return reads
+}
+
+function variedRequestsOf(
+  { variedRequests }: Scenario,
+  workload: WorkloadName,
+): Pick<Plan, 'variedRequests'> {
+  if (!variedRequests) return {}
+  if (workload !== 'key-value' && workload !== 'store')
+    throw new RangeError(`'${workload}' has no reads: leave it out`)
+  return { variedRequests }
 }
 
 function membershipChangesOf({ membershipChanges = false }: Scenario, protocol: Protocol): boolean {

@@ -81,6 +81,8 @@ export interface RunReport {
    * sentence each; absent if there are none.
    */
   readonly missed?: readonly string[]
+  /** What became of each scripted request, in one line each. */
+  readonly requests?: readonly string[]
   readonly properties: readonly PropertyReport[]
   readonly metrics: {
     readonly decisions: number

@@ -104,20 +104,23 @@ export function parseRequest(text: string): ParsedRequest {
 }
 
 function requestIn(text: string): ParsedRequest | undefined {
-  const [kind, first, second, third] = text.split(' ')
+  const [kind, first, second, third, fourth] = text.split(' ')
   if (kind === 'propose') return { kind, value: text.slice('propose '.length) }
   if (kind === 'transfer' && second === undefined && /^\d*$/.test(first ?? ''))
     return { kind, to: first === undefined ? undefined : Number(first) }
   if (first === undefined) return undefined
   if (kind === 'configure' && second === undefined) {
-    const [voters = [], learners = []] = first
+    const [voters = [], learners = [], more] = first
       .split('|')
       .map((nodes) => nodes.split(',').map(Number))
-    return [...voters, ...learners].every(Number.isSafeInteger)
+    return !more && [...voters, ...learners].every(Number.isSafeInteger)
       ? { kind, voters, learners }
       : undefined
   }
-  if (kind === 'get' && (second === undefined || (second === 'by' && third === 'lease')))
+  if (
+    kind === 'get' &&
+    (second === undefined || (second === 'by' && third === 'lease' && fourth === undefined))
+  )
     return { kind: 'read', command: { kind, key: first }, lease: second !== undefined }
   const [write = '', session = '1', ...rest] = text.split(' in session ')
   const command = writeIn(write.split(' '))

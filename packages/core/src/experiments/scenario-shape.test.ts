@@ -24,6 +24,8 @@ const right: { readonly [name in keyof Scenario]-?: fc.Arbitrary<unknown> } = {
   network: fc.oneof(fc.string(), fc.dictionary(fc.string(), fc.jsonValue())),
   synchrony: fc.string(),
   faults: fc.array(fc.string()),
+  requests: fc.array(fc.string()),
+  variedRequests: fc.boolean(),
   chaos: fc.boolean(),
   byzantine: fc.array(fc.string()),
   allowExcessFaults: fc.boolean(),

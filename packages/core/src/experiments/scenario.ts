@@ -17,8 +17,13 @@ export interface Scenario {
   readonly network?: string | { readonly [key: string]: unknown }
   /** `sync`, `partial:5s` (an adversary schedules until then) or `async`; left out, the network as measured. */
   readonly synchrony?: string
-  /** `crash:leader@5s+3s`, `partition:0,1|2,3,4@10s+5s`, `loss:5%@0s`, and so on. */
+  /** `crash:leader@5s+3s`, `partition:0,1|2,3,4@10s+5s`, `loss:5%@0s`; at a trigger: `crash:it@elected+1s`. */
   readonly faults?: readonly string[]
+  /**
+   * Requests at given times or triggers, in a run that otherwise goes on normally:
+   * `configure 0,1,2@3s`, `transfer 2@5s`, `put k1 v1@1s`, `get k1 at it@restarted`.
+   */
+  readonly requests?: readonly string[]
   /** Draw faults, and their rates, from the seed; then heal and demand progress. */
   readonly chaos?: boolean
   /** `3=silent`, `2=delayed:500ms`, `0=twins`, `1=corrupting:10%`, or an attack of the protocol's own. From a time on: `0=twins@5s`. */
@@ -38,6 +43,8 @@ export interface Scenario {
   readonly rate?: number
   /** The share of a key-value workload's operations that only read. */
   readonly reads?: number
+  /** Clients send each read to a random node, and the clients of `store` use its whole API. */
+  readonly variedRequests?: boolean
   /** The protocol's own numbers, by name. */
   readonly parameters?: { readonly [name: string]: number }
   /** How messages pass: `reference`, `frozen` or `encoded`. */
@@ -98,3 +105,16 @@ export const scenarioSchema = {
     readonly [name: string]: JsonShape
   },
 } as const satisfies JsonShape & { readonly $schema: string; readonly title: string }
+
+/**
+ * Turns the RangeError of `decide` into a ScenarioError.
+ * @param place put before the reason, unless that names its place itself
+ */
+export function within<T>(place: string, decide: () => T): T {
+  try {
+    return decide()
+  } catch (error) {
+    if (error instanceof RangeError) throw new ScenarioError(place + error.message)
+    throw error
+  }
+}

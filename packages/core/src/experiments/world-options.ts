@@ -7,7 +7,7 @@ import { Schedule } from '../simulator/steps/schedule.ts'
 import type { WorldOptions } from '../simulator/world.ts'
 import { clientsOf } from './clients.ts'
 import type { Plan } from './plan.ts'
-import { clockDriftPpmOf, hashesPerSecondOf, reachesMessages } from './plan-figures.ts'
+import { clockDriftPpmOf, hasFault, hashesPerSecondOf, reachesMessages } from './plan-figures.ts'
 import { storeServerOf } from './store/simulated-store.ts'
 
 export interface ExperimentOptions {
@@ -70,7 +70,8 @@ export function worldOptionsOf(
     onContent: options.onContent,
     onTaken: options.onTaken,
     verifyFold: options.verifyFold ?? false,
-    standIn: options.standIn ?? true,
+    // A stand-in keeps messages where these two faults cannot reach them.
+    standIn: (options.standIn ?? true) && !hasFault(plan, 'reset') && !hasFault(plan, 'redeliver'),
     checksSchema: options.checksSchema ?? true,
     checksCalls: ownProtocolNamed(plan.protocol.name) !== undefined,
   }

@@ -15,6 +15,10 @@ export function faultText(strike: Strike): string {
       return `cut the way from ${side(action.from)} to ${side(action.to)}`
     case 'isolate':
       return `cut off ${whom}`
+    case 'reset':
+      return `reset the connections of ${whom}`
+    case 'redeliver':
+      return `deliver old messages to ${whom} again`
     case 'heal':
       return 'heal the network'
     case 'crash':

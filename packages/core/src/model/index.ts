@@ -56,6 +56,7 @@ export type {
   ClientRule,
   ClockAssumption,
   ExecutedBatches,
+  Membership,
   Mutant,
   Paper,
   Protocol,
@@ -72,4 +73,5 @@ export type { SnapshotHandle, SnapshotHead, SnapshotStore } from './snapshot-sto
 export type { StandIn, StandInHost } from './stand-in.ts'
 export type { StateMachine } from './state-machine.ts'
 export { successionDelay } from './succession.ts'
+export type { Trigger } from './trigger.ts'
 export type { BallotGlance, ValueMeaning, VotesGlance, VotingPhase } from './votes-glance.ts'

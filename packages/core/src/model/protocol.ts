@@ -9,6 +9,7 @@ import type { ParameterValues } from './parameters.ts'
 import type { Random } from './random.ts'
 import type { SnapshotHandle } from './snapshot-store.ts'
 import type { StandIn, StandInHost } from './stand-in.ts'
+import type { Trigger } from './trigger.ts'
 
 /** What a protocol promises, and all that hosts, checkers, the command line and the lab know of it. */
 export interface Protocol<N extends AnyNode = AnyNode> {
@@ -105,6 +106,16 @@ export interface Protocol<N extends AnyNode = AnyNode> {
   roleOf(node: N): string
   /** The role whose holder coordinates, where there is one: what `crash:leader` aims at. */
   readonly leader: string | undefined
+  /**
+   * The configuration in force at a node, if members can change. Faults can then be aimed at
+   * `old-voters`, `new-voters` and `learners`.
+   */
+  membershipOf?(node: N): Membership
+  /**
+   * What its nodes do that faults can wait for. Crashes, restarts, changes of role, and each kind of
+   * message and record are triggers without being declared.
+   */
+  readonly triggers?: readonly Trigger<N>[]
   /** Fresh checkers of the named properties, for one run. */
   checkers(context: CheckerContext): Checker<N>[]
   /**
@@ -142,10 +153,23 @@ export interface Protocol<N extends AnyNode = AnyNode> {
    * drawn too
    */
   variety(draw: Random, settled?: SettledSettings): { readonly [setting: string]: unknown }
+  /**
+   * Settings that replace those of `variety` in a chaos run with triggered faults, so that the
+   * triggers fire often. They must suit every network and number of nodes.
+   */
+  triggerVariety?(draw: Random): { readonly [setting: string]: unknown }
   /** What is happening now, in one plain sentence. */
   narrate(nodes: ReadonlyMap<NodeId, N>): string
   /** What it looks like: left out, it is drawn by its roles alone. */
   readonly looks?: Looks<N>
+}
+
+/** Who takes part in a protocol whose members can change. */
+export interface Membership {
+  readonly voters: readonly NodeId[]
+  readonly learners: readonly NodeId[]
+  /** In a joint configuration, the voters before the change; otherwise empty. */
+  readonly oldVoters: readonly NodeId[]
 }
 
 /** The size and the network of a chaos run, where they are decided before the rest is drawn. */

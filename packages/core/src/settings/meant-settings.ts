@@ -57,7 +57,7 @@ function valueMeant(field: SettingField, value: unknown): unknown {
     case 'switch':
       return switchMeant(value)
     case 'texts':
-      return [value].flat().map(textMeant)
+      return setting.verbatim ? [value].flat() : [value].flat().map(textMeant)
     case 'shares':
       return typeof value === 'string'
         ? settingFrom(field, value, field)

@@ -31,7 +31,10 @@ export function settingFrom(
       if (text === 'false') return false
       throw new RangeError(`${place} is '${text}': write ${place} alone, or =true or =false`)
     case 'texts':
-      return [...((earlier as readonly string[] | undefined) ?? []), plainWord(text)]
+      return [
+        ...((earlier as readonly string[] | undefined) ?? []),
+        setting.verbatim ? text : plainWord(text),
+      ]
     case 'shares':
       return sharesIn(text, place)
     case 'parameters':

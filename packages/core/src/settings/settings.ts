@@ -13,7 +13,12 @@ type Content =
   | { readonly kind: 'decimal'; readonly least: number; readonly most: number }
   | { readonly kind: 'switch' }
   /** Any number of such texts: each is given by itself. A file may have other things among them. */
-  | { readonly kind: 'texts'; readonly items?: JsonShape }
+  | {
+      readonly kind: 'texts'
+      readonly items?: JsonShape
+      /** Spaces and capitals are kept, because they are part of keys and values. */
+      readonly verbatim?: boolean
+    }
   /** A number for each node, none below zero. */
   | { readonly kind: 'shares' }
   /** Numbers by name. */
@@ -78,7 +83,14 @@ export const settings = {
     kind: 'texts',
     name: 'fault',
     value: '<spec>',
-    what: 'what strikes, when and for how long: crash:leader@5s+3s, loss:5%@0s',
+    what: 'what strikes, when and for how long: crash:leader@5s+3s, loss:5%@0s; at a trigger: crash:it@elected+1s',
+  },
+  requests: {
+    kind: 'texts',
+    name: 'request',
+    value: '<spec>',
+    verbatim: true,
+    what: 'a request to send at a time or a trigger: configure 0,1,2@3s, transfer 2@5s, put k1 v1@1s, get k1 at 2@4s',
   },
   chaos: {
     kind: 'switch',
@@ -152,6 +164,11 @@ export const settings = {
     least: 0,
     most: 1,
     what: 'the share of the operations that only read; half if left out',
+  },
+  variedRequests: {
+    kind: 'switch',
+    name: 'varied-requests',
+    what: 'clients send each read to a random node, and the clients of the store use its whole API',
   },
   parameters: {
     kind: 'parameters',

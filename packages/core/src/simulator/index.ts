@@ -1,11 +1,6 @@
 export type { Fault, FaultAction } from './faults/fault.ts'
-export {
-  type FaultKind,
-  faultForms,
-  faultKinds,
-  formatFault,
-  parseFault,
-} from './faults/fault-spec.ts'
+export { type FaultKind, faultForms, faultKinds } from './faults/fault-kinds.ts'
+export { formatFault, parseFault } from './faults/fault-spec.ts'
 export { parseDuration, shareIn } from './faults/units.ts'
 export { formatMessageName, type MessageName } from './in-flight/message-name.ts'
 export { latencyPairs, latencyTable } from './network/latency-table.ts'

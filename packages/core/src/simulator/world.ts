@@ -85,6 +85,8 @@ export class World {
   stopped = false
   /** Set by whoever wants to see what nodes put out. */
   onOutput: ((node: NodeId, output: Output) => void) | undefined = undefined
+  /** Called whenever a node is about to handle a message. */
+  readonly deliveryListeners: ((to: NodeId, from: NodeId, parcel: Parcel) => void)[] = []
   readonly #workload: Workload | undefined
   /** Each client's alarm, in the timing wheel. */
   readonly #alarms: readonly Timer[]
@@ -239,9 +241,12 @@ export class World {
   }
 
   /** Notes in the trace that a node handles a message now. */
-  noteDelivery(to: NodeId, from: NodeId, { message, kind, hash, sentIn }: Parcel): void {
+  noteDelivery(to: NodeId, from: NodeId, parcel: Parcel): void {
+    const { message, kind, hash, sentIn } = parcel
     this.trace.add(eventCode.deliver, this.nowMicros, to, from, kind, hash)
     this.causes?.note(this.trace.current, sentIn, message)
+    if (this.deliveryListeners.length > 0)
+      for (const listener of this.deliveryListeners) listener(to, from, parcel)
   }
 
   #replied(client: number, from: NodeId, reply: SentReply): void {

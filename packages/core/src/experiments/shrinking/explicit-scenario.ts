@@ -15,7 +15,7 @@ import type { Scenario } from '../scenario.ts'
  * another. It gives the same run, event for event, up to its end. But chaos no longer heals the
  * run, so progress is demanded once the last fault is over.
  */
-export function explicitScenario({ plan, faults, world }: Experiment): Scenario {
+export function explicitScenario({ plan, faults, requests, world }: Experiment): Scenario {
   const { scenario } = plan
   const { until: _until, interventions: _interventions, ...rest } = scenario
   return withoutEmptySettings(
@@ -25,6 +25,7 @@ export function explicitScenario({ plan, faults, world }: Experiment): Scenario 
       nodes: plan.nodes,
       ...(typeof scenario.network === 'object' ? {} : { network: plan.network.name }),
       faults: faults.strikes.flatMap((strike) => explicitFaults(strike, plan)).map(formatFault),
+      ...(requests && { requests: requests.explicit() }),
       chaos: false,
       byzantine: byzantineSpecs(plan),
       for: formatDuration(Math.max(plan.endMicros, world.nowMicros)),

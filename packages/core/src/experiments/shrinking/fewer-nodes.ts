@@ -49,6 +49,7 @@ function among(
   action: FaultAction,
   renumbered: (nodes: readonly NodeId[]) => NodeId[],
 ): FaultAction | undefined {
+  if ('sides' in action) return action
   switch (action.kind) {
     case 'partition': {
       const groups = action.groups.map(renumbered).filter((group) => group.length > 0)

@@ -2,6 +2,7 @@ import { causalOrderOf } from '../../causality/index.ts'
 import { formatFault } from '../../simulator/faults/fault-spec.ts'
 import type { Step } from '../../simulator/steps/step.ts'
 import { formatStep } from '../../simulator/steps/step-spec.ts'
+import { scriptedClientsOf } from '../clients.ts'
 import { type RecordedStep, recordedSteps } from './recorded-steps.ts'
 import { type Candidate, edited, fewest, type Reductions, type Search } from './reduction.ts'
 import type { Shown } from './shrinking.ts'
@@ -37,9 +38,18 @@ export class FewerSteps {
     const recorded = recordedSteps(search.best().experiment)
     const past = stepsIn(recorded, pastOfViolation(search.best()))
     // The steps say when each message arrives, so that no fault need change it.
-    const faults = search.best().plan.faults.filter(({ action }) => !('message' in action))
+    const { plan } = search.best()
+    const faults = plan.faults.filter(
+      ({ action }) =>
+        !('message' in action || action.kind === 'reset' || action.kind === 'redeliver'),
+    )
+    // They also list what the clients of scripted requests ask.
+    const clients = plan.requests && {
+      requests: [],
+      clients: plan.clients + scriptedClientsOf(plan),
+    }
     for (const steps of [past, stepsIn(recorded, undefined)]) {
-      const changes = { steps: texts(steps), faults: faults.map(formatFault) }
+      const changes = { steps: texts(steps), faults: faults.map(formatFault), ...clients }
       const candidate = edited(search.best(), changes)
       if (yield { ...candidate, recordSendings: true }) return
     }

@@ -201,6 +201,8 @@ function* fewerFaults(search: Search): Reductions {
     ...edited(search.best(), { faults: part }),
     longest: mayBeLonger(search),
   }))
+  const { requests } = search.best().scenario
+  if (requests) yield* fewest(search, requests, (part) => edited(search.best(), { requests: part }))
 }
 
 /**
@@ -303,6 +305,7 @@ function* simplerWorld(search: Search): Reductions {
   if (plan.protocol.shape !== 'chain') yield* plainNetwork(search)
   const { thinkTime, rate, reads, ...asListed } = scenario
   if (plan.steps && (thinkTime ?? rate ?? reads) !== undefined) yield { scenario: asListed }
+  if (scenario.variedRequests) yield edited(search.best(), { variedRequests: false })
   if (scenario.membershipChanges) yield edited(search.best(), { membershipChanges: false })
   if (scenario.disk !== 'none') yield edited(search.best(), { disk: 'none' })
   const parameters = Object.entries(search.best().scenario.parameters ?? {})

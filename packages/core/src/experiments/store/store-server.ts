@@ -7,6 +7,7 @@ import { nextEvents, type WatchCursor } from '../../machines/etcd/watching.ts'
 import type { NodeId } from '../../model/index.ts'
 import type { World } from '../../simulator/world.ts'
 import type { Asker, Script } from './script.ts'
+import type { FireStoreTrigger } from './store.triggers.ts'
 
 const lookMicros = 50_000
 
@@ -18,13 +19,15 @@ export class StoreServer {
   static readonly Store = EtcdStore
   private readonly world: World
   private readonly node: NodeId
+  private readonly fire: FireStoreTrigger
   /** The clock that this node has named in the log, in the life that had this store. */
   private kept:
     | { readonly id: bigint; readonly store: EtcdStore; readonly clock: LeaseClock }
     | undefined
 
-  constructor(world: World, node: NodeId) {
+  constructor(world: World, node: NodeId, fire: FireStoreTrigger) {
     this.world = world
+    this.fire = fire
     this.node = node
   }
 
@@ -76,6 +79,7 @@ export class StoreServer {
       }
       const leases = clock.expired(store.leases, this.nowMs)
       if (leases.length === 0) continue
+      this.fire('lease-expired', this.node)
       const request = leaseExpiry.encode({ clock: store.leaseClock, leases })
       yield* asker.write(encodeCall({ call: calls.leaseExpiry, request }), 1)
     }

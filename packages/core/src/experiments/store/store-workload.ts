@@ -1,8 +1,10 @@
 import { StoreCheckers } from '../../checkers/store/store-checkers.ts'
 import type { Micros, NodeId, Outcome, Reply } from '../../model/index.ts'
+import type { TriggerWatcher } from '../../simulator/triggers/trigger-watcher.ts'
 import type { Workload, World } from '../../simulator/world.ts'
 import type { Plan } from '../plan.ts'
 import { Asker, type Script, type Wait } from './script.ts'
+import type { FireStoreTrigger } from './store.triggers.ts'
 import { StoreClient } from './store-client.ts'
 import { storeServerOf } from './store-server.mutants.ts'
 
@@ -20,6 +22,8 @@ export class StoreWorkload implements Workload {
   /** The limit of operations, once it has ended the run. */
   reachedLimit: number | undefined
   onLatency: ((micros: Micros, isGivenUp?: boolean) => void) | undefined = undefined
+  /** Set before the start if the run waits for triggers. */
+  triggers: TriggerWatcher | undefined = undefined
   private readonly plan: Plan
   private readonly mostOperations: number
   private operations = 0
@@ -36,9 +40,10 @@ export class StoreWorkload implements Workload {
   start(world: World): void {
     const { clients, scenario, thinkMicros = usualThinkMicros, readShare = 0.5 } = this.plan
     const Server = storeServerOf(scenario)
-    const servers = world.hosts.map(({ self }) => new Server(world, self))
+    const fire: FireStoreTrigger = (name, node) => this.triggers?.fire(name, node)
+    const servers = world.hosts.map(({ self }) => new Server(world, self, fire))
     const ended = this.ended.bind(this, world)
-    const parts = { world, servers, checkers: this.checkers, thinkMicros, readShare, ended }
+    const parts = { world, servers, checkers: this.checkers, thinkMicros, readShare, ended, fire }
     this.clients = Array.from({ length: clients }, (_, client) => new StoreClient(client, parts))
     this.scripts = [
       ...this.clients.map((client) => client.run()),

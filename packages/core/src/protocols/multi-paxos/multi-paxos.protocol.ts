@@ -9,8 +9,9 @@ import { multiPaxosLooks } from './multi-paxos.looks.ts'
 import { multiPaxosMutants } from './multi-paxos.mutants.ts'
 import { narrateMultiPaxos } from './multi-paxos.narration.ts'
 import { checkMultiPaxosParameters, type multiPaxosParameters } from './multi-paxos.parameters.ts'
+import { multiPaxosTriggers } from './multi-paxos.triggers.ts'
 import { MultiPaxos, type MultiPaxosCommand, type MultiPaxosRecord } from './multi-paxos.ts'
-import { multiPaxosVariety } from './multi-paxos.variety.ts'
+import { multiPaxosTriggerVariety, multiPaxosVariety } from './multi-paxos.variety.ts'
 import { multiPaxosWorlds } from './multi-paxos.worlds.ts'
 import { Snapshot } from './snapshots.ts'
 
@@ -48,6 +49,7 @@ export const multiPaxos: Protocol<MultiPaxos> = {
   clocks: { largestJumpMicros: 60_000_000, largestDriftPpm: 100_000 },
   roleOf: (node) => node.role,
   leader: 'leader',
+  triggers: multiPaxosTriggers,
   checkers: multiPaxosCheckers,
   lemmas: ['promises kept', 'one value a ballot', 'quorum on disk'],
   invariants: multiPaxosInvariants,
@@ -57,6 +59,7 @@ export const multiPaxos: Protocol<MultiPaxos> = {
   attacks: [],
   beyond: multiPaxosBeyond,
   variety: multiPaxosVariety,
+  triggerVariety: multiPaxosTriggerVariety,
   narrate: narrateMultiPaxos,
   looks: multiPaxosLooks,
 }

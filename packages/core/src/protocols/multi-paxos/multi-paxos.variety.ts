@@ -35,3 +35,13 @@ export function multiPaxosVariety(
     reads: draw.pick([0, 0.5, 0.5, 0.9]),
   }
 }
+
+/** In a chaos run with triggered faults, snapshots are frequent and may take time to write. */
+export function multiPaxosTriggerVariety(draw: Random): { readonly [setting: string]: unknown } {
+  return {
+    parameters: {
+      snapshotSlots: draw.pick([1, 3, 10, 100]),
+      snapshotMs: draw.pick([0, 0, 5, 100]),
+    },
+  }
+}

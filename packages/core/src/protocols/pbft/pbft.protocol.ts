@@ -7,8 +7,9 @@ import type { PbftCommand } from './pbft.messages.ts'
 import { pbftMutants } from './pbft.mutants.ts'
 import { narratePbft } from './pbft.narration.ts'
 import { checkPbftParameters, type pbftParameters, usualPbftParameters } from './pbft.parameters.ts'
+import { pbftTriggers } from './pbft.triggers.ts'
 import { Pbft } from './pbft.ts'
-import { pbftVariety } from './pbft.variety.ts'
+import { pbftTriggerVariety, pbftVariety } from './pbft.variety.ts'
 import { pbftWorlds } from './pbft.worlds.ts'
 import { maximumFaulty } from './quorum.ts'
 
@@ -60,6 +61,7 @@ export const pbft: Protocol<Pbft> = {
     return node.isPrimary ? 'primary' : 'backup'
   },
   leader: 'primary',
+  triggers: pbftTriggers,
   checkers: pbftCheckers,
   executedBatches: ({ executed, index }) => ({ batches: executed, entries: index }),
   lemmas: [
@@ -77,6 +79,7 @@ export const pbft: Protocol<Pbft> = {
   attacks: pbftAttacks,
   beyond: pbftBeyond,
   variety: pbftVariety,
+  triggerVariety: pbftTriggerVariety,
   narrate: narratePbft,
   looks: pbftLooks,
 }

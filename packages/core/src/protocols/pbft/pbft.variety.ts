@@ -31,3 +31,11 @@ export function pbftVariety(
     },
   }
 }
+
+/** In a chaos run with triggered faults, checkpoints are frequent, so that view changes meet them. */
+export function pbftTriggerVariety(draw: Random): { readonly [setting: string]: unknown } {
+  const checkpointInterval = draw.pick([1, 2, 4, 16])
+  return {
+    parameters: { checkpointInterval, logWindow: checkpointInterval * draw.pick([1, 2, 4]) },
+  }
+}

@@ -9,6 +9,7 @@ import type {
   ParameterValues,
 } from '../../model/index.ts'
 import { appliedStateInvariants } from './applied-state.ts'
+import { CommitsAreFinal } from './commits-are-final.ts'
 import { configurationInvariants } from './configuration-invariants.ts'
 import { CountedIsWritten } from './counted-is-written.ts'
 import { countedVotes } from './counted-votes.ts'
@@ -20,6 +21,7 @@ import { QuorumOnDisk } from './quorum-on-disk.ts'
 import { type Configuration, Entry } from './raft.messages.ts'
 import type { raftParameters } from './raft.parameters.ts'
 import type { Raft } from './raft.ts'
+import { SnapshotsMatchLog } from './snapshots-match-log.ts'
 import { VoteDurability } from './vote-durability.ts'
 
 /** The safety properties of figure 3.2 that are Raft's own; what all logs promise is added by the protocol. */
@@ -36,6 +38,8 @@ export function raftCheckers(context: CheckerContext): Checker<Raft>[] {
     new QuorumOnDisk(holders, context),
     new LeaderCompleteness(),
     new OneLease(),
+    new SnapshotsMatchLog(context),
+    new CommitsAreFinal(),
     new LeaderInTime<Raft>(context, electionTimeoutMs, electionSpreadMs, ({ role }) => {
       if (role === 'leader') return 'leads'
       return role === 'follower' ? 'follows' : 'stands'

@@ -6,8 +6,9 @@ import { Configuration, type RaftCommand, type RaftRecord, Snapshot } from './ra
 import { raftMutants } from './raft.mutants.ts'
 import { narrateRaft } from './raft.narration.ts'
 import { checkRaftParameters, raftParameters } from './raft.parameters.ts'
+import { raftTriggers } from './raft.triggers.ts'
 import { Raft } from './raft.ts'
-import { raftVariety } from './raft.variety.ts'
+import { raftTriggerVariety, raftVariety } from './raft.variety.ts'
 import { raftWorlds } from './raft.worlds.ts'
 
 export const raft: Protocol<Raft> = {
@@ -67,6 +68,8 @@ export const raft: Protocol<Raft> = {
     }
   },
   leader: 'leader',
+  membershipOf: (node) => node.configuration,
+  triggers: raftTriggers,
   checkers: raftCheckers,
   lemmas: [
     'election safety',
@@ -76,6 +79,8 @@ export const raft: Protocol<Raft> = {
     'one lease',
     'what is counted is written',
     'quorum on disk',
+    'snapshots match the log',
+    'commits are final',
   ],
   invariants: raftInvariants,
   eventually: raftProgress,
@@ -84,6 +89,7 @@ export const raft: Protocol<Raft> = {
   attacks: [],
   beyond: raftBeyond,
   variety: raftVariety,
+  triggerVariety: raftTriggerVariety,
   narrate: narrateRaft,
   looks: raftLooks,
 }

@@ -33,3 +33,22 @@ export function raftVariety(
     reads: draw.pick([0, 0.5, 0.5, 0.9]),
   }
 }
+
+/**
+ * What changes in a chaos run with triggered faults. Membership changes and snapshots are frequent,
+ * and a snapshot may take time to write. Clusters of four are common, because only an even number of
+ * voters can split into two halves.
+ */
+export function raftTriggerVariety(draw: Random): { readonly [setting: string]: unknown } {
+  return {
+    nodes: draw.pick([3, 4, 4, 5]),
+    membershipChanges: draw.bernoulli(0.65),
+    reads: draw.pick([0.1, 0.5, 0.5]),
+    parameters: {
+      snapshotEntries: draw.pick([1, 3, 10, 100]),
+      snapshotMs: draw.pick([0, 0, 5, 100]),
+      maxAppliedAtOnce: draw.pick([1, 1_000, 1_000]),
+      batchWrites: draw.pick([0, 0, 1]),
+    },
+  }
+}

@@ -1,9 +1,14 @@
 import type { Micros, NodeId } from '../../model/index.ts'
 import type { MessageName } from '../in-flight/message-name.ts'
 import type { CutId } from '../network/link.ts'
+import type { TriggerChain } from '../triggers/timing.ts'
+import type { TriggerWatcher } from '../triggers/trigger-watcher.ts'
 import type { World } from '../world.ts'
-import type { Fault, FaultAction, MessageAction, Target } from './fault.ts'
+import { resetConnections } from './connection-reset.ts'
+import type { Fault, FaultAction, MessageAction } from './fault.ts'
 import { formatFault } from './fault-spec.ts'
+import { OldMessages } from './old-messages.ts'
+import { nodesOf, sidesOf } from './target-nodes.ts'
 
 /** A fault that has struck, with the nodes that its target stood for then. */
 export interface Strike extends Fault {
@@ -15,6 +20,14 @@ export interface Strike extends Fault {
   readonly arrivesMicros?: Micros | undefined
   /** If it was not, some that were: those most like it first. */
   readonly otherMessages?: readonly MessageName[]
+}
+
+/** What a driver needs for triggered faults and for `redeliver`. */
+export interface FaultDriverOptions {
+  readonly triggers?: TriggerWatcher | undefined
+  /** Called when a triggered fault has struck, with the time at which it ends. */
+  readonly onTriggered?: (endMicros: Micros) => void
+  readonly keepsOldMessages?: boolean
 }
 
 /** As many as one line can show. */
@@ -39,22 +52,50 @@ interface ActiveFault {
 export class FaultDriver {
   /** The faults that have struck so far. */
   readonly strikes: Strike[] = []
+  /** The faults whose chain of triggers has not reached its end yet. */
+  readonly untriggered = new Set<Fault>()
   private readonly world: World
+  private readonly options: FaultDriverOptions
+  private readonly oldMessages: OldMessages | undefined
   private active: ActiveFault[] = []
   /** How each clock runs by itself. */
   private readonly ownDriftPpm: readonly number[]
   /** Set once everything was healed for good: what was still to come does not strike any more. */
   private over = false
 
-  constructor(world: World, faults: readonly Fault[]) {
+  constructor(world: World, faults: readonly Fault[], options: FaultDriverOptions = {}) {
     this.world = world
+    this.options = options
+    this.oldMessages = options.keepsOldMessages ? new OldMessages(world) : undefined
+    options.triggers?.attach(world)
     this.ownDriftPpm = world.hosts.map((host) => host.driftPpm)
     for (const fault of faults) this.schedule(fault)
   }
 
   schedule(fault: Fault): void {
-    this.world.at(fault.atMicros, () => {
-      if (!this.over) this.strike(fault)
+    const { world } = this
+    const { action, chain, forMicros } = fault
+    if (!chain) {
+      world.at(fault.atMicros, () => {
+        if (!this.over) this.strike(fault)
+      })
+      return
+    }
+    this.untriggered.add(fault)
+    this.follow(chain, (it) => {
+      this.untriggered.delete(fault)
+      this.strike({ action, atMicros: world.nowMicros, forMicros }, it)
+      this.options.onTriggered?.(world.nowMicros + (forMicros ?? 0))
+    })
+  }
+
+  /** Calls `act` at the end of a chain of triggers, until everything is healed for good. */
+  follow(chain: TriggerChain, act: (it: NodeId | undefined) => void): void {
+    const { triggers } = this.options
+    if (!triggers) throw new Error('a chain of triggers needs a driver with a TriggerWatcher')
+    triggers.follow(this.world, chain, (it) => {
+      if (!this.over) act(it)
+      return !this.over
     })
   }
 
@@ -63,11 +104,16 @@ export class FaultDriver {
     return this.active.some(({ action }) => isOfNetwork(action))
   }
 
-  /** Strikes now. */
-  strike(fault: Fault): void {
-    const { action } = fault
+  /**
+   * Strikes now.
+   * @param it the node that fired the fault's trigger
+   */
+  strike(given: Fault, it?: NodeId): void {
+    const action = this.withSidesDecided(given.action, it)
+    if (!action) return
+    const fault = { ...given, action }
     if ('message' in action) return this.reach(fault, action)
-    const nodes = 'target' in action ? this.resolve(action.target) : []
+    const nodes = 'target' in action ? nodesOf(this.world, action.target, it) : []
     this.strikes.push({ ...fault, atMicros: this.world.nowMicros, nodes })
     this.world.noteFault(`${formatFault(fault)} ${nodes.join(',')}`)
     const begun = { action, nodes }
@@ -78,6 +124,15 @@ export class FaultDriver {
       this.world.noteFault(`end of ${formatFault(fault)}`)
       this.end(begun)
     })
+  }
+
+  /** A partition or a cut with node numbers for its sides; undefined if it would separate nobody. */
+  private withSidesDecided(action: FaultAction, it: NodeId | undefined): FaultAction | undefined {
+    if (!('sides' in action && action.sides)) return action
+    const groups = sidesOf(this.world, action.sides, it).filter((side) => side.length > 0)
+    const [from, to] = groups
+    if (!from || !to) return undefined
+    return action.kind === 'cut' ? { kind: 'cut', from, to } : { kind: 'partition', groups }
   }
 
   /** Does something to one message, if it is on its way. */
@@ -137,6 +192,12 @@ export class FaultDriver {
         return
       case 'reseed':
         world.reseed(action.seed)
+        return
+      case 'reset':
+        resetConnections(world, nodes)
+        return
+      case 'redeliver':
+        for (const node of nodes) this.oldMessages?.redeliver(node)
         return
       case 'crash':
         for (const host of hosts) host.crash()
@@ -244,32 +305,6 @@ export class FaultDriver {
     network.setDuplication(duplication)
     network.setReordering(reordering)
     network.setExtraDelay(extraMicros)
-  }
-
-  private resolve(target: Target): readonly NodeId[] {
-    const { hosts, faultRandom, options } = this.world
-    switch (target.kind) {
-      case 'nodes':
-        return target.nodes
-      case 'all':
-        return hosts.map((host) => host.self)
-      case 'random':
-        return [faultRandom.below(hosts.length)]
-      case 'majority':
-        return this.draw(Math.floor(hosts.length / 2) + 1)
-      case 'minority':
-        return this.draw(Math.floor((hosts.length - 1) / 2))
-      case 'role':
-        return hosts
-          .filter((host) => host.node && options.protocol.roleOf(host.node) === target.role)
-          .map((host) => host.self)
-    }
-  }
-
-  private draw(count: number): NodeId[] {
-    const nodes = this.world.hosts.map((host) => host.self)
-    this.world.faultRandom.shuffle(nodes)
-    return nodes.slice(0, count).sort((left, right) => left - right)
   }
 }
 

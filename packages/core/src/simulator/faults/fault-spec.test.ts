@@ -1,6 +1,7 @@
 import { readFileSync } from 'node:fs'
 import { expect, test } from 'vitest'
-import { faultKinds, formatFault, parseFault } from './fault-spec.ts'
+import { faultKinds } from './fault-kinds.ts'
+import { formatFault, parseFault } from './fault-spec.ts'
 
 const roles = ['leader', 'follower']
 const parse = (spec: string) => parseFault(spec, 5, roles)

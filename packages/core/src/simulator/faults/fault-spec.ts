@@ -2,7 +2,17 @@ import type { NodeId } from '../../model/index.ts'
 import { didYouMean } from '../../model/nearest-name.ts'
 import { largestDriftPpm } from '../clock.ts'
 import { formatMessageName, type MessageName, parseMessageName } from '../in-flight/message-name.ts'
-import type { Fault, FaultAction, MessageAction, Target } from './fault.ts'
+import { formatTiming, parseTiming, triggersIn } from '../triggers/timing.ts'
+import type { Fault, FaultAction, MessageAction, Side, Target } from './fault.ts'
+import { faultForms } from './fault-kinds.ts'
+import {
+  formatSide,
+  formatTarget,
+  parseNodes,
+  parseSide,
+  parseTarget,
+  type TargetNames,
+} from './target-spec.ts'
 import {
   formatDuration,
   formatShare,
@@ -12,147 +22,9 @@ import {
   parseSignedDuration,
 } from './units.ts'
 
-/** A kind of fault, for help and for errors. */
-export interface FaultKind {
-  /** How it is written. */
-  readonly form: string
-  /** What it does, and what ends it. */
-  readonly what: string
-  /** One that a run of five nodes of Raft can have. */
-  readonly example: string
-}
-
-/** Every kind of fault there is. */
-export const faultKinds: { readonly [kind: string]: FaultKind } = {
-  crash: {
-    form: 'crash:TARGET@5s+3s',
-    what: 'Nodes stop, and lose what was not yet on disk. They start again after the time, or never.',
-    example: 'crash:leader@5s+3s',
-  },
-  restart: {
-    form: 'restart:TARGET@5s',
-    what: 'Nodes that have crashed start again, with what their disks hold.',
-    example: 'restart:all@9s',
-  },
-  pause: {
-    form: 'pause:TARGET@5s+1s',
-    what: 'Nodes stand still, as during a long garbage collection: messages and timers wait for them.',
-    example: 'pause:2@5s+1s',
-  },
-  partition: {
-    form: 'partition:0,1|2,3,4@10s+5s',
-    what: 'Groups of nodes cannot reach each other. A node in no group reaches all.',
-    example: 'partition:0,1|2,3,4@10s+5s',
-  },
-  cut: {
-    form: 'cut:0,1>2@10s+5s',
-    what: 'Messages from some nodes to others are lost; the way back is open.',
-    example: 'cut:0,1>2@10s+5s',
-  },
-  isolate: {
-    form: 'isolate:TARGET@5s+3s',
-    what: 'Nodes are cut off from all others, in both directions.',
-    example: 'isolate:leader@5s+3s',
-  },
-  loss: {
-    form: 'loss:5%@0s',
-    what: 'A share of all messages is lost.',
-    example: 'loss:5%@0s',
-  },
-  duplicate: {
-    form: 'duplicate:5%@0s',
-    what: 'A share of all messages arrives twice.',
-    example: 'duplicate:5%@0s',
-  },
-  reorder: {
-    form: 'reorder:5%@0s',
-    what: 'A share of all messages is overtaken by later ones.',
-    example: 'reorder:5%@0s',
-  },
-  delay: {
-    form: 'delay:50ms@5s+5s',
-    what: 'Every message takes this much longer.',
-    example: 'delay:50ms@5s+5s',
-  },
-  slow: {
-    form: 'slow:TARGET:10x@5s+5s',
-    what: 'Everything that nodes compute takes this many times as long.',
-    example: 'slow:leader:10x@5s+5s',
-  },
-  clock: {
-    form: 'clock:TARGET:+500ms@5s',
-    what: 'The clocks of nodes jump, forwards or backwards; after the time, if one is given, back again.',
-    example: 'clock:1:-2s@5s',
-  },
-  drift: {
-    form: 'drift:TARGET:200ppm@5s',
-    what: 'The clocks of nodes run too fast, or too slowly, by this many parts in a million.',
-    example: 'drift:0:200ppm@5s',
-  },
-  'disk-slow': {
-    form: 'disk-slow:TARGET:10x@5s+5s',
-    what: 'The disks of nodes take this many times as long.',
-    example: 'disk-slow:all:10x@5s+5s',
-  },
-  'disk-lies': {
-    form: 'disk-lies:TARGET@5s',
-    what: 'Disks say that a write is durable before it is: a crash loses it.',
-    example: 'disk-lies:all@0s',
-  },
-  'disk-loss': {
-    form: 'disk-loss:TARGET@5s+1s',
-    what: 'Nodes crash and lose all that is on their disks. They start again, empty, after the time.',
-    example: 'disk-loss:3@5s+1s',
-  },
-  'disk-corrupt': {
-    form: 'disk-corrupt:TARGET@5s',
-    what: 'Nodes crash, and a record on their disks is damaged: its checksum shows it, and they stay down.',
-    example: 'disk-corrupt:1@5s',
-  },
-  heal: {
-    form: 'heal@20s',
-    what: 'Every fault of the network ends. Nodes, clocks and disks stay as they are.',
-    example: 'heal@20s',
-  },
-  drop: {
-    form: 'drop:MESSAGE@160ms',
-    what: 'One message is lost on its way.',
-    example: 'drop:1>0:requestVote@152ms@160ms',
-  },
-  deliver: {
-    form: 'deliver:MESSAGE@160ms',
-    what: 'One message on its way arrives now.',
-    example: 'deliver:1>0:requestVote@152ms@160ms',
-  },
-  hold: {
-    form: 'hold:MESSAGE@160ms+50ms',
-    what: 'One message arrives this much later than it would have.',
-    example: 'hold:1>0:requestVote@152ms@160ms+50ms',
-  },
-  repeat: {
-    form: 'repeat:MESSAGE@160ms+5ms',
-    what: 'One message arrives twice, the second time this much after the first.',
-    example: 'repeat:1>0:requestVote@152ms@160ms+5ms',
-  },
-  reseed: {
-    form: 'reseed:SEED@5s',
-    what: 'Other luck: what is drawn from then on comes from this seed.',
-    example: 'reseed:9@5s',
-  },
-}
-
-/** What each kind of fault looks like. */
-export const faultForms: { readonly [kind: string]: string } = Object.fromEntries(
-  Object.entries(faultKinds).map(([kind, { form }]) => [kind, form]),
-)
-
-/** What a fault can be aimed at, for help and for errors. */
-const targetForms =
-  'node numbers such as 0,2, a role such as leader, quorum, minority, all or random'
-
 /** Whether a fault of this kind happens once, and does not last. */
 export function isMomentary({ kind }: FaultAction): boolean {
-  return ['restart', 'heal', 'drop', 'deliver', 'reseed'].includes(kind)
+  return ['restart', 'heal', 'drop', 'deliver', 'reseed', 'reset', 'redeliver'].includes(kind)
 }
 
 /**
@@ -160,6 +32,7 @@ export function isMomentary({ kind }: FaultAction): boolean {
  * @param nodes how many nodes there are
  * @param roles the roles of the protocol, which may be targets
  * @param messages the kinds of the protocol's messages; any, if left out
+ * @param run the triggers that the fault may wait for, and whether the protocol has configurations
  * @throws RangeError with one line that says what is wrong, where, and what would be right
  */
 export function parseFault(
@@ -167,6 +40,7 @@ export function parseFault(
   nodes: number,
   roles: readonly string[],
   messages?: readonly string[],
+  run: { readonly triggers?: readonly string[]; readonly hasMembership?: boolean } = {},
 ): Fault {
   try {
     const match = /^([a-z-]+)(?::(.*))?@([^@+]+)(?:\+([^@]+))?$/.exec(spec)
@@ -185,16 +59,19 @@ export function parseFault(
       throw new RangeError(
         `unknown kind '${named}': the kinds are ${kinds.join(', ')}${didYouMean(named, kinds)}`,
       )
+    const timing = parseTiming(at as string, isOfMessage(named) ? [] : (run.triggers ?? []))
+    const hasTrigger = triggersIn(timing).length > 0
+    const names = { nodes, roles, hasMembership: run.hasMembership ?? false, hasTrigger }
     const action = isOfMessage(named)
       ? { kind: named, message: parseMessage(what ?? '', nodes, messages, form) }
-      : parseAction(named, what ?? '', nodes, roles, form)
+      : parseAction(named, what ?? '', names, form)
     if (duration !== undefined && isMomentary(action))
       throw new RangeError(`a ${action.kind} does not last: write it like ${form}`)
     if (duration === undefined && action.kind === 'hold')
       throw new RangeError(`say for how long: write it like ${form}`)
     return {
       action,
-      atMicros: parseDuration(at as string),
+      ...timing,
       forMicros: duration === undefined ? undefined : parseDuration(duration),
     }
   } catch (error) {
@@ -235,14 +112,9 @@ function parseMessage(
   )
 }
 
-function parseAction(
-  kind: string,
-  what: string,
-  nodes: number,
-  roles: readonly string[],
-  form: string,
-): FaultAction {
-  const target = (text: string): Target => parseTarget(text, nodes, roles)
+function parseAction(kind: string, what: string, names: TargetNames, form: string): FaultAction {
+  const { nodes } = names
+  const target = (text: string): Target => parseTarget(text, names)
   if (what.includes('@')) throw new RangeError(`write it like ${form}`)
   const [first = '', second = '', ...more] = what.split(':')
   if (more.length > 0 || (kind === 'heal' && what !== ''))
@@ -252,15 +124,19 @@ function parseAction(
     case 'restart':
     case 'pause':
     case 'isolate':
+    case 'reset':
+    case 'redeliver':
     case 'disk-lies':
     case 'disk-loss':
     case 'disk-corrupt':
       return { kind, target: target(what) }
     case 'partition':
+      if (hasNames(what)) return { kind, groups: [], sides: parseSides(what.split('|'), names) }
       return { kind, groups: parseGroups(what, nodes) }
     case 'cut': {
       const [from, to, extra] = what.split('>')
       if (!from || !to || extra !== undefined) throw new RangeError(`write it like ${form}`)
+      if (hasNames(what)) return { kind, from: [], to: [], sides: parseSides([from, to], names) }
       return { kind, from: parseNodes(from, nodes), to: parseNodes(to, nodes) }
     }
     case 'loss':
@@ -294,35 +170,24 @@ function parseAction(
   }
 }
 
-function parseTarget(text: string, nodes: number, roles: readonly string[]): Target {
-  if (/^[\d,]+$/.test(text)) return { kind: 'nodes', nodes: parseNodes(text, nodes) }
-  if (text === 'majority' || text === 'minority' || text === 'all' || text === 'random')
-    return { kind: text }
-  // A majority is a quorum of every protocol whose quorums are counted.
-  if (text === 'quorum') return { kind: 'majority' }
-  if (roles.includes(text)) return { kind: 'role', role: text }
-  const known = [...roles, 'quorum', 'majority', 'minority', 'all', 'random']
-  throw new RangeError(
-    `'${text}' is no target: name ${targetForms}${roles.length > 0 ? ` (the roles are ${roles.join(', ')})` : ''}${didYouMean(text, known)}`,
-  )
+/** Whether the sides of a partition or a cut have other targets than node numbers. */
+function hasNames(text: string): boolean {
+  return /[a-z]/i.test(text)
 }
 
-function parseNodes(text: string, nodes: number): NodeId[] {
-  const numbers = text.split(',').map((part) => {
-    const node = Number(part)
-    if (!/^\d+$/.test(part))
-      throw new RangeError(`'${part}' is not a node: the nodes are 0 to ${nodes - 1}`)
-    if (node >= nodes)
-      throw new RangeError(`there is no node ${node}: the nodes are 0 to ${nodes - 1}`)
-    return node
-  })
-  const twice = numbers.find((node, place) => numbers.indexOf(node) !== place)
-  if (twice !== undefined) throw new RangeError(`node ${twice} is named twice`)
-  return numbers
+function parseSides(texts: readonly string[], names: TargetNames): Side[] {
+  const sides = texts.map((text) => parseSide(text, names))
+  checkGroups(sides.map((side) => side.flatMap((one) => (one.kind === 'nodes' ? one.nodes : []))))
+  if (sides.flat().filter(({ kind }) => kind === 'rest').length > 1)
+    throw new RangeError(`'rest' is named twice: it can be on one side only`)
+  return sides
 }
 
 function parseGroups(text: string, nodes: number): NodeId[][] {
-  const groups = text.split('|').map((group) => parseNodes(group, nodes))
+  return checkGroups(text.split('|').map((group) => parseNodes(group, nodes)))
+}
+
+function checkGroups(groups: NodeId[][]): NodeId[][] {
   if (groups.length < 2)
     throw new RangeError(
       `a partition has two groups or more: write it like ${faultForms.partition}`,
@@ -340,7 +205,7 @@ function parseGroups(text: string, nodes: number): NodeId[][] {
 
 /** Writes a fault as `parseFault` reads it. */
 export function formatFault(fault: Fault): string {
-  const when = `@${formatDuration(fault.atMicros)}`
+  const when = `@${formatTiming(fault)}`
   const duration = fault.forMicros === undefined ? '' : `+${formatDuration(fault.forMicros)}`
   const what = formatSubject(fault.action)
   return `${fault.action.kind}${what === '' ? '' : `:${what}`}${when}${duration}`
@@ -349,9 +214,9 @@ export function formatFault(fault: Fault): string {
 function formatSubject(action: FaultAction): string {
   switch (action.kind) {
     case 'partition':
-      return action.groups.map((group) => group.join(',')).join('|')
+      return (action.sides?.map(formatSide) ?? action.groups).join('|')
     case 'cut':
-      return `${action.from.join(',')}>${action.to.join(',')}`
+      return (action.sides?.map(formatSide) ?? [action.from, action.to]).join('>')
     case 'loss':
     case 'duplicate':
     case 'reorder':
@@ -376,16 +241,5 @@ function formatSubject(action: FaultAction): string {
       return formatMessageName(action.message)
     default:
       return formatTarget(action.target)
-  }
-}
-
-function formatTarget(target: Target): string {
-  switch (target.kind) {
-    case 'nodes':
-      return target.nodes.join(',')
-    case 'role':
-      return target.role
-    default:
-      return target.kind
   }
 }

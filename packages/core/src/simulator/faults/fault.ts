@@ -1,5 +1,6 @@
 import type { Micros, NodeId } from '../../model/index.ts'
 import type { MessageName } from '../in-flight/message-name.ts'
+import type { Timing } from '../triggers/timing.ts'
 
 /** Whom a fault is aimed at: nodes by number, or by what they are when it strikes. */
 export type Target =
@@ -12,6 +13,22 @@ export type Target =
   | { readonly kind: 'all' }
   /** One node, drawn from the seed. */
   | { readonly kind: 'random' }
+  /** One node that does not lead, drawn from the seed. */
+  | { readonly kind: 'non-leader' }
+  /** Fewer than half of the nodes, possibly none; how many is drawn too. */
+  | { readonly kind: 'some' }
+  /** The node that fired the fault's last trigger. */
+  | { readonly kind: 'it' }
+  /** A part of the configuration in force. */
+  | { readonly kind: 'members'; readonly group: MemberGroup }
+  /** On a side of a partition or a cut: the nodes that are on no other side. */
+  | { readonly kind: 'rest' }
+
+/** Outside a joint configuration, the old voters and the new voters are both the current voters. */
+export type MemberGroup = 'old-voters' | 'new-voters' | 'learners'
+
+/** One side of a partition or a cut, whose nodes are decided when the fault strikes. */
+export type Side = readonly Target[]
 
 /** What is broken. */
 export type FaultAction =
@@ -20,10 +37,24 @@ export type FaultAction =
   | { readonly kind: 'restart'; readonly target: Target }
   /** The node stops for a while without noticing, like a process in a long garbage collection. */
   | { readonly kind: 'pause'; readonly target: Target }
-  | { readonly kind: 'partition'; readonly groups: readonly (readonly NodeId[])[] }
+  /** With `sides`, the nodes of a partition or a cut are not known, and empty, until it strikes. */
+  | {
+      readonly kind: 'partition'
+      readonly groups: readonly (readonly NodeId[])[]
+      readonly sides?: readonly Side[]
+    }
   /** Messages pass one way only: what `from` sends does not reach `to`. */
-  | { readonly kind: 'cut'; readonly from: readonly NodeId[]; readonly to: readonly NodeId[] }
+  | {
+      readonly kind: 'cut'
+      readonly from: readonly NodeId[]
+      readonly to: readonly NodeId[]
+      readonly sides?: readonly Side[]
+    }
   | { readonly kind: 'isolate'; readonly target: Target }
+  /** The messages in flight between the node and other nodes are lost. */
+  | { readonly kind: 'reset'; readonly target: Target }
+  /** Some messages that the node received earlier, also before its last restart, arrive again. */
+  | { readonly kind: 'redeliver'; readonly target: Target }
   | { readonly kind: 'loss' | 'duplicate' | 'reorder'; readonly probability: number }
   /** Every message takes this much longer. */
   | { readonly kind: 'delay'; readonly extraMicros: Micros }
@@ -55,8 +86,7 @@ export type MessageAction = {
 }
 
 /** One fault of a scenario: what, when, and for how long (undefined: for good). */
-export interface Fault {
+export interface Fault extends Timing {
   readonly action: FaultAction
-  readonly atMicros: Micros
   readonly forMicros: Micros | undefined
 }

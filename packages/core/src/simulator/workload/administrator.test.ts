@@ -4,7 +4,8 @@ import { allDesks, deskOf, deskWorld } from '../testing/desk-world.ts'
 import type { World } from '../world.ts'
 import { Administrator } from './administrator.ts'
 import { ClientGroups } from './client-groups.ts'
-import { KeyValueWorkload, usualKeyValueSettings } from './key-value.ts'
+import { KeyValueWorkload } from './key-value.ts'
+import { usualKeyValueSettings } from './key-value-settings.ts'
 
 const paceMicros = 20_000
 const untilMicros = 5_000_000

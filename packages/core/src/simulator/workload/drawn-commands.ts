@@ -1,6 +1,6 @@
 import { encodeCommand, type KeyValueCommand } from '../../machines/key-value-command.ts'
 import type { Random } from '../../model/random.ts'
-import type { KeyValueSettings } from './key-value.ts'
+import type { KeyValueSettings } from './key-value-settings.ts'
 import { Zipf } from './zipf.ts'
 
 /** A command, and its bytes. */

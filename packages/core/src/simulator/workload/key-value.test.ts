@@ -6,7 +6,8 @@ import type { Desk } from '../testing/desk.protocol.ts'
 import { deskForms } from '../testing/desk.protocol.ts'
 import { allDesks, deskOf, deskWorld } from '../testing/desk-world.ts'
 import type { World, WorldOptions } from '../world.ts'
-import { type KeyValueSettings, KeyValueWorkload, usualKeyValueSettings } from './key-value.ts'
+import { KeyValueWorkload } from './key-value.ts'
+import { type KeyValueSettings, usualKeyValueSettings } from './key-value-settings.ts'
 
 function start(
   settings: Partial<KeyValueSettings> = {},

@@ -5,6 +5,7 @@ import {
 } from '../../checkers/linearizability/linearization-points.ts'
 import {
   decodeResult,
+  encodeCommand,
   type KeyValueCommand,
   type KeyValueResult,
 } from '../../machines/key-value-command.ts'
@@ -14,6 +15,7 @@ import {
   clientSigner,
   type Micros,
   type NodeId,
+  type Outcome,
   type Reply,
   type RequestForms,
   type RequestId,
@@ -23,47 +25,17 @@ import {
 import type { Workload, World } from '../world.ts'
 import { Answers } from './answers.ts'
 import { DrawnCommands } from './drawn-commands.ts'
+import type { KeyValueSettings } from './key-value-settings.ts'
 import { MatchingAnswers } from './matching-answers.ts'
 
-export interface KeyValueSettings {
-  readonly clients: number
-  readonly keys: number
-  /** The exponent of the keys' Zipf distribution; 0 asks for all alike. */
-  readonly zipf: number
-  /** The share of operations that only read. */
-  readonly readShare: number
-  /** The share of reads by lease, where the protocol has leases. */
-  readonly leaseShare: number
-  /** Between an answer and the next request: a closed loop. */
-  readonly thinkMicros: Micros
-  /**
-   * An open loop instead: operations a second of all clients together, which become due whether or
-   * not earlier ones were answered. Each waits for its client, and its latency counts from then.
-   */
-  readonly operationsPerSecond: number | undefined
-  /** After this time without an answer, a client asks another node. */
-  readonly timeoutMicros: Micros
-  /**
-   * After this many attempts a client gives up; whether its operation took place is then unknown.
-   */
-  readonly attempts: number
-  /**
-   * After this many operations the run ends, since its whole history is kept until it is checked.
-   */
-  readonly mostOperations: number
-}
-
-export const usualKeyValueSettings: KeyValueSettings = {
-  clients: 5,
-  keys: 20,
-  zipf: 0.9,
-  readShare: 0.5,
-  leaseShare: 0.25,
-  thinkMicros: 0,
-  operationsPerSecond: undefined,
-  timeoutMicros: 2_000_000,
-  attempts: 8,
-  mostOperations: 6_000_000,
+/** An operation that a scenario scripts. */
+export interface Submission {
+  readonly command: KeyValueCommand
+  readonly lease: boolean
+  /** The one node to ask, once; undefined: the client finds the leader, and retries. */
+  readonly to: NodeId | undefined
+  /** Told of every answer that the client believes. */
+  onOutcome(outcome: Outcome): void
 }
 
 /** What one client is doing. */
@@ -81,6 +53,8 @@ interface ClientState {
   node: NodeId
   /** It was refused, and waits before it asks again. */
   resting: boolean
+  /** For a scripted client, the operations that wait for their turn. */
+  readonly submitted: Submission[] | undefined
 }
 
 /** The rule for clients whose nodes do not lie. */
@@ -88,6 +62,7 @@ export const trustingClients: ClientRule = { asks: 'one', matchingReplies: () =>
 
 interface Pending {
   readonly operation: number
+  readonly submission: Submission | undefined
   readonly open: OpenOperation
   readonly form: unknown
   readonly request: RequestId
@@ -148,7 +123,8 @@ export class KeyValueWorkload implements Workload {
     this.rule = rule
     this.commands = new DrawnCommands(settings)
     this.completedSinceMark = new Array<number>(settings.clients).fill(0)
-    this.clients = Array.from({ length: settings.clients }, (_, client) => ({
+    const length = settings.clients + (settings.scriptedClients ?? 0)
+    this.clients = Array.from({ length }, (_, client) => ({
       client,
       session: client,
       writes: 0,
@@ -157,11 +133,12 @@ export class KeyValueWorkload implements Workload {
       dueMicros: 0,
       node: 0,
       resting: false,
+      submitted: client < settings.clients ? undefined : [],
     }))
   }
 
   start(world: World): void {
-    for (const state of this.clients) {
+    for (const state of this.clients.slice(0, this.settings.clients)) {
       state.node = world.workloadRandom.below(world.options.nodes)
       // Clients do not start all at once, which would be a pattern of its own.
       if (this.settings.operationsPerSecond === undefined) {
@@ -170,11 +147,18 @@ export class KeyValueWorkload implements Workload {
     }
   }
 
+  /** Hands an operation to a scripted client, which sends it once its previous one has ended. */
+  submit(world: World, scriptedClient: number, submission: Submission): void {
+    const state = this.clients[this.settings.clients + scriptedClient] as ClientState
+    state.submitted?.push(submission)
+    if (!state.pending) this.begin(world, state)
+  }
+
   /** How long each operation that is due has waited for its answer until now. */
   *waits({ nowMicros }: World): Generator<Micros, void> {
     const { operationsPerSecond } = this.settings
-    for (const { pending, dueMicros } of this.clients) {
-      if (operationsPerSecond === undefined) {
+    for (const { pending, dueMicros, submitted } of this.clients) {
+      if (operationsPerSecond === undefined || submitted) {
         if (pending) yield nowMicros - pending.dueMicros
         continue
       }
@@ -222,6 +206,7 @@ export class KeyValueWorkload implements Workload {
     if (request.client !== pending.request.client || request.sequence !== pending.request.sequence)
       return
     if (!pending.answers.note(from, outcome)) return
+    pending.submission?.onOutcome(outcome)
     if (outcome.kind === 'done') {
       this.complete(world, state, pending, outcome.result, from)
       return
@@ -246,8 +231,14 @@ export class KeyValueWorkload implements Workload {
       return
     }
     const random = world.workloadRandom
-    const { command, body } = this.commands.draw(random)
+    const submission = state.submitted?.shift()
+    if (state.submitted && !submission) return
+    const { command, body } = submission
+      ? { command: submission.command, body: encodeCommand(submission.command) }
+      : this.commands.draw(random)
     const reading = command.kind === 'get'
+    if (submission) state.node = submission.to ?? state.node
+    else if (reading && this.settings.spreadsReads) state.node = random.below(world.options.nodes)
     if (reading) state.reads++
     else state.writes++
     const request = reading
@@ -258,15 +249,22 @@ export class KeyValueWorkload implements Workload {
     if (!reading) this.noteWrite(state.session, operation)
     state.pending = {
       operation,
+      submission,
       open: this.points.call(command),
       form: reading
-        ? this.forms.read(body, random.bernoulli(this.settings.leaseShare), signature)
+        ? this.forms.read(
+            body,
+            submission?.lease ?? random.bernoulli(this.settings.leaseShare),
+            signature,
+          )
         : this.forms.write(body, signature),
       request,
       answers: new MatchingAnswers(this.rule.matchingReplies(world.options.nodes)),
       calledMicros: world.nowMicros,
       dueMicros:
-        this.settings.operationsPerSecond === undefined ? world.nowMicros : state.dueMicros,
+        this.settings.operationsPerSecond === undefined || submission
+          ? world.nowMicros
+          : state.dueMicros,
       attempt: 1,
       uncertain: false,
     }
@@ -289,7 +287,7 @@ export class KeyValueWorkload implements Workload {
   }
 
   private again(world: World, state: ClientState, pending: Pending): void {
-    if (pending.attempt >= this.settings.attempts) {
+    if (pending.attempt >= this.settings.attempts || pending.submission?.to !== undefined) {
       this.abandon(world, state, pending)
       return
     }
@@ -311,7 +309,8 @@ export class KeyValueWorkload implements Workload {
     this.points.return(pending.open, decoded)
     this.answers.note(state.client, pending.calledMicros, from, world.moment().event)
     this.completed++
-    this.completedSinceMark[state.client] = (this.completedSinceMark[state.client] as number) + 1
+    if (!state.submitted)
+      this.completedSinceMark[state.client] = (this.completedSinceMark[state.client] as number) + 1
     this.onLatency?.(world.nowMicros - pending.dueMicros)
     state.pending = undefined
     this.rest(world, state, 0)
@@ -320,7 +319,7 @@ export class KeyValueWorkload implements Workload {
   /** Waits until the next operation: for the time to think, or in an open loop until it is due; and longer after a failure. */
   private rest(world: World, state: ClientState, backoffMicros: Micros): void {
     const { operationsPerSecond, thinkMicros } = this.settings
-    if (operationsPerSecond === undefined) {
+    if (operationsPerSecond === undefined || state.submitted) {
       this.wait(world, state, thinkMicros + backoffMicros)
       return
     }

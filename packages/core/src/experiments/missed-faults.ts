@@ -1,0 +1,29 @@
+import type { FaultDriver, Strike } from '../simulator/faults/fault-driver.ts'
+import { formatFault } from '../simulator/faults/fault-spec.ts'
+import { formatMessageName } from '../simulator/in-flight/message-name.ts'
+import type { Plan } from './plan.ts'
+
+/**
+ * The faults of a scenario that had no effect, in a sentence each. Chaos draws triggers without
+ * knowing whether they will fire, so those that did not are no news there.
+ */
+export function missedFaults({ chaos }: Plan, { strikes, untriggered }: FaultDriver): string[] {
+  const waiting = chaos ? [] : [...untriggered]
+  return [
+    ...missedMessages(strikes),
+    ...waiting.map(
+      (fault) => `${formatFault(fault)}: the run ended while it waited for its trigger`,
+    ),
+  ]
+}
+
+/** The faults that were aimed at a message which was not on its way then, in a sentence each. */
+function missedMessages(strikes: readonly Strike[]): string[] {
+  return strikes.flatMap((strike) => {
+    const { otherMessages } = strike
+    if (!otherMessages) return []
+    const others = otherMessages.map(formatMessageName).join(', ')
+    const there = others === '' ? 'no message was' : `on their way were ${others}`
+    return [`${formatFault(strike)}: that message was not on its way; ${there}`]
+  })
+}

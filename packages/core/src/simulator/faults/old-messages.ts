@@ -1,0 +1,64 @@
+import type { AnyNode, NodeId } from '../../model/index.ts'
+import type { Parcel } from '../parcels.ts'
+import { queuedKind } from '../queued-kind.ts'
+import type { World } from '../world.ts'
+
+/** So many of the first messages of a kind are kept, and as many of the latest. */
+const sampleSize = 3
+
+interface Received {
+  readonly from: NodeId
+  readonly parcel: Parcel
+}
+
+/** Some of the messages of one kind that a node received between a start and a crash. */
+interface Sample {
+  readonly incarnation: AnyNode | undefined
+  readonly first: Received[]
+  readonly latest: Received[]
+}
+
+/**
+ * Keeps a few of the messages that each node has received, for the fault `redeliver`. The first
+ * ones after a start are kept because counters that are not durable start again after a crash: it
+ * is their answers that a restarted node may take for new ones.
+ */
+export class OldMessages {
+  readonly #world: World
+  /** By node and kind of message: the two latest samples, the older one first. */
+  readonly #samples: Map<number, Sample[]>[]
+
+  constructor(world: World) {
+    this.#world = world
+    this.#samples = world.hosts.map(() => new Map())
+    world.deliveryListeners.push((to, from, parcel) => this.#keep(to, { from, parcel }))
+  }
+
+  /** Delivers the kept messages to a node once more, now. */
+  redeliver(to: NodeId): void {
+    const { wheel, nowMicros } = this.#world
+    for (const { from, parcel } of [...(this.#samples[to]?.values() ?? [])].flatMap(messagesOf))
+      wheel.schedule(nowMicros, queuedKind.deliver, to, from, 0, parcel)
+  }
+
+  #keep(to: NodeId, received: Received): void {
+    const { from, parcel } = received
+    // What a node sends to itself does not cross the network.
+    if (from === to) return
+    const byKind = this.#samples[to] as Map<number, Sample[]>
+    const samples = byKind.get(parcel.kind) ?? []
+    const isKept = (one: Received) => one.parcel === parcel && one.from === from
+    if (samples.some(({ first, latest }) => first.some(isKept) || latest.some(isKept))) return
+    const { node: incarnation } = this.#world.hostOf(to)
+    const sample = samples.at(-1)
+    if (!sample || sample.incarnation !== incarnation) {
+      const begun = { incarnation, first: [received], latest: [] }
+      byKind.set(parcel.kind, [...samples.slice(-1), begun])
+    } else if (sample.first.length < sampleSize) sample.first.push(received)
+    else if (sample.latest.push(received) > sampleSize) sample.latest.shift()
+  }
+}
+
+function messagesOf(samples: readonly Sample[]): Received[] {
+  return samples.flatMap(({ first, latest }) => [...first, ...latest])
+}

@@ -1,0 +1,99 @@
+import type { Membership, NodeId } from '../../model/index.ts'
+import type { World } from '../world.ts'
+import type { MemberGroup, Side, Target } from './fault.ts'
+
+/**
+ * The nodes that a target stands for now.
+ * @param it the node that fired the fault's trigger, if it has one
+ * @param free the nodes to choose among
+ */
+export function nodesOf(
+  world: World,
+  target: Target,
+  it: NodeId | undefined,
+  free: readonly NodeId[] = world.hosts.map((host) => host.self),
+): readonly NodeId[] {
+  const { hosts, faultRandom, options } = world
+  const among = (nodes: readonly NodeId[]) => nodes.filter((node) => free.includes(node))
+  const drawn = (count: number) => {
+    const nodes = [...free]
+    faultRandom.shuffle(nodes)
+    return nodes.slice(0, count).sort(ascending)
+  }
+  switch (target.kind) {
+    case 'nodes':
+      return among(target.nodes)
+    case 'it':
+      return among(it === undefined ? [] : [it])
+    case 'all':
+    case 'rest':
+      return free
+    case 'random':
+      return free.length === 0 ? [] : [faultRandom.pick(free)]
+    case 'non-leader': {
+      const leader = leaderOf(world)
+      return nodesOf(
+        world,
+        { kind: 'random' },
+        it,
+        free.filter((node) => node !== leader),
+      )
+    }
+    case 'majority':
+      return drawn(Math.floor(hosts.length / 2) + 1)
+    case 'minority':
+      return drawn(Math.floor((hosts.length - 1) / 2))
+    case 'some':
+      return drawn(faultRandom.below(Math.ceil(hosts.length / 2)))
+    case 'members':
+      return among(groupOf(membershipOf(world, it), target.group))
+    case 'role':
+      return free.filter((id) => {
+        const { node } = world.hostOf(id)
+        return node && options.protocol.roleOf(node) === target.role
+      })
+  }
+}
+
+/** The nodes on each side of a partition or a cut. A node is on the first side that names it. */
+export function sidesOf(world: World, sides: readonly Side[], it: NodeId | undefined): NodeId[][] {
+  let free = world.hosts.map((host) => host.self)
+  const take = (target: Target) => {
+    const taken = nodesOf(world, target, it, free)
+    free = free.filter((node) => !taken.includes(node))
+    return taken
+  }
+  const isRest = ({ kind }: Target) => kind === 'rest'
+  const named = sides.map((side) => side.filter((target) => !isRest(target)).flatMap(take))
+  return sides.map((side, i) =>
+    [...(named[i] as NodeId[]), ...side.filter(isRest).flatMap(take)].sort(ascending),
+  )
+}
+
+/** A node that leads now, if there is one. */
+export function leaderOf(world: World): NodeId | undefined {
+  const { leader } = world.options.protocol
+  if (leader === undefined) return undefined
+  return nodesOf(world, { kind: 'role', role: leader }, undefined)[0]
+}
+
+/**
+ * The configuration in force. Nodes may disagree about it, so this is the one of `it` if that node
+ * is up, else of the leader, else of the first node that is up.
+ */
+export function membershipOf(world: World, it: NodeId | undefined): Membership | undefined {
+  const alive = world.alive()
+  const node = alive.get(it ?? -1) ?? alive.get(leaderOf(world) ?? -1) ?? [...alive.values()][0]
+  return node && world.options.protocol.membershipOf?.(node)
+}
+
+function groupOf(membership: Membership | undefined, group: MemberGroup): readonly NodeId[] {
+  if (!membership) return []
+  const { voters, learners, oldVoters } = membership
+  if (group === 'learners') return learners
+  return group === 'old-voters' && oldVoters.length > 0 ? oldVoters : voters
+}
+
+function ascending(left: NodeId, right: NodeId): number {
+  return left - right
+}

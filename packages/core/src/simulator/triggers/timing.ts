@@ -1,0 +1,89 @@
+import type { Micros } from '../../model/index.ts'
+import { didYouMean } from '../../model/nearest-name.ts'
+import { formatDuration, parseDuration } from '../faults/units.ts'
+
+/** One link of a chain: a trigger to wait for, or a time to let pass. */
+export type Wait = TriggerWait | Micros
+
+export interface TriggerWait {
+  readonly trigger: string
+  /** Only the node that fired the previous trigger counts: `restarted,it:elected`. */
+  readonly isSameNode: boolean
+}
+
+/** What a fault or a request waits for, in order: `2s,elected,5ms`. */
+export interface TriggerChain {
+  readonly waits: readonly Wait[]
+  /** The chain starts again each time it has ended: `every:elected`. */
+  readonly repeats: boolean
+}
+
+/** When a fault strikes or a request is sent: at a time, or at the end of a chain. */
+export interface Timing {
+  /** 0 if there is a chain: it starts with the run. */
+  readonly atMicros: Micros
+  readonly chain?: TriggerChain
+}
+
+const repeatPrefix = 'every:'
+const sameNodePrefix = 'it:'
+
+/**
+ * Reads what follows `@`: `5s`, `elected`, `2s,restarted,5ms` or `every:elected`.
+ * @param triggers the names that the run knows
+ * @throws RangeError with one line that says what would be right
+ */
+export function parseTiming(text: string, triggers: readonly string[]): Timing {
+  const repeats = text.startsWith(repeatPrefix)
+  const links = text.slice(repeats ? repeatPrefix.length : 0).split(',')
+  const waits = links.map((link) =>
+    /^[a-z]/i.test(link) && triggers.length > 0 ? parseWait(link, triggers) : parseDuration(link),
+  )
+  const [first] = waits
+  if (!repeats && waits.length === 1 && typeof first === 'number') return { atMicros: first }
+  if (triggers.length === 0) throw new RangeError(`'${text}' is not a time: write one such as 5s`)
+  // Two times in a row are more likely a decimal comma than a sum.
+  if (waits.some((wait, i) => typeof wait === 'number' && typeof waits[i + 1] === 'number'))
+    throw new RangeError(`'${text}' has two times in a row: write one, such as 1.5s`)
+  if (waits.find((wait) => typeof wait !== 'number')?.isSameNode)
+    throw new RangeError(`'it:' needs an earlier trigger: write it like restarted,it:committed`)
+  if (waits.every((wait) => wait === 0))
+    throw new RangeError(`'${text}' would repeat without a pause: write it like every:1s`)
+  return { atMicros: 0, chain: { waits, repeats } }
+}
+
+function parseWait(text: string, triggers: readonly string[]): TriggerWait {
+  const isSameNode = text.startsWith(sameNodePrefix)
+  const name = text.slice(isSameNode ? sameNodePrefix.length : 0)
+  return { trigger: triggerNamed(name, triggers), isSameNode }
+}
+
+/** Settings arrive in lower case, but the kinds of messages and records may have capitals. */
+function triggerNamed(text: string, triggers: readonly string[]): string {
+  const found =
+    triggers.find((name) => name === text) ??
+    triggers.find((name) => name.toLowerCase() === text.toLowerCase())
+  if (found !== undefined) return found
+  const listed = triggers.map((name) => name.replace(/^(received|wrote)-.*/, '$1-KIND'))
+  const [family] = /^(received|wrote)-/.exec(text) ?? []
+  const known = family ? triggers.filter((name) => name.startsWith(family)) : [...new Set(listed)]
+  throw new RangeError(
+    `'${text}' is neither a time nor a trigger: this run has ${known.join(', ') || 'none of that form'}${didYouMean(text, triggers)}`,
+  )
+}
+
+/** Writes a timing as `parseTiming` reads it. */
+export function formatTiming({ atMicros, chain }: Timing): string {
+  if (!chain) return formatDuration(atMicros)
+  const links = chain.waits.map((wait) =>
+    typeof wait === 'number'
+      ? formatDuration(wait)
+      : `${wait.isSameNode ? sameNodePrefix : ''}${wait.trigger}`,
+  )
+  return `${chain.repeats ? repeatPrefix : ''}${links.join(',')}`
+}
+
+/** The triggers that a timing waits for. */
+export function triggersIn({ chain }: Timing): string[] {
+  return chain?.waits.flatMap((wait) => (typeof wait === 'number' ? [] : wait.trigger)) ?? []
+}

@@ -1,0 +1,76 @@
+import type { Micros, NodeId, Outcome, Reply } from '../../model/index.ts'
+import { leaderOf } from '../faults/target-nodes.ts'
+import type { Workload, World } from '../world.ts'
+
+const retryMicros = 500_000
+/** After a refusal that names no other node, such as during an election. */
+const backoffMicros = 100_000
+const maxAttempts = 20
+
+interface Pending {
+  readonly command: unknown
+  readonly isPinned: boolean
+  readonly onOutcome: (outcome: Outcome) => void
+  node: NodeId
+  attempts: number
+}
+
+/**
+ * One client that sends the commands which a scenario scripts and no history records: membership
+ * changes, leadership transfers and proposals. Any number of them may be outstanding.
+ */
+export class ScriptedCommands implements Workload {
+  readonly #client: number
+  /** By sequence number. Each attempt has its own, so that a late refusal does not start another. */
+  readonly #pending = new Map<number, Pending>()
+  #sequence = 0
+
+  constructor(client: number) {
+    this.#client = client
+  }
+
+  /**
+   * @param to the one node to ask, once; undefined: the client finds the leader, and retries
+   * @param onOutcome is told of every answer
+   */
+  send(world: World, command: unknown, to: NodeId | undefined, onOutcome: Pending['onOutcome']) {
+    const node = to ?? leaderOf(world) ?? 0
+    this.#attempt(world, { command, isPinned: to !== undefined, onOutcome, node, attempts: 0 })
+  }
+
+  start(): void {
+    // It acts only when `send` is called.
+  }
+
+  woken(): void {
+    // Each command has a timer of its own.
+  }
+
+  replied(world: World, _client: number, { request, outcome }: Reply): void {
+    const pending = this.#pending.get(request.sequence)
+    if (!pending) return
+    pending.onOutcome(outcome)
+    if (outcome.kind === 'done' || pending.isPinned) this.#pending.delete(request.sequence)
+    else if (outcome.leader === undefined || outcome.leader === pending.node)
+      this.#retryAfter(world, request.sequence, backoffMicros, outcome.leader)
+    else this.#retryAfter(world, request.sequence, 1, outcome.leader)
+  }
+
+  #attempt(world: World, pending: Pending): void {
+    const sequence = ++this.#sequence
+    pending.attempts++
+    this.#pending.set(sequence, pending)
+    world.request(this.#client, pending.node, pending.command, { client: this.#client, sequence })
+    if (!pending.isPinned) this.#retryAfter(world, sequence, retryMicros, undefined)
+  }
+
+  #retryAfter(world: World, sequence: number, micros: Micros, leader: NodeId | undefined): void {
+    world.at(world.nowMicros + micros, () => {
+      const pending = this.#pending.get(sequence)
+      if (!pending || pending.attempts >= maxAttempts) return
+      this.#pending.delete(sequence)
+      pending.node = leader ?? (pending.node + 1) % world.options.nodes
+      this.#attempt(world, pending)
+    })
+  }
+}
