@@ -23,7 +23,7 @@ const withSettledMicros = lateProperty('settledMicros')
 export function propertiesOf(
   plan: Plan,
   settled = () => faultsEndOf(plan),
-  store = plan.workload === 'store' ? new StoreCheckers() : undefined,
+  store = plan.workload === 'store' ? new StoreCheckers(plan.variedRequests) : undefined,
 ): Checker[] {
   const nodes = Array.from({ length: plan.nodes }, (_, node) => node)
   const context = {

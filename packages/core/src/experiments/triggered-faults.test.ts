@@ -228,7 +228,7 @@ describe('chaos', () => {
 })
 
 test('a violation that a trigger provokes shrinks to steps and timed faults', () => {
-  const faults = ['crash:it@every:received-requestVote,1ms+1ms', 'redeliver:it@every:restarted']
+  const faults = ['crash:follower@every:elected,1ms+1ms', 'redeliver:it@every:restarted']
   const requests = ['put k v@1ms', 'configure random@every:100ms']
   const shrunk = shrink({ ...raft, protocol: 'raft+vote-not-persisted', faults, requests })
   expect(shrunk?.scenario.faults).toEqual([expect.stringMatching(/^crash:\d@\d/)])

@@ -1,54 +1,81 @@
-import type { Checker, Micros, Moment, NodeId, Output, Violation } from '../../model/index.ts'
+import type { Answer } from '../../machines/etcd/answer.ts'
+import {
+  type Event,
+  eventTypes,
+  type RangeRequest,
+  rangeResponse,
+} from '../../machines/etcd/messages.ts'
+import type { WatchCursor } from '../../machines/etcd/watching.ts'
+import type { Checker, Micros, Moment, NodeId, Output } from '../../model/index.ts'
+import { LeasesLast } from './leases-last.ts'
+import { ReplicasMatchLog } from './replicas-match-log.ts'
+import { type Hearing, StoreChecker } from './store-checker.ts'
 import { type KeyChange, StoreModel } from './store-model.ts'
-
-/** Which client heard something, from which node, and when. */
-export interface Hearing extends Moment {
-  readonly client: number
-  readonly node: NodeId
-}
+import { pairText, rangeText, refusedText } from './store-text.ts'
+import { WritesMatchLog } from './writes-match-log.ts'
 
 /** The promises of the store with revisions. Its clients tell these checkers what they hear. */
 export class StoreCheckers {
-  readonly reads = new ReadsMatchLog()
-  readonly watches = new WatchesComplete(this.reads.model)
+  readonly reads: ReadsMatchLog
+  readonly watches: WatchesComplete
   readonly revisions = new RevisionsNeverGoBack()
   readonly lock = new OneLockHolder()
-  readonly all: readonly Checker[] = [this.reads, this.watches, this.revisions, this.lock]
-}
+  /** These two are checked only where clients use the whole API. */
+  readonly writes: WritesMatchLog | undefined
+  readonly leases: LeasesLast | undefined
+  readonly all: readonly Checker[]
 
-abstract class StoreChecker implements Checker {
-  abstract readonly property: string
-  readonly kind = 'safety'
-  violation: Violation | undefined
-
-  protected fail(message: string, hearings: readonly Hearing[]): void {
-    const nodes = [...new Set(hearings.map(({ node }) => node))]
-    this.violation ??= {
-      property: this.property,
-      message,
-      nodes,
-      events: hearings.map(({ event }) => event),
-    }
+  constructor(variedRequests = false) {
+    const model = new StoreModel()
+    this.writes = variedRequests ? new WritesMatchLog() : undefined
+    this.leases = variedRequests ? new LeasesLast() : undefined
+    this.reads = new ReadsMatchLog(model, this.writes, this.leases)
+    this.watches = new WatchesComplete(model)
+    const { reads, watches, revisions, lock, writes, leases } = this
+    // `reads` applies each entry to the model, so it comes before the others.
+    const further = writes && leases ? [writes, leases, new ReplicasMatchLog(model)] : []
+    this.all = [reads, watches, revisions, lock, ...further]
   }
 }
 
-/** A read at a revision finds what the committed log had made of its key by then. */
+/** A read at a revision finds what the committed log had made of its keys by then. */
 class ReadsMatchLog extends StoreChecker {
   readonly property = 'reads match the log'
-  readonly model = new StoreModel()
+  private readonly model: StoreModel
+  private readonly writes: WritesMatchLog | undefined
+  private readonly leases: LeasesLast | undefined
   private index = 0
 
-  output(_node: NodeId, output: Output): void {
-    if (output.kind !== 'committed' || output.index <= this.index) return
-    this.index = output.index
-    if (output.applied) this.model.apply(output.command)
+  constructor(model: StoreModel, writes?: WritesMatchLog, leases?: LeasesLast) {
+    super()
+    this.model = model
+    this.writes = writes
+    this.leases = leases
   }
 
-  read(hearing: Hearing, key: string, revision: number, found: KeyChange | undefined): void {
-    const [got, wanted] = [found, this.model.at(key, revision)].map(changeText)
+  output(node: NodeId, output: Output, moment: Moment): void {
+    if (output.kind !== 'committed' || output.index <= this.index) return
+    this.index = output.index
+    if (!output.applied) return
+    const { model, writes, leases } = this
+    model.onExpiry = leases && ((lease) => leases.expired(node, lease, moment))
+    const answer = model.apply(output.command)
+    if (output.request) writes?.committed(output.request, answer(), model.revision)
+  }
+
+  read(hearing: Hearing, request: RangeRequest, answer: Answer): void {
+    const { model } = this
+    const revision = request.revision || answer.revision
+    const isFuture = revision > answer.revision
+    // A compaction makes no revision, so the answer does not say whether it came before the latest one.
+    if (answer.code !== 0 && (isFuture || revision < model.compacted)) return
+    const isGone = isFuture || revision < model.compactedBefore(answer.revision)
+    const got = answer.code === 0 ? rangeText(rangeResponse.decode(answer.body)) : refusedText
+    const wanted = isGone ? 'no such revision' : rangeText(model.range(request, revision))
     if (got === wanted) return
+    const keys = request.rangeEnd === '' ? request.key : `${request.key} to ${request.rangeEnd}`
     this.fail(
-      `client ${hearing.client} read ${key} at revision ${revision} and found ${got}, but the log has ${wanted}`,
+      `client ${hearing.client} read ${keys} at revision ${revision} and was told '${got}', but the log has '${wanted}'`,
       [hearing],
     )
   }
@@ -58,33 +85,65 @@ class ReadsMatchLog extends StoreChecker {
 class WatchesComplete extends StoreChecker {
   readonly property = 'watches are complete, in order and once'
   private readonly model: StoreModel
-  private readonly watches = new Map<number, { readonly prefix: string; next: number }>()
+  /** By client: what its watch asked for, and how far it has come. */
+  private readonly watches = new Map<number, WatchCursor>()
 
   constructor(model: StoreModel) {
     super()
     this.model = model
   }
 
-  began(client: number, prefix: string, revision: number): void {
-    this.watches.set(client, { prefix, next: revision })
+  began(client: number, cursor: WatchCursor): void {
+    this.watches.set(client, { ...cursor })
   }
 
   /** @param next the node says that the watch has now had every change before this revision */
-  told(hearing: Hearing, changes: readonly KeyChange[], next: number): void {
-    const watch = this.watches.get(hearing.client)
-    if (watch === undefined) throw new Error(`client ${hearing.client} has no watch`)
-    const due = this.model
-      .between(watch.next, next)
-      .filter(({ key }) => key.startsWith(watch.prefix))
+  told(hearing: Hearing, events: readonly Event[], next: number): void {
+    const watch = this.watchOf(hearing)
+    const fail = (what: string) =>
+      this.fail(`the watch of client ${hearing.client} ${what}`, [hearing])
+    if (next > Math.max(watch.next, this.model.revision + 1))
+      fail(`skipped revision ${next - 1}, which does not exist yet`)
+    const due = this.model.between(watch.next, next).flatMap((change) => dueEvent(watch, change))
     watch.next = Math.max(watch.next, next)
-    for (let place = 0; place < Math.max(due.length, changes.length); place += 1) {
-      const [got, wanted] = [changes[place], due[place]].map(changeText)
-      if (got !== wanted)
-        this.fail(`the watch of client ${hearing.client} got ${got} where ${wanted} was due`, [
-          hearing,
-        ])
+    for (let place = 0; place < Math.max(due.length, events.length); place += 1) {
+      const [event, wanted] = [events[place], due[place]]
+      // The previous value may have been compacted away.
+      const mayLackPrevious =
+        !event?.prevKv && (wanted?.kv?.modRevision ?? 0) <= this.model.compacted
+      const got = eventText(event)
+      if (got !== eventText(wanted && mayLackPrevious ? { ...wanted, prevKv: undefined } : wanted))
+        fail(`got ${got} where ${eventText(wanted)} was due`)
     }
   }
+
+  /** The node says that the watch cannot go on, because its next revision is compacted. */
+  cancelled(hearing: Hearing): void {
+    const { next } = this.watchOf(hearing)
+    if (next < this.model.compacted) return
+    const message = `the watch of client ${hearing.client} was cancelled at revision ${next}, which is not compacted`
+    this.fail(message, [hearing])
+  }
+
+  private watchOf({ client }: Hearing): WatchCursor {
+    const watch = this.watches.get(client)
+    if (watch === undefined) throw new Error(`client ${client} has no watch`)
+    return watch
+  }
+}
+
+function dueEvent({ range, prevKv, filters }: WatchCursor, { pair, previous }: KeyChange): Event[] {
+  const type = pair.version === 0 ? eventTypes.delete : eventTypes.put
+  const isWatched = pair.key >= range.start && (range.end === undefined || pair.key < range.end)
+  if (!isWatched || filters?.includes(type)) return []
+  return [{ type, kv: pair, prevKv: prevKv ? previous : undefined }]
+}
+
+function eventText(event: Event | undefined): string {
+  if (!event?.kv) return 'nothing'
+  const { type, kv, prevKv } = event
+  const over = prevKv ? ` over ${pairText(prevKv)}` : ''
+  return `'${type === eventTypes.put ? 'put ' : ''}${pairText(kv)}${over}'`
 }
 
 type Seen = Hearing & { readonly revision: number }
@@ -136,10 +195,4 @@ class OneLockHolder extends StoreChecker {
   released(client: number): void {
     if (this.last?.client === client) this.last.untilMicros = 0
   }
-}
-
-function changeText(change: KeyChange | undefined): string {
-  if (change === undefined) return 'nothing'
-  const { key, value, revision } = change
-  return `'${value === undefined ? `delete ${key}` : `put ${key} ${value}`}' of revision ${revision}`
 }

@@ -13,7 +13,6 @@ export interface Wait {
 /** What one client does, written from top to bottom. Each `yield` lets virtual time pass. */
 export type Script<Result = void> = Generator<Wait, Result, Outcome | undefined>
 
-const timeoutMicros = 1_000_000
 const restMicros = 20_000
 
 /** Sends the requests of one script. Names are given as in `KeyValueWorkload`: stream 1 reads, the others write. */
@@ -22,11 +21,13 @@ export class Asker {
   node: NodeId
   private readonly world: World
   private readonly client: number
+  private readonly timeoutMicros: Micros
   private session = 2
   private writes = 0
   private reads = 0
 
-  constructor(world: World, client: number) {
+  constructor(world: World, client: number, timeoutMicros: Micros) {
+    this.timeoutMicros = timeoutMicros
     this.world = world
     this.client = client
     this.node = client % world.options.nodes
@@ -51,6 +52,11 @@ export class Asker {
     return answer
   }
 
+  /** The name of the latest write, if it was answered. */
+  get lastWrite(): RequestId {
+    return this.name(this.session, this.writes)
+  }
+
   private name(stream: number, sequence: number): RequestId {
     return { client: this.client + this.world.options.clients * stream, sequence }
   }
@@ -59,7 +65,7 @@ export class Asker {
     const { world } = this
     for (let attempt = 0; attempt < attempts; attempt += 1) {
       world.request(this.client, this.node, command, request)
-      const outcome = yield { micros: timeoutMicros * (1 + attempt), request, node: this.node }
+      const outcome = yield { micros: this.timeoutMicros * (1 + attempt), request, node: this.node }
       if (outcome?.kind === 'done') return decodeAnswer(outcome.result)
       this.node = outcome?.leader ?? world.workloadRandom.below(world.options.nodes)
       if (outcome && outcome.leader === undefined) yield { micros: restMicros * (1 + attempt) }

@@ -1,5 +1,5 @@
-import type { Hearing, StoreCheckers } from '../../checkers/store/store-checkers.ts'
-import type { KeyChange } from '../../checkers/store/store-model.ts'
+import type { Hearing } from '../../checkers/store/store-checker.ts'
+import type { StoreCheckers } from '../../checkers/store/store-checkers.ts'
 import type { Answer } from '../../machines/etcd/answer.ts'
 import { calls, encodeCall } from '../../machines/etcd/calls.ts'
 import {
@@ -7,11 +7,13 @@ import {
   compactionRequest,
   comparisonTargets,
   deleteRequest,
+  eventTypes,
   type KeyValue,
   leaseGrantRequest,
   leaseRevokeRequest,
   type Operation,
   putRequest,
+  type RangeRequest,
   rangeRequest,
   rangeResponse,
   transaction,
@@ -20,7 +22,9 @@ import type { WatchCursor } from '../../machines/etcd/watching.ts'
 import type { Micros, NodeId } from '../../model/index.ts'
 import type { Random } from '../../model/random.ts'
 import type { World } from '../../simulator/world.ts'
+import { DrawnCalls } from './drawn-calls.ts'
 import { Asker, type Script } from './script.ts'
+import type { FireStoreTrigger } from './store.triggers.ts'
 import type { StoreServer } from './store-server.ts'
 
 export interface StoreClientParts {
@@ -29,6 +33,10 @@ export interface StoreClientParts {
   readonly checkers: StoreCheckers
   readonly thinkMicros: Micros
   readonly readShare: number
+  /** Clients use the whole API: ranges, any transaction, and leases on ordinary keys. */
+  readonly isVaried: boolean
+  readonly timeoutMicros: Micros
+  readonly fire: FireStoreTrigger
   ended(client: number, waitedMicros: Micros, isAnswered: boolean): void
 }
 
@@ -47,12 +55,21 @@ export class StoreClient {
   /** The revision of the latest answer. */
   private revision = 1
   private count = 0
+  /** The latest lease that it was granted for ordinary keys. */
+  private lease = 0n
+  private readonly drawn: DrawnCalls
 
   constructor(client: number, parts: StoreClientParts) {
     this.client = client
     this.parts = parts
     this.random = parts.world.workloadRandom
-    this.asker = new Asker(parts.world, client)
+    this.asker = new Asker(parts.world, client, parts.timeoutMicros)
+    this.drawn = new DrawnCalls(this.random, {
+      keys,
+      revision: () => this.recentRevision(),
+      lease: () => this.lease,
+      value: () => `v${this.unique()}`,
+    })
   }
 
   *run(): Script {
@@ -64,6 +81,7 @@ export class StoreClient {
     yield { micros: 1 + Math.round(random.exponential(parts.thinkMicros)) }
     if (random.bernoulli(0.5)) this.followWatch()
     if (random.bernoulli(0.1)) this.asker.node = random.below(parts.servers.length)
+    if (parts.isVaried && random.bernoulli(0.7)) return yield* this.variedWork()
     const key = random.pick(keys)
     if (random.bernoulli(parts.readShare))
       yield* this.get(key, random.pick([0, this.recentRevision()]))
@@ -71,24 +89,71 @@ export class StoreClient {
       yield* this.write(calls.put, putRequest.encode({ key, value: `v${this.unique()}` }))
     else if (random.bernoulli(0.4)) yield* this.write(calls.delete, deleteRequest.encode({ key }))
     else if (random.bernoulli(0.7)) yield* this.putTwoIfUnchanged(key)
-    else
-      yield* this.write(
-        calls.compact,
-        compactionRequest.encode({ revision: this.recentRevision() }),
-      )
+    else yield* this.compact(this.recentRevision())
+  }
+
+  private *variedWork(): Script {
+    const { random, drawn, parts } = this
+    // Some revisions lie in the future, and must be refused.
+    const revision = this.recentRevision() + random.pick([0, 0, 0, 6])
+    if (random.bernoulli(parts.readShare)) {
+      this.asker.node = random.below(parts.servers.length)
+      yield* this.read({ ...drawn.range(), revision: random.pick([0, revision]) })
+    } else if (random.bernoulli(0.35)) yield* this.write(calls.put, putRequest.encode(drawn.put()))
+    else if (random.bernoulli(0.5))
+      yield* this.write(calls.transaction, transaction.encode(drawn.transaction()))
+    else if (random.bernoulli(0.25))
+      yield* this.write(calls.delete, deleteRequest.encode(drawn.delete()))
+    else if (random.bernoulli(0.2)) yield* this.compact(revision)
+    else yield* this.useLease()
+  }
+
+  /** Takes a new lease for ordinary keys, or renews, revokes or asks again for the one it has. */
+  private *useLease(): Script {
+    const { lease, random } = this
+    const action =
+      lease === 0n ? 'grant' : random.pick(['grant', 'renew', 'renew', 'revoke', 'regrant'])
+    if (action === 'grant') {
+      this.lease = BigInt(this.unique())
+      yield* this.grant(this.lease, random.pick([1, 2]))
+    } else if (action === 'regrant') {
+      // This is refused while the lease lives. If it is granted, it outlasts every earlier promise.
+      this.lease = 0n
+      yield* this.write(calls.leaseGrant, leaseGrantRequest.encode({ ID: lease, TTL: 3 }))
+    } else if (action === 'revoke')
+      yield* this.write(calls.leaseRevoke, leaseRevokeRequest.encode({ ID: lease }))
+    else {
+      const askedMicros = this.parts.world.nowMicros
+      if (yield* this.read({ key: random.pick(keys) })) this.renew(lease, askedMicros)
+    }
+  }
+
+  private *grant(lease: bigint, seconds: number): Script {
+    const { world, checkers, fire } = this.parts
+    const untilMicros = world.nowMicros + seconds * 1_000_000
+    const request = leaseGrantRequest.encode({ ID: lease, TTL: seconds })
+    if ((yield* this.write(calls.leaseGrant, request))?.code !== 0) return
+    checkers.leases?.promised(this.hearing(), lease, untilMicros)
+    fire('lease-granted', this.asker.node)
+  }
+
+  /** @param askedMicros when it sent the read that its node has just answered */
+  private renew(lease: bigint, askedMicros: Micros): boolean {
+    const seconds = this.server(this.asker.node).renew(lease)
+    if (!seconds) return false
+    this.parts.checkers.leases?.promised(this.hearing(), lease, askedMicros + seconds * 1_000_000)
+    this.parts.fire('lease-renewed', this.asker.node)
+    return true
+  }
+
+  private *compact(revision: number): Script {
+    const answer = yield* this.write(calls.compact, compactionRequest.encode({ revision }))
+    if (answer?.code === 0) this.parts.fire('compacted', this.asker.node)
   }
 
   private *get(key: string, revision: number): Script<KeyValue | undefined> {
-    const answer = yield* this.read(rangeRequest.encode({ key, revision }))
-    if (answer?.code !== 0) return undefined
-    const [found] = rangeResponse.decode(answer.body).kvs
-    this.parts.checkers.reads.read(
-      this.hearing(),
-      key,
-      revision || answer.revision,
-      found && changeOf(found),
-    )
-    return found
+    const answer = yield* this.read({ key, revision })
+    return answer?.code === 0 ? rangeResponse.decode(answer.body).kvs[0] : undefined
   }
 
   private *putTwoIfUnchanged(key: string): Script {
@@ -101,50 +166,58 @@ export class StoreClient {
 
   /** Takes what the watch has to report. It moves to another node now and then, and whenever its own is down. */
   private followWatch(): void {
-    const { servers, checkers } = this.parts
+    const { servers, checkers, fire } = this.parts
     this.watch ??= this.newWatch()
     const { watch } = this
     if (this.server(watch.node).store === undefined || this.random.bernoulli(0.1)) {
       watch.node = this.random.below(servers.length)
       watch.cursor = this.server(watch.node).resume(watch.cursor)
+      fire('watch-resumed', watch.node)
     }
     const events = this.server(watch.node).events(watch.cursor)
-    if (events === 'compacted') this.watch = undefined
-    else
-      checkers.watches.told(
-        this.hearing(watch.node),
-        events.map(({ kv }) => changeOf(kv as KeyValue)),
-        watch.cursor.next,
-      )
+    if (events === 'compacted') {
+      checkers.watches.cancelled(this.hearing(watch.node))
+      this.watch = undefined
+    } else checkers.watches.told(this.hearing(watch.node), events, watch.cursor.next)
+    if (this.parts.isVaried && this.random.bernoulli(0.05)) this.watch = undefined
   }
 
   private newWatch(): { node: NodeId; cursor: WatchCursor } {
-    const prefix = this.random.pick(['', 'k', 'k1'])
-    const next = this.recentRevision()
-    this.parts.checkers.watches.began(this.client, prefix, next)
-    return { node: this.asker.node, cursor: { range: { start: prefix, end: `${prefix}~` }, next } }
+    const { random, parts } = this
+    const prefix = random.pick(['', 'k', 'k1'])
+    const options = parts.isVaried && {
+      prevKv: random.bernoulli(0.7),
+      filters: random.pick([[], [], [eventTypes.put], [eventTypes.delete]]),
+    }
+    const range = { start: prefix, end: `${prefix}~` }
+    const cursor = { range, next: this.recentRevision(), ...options }
+    parts.checkers.watches.began(this.client, cursor)
+    parts.fire('watch-created', this.asker.node)
+    return { node: this.asker.node, cursor }
   }
 
   /** The lock of the client library: the oldest key under its name holds it, for as long as its lease lives. */
   private *contend(): Script {
-    const { world, checkers } = this.parts
+    const { world, checkers, fire } = this.parts
     const lease = BigInt(this.unique())
     const key = `lock/${lease}`
     const seconds = this.random.pick([1, 1, 2])
     let untilMicros = world.nowMicros + seconds * 1_000_000
-    yield* this.write(calls.leaseGrant, leaseGrantRequest.encode({ ID: lease, TTL: seconds }))
+    yield* this.grant(lease, seconds)
     yield* this.write(calls.put, putRequest.encode({ key, value: 'mine', lease }))
     for (let turns = this.random.pick([1, 5, 50]); turns > 0; ) {
       const askedMicros = world.nowMicros
-      const answer = yield* this.read(rangeRequest.encode({ key: 'lock/', rangeEnd: 'lock0' }))
+      const answer = yield* this.read({ key: 'lock/', rangeEnd: 'lock0' }, this.parts.isVaried)
       if (answer === undefined || world.nowMicros >= untilMicros) break
-      if (this.server(this.asker.node).renew(lease)) untilMicros = askedMicros + seconds * 1_000_000
+      if (this.renew(lease, askedMicros)) untilMicros = askedMicros + seconds * 1_000_000
       const line = rangeResponse.decode(answer.body).kvs
       const own = line.find((pair) => pair.key === key)
       // It gives no notice: a real holder would not have looked, and would still count on its lease.
       if (own === undefined) return
       if (line.every(({ createRevision }) => createRevision >= own.createRevision)) {
+        const { holders } = checkers.lock
         checkers.lock.holds(this.hearing(), own.createRevision, untilMicros)
+        if (checkers.lock.holders > holders) fire('lock-taken', this.asker.node)
         turns -= 1
       }
       yield* this.work()
@@ -155,13 +228,22 @@ export class StoreClient {
     yield* this.write(calls.leaseRevoke, leaseRevokeRequest.encode({ ID: lease }))
   }
 
-  private read(request: Uint8Array): Script<Answer | undefined> {
+  /** @param isChecked false spares the model a scan of every key that ever existed */
+  private *read(range: Partial<RangeRequest>, isChecked = true): Script<Answer | undefined> {
+    const request = rangeRequest.encode(range)
     const question = encodeCall({ call: calls.range, request })
-    return this.observed(this.server(this.asker.node).read(this.asker, question, attempts))
+    const server = this.server(this.asker.node)
+    const answer = yield* this.observed(server.read(this.asker, question, attempts))
+    if (answer && isChecked)
+      this.parts.checkers.reads.read(this.hearing(), rangeRequest.decode(request), answer)
+    return answer
   }
 
-  private write(call: number, request: Uint8Array): Script<Answer | undefined> {
-    return this.observed(this.asker.write(encodeCall({ call, request }), attempts))
+  private *write(call: number, request: Uint8Array): Script<Answer | undefined> {
+    const { asker } = this
+    const answer = yield* this.observed(asker.write(encodeCall({ call, request }), attempts))
+    if (answer) this.parts.checkers.writes?.answered(this.hearing(), asker.lastWrite, call, answer)
+    return answer
   }
 
   private *observed(request: Script<Answer | undefined>): Script<Answer | undefined> {
@@ -194,8 +276,4 @@ export class StoreClient {
   private hearing(node = this.asker.node): Hearing {
     return { ...this.parts.world.moment(), client: this.client, node }
   }
-}
-
-function changeOf({ key, value, version, modRevision }: KeyValue): KeyChange {
-  return { key, value: version === 0 ? undefined : value, revision: modRevision }
 }

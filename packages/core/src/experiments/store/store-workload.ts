@@ -3,19 +3,21 @@ import type { Micros, NodeId, Outcome, Reply } from '../../model/index.ts'
 import type { TriggerWatcher } from '../../simulator/triggers/trigger-watcher.ts'
 import type { Workload, World } from '../../simulator/world.ts'
 import type { Plan } from '../plan.ts'
+import { clientTimeoutOf } from '../plan-figures.ts'
 import { Asker, type Script, type Wait } from './script.ts'
 import type { FireStoreTrigger } from './store.triggers.ts'
 import { StoreClient } from './store-client.ts'
 import { storeServerOf } from './store-server.mutants.ts'
 
 const usualThinkMicros = 5_000
+const defaultTimeoutMicros = 1_000_000
 
 /**
  * Clients of the store with revisions, which real clusters replicate. After them comes one more for each node:
  * it proposes what that node's lease clock decides.
  */
 export class StoreWorkload implements Workload {
-  readonly checkers = new StoreCheckers()
+  readonly checkers: StoreCheckers
   /** Operations answered since `markProgress`, for each client. */
   readonly completedSinceMark: number[]
   givenUp = 0
@@ -33,6 +35,7 @@ export class StoreWorkload implements Workload {
 
   constructor(plan: Plan, mostOperations: number) {
     this.plan = plan
+    this.checkers = new StoreCheckers(plan.variedRequests)
     this.mostOperations = mostOperations
     this.completedSinceMark = new Array<number>(plan.clients).fill(0)
   }
@@ -43,11 +46,26 @@ export class StoreWorkload implements Workload {
     const fire: FireStoreTrigger = (name, node) => this.triggers?.fire(name, node)
     const servers = world.hosts.map(({ self }) => new Server(world, self, fire))
     const ended = this.ended.bind(this, world)
-    const parts = { world, servers, checkers: this.checkers, thinkMicros, readShare, ended, fire }
+    const { checkers } = this
+    const isVaried = this.plan.variedRequests ?? false
+    const timeoutMicros = clientTimeoutOf(this.plan, defaultTimeoutMicros)
+    const parts = {
+      world,
+      servers,
+      checkers,
+      thinkMicros,
+      readShare,
+      isVaried,
+      timeoutMicros,
+      ended,
+      fire,
+    }
     this.clients = Array.from({ length: clients }, (_, client) => new StoreClient(client, parts))
     this.scripts = [
       ...this.clients.map((client) => client.run()),
-      ...servers.map((server, node) => server.keepLeases(new Asker(world, clients + node))),
+      ...servers.map((server, node) =>
+        server.keepLeases(new Asker(world, clients + node, timeoutMicros)),
+      ),
     ]
     for (const client of this.scripts.keys()) this.woken(world, client)
   }

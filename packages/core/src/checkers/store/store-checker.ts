@@ -1,0 +1,24 @@
+import type { Checker, Moment, NodeId, Violation } from '../../model/index.ts'
+
+/** Which client heard something, from which node, and when. */
+export interface Hearing extends Moment {
+  readonly client: number
+  readonly node: NodeId
+}
+
+/** A safety property of the store. */
+export abstract class StoreChecker implements Checker {
+  abstract readonly property: string
+  readonly kind = 'safety'
+  violation: Violation | undefined
+
+  protected fail(message: string, places: readonly Pick<Hearing, 'node' | 'event'>[]): void {
+    const nodes = [...new Set(places.map(({ node }) => node))]
+    this.violation ??= {
+      property: this.property,
+      message,
+      nodes,
+      events: places.map(({ event }) => event),
+    }
+  }
+}
