@@ -1,5 +1,6 @@
 import { describe, expect, test } from 'vitest'
 import { catalogue, protocolNamed } from '../protocols/catalogue.ts'
+import type { Strike } from '../simulator/faults/fault-driver.ts'
 import { formatFault } from '../simulator/faults/fault-spec.ts'
 import { campaignScenario, withDrawnSettings } from './drawn-settings.ts'
 import { Experiment } from './experiment.ts'
@@ -136,8 +137,8 @@ describe('the sides of a partition', () => {
 test('a reset loses what a new leader has sent, which a partition alone lets through', () => {
   const appendsDelivered = (faults: string[]) => {
     const experiment = run({ ...raft, faults })
-    const [{ atMicros = 0, action } = {}] = experiment.faults.strikes
-    const leader = action?.kind === 'partition' ? action.groups[0]?.[0] : undefined
+    const { atMicros, action } = experiment.faults.strikes[0] as Strike
+    const leader = action.kind === 'partition' ? action.groups[0]?.[0] : undefined
     return eventsOf(experiment).filter(
       ({ kind, peer, detail, timeMicros }) =>
         kind === 'deliver' && peer === leader && detail === 0 && timeMicros >= atMicros,

@@ -46,7 +46,7 @@ function loggedConfiguration(server: Raft, index: number): Configuration {
   return server.snapshot?.configuration ?? server.initialConfiguration()
 }
 
-function membersText({ voters, oldVoters, learners }: Configuration): string {
+export function membersText({ voters, oldVoters, learners }: Configuration): string {
   return Object.entries({ voters, 'old voters': oldVoters, learners })
     .filter(([, members]) => members.length > 0)
     .map(([role, members]) => `${role} ${members.join(', ')}`)
@@ -57,7 +57,7 @@ function membersText({ voters, oldVoters, learners }: Configuration): string {
  * No server that lacks a committed entry could win an election in its own configuration (§3.6.1, §4.1).
  * This breaks at the commit, a whole election before leader completeness does, so smaller worlds show it.
  */
-const electableLogs: Invariant<Raft> = {
+export const electableLogs: Invariant<Raft> = {
   property: 'electable logs are complete',
   broken(nodes) {
     for (const [id, candidate] of nodes) {

@@ -9,10 +9,10 @@ import type {
   ParameterValues,
 } from '../../model/index.ts'
 import { appliedStateInvariants } from './applied-state.ts'
-import { CommitsAreFinal } from './commits-are-final.ts'
 import { configurationInvariants } from './configuration-invariants.ts'
 import { CountedIsWritten } from './counted-is-written.ts'
 import { countedVotes } from './counted-votes.ts'
+import { ElectableLogs } from './electable-logs.ts'
 import { ElectionSafety } from './election-safety.ts'
 import { LeaderCompleteness } from './leader-completeness.ts'
 import { LogMatching } from './log-matching.ts'
@@ -39,7 +39,7 @@ export function raftCheckers(context: CheckerContext): Checker<Raft>[] {
     new LeaderCompleteness(),
     new OneLease(),
     new SnapshotsMatchLog(context),
-    new CommitsAreFinal(),
+    new ElectableLogs(),
     new LeaderInTime<Raft>(context, electionTimeoutMs, electionSpreadMs, ({ role }) => {
       if (role === 'leader') return 'leads'
       return role === 'follower' ? 'follows' : 'stands'

@@ -80,7 +80,7 @@ export const raft: Protocol<Raft> = {
     'what is counted is written',
     'quorum on disk',
     'snapshots match the log',
-    'commits are final',
+    'electable logs are complete',
   ],
   invariants: raftInvariants,
   eventually: raftProgress,

@@ -42,7 +42,10 @@ class AcceptsReadIndexFromBeforeRestart extends Raft {
 }
 
 test.each([
-  [ChangesBeforeCommittingInTerm, /^(commits are final|leader completeness|election safety)/],
+  [
+    ChangesBeforeCommittingInTerm,
+    /^(electable logs are complete|leader completeness|election safety)/,
+  ],
   [SnapshotsLatestConfiguration, /^snapshots match the log/],
   [AcceptsReadIndexFromBeforeRestart, /^linearizability/],
 ])('chaos finds %o within 500 runs', (node, property) => {

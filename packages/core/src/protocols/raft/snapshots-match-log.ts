@@ -6,6 +6,7 @@ import type {
   Output,
   Violation,
 } from '../../model/index.ts'
+import { membersText } from './configuration-invariants.ts'
 import { Configuration, type RaftRecord, type Snapshot } from './raft.messages.ts'
 
 /**
@@ -78,12 +79,4 @@ export class SnapshotsMatchLog implements Checker {
     if (Configuration.equal(configuration, due)) return undefined
     return `${membersText(configuration)}, but the committed log has ${membersText(due)} there`
   }
-}
-
-function membersText({ voters, learners, oldVoters }: Configuration): string {
-  const groups = { voters, 'old voters': oldVoters, learners }
-  return Object.entries(groups)
-    .filter(([, nodes]) => nodes.length > 0)
-    .map(([name, nodes]) => `${name} ${nodes.join(',')}`)
-    .join(' and ')
 }
