@@ -3,10 +3,10 @@
 import { availableParallelism } from 'node:os'
 import { parseArgs } from 'node:util'
 import { variantNamed } from '@quorate/core/protocols'
-import { mutantsOf, sampleOf } from './mutation/mutants.ts'
+import { mutantsOf, sampleOf, withCounters } from './mutation/mutants.ts'
 import { mutantText, reportText, type TestedMutant } from './mutation/report.ts'
 import { sourceFilesOf } from './mutation/source-files.ts'
-import { measureBaseline, testMutant } from './mutation/workers.ts'
+import { findUnreachedBranches, measureBaseline, testMutant } from './mutation/workers.ts'
 
 const usage = `Usage: npm run mutation -- PROTOCOL [options]
 
@@ -17,7 +17,7 @@ survive, and the branches that neither search reaches. No file is changed.
 Options:
   --count <n>         mutants in the sample (default: 150)
   --seed <n>          random seed of the sample (default: 1)
-  --only <id,...>     test these mutants instead of a sample
+  --only <id,...>     test these mutants instead of a sample, and list no branches
   --budget <seconds>  processor time for each mutant (default: 20)
   --runs <n>          max chaos runs for each mutant (default: 200)
   --threads <n>       mutants tested at once (default: one per core)
@@ -57,13 +57,16 @@ async function main(): Promise<void> {
     : sampleOf(all, settings.count, seed)
 
   process.stderr.write(`Measuring which code each search reaches in ${protocol}\n`)
-  const baseline = await measureBaseline({ protocol, runs, files, mutants: sample })
+  const [baseline, unreached] = await Promise.all([
+    measureBaseline({ protocol, runs, source: await withCounters(files, sample) }),
+    only ? undefined : findUnreachedBranches({ protocol, runs, files }),
+  ])
   const mutants: TestedMutant[] = []
   const waiting = sample.entries()
   let done = 0
   const work = async () => {
     for (const [index, mutant] of waiting) {
-      const searches = baseline.searches.filter(({ reaches }) => reaches.includes(mutant.id))
+      const searches = baseline.filter(({ reaches }) => reaches.includes(mutant.id))
       const result = await testMutant({ protocol, mutant, searches, budgetSeconds })
       mutants[index] = { ...mutant, ...result }
       process.stderr.write(`${++done}/${sample.length}  ${mutantText(mutants[index])}\n`)
@@ -71,7 +74,7 @@ async function main(): Promise<void> {
   }
   await Promise.all(Array.from({ length: settings.threads }, work))
 
-  const report = { protocol, seed, population: all.length, mutants, unreached: baseline.unreached }
+  const report = { protocol, seed, population: all.length, mutants, unreached }
   process.stdout.write(settings.json ? `${JSON.stringify(report, null, 2)}\n` : reportText(report))
 }
 

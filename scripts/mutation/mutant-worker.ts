@@ -1,14 +1,11 @@
 /** Loads a protocol with one mutation, and searches until something fails or the budget is spent. */
 
 import { readFileSync } from 'node:fs'
-import { registerHooks } from 'node:module'
-import { join } from 'node:path'
-import { pathToFileURL } from 'node:url'
 import { parentPort, workerData } from 'node:worker_threads'
 import type { BaselineSearch } from './baseline-worker.ts'
 import type { Mutant } from './mutants.ts'
 import type { Search } from './searches.ts'
-import { repository } from './source-files.ts'
+import { replaceSources, urlOf } from './source-files.ts'
 
 export interface MutantTask {
   readonly protocol: string
@@ -27,16 +24,13 @@ export type MutantResult =
   | { readonly status: 'not reached' }
 
 const { protocol, mutant, searches, budgetSeconds } = workerData as MutantTask
-const mutatedUrl = pathToFileURL(join(repository, mutant.path)).href
-registerHooks({
-  load(url, context, nextLoad) {
-    const loaded = nextLoad(url, context)
-    if (url !== mutatedUrl) return loaded
-    const text = readFileSync(new URL(url), 'utf8')
-    const source = text.slice(0, mutant.start) + mutant.replacement + text.slice(mutant.end)
-    return { ...loaded, source }
+const text = readFileSync(new URL(urlOf(mutant.path)), 'utf8')
+replaceSources([
+  {
+    path: mutant.path,
+    text: text.slice(0, mutant.start) + mutant.replacement + text.slice(mutant.end),
   },
-})
+])
 const { search } = await import('./searches.ts')
 parentPort?.postMessage(searchWithinBudget())
 

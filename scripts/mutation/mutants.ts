@@ -1,5 +1,6 @@
 import { hash } from 'node:crypto'
-import { Instrumenter } from '@stryker-mutator/instrumenter'
+import { isDeepStrictEqual } from 'node:util'
+import { type File, Instrumenter, type InstrumentResult } from '@stryker-mutator/instrumenter'
 import type { SourceFile } from './source-files.ts'
 
 /** One mechanical change to a protocol's source. */
@@ -18,16 +19,17 @@ export interface Mutant {
 /** The type checker rejects most mutants of these kinds, and the rest change only the text of messages. */
 const excludedMutations = ['ArrayDeclaration', 'ObjectLiteral', 'OptionalChaining', 'StringLiteral']
 
-/** Every mutant of the files, as Stryker generates them. */
-export async function mutantsOf(files: readonly SourceFile[]): Promise<Mutant[]> {
+function instrument(files: readonly File[]): Promise<InstrumentResult> {
   const silent = new Proxy({}, { get: () => () => false })
   const instrumenter = new Instrumenter(silent as ConstructorParameters<typeof Instrumenter>[0])
+  return instrumenter.instrument(files, { plugins: null, excludedMutations, ignorers: [] })
+}
+
+/** Every mutant of the files, as Stryker generates them. */
+export async function mutantsOf(files: readonly SourceFile[]): Promise<Mutant[]> {
   const all: Mutant[] = []
   for (const { path, text } of files) {
-    const { mutants } = await instrumenter.instrument(
-      [{ name: path, content: text, mutate: true }],
-      { plugins: null, excludedMutations, ignorers: [] },
-    )
+    const { mutants } = await instrument([{ name: path, content: text, mutate: true }])
     const lines = text.split('\n')
     const offsetOf = ({ line, column }: { line: number; column: number }) =>
       lines.slice(0, line).reduce((sum, { length }) => sum + length + 1, column)
@@ -58,4 +60,48 @@ export function sampleOf(mutants: readonly Mutant[], count: number, seed: number
   const ranks = mutants.map(({ id }) => hash('sha256', `${seed} ${id}`))
   const chosen = new Set(ranks.toSorted().slice(0, count))
   return mutants.filter((_, index) => chosen.has(ranks[index] as string))
+}
+
+/** A protocol's source with counters where some mutants would be. */
+export interface InstrumentedSource {
+  readonly files: readonly SourceFile[]
+  /** The ids of the mutants at each counter. */
+  readonly mutantsByCounter: ReadonlyMap<string, readonly string[]>
+}
+
+/** Only these mutants get counters, since counters everywhere would slow the searches severalfold. */
+export async function withCounters(
+  files: readonly SourceFile[],
+  mutants: readonly Mutant[],
+): Promise<InstrumentedSource> {
+  const located = files.flatMap(({ path, text }) => {
+    const positionOf = (offset: number) => {
+      const lines = text.slice(0, offset).split('\n')
+      return { line: lines.length - 1, column: (lines.at(-1) as string).length }
+    }
+    return mutants
+      .filter((mutant) => mutant.path === path)
+      .map(({ id, start, end }) => ({
+        id,
+        path,
+        location: { start: positionOf(start), end: positionOf(end) },
+      }))
+  })
+  const result = await instrument(
+    files.map(({ path, text }) => ({
+      name: path,
+      content: text,
+      mutate: located.filter((one) => one.path === path).map(({ location }) => location),
+    })),
+  )
+  const idsAt = (path: string, location: object) =>
+    located
+      .filter((one) => one.path === path && isDeepStrictEqual(one.location, location))
+      .map(({ id }) => id)
+  return {
+    files: result.files.map(({ name, content }) => ({ path: name, text: content })),
+    mutantsByCounter: new Map(
+      result.mutants.map(({ id, fileName, location }) => [id, idsAt(fileName, location)]),
+    ),
+  }
 }

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest'
-import { coverageOf, unreachedBranches } from './coverage.ts'
-import { mutantsOf, sampleOf } from './mutants.ts'
+import { unreachedBranches } from './coverage.ts'
+import { mutantsOf, sampleOf, withCounters } from './mutants.ts'
 import { sourceFilesOf } from './source-files.ts'
 import { measureBaseline, testMutant } from './workers.ts'
 
@@ -39,8 +39,8 @@ test('a branch that was never executed is listed with its line', () => {
     { startOffset: 0, endOffset: source.length, count: 1 },
     { startOffset: source.indexOf('{'), endOffset: source.indexOf('}') + 1, count: 0 },
   ]
-  const coverage = coverageOf(source.length, [{ functionName: '', isBlockCoverage: true, ranges }])
-  expect(unreachedBranches({ path: 'f.ts', text: source }, coverage)).toEqual([
+  const functions = [{ functionName: '', isBlockCoverage: true, ranges }]
+  expect(unreachedBranches({ path: 'f.ts', text: source }, functions)).toEqual([
     { path: 'f.ts', line: 2, text: '{\n  c()\n}' },
   ])
 })
@@ -51,8 +51,14 @@ test('the searches kill a mutant that breaks a protocol, and a change without ef
   const mutants = await mutantsOf(files)
   const wrong = mutants.find(({ replacement }) => replacement.startsWith('Math.min'))
   if (!wrong) throw new Error('the clock takes no maximum')
-  const baseline = await measureBaseline({ protocol, runs: 1, files, mutants: [wrong] })
-  const searches = baseline.searches.filter(({ reaches }) => reaches.includes(wrong.id))
+  const baseline = await measureBaseline({
+    protocol,
+    runs: 3,
+    source: await withCounters(files, [wrong]),
+  })
+  const searches = baseline.filter(({ reaches }) => reaches.includes(wrong.id))
+  // Every search delivers a message, also after V8 has optimised that code.
+  expect(searches).toEqual(baseline)
   const resultOf = (replacement: string) =>
     testMutant({ protocol, mutant: { ...wrong, replacement }, searches, budgetSeconds: 60 })
   expect(await resultOf(wrong.replacement)).toMatchObject({ status: 'killed', by: 'check' })

@@ -11,7 +11,8 @@ export interface MutationReport {
   /** How many mutants the sample was drawn from. */
   readonly population: number
   readonly mutants: readonly TestedMutant[]
-  readonly unreached: readonly Branch[]
+  /** Undefined if only some mutants were asked for. */
+  readonly unreached: readonly Branch[] | undefined
 }
 
 const maxExcerptLength = 70
@@ -32,9 +33,7 @@ export function reportText({
     `Survivors (${survivors.length})`,
     ...survivors.map((mutant) => `  ${mutantText(mutant)}`),
     '',
-    `Branches that neither search reaches (${unreached.length})`,
-    ...unreached.map(({ path, line, text }) => `  ${basename(path)}:${line}  ${excerpt(text)}`),
-    '',
+    ...(unreached ? branchLines(unreached) : []),
     `${protocol}: ${detected} of ${mutants.length} mutants detected (${Math.round((100 * detected) / mutants.length)}%), ` +
       `drawn from ${population} with seed ${seed}`,
     ...[...new Set(mutants.map(outcomeOf))]
@@ -42,6 +41,14 @@ export function reportText({
       .map((outcome) => `  ${outcome}: ${count(outcome)}`),
     '',
   ].join('\n')
+}
+
+function branchLines(unreached: readonly Branch[]): string[] {
+  return [
+    `Branches that neither search reaches (${unreached.length})`,
+    ...unreached.map(({ path, line, text }) => `  ${basename(path)}:${line}  ${excerpt(text)}`),
+    '',
+  ]
 }
 
 export function mutantText(mutant: TestedMutant): string {

@@ -52,6 +52,14 @@ export function* search(protocolName: string, name: SearchName): Search {
   }
 }
 
+export function completeSearch(protocolName: string, name: SearchName): SearchResult {
+  const running = search(protocolName, name)
+  for (;;) {
+    const step = running.next()
+    if (step.done) return step.value
+  }
+}
+
 function* modelCheck(protocol: Protocol, world: CheckWorld): Search {
   const options = worldOptions(protocol, world)
   const exploration = world.large ? sampleWorld(options) : new Exploration(options)

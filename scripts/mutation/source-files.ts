@@ -1,7 +1,9 @@
 import { globSync, readFileSync } from 'node:fs'
+import { registerHooks } from 'node:module'
 import { dirname, join, relative, resolve } from 'node:path'
+import { pathToFileURL } from 'node:url'
 
-export const repository = resolve(import.meta.dirname, '../..')
+const repository = resolve(import.meta.dirname, '../..')
 const protocolsFolder = join(repository, 'packages/core/src/protocols')
 
 export interface SourceFile {
@@ -33,7 +35,18 @@ export function sourceFilesOf(className: string): SourceFile[] {
   return files.sort((a, b) => (a.path < b.path ? -1 : 1))
 }
 
-/** The line of an offset in a text, counted from 1. */
-export function lineAt(text: string, offset: number): number {
-  return text.slice(0, offset).split('\n').length
+export function urlOf(path: string): string {
+  return pathToFileURL(join(repository, path)).href
+}
+
+/** From now on, this thread imports these texts in place of the files on disk. */
+export function replaceSources(files: readonly SourceFile[]): void {
+  const texts = new Map(files.map(({ path, text }) => [urlOf(path), text]))
+  registerHooks({
+    load(url, context, nextLoad) {
+      const loaded = nextLoad(url, context)
+      const source = texts.get(url)
+      return source === undefined ? loaded : { ...loaded, source }
+    },
+  })
 }

@@ -1,17 +1,27 @@
 import { once } from 'node:events'
 import { Worker } from 'node:worker_threads'
-import type { Baseline, BaselineTask } from './baseline-worker.ts'
+import type { BaselineSearch, BaselineTask } from './baseline-worker.ts'
+import type { BranchesTask } from './branches-worker.ts'
+import type { Branch } from './coverage.ts'
 import type { MutantResult, MutantTask } from './mutant-worker.ts'
 
 /** Processor time beyond the budget, for loading and for the last chaos run. */
 const graceSeconds = 15
 const resourceLimits = { maxOldGenerationSizeMb: 3_000 }
 
-export async function measureBaseline(workerData: BaselineTask): Promise<Baseline> {
-  const worker = new Worker(new URL('./baseline-worker.ts', import.meta.url), { workerData })
-  const [baseline] = await once(worker, 'message')
+export function measureBaseline(task: BaselineTask): Promise<BaselineSearch[]> {
+  return resultOf('./baseline-worker.ts', task)
+}
+
+export function findUnreachedBranches(task: BranchesTask): Promise<Branch[]> {
+  return resultOf('./branches-worker.ts', task)
+}
+
+async function resultOf<Result>(file: string, workerData: unknown): Promise<Result> {
+  const worker = new Worker(new URL(file, import.meta.url), { workerData })
+  const [result] = await once(worker, 'message')
   await worker.terminate()
-  return baseline
+  return result
 }
 
 /** Each mutant gets a thread of its own, since a module cannot be loaded twice and a mutant may never return. */
