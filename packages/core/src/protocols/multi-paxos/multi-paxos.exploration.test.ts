@@ -53,6 +53,10 @@ const counts = [
     'a candidate lacks slots that are only in a snapshot',
     { uniqueStates: 223_813, generatedStates: 929_948, depth: 24 },
   ],
+  [
+    'two leaders before, with different values for one slot, and a third',
+    { uniqueStates: 724, generatedStates: 2_244, depth: 15 },
+  ],
 ] satisfies [string, WorldCounts][]
 
 describe('Multi-Paxos, every order of events', () => {

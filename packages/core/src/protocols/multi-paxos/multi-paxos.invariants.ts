@@ -135,7 +135,12 @@ const chosenStays: Invariant<MultiPaxos> = {
 const promisesKept: Invariant<MultiPaxos> = {
   property: 'promises kept',
   broken(nodes) {
-    for (const [candidate, { promisers, ballot }] of nodes) {
+    for (const [candidate, { promisers, ballot, role, promised: own }] of nodes) {
+      // It counts its own acceptor, which must therefore still accept in its ballot.
+      if (role !== 'replica' && own > ballot) {
+        const message = `node ${candidate} has promised ballot ${own}, and is still ${role} in ballot ${ballot}`
+        return { nodes: [candidate], message }
+      }
       for (const acceptor of promisers) {
         const promised = nodes.get(acceptor)?.promised ?? ballot
         if (promised >= ballot) continue

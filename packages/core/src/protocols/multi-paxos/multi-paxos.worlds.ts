@@ -170,6 +170,26 @@ export const multiPaxosWorlds: readonly CheckWorld[] = [
     ],
   },
   {
+    name: 'two leaders before, with different values for one slot, and a third',
+    nodes: 3,
+    commands: [
+      { write: 'a', node: 0 },
+      { write: 'b', node: 1 },
+    ],
+    opening: [
+      ...firstLeader,
+      { put: 0 },
+      { lose: 'all' },
+      { crash: 0 },
+      ...timeouts(2, 1, 1),
+      { settle: [1, 2] },
+      { put: 1 },
+      { settle: [1, 2] },
+      { restart: 0 },
+    ],
+    bounds: { timeouts: { leader: 2 } },
+  },
+  {
     name: 'writes and reads, several leaders, snapshots and crashes',
     large: true,
     nodes: 3,

@@ -39,6 +39,38 @@ const counts = [
     'four replicas, a view change: a primary that falls silent once two have executed',
     { uniqueStates: 89_046, generatedStates: 466_800, depth: 28 },
   ],
+  [
+    'four replicas, one of them slow, and replica 0 forges-requests',
+    { uniqueStates: 5, generatedStates: 5, depth: 4 },
+  ],
+  [
+    'four replicas, one of them slow, and replica 0 swaps-batches',
+    { uniqueStates: 26, generatedStates: 42, depth: 8 },
+  ],
+  [
+    'four replicas, a view change whose primary forges the new view',
+    { uniqueStates: 55, generatedStates: 98, depth: 8 },
+  ],
+  [
+    'four replicas, a view change whose primary makes up what others show',
+    { uniqueStates: 55, generatedStates: 98, depth: 8 },
+  ],
+  [
+    'four replicas, a view change: one of three shows a checkpoint that never was',
+    { uniqueStates: 22, generatedStates: 30, depth: 6 },
+  ],
+  [
+    'four replicas, a view change: one of three shows what was never prepared',
+    { uniqueStates: 22, generatedStates: 30, depth: 6 },
+  ],
+  [
+    'four replicas, a second view change whose primary reuses those of the first',
+    { uniqueStates: 339, generatedStates: 1_261, depth: 13 },
+  ],
+  [
+    'four replicas, one of which fetches a checkpoint, and one sends wrong state',
+    { uniqueStates: 1_008, generatedStates: 2_064, depth: 18 },
+  ],
 ] satisfies [string, WorldCounts][]
 
 describe('PBFT in every order of events', () => {
@@ -60,7 +92,7 @@ describe('a planted bug of PBFT is found by a shortest way', () => {
     ['view-change-of-another-view', 'certificates have a quorum', 5],
     ['view-change-unsigned', 'later views keep what is committed', 10],
     ['one-checkpoint-believed', 'certificates have a quorum', 8],
-    ['digest-unchecked', 'committed entries last', 12],
+    ['digest-unchecked', 'replicated state agrees', 3],
     ['client-signature-unchecked', 'validity', 13],
     ['watermarks-ignored', 'prepared certificates agree', 5, 'long'],
     ['prepared-not-persisted', 'committed entries last', 16, 'long'],

@@ -83,37 +83,6 @@ const twoHavePrepared = viewChange('a primary that falls silent once two have pr
   { lose: 'all' },
 ])
 
-/** The three phases, view changes, and a replica that says different things to different others. */
-export const pbftWorlds: readonly CheckWorld[] = [
-  {
-    name: 'two replicas, two requests and a view change',
-    ...two,
-    bounds: { timeouts: { viewChange: 1 } },
-  },
-  {
-    name: 'one replica, two requests, a crash, disks that take their time',
-    nodes: 1,
-    commands: [
-      { write: 'a', node: 0 },
-      { write: 'b', node: 0 },
-    ],
-    bounds: { crashes: 1, timeouts: { status: 1 } },
-    disk: 'asynchronous',
-  },
-  { name: 'three replicas and one request', nodes: 3, commands: [{ write: 'a', node: 0 }] },
-  {
-    name: 'two replicas, two requests, a view change and a crash',
-    ...two,
-    bounds: { timeouts: { viewChange: 1 }, crashes: 1 },
-  },
-  viewChange('a primary that is silent from the start', []),
-  pastDenied,
-  twoHavePrepared,
-  twoHaveExecuted,
-  twoFacedPrimary,
-  twoFacedBackup,
-]
-
 /** Replica 3 is slow, and the three others are a quorum: one of them lies, and hears at once. */
 function threeOfFour(node: NodeId, attack: string, world: Partial<CheckWorld>): CheckWorld {
   return {
@@ -208,6 +177,7 @@ export const reusedViewChanges: CheckWorld = {
 /** A replica that says how far it is, is told of a checkpoint that nobody else has. */
 export const forgedCheckpoints: CheckWorld = {
   name: 'four replicas, one of which forges a checkpoint',
+  large: true,
   nodes: 4,
   parameters: { checkpointInterval: 2, logWindow: 4 },
   commands: [{ write: 'a', node: 0 }],
@@ -217,6 +187,7 @@ export const forgedCheckpoints: CheckWorld = {
 /** A checkpoint is stable at three, and all that replica 3 was sent is late. */
 export const reusedNumbers: CheckWorld = {
   name: 'four replicas, a primary that reuses sequence numbers',
+  large: true,
   nodes: 4,
   parameters: { checkpointInterval: 1, logWindow: 2, maxInFlight: 1 },
   commands: [
@@ -233,6 +204,7 @@ export const reusedNumbers: CheckWorld = {
  */
 export const powerCut: CheckWorld = {
   name: 'four replicas, one has committed, and two lose power before a view change',
+  large: true,
   nodes: 4,
   commands: [
     { write: 'a', node: 0, client: 0 },
@@ -264,3 +236,74 @@ export const powerCut: CheckWorld = {
   bounds: { restarts: 0, timeouts: { viewChange: 2 } },
   atMost: { view: 1 },
 }
+
+/** Replica 3 has missed a whole window, and learns of it from the others' status. */
+const stateTransfer: CheckWorld = {
+  name: 'four replicas, one of which fetches a checkpoint, and one sends wrong state',
+  nodes: 4,
+  parameters: { checkpointInterval: 1, logWindow: 2, maxInFlight: 1, statePartBytes: 8 },
+  commands: [{ write: 'a', node: 0 }],
+  attackers: [{ node: 1, attack: 'sends-wrong-state' }],
+  opening: [{ settle: 'all' }, { put: 0 }, { settle: [0, 1, 2] }, { crash: 3 }, { restart: 3 }],
+  bounds: { timeouts: { status: 1 }, crashes: 1 },
+  liveness: true,
+}
+
+/** No search can finish it, but random walks reach what the smaller worlds keep apart. */
+const everything: CheckWorld = {
+  name: 'four replicas, a primary that equivocates, checkpoints, view changes and crashes',
+  large: true,
+  nodes: 4,
+  parameters: { checkpointInterval: 2, logWindow: 2, maxInFlight: 1 },
+  commands: [
+    { write: 'a', node: 'all' },
+    { write: 'b', node: 'all' },
+    { write: 'c', node: 0, copy: 'second' },
+  ],
+  twins: [{ node: 0, second: [3] }],
+  opening: 'settled',
+  bounds: { timeouts: { viewChange: 5, status: 2 }, crashes: 1 },
+}
+
+/** The three phases, view changes, and a replica that says different things to different others. */
+export const pbftWorlds: readonly CheckWorld[] = [
+  {
+    name: 'two replicas, two requests and a view change',
+    ...two,
+    bounds: { timeouts: { viewChange: 1 } },
+  },
+  {
+    name: 'one replica, two requests, a crash, disks that take their time',
+    nodes: 1,
+    commands: [
+      { write: 'a', node: 0 },
+      { write: 'b', node: 0 },
+    ],
+    bounds: { crashes: 1, timeouts: { status: 1 } },
+    disk: 'asynchronous',
+  },
+  { name: 'three replicas and one request', nodes: 3, commands: [{ write: 'a', node: 0 }] },
+  {
+    name: 'two replicas, two requests, a view change and a crash',
+    ...two,
+    bounds: { timeouts: { viewChange: 1 }, crashes: 1 },
+  },
+  viewChange('a primary that is silent from the start', []),
+  pastDenied,
+  twoHavePrepared,
+  twoHaveExecuted,
+  twoFacedPrimary,
+  twoFacedBackup,
+  forgedRequests,
+  swappedBatches,
+  forgedNewView,
+  forgedViewChanges,
+  inventedCheckpoint,
+  inventedPrepared,
+  reusedViewChanges,
+  forgedCheckpoints,
+  reusedNumbers,
+  powerCut,
+  stateTransfer,
+  everything,
+]
