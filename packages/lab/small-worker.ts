@@ -39,6 +39,9 @@ const leftOut: { readonly [file: string]: readonly string[] } = {
   'simulator/workload/administrator.ts': ['Administrator'],
   'simulator/workload/payments.ts': ['PaymentWorkload'],
   'own-protocols/define-protocol.ts': ['defineProtocol'],
+  'simulator/checked-node.ts': ['CheckedNode'],
+  'model/protocol-error.ts': ['thrownText'],
+  'model/schema/mismatch.ts': ['checkMatches'],
   // What only planted bugs, the explorer and the command line read.
   'protocols/raft/raft.beyond.ts': ['raftBeyond'],
   'protocols/raft/raft.narration.ts': ['narrateRaft'],

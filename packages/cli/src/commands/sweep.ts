@@ -68,9 +68,10 @@ settings that no flag gives.
 Lists are separated by commas, or by semicolons where values have commas:
   --vary 'fault=none;crash:leader@5s+3s;partition:0,1|2@5s+5s'
 
-Exit codes: 0 every run held, 1 some run was violated, 2 wrong use or bad
-input, 3 some run was inconclusive, 70 the program itself failed at some run,
-130 interrupted by Ctrl-C: what is known so far is printed all the same.
+Exit codes: 0 every run held, 1 some run was violated, 2 wrong use, bad input
+or an error in your protocol, 3 some run was inconclusive, 70 the program itself
+failed at some run, 130 interrupted by Ctrl-C: what is known so far is printed
+all the same.
 
 Examples:
   quorate sweep raft --chaos --runs 1000
