@@ -57,6 +57,10 @@ const counts = [
     'two leaders before, with different values for one slot, and a third',
     { uniqueStates: 724, generatedStates: 2_244, depth: 15 },
   ],
+  [
+    'a snapshot is fetched in pieces while the leader takes another',
+    { uniqueStates: 10_950, generatedStates: 31_440, depth: 22 },
+  ],
 ] satisfies [string, WorldCounts][]
 
 describe('Multi-Paxos, every order of events', () => {

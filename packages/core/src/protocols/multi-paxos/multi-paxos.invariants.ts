@@ -1,5 +1,6 @@
 import { type Acceptances, ChosenOnDisk } from '../../checkers/chosen-on-disk.ts'
 import { LeaderInTime } from '../../checkers/leader-in-time.ts'
+import { logsAreCompacted, replicatedStateAgrees } from '../../checkers/replicated-state.ts'
 import {
   type Checker,
   type CheckerContext,
@@ -230,6 +231,11 @@ export const multiPaxosInvariants: readonly Invariant<MultiPaxos>[] = [
   oneValueABallot,
   quorumOnDisk,
   executedPrefixesAgree,
+  replicatedStateAgrees<MultiPaxos>(({ executedSlot }) => executedSlot),
+  logsAreCompacted<MultiPaxos>(
+    ({ executedSlot, snapshot }) => executedSlot - (snapshot?.slot ?? 0),
+    ({ parameters }) => parameters.snapshotSlots,
+  ),
 ]
 
 /** Again and again, a leader takes over, and all execute the same slots, one at least. */

@@ -190,6 +190,32 @@ export const multiPaxosWorlds: readonly CheckWorld[] = [
     bounds: { timeouts: { leader: 2 } },
   },
   {
+    name: 'a snapshot is fetched in pieces while the leader takes another',
+    liveness: true,
+    nodes: 3,
+    parameters: {
+      snapshotSlots: 1,
+      trailingSlots: 0,
+      snapshotPieceBytes: 8,
+      maxSnapshotBytesAsked: 8,
+    },
+    commands: [
+      { write: 'a', node: 0 },
+      { write: 'b', node: 0 },
+      { write: 'c', node: 0 },
+    ],
+    opening: [
+      ...firstLeader,
+      { put: 0 },
+      { settle: [0, 1] },
+      { put: 1 },
+      { settle: [0, 1] },
+      { timeout: 'heartbeat', node: 0 },
+      { settle: [0, 1], others: 'late' },
+    ],
+    bounds: { timeouts: { catchUp: 2, offer: 1 } },
+  },
+  {
     name: 'writes and reads, several leaders, snapshots and crashes',
     large: true,
     nodes: 3,

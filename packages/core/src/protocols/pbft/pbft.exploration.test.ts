@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest'
 import { explore, worldOptions } from '../../explorer/index.ts'
-import type { WorldCounts } from '../../explorer/testing/small-worlds.ts'
+import { propertyBrokenBy, type WorldCounts } from '../../explorer/testing/small-worlds.ts'
 import {
   testInsertionOrder,
   testShortestCounterexamples,
@@ -69,7 +69,7 @@ const counts = [
   ],
   [
     'four replicas, one of which fetches a checkpoint, and one sends wrong state',
-    { uniqueStates: 1_008, generatedStates: 2_064, depth: 18 },
+    { uniqueStates: 1_020, generatedStates: 2_086, depth: 18 },
   ],
 ] satisfies [string, WorldCounts][]
 
@@ -97,6 +97,14 @@ describe('a planted bug of PBFT is found by a shortest way', () => {
     ['watermarks-ignored', 'prepared certificates agree', 5, 'long'],
     ['prepared-not-persisted', 'committed entries last', 16, 'long'],
   ])
+
+  test.for([
+    ['state-parts-unverified', 'assertion'],
+    ['checkpoint-without-sessions', 'replicated state agrees'],
+  ] as const)('%s, in a state transfer', ([bug, property]) => {
+    const world = 'four replicas, one of which fetches a checkpoint, and one sends wrong state'
+    expect(propertyBrokenBy(pbft, bug, world)).toBe(property)
+  })
 
   test.for([
     { ...twoHaveExecuted, steps: 9 },

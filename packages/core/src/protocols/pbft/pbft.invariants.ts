@@ -3,9 +3,9 @@ import {
   leadersTakeTurns,
   type Turns,
 } from '../../checkers/leaders-take-turns.ts'
+import { replicatedStateAgrees } from '../../checkers/replicated-state.ts'
 import { SnapshotsAgree } from '../../checkers/snapshots-agree.ts'
 import { TimeoutsInTime } from '../../checkers/timeouts-in-time.ts'
-import { Sessions } from '../../machines/session.ts'
 import {
   type Checker,
   type CheckerContext,
@@ -94,29 +94,6 @@ const committedCertificatesAgree = ofEveryTwo(
   'they have committed different batches for sequence number',
 )
 
-/** Replicas that are equally far hold the same state, whether they executed the requests or fetched it. */
-const replicatedStateAgrees: Invariant<Pbft> = {
-  property: 'replicated state agrees',
-  broken(nodes) {
-    for (const [leftId, left] of nodes) {
-      for (const [rightId, right] of nodes) {
-        if (rightId <= leftId) continue
-        const conflict = (message: string) => ({ nodes: [leftId, rightId], message })
-        if (
-          left.lowWatermark === right.lowWatermark &&
-          !equalBytes(left.stableContent, right.stableContent)
-        ) {
-          return conflict(`they hold different states for stable checkpoint ${left.lowWatermark}`)
-        }
-        if (left.executed === right.executed && !Sessions.equal(left.sessions, right.sessions)) {
-          return conflict(`their sessions differ after sequence number ${left.executed}`)
-        }
-      }
-    }
-    return undefined
-  },
-}
-
 /** The same as predicates over one moment, for the explorer. */
 export const pbftInvariants: readonly Invariant<Pbft>[] = [
   certificatesHaveQuorum,
@@ -124,7 +101,13 @@ export const pbftInvariants: readonly Invariant<Pbft>[] = [
   laterViewsKeepCommitted,
   committedCertificatesAgree,
   leadersTakeTurns(turnsOf),
-  replicatedStateAgrees,
+  replicatedStateAgrees<Pbft>(
+    ({ executed }) => executed,
+    (left, right) =>
+      left.lowWatermark === right.lowWatermark &&
+      !equalBytes(left.stableContent, right.stableContent) &&
+      'stable checkpoints',
+  ),
 ]
 
 /** Every correct replica executes a request. */

@@ -244,6 +244,7 @@ const stateTransfer: CheckWorld = {
   parameters: { checkpointInterval: 1, logWindow: 2, maxInFlight: 1, statePartBytes: 8 },
   commands: [{ write: 'a', node: 0 }],
   attackers: [{ node: 1, attack: 'sends-wrong-state' }],
+  draws: [0.25, 0.75],
   opening: [{ settle: 'all' }, { put: 0 }, { settle: [0, 1, 2] }, { crash: 3 }, { restart: 3 }],
   bounds: { timeouts: { status: 1 }, crashes: 1 },
   liveness: true,

@@ -1,5 +1,6 @@
 import { Holders } from '../../checkers/holders.ts'
 import { LeaderInTime } from '../../checkers/leader-in-time.ts'
+import { logsAreCompacted, replicatedStateAgrees } from '../../checkers/replicated-state.ts'
 import type {
   Checker,
   CheckerContext,
@@ -8,7 +9,7 @@ import type {
   NodeId,
   ParameterValues,
 } from '../../model/index.ts'
-import { appliedStateInvariants } from './applied-state.ts'
+import { option } from '../../model/index.ts'
 import { configurationInvariants } from './configuration-invariants.ts'
 import { CountedIsWritten } from './counted-is-written.ts'
 import { countedVotes } from './counted-votes.ts'
@@ -18,7 +19,7 @@ import { LeaderCompleteness } from './leader-completeness.ts'
 import { LogMatching } from './log-matching.ts'
 import { OneLease } from './one-lease.ts'
 import { QuorumOnDisk } from './quorum-on-disk.ts'
-import { type Configuration, Entry } from './raft.messages.ts'
+import { AddressBook, type Configuration, Entry } from './raft.messages.ts'
 import type { raftParameters } from './raft.parameters.ts'
 import type { Raft } from './raft.ts'
 import { SnapshotsMatchLog } from './snapshots-match-log.ts'
@@ -215,6 +216,8 @@ const leaderCompleteness: Invariant<Raft> = {
   },
 }
 
+const OptionalAddressBook = option(AddressBook)
+
 /** The same as predicates over one moment, for the explorer. */
 export const raftInvariants: readonly Invariant<Raft>[] = [
   electionSafety,
@@ -225,7 +228,15 @@ export const raftInvariants: readonly Invariant<Raft>[] = [
   leaderCompleteness,
   countedVotes,
   ...configurationInvariants,
-  ...appliedStateInvariants,
+  replicatedStateAgrees<Raft>(
+    ({ lastApplied }) => lastApplied,
+    (left, right) =>
+      !OptionalAddressBook.equal(left.addressBook, right.addressBook) && 'address books',
+  ),
+  logsAreCompacted<Raft>(
+    ({ lastApplied, snapshotIndex }) => lastApplied - snapshotIndex,
+    ({ parameters }) => parameters.snapshotEntries,
+  ),
 ]
 
 /** Again and again, a leader commits in its own term, and all other members know of it. */
