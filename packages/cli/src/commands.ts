@@ -40,7 +40,7 @@ export const commands: { readonly [name: string]: CommandEntry } = {
     load: async () => (await import('./commands/reproduce.ts')).addReproduce,
   },
   check: {
-    description: 'every order of events in a small world: proof by exhaustion',
+    description: 'model-check a protocol: explore every interleaving of a small configuration',
     loadsProtocols: true,
     load: async () => (await import('./commands/check.ts')).addCheck,
   },

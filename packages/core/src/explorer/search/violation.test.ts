@@ -287,7 +287,7 @@ describe('a settled opening', () => {
       }
     }
     expect(() => explore({ ...election, nodeClass: Echoes, opening: 'settled' })).toThrow(
-      new RangeError('explore: not settled after 100000 messages'),
+      'the nodes have not settled after 100000 messages',
     )
   })
 

@@ -1,4 +1,5 @@
 import { valueText } from '../../checkers/value-text.ts'
+import { fromHex, toHex } from '../../model/hex.ts'
 import type { NodeId, RequestId } from '../../model/identity.ts'
 import type { Outcome } from '../../model/output.ts'
 import { DecodeError, decode, mixText } from '../../model/schema/index.ts'
@@ -17,7 +18,7 @@ interface Progress {
   /** A bit for each operation that had returned when this one was invoked. */
   readonly after: number
   readonly returned: boolean
-  /** For a read that has returned: the writes that it saw, as messages print them. */
+  /** For a read that has returned: the writes that it saw, in hexadecimal. */
   readonly saw: readonly string[]
 }
 
@@ -63,6 +64,8 @@ export function linearizabilityHistory(
   }
 }
 
+const shown = (hex: string) => valueText(fromHex(hex))
+
 const sameRequest = (left: RequestId, right: RequestId) =>
   left.client === right.client && left.sequence === right.sequence
 
@@ -84,7 +87,7 @@ class LinearizabilityChecker {
     this.#byzantine = byzantine
     this.#isRetried = this.#operations.map((one) => attemptsOf(one).length > 1)
     this.#knownValues = attempts.some(({ kind }) => kind === 'other')
-      ? new Set(this.#operations.map(({ body }) => valueText(body)))
+      ? new Set(this.#operations.map(({ body }) => toHex(body)))
       : undefined
     this.initial = { operations: this.#operations.map(() => null), violation: null }
   }
@@ -149,13 +152,13 @@ class LinearizabilityChecker {
     if (!saw) return `answers ${subject} with bytes that did not come from its state machine`
     operations[index] = { ...progress, returned: true, saw }
     if (this.#isLinearizable(operations)) return undefined
-    return `answers ${subject} with [${saw.join(', ')}], ${this.#conflict(operations, index)}`
+    return `answers ${subject} with [${saw.map(shown).join(', ')}], ${this.#conflict(operations, index)}`
   }
 
   #valuesIn(result: Uint8Array): string[] | undefined {
     try {
       return decode(Commands, result)
-        .map(valueText)
+        .map(toHex)
         .filter((value) => this.#knownValues?.has(value) ?? true)
     } catch (error) {
       if (error instanceof DecodeError) return undefined
@@ -168,10 +171,10 @@ class LinearizabilityChecker {
     const { after, saw } = operations[read] as Progress
     for (const [index, { kind, body }] of this.#operations.entries()) {
       if ((after & (1 << index)) === 0) continue
-      const known = kind === 'write' ? [valueText(body)] : (operations[index] as Progress).saw
+      const known = kind === 'write' ? [toHex(body)] : (operations[index] as Progress).saw
       const missing = known.find((value) => !saw.includes(value))
       if (missing === undefined) continue
-      return `but ${missing} was ${kind === 'write' ? 'acknowledged' : 'read'} before this read began`
+      return `but ${shown(missing)} was ${kind === 'write' ? 'acknowledged' : 'read'} before this read began`
     }
     return 'which no order of the requests so far explains'
   }
@@ -192,8 +195,7 @@ class LinearizabilityChecker {
         return false
       const { kind, body } = this.#operations[index] as Operation
       const next = placed | (1 << index)
-      if (kind === 'write')
-        return this.#isLinearizable(operations, next, [...state, valueText(body)])
+      if (kind === 'write') return this.#isLinearizable(operations, next, [...state, toHex(body)])
       const fits =
         progress.saw.length === state.length && progress.saw.every((value, i) => value === state[i])
       return progress.returned && fits && this.#isLinearizable(operations, next, state)
