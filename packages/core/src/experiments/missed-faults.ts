@@ -1,17 +1,28 @@
 import type { FaultDriver, Strike } from '../simulator/faults/fault-driver.ts'
 import { formatFault } from '../simulator/faults/fault-spec.ts'
+import { formatDuration } from '../simulator/faults/units.ts'
 import { formatMessageName } from '../simulator/in-flight/message-name.ts'
 import type { Plan } from './plan.ts'
+
+/** A repeating fault may miss many times, for the same reason. */
+const maxOneSided = 3
 
 /**
  * The faults of a scenario that had no effect, in a sentence each. Chaos draws triggers without
  * knowing whether they will fire, so those that did not are no news there.
  */
-export function missedFaults({ chaos }: Plan, { strikes, untriggered }: FaultDriver): string[] {
-  const waiting = chaos ? [] : [...untriggered]
+export function missedFaults({ chaos }: Plan, faults: FaultDriver): string[] {
+  const { strikes, untriggered, oneSided } = faults
+  if (chaos) return missedMessages(strikes)
   return [
     ...missedMessages(strikes),
-    ...waiting.map(
+    ...oneSided
+      .slice(0, maxOneSided)
+      .map(
+        ({ action, atMicros }) =>
+          `${action.kind} at ${formatDuration(atMicros)}: its targets left a side empty, so it separated nobody`,
+      ),
+    ...[...untriggered].map(
       (fault) => `${formatFault(fault)}: the run ended while it waited for its trigger`,
     ),
   ]

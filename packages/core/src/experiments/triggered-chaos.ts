@@ -29,7 +29,7 @@ export function withTriggeredChaos(
   const own: Partial<Scenario> = protocol.triggerVariety?.(draw.split('settings')) ?? {}
   const settings = { ...variety, ...own, parameters: { ...variety.parameters, ...own.parameters } }
   const rules = new Rules(protocol, settings, workload, draw)
-  const hasChurn = protocol.leader !== undefined && draw.bernoulli(0.35)
+  const hasChurn = rules.hasLeader && draw.bernoulli(0.35)
   if (hasChurn) rules.addLeaderChurn()
   const hasStaleMessages = draw.bernoulli(hasChurn ? 0.1 : 0.3)
   if (hasStaleMessages) rules.addStaleMessages()
@@ -37,7 +37,8 @@ export function withTriggeredChaos(
   for (let count = draw.pick(ruleCounts); count > 0; count--) rules.addRule()
   const { faults, requests } = rules
   const hasReads = protocol.requests.read && protocol.requests.write
-  const isVaried = hasReads && workload !== 'none' && draw.bernoulli(0.85)
+  const usesKeys = ['key-value', 'store'].includes(workload ?? settings.workload ?? 'key-value')
+  const isVaried = hasReads && usesKeys && draw.bernoulli(0.85)
   // The administrator's arbitrary configurations would soon undo the small steps of the requests.
   const { membershipChanges: _, ...withoutAdministrator } = settings
   const hasAdministrator = requests.length === 0 || draw.bernoulli(0.2)
@@ -53,6 +54,7 @@ export function withTriggeredChaos(
 class Rules {
   readonly faults: string[] = []
   readonly requests: string[] = []
+  readonly hasLeader: boolean
   readonly #protocol: Protocol
   readonly #draw: Random
   readonly #changesMembers: boolean
@@ -78,6 +80,7 @@ class Rules {
       .slice(ofProtocol.length)
     const declared = protocol.triggers?.map(({ name }) => name) ?? []
     const elections = ofProtocol.filter((name) => name === 'elected')
+    this.hasLeader = elections.length > 0
     const groups: [names: readonly string[], weight: number][] = [
       [declared, 2],
       [elections, 2],
@@ -182,7 +185,7 @@ class Rules {
   }
 
   get #leader(): string {
-    return this.#protocol.leader ?? 'random'
+    return (this.hasLeader && this.#protocol.leader) || 'random'
   }
 
   #trigger(): string {

@@ -119,6 +119,13 @@ describe('the sides of a partition', () => {
     ])
   })
 
+  test('are reported if one of them is empty', () => {
+    const { missed } = run({ ...raft, faults: ['partition:learners|rest@1s+1s'] }).report(0)
+    expect(missed).toEqual([
+      expect.stringContaining('partition at 1s: its targets left a side empty'),
+    ])
+  })
+
   test('take each node once, and `rest` last', () => {
     const [strike] = run({ ...raft, faults: ['partition:rest|3,random@1s+1s'] }).faults.strikes
     const [rest = [], pair = []] = strike?.action.kind === 'partition' ? strike.action.groups : []
@@ -203,12 +210,10 @@ describe('chaos', () => {
 
   test.each(['store', 'none'])('draws settings that suit the workload %s', (workload) => {
     const drawn = seeds.map((seed) =>
-      withDrawnSettings({ protocol: 'paxos', seed, chaos: true, workload }),
-    )
-    const ofRaft = seeds.map((seed) =>
       withDrawnSettings({ protocol: 'raft', seed, chaos: true, workload }),
     )
-    expect((workload === 'store' ? ofRaft : drawn).filter(isTriggered).length).toBeGreaterThan(15)
+    expect(drawn.filter(isTriggered).length).toBeGreaterThan(15)
+    expect(drawn.some(({ faults }) => faults?.join().includes('lease-'))).toBe(workload === 'store')
   })
 
   test('gives the same run when its triggers are replaced with times', () => {

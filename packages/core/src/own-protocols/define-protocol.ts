@@ -31,6 +31,7 @@ export function defineProtocol<N extends AnyNode>(
   declaration: ProtocolDeclaration<N>,
 ): Protocol<N> {
   check(declaration)
+  checkTriggers(declaration)
   const { name, family, shape, node } = declaration
   const requests = declaration.requests ?? requestsOf(declaration)
   const given = Object.entries(declaration).filter(([, member]) => member !== undefined)
@@ -195,5 +196,15 @@ function variety(draw: Random): { readonly [setting: string]: unknown } {
       { length: crashes },
       () => `crash:random@${draw.below(1_000)}ms+${draw.pick([1, 20, 200])}ms`,
     ),
+  }
+}
+
+function checkTriggers({ name, triggers = [] }: Partial<ProtocolDeclaration>): void {
+  for (const trigger of triggers) {
+    if (/^[a-z][a-z0-9-]*$/.test(trigger.name ?? '') && typeof trigger.level === 'function')
+      continue
+    throw new RangeError(
+      `${name}: the trigger '${trigger.name}' needs a name like snapshot-begun, and a function level(node)`,
+    )
   }
 }

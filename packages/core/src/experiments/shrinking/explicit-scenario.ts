@@ -29,7 +29,7 @@ export function explicitScenario({ plan, faults, requests, world }: Experiment):
       chaos: false,
       byzantine: byzantineSpecs(plan),
       for: formatDuration(Math.max(plan.endMicros, world.nowMicros)),
-      workload: plan.workload,
+      workload: scenario.workload ?? plan.workload,
       ...(plan.workload === 'none' ? {} : { clients: plan.clients }),
       parameters: decidedParameters(plan),
     },

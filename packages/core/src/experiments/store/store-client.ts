@@ -57,6 +57,10 @@ export class StoreClient {
   private count = 0
   /** The latest lease that it was granted for ordinary keys. */
   private lease = 0n
+  /** The leases that it has stopped renewing, each with the time of one renewal that comes too late. */
+  private readonly lapsing: { readonly lease: bigint; readonly atMicros: Micros }[] = []
+  /** The node that answered its latest write. */
+  private leader: NodeId = 0
   private readonly drawn: DrawnCalls
 
   constructor(client: number, parts: StoreClientParts) {
@@ -96,7 +100,11 @@ export class StoreClient {
     const { random, drawn, parts } = this
     // Some revisions lie in the future, and must be refused.
     const revision = this.recentRevision() + random.pick([0, 0, 0, 6])
-    if (random.bernoulli(parts.readShare)) {
+    const [lapsed] = this.lapsing
+    if (lapsed && lapsed.atMicros <= parts.world.nowMicros) {
+      this.lapsing.shift()
+      yield* this.renewAtLeader(lapsed.lease)
+    } else if (random.bernoulli(parts.readShare)) {
       this.asker.node = random.below(parts.servers.length)
       yield* this.read({ ...drawn.range(), revision: random.pick([0, revision]) })
     } else if (random.bernoulli(0.35)) yield* this.write(calls.put, putRequest.encode(drawn.put()))
@@ -105,7 +113,7 @@ export class StoreClient {
     else if (random.bernoulli(0.25))
       yield* this.write(calls.delete, deleteRequest.encode(drawn.delete()))
     else if (random.bernoulli(0.2)) yield* this.compact(revision)
-    else yield* this.useLease()
+    else yield* random.bernoulli(0.35) ? this.letLeaseLapse() : this.useLease()
   }
 
   /** Takes a new lease for ordinary keys, or renews, revokes or asks again for the one it has. */
@@ -122,10 +130,21 @@ export class StoreClient {
       yield* this.write(calls.leaseGrant, leaseGrantRequest.encode({ ID: lease, TTL: 3 }))
     } else if (action === 'revoke')
       yield* this.write(calls.leaseRevoke, leaseRevokeRequest.encode({ ID: lease }))
-    else {
-      const askedMicros = this.parts.world.nowMicros
-      if (yield* this.read({ key: random.pick(keys) })) this.renew(lease, askedMicros)
-    }
+    else yield* this.renewAtLeader(lease)
+  }
+
+  /** Takes a lease of one second, and plans to renew it at about the time when it expires. */
+  private *letLeaseLapse(): Script {
+    const lease = BigInt(this.unique())
+    yield* this.grant(lease, 1)
+    const atMicros = this.parts.world.nowMicros + 800_000 + this.random.below(300_000)
+    this.lapsing.push({ lease, atMicros })
+  }
+
+  private *renewAtLeader(lease: bigint): Script {
+    const askedMicros = this.parts.world.nowMicros
+    this.asker.node = this.leader
+    if (yield* this.read({ key: this.random.pick(keys) })) this.renew(lease, askedMicros)
   }
 
   private *grant(lease: bigint, seconds: number): Script {
@@ -242,6 +261,7 @@ export class StoreClient {
   private *write(call: number, request: Uint8Array): Script<Answer | undefined> {
     const { asker } = this
     const answer = yield* this.observed(asker.write(encodeCall({ call, request }), attempts))
+    if (answer) this.leader = asker.node
     if (answer) this.parts.checkers.writes?.answered(this.hearing(), asker.lastWrite, call, answer)
     return answer
   }

@@ -63,8 +63,11 @@ export class StoreServer {
     return this.clock?.renew(this.store?.leases.get(lease), this.nowMs)
   }
 
-  /** A new leader names its clock in the log. Then it ends leases by commands that count only with that clock. */
-  *keepLeases(asker: Asker): Script {
+  /**
+   * A new leader names its clock in the log. Then it ends leases by commands that count only with that clock.
+   * @param expiryAttempts with more than one, such a command may reach a later leader
+   */
+  *keepLeases(asker: Asker, expiryAttempts: number): Script {
     for (;;) {
       yield { micros: lookMicros }
       const { store, clock } = this
@@ -81,7 +84,7 @@ export class StoreServer {
       if (leases.length === 0) continue
       this.fire('lease-expired', this.node)
       const request = leaseExpiry.encode({ clock: store.leaseClock, leases })
-      yield* asker.write(encodeCall({ call: calls.leaseExpiry, request }), 1)
+      yield* asker.write(encodeCall({ call: calls.leaseExpiry, request }), expiryAttempts)
     }
   }
 

@@ -64,7 +64,7 @@ export class StoreWorkload implements Workload {
     this.scripts = [
       ...this.clients.map((client) => client.run()),
       ...servers.map((server, node) =>
-        server.keepLeases(new Asker(world, clients + node, timeoutMicros)),
+        server.keepLeases(new Asker(world, clients + node, timeoutMicros), isVaried ? 5 : 1),
       ),
     ]
     for (const client of this.scripts.keys()) this.woken(world, client)

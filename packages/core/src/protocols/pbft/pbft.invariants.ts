@@ -18,6 +18,7 @@ import { CertificatesHaveQuorum, certificatesHaveQuorum } from './certificates-h
 import { LaterViewsKeepCommitted, laterViewsKeepCommitted } from './later-views-keep-committed.ts'
 import type { PbftRecord } from './pbft.messages.ts'
 import type { Pbft } from './pbft.ts'
+import { ViewChangesComplete } from './view-changes-complete.ts'
 
 /** What the paper proves of its own certificates; what all logs promise is added by the protocol's shape. */
 export function pbftCheckers(context: CheckerContext): Checker<Pbft>[] {
@@ -39,6 +40,7 @@ export function pbftCheckers(context: CheckerContext): Checker<Pbft>[] {
       patienceMs: ({ viewsInVain }) =>
         Math.min(longestTimeoutMs, viewChangeTimeoutMs * 2 ** Math.max(0, viewsInVain - 1)),
     }),
+    new ViewChangesComplete(context),
   ]
 }
 

@@ -71,6 +71,7 @@ export const pbft: Protocol<Pbft> = {
     'later views keep what is committed',
     'leaders take turns',
     'snapshots agree',
+    'view changes are complete',
   ],
   invariants: pbftInvariants,
   eventually: pbftProgress,

@@ -36,6 +36,8 @@ export function pbftVariety(
 export function pbftTriggerVariety(draw: Random): { readonly [setting: string]: unknown } {
   const checkpointInterval = draw.pick([1, 2, 4, 16])
   return {
+    // Clients without a pause fill the run with routine messages, and add no view changes.
+    thinkTime: draw.pick(['10ms', '30ms']),
     parameters: { checkpointInterval, logWindow: checkpointInterval * draw.pick([1, 2, 4]) },
   }
 }

@@ -54,6 +54,8 @@ export class FaultDriver {
   readonly strikes: Strike[] = []
   /** The faults whose chain of triggers has not reached its end yet. */
   readonly untriggered = new Set<Fault>()
+  /** The partitions and cuts that had nodes on one side only, as they were about to strike. */
+  readonly oneSided: Fault[] = []
   private readonly world: World
   private readonly options: FaultDriverOptions
   private readonly oldMessages: OldMessages | undefined
@@ -110,7 +112,10 @@ export class FaultDriver {
    */
   strike(given: Fault, it?: NodeId): void {
     const action = this.withSidesDecided(given.action, it)
-    if (!action) return
+    if (!action) {
+      this.oneSided.push(given)
+      return
+    }
     const fault = { ...given, action }
     if ('message' in action) return this.reach(fault, action)
     const nodes = 'target' in action ? nodesOf(this.world, action.target, it) : []

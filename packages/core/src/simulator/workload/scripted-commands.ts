@@ -13,6 +13,9 @@ interface Pending {
   readonly onOutcome: (outcome: Outcome) => void
   node: NodeId
   attempts: number
+  /** That of its latest attempt. */
+  sequence: number
+  isDone: boolean
 }
 
 /**
@@ -35,7 +38,16 @@ export class ScriptedCommands implements Workload {
    */
   send(world: World, command: unknown, to: NodeId | undefined, onOutcome: Pending['onOutcome']) {
     const node = to ?? leaderOf(world) ?? 0
-    this.#attempt(world, { command, isPinned: to !== undefined, onOutcome, node, attempts: 0 })
+    const isPinned = to !== undefined
+    this.#attempt(world, {
+      command,
+      isPinned,
+      onOutcome,
+      node,
+      attempts: 0,
+      sequence: 0,
+      isDone: false,
+    })
   }
 
   start(): void {
@@ -48,10 +60,11 @@ export class ScriptedCommands implements Workload {
 
   replied(world: World, _client: number, { request, outcome }: Reply): void {
     const pending = this.#pending.get(request.sequence)
-    if (!pending) return
+    if (!pending || pending.isDone) return
     pending.onOutcome(outcome)
-    if (outcome.kind === 'done' || pending.isPinned) this.#pending.delete(request.sequence)
-    else if (outcome.leader === undefined || outcome.leader === pending.node)
+    pending.isDone = outcome.kind === 'done'
+    if (outcome.kind === 'done' || pending.isPinned) return
+    if (outcome.leader === undefined || outcome.leader === pending.node)
       this.#retryAfter(world, request.sequence, backoffMicros, outcome.leader)
     else this.#retryAfter(world, request.sequence, 1, outcome.leader)
   }
@@ -59,6 +72,7 @@ export class ScriptedCommands implements Workload {
   #attempt(world: World, pending: Pending): void {
     const sequence = ++this.#sequence
     pending.attempts++
+    pending.sequence = sequence
     this.#pending.set(sequence, pending)
     world.request(this.#client, pending.node, pending.command, { client: this.#client, sequence })
     if (!pending.isPinned) this.#retryAfter(world, sequence, retryMicros, undefined)
@@ -67,8 +81,8 @@ export class ScriptedCommands implements Workload {
   #retryAfter(world: World, sequence: number, micros: Micros, leader: NodeId | undefined): void {
     world.at(world.nowMicros + micros, () => {
       const pending = this.#pending.get(sequence)
-      if (!pending || pending.attempts >= maxAttempts) return
-      this.#pending.delete(sequence)
+      if (pending?.sequence !== sequence || pending.isDone || pending.attempts >= maxAttempts)
+        return
       pending.node = leader ?? (pending.node + 1) % world.options.nodes
       this.#attempt(world, pending)
     })

@@ -1,0 +1,58 @@
+import { expect, test } from 'vitest'
+import { calls, decodeCall, encodeCall } from '../../machines/etcd/calls.ts'
+import { transaction } from '../../machines/etcd/messages.ts'
+import type { StoreState } from '../../machines/etcd/snapshot.ts'
+import { EtcdStore } from '../../machines/etcd/store.ts'
+import { World } from '../../simulator/world.ts'
+import { planOf } from '../plan.ts'
+import { worldOptionsOf } from '../world-options.ts'
+import { StoreWorkload } from './store-workload.ts'
+
+class IgnoresComparisons extends EtcdStore {
+  override apply(command: Uint8Array): Uint8Array {
+    const { call, request } = decodeCall(command)
+    if (call !== calls.transaction) return super.apply(command)
+    const unconditional = transaction.encode({ ...transaction.decode(request), compare: [] })
+    return super.apply(encodeCall({ call, request: unconditional }))
+  }
+}
+
+class RestoresWithoutLeaseClock extends EtcdStore {
+  protected override adopt(state: StoreState): void {
+    super.adopt(state)
+    this.leaseClock = 0n
+  }
+}
+
+/** The first property that a store violates in a run with varied requests and one restart. */
+function violatedBy(Store: typeof EtcdStore): string | undefined {
+  const plan = planOf({
+    protocol: 'raft',
+    nodes: 3,
+    workload: 'store',
+    variedRequests: true,
+    thinkTime: '20ms',
+    parameters: { snapshotEntries: 10 },
+  })
+  const workload = new StoreWorkload(plan, 100_000)
+  const options = worldOptionsOf(plan, workload.checkers.all, {})
+  const world = new World({ ...options, machine: () => new Store() }, workload)
+  world.at(4_000_000, () => world.hostOf(0).crash())
+  world.at(4_001_000, () => world.hostOf(0).restart())
+  world.start()
+  world.advance(8_000_000)
+  world.finish()
+  return world.violation?.property
+}
+
+test('the store answers its whole API as the model does', () => {
+  expect(violatedBy(EtcdStore)).toBeUndefined()
+})
+
+test('a wrong branch of a transaction is seen', () => {
+  expect(violatedBy(IgnoresComparisons)).toBe('writes match the log')
+})
+
+test('state that a snapshot loses is seen before a client could see it', () => {
+  expect(violatedBy(RestoresWithoutLeaseClock)).toBe('replicas match the log')
+})
