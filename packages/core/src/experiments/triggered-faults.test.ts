@@ -208,10 +208,11 @@ describe('chaos', () => {
     }
   })
 
-  test.each(['store', 'none'])('draws settings that suit the workload %s', (workload) => {
-    const drawn = seeds.map((seed) =>
-      withDrawnSettings({ protocol: 'raft', seed, chaos: true, workload }),
-    )
+  test.each([
+    ['raft', 'store'],
+    ['pbft', 'none'],
+  ])('draws settings for %s that suit the workload %s', (protocol, workload) => {
+    const drawn = seeds.map((seed) => withDrawnSettings({ protocol, seed, chaos: true, workload }))
     expect(drawn.filter(isTriggered).length).toBeGreaterThan(15)
     expect(drawn.some(({ faults }) => faults?.join().includes('lease-'))).toBe(workload === 'store')
   })

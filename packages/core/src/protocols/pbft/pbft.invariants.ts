@@ -16,6 +16,7 @@ import {
 import { CommittedCertificatesAgree, PreparedCertificatesAgree } from './certificates-agree.ts'
 import { CertificatesHaveQuorum, certificatesHaveQuorum } from './certificates-have-quorum.ts'
 import { LaterViewsKeepCommitted, laterViewsKeepCommitted } from './later-views-keep-committed.ts'
+import { OnePrePrepare } from './one-pre-prepare.ts'
 import type { PbftRecord } from './pbft.messages.ts'
 import type { Pbft } from './pbft.ts'
 import { ViewChangesComplete } from './view-changes-complete.ts'
@@ -41,6 +42,7 @@ export function pbftCheckers(context: CheckerContext): Checker<Pbft>[] {
         Math.min(longestTimeoutMs, viewChangeTimeoutMs * 2 ** Math.max(0, viewsInVain - 1)),
     }),
     new ViewChangesComplete(context),
+    new OnePrePrepare(),
   ]
 }
 

@@ -237,7 +237,7 @@ export const pbftMutants: readonly Mutant<Pbft>[] = [
   {
     name: 'view-change-prepared-unproved',
     bug: 'a view change is valid without proofs of what it says is prepared (§4.4)',
-    breaks: ['later views keep what is committed'],
+    breaks: ['later views keep what is committed', 'view changes are complete'],
     node: BelievesPreparedOfOthers,
     world: inventedPrepared,
     scenario: { nodes: 4, byzantine: ['3=invents-prepared'] },

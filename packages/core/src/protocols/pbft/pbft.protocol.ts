@@ -72,6 +72,7 @@ export const pbft: Protocol<Pbft> = {
     'leaders take turns',
     'snapshots agree',
     'view changes are complete',
+    'one pre-prepare is accepted',
   ],
   invariants: pbftInvariants,
   eventually: pbftProgress,

@@ -1,10 +1,10 @@
+import { DeferredChecker } from '../../checkers/deferred-checker.ts'
 import {
   type Checker,
   type CheckerContext,
   equalBytes,
   type Moment,
   type NodeId,
-  type Violation,
 } from '../../model/index.ts'
 import type { NewView, PbftRecord, PrePrepare, ViewChange } from './pbft.messages.ts'
 import type { Pbft } from './pbft.ts'
@@ -14,15 +14,9 @@ import type { Pbft } from './pbft.ts'
  * replica does not return to those views, and the new view keeps the latest of what is reported
  * (§4.4). An omission loses a committed batch only if the other replicas of the new view lack that
  * batch too, which few runs arrange.
- *
- * The violation is reported when the run ends, so that a run which does lose a batch goes on to
- * show it.
  */
-export class ViewChangesComplete implements Checker<Pbft> {
+export class ViewChangesComplete extends DeferredChecker implements Checker<Pbft> {
   readonly property = 'view changes are complete'
-  readonly kind = 'safety'
-  violation: Violation | undefined
-  private found: Violation | undefined
   private readonly byzantine: ReadonlySet<NodeId>
   /** The replicas that are up. */
   private readonly replicas: (Pbft | undefined)[] = []
@@ -30,6 +24,7 @@ export class ViewChangesComplete implements Checker<Pbft> {
   private readonly used: (ViewChange | undefined)[] = []
 
   constructor({ byzantine }: Pick<CheckerContext, 'byzantine'>) {
+    super()
     this.byzantine = byzantine
   }
 
@@ -47,7 +42,7 @@ export class ViewChangesComplete implements Checker<Pbft> {
     const dropped = droppedBy(record.newView)
     if (dropped) {
       const message = `node ${id} entered view ${record.newView.view}, which does not keep the batch that view ${dropped.view} prepared for sequence number ${dropped.sequence}`
-      this.found ??= { property: this.property, message, nodes: [id], events: [moment.event] }
+      this.report(message, [id], moment.event)
     }
     for (const viewChange of record.newView.viewChanges) {
       const { replica, view } = viewChange
@@ -59,17 +54,13 @@ export class ViewChangesComplete implements Checker<Pbft> {
     }
   }
 
-  finished(): void {
-    this.violation = this.found
-  }
-
   private check(id: NodeId, { event }: Moment): void {
     const replica = this.replicas[id]
     const viewChange = this.used[id]
     const wrong = replica && viewChange && contradiction(replica, viewChange)
     if (!wrong) return
     const message = `node ${id} sent a view change for view ${viewChange.view}, but ${wrong}`
-    this.found ??= { property: this.property, message, nodes: [id], events: [event] }
+    this.report(message, [id], event)
   }
 }
 

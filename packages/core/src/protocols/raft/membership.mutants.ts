@@ -72,6 +72,7 @@ export const raftMembershipMutants: readonly Mutant<Raft>[] = [
       'leader completeness',
       'state-machine safety',
       'assertion',
+      'snapshots match the log',
     ],
     node: ForgetsItsMembers,
     parameters: { snapshotEntries: 10, trailingEntries: 0 },

@@ -1,11 +1,5 @@
-import type {
-  Checker,
-  CheckerContext,
-  Moment,
-  NodeId,
-  Output,
-  Violation,
-} from '../../model/index.ts'
+import { DeferredChecker } from '../../checkers/deferred-checker.ts'
+import type { Checker, CheckerContext, Moment, NodeId, Output } from '../../model/index.ts'
 import { membersText } from './configuration-invariants.ts'
 import { Configuration, type RaftRecord, type Snapshot } from './raft.messages.ts'
 
@@ -14,10 +8,8 @@ import { Configuration, type RaftRecord, type Snapshot } from './raft.messages.t
  * entry and the last configuration in it (dissertation, §5.1). A wrong one does harm only much
  * later, when the entries that contradict it are gone.
  */
-export class SnapshotsMatchLog implements Checker {
+export class SnapshotsMatchLog extends DeferredChecker implements Checker {
   readonly property = 'snapshots match the log'
-  readonly kind = 'safety'
-  violation: Violation | undefined
   /** Configurations in any log that are not committed yet, by index and then by term. */
   private readonly appended = new Map<number, Map<number, Configuration>>()
   private readonly committed: { readonly index: number; readonly value: Configuration }[] = []
@@ -29,6 +21,7 @@ export class SnapshotsMatchLog implements Checker {
   private readonly initial: Configuration
 
   constructor({ nodes, parameters }: Pick<CheckerContext, 'nodes' | 'parameters'>) {
+    super()
     const voters = parameters.initialVoters || nodes.length
     const learners = nodes.slice(voters, voters + (parameters.initialLearners ?? 0))
     this.initial = Configuration({ voters: nodes.slice(0, voters), learners, oldVoters: [] })
@@ -69,7 +62,7 @@ export class SnapshotsMatchLog implements Checker {
     const wrong = this.isComplete && snapshot.index <= this.commitIndex && this.wrongIn(snapshot)
     if (!wrong) return
     const message = `node ${id} saved a snapshot at index ${snapshot.index} with ${wrong}`
-    this.violation ??= { property: this.property, message, nodes: [id], events: [event] }
+    this.report(message, [id], event)
   }
 
   private wrongIn({ index, term, configuration }: Snapshot): string | undefined {
