@@ -79,7 +79,7 @@ describe('quorate list', () => {
       quorateJson('list', 'faults'),
     ])
     expect(document.schema).toBe('quorate.faults/1')
-    expect(document.faults).toHaveLength(23)
+    expect(document.faults).toHaveLength(25)
     for (const { kind, what, example } of document.faults) {
       expect(stdout).toContain(`  ${kind} `)
       expect(stdout).toContain(what)
