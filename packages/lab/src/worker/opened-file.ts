@@ -5,6 +5,7 @@ import {
   HistoryError,
   objectHistory,
   readHistory,
+  repeatedKey,
 } from '@quorate/core/checkers'
 import { decodeTraceFile, Experiment, planOf, scenarioFrom } from '@quorate/core/experiments'
 import {
@@ -28,11 +29,18 @@ export async function openedFile(file: Blob): Promise<Opened> {
   const text = new TextDecoder(bytes[0] === 0xff ? 'utf-16le' : 'utf-8').decode(bytes)
   if (text.startsWith('quorate trace')) return await trace(bytes)
   if (looksLikeCounterexample(text)) return await counterexample(text)
-  if (/^\s*\{/.test(text) && /"protocol"\s*:/.test(text))
-    return { settings: exactSettings(scenarioFrom(JSON.parse(text))) }
+  if (/^\s*\{/.test(text) && /"protocol"\s*:/.test(text)) return scenarioInJson(text)
   if (/^protocol\s*:/m.test(text))
     throw new RangeError('the page does not read YAML: open this scenario with quorate lab FILE')
   return history(text)
+}
+
+function scenarioInJson(text: string): Opened {
+  const data: unknown = JSON.parse(text)
+  const repeated = repeatedKey(text, data)
+  if (repeated !== undefined)
+    throw new RangeError(`the scenario has the key ${repeated} twice: give it once`)
+  return { settings: exactSettings(scenarioFrom(data)) }
 }
 
 async function trace(bytes: Uint8Array): Promise<Opened> {
