@@ -3,20 +3,17 @@ import { leftOutText } from './src/worker/left-out.ts'
 
 /** Parts of the core that few runs need, by their files. */
 const leftOut: { readonly [file: string]: readonly string[] } = {
-  // These are needed only if a run has not proved as it went that its history is linearizable.
-  'checkers/linearizability/log-order.ts': ['unexplainedByLog'],
-  'checkers/linearizability/cell.ts': ['Cell'],
-  'checkers/linearizability/linearizability.ts': ['linearizabilityCheck'],
-  'checkers/linearizability/many-keys.ts': ['ManyKeys'],
-  'checkers/linearizability/zones.ts': ['orderByZones'],
-  'checkers/linearizability/value-flow.ts': ['ValueFlow'],
-  'checkers/linearizability/append-flow.ts': ['AppendFlow'],
-  'checkers/linearizability/lost-appends.ts': ['lostAppend'],
+  // This is needed only if a run has not proved as it went that its history is linearizable.
+  'experiments/client-history-search.ts': ['searchHistory'],
+  // Byzantine nodes.
+  'experiments/adversaries.ts': ['parseByzantine', 'drawByzantine', 'checkFaults'],
+  'simulator/adversary.ts': ['Adversary'],
   // Chaos and chains.
   'simulator/faults/chaos.ts': ['drawChaos'],
   'experiments/drawn-settings.ts': ['withDrawnSettings'],
+  'experiments/sweep/fingerprint.ts': ['fingerprint'],
   'protocols/raft/raft.variety.ts': ['raftVariety', 'raftTriggerVariety'],
-  'simulator/triggers/trigger-watcher.ts': ['TriggerWatcher'],
+  'simulator/faults/connection-reset.ts': ['resetConnections'],
   'simulator/faults/old-messages.ts': ['OldMessages'],
   'simulator/network/peer-graph.ts': ['peerGraph'],
   'simulator/standing-in/standing-in.ts': ['standingInOf'],
@@ -30,10 +27,16 @@ const leftOut: { readonly [file: string]: readonly string[] } = {
   'simulator/steps/schedule.ts': ['Schedule'],
   'experiments/listed-clients.ts': ['ListedClients'],
   'experiments/request-text.ts': ['RememberedForms', 'parseRequest', 'commandOf'],
-  // Scripted requests.
+  // Triggers and scripted requests.
+  'experiments/run-triggers.ts': ['triggerNamesOf'],
+  'simulator/triggers/chain-spec.ts': ['parseChain', 'formatChain'],
+  'simulator/triggers/trigger-watcher.ts': ['TriggerWatcher'],
+  'protocols/raft/raft.triggers.ts': ['raftTriggers'],
   'experiments/request-spec.ts': ['parseScriptedRequest', 'usesKeys'],
   'experiments/scripted-requests.ts': ['ScriptedRequests'],
   'simulator/workload/scripted-commands.ts': ['ScriptedCommands'],
+  // Networks that a scenario describes itself.
+  'simulator/network/network-file.ts': ['parseNetwork'],
   // Other workloads, and users' protocols.
   'experiments/store/simulated-store.ts': ['StoreCheckers', 'storeServerOf', 'StoreWorkload'],
   'simulator/workload/administrator.ts': ['Administrator'],
@@ -44,6 +47,7 @@ const leftOut: { readonly [file: string]: readonly string[] } = {
   'model/schema/mismatch.ts': ['checkMatches'],
   // What only planted bugs, the explorer and the command line read.
   'protocols/raft/raft.beyond.ts': ['raftBeyond'],
+  'protocols/raft/raft.invariants.ts': ['raftInvariants', 'raftProgress'],
   'protocols/raft/raft.narration.ts': ['narrateRaft'],
   'protocols/raft/raft.mutants.ts': ['raftMutants'],
   'protocols/raft/raft.worlds.ts': ['raftWorlds'],

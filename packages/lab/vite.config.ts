@@ -21,7 +21,7 @@ const pageData: Plugin = {
 
 /** Small modules that most protocols import. */
 const shared =
-  /core.src.*[\\/](holders|leader-in-time|machine|collections|shared|command-cell)\.ts$/
+  /core.src.*[\\/](holders|leader-in-time|deferred-checker|machine|collections|shared|command-cell|session|succession|inline-snapshots)\.ts$/
 
 /** All that is needed at the start is one file: it compresses better than many. */
 const rolldownOptions = {

@@ -289,6 +289,23 @@ describe.skipIf(!chromiumFound)(`the page in a browser${unlessFound}`, { timeout
     expect(withCheckers).toBeLessThanOrEqual(120_000)
   })
 
+  test.for([
+    'fault=crash:it@elected+1s',
+    'fault=reset:leader@1s',
+    'request=put%20k1%20v1@1s',
+    'byzantine=1=silent',
+    'network={"regions":["here"],"roundTripMs":[[10]]}',
+    'chaos',
+  ])(
+    'a run with %s goes to the full worker, and has the trace hash of Node.js',
+    async (setting) => {
+      const address = `#protocol=raft&for=2s&${setting}`
+      const user = await open(address)
+      expect(await user.traceHash()).toBe(hashHere(address))
+      expect(user.page.workers().at(-1)?.url()).toContain('full-worker')
+    },
+  )
+
   describe.runIf(isLong)('everything', () => {
     test.for(catalogue)(
       '$name has the trace hash of Node.js, also after interventions',

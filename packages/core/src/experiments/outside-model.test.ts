@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest'
 import { catalogue } from '../protocols/catalogue.ts'
-import { faultForms } from '../simulator/faults/fault-kinds.ts'
+import { faultForms } from '../simulator/faults/fault-forms.ts'
 import { campaignScenario } from './campaign.ts'
 import { Experiment } from './experiment.ts'
 import { brokenAssumption } from './outside-model.ts'

@@ -1,4 +1,5 @@
 import { parseFault } from '../simulator/faults/fault-spec.ts'
+import { hasChain } from '../simulator/triggers/timing.ts'
 import type { Plan } from './plan.ts'
 import { parseScriptedRequest } from './request-spec.ts'
 import { triggerNamesOf } from './run-triggers.ts'
@@ -12,8 +13,9 @@ export function scriptOf(
   scenario: Scenario,
   { protocol, node, nodes, workload }: Pick<Plan, 'protocol' | 'node' | 'nodes' | 'workload'>,
 ): Pick<Plan, 'faults' | 'requests' | 'interventions' | 'timedInterventions'> {
-  const isScripted = scenario.faults?.length || scenario.requests?.length
-  const triggers = isScripted ? triggerNamesOf(protocol, workload) : []
+  // The lab's small worker has no list of triggers, and faults at fixed times need none.
+  const needsTriggers = scenario.faults?.some(hasChain) || scenario.requests?.length
+  const triggers = needsTriggers ? triggerNamesOf(protocol, workload) : []
   const faultOf = (spec: string, known: readonly string[]) =>
     parseFault(spec, nodes, protocol.roles, node.schema.message.kinds, {
       triggers: known,

@@ -249,8 +249,9 @@ function byzantineOf(
   protocol: Protocol,
 ): ReadonlyMap<NodeId, ByzantineStrategy> {
   const { byzantine, chaos = false, allowExcessFaults = false } = scenario
-  if (byzantine === undefined && chaos) return drawByzantine(scenario.seed ?? 1, nodes, protocol)
-  const strategies = parseByzantine(byzantine ?? [], nodes, protocol)
+  if (byzantine === undefined)
+    return chaos ? drawByzantine(scenario.seed ?? 1, nodes, protocol) : new Map()
+  const strategies = parseByzantine(byzantine, nodes, protocol)
   checkFaults(strategies, nodes, protocol, allowExcessFaults)
   return strategies
 }

@@ -1,52 +1,10 @@
-import { Holders } from '../../checkers/holders.ts'
-import { LeaderInTime } from '../../checkers/leader-in-time.ts'
 import { logsAreCompacted, replicatedStateAgrees } from '../../checkers/replicated-state.ts'
-import type {
-  Checker,
-  CheckerContext,
-  Goal,
-  Invariant,
-  NodeId,
-  ParameterValues,
-} from '../../model/index.ts'
+import type { Goal, Invariant, NodeId } from '../../model/index.ts'
 import { option } from '../../model/index.ts'
 import { configurationInvariants } from './configuration-invariants.ts'
-import { CountedIsWritten } from './counted-is-written.ts'
 import { countedVotes } from './counted-votes.ts'
-import { ElectableLogs } from './electable-logs.ts'
-import { ElectionSafety } from './election-safety.ts'
-import { LeaderCompleteness } from './leader-completeness.ts'
-import { LogMatching } from './log-matching.ts'
-import { OneLease } from './one-lease.ts'
-import { QuorumOnDisk } from './quorum-on-disk.ts'
 import { AddressBook, type Configuration, Entry } from './raft.messages.ts'
-import type { raftParameters } from './raft.parameters.ts'
 import type { Raft } from './raft.ts'
-import { SnapshotsMatchLog } from './snapshots-match-log.ts'
-import { VoteDurability } from './vote-durability.ts'
-
-/** The safety properties of figure 3.2 that are Raft's own; what all logs promise is added by the protocol. */
-export function raftCheckers(context: CheckerContext): Checker<Raft>[] {
-  const { electionTimeoutMs, electionSpreadMs } = context.parameters as ParameterValues<
-    typeof raftParameters
-  >
-  const holders = new Holders()
-  return [
-    new ElectionSafety(),
-    new VoteDurability(),
-    new LogMatching(),
-    new CountedIsWritten(holders, context),
-    new QuorumOnDisk(holders, context),
-    new LeaderCompleteness(),
-    new OneLease(),
-    new SnapshotsMatchLog(context),
-    new ElectableLogs(),
-    new LeaderInTime<Raft>(context, electionTimeoutMs, electionSpreadMs, ({ role }) => {
-      if (role === 'leader') return 'leads'
-      return role === 'follower' ? 'follows' : 'stands'
-    }),
-  ]
-}
 
 const electionSafety: Invariant<Raft> = {
   property: 'election safety',
@@ -218,7 +176,7 @@ const leaderCompleteness: Invariant<Raft> = {
 
 const OptionalAddressBook = option(AddressBook)
 
-/** The same as predicates over one moment, for the explorer. */
+/** Raft's safety properties as predicates over one state, for the explorer. Simulated runs use `raftCheckers`. */
 export const raftInvariants: readonly Invariant<Raft>[] = [
   electionSafety,
   logMatching,

@@ -1,6 +1,7 @@
 import type { ParameterValues, Protocol } from '../../model/index.ts'
 import { raftBeyond } from './raft.beyond.ts'
-import { raftCheckers, raftInvariants, raftProgress } from './raft.invariants.ts'
+import { raftCheckers } from './raft.checkers.ts'
+import { raftInvariants, raftProgress } from './raft.invariants.ts'
 import { raftLooks } from './raft.looks.ts'
 import { Configuration, type RaftCommand, type RaftRecord, Snapshot } from './raft.messages.ts'
 import { raftMutants } from './raft.mutants.ts'

@@ -4,7 +4,7 @@ import { largestDriftPpm } from '../clock.ts'
 import { formatMessageName, type MessageName, parseMessageName } from '../in-flight/message-name.ts'
 import { formatTiming, parseTiming, triggersIn } from '../triggers/timing.ts'
 import type { Fault, FaultAction, MessageAction, Side, Target } from './fault.ts'
-import { faultForms } from './fault-kinds.ts'
+import { faultForms } from './fault-forms.ts'
 import {
   formatSide,
   formatTarget,

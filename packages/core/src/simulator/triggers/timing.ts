@@ -1,6 +1,6 @@
 import type { Micros } from '../../model/index.ts'
-import { didYouMean } from '../../model/nearest-name.ts'
 import { formatDuration, parseDuration } from '../faults/units.ts'
+import { formatChain, parseChain } from './chain-spec.ts'
 
 /** One link of a chain: a trigger to wait for, or a time to let pass. */
 export type Wait = TriggerWait | Micros
@@ -25,62 +25,29 @@ export interface Timing {
   readonly chain?: TriggerChain
 }
 
-const repeatPrefix = 'every:'
-const sameNodePrefix = 'it:'
-
 /**
  * Reads what follows `@`: `5s`, `elected`, `2s,restarted,5ms` or `every:elected`.
  * @param triggers the names that the run knows
  * @throws RangeError with one line that says what would be right
  */
 export function parseTiming(text: string, triggers: readonly string[]): Timing {
-  const repeats = text.startsWith(repeatPrefix)
-  const links = text.slice(repeats ? repeatPrefix.length : 0).split(',')
-  const waits = links.map((link) =>
-    /^[a-z]/i.test(link) && triggers.length > 0 ? parseWait(link, triggers) : parseDuration(link),
-  )
-  const [first] = waits
-  if (!repeats && waits.length === 1 && typeof first === 'number') return { atMicros: first }
-  if (triggers.length === 0) throw new RangeError(`'${text}' is not a time: write one such as 5s`)
-  // Two times in a row are more likely a decimal comma than a sum.
-  if (waits.some((wait, i) => typeof wait === 'number' && typeof waits[i + 1] === 'number'))
-    throw new RangeError(`'${text}' has two times in a row: write one, such as 1.5s`)
-  if (waits.find((wait) => typeof wait !== 'number')?.isSameNode)
-    throw new RangeError(`'it:' needs an earlier trigger: write it like restarted,it:committed`)
-  if (waits.every((wait) => wait === 0))
-    throw new RangeError(`'${text}' would repeat without a pause: write it like every:1s`)
-  return { atMicros: 0, chain: { waits, repeats } }
+  if (triggers.length > 0 && isChain(text))
+    return { atMicros: 0, chain: parseChain(text, triggers) }
+  return { atMicros: parseDuration(text) }
 }
 
-function parseWait(text: string, triggers: readonly string[]): TriggerWait {
-  const isSameNode = text.startsWith(sameNodePrefix)
-  const name = text.slice(isSameNode ? sameNodePrefix.length : 0)
-  return { trigger: triggerNamed(name, triggers), isSameNode }
+/** Whether the text of a fault or a request has a chain after its last `@`, and not a single time. */
+export function hasChain(spec: string): boolean {
+  return isChain(spec.slice(spec.lastIndexOf('@') + 1))
 }
 
-/** Settings arrive in lower case, but the kinds of messages and records may have capitals. */
-function triggerNamed(text: string, triggers: readonly string[]): string {
-  const found =
-    triggers.find((name) => name === text) ??
-    triggers.find((name) => name.toLowerCase() === text.toLowerCase())
-  if (found !== undefined) return found
-  const listed = triggers.map((name) => name.replace(/^(received|wrote)-.*/, '$1-KIND'))
-  const [family] = /^(received|wrote)-/.exec(text) ?? []
-  const known = family ? triggers.filter((name) => name.startsWith(family)) : [...new Set(listed)]
-  throw new RangeError(
-    `'${text}' is neither a time nor a trigger: this run has ${known.join(', ') || 'none of that form'}${didYouMean(text, triggers)}`,
-  )
+function isChain(text: string): boolean {
+  return /^[a-z]|,/i.test(text)
 }
 
 /** Writes a timing as `parseTiming` reads it. */
 export function formatTiming({ atMicros, chain }: Timing): string {
-  if (!chain) return formatDuration(atMicros)
-  const links = chain.waits.map((wait) =>
-    typeof wait === 'number'
-      ? formatDuration(wait)
-      : `${wait.isSameNode ? sameNodePrefix : ''}${wait.trigger}`,
-  )
-  return `${chain.repeats ? repeatPrefix : ''}${links.join(',')}`
+  return chain ? formatChain(chain) : formatDuration(atMicros)
 }
 
 /** The triggers that a timing waits for. */

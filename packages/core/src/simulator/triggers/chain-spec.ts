@@ -1,0 +1,57 @@
+import { didYouMean } from '../../model/nearest-name.ts'
+import { formatDuration, parseDuration } from '../faults/units.ts'
+import type { TriggerChain, TriggerWait } from './timing.ts'
+
+const repeatPrefix = 'every:'
+const sameNodePrefix = 'it:'
+
+/**
+ * Reads a chain of triggers and times: `elected`, `2s,restarted,5ms` or `every:elected`.
+ * @param triggers the names that the run knows
+ * @throws RangeError with one line that says what would be right
+ */
+export function parseChain(text: string, triggers: readonly string[]): TriggerChain {
+  const repeats = text.startsWith(repeatPrefix)
+  const links = text.slice(repeats ? repeatPrefix.length : 0).split(',')
+  const waits = links.map((link) =>
+    /^[a-z]/i.test(link) ? parseWait(link, triggers) : parseDuration(link),
+  )
+  // Two times in a row are more likely a decimal comma than a sum.
+  if (waits.some((wait, i) => typeof wait === 'number' && typeof waits[i + 1] === 'number'))
+    throw new RangeError(`'${text}' has two times in a row: write one, such as 1.5s`)
+  if (waits.find((wait) => typeof wait !== 'number')?.isSameNode)
+    throw new RangeError(`'it:' needs an earlier trigger: write it like restarted,it:committed`)
+  if (waits.every((wait) => wait === 0))
+    throw new RangeError(`'${text}' would repeat without a pause: write it like every:1s`)
+  return { waits, repeats }
+}
+
+function parseWait(text: string, triggers: readonly string[]): TriggerWait {
+  const isSameNode = text.startsWith(sameNodePrefix)
+  const name = text.slice(isSameNode ? sameNodePrefix.length : 0)
+  return { trigger: triggerNamed(name, triggers), isSameNode }
+}
+
+/** Settings arrive in lower case, but the kinds of messages and records may have capitals. */
+function triggerNamed(text: string, triggers: readonly string[]): string {
+  const found =
+    triggers.find((name) => name === text) ??
+    triggers.find((name) => name.toLowerCase() === text.toLowerCase())
+  if (found !== undefined) return found
+  const listed = triggers.map((name) => name.replace(/^(received|wrote)-.*/, '$1-KIND'))
+  const [family] = /^(received|wrote)-/.exec(text) ?? []
+  const known = family ? triggers.filter((name) => name.startsWith(family)) : [...new Set(listed)]
+  throw new RangeError(
+    `'${text}' is neither a time nor a trigger: this run has ${known.join(', ') || 'none of that form'}${didYouMean(text, triggers)}`,
+  )
+}
+
+/** Writes a chain as `parseChain` reads it. */
+export function formatChain(chain: TriggerChain): string {
+  const links = chain.waits.map((wait) =>
+    typeof wait === 'number'
+      ? formatDuration(wait)
+      : `${wait.isSameNode ? sameNodePrefix : ''}${wait.trigger}`,
+  )
+  return `${chain.repeats ? repeatPrefix : ''}${links.join(',')}`
+}
