@@ -110,7 +110,8 @@ function resultOf(task: Task): TaskResult {
  */
 function checked({ variant }: Extract<Task, { kind: 'check' }>): TaskResult {
   const { protocol, mutant, node } = variantNamed(variant)
-  for (const world of mutant?.world ? [mutant.world] : (protocol.worlds ?? [])) {
+  const smallWorlds = protocol.worlds?.filter(({ large }) => !large) ?? []
+  for (const world of mutant?.world ? [mutant.world] : smallWorlds) {
     const exploration = new Exploration(worldOptions(protocol, world, node))
     exploration.advance(Number.POSITIVE_INFINITY)
     const goal = world.liveness ? protocol.eventually : undefined

@@ -65,7 +65,11 @@ describe('the invariants of one moment', () => {
   test('different committed entries break the agreement of committed prefixes', () => {
     const nodes = servers([log(1, 1)], [log(1, 2)])
     for (const node of nodes.values()) node.commitIndex = 2
-    expect(broken(nodes)).toEqual(['committed prefixes agree', 'quorum on disk'])
+    expect(broken(nodes)).toEqual([
+      'committed prefixes agree',
+      'quorum on disk',
+      'electable logs are complete',
+    ])
   })
 
   test('a leader that counts a server for an entry of another term breaks what is counted', () => {
@@ -87,7 +91,11 @@ describe('the invariants of one moment', () => {
     other.commitIndex = 1
     expect(broken(nodes)).toEqual([])
     other.commitIndex = 2
-    expect(broken(nodes)).toEqual(['quorum on disk', 'leader completeness'])
+    expect(broken(nodes)).toEqual([
+      'quorum on disk',
+      'leader completeness',
+      'electable logs are complete',
+    ])
   })
 })
 
