@@ -79,7 +79,7 @@ describe('a planted bug of Multi-Paxos is found by a shortest way', () => {
     ['accepted-before-written', 'what is counted is written', 10],
     ['earlier-ballots-counted', 'what is counted is written', 1],
     ['unwritten-slots-counted', 'what is counted is written', 6],
-    ['snapshot-loses-sessions', 'exactly once', 15],
+    ['snapshot-loses-sessions', 'replicated state agrees', 10],
     ['retry-run-again', 'exactly once', 8],
   ])
 
@@ -90,7 +90,7 @@ describe('a planted bug of Multi-Paxos is found by a shortest way', () => {
     [
       'promised-without-the-past',
       'a candidate lacks slots that are only in a snapshot',
-      'committed entries last',
+      'replicated state agrees',
     ],
     [
       'accepted-taken-for-chosen',
