@@ -49,6 +49,13 @@ const collectorMillis = 5_000
 /** How long a finished sweep waits for the server to clean up. */
 const patienceMillis = 5_000
 
+/** A script, so that a takeover between the comparison and the write cannot be overwritten. */
+const renewClaim = `
+local collector = redis.call('GET', KEYS[1])
+if collector and collector ~= ARGV[1] then return 0 end
+redis.call('SET', KEYS[1], ARGV[1], 'PX', ARGV[2])
+return 1`
+
 /**
  * Runs the tasks as jobs of a BullMQ queue, for any number of `quorate worker` processes. A result stays in
  * Redis until it is on this machine's disk, so that none is lost.
@@ -185,14 +192,12 @@ export class BullmqEngine implements Engine {
   /** Renews the claim. Throws if this process was halted for so long that another one has taken over. */
   async #remainCollector(): Promise<void> {
     const key = collectorKey(this.#plan.hash)
-    const collector = await this.#redis.get(key)
-    if (collector !== null && collector !== this.#self) {
+    if ((await this.#redis.eval(renewClaim, 1, key, this.#self, collectorMillis)) === 0) {
       this.#replaced = true
       throw new UsageError(
         `another quorate sweep has taken over this sweep at ${this.#link.place} while this one was halted`,
       )
     }
-    await this.#redis.set(key, this.#self, 'PX', collectorMillis)
   }
 
   /**
