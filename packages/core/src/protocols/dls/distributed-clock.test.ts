@@ -28,6 +28,14 @@ describe('the distributed clock', () => {
     expect(rounds.processors.map(({ round }) => round)).toEqual([2, 2, 2, 2])
   })
 
+  test('resumes after a restart in a round that was entered without an initial value', () => {
+    const rounds = new ScriptedRounds(4)
+    rounds.processor(2).apply({ kind: 'round', round: 2 })
+    expect(rounds.timers).toEqual(new Set())
+    rounds.processor(2).start()
+    expect(rounds.timers).toEqual(new Set([2]))
+  })
+
   test('moves on when t + 1 claim a later round, and not for t', () => {
     const rounds = started()
     rounds.endRound(0).deliver()

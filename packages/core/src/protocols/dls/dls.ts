@@ -190,9 +190,9 @@ export class Dls extends machine({
   // ── What comes in. ──
 
   start(): void {
-    if (this.initial === undefined) return
-    this.proper = [this.initial]
-    startClock(this)
+    if (this.initial !== undefined) this.proper = [this.initial]
+    // A tick may have taken the processor into a round before it had an initial value.
+    if (this.initial !== undefined || this.round > 0) startClock(this)
   }
 
   propose({ value }: DlsCommand, request: RequestId): void {

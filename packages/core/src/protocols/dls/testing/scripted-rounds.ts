@@ -24,6 +24,8 @@ export class ScriptedRounds {
   readonly replies: { readonly request: RequestId; readonly outcome: Outcome }[] = []
   /** Sent, and not yet delivered. */
   sent: Sent[] = []
+  /** The processors whose round timer is set. */
+  readonly timers = new Set<NodeId>()
   private readonly records: number[]
   private readonly signatures = new IdealSignatures(new Random(1))
 
@@ -108,8 +110,8 @@ export class ScriptedRounds {
         DlsMessage.freeze(message)
         this.sent.push({ from: self, to, message })
       },
-      setTimer: () => {},
-      cancelTimer: () => {},
+      setTimer: () => void this.timers.add(self),
+      cancelTimer: () => void this.timers.delete(self),
       persist,
       output: (output) => {
         if (output.kind === 'decided') this.decided.set(self, textOf(output.value))
