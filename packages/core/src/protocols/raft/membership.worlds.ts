@@ -37,6 +37,15 @@ export const membershipWorlds: readonly CheckWorld[] = [
     bounds: { timeouts: { election: 3 } },
   },
   {
+    name: 'two servers, the leader removes itself, with a lost message and a crash',
+    liveness: true,
+    nodes: 2,
+    parameters: stopAndWait,
+    commands: [configure(0, [1])],
+    opening: firstLeader,
+    bounds: { losses: 1, crashes: 1 },
+  },
+  {
     name: 'a write and a membership change, a snapshot after each entry, a crash',
     liveness: true,
     nodes: 3,

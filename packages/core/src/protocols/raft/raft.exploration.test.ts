@@ -97,6 +97,10 @@ const counts = [
     { uniqueStates: 54_054, generatedStates: 162_098, depth: 27 },
   ],
   [
+    'a lease read while heartbeats race with a candidate that has won its pre-vote',
+    { uniqueStates: 84_320, generatedStates: 266_304, depth: 24 },
+  ],
+  [
     'a lease read during a leadership transfer',
     { uniqueStates: 116_972, generatedStates: 363_652, depth: 26 },
   ],
@@ -111,6 +115,10 @@ const counts = [
   [
     'joint consensus: three voters become one, during an election',
     { uniqueStates: 1_251, generatedStates: 2_638, depth: 17 },
+  ],
+  [
+    'two servers, the leader removes itself, with a lost message and a crash',
+    { uniqueStates: 69, generatedStates: 103, depth: 8 },
   ],
   [
     'a write and a membership change, a snapshot after each entry, a crash',

@@ -174,6 +174,21 @@ const leaderCompleteness: Invariant<Raft> = {
   },
 }
 
+/** A read that waits for a read index would wait for ever if its server had no ReadIndex request to repeat. */
+const noStrandedReads: Invariant<Raft> = {
+  property: 'no stranded reads',
+  broken(nodes) {
+    for (const [id, { reads, readAsked }] of nodes) {
+      if (readAsked || reads.every(({ index }) => index !== undefined)) continue
+      return {
+        nodes: [id],
+        message: `node ${id} has a read without a read index, and asks for none`,
+      }
+    }
+    return undefined
+  },
+}
+
 const OptionalAddressBook = option(AddressBook)
 
 /** Raft's safety properties as predicates over one state, for the explorer. Simulated runs use `raftCheckers`. */
@@ -185,6 +200,7 @@ export const raftInvariants: readonly Invariant<Raft>[] = [
   quorumOnDisk,
   leaderCompleteness,
   countedVotes,
+  noStrandedReads,
   ...configurationInvariants,
   replicatedStateAgrees<Raft>(
     ({ lastApplied }) => lastApplied,

@@ -1,5 +1,5 @@
 import type { CheckWorld } from '../../model/index.ts'
-import { firstLeader, successor } from './raft.openings.ts'
+import { exchanges, firstLeader, successor } from './raft.openings.ts'
 
 /** The worst case that the default of `clockDriftPpm` allows: the leader's clock is slow, the others are fast. */
 const leaseClocks = { clock: 'global', driftPpm: [-1_000, 1_000, 1_000] } as const
@@ -41,6 +41,7 @@ export const readWorlds: readonly CheckWorld[] = [
     ],
     opening: [...firstLeader, { put: 1 }],
     bounds: { timeouts: { reads: 1 } },
+    answered: true,
   },
   {
     name: 'two servers, a write, two reads at any server, a crash',
@@ -84,6 +85,24 @@ export const readWorlds: readonly CheckWorld[] = [
     ],
     bounds: { timeouts: { election: 1 }, crashes: 1 },
     atMost: { currentTerm: 2 },
+  },
+  {
+    name: 'a lease read while heartbeats race with a candidate that has won its pre-vote',
+    nodes: 3,
+    ...leaseClocks,
+    commands: [
+      { write: 'a', node: 1 },
+      { read: 'lease', node: 0 },
+    ],
+    opening: [
+      ...firstLeader,
+      { timeout: 'election', node: 2 },
+      { timeout: 'election', node: 1 },
+      { timeout: 'election', node: 1 },
+      ...exchanges(1, 2, 1),
+      { timeout: 'heartbeat', node: 0 },
+    ],
+    parameters: { maxAppendsInFlight: 1 },
   },
   {
     name: 'a lease read during a leadership transfer',
