@@ -10,7 +10,7 @@ import type { Checker, Micros, Moment, NodeId, Output } from '../../model/index.
 import { LeasesLast } from './leases-last.ts'
 import { ReplicasMatchLog } from './replicas-match-log.ts'
 import { type Hearing, StoreChecker } from './store-checker.ts'
-import { type KeyChange, StoreModel } from './store-model.ts'
+import { changeOf, type KeyChange, type PairChange, StoreModel } from './store-model.ts'
 import { pairText, rangeText, refusedText } from './store-text.ts'
 import { WritesMatchLog } from './writes-match-log.ts'
 
@@ -41,7 +41,7 @@ export class StoreCheckers {
 /** A read at a revision finds what the committed log had made of its keys by then. */
 class ReadsMatchLog extends StoreChecker {
   readonly property = 'reads match the log'
-  private readonly model: StoreModel
+  readonly model: StoreModel
   private readonly writes: WritesMatchLog | undefined
   private readonly leases: LeasesLast | undefined
   private index = 0
@@ -53,17 +53,28 @@ class ReadsMatchLog extends StoreChecker {
     this.leases = leases
   }
 
-  output(node: NodeId, output: Output, moment: Moment): void {
+  output(node: NodeId, output: Output, moment?: Moment): void {
     if (output.kind !== 'committed' || output.index <= this.index) return
     this.index = output.index
     if (!output.applied) return
     const { model, writes, leases } = this
-    model.onExpiry = leases && ((lease) => leases.expired(node, lease, moment))
+    model.onExpiry = leases && moment && ((lease) => leases.expired(node, lease, moment))
     const answer = model.apply(output.command)
     if (output.request) writes?.committed(output.request, answer(), model.revision)
   }
 
-  read(hearing: Hearing, request: RangeRequest, answer: Answer): void {
+  /** Checks a read of one key by its value and revision alone. Kept for programs that call it. */
+  read(hearing: Hearing, key: string, revision: number, found: KeyChange | undefined): void {
+    this.compare(
+      hearing,
+      key,
+      revision,
+      changeText(found),
+      changeText(this.model.at(key, revision)),
+    )
+  }
+
+  readRange(hearing: Hearing, request: RangeRequest, answer: Answer): void {
     const { model } = this
     const revision = request.revision || answer.revision
     const isFuture = revision > answer.revision
@@ -72,10 +83,20 @@ class ReadsMatchLog extends StoreChecker {
     const isGone = isFuture || revision < model.compactedBefore(answer.revision)
     const got = answer.code === 0 ? rangeText(rangeResponse.decode(answer.body)) : refusedText
     const wanted = isGone ? 'no such revision' : rangeText(model.range(request, revision))
-    if (got === wanted) return
     const keys = request.rangeEnd === '' ? request.key : `${request.key} to ${request.rangeEnd}`
+    this.compare(hearing, keys, revision, `'${got}'`, `'${wanted}'`)
+  }
+
+  private compare(
+    hearing: Hearing,
+    keys: string,
+    revision: number,
+    got: string,
+    wanted: string,
+  ): void {
+    if (got === wanted) return
     this.fail(
-      `client ${hearing.client} read ${keys} at revision ${revision} and was told '${got}', but the log has '${wanted}'`,
+      `client ${hearing.client} read ${keys} at revision ${revision} and was told ${got}, but the log has ${wanted}`,
       [hearing],
     )
   }
@@ -93,19 +114,13 @@ class WatchesComplete extends StoreChecker {
     this.model = model
   }
 
-  began(client: number, cursor: WatchCursor): void {
+  created(client: number, cursor: WatchCursor): void {
     this.watches.set(client, { ...cursor })
   }
 
   /** @param next the node says that the watch has now had every change before this revision */
-  told(hearing: Hearing, events: readonly Event[], next: number): void {
-    const watch = this.watchOf(hearing)
-    const fail = (what: string) =>
-      this.fail(`the watch of client ${hearing.client} ${what}`, [hearing])
-    if (next > Math.max(watch.next, this.model.revision + 1))
-      fail(`skipped revision ${next - 1}, which does not exist yet`)
-    const due = this.model.between(watch.next, next).flatMap((change) => dueEvent(watch, change))
-    watch.next = Math.max(watch.next, next)
+  received(hearing: Hearing, events: readonly Event[], next: number): void {
+    const due = this.advance(hearing, next)
     for (let place = 0; place < Math.max(due.length, events.length); place += 1) {
       const [event, wanted] = [events[place], due[place]]
       // The previous value may have been compacted away.
@@ -113,16 +128,43 @@ class WatchesComplete extends StoreChecker {
         !event?.prevKv && (wanted?.kv?.modRevision ?? 0) <= this.model.compacted
       const got = eventText(event)
       if (got !== eventText(wanted && mayLackPrevious ? { ...wanted, prevKv: undefined } : wanted))
-        fail(`got ${got} where ${eventText(wanted)} was due`)
+        this.failWatch(hearing, `got ${got} where ${eventText(wanted)} was due`)
+    }
+  }
+
+  /** `created` for a watch of a prefix. Kept for programs that call it. */
+  began(client: number, prefix: string, revision: number): void {
+    this.created(client, { range: { start: prefix, end: `${prefix}\uffff` }, next: revision })
+  }
+
+  /** `received` for changes without versions and leases. Kept for programs that call it. */
+  told(hearing: Hearing, changes: readonly KeyChange[], next: number): void {
+    const due = this.advance(hearing, next).map(({ kv }) => kv && changeOf(kv))
+    for (let place = 0; place < Math.max(due.length, changes.length); place += 1) {
+      const [got, wanted] = [changes[place], due[place]].map(changeText)
+      if (got !== wanted) this.failWatch(hearing, `got ${got} where ${wanted} was due`)
     }
   }
 
   /** The node says that the watch cannot go on, because its next revision is compacted. */
   cancelled(hearing: Hearing): void {
     const { next } = this.watchOf(hearing)
-    if (next < this.model.compacted) return
-    const message = `the watch of client ${hearing.client} was cancelled at revision ${next}, which is not compacted`
-    this.fail(message, [hearing])
+    if (next >= this.model.compacted)
+      this.failWatch(hearing, `was cancelled at revision ${next}, which is not compacted`)
+  }
+
+  /** Moves a watch to the revision `next`, and returns the events that were due on the way. */
+  private advance(hearing: Hearing, next: number): Event[] {
+    const watch = this.watchOf(hearing)
+    if (next > Math.max(watch.next, this.model.revision + 1))
+      this.failWatch(hearing, `skipped revision ${next - 1}, which does not exist yet`)
+    const due = this.model.between(watch.next, next).flatMap((change) => dueEvent(watch, change))
+    watch.next = Math.max(watch.next, next)
+    return due
+  }
+
+  private failWatch(hearing: Hearing, what: string): void {
+    this.fail(`the watch of client ${hearing.client} ${what}`, [hearing])
   }
 
   private watchOf({ client }: Hearing): WatchCursor {
@@ -132,7 +174,10 @@ class WatchesComplete extends StoreChecker {
   }
 }
 
-function dueEvent({ range, prevKv, filters }: WatchCursor, { pair, previous }: KeyChange): Event[] {
+function dueEvent(
+  { range, prevKv, filters }: WatchCursor,
+  { pair, previous }: PairChange,
+): Event[] {
   const type = pair.version === 0 ? eventTypes.delete : eventTypes.put
   const isWatched = pair.key >= range.start && (range.end === undefined || pair.key < range.end)
   if (!isWatched || filters?.includes(type)) return []
@@ -144,6 +189,12 @@ function eventText(event: Event | undefined): string {
   const { type, kv, prevKv } = event
   const over = prevKv ? ` over ${pairText(prevKv)}` : ''
   return `'${type === eventTypes.put ? 'put ' : ''}${pairText(kv)}${over}'`
+}
+
+function changeText(change: KeyChange | undefined): string {
+  if (change === undefined) return 'nothing'
+  const { key, value, revision } = change
+  return `'${value === undefined ? `delete ${key}` : `put ${key} ${value}`}' of revision ${revision}`
 }
 
 type Seen = Hearing & { readonly revision: number }

@@ -21,8 +21,21 @@ import {
 } from '../../machines/etcd/messages.ts'
 import { deleteText, putText, rangeText, refusedText, transactionText } from './store-text.ts'
 
-/** One change of one key. A deletion has version 0. */
+/** One change of one key. A deletion has no value. */
 export interface KeyChange {
+  readonly revision: number
+  readonly key: string
+  readonly value: string | undefined
+}
+
+/** The change that left a key in this state. */
+export function changeOf({ key, value, version, modRevision }: KeyValue): KeyChange {
+  return { revision: modRevision, key, value: version === 0 ? undefined : value }
+}
+
+/** A change with all that a watch can report of it. */
+export interface PairChange extends KeyChange {
+  /** A deletion has version 0. */
   readonly pair: KeyValue
   /** What the key was before, if it existed. */
   readonly previous: KeyValue | undefined
@@ -57,12 +70,12 @@ export class StoreModel {
   /** Called when a lease ends because its time is over. */
   onExpiry: ((lease: bigint) => void) | undefined = undefined
   /** The changes of each revision. An empty store has revision 1. */
-  private readonly revisions: KeyChange[][] = [[], []]
+  private readonly revisions: PairChange[][] = [[], []]
   private readonly byKey = new Map<string, KeyValue[]>()
   /** Each compaction, and the revision that the store had then. */
   private readonly compactions: { readonly to: number; readonly at: number }[] = []
   /** The changes of the command that is being applied. */
-  private pending: KeyChange[] = []
+  private pending: PairChange[] = []
 
   get revision(): number {
     return this.revisions.length - 1
@@ -78,8 +91,14 @@ export class StoreModel {
   }
 
   /** The changes from one revision up to, but not including, another. */
-  between(first: number, end: number): KeyChange[] {
+  between(first: number, end: number): PairChange[] {
     return this.revisions.slice(first, end).flat()
+  }
+
+  /** The put that a read of one key at this revision must find, if any. */
+  at(key: string, revision: number): KeyChange | undefined {
+    const [pair] = this.within({ key, rangeEnd: '' }, revision)
+    return pair && changeOf(pair)
   }
 
   /** What a read must return at a revision. */
@@ -234,7 +253,7 @@ export class StoreModel {
 
   private change(pair: KeyValue): void {
     const { key } = pair
-    this.pending.push({ pair, previous: this.live.get(key) })
+    this.pending.push({ ...changeOf(pair), pair, previous: this.live.get(key) })
     const ofKey = this.byKey.get(key) ?? []
     ofKey.push(pair)
     this.byKey.set(key, ofKey)

@@ -197,7 +197,7 @@ export class StoreClient {
     if (events === 'compacted') {
       checkers.watches.cancelled(this.hearing(watch.node))
       this.watch = undefined
-    } else checkers.watches.told(this.hearing(watch.node), events, watch.cursor.next)
+    } else checkers.watches.received(this.hearing(watch.node), events, watch.cursor.next)
     if (this.parts.isVaried && this.random.bernoulli(0.05)) this.watch = undefined
   }
 
@@ -210,7 +210,7 @@ export class StoreClient {
     }
     const range = { start: prefix, end: `${prefix}~` }
     const cursor = { range, next: this.recentRevision(), ...options }
-    parts.checkers.watches.began(this.client, cursor)
+    parts.checkers.watches.created(this.client, cursor)
     parts.fire('watch-created', this.asker.node)
     return { node: this.asker.node, cursor }
   }
@@ -254,7 +254,7 @@ export class StoreClient {
     const server = this.server(this.asker.node)
     const answer = yield* this.observed(server.read(this.asker, question, attempts))
     if (answer && isChecked)
-      this.parts.checkers.reads.read(this.hearing(), rangeRequest.decode(request), answer)
+      this.parts.checkers.reads.readRange(this.hearing(), rangeRequest.decode(request), answer)
     return answer
   }
 

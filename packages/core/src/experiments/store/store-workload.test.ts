@@ -47,3 +47,37 @@ test('it is refused where nodes may lie, and with listed steps', () => {
   expect(() => planOf({ protocol: 'pbft', workload: 'store' })).toThrow("has no 'store'")
   expect(() => planOf({ protocol: 'raft', workload: 'store', steps: [] })).toThrow('cannot list')
 })
+
+test('a program can query the model and feed the checkers with plain changes', () => {
+  const plan = planOf({
+    protocol: 'raft',
+    workload: 'store',
+    nodes: 3,
+    for: '3s',
+    thinkTime: '50ms',
+  })
+  const { store } = new Experiment(plan).complete().clients
+  if (!store) throw new Error('the run has no store')
+  const { reads, watches } = store.checkers
+  const end = reads.model.revision + 1
+  const changes = reads.model
+    .between(2, end)
+    .filter(({ key }) => key.startsWith('k'))
+    .map(({ key, value, revision }) => ({ key, value, revision }))
+  const put = changes.find(({ value }) => value !== undefined)
+  if (!put) throw new Error('the run has no put')
+  expect(reads.model.at(put.key, put.revision)).toEqual(put)
+  expect(reads.model.at(put.key, 1)).toBeUndefined()
+
+  const hearing = { client: 99, node: 0, event: 0, timeMicros: 0 }
+  reads.read(hearing, put.key, put.revision, put)
+  watches.began(99, 'k', 2)
+  watches.told(hearing, changes, end)
+  expect([reads.violation, watches.violation]).toEqual([undefined, undefined])
+
+  reads.read(hearing, put.key, put.revision, undefined)
+  watches.began(99, 'k', 2)
+  watches.told(hearing, changes.slice(1), end)
+  expect(reads.violation?.message).toContain('was told nothing')
+  expect(watches.violation?.message).toContain('was due')
+})
