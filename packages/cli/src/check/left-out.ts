@@ -1,6 +1,6 @@
 import { counted } from '@quorate/core/experiments'
 import type { CheckWorld } from '@quorate/core/explorer'
-import type { Protocol } from '@quorate/core/model'
+import type { Protocol, Type } from '@quorate/core/model'
 import type { CheckedWorld } from './check-subject.ts'
 
 /** A world whose every state was seen. */
@@ -87,10 +87,8 @@ function mayFire({ bounds: { timeouts } = {} }: CheckWorld, timer: string): bool
   return Boolean(typeof timeouts === 'object' ? timeouts[timer] : timeouts)
 }
 
-function unusedCommands(
-  { node, requests, shape }: Protocol,
-  explored: readonly ExploredWorld[],
-): string[] {
+function unusedCommands(protocol: Protocol, explored: readonly ExploredWorld[]): string[] {
+  const { node, requests, shape } = protocol
   const kindOf = (command: unknown) => (command as { readonly kind: string }).kind
   const used = explored
     .flatMap(({ world }) => world.options.commands ?? [])
@@ -103,12 +101,13 @@ function unusedCommands(
   const checked = explored.filter(({ world }) => world.options.application !== undefined)
   if (checked.length === 0) return [...unused, 'read']
   const hasClock = checked.some(({ world }) => world.options.clock === 'global')
-  return !hasClock && hasLeases(requests) ? [...unused, 'lease read'] : unused
+  return !hasClock && hasLeases(protocol) ? [...unused, 'lease read'] : unused
 }
 
-function hasLeases({ read }: Protocol['requests']): boolean {
+function hasLeases({ node, requests: { read } }: Protocol): boolean {
   const body = new Uint8Array(0)
-  return JSON.stringify(read?.(body, true, body)) !== JSON.stringify(read?.(body, false, body))
+  const command = node.schema.command as Type<unknown>
+  return !command.equal(read?.(body, true, body), read?.(body, false, body))
 }
 
 function unsentMessages({ node }: Protocol, explored: readonly ExploredWorld[]): string[] {
