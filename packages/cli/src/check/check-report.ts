@@ -37,7 +37,7 @@ export interface CheckedWorldReport {
   readonly generatedStates: number
   readonly depth: number
   readonly complete: boolean
-  /** Set for a large world that was only sampled. Only a violation in it counts for the overall verdict. */
+  /** Set for a large world that was only sampled. Beside other worlds, only a violation in it counts. */
   readonly sampled?: true
   /** How certain it is that no state was taken for another one. */
   readonly certainty: Certainty
@@ -234,8 +234,10 @@ export function checkReport(
   const worlds = searched.map((one) => worldReport(one.world, one.searched))
   const sum = (of: (world: CheckedWorldReport) => number) =>
     worlds.reduce((total, world) => total + of(world), 0)
+  // Samples prove nothing, so `held` needs a world that is explored in full.
+  const ignoresSamples = !interrupted && worlds.some(({ sampled }) => !sampled)
   const inconclusive = worlds.filter(
-    ({ verdict, sampled }) => verdict === 'inconclusive' && (interrupted || !sampled),
+    ({ verdict, sampled }) => verdict === 'inconclusive' && !(sampled && ignoresSamples),
   )
   const decisive =
     worlds.find(({ verdict }) => verdict === 'violated') ?? inconclusive.at(interrupted ? -1 : 0)
@@ -258,7 +260,7 @@ export function checkReport(
       worlds.length === subject.worlds.length &&
       worlds.every(
         ({ complete, sampled, verdict }) =>
-          complete || (sampled && verdict !== 'violated' && !interrupted),
+          complete || (sampled && verdict !== 'violated' && ignoresSamples),
       ),
     properties: merged(worlds),
     seconds,

@@ -93,6 +93,20 @@ describe('quorate check', () => {
     expect(await quorate('check', file, '--world', 'stale')).toMatchObject({ exitCode: 2 })
   })
 
+  test.each([
+    ['skipped', 2, "{ name: 'stale', nodes: 2, opening: [{ deliver: [0, 1] }] }"],
+    ['sampled', 3, "{ name: 'big', nodes: 3, commands: [{ propose: 'a' }], large: true }"],
+  ])('does not say held if every world is %s', async (_, expected, world) => {
+    const folder = temporaryFolder()
+    await quorateIn(folder, 'new', 'edited')
+    const file = join(folder, 'edited.ts')
+    const text = readFileSync(file, 'utf8')
+    writeFileSync(file, text.replace('defineProtocol({', `$& worlds: [${world}],`))
+    const { exitCode, stdout } = await quorate('check', file)
+    expect(exitCode).toBe(expected)
+    expect(stdout).not.toContain('held')
+  })
+
   test('shows a shortest way to a violation, and ends with 1', async () => {
     const bug = ['check', 'raft+two-votes-in-a-term', '--timeouts', 'election=2']
     const { exitCode, stdout } = await quorate(...bug)
