@@ -58,6 +58,7 @@ describe('what is given', () => {
     { until: 10 },
     { clients: 1, disk: '5ms' },
     { passing: 'encoded' },
+    { workload: 'none' },
   ])('stays, and the rest is drawn: %j', (settings) => {
     for (const protocol of honest) {
       for (const seed of seeds) {

@@ -12,7 +12,7 @@ import {
   zones,
 } from '../simulator/network/profiles.ts'
 import { usualBound } from '../simulator/network/synchrony.ts'
-import { type Plan, planOf } from './plan.ts'
+import { hasReads, type Plan, planOf } from './plan.ts'
 import { type Scenario, ScenarioError } from './scenario.ts'
 import { toleratesTriggeredChaos, withTriggeredChaos } from './triggered-chaos.ts'
 
@@ -102,6 +102,8 @@ function drawnFor(given: Scenario) {
   // A run has either `until` or `for`, and either `rate` or `thinkTime`.
   if (until !== undefined) left.push('for')
   if (rate !== undefined) left.push('thinkTime')
+  // A share of reads would make the plan invalid, and then nothing would be drawn.
+  if (workload !== undefined && !hasReads(workload)) left.push('reads')
   // The requests that chaos draws are membership changes.
   if (membershipChanges === false) left.push('requests')
   const asDrawn =

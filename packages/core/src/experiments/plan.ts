@@ -323,8 +323,13 @@ function rateOf({ rate, thinkTime }: Scenario, workload: WorkloadName): number |
   return rate
 }
 
+/** Whether the clients of a workload read. Its name may carry a planted bug, as in `store+BUG`. */
+export function hasReads(workload: string): boolean {
+  return /^(?:key-value|store)(?:\+|$)/.test(workload)
+}
+
 function readShareOf({ reads }: Scenario, workload: WorkloadName): number | undefined {
-  if (reads !== undefined && workload !== 'key-value' && workload !== 'store')
+  if (reads !== undefined && !hasReads(workload))
     throw new RangeError(`'${workload}' has no reads: leave it out`)
   return reads
 }
@@ -334,8 +339,7 @@ function variedRequestsOf(
   workload: WorkloadName,
 ): Pick<Plan, 'variedRequests'> {
   if (!variedRequests) return {}
-  if (workload !== 'key-value' && workload !== 'store')
-    throw new RangeError(`'${workload}' has no reads: leave it out`)
+  if (!hasReads(workload)) throw new RangeError(`'${workload}' has no reads: leave it out`)
   return { variedRequests }
 }
 

@@ -1,6 +1,7 @@
 import type { Protocol, Random } from '../model/index.ts'
 import { formatDuration, parseDuration } from '../simulator/faults/units.ts'
 import { schemaTriggersOf } from '../simulator/triggers/trigger-list.ts'
+import { hasReads } from './plan.ts'
 import { randomChange } from './request-spec.ts'
 import { triggersOf } from './run-triggers.ts'
 import type { Scenario } from './scenario.ts'
@@ -36,9 +37,9 @@ export function withTriggeredChaos(
   const ruleCounts = hasChurn || hasStaleMessages ? [0, 0, 0, 1] : [1, 1, 2, 3]
   for (let count = draw.pick(ruleCounts); count > 0; count--) rules.addRule()
   const { faults, requests } = rules
-  const hasReads = protocol.requests.read && protocol.requests.write
-  const usesKeys = ['key-value', 'store'].includes(workload ?? settings.workload ?? 'key-value')
-  const isVaried = hasReads && usesKeys && draw.bernoulli(0.85)
+  const canRead = protocol.requests.read && protocol.requests.write
+  const isVaried =
+    canRead && hasReads(workload ?? settings.workload ?? 'key-value') && draw.bernoulli(0.85)
   // The administrator's arbitrary configurations would soon undo the small steps of the requests.
   const { membershipChanges: _, ...withoutAdministrator } = settings
   const hasAdministrator = requests.length === 0 || draw.bernoulli(0.2)
