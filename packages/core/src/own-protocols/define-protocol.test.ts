@@ -140,3 +140,22 @@ describe('what is missing or wrong is said in one line', () => {
     )
   })
 })
+
+test.each([
+  [
+    { triggers: [{ name: 'chose', what: 'A node chooses.', level: () => undefined }] },
+    'crash:it@chose+1s',
+    "level() of the trigger 'chose' failed: it returned undefined, but must return a number or a boolean",
+  ],
+  [
+    { membershipOf: () => ({ voters: [0, 1, 2] }) },
+    'crash:learners@1ms+1s',
+    'membershipOf failed: it returned an object, but must return { voters, learners, oldVoters }',
+  ],
+])(
+  'a callback that faults depend on is named if its result is unusable: %#',
+  (members, fault, message) => {
+    const protocol = { ...declaration, name: 'unusable', ...(members as object) }
+    expect(() => new Experiment(planOf({ protocol, faults: [fault] })).complete()).toThrow(message)
+  },
+)

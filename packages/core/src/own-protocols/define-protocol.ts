@@ -83,7 +83,7 @@ function check(declaration: Partial<ProtocolDeclaration>): void {
   )
   if (waits) throw wrong(`its method ${waits} must not be async: a step of a node cannot wait`)
   const notArray = (
-    ['invariants', 'worlds', 'mutants', 'attacks', 'roles', 'beyond'] as const
+    ['invariants', 'worlds', 'mutants', 'attacks', 'roles', 'beyond', 'triggers'] as const
   ).find((member) => declaration[member] !== undefined && !Array.isArray(declaration[member]))
   if (notArray) throw wrong(`${notArray} must be an array`)
   for (const variant of [...(declaration.mutants ?? []), ...(declaration.attacks ?? [])]) {

@@ -3,8 +3,10 @@ import type {
   AnyNode,
   Checker,
   Invariant,
+  Membership,
   Protocol,
   RequestForms,
+  Trigger,
   Type,
   Violation,
 } from '../model/index.ts'
@@ -21,6 +23,7 @@ const resultTypes = {
   roleOf: 'string',
   narrate: 'string',
   variety: 'object',
+  triggerVariety: 'object',
   usualParameters: 'object',
   executedBatches: 'object',
   recoveryMicros: 'number',
@@ -34,11 +37,12 @@ const resultTypes = {
 export function guardedCallbacks<N extends AnyNode>(
   declaration: Partial<Protocol<N>> & Pick<Protocol<N>, 'name' | 'node'>,
 ): Partial<Protocol<N>> {
-  const { name, node, checkers, invariants, eventually, resilience, requests } = declaration
+  const { name, node, checkers, invariants, eventually, resilience, requests, triggers } =
+    declaration
   const guard = new Guard(name)
   const guarded: { [member: string]: unknown } = {}
   for (const [member, type] of Object.entries(resultTypes)) {
-    if (member in declaration && declaration[member as keyof typeof resultTypes] !== undefined)
+    if (declaration[member as keyof typeof resultTypes] !== undefined)
       guarded[member] = guard.method(declaration, member, member, isOfType(type))
   }
   if (checkers) {
@@ -47,6 +51,16 @@ export function guardedCallbacks<N extends AnyNode>(
       (make(context) as Checker[]).map((checker) => new GuardedChecker(checker, guard))
   }
   if (invariants) guarded.invariants = invariants.map((one) => guardedInvariant(one, guard))
+  if (triggers) guarded.triggers = triggers.map((one) => guardedTrigger(one, guard))
+  if (declaration.membershipOf)
+    guarded.membershipOf = guard.method(
+      declaration,
+      'membershipOf',
+      'membershipOf',
+      checkMembership,
+    )
+  if (declaration.brokenByFaulty)
+    guarded.brokenByFaulty = guard.method(declaration, 'brokenByFaulty', 'brokenByFaulty')
   if (eventually) {
     const reached = guard.method(eventually, 'reached', 'eventually.reached')
     guarded.eventually = { ...eventually, property: eventually.property, reached }
@@ -116,6 +130,22 @@ function guardedInvariant<N extends AnyNode>(invariant: Invariant<N>, guard: Gua
     throw wrongResult(result, '{ nodes, message }, or undefined if the invariant holds')
   })
   return { ...invariant, property: invariant.property, broken }
+}
+
+function guardedTrigger<N extends AnyNode>(trigger: Trigger<N>, guard: Guard): object {
+  const what = `level() of the trigger '${trigger.name}'`
+  const level = guard.method(trigger, 'level', what, (result) => {
+    // Any other value would become NaN, and the trigger would silently never fire.
+    if (typeof result !== 'number' && typeof result !== 'boolean')
+      throw wrongResult(result, 'a number or a boolean')
+  })
+  return { name: trigger.name, what: trigger.what, level }
+}
+
+function checkMembership(result: unknown): void {
+  const { voters, learners, oldVoters } = (result ?? {}) as Partial<Membership>
+  if (![voters, learners, oldVoters].every(Array.isArray))
+    throw wrongResult(result, '{ voters, learners, oldVoters }, each an array of nodes')
 }
 
 function guardedRequests(requests: RequestForms, command: object, guard: Guard): RequestForms {
