@@ -32,6 +32,9 @@ interface ClientHistory {
  * Linearizability (Herlihy and Wing, 1990) of the writes and reads of a world whose state machine is a
  * `CommandList`. The history keeps only the real-time order between operations, not the order of all
  * invocations and replies, so that fewer states differ.
+ *
+ * The reference models use `models/register-history.ts` instead. It must distinguish exactly the states
+ * that Stateright does, or the published state counts would not match.
  * @param attempts every command of the world; those with the same request id are retries
  * @param byzantine nodes whose replies do not count
  */
