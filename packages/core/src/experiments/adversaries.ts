@@ -1,4 +1,4 @@
-import type { NodeId, Protocol } from '../model/index.ts'
+import type { Attack, NodeId, Protocol } from '../model/index.ts'
 import { didYouMean } from '../model/nearest-name.ts'
 import { Random } from '../model/random.ts'
 import type { ByzantineStrategy } from '../simulator/byzantine.ts'
@@ -127,15 +127,17 @@ export function drawByzantine(
   const count = draw.bernoulli(0.7) ? most : draw.below(most + 1)
   const order = Array.from({ length: nodes }, (_, node) => node)
   draw.shuffle(order)
-  const alike = draw.bernoulli(0.5) ? drawStrategy(draw, protocol) : undefined
+  const attacks = protocol.attacks.filter(
+    ({ inChaos, firstChaosSeed }) => inChaos && seed >= (firstChaosSeed ?? seed),
+  )
+  const alike = draw.bernoulli(0.5) ? drawStrategy(draw, attacks) : undefined
   for (const node of order.slice(0, count)) {
-    strategies.set(node, alike ?? drawStrategy(draw, protocol))
+    strategies.set(node, alike ?? drawStrategy(draw, attacks))
   }
   return strategies
 }
 
-function drawStrategy(draw: Random, protocol: Protocol): ByzantineStrategy {
-  const attacks = protocol.attacks.filter(({ inChaos }) => inChaos)
+function drawStrategy(draw: Random, attacks: readonly Attack[]): ByzantineStrategy {
   // Half of the nodes attack, where there are attacks: they were written for this protocol.
   if (attacks.length > 0 && draw.bernoulli(0.5)) {
     return { kind: 'attack', name: draw.pick(attacks).name }

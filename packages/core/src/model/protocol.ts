@@ -245,6 +245,8 @@ export interface Attack<N extends AnyNode = AnyNode> {
   readonly node: AnyNodeClass<N>
   /** Chaos may draw it. False for attacks that mean something only in a setting of their own. */
   readonly inChaos: boolean
+  /** Chaos does not draw it for smaller seeds, so adding the attack leaves their runs unchanged. */
+  readonly firstChaosSeed?: number
 }
 
 /** How many batches a node has executed, and how many log entries they contained in all. */

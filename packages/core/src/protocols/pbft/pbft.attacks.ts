@@ -1,6 +1,7 @@
 import { Request } from '../../machines/signed-request.ts'
 import type { Attack, AttackerHost, NodeId, RequestId } from '../../model/index.ts'
 import { ForgesCheckpoints, SendsWrongState } from './checkpoints.attacks.ts'
+import { SendsMalformedNewViews, SendsMalformedProofs } from './malformed.attacks.ts'
 import {
   Batch,
   type Message,
@@ -231,5 +232,19 @@ export const pbftAttacks: readonly Attack<Pbft>[] = [
     what: 'a replica tells clients wrong results, of which they believe none that f + 1 do not give alike (§4.1)',
     node: RepliesWrongly,
     inChaos: true,
+  },
+  {
+    name: 'sends-malformed-proofs',
+    what: 'a replica sends certificates with too few, repeated or forged signers, and batches with the wrong digest (§4.3; thesis, §5.2)',
+    node: SendsMalformedProofs,
+    inChaos: true,
+    firstChaosSeed: 12,
+  },
+  {
+    name: 'sends-malformed-new-views',
+    what: 'a new primary sends new views with too few view changes, or with missing or misnumbered pre-prepares (§4.4)',
+    node: SendsMalformedNewViews,
+    inChaos: true,
+    firstChaosSeed: 12,
   },
 ]
