@@ -31,6 +31,7 @@ export function propertiesOf(
     parameters: plan.parameters,
     byzantine: new Set(plan.byzantine.keys()),
     boundMicros: usualBound(plan.network),
+    hasLastingFaults: hasLastingFaults(plan),
   }
   const own = plan.protocol.checkers(withSettledMicros(context, settled))
   switch (plan.protocol.shape) {
@@ -48,6 +49,17 @@ export function propertiesOf(
     case 'none':
       return own
   }
+}
+
+/** Chaos heals every fault. Without chaos, a fault that has no duration may never end. */
+function hasLastingFaults(plan: Plan): boolean {
+  if (plan.steps || plan.synchrony.kind === 'asynchronous') return true
+  const faults = [
+    ...(plan.chaos ? [] : plan.faults),
+    ...plan.timedInterventions,
+    ...plan.interventions.map(({ fault }) => fault),
+  ]
+  return faults.some(({ forMicros }) => forMicros === undefined)
 }
 
 function stateMachineSafetyOf(protocol: Protocol): Checker {

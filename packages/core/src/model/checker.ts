@@ -38,6 +38,8 @@ export interface CheckerContext {
    * unknown.
    */
   readonly boundMicros?: Micros
+  /** Some fault may last beyond `settledMicros`, so liveness cannot be demanded of every node. */
+  readonly hasLastingFaults?: boolean
 }
 
 /**
