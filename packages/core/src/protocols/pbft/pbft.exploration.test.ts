@@ -71,6 +71,22 @@ const counts = [
     'four replicas, one of which fetches a checkpoint, and one sends wrong state',
     { uniqueStates: 1_020, generatedStates: 2_086, depth: 18 },
   ],
+  [
+    'four replicas, one of which is behind, and one sends malformed proofs',
+    { uniqueStates: 65, generatedStates: 110, depth: 6 },
+  ],
+  [
+    'four replicas, a view change whose primary sends malformed new views',
+    { uniqueStates: 14_167, generatedStates: 37_570, depth: 28 },
+  ],
+  [
+    'four replicas, a view change after a stable checkpoint',
+    { uniqueStates: 421, generatedStates: 1_007, depth: 14 },
+  ],
+  [
+    'four replicas, a second view change with prepared certificates of two views',
+    { uniqueStates: 22_277, generatedStates: 116_647, depth: 28 },
+  ],
 ] satisfies [string, WorldCounts][]
 
 describe('PBFT in every order of events', () => {
@@ -86,7 +102,7 @@ describe('a planted bug of PBFT is found by a shortest way', () => {
     ['prepared-forgotten', 'later views keep what is committed', 10],
     ['acceptance-not-persisted', 'prepared certificates agree', 6],
     ['retry-run-again', 'exactly once', 12],
-    ['new-view-unverified', 'later views keep what is committed', 8],
+    ['new-view-unverified', 'new views are valid', 5],
     ['view-change-checkpoint-unproved', 'certificates have a quorum', 5],
     ['view-change-prepared-unproved', 'later views keep what is committed', 10],
     ['view-change-of-another-view', 'certificates have a quorum', 5],

@@ -3,6 +3,7 @@ import {
   leadersTakeTurns,
   type Turns,
 } from '../../checkers/leaders-take-turns.ts'
+import { ReplicasCatchUp } from '../../checkers/replicas-catch-up.ts'
 import { replicatedStateAgrees } from '../../checkers/replicated-state.ts'
 import { SnapshotsAgree } from '../../checkers/snapshots-agree.ts'
 import { TimeoutsInTime } from '../../checkers/timeouts-in-time.ts'
@@ -16,9 +17,13 @@ import {
 import { CommittedCertificatesAgree, PreparedCertificatesAgree } from './certificates-agree.ts'
 import { CertificatesHaveQuorum, certificatesHaveQuorum } from './certificates-have-quorum.ts'
 import { LaterViewsKeepCommitted, laterViewsKeepCommitted } from './later-views-keep-committed.ts'
+import { NewViewsValid, newViewsValid } from './new-views-valid.ts'
 import { OnePrePrepare } from './one-pre-prepare.ts'
 import type { PbftRecord } from './pbft.messages.ts'
+import { micros } from './pbft.parameters.ts'
 import type { Pbft } from './pbft.ts'
+import { PhasesInOrder, phasesInOrder } from './phases-in-order.ts'
+import { quietTicks } from './status.ts'
 import { ViewChangesComplete } from './view-changes-complete.ts'
 
 /** What the paper proves of its own certificates; what all logs promise is added by the protocol's shape. */
@@ -43,7 +48,23 @@ export function pbftCheckers(context: CheckerContext): Checker<Pbft>[] {
     }),
     new ViewChangesComplete(context),
     new OnePrePrepare(),
+    new NewViewsValid(),
+    new PhasesInOrder(context),
+    ...(context.hasLastingFaults ? [] : [replicasCatchUp(context)]),
   ]
+}
+
+function replicasCatchUp(context: CheckerContext): Checker<Pbft> {
+  const { nodes, parameters, boundMicros = 0 } = context
+  const { statusMs = 0, viewChangeTimeoutMs = 0 } = parameters
+  // An idle replica asks one peer for help per `quietTicks`, and only the last may have what it lacks.
+  const askingAllMs = nodes.length * quietTicks * statusMs
+  return new ReplicasCatchUp<Pbft>(context, {
+    executed: ({ executed }) => executed,
+    // Under load a transfer may start over with every new checkpoint, so that counts as progress too.
+    transferred: ({ transfer }) => transfer?.parts.at(-1) ?? transfer?.certificate,
+    allowedMicros: micros(askingAllMs + viewChangeTimeoutMs) + 4 * boundMicros,
+  })
 }
 
 /** Each replica is the primary of one view in |R| (§4). */
@@ -112,6 +133,8 @@ export const pbftInvariants: readonly Invariant<Pbft>[] = [
       !equalBytes(left.stableContent, right.stableContent) &&
       'stable checkpoints',
   ),
+  newViewsValid,
+  phasesInOrder,
 ]
 
 /** Every correct replica executes a request. */

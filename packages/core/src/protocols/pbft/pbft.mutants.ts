@@ -221,7 +221,7 @@ export const pbftMutants: readonly Mutant<Pbft>[] = [
   {
     name: 'new-view-unverified',
     bug: 'backups take over what the new primary proposes again, without computing it from the view changes (§4.4)',
-    breaks: ['later views keep what is committed'],
+    breaks: ['later views keep what is committed', 'new views are valid'],
     node: BelievesNewView,
     world: forgedNewView,
     scenario: { nodes: 4, byzantine: ['1=forges-new-view'] },

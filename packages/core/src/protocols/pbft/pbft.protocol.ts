@@ -73,6 +73,8 @@ export const pbft: Protocol<Pbft> = {
     'snapshots agree',
     'view changes are complete',
     'one pre-prepare is accepted',
+    'new views are valid',
+    'phases are in order',
   ],
   invariants: pbftInvariants,
   eventually: pbftProgress,

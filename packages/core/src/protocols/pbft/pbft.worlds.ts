@@ -250,6 +250,70 @@ const stateTransfer: CheckWorld = {
   liveness: true,
 }
 
+/** Replica 3 has missed a request, and asks replica 0 for help. Replica 1 shows what it should execute. */
+const malformedProofs: CheckWorld = {
+  name: 'four replicas, one of which is behind, and one sends malformed proofs',
+  nodes: 4,
+  parameters: { checkpointInterval: 2, logWindow: 4 },
+  commands: [{ write: 'a', node: 0 }],
+  attackers: [{ node: 0, attack: 'sends-malformed-proofs', hears: 'at once' }],
+  opening: [{ put: 0 }, { settle: [0, 1, 2] }, { crash: 2 }, { crash: 3 }, { restart: 3 }],
+  bounds: { restarts: 0 },
+}
+
+const malformedNewViews = lyingSuccessor('sends-malformed-new-views', 'sends malformed new views')
+
+/** Sequence number 2 is stable and 3 is prepared, so the new view must begin between them. */
+const afterCheckpoint: CheckWorld = {
+  name: 'four replicas, a view change after a stable checkpoint',
+  nodes: 4,
+  parameters: { checkpointInterval: 2, logWindow: 4 },
+  commands: [
+    ...['a', 'b', 'c'].map((write) => ({ write, node: 0 })),
+    ...[2, 3].map((node) => ({ write: 'd', node, client: 3 })),
+  ],
+  opening: [
+    ...[0, 1, 2].flatMap((put): OpeningEvent[] => [{ put }, { settle: 'all' }]),
+    { crash: 0 },
+    { put: 3 },
+    { put: 4 },
+  ],
+  bounds: { restarts: 0, timeouts: { viewChange: 2 } },
+  atMost: { view: 1 },
+}
+
+/**
+ * Replica 3 alone has prepared one batch in view 0, and the others have executed another in view 1.
+ * The change to view 2 sees both certificates, and must choose the later one.
+ */
+const conflictingCertificates: CheckWorld = {
+  name: 'four replicas, a second view change with prepared certificates of two views',
+  nodes: 4,
+  commands: [
+    { write: 'a', node: 0, client: 0 },
+    { write: 'b', node: 1, client: 1 },
+    { write: 'b', node: 2, client: 1 },
+    { write: 'c', node: 2, client: 2 },
+  ],
+  opening: [
+    { settle: 'all' },
+    { put: 0 },
+    { deliver: [0, 2] },
+    { deliver: [0, 3] },
+    { deliver: [2, 3] },
+    { lose: 'all' },
+    { put: 1 },
+    { put: 2 },
+    { timeout: 'viewChange', node: 1 },
+    { timeout: 'viewChange', node: 2 },
+    { settle: [0, 1, 2] },
+    { crash: 1 },
+    { put: 3 },
+  ],
+  bounds: { restarts: 0, timeouts: { viewChange: 2 } },
+  atMost: { view: 2 },
+}
+
 /** No search can finish it, but random walks reach what the smaller worlds keep apart. */
 const everything: CheckWorld = {
   name: 'four replicas, a primary that equivocates, checkpoints, view changes and crashes',
@@ -306,5 +370,9 @@ export const pbftWorlds: readonly CheckWorld[] = [
   reusedNumbers,
   powerCut,
   stateTransfer,
+  malformedProofs,
+  malformedNewViews,
+  afterCheckpoint,
+  conflictingCertificates,
   everything,
 ]

@@ -14,7 +14,7 @@ export const progress = { nothing: 0, prePrepared: 1, prepared: 2, committed: 3 
 export const batchMissing = 4
 
 /** A replica that waits for nothing says how far it is every so many ticks: it may have missed all. */
-const quietTicks = 10
+export const quietTicks = 10
 
 /** At every tick: tells all how far this replica is, where it has come no further since the last one. */
 export function tellWhereStuck(replica: Pbft): void {
