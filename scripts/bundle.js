@@ -15,7 +15,7 @@ import {
   rmSync,
   writeFileSync,
 } from 'node:fs'
-import { basename, dirname, join, relative } from 'node:path'
+import { basename, dirname, join } from 'node:path'
 import { fileURLToPath, pathToFileURL } from 'node:url'
 
 const root = realpathSync(dirname(dirname(fileURLToPath(import.meta.url))))
@@ -82,14 +82,14 @@ function commandModules() {
 
 /** `quorate` and its parts, such as `quorate/explorer`. */
 function libraryModules() {
-  const source = join(core, 'src')
-  const files = readdirSync(source, { recursive: true, encoding: 'utf8' })
-  const indexes = files.filter((file) => basename(file) === 'index.ts' && !file.includes('testing'))
+  const { exports } = JSON.parse(readFileSync(join(core, 'package.json'), 'utf8'))
   return Object.fromEntries(
-    indexes.map((file) => {
-      const folder = relative(source, dirname(join(source, file)))
-      return [folder === '' ? 'index' : folder.replaceAll('\\', '/'), join(source, file)]
-    }),
+    Object.entries(exports)
+      .filter(([path]) => !path.endsWith('/testing'))
+      .map(([path, { 'quorate-source': source }]) => [
+        path === '.' ? 'index' : path.slice('./'.length),
+        join(core, source),
+      ]),
   )
 }
 

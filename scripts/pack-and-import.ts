@@ -25,20 +25,14 @@ function run(command: string, args: string[], cwd: string): string {
   throw error ?? new Error(`${basename(command)} ${args.join(' ')} failed with ${status} in ${cwd}`)
 }
 
-/** Every path that can be imported from a package: the keys of its exports, patterns filled in. */
+/** Every path that can be imported from a package. */
 function importPaths(folder: string): string[] {
   const { name, exports = {} } = JSON.parse(
     readFileSync(join(folder, 'package.json'), 'utf8'),
   ) as Manifest
-  return Object.entries(exports).flatMap(([key, target]) => {
-    const { default: file } = target as { default: string }
-    if (!key.includes('*')) return [join(name, key)]
-    const [before = '', after = ''] = file.slice('./'.length).split('*')
-    return globSync(file.replace('*', '**'), { cwd: folder })
-      .map((found) => found.slice(before.length, -after.length))
-      .filter((found) => found !== '')
-      .map((found) => join(name, key.replace('*', found)))
-  })
+  return Object.keys(exports)
+    .filter((key) => !key.endsWith('/testing'))
+    .map((key) => join(name, key))
 }
 
 const project = mkdtempSync(join(tmpdir(), 'quorate-installed-'))

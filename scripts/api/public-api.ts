@@ -1,5 +1,5 @@
 import { spawnSync } from 'node:child_process'
-import { globSync, mkdtempSync, readFileSync, rmSync } from 'node:fs'
+import { mkdtempSync, readFileSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
 import {
@@ -33,17 +33,12 @@ function entriesOf(root: string, name: string, folder: string): [string, string]
   const { exports } = JSON.parse(readFileSync(join(cwd, 'package.json'), 'utf8')) as {
     readonly exports: { readonly [path: string]: { readonly 'quorate-source': string } }
   }
-  return Object.entries(exports).flatMap(([path, { 'quorate-source': source }]) => {
-    const [before = '', after = ''] = source.slice('./'.length).split('*')
-    // In `exports`, a star also matches slashes.
-    return globSync(source.replace('*', '*/**'), { cwd })
-      .map((file) => file.replaceAll('\\', '/'))
-      .filter((file) => !file.includes('/testing/'))
-      .map((file): [string, string] => [
-        `@quorate/${name}${path.slice(1).replace('*', file.slice(before.length, -after.length))}`,
-        declarationPath(join(folder, name, file)),
-      ])
-  })
+  return Object.entries(exports)
+    .filter(([path]) => !path.endsWith('/testing'))
+    .map(([path, { 'quorate-source': source }]) => [
+      `@quorate/${name}${path.slice(1)}`,
+      declarationPath(join(folder, name, source)),
+    ])
 }
 
 function declarationPath(source: string): string {
