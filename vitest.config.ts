@@ -13,11 +13,11 @@ export const testFiles = ['packages/*/{src,bin}/**/*.test.ts', '{bench,scripts,l
 const slowFiles = [
   'scripts/{install,mutation/mutation,api/snapshot}',
   'packages/lab/src/page',
-  'packages/bitcoin/src/{wire/bcoin,explorer/explorer}',
+  'packages/bitcoin/src/{wire/bcoin,model-checker/explorer}',
   'packages/cli/src/{commands/*,sweep/bullmq/*,service/*-page*,library-pages,printed-commands,main}',
   'packages/cli/src/{check/depth-first-threads,counterexample/replay-counterexample}',
   'packages/cluster/src/{supervisor.*,etcd/differential}',
-  'packages/core/src/{conformance/protocols,experiments/campaign,explorer/models/reference-models}',
+  'packages/core/src/{conformance/protocols,experiments/campaign,model-checker/models/reference-models}',
   'packages/core/src/protocols/**/*.mutants',
   // Quick, but it needs a process of its own: it registers a protocol under a name that is taken.
   'packages/core/src/own-protocols/define-protocol',
@@ -27,7 +27,7 @@ const slowFiles = [
 const searchFiles = [
   'conformance/declared-model',
   'experiments/{comparison/comparison,reproduction/nakamoto/mining-measurements}',
-  'explorer/{nakamoto-forks,partial-order/partial-order,symmetry/symmetry}',
+  'model-checker/{nakamoto-forks,partial-order/partial-order,symmetry/symmetry}',
   '{flp/demonstration,causality/run-order}',
   'protocols/**/{*.exploration,*.world,*.schedules,crashes,power-cuts}',
 ].map((name) => `packages/core/src/${name}.test.ts`)

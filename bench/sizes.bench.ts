@@ -24,8 +24,8 @@ import {
   sweepRun,
   whole,
 } from '@quorate/core/experiments'
-import { Exploration, referenceModels } from '@quorate/core/explorer'
 import { greatestOf, leastOf } from '@quorate/core/model'
+import { Exploration, referenceModels } from '@quorate/core/model-checker'
 import { Random } from '../packages/core/src/model/random.ts'
 
 interface Job {

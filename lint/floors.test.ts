@@ -40,11 +40,11 @@ test('the message about a forbidden import says what is allowed', () => {
   expect(complaint('model/schema/hash.ts', '../../simulator/world.ts')).toMatch(
     'may import none of them',
   )
-  expect(complaint('explorer/node/draws.ts', '../search/judge.ts')).toMatch(
+  expect(complaint('model-checker/node/draws.ts', '../search/judge.ts')).toMatch(
     /^explorer\/node\/ may not import explorer\/search\/\..* only tables: see "The rooms of the explorer"/,
   )
-  expect(complaint('explorer/search/judge.ts', '../node/draws.ts')).toBeUndefined()
-  expect(complaint('explorer/index.ts', './search/judge.ts')).toBeUndefined()
+  expect(complaint('model-checker/search/judge.ts', '../node/draws.ts')).toBeUndefined()
+  expect(complaint('model-checker/index.ts', './search/judge.ts')).toBeUndefined()
   expect(complaint('model/schema/hash.ts', '../hex.ts')).toBeUndefined()
   expect(complaint('index.ts', './experiments/index.ts')).toBeUndefined()
   expect(complaint('simulator/network/profiles.ts', '../../../data/network.json')).toBeUndefined()

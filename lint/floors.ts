@@ -41,7 +41,7 @@ export const explorerRooms: readonly string[] = [
 const buildings = [
   { path: '', floors, heading: 'The floors of the core' },
   {
-    path: 'explorer/',
+    path: 'model-checker/',
     floors: explorerRooms.map((room) => [room]),
     heading: 'The rooms of the explorer',
   },

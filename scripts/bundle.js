@@ -80,7 +80,7 @@ function commandModules() {
   )
 }
 
-/** `quorate` and its parts, such as `quorate/explorer`. */
+/** `quorate` and its parts, such as `quorate/model-checker`. */
 function libraryModules() {
   const { exports } = JSON.parse(readFileSync(join(core, 'package.json'), 'utf8'))
   return Object.fromEntries(

@@ -7,7 +7,7 @@ import {
   shrink,
   sizeText,
 } from '@quorate/core/experiments'
-import { checkLiveness, Exploration, worldOptions } from '@quorate/core/explorer'
+import { checkLiveness, Exploration, worldOptions } from '@quorate/core/model-checker'
 import { variantNamed } from '@quorate/core/protocols'
 
 /** A task for a worker: some runs of a protocol without bugs, or the search for a planted bug. */

@@ -1,4 +1,5 @@
 import { campaignRun } from '@quorate/core/experiments'
+import type { Protocol } from '@quorate/core/model'
 import {
   type CheckWorld,
   checkLiveness,
@@ -6,8 +7,7 @@ import {
   ImpossibleOpening,
   sampleWorld,
   worldOptions,
-} from '@quorate/core/explorer'
-import type { Protocol } from '@quorate/core/model'
+} from '@quorate/core/model-checker'
 import { variantNamed } from '@quorate/core/protocols'
 
 /** One world of the model checker, by its name, or one chaos run, by its seed. */

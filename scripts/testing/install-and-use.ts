@@ -15,7 +15,7 @@ const scenario = ['run', 'raft', '--chaos', '--seed', '7', '--for', '3s', '--jso
 const program = `import { Experiment, planOf, protocolNamed, type RunReport } from 'quorate'
 import { startRegtest } from 'quorate/bitcoin'
 import { Supervisor } from 'quorate/cluster'
-import { explore, worldOptions } from 'quorate/explorer'
+import { explore, worldOptions } from 'quorate/model-checker'
 
 const { scenario }: RunReport = JSON.parse(process.argv[2] ?? '')
 const { traceHash } = new Experiment(planOf(scenario)).complete().report(0)

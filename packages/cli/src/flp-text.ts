@@ -1,6 +1,5 @@
 import { styleText } from 'node:util'
 import { counted, rounded, wallTime, whole } from '@quorate/core/experiments'
-import { describeStep, type Step } from '@quorate/core/explorer'
 import type {
   CoinReport,
   FlpReport,
@@ -10,6 +9,7 @@ import type {
   StepsToDecide,
 } from '@quorate/core/flp'
 import { addAll, greatestOf } from '@quorate/core/model'
+import { describeStep, type Step } from '@quorate/core/model-checker'
 import { columnsOf, labelled, labelledCommand, wrapped } from './text-layout.ts'
 import { styledAs, verdictWords } from './verdict-style.ts'
 

@@ -1,5 +1,5 @@
 import { counted, rounded, whole } from '@quorate/core/experiments'
-import type { Certainty } from '@quorate/core/explorer'
+import type { Certainty } from '@quorate/core/model-checker'
 
 /** How certain a search is, in words; undefined if it is exact. */
 export function certaintyText(certainty: Certainty): string | undefined {

@@ -1,11 +1,11 @@
 import { diagramOfCounterexample, type MessageDiagram } from '@quorate/core/diagram'
 import { counted } from '@quorate/core/experiments'
+import type { View } from '@quorate/core/model'
 import {
   decodeCounterexample,
   encodeCounterexample,
   replayCounterexample,
-} from '@quorate/core/explorer'
-import type { View } from '@quorate/core/model'
+} from '@quorate/core/model-checker'
 import { DiagramFiles, type DiagramFlags } from '../counterexample/diagram-files.ts'
 import { OutputFile } from '../output-file.ts'
 import { version } from '../version.ts'

@@ -1,4 +1,5 @@
 import { counted } from '@quorate/core/experiments'
+import { greatestOf } from '@quorate/core/model'
 import type {
   Certainty,
   ExplorationResult,
@@ -6,8 +7,7 @@ import type {
   ExploreOptions,
   LivenessResult,
   Step,
-} from '@quorate/core/explorer'
-import { greatestOf } from '@quorate/core/model'
+} from '@quorate/core/model-checker'
 import { canProve, certaintyText } from './certainty-text.ts'
 import type { CheckedWorld, CheckSubject } from './check-subject.ts'
 import { type ExploredWorld, leftOutOf } from './left-out.ts'

@@ -1,12 +1,12 @@
 import { counted } from '@quorate/core/experiments'
+import type { Goal, Protocol } from '@quorate/core/model'
 import {
   type CheckWorld,
   type ExploreOptions,
   referenceModels,
   worldFrom,
   worldOptions,
-} from '@quorate/core/explorer'
-import type { Goal, Protocol } from '@quorate/core/model'
+} from '@quorate/core/model-checker'
 import { type Variant, variantNamed } from '@quorate/core/protocols'
 import { UsageError } from '../exit-codes.ts'
 import { readDataFile } from '../scenario-file.ts'

@@ -1,5 +1,5 @@
 import { parentPort } from 'node:worker_threads'
-import { type ExploredSubject, optionsOfSubject, type Tally } from '@quorate/core/explorer'
+import { type ExploredSubject, optionsOfSubject, type Tally } from '@quorate/core/model-checker'
 import { loadInheritedProtocols } from '../own-files/own-protocol.ts'
 import { limited, type SearchLimits } from './search-limits.ts'
 import type { SharedMemory } from './shared-work.ts'

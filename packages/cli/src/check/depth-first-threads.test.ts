@@ -1,4 +1,4 @@
-import { type ExploredSubject, explore, optionsOfSubject } from '@quorate/core/explorer'
+import { type ExploredSubject, explore, optionsOfSubject } from '@quorate/core/model-checker'
 import { describe, expect, test } from 'vitest'
 import { exploreInThreads } from './depth-first-threads.ts'
 

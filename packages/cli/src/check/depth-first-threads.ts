@@ -9,7 +9,7 @@ import {
   type SearchProgress,
   type Tally,
   tallied,
-} from '@quorate/core/explorer'
+} from '@quorate/core/model-checker'
 import { threadArguments } from '../thread-arguments.ts'
 import type { ThreadTask } from './depth-first-thread.ts'
 import { limited, type SearchLimits } from './search-limits.ts'

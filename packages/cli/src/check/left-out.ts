@@ -1,6 +1,6 @@
 import { counted } from '@quorate/core/experiments'
-import type { CheckWorld } from '@quorate/core/explorer'
 import type { Protocol, Type } from '@quorate/core/model'
+import type { CheckWorld } from '@quorate/core/model-checker'
 import type { CheckedWorld } from './check-subject.ts'
 
 /** A world whose every state was seen. */

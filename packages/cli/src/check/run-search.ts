@@ -1,11 +1,11 @@
 import { byteCount, rounded, wallTime, whole } from '@quorate/core/experiments'
+import type { AnyNode } from '@quorate/core/model'
 import type {
   ExplorationResult,
   LivenessCheck,
   LivenessResult,
   SearchProgress,
-} from '@quorate/core/explorer'
-import type { AnyNode } from '@quorate/core/model'
+} from '@quorate/core/model-checker'
 import { ProgressLine } from '../progress-line.ts'
 import { type Ended, inSlices } from '../until-interrupted.ts'
 

@@ -1,4 +1,5 @@
 import { totalmem } from 'node:os'
+import type { View } from '@quorate/core/model'
 import {
   bitstate,
   DepthFirst,
@@ -8,8 +9,7 @@ import {
   LivenessCheck,
   type LivenessResult,
   sampleWorld,
-} from '@quorate/core/explorer'
-import type { View } from '@quorate/core/model'
+} from '@quorate/core/model-checker'
 import { type Ended, untilInterrupted } from '../until-interrupted.ts'
 import { asUsage, type CheckedWorld } from './check-subject.ts'
 import { exploreInThreads } from './depth-first-threads.ts'

@@ -1,10 +1,10 @@
+import type { AnyNode } from '@quorate/core/model'
 import {
   DepthFirst,
   type ExploreOptions,
   FingerprintTable,
   type Tally,
-} from '@quorate/core/explorer'
-import type { AnyNode } from '@quorate/core/model'
+} from '@quorate/core/model-checker'
 import { type InSlices, type SharedMemory, SharedWork } from './shared-work.ts'
 
 /**

@@ -1,4 +1,4 @@
-import { type CheckWorld, worldFrom } from '@quorate/core/explorer'
+import { type CheckWorld, worldFrom } from '@quorate/core/model-checker'
 import type { Command } from 'commander'
 import { UsageError } from '../exit-codes.ts'
 import { dataIn } from '../input/data-text.ts'

@@ -1,5 +1,5 @@
 import { counted, whole } from '@quorate/core/experiments'
-import type { CheckWorld } from '@quorate/core/explorer'
+import type { CheckWorld } from '@quorate/core/model-checker'
 
 /** A world and its bounds, in words: `3 nodes, 2 writes, up to 2 election timeouts and 1 crash`. */
 export function worldText(world: CheckWorld): string {

@@ -1,5 +1,5 @@
 import { shellWord } from '@quorate/core/experiments'
-import { ImpossibleOpening } from '@quorate/core/explorer'
+import { ImpossibleOpening } from '@quorate/core/model-checker'
 import { catalogue, variantNamed } from '@quorate/core/protocols'
 import type { Command } from 'commander'
 import {

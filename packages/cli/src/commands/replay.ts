@@ -5,8 +5,8 @@ import {
   readTraceFile,
   type TraceSource,
 } from '@quorate/core/experiments'
-import { looksLikeCounterexample } from '@quorate/core/explorer'
 import { greatestOf } from '@quorate/core/model'
+import { looksLikeCounterexample } from '@quorate/core/model-checker'
 import type { Command } from 'commander'
 import {
   concurrencyOf,

@@ -1,7 +1,7 @@
 import { styleText } from 'node:util'
 import { type MessageDiagram, textDiagram } from '@quorate/core/diagram'
 import { counted } from '@quorate/core/experiments'
-import type { Counterexample, CounterexampleReplay } from '@quorate/core/explorer'
+import type { Counterexample, CounterexampleReplay } from '@quorate/core/model-checker'
 import { columnsOf, wrapped } from '../text-layout.ts'
 import { styledAs, verdictWords } from '../verdict-style.ts'
 

@@ -1,7 +1,7 @@
 import { existsSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { hunt, type RunReport } from '@quorate/core/experiments'
-import { encodeCounterexample, explore, worldOptions } from '@quorate/core/explorer'
+import { encodeCounterexample, explore, worldOptions } from '@quorate/core/model-checker'
 import { variantNamed } from '@quorate/core/protocols'
 import { describe, expect, test } from 'vitest'
 import { quorate, quorateJson, temporaryFolder } from '../testing/command.ts'

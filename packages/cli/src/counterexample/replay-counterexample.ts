@@ -6,7 +6,7 @@ import {
   decodeCounterexample,
   describeStep,
   replayCounterexample,
-} from '@quorate/core/explorer'
+} from '@quorate/core/model-checker'
 import { exitCodes, UsageError } from '../exit-codes.ts'
 import { counterexampleText, worldName } from './counterexample-text.ts'
 import { writeDiagram } from './diagram-files.ts'

@@ -1,10 +1,10 @@
 import { counted } from '@quorate/core/experiments'
+import type { AnyNode, NodeId } from '@quorate/core/model'
 import {
   type Counterexample,
   type CounterexampleReplay,
   describeStep,
-} from '@quorate/core/explorer'
-import type { AnyNode, NodeId } from '@quorate/core/model'
+} from '@quorate/core/model-checker'
 import { type NodeMoment, nodeLines } from '../moment.ts'
 import { columnsOf, wrapped } from '../text-layout.ts'
 

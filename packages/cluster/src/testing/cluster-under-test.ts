@@ -6,9 +6,9 @@ import {
   type Setting,
   type SystemUnderTest,
 } from '@quorate/core/conformance/testing'
-import { CommandList } from '@quorate/core/explorer'
 import type { AnyNode, AnyNodeClass, Micros, NodeId, RequestId } from '@quorate/core/model'
 import { microsPerMillisecond } from '@quorate/core/model'
+import { CommandList } from '@quorate/core/model-checker'
 import {
   ensureNodeKey,
   type NodeKeys,

@@ -1,4 +1,4 @@
-import type { Counterexample, CounterexampleReplay } from '../explorer/index.ts'
+import type { Counterexample, CounterexampleReplay } from '../model-checker/index.ts'
 import type { MessageDiagram } from './message-diagram.ts'
 import { diagramOfPath } from './path-diagram.ts'
 

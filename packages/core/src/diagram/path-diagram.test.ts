@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest'
-import { explore, replay } from '../explorer/index.ts'
-import { atMostOneElected, Throws, VotesTwice } from '../explorer/testing/vote.ts'
+import { explore, replay } from '../model-checker/index.ts'
+import { atMostOneElected, Throws, VotesTwice } from '../model-checker/testing/vote.ts'
 import { diagramOfPath } from './index.ts'
 import { momentWords } from './message-diagram.ts'
 import { electionPath, raftPath } from './testing/sample-diagrams.ts'

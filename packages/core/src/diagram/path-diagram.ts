@@ -1,9 +1,9 @@
 import { commandWords } from '../checkers/value-text.ts'
 import { outputText, replyText } from '../experiments/words/output-words.ts'
 import { viewText, wordsOf } from '../experiments/words/view-words.ts'
-import type { Opening, ReplayedStep, Step } from '../explorer/index.ts'
 import type { NodeId } from '../model/identity.ts'
 import type { AnyNode } from '../model/machine.ts'
+import type { Opening, ReplayedStep, Step } from '../model-checker/index.ts'
 import { DiagramBuilder } from './diagram-builder.ts'
 import type { Lane, MessageDiagram } from './message-diagram.ts'
 

@@ -1,11 +1,11 @@
 import { expect, test } from 'vitest'
+import type { CheckWorld } from '../model/check-world.ts'
 import {
   type Counterexample,
   explore,
   replayCounterexample,
   worldOptions,
-} from '../explorer/index.ts'
-import type { CheckWorld } from '../model/check-world.ts'
+} from '../model-checker/index.ts'
 import { catalogue } from '../protocols/index.ts'
 import { filmOfCounterexample } from './counterexample-film.ts'
 

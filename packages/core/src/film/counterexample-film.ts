@@ -1,12 +1,4 @@
 import { viewText, wordsOf } from '../experiments/words/view-words.ts'
-import type {
-  Counterexample,
-  CounterexampleReplay,
-  EnvelopeView,
-  ExploreOptions,
-  ReplayedStep,
-  Step,
-} from '../explorer/index.ts'
 import {
   type AnyNode,
   type Looks,
@@ -14,6 +6,14 @@ import {
   microsPerSecond,
   type NodeId,
 } from '../model/index.ts'
+import type {
+  Counterexample,
+  CounterexampleReplay,
+  EnvelopeView,
+  ExploreOptions,
+  ReplayedStep,
+  Step,
+} from '../model-checker/index.ts'
 import { blankFilm } from './blank-film.ts'
 import { FieldChanges } from './field-changes.ts'
 import type {

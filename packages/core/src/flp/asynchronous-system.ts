@@ -1,16 +1,4 @@
 import {
-  argumentOf,
-  deliver,
-  kindOf,
-  type LocalEvent,
-  localEvent,
-  propose,
-  timeout,
-} from '../explorer/node/local-event.ts'
-import type { StepOutcome } from '../explorer/node/step-outcome.ts'
-import { type Setting, settingOf } from '../explorer/setup/setting.ts'
-import type { Step } from '../explorer/world/step.ts'
-import {
   type AnyNode,
   type AnyNodeClass,
   equalBytes,
@@ -19,6 +7,18 @@ import {
   type Type,
 } from '../model/index.ts'
 import { utf8Bytes } from '../model/utf8.ts'
+import {
+  argumentOf,
+  deliver,
+  kindOf,
+  type LocalEvent,
+  localEvent,
+  propose,
+  timeout,
+} from '../model-checker/node/local-event.ts'
+import type { StepOutcome } from '../model-checker/node/step-outcome.ts'
+import { type Setting, settingOf } from '../model-checker/setup/setting.ts'
+import type { Step } from '../model-checker/world/step.ts'
 import { Configuration, unarmed } from './configuration.ts'
 
 /**

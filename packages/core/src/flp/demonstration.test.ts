@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest'
-import { type ExploreOptions, type Replay, replay, type Step } from '../explorer/index.ts'
 import type { AnyNode, NodeId } from '../model/index.ts'
+import { type ExploreOptions, type Replay, replay, type Step } from '../model-checker/index.ts'
 import { protocolNamed } from '../protocols/catalogue.ts'
 import { FlpDemonstration } from './demonstration.ts'
 import type { FlpReport } from './report.ts'

@@ -2,9 +2,9 @@ import { Experiment } from '../experiments/experiment.ts'
 import { planOf } from '../experiments/plan.ts'
 import type { Verdict } from '../experiments/report.ts'
 import { ScenarioError } from '../experiments/scenario.ts'
-import type { Step } from '../explorer/world/step.ts'
 import { greatestOf, leastOf } from '../model/index.ts'
 import { Random } from '../model/random.ts'
+import type { Step } from '../model-checker/world/step.ts'
 import { Adversary, type Stage } from './adversary.ts'
 import {
   AsynchronousSystem,

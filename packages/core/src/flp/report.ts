@@ -1,6 +1,6 @@
 import type { Verdict } from '../experiments/report.ts'
-import type { Step } from '../explorer/world/step.ts'
 import type { NodeId } from '../model/identity.ts'
+import type { Step } from '../model-checker/world/step.ts'
 
 /**
  * How many of the two values can be decided, as far as the look-ahead found; `unknown` if it found

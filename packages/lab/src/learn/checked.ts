@@ -1,5 +1,5 @@
 import { Experiment, type PropertyReport, planOf } from '@quorate/core/experiments'
-import { explore, worldOptions } from '@quorate/core/explorer'
+import { explore, worldOptions } from '@quorate/core/model-checker'
 import { protocolNamed } from '@quorate/core/protocols'
 import { scenarioOf, settingsOf } from '../scenario-address.ts'
 import type { Check } from './lesson.ts'

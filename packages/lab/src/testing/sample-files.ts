@@ -1,5 +1,5 @@
 import { Experiment, encodeTraceFile, planOf, type Scenario } from '@quorate/core/experiments'
-import { encodeCounterexample, explore, worldOptions } from '@quorate/core/explorer'
+import { encodeCounterexample, explore, worldOptions } from '@quorate/core/model-checker'
 import { variantNamed } from '@quorate/core/protocols'
 
 /** A counterexample, as quorate check writes it. */

@@ -8,13 +8,13 @@ import {
   repeatedKey,
 } from '@quorate/core/checkers'
 import { decodeTraceFile, Experiment, planOf, scenarioFrom } from '@quorate/core/experiments'
+import { type Film, filmOfCounterexample, filmOfHistory } from '@quorate/core/film'
 import {
   decodeCounterexample,
   looksLikeCounterexample,
   referenceModels,
   replayCounterexample,
-} from '@quorate/core/explorer'
-import { type Film, filmOfCounterexample, filmOfHistory } from '@quorate/core/film'
+} from '@quorate/core/model-checker'
 import { exactSettings } from '../scenario-settings.ts'
 import { loadAnyProtocol } from '../served/own-protocol.ts'
 import type { Setting } from '../setting-texts.ts'

@@ -1,4 +1,6 @@
-import { ExploredNode } from '../../explorer/node/explored-node.ts'
+import type { AnyNode, AnyNodeClass, Micros, NodeId, RequestId } from '../../model/index.ts'
+import { Random } from '../../model/random.ts'
+import { ExploredNode } from '../../model-checker/node/explored-node.ts'
 import {
   deliver,
   kindOf,
@@ -8,12 +10,10 @@ import {
   propose,
   restart,
   sync,
-} from '../../explorer/node/local-event.ts'
-import { SharedWorld } from '../../explorer/node/shared-world.ts'
-import type { StepOutcome } from '../../explorer/node/step-outcome.ts'
-import { CommandList } from '../../explorer/world/command-list.ts'
-import type { AnyNode, AnyNodeClass, Micros, NodeId, RequestId } from '../../model/index.ts'
-import { Random } from '../../model/random.ts'
+} from '../../model-checker/node/local-event.ts'
+import { SharedWorld } from '../../model-checker/node/shared-world.ts'
+import type { StepOutcome } from '../../model-checker/node/step-outcome.ts'
+import { CommandList } from '../../model-checker/world/command-list.ts'
 import type { Audience, HostUnderTest, Setting, SystemUnderTest } from './host-under-test.ts'
 
 /** Something that the walk will do, if it is still possible then. */

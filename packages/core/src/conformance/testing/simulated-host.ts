@@ -1,5 +1,5 @@
-import { CommandList } from '../../explorer/world/command-list.ts'
 import type { AnyNodeClass, Micros } from '../../model/index.ts'
+import { CommandList } from '../../model-checker/world/command-list.ts'
 import { noCosts } from '../../simulator/costs.ts'
 import { usualDisk } from '../../simulator/disk.ts'
 import type { NetworkProfile } from '../../simulator/network/profiles.ts'

@@ -1,6 +1,6 @@
 import { Experiment, planOf, type Scenario } from '../../experiments/index.ts'
-import { type ExploreOptions, explore, replay } from '../../explorer/index.ts'
-import { atMostOneElected, type Vote, VotesTwice } from '../../explorer/testing/vote.ts'
+import { type ExploreOptions, explore, replay } from '../../model-checker/index.ts'
+import { atMostOneElected, type Vote, VotesTwice } from '../../model-checker/testing/vote.ts'
 import { variantNamed } from '../../protocols/catalogue.ts'
 import { diagramOfPath, diagramOfRun, type MessageDiagram } from '../index.ts'
 

@@ -3,8 +3,8 @@ import {
   shortestCounterexample,
   stepsToHopeless,
   type WorldCounts,
-} from '../../explorer/testing/small-worlds.ts'
-import { testShortestCounterexamples, testWorlds } from '../../explorer/testing/world-tests.ts'
+} from '../../model-checker/testing/small-worlds.ts'
+import { testShortestCounterexamples, testWorlds } from '../../model-checker/testing/world-tests.ts'
 import { benOr } from './ben-or.protocol.ts'
 import { byzantineBenOr } from './byzantine-ben-or.protocol.ts'
 

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest'
-import { type ExploredCommand, explore, replay, type Step } from '../../explorer/index.ts'
 import { type Output, toHex } from '../../model/index.ts'
+import { type ExploredCommand, explore, replay, type Step } from '../../model-checker/index.ts'
 import { benOr } from './ben-or.protocol.ts'
 import { type BenOr, type Bit, bitIn, bytesOf } from './ben-or.ts'
 import { byzantineBenOr } from './byzantine-ben-or.protocol.ts'

@@ -3,8 +3,8 @@ import {
   shortestCounterexample,
   stepsToHopeless,
   type WorldCounts,
-} from '../../explorer/testing/small-worlds.ts'
-import { testWorlds } from '../../explorer/testing/world-tests.ts'
+} from '../../model-checker/testing/small-worlds.ts'
+import { testWorlds } from '../../model-checker/testing/world-tests.ts'
 import { failureDetector } from './failure-detector.protocol.ts'
 import { perfectFailureDetector } from './perfect-failure-detector.protocol.ts'
 

@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest'
 import { Experiment, hunt, planOf, type Scenario } from '../../experiments/index.ts'
-import { explore } from '../../explorer/index.ts'
 import type { AnyNode, Checker, CheckerContext, Protocol } from '../../model/index.ts'
+import { explore } from '../../model-checker/index.ts'
 import { ClockCondition } from './clock-condition.ts'
 import { EventDurability } from './event-durability.ts'
 import { lamportClocks } from './lamport-clocks.protocol.ts'

@@ -1,6 +1,6 @@
 import { describe } from 'vitest'
-import type { WorldCounts } from '../../explorer/testing/small-worlds.ts'
-import { testShortestCounterexamples, testWorlds } from '../../explorer/testing/world-tests.ts'
+import type { WorldCounts } from '../../model-checker/testing/small-worlds.ts'
+import { testShortestCounterexamples, testWorlds } from '../../model-checker/testing/world-tests.ts'
 import { vectorClocks } from './vector-clocks.protocol.ts'
 
 const counts = [

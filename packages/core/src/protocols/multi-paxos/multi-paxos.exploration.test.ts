@@ -1,10 +1,10 @@
 import { describe, expect, test } from 'vitest'
-import { propertyBrokenBy, type WorldCounts } from '../../explorer/testing/small-worlds.ts'
+import { propertyBrokenBy, type WorldCounts } from '../../model-checker/testing/small-worlds.ts'
 import {
   testInsertionOrder,
   testShortestCounterexamples,
   testWorlds,
-} from '../../explorer/testing/world-tests.ts'
+} from '../../model-checker/testing/world-tests.ts'
 import { multiPaxos } from './multi-paxos.protocol.ts'
 
 const counts = [

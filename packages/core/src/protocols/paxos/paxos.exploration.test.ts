@@ -1,10 +1,10 @@
 import { describe } from 'vitest'
-import type { WorldCounts } from '../../explorer/testing/small-worlds.ts'
+import type { WorldCounts } from '../../model-checker/testing/small-worlds.ts'
 import {
   testInsertionOrder,
   testShortestCounterexamples,
   testWorlds,
-} from '../../explorer/testing/world-tests.ts'
+} from '../../model-checker/testing/world-tests.ts'
 import { paxos } from './paxos.protocol.ts'
 
 const counts = [

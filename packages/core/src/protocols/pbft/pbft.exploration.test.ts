@@ -1,11 +1,11 @@
 import { describe, expect, test } from 'vitest'
-import { explore, worldOptions } from '../../explorer/index.ts'
-import { propertyBrokenBy, type WorldCounts } from '../../explorer/testing/small-worlds.ts'
+import { explore, worldOptions } from '../../model-checker/index.ts'
+import { propertyBrokenBy, type WorldCounts } from '../../model-checker/testing/small-worlds.ts'
 import {
   testInsertionOrder,
   testShortestCounterexamples,
   testWorlds,
-} from '../../explorer/testing/world-tests.ts'
+} from '../../model-checker/testing/world-tests.ts'
 import { pbft } from './pbft.protocol.ts'
 import { pastDenied, twoHaveExecuted } from './pbft.worlds.ts'
 

@@ -6,14 +6,14 @@ import {
   Exploration,
   explore,
   worldOptions,
-} from '../../explorer/index.ts'
-import { naiveExplore } from '../../explorer/testing/naive-explorer.ts'
-import { propertyBrokenBy, type WorldCounts } from '../../explorer/testing/small-worlds.ts'
+} from '../../model-checker/index.ts'
+import { naiveExplore } from '../../model-checker/testing/naive-explorer.ts'
+import { propertyBrokenBy, type WorldCounts } from '../../model-checker/testing/small-worlds.ts'
 import {
   testInsertionOrder,
   testShortestCounterexamples,
   testWorlds,
-} from '../../explorer/testing/world-tests.ts'
+} from '../../model-checker/testing/world-tests.ts'
 import { membershipWorlds } from './membership.worlds.ts'
 import { raftProgress } from './raft.invariants.ts'
 import { raft } from './raft.protocol.ts'

@@ -1,5 +1,5 @@
 import { describe } from 'vitest'
-import { testShortestCounterexamples } from '../../../explorer/testing/world-tests.ts'
+import { testShortestCounterexamples } from '../../../model-checker/testing/world-tests.ts'
 import { multiPaxos } from '../multi-paxos.protocol.ts'
 
 describe('a planted bug of Multi-Paxos is found by a shortest way, which takes long', () => {

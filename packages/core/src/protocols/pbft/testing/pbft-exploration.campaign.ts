@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { exploreWorld } from '../../../explorer/testing/small-worlds.ts'
+import { exploreWorld } from '../../../model-checker/testing/small-worlds.ts'
 import { pbft } from '../pbft.protocol.ts'
 import { twoFacedBackup, twoFacedPrimary } from '../pbft.worlds.ts'
 

@@ -1,4 +1,3 @@
-import { CommandList } from '../../../explorer/world/command-list.ts'
 import {
   bytes,
   type Checker,
@@ -15,6 +14,7 @@ import {
   type Violation,
 } from '../../../model/index.ts'
 import { Random } from '../../../model/random.ts'
+import { CommandList } from '../../../model-checker/world/command-list.ts'
 import { IdealSignatures } from '../../../simulator/signatures.ts'
 import type { ScriptedHost } from '../../testing/scripted-host.ts'
 import { among, type MessageInFlight, ScriptedNodes } from '../../testing/scripted-nodes.ts'

@@ -5,13 +5,13 @@
  * that the code that the compiler optimized for one does not affect the next.
  */
 import { spawnSync } from 'node:child_process'
+import type { AnyNode, Protocol } from '@quorate/core/model'
 import {
   Exploration,
   type ExploreOptions,
   referenceModels,
   worldOptions,
-} from '@quorate/core/explorer'
-import type { AnyNode, Protocol } from '@quorate/core/model'
+} from '@quorate/core/model-checker'
 import { protocolNamed } from '@quorate/core/protocols'
 
 interface World {
