@@ -20,7 +20,7 @@ const slowFiles = [
   'packages/core/src/{conformance/protocols,experiments/campaign,model-checker/models/reference-models}',
   'packages/core/src/protocols/**/*.mutants',
   // Quick, but it needs a process of its own: it registers a protocol under a name that is taken.
-  'packages/core/src/own-protocols/define-protocol',
+  'packages/core/src/user-protocols/define-protocol',
 ].map((name) => `${name}.test.ts`)
 
 /** Files that search many states or seeds. They run in the campaign, and when they are named. */

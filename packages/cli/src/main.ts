@@ -34,7 +34,7 @@ program.hook('preAction', async (_program, command) => {
   const { protocol } = command.opts<{ readonly protocol?: string }>()
   const words = protocol === undefined ? command.args : [...command.args, protocol]
   const { loadedFiles, loadProtocols, protocolsNamedBy } = await import(
-    './own-files/own-protocol.ts'
+    './user-files/user-protocol.ts'
   )
   await loadProtocols(protocolsNamedBy(words))
   // A protocol that uses promises or timers of its own can throw outside of any step.

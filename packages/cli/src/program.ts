@@ -2,7 +2,7 @@ import { createHash } from 'node:crypto'
 import { readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
-import { loadedCodeHash } from './own-files/own-protocol.ts'
+import { loadedCodeHash } from './user-files/user-protocol.ts'
 import { version } from './version.ts'
 
 /** In a bundle, this file holds the hash of the sources: `scripts/bundle.js` writes it. */

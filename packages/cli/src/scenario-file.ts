@@ -6,9 +6,9 @@ import {
   ScenarioError,
   scenarioFrom,
 } from '@quorate/core/experiments'
-import { protocolFile } from '@quorate/core/own-protocols'
 import { meantSettings } from '@quorate/core/settings'
 import { latencyPairs, latencyTable, meantNetwork, parseNetwork } from '@quorate/core/simulator'
+import { protocolFile } from '@quorate/core/user-protocols'
 import { stringify } from 'yaml'
 import { UsageError } from './exit-codes.ts'
 import { dataIn, lineMeant } from './input/data-text.ts'

@@ -1,6 +1,6 @@
 import { parentPort } from 'node:worker_threads'
 import { type ExploredSubject, optionsOfSubject, type Tally } from '@quorate/core/model-checker'
-import { loadInheritedProtocols } from '../own-files/own-protocol.ts'
+import { loadInheritedProtocols } from '../user-files/user-protocol.ts'
 import { limited, type SearchLimits } from './search-limits.ts'
 import type { SharedMemory } from './shared-work.ts'
 import { ThreadSearch } from './thread-search.ts'

@@ -1,6 +1,6 @@
 import { compared } from '@quorate/core/experiments'
 import { answerTasks } from '../in-threads.ts'
-import { loadInheritedProtocols } from '../own-files/own-protocol.ts'
+import { loadInheritedProtocols } from '../user-files/user-protocol.ts'
 import type { ColumnTask } from './compare-all.ts'
 
 await loadInheritedProtocols()

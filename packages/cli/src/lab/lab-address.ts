@@ -2,13 +2,12 @@ import { readFileSync } from 'node:fs'
 import { basename } from 'node:path'
 import { planOf, type Scenario } from '@quorate/core/experiments'
 import { filmOfHistory } from '@quorate/core/film'
-import { protocolFile } from '@quorate/core/own-protocols'
 import { nameOf, type SettingField, settingFields } from '@quorate/core/settings'
+import { protocolFile } from '@quorate/core/user-protocols'
 import { fragmentOf, openedPath, settingsIn } from '@quorate/lab'
 import { UsageError } from '../exit-codes.ts'
 import { checkHistoryFile, usualCheck } from '../linearizable/check-history.ts'
 import type { HistoryReport } from '../linearizable/history-report.ts'
-import { protocolsNamedBy } from '../own-files/own-protocol.ts'
 import {
   drawnAround,
   givenScenario,
@@ -17,6 +16,7 @@ import {
   isName,
   type RunFlags,
 } from '../run-flags.ts'
+import { protocolsNamedBy } from '../user-files/user-protocol.ts'
 import type { ServedFiles } from './lab-server.ts'
 import { recordedIn } from './opened-file.ts'
 import { serveOwnProgram } from './own-programs.ts'

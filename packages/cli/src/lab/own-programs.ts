@@ -4,8 +4,8 @@ import { libraryParts, ownProgramPath } from '@quorate/lab'
 import { init, parse } from 'es-module-lexer'
 import { UsageError } from '../exit-codes.ts'
 import { readText } from '../input/text-file.ts'
-import { libraryName } from '../own-files/library-name.ts'
-import { withoutTypes } from '../own-files/without-types.ts'
+import { libraryName } from '../user-files/library-name.ts'
+import { withoutTypes } from '../user-files/without-types.ts'
 import type { ServedFiles } from './lab-server.ts'
 
 /**

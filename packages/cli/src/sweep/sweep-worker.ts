@@ -1,6 +1,6 @@
 import { parentPort, workerData } from 'node:worker_threads'
 import { shrunkRun, sweepRun } from '@quorate/core/experiments'
-import { loadInheritedProtocols } from '../own-files/own-protocol.ts'
+import { loadInheritedProtocols } from '../user-files/user-protocol.ts'
 import { crashOf, type Result, type Task } from './task.ts'
 
 await loadInheritedProtocols()

@@ -9,8 +9,6 @@ import {
   parameterValues,
 } from '../model/index.ts'
 import { didYouMean } from '../model/nearest-name.ts'
-import { defineProtocol, type ProtocolDeclaration } from '../own-protocols/define-protocol.ts'
-import { ownProtocolNamed } from '../own-protocols/known.ts'
 import { variantNamed } from '../protocols/catalogue.ts'
 import type { ByzantineStrategy } from '../simulator/byzantine.ts'
 import { type Costs, noCosts, usualCosts } from '../simulator/costs.ts'
@@ -22,6 +20,8 @@ import { type Synchrony, usualBound } from '../simulator/network/synchrony.ts'
 import type { Step } from '../simulator/steps/step.ts'
 import { formatStep, parseStep } from '../simulator/steps/step-spec.ts'
 import type { Passing } from '../simulator/transmission.ts'
+import { defineProtocol, type ProtocolDeclaration } from '../user-protocols/define-protocol.ts'
+import { userProtocolNamed } from '../user-protocols/registry.ts'
 import { checkFaults, drawByzantine, parseByzantine } from './adversaries.ts'
 import { clientsOf } from './clients.ts'
 import { scriptOf } from './plan-script.ts'
@@ -82,7 +82,7 @@ export interface OwnScenario extends Omit<Scenario, 'protocol'> {
 function named(scenario: Scenario | OwnScenario): Scenario {
   const { protocol } = scenario
   if (typeof protocol !== 'object') return scenario as Scenario
-  const isKnown = ownProtocolNamed(protocol.name) === protocol
+  const isKnown = userProtocolNamed(protocol.name) === protocol
   return { ...scenario, protocol: (isKnown ? protocol : defineProtocol(protocol)).name }
 }
 

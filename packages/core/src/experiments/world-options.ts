@@ -1,10 +1,10 @@
 import { KeyValueStore } from '../machines/key-value-store.ts'
 import { SharedCommands } from '../machines/shared-commands.ts'
 import type { Checker } from '../model/index.ts'
-import { ownProtocolNamed } from '../own-protocols/known.ts'
 import type { OnContent, Taken } from '../simulator/causes.ts'
 import { Schedule } from '../simulator/steps/schedule.ts'
 import type { WorldOptions } from '../simulator/world.ts'
+import { userProtocolNamed } from '../user-protocols/registry.ts'
 import { clientsOf } from './clients.ts'
 import type { Plan } from './plan.ts'
 import { clockDriftPpmOf, hasFault, hashesPerSecondOf, reachesMessages } from './plan-figures.ts'
@@ -73,6 +73,6 @@ export function worldOptionsOf(
     // A stand-in keeps messages where these two faults cannot reach them.
     standIn: (options.standIn ?? true) && !hasFault(plan, 'reset') && !hasFault(plan, 'redeliver'),
     checksSchema: options.checksSchema ?? true,
-    checksCalls: ownProtocolNamed(plan.protocol.name) !== undefined,
+    checksCalls: userProtocolNamed(plan.protocol.name) !== undefined,
   }
 }

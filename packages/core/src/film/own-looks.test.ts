@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest'
 import { planOf } from '../experiments/index.ts'
 import type { Looks } from '../model/index.ts'
-import { defineProtocol, type ProtocolDeclaration } from '../own-protocols/index.ts'
-import { FirstCome } from '../own-protocols/testing/first-come.ts'
+import { defineProtocol, type ProtocolDeclaration } from '../user-protocols/index.ts'
+import { FirstCome } from '../user-protocols/testing/first-come.ts'
 import { Camera } from './camera.ts'
 
 const declaration = {

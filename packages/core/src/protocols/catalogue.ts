@@ -1,6 +1,6 @@
 import type { AnyNodeClass, Mutant, Protocol } from '../model/index.ts'
 import { didYouMean } from '../model/nearest-name.ts'
-import { ownProtocolNamed } from '../own-protocols/known.ts'
+import { userProtocolNamed } from '../user-protocols/registry.ts'
 import { everyProtocol } from './every-protocol.ts'
 import { partsOf, unknownProtocol } from './variant-name.ts'
 
@@ -12,7 +12,7 @@ export const catalogue: readonly Protocol[] = everyProtocol
  * @throws RangeError for a name that both have
  */
 export function protocolNamed(name: string): Protocol | undefined {
-  const own = ownProtocolNamed(name)
+  const own = userProtocolNamed(name)
   const ours = catalogue.find((protocol) => protocol.name === name)
   if (own && ours) {
     throw new RangeError(`the catalogue has a protocol '${name}' too: give yours another name`)

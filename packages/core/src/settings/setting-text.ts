@@ -1,4 +1,4 @@
-import { ownProtocolNamed } from '../own-protocols/known.ts'
+import { userProtocolNamed } from '../user-protocols/registry.ts'
 import { type Setting, type SettingField, settings } from './settings.ts'
 
 /**
@@ -85,7 +85,7 @@ export function plainWord(text: string): string {
  */
 export function plainName(text: string): string {
   const name = text.trim()
-  const isOwn = /[./\\]/.test(name) || ownProtocolNamed(name.split('+')[0] as string) !== undefined
+  const isOwn = /[./\\]/.test(name) || userProtocolNamed(name.split('+')[0] as string) !== undefined
   return isOwn ? name : plainWord(text)
 }
 

@@ -1,4 +1,4 @@
-import { protocolFile } from '@quorate/core/own-protocols'
+import { protocolFile } from '@quorate/core/user-protocols'
 import { addProtocol } from './add-protocol.ts'
 import { FilmService } from './film-service.ts'
 import { leftOutText } from './left-out.ts'

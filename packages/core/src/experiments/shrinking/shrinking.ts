@@ -1,5 +1,5 @@
 import { ProtocolError, protocolErrorText } from '../../model/protocol-error.ts'
-import { ownProtocolNamed } from '../../own-protocols/known.ts'
+import { userProtocolNamed } from '../../user-protocols/registry.ts'
 import { Experiment } from '../experiment.ts'
 import { type Plan, planOf } from '../plan.ts'
 import type { PropertyReport } from '../report.ts'
@@ -207,7 +207,7 @@ export class Shrinking {
     const { plan } = experiment
     if (!property) {
       const what = `the reduced run does not show the violation of ${this.best?.property.name}`
-      if (ownProtocolNamed(plan.protocol.name) === undefined) throw new Error(what)
+      if (userProtocolNamed(plan.protocol.name) === undefined) throw new Error(what)
       throw new ProtocolError(
         `${what} when it is repeated, so the protocol is not deterministic: take time and randomness from the host, and keep all state in the node`,
       )

@@ -11,6 +11,6 @@ export function makeKnown<N extends AnyNode>(protocol: Protocol<N>): Protocol<N>
   return protocol
 }
 
-export function ownProtocolNamed(name: string): Protocol | undefined {
+export function userProtocolNamed(name: string): Protocol | undefined {
   return known.get(name)
 }

@@ -11,7 +11,7 @@ import {
 } from '../model/index.ts'
 import type { Random } from '../model/random.ts'
 import { guardedCallbacks } from './guarded-callbacks.ts'
-import { makeKnown } from './known.ts'
+import { makeKnown } from './registry.ts'
 
 /**
  * What a program declares of its own protocol: its name, what may be wrong with its nodes, what it

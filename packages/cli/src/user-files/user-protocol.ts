@@ -3,7 +3,7 @@ import { closeSync, existsSync, openSync, readFileSync, readSync, statSync } fro
 import { basename, dirname, resolve } from 'node:path'
 import { getEnvironmentData, setEnvironmentData } from 'node:worker_threads'
 import { thrownText } from '@quorate/core/model'
-import { makeFileKnown, protocolFile } from '@quorate/core/own-protocols'
+import { makeFileKnown, protocolFile } from '@quorate/core/user-protocols'
 import { oneLine, UsageError } from '../exit-codes.ts'
 import { importFile } from './import-file.ts'
 

@@ -1,5 +1,5 @@
 import { defineProtocol, type ProtocolDeclaration } from './define-protocol.ts'
-import { makeKnown } from './known.ts'
+import { makeKnown } from './registry.ts'
 
 /**
  * The file that a protocol's name stands for, without a planted bug: `./first-come.ts` of
