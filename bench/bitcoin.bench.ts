@@ -9,12 +9,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import type { Readable } from 'node:stream'
-import {
-  encodeHeader,
-  headerBytes,
-  headerOffset,
-  regtest,
-} from '@quorate/core/protocols/nakamoto/rules'
+import { encodeHeader, headerBytes, headerOffset, regtest } from '@quorate/core/bitcoin-rules'
 
 const root = join(import.meta.dirname, '..')
 const address = 'bcrt1qw508d6qejxtdg4y5r3zarvary0c5xw7kygt080'

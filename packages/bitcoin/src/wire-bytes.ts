@@ -1,4 +1,4 @@
-import { countSize, WireWriter } from '@quorate/core/protocols/nakamoto/rules'
+import { countSize, WireWriter } from '@quorate/core/bitcoin-rules'
 
 /** Four bytes, the lowest first. */
 export function int32Bytes(value: number): Uint8Array {

@@ -1,5 +1,5 @@
+import { op, payToPublicKey, pushOf } from '@quorate/core/bitcoin-rules/script'
 import { fromHex, toHex } from '@quorate/core/model'
-import { op, payToPublicKey, pushOf } from '@quorate/core/protocols/nakamoto/rules/script'
 import { scriptOfAddress } from '../keys/address.ts'
 import { pathText } from '../keys/extended-key.ts'
 import { inScriptHash, inWitnessScriptHash, outputScript } from '../keys/output-scripts.ts'

@@ -1,6 +1,6 @@
+import { encodeHeader, merkleBranch, merkleRoot } from '@quorate/core/bitcoin-rules'
 import { toHex } from '@quorate/core/model'
 import type { BlockEntry } from '@quorate/core/protocols/nakamoto'
-import { encodeHeader, merkleBranch, merkleRoot } from '@quorate/core/protocols/nakamoto/rules'
 import type { RegtestNode } from '../node/regtest-node.ts'
 import type { RpcMethods } from '../rpc/json-rpc.ts'
 import { RpcError } from '../rpc/rpc-error.ts'

@@ -1,4 +1,4 @@
-import { encodeTransaction, Transaction } from '@quorate/core/protocols/nakamoto/rules'
+import { encodeTransaction, Transaction } from '@quorate/core/bitcoin-rules'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { addressOf } from '../keys/address.ts'
 import { outputScript } from '../keys/output-scripts.ts'

@@ -1,5 +1,5 @@
+import { encodeHeader } from '@quorate/core/bitcoin-rules'
 import { toHex } from '@quorate/core/model'
-import { encodeHeader } from '@quorate/core/protocols/nakamoto/rules'
 import type { RegtestNode } from '../node/regtest-node.ts'
 import { RpcError } from '../rpc/rpc-error.ts'
 import type { ScriptLedger } from './script-ledger.ts'

@@ -1,10 +1,10 @@
-import { toHex } from '@quorate/core/model'
 import {
   type Block,
   encodeTransaction,
   type Identifier,
   merkleBranch,
-} from '@quorate/core/protocols/nakamoto/rules'
+} from '@quorate/core/bitcoin-rules'
+import { toHex } from '@quorate/core/model'
 import type { RegtestNode } from '../node/regtest-node.ts'
 import { lowestFeeRate, virtualSize } from '../policy/fees.ts'
 import { Amount } from '../rpc/amount.ts'

@@ -1,4 +1,4 @@
-import type { TransactionOutput } from '@quorate/core/protocols/nakamoto/rules'
+import type { TransactionOutput } from '@quorate/core/bitcoin-rules'
 import { addressOf } from '../keys/address.ts'
 import type { RegtestNode } from '../node/regtest-node.ts'
 import { scriptHashOf } from '../node/script-hash.ts'

@@ -1,4 +1,4 @@
-import { satoshisPerCoin, type Transaction } from '@quorate/core/protocols/nakamoto/rules'
+import { satoshisPerCoin, type Transaction } from '@quorate/core/bitcoin-rules'
 import { HttpError, type HttpRoute } from '../http/http-door.ts'
 import { readBody } from '../http/request-body.ts'
 import { doubleSpend, payerOf } from '../incidents/double-spend.ts'

@@ -1,5 +1,5 @@
+import type { Transaction } from '@quorate/core/bitcoin-rules'
 import type { BlockEntry } from '@quorate/core/protocols/nakamoto'
-import type { Transaction } from '@quorate/core/protocols/nakamoto/rules'
 import type { RegtestNode } from '../node/regtest-node.ts'
 import { sumOf, virtualSize } from '../policy/fees.ts'
 import { coinsText } from '../rpc/amount.ts'

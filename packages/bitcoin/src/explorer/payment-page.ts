@@ -1,4 +1,4 @@
-import type { Transaction, TransactionOutput } from '@quorate/core/protocols/nakamoto/rules'
+import type { Transaction, TransactionOutput } from '@quorate/core/bitcoin-rules'
 import { addressOf } from '../keys/address.ts'
 import type { RegtestNode } from '../node/regtest-node.ts'
 import { sumOf, virtualSize } from '../policy/fees.ts'

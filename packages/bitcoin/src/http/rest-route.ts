@@ -1,10 +1,5 @@
 import type { IncomingMessage, ServerResponse } from 'node:http'
-import {
-  encodeBlock,
-  encodeHeader,
-  encodeTransaction,
-  hashOf,
-} from '@quorate/core/protocols/nakamoto/rules'
+import { encodeBlock, encodeHeader, encodeTransaction, hashOf } from '@quorate/core/bitcoin-rules'
 import type { RegtestNode } from '../node/regtest-node.ts'
 import { Amount } from '../rpc/amount.ts'
 import { headerView } from '../rpc/block-view.ts'

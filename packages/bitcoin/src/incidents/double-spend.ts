@@ -1,4 +1,4 @@
-import { Transaction, type TransactionOutput } from '@quorate/core/protocols/nakamoto/rules'
+import { Transaction, type TransactionOutput } from '@quorate/core/bitcoin-rules'
 import { noUnlocking } from '../keys/spending-terms.ts'
 import { descendantsOf, feesOf } from '../node/pool-family.ts'
 import type { RegtestNode } from '../node/regtest-node.ts'

@@ -5,7 +5,7 @@ import {
   payToWitnessProgram,
   publicKeyHashOf,
   witnessProgramOf,
-} from '@quorate/core/protocols/nakamoto/rules/script'
+} from '@quorate/core/bitcoin-rules/script'
 import { decodeBase58Check, encodeBase58Check } from './base58.ts'
 import { type Bech32Text, decodeBech32, encodeBech32, fromFiveBits, toFiveBits } from './bech32.ts'
 import { mainnetPrefixes, prefixes, type TestNetwork, witnessPrefixes } from './test-network.ts'

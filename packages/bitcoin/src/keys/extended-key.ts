@@ -1,6 +1,6 @@
 import { createHmac } from 'node:crypto'
 import { secp256k1 } from '@noble/curves/secp256k1.js'
-import { hash160 } from '@quorate/core/protocols/nakamoto/rules/script'
+import { hash160 } from '@quorate/core/bitcoin-rules/script'
 import { decodeBase58Check, encodeBase58Check } from './base58.ts'
 import { keyPairOf } from './private-key.ts'
 

@@ -5,7 +5,7 @@ import {
   payToScriptHash,
   payToWitnessProgram,
   taprootTweak,
-} from '@quorate/core/protocols/nakamoto/rules/script'
+} from '@quorate/core/bitcoin-rules/script'
 import { curve } from './curve.ts'
 
 /** The kinds of addresses of a key, by Bitcoin Core's names. */

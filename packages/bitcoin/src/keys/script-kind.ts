@@ -5,7 +5,7 @@ import {
   isPushOnly,
   op,
   witnessProgramOf,
-} from '@quorate/core/protocols/nakamoto/rules/script'
+} from '@quorate/core/bitcoin-rules/script'
 
 /** The form of a locking script, by Bitcoin Core's names. */
 export type ScriptKind =

@@ -3,8 +3,8 @@ import {
   encodeTransaction,
   Transaction,
   type TransactionOutput,
-} from '@quorate/core/protocols/nakamoto/rules'
-import { poolScriptFlags, scriptVerifier } from '@quorate/core/protocols/nakamoto/rules/script'
+} from '@quorate/core/bitcoin-rules'
+import { poolScriptFlags, scriptVerifier } from '@quorate/core/bitcoin-rules/script'
 import { describe, expect, test } from 'vitest'
 import { curve } from './curve.ts'
 import { addressTypes, outputScript } from './output-scripts.ts'

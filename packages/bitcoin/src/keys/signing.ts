@@ -1,10 +1,9 @@
 import { schnorr, secp256k1 } from '@noble/curves/secp256k1.js'
-import { toHex } from '@quorate/core/model'
 import {
   Transaction,
   type TransactionInput,
   type TransactionOutput,
-} from '@quorate/core/protocols/nakamoto/rules'
+} from '@quorate/core/bitcoin-rules'
 import {
   hashType,
   legacyDigest,
@@ -12,7 +11,8 @@ import {
   taprootDigest,
   taprootTweak,
   witnessDigest,
-} from '@quorate/core/protocols/nakamoto/rules/script'
+} from '@quorate/core/bitcoin-rules/script'
+import { toHex } from '@quorate/core/model'
 import { outputScript } from './output-scripts.ts'
 import {
   areEqual,

@@ -1,11 +1,6 @@
+import type { TransactionInput } from '@quorate/core/bitcoin-rules'
+import { instructionsOf, op, payToPublicKeyHash, pushOf } from '@quorate/core/bitcoin-rules/script'
 import { toHex } from '@quorate/core/model'
-import type { TransactionInput } from '@quorate/core/protocols/nakamoto/rules'
-import {
-  instructionsOf,
-  op,
-  payToPublicKeyHash,
-  pushOf,
-} from '@quorate/core/protocols/nakamoto/rules/script'
 import { inScriptHash, inWitnessScriptHash, outputScript } from './output-scripts.ts'
 import { scriptKind } from './script-kind.ts'
 

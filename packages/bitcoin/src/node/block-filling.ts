@@ -1,6 +1,6 @@
+import { maximumBlockWeight } from '@quorate/core/bitcoin-rules'
+import { poolScriptFlags, signatureCostOf } from '@quorate/core/bitcoin-rules/script'
 import { type Nakamoto, type PooledTransaction, spendable } from '@quorate/core/protocols/nakamoto'
-import { maximumBlockWeight } from '@quorate/core/protocols/nakamoto/rules'
-import { poolScriptFlags, signatureCostOf } from '@quorate/core/protocols/nakamoto/rules/script'
 import { ancestorsOf, feesOf, parentsFirst } from './pool-family.ts'
 
 /** What a block has left beside its header and its coinbase. */

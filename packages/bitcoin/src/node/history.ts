@@ -1,11 +1,5 @@
+import type { Block, Coin, Identifier, Outpoint, Transaction } from '@quorate/core/bitcoin-rules'
 import type { BlockEntry } from '@quorate/core/protocols/nakamoto'
-import type {
-  Block,
-  Coin,
-  Identifier,
-  Outpoint,
-  Transaction,
-} from '@quorate/core/protocols/nakamoto/rules'
 import { scriptHashOf } from './script-hash.ts'
 
 /** A transaction of the active chain, and where it is. */

@@ -1,4 +1,6 @@
 import { hash } from 'node:crypto'
+import type { Transaction } from '@quorate/core/bitcoin-rules'
+import { meetsTarget } from '@quorate/core/bitcoin-rules'
 import type {
   Digest,
   Host,
@@ -12,8 +14,6 @@ import type {
   StateMachine,
 } from '@quorate/core/model'
 import type { NakamotoMessage, NakamotoRecord } from '@quorate/core/protocols/nakamoto'
-import type { Transaction } from '@quorate/core/protocols/nakamoto/rules'
-import { meetsTarget } from '@quorate/core/protocols/nakamoto/rules'
 import type { NodeClock } from './node-clock.ts'
 import type { SeededRandom } from './seeded-random.ts'
 

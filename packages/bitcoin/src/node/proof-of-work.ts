@@ -1,5 +1,5 @@
 import { hash } from 'node:crypto'
-import { headerOffset, identifierAt, meetsTarget } from '@quorate/core/protocols/nakamoto/rules'
+import { headerOffset, identifierAt, meetsTarget } from '@quorate/core/bitcoin-rules'
 
 /** Sets the first nonce that proves the work for these 80 bytes: on a test network it takes about two hashes. */
 export function findNonce(header: Uint8Array): void {

@@ -1,14 +1,4 @@
 import {
-  acceptBlock,
-  BlockEntry,
-  type BlockOrder,
-  ledgerContext,
-  Nakamoto,
-  offer,
-  type PooledTransaction,
-  type PoolRefusal,
-} from '@quorate/core/protocols/nakamoto'
-import {
   Block,
   type ChainParameters,
   type Coin,
@@ -21,8 +11,18 @@ import {
   regtest,
   Transaction,
   withoutHashing,
-} from '@quorate/core/protocols/nakamoto/rules'
-import { scriptVerifier } from '@quorate/core/protocols/nakamoto/rules/script'
+} from '@quorate/core/bitcoin-rules'
+import { scriptVerifier } from '@quorate/core/bitcoin-rules/script'
+import {
+  acceptBlock,
+  BlockEntry,
+  type BlockOrder,
+  ledgerContext,
+  Nakamoto,
+  offer,
+  type PooledTransaction,
+  type PoolRefusal,
+} from '@quorate/core/protocols/nakamoto'
 import { curve } from '../keys/curve.ts'
 import { refuseSpending } from '../policy/pool-policy.ts'
 import { refuseUnusual } from '../policy/standard-transaction.ts'

@@ -1,3 +1,13 @@
+import type {
+  Block,
+  ChainParameters,
+  Coin,
+  Identifier,
+  Outpoint,
+  RuleViolation,
+  Transaction,
+  TransactionOutput,
+} from '@quorate/core/bitcoin-rules'
 import { type FieldObject, type NodeId, type Output, parameterValues } from '@quorate/core/model'
 import {
   type BlockEntry,
@@ -8,16 +18,6 @@ import {
   type PoolRefusal,
   spendable,
 } from '@quorate/core/protocols/nakamoto'
-import type {
-  Block,
-  ChainParameters,
-  Coin,
-  Identifier,
-  Outpoint,
-  RuleViolation,
-  Transaction,
-  TransactionOutput,
-} from '@quorate/core/protocols/nakamoto/rules'
 import { History } from './history.ts'
 import { MachineHost } from './machine-host.ts'
 import { NodeClock } from './node-clock.ts'

@@ -2,8 +2,8 @@ import {
   type TransactionFields,
   type TransactionOutput,
   transactionWeight,
-} from '@quorate/core/protocols/nakamoto/rules'
-import { isUnspendable, witnessProgramOf } from '@quorate/core/protocols/nakamoto/rules/script'
+} from '@quorate/core/bitcoin-rules'
+import { isUnspendable, witnessProgramOf } from '@quorate/core/bitcoin-rules/script'
 import { type PolicyRefusal, refusal } from './refusal.ts'
 
 /** The lowest fee that the pool takes: satoshis for 1,000 virtual bytes. */

@@ -1,4 +1,4 @@
-import { Transaction, type TransactionInput } from '@quorate/core/protocols/nakamoto/rules'
+import { Transaction, type TransactionInput } from '@quorate/core/bitcoin-rules'
 import {
   hash160,
   op,
@@ -6,7 +6,7 @@ import {
   payToScriptHash,
   payToWitnessProgram,
   pushOf,
-} from '@quorate/core/protocols/nakamoto/rules/script'
+} from '@quorate/core/bitcoin-rules/script'
 import { describe, expect, test } from 'vitest'
 import { isDust } from './fees.ts'
 import { refuseSpending } from './pool-policy.ts'

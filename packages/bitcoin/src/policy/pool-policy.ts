@@ -1,5 +1,5 @@
-import type { Transaction, TransactionOutput } from '@quorate/core/protocols/nakamoto/rules'
-import { poolScriptFlags, signatureCostOf } from '@quorate/core/protocols/nakamoto/rules/script'
+import type { Transaction, TransactionOutput } from '@quorate/core/bitcoin-rules'
+import { poolScriptFlags, signatureCostOf } from '@quorate/core/bitcoin-rules/script'
 import { isDust, refuseLowFee, virtualSize } from './fees.ts'
 import type { PolicyRefusal } from './refusal.ts'
 import { refusal } from './refusal.ts'

@@ -2,8 +2,8 @@ import {
   Transaction,
   type TransactionInput,
   type TransactionOutput,
-} from '@quorate/core/protocols/nakamoto/rules'
-import { op } from '@quorate/core/protocols/nakamoto/rules/script'
+} from '@quorate/core/bitcoin-rules'
+import { op } from '@quorate/core/bitcoin-rules/script'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { outputScript } from '../keys/output-scripts.ts'
 import { keyPairOf } from '../keys/private-key.ts'

@@ -1,8 +1,4 @@
-import type {
-  Transaction,
-  TransactionInput,
-  TransactionOutput,
-} from '@quorate/core/protocols/nakamoto/rules'
+import type { Transaction, TransactionInput, TransactionOutput } from '@quorate/core/bitcoin-rules'
 import {
   countSignatureOperations,
   isAnchor,
@@ -10,7 +6,7 @@ import {
   redeemScriptOf,
   tapscriptLeaf,
   witnessProgramOf,
-} from '@quorate/core/protocols/nakamoto/rules/script'
+} from '@quorate/core/bitcoin-rules/script'
 import { scriptKind } from '../keys/script-kind.ts'
 import { type PolicyRefusal, refusal } from './refusal.ts'
 

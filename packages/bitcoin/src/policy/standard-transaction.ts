@@ -3,8 +3,8 @@ import {
   strippedSize,
   type Transaction,
   transactionWeight,
-} from '@quorate/core/protocols/nakamoto/rules'
-import { isPushOnly } from '@quorate/core/protocols/nakamoto/rules/script'
+} from '@quorate/core/bitcoin-rules'
+import { isPushOnly } from '@quorate/core/bitcoin-rules/script'
 import { scriptKind } from '../keys/script-kind.ts'
 import { isDust } from './fees.ts'
 import { type PolicyRefusal, refusal } from './refusal.ts'

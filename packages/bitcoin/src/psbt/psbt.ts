@@ -1,10 +1,10 @@
-import { DecodeError, fromHex, toHex } from '@quorate/core/model'
 import {
   decodeUnsignedTransaction,
   encodeTransaction,
   type Transaction,
   WireReader,
-} from '@quorate/core/protocols/nakamoto/rules'
+} from '@quorate/core/bitcoin-rules'
+import { DecodeError, fromHex, toHex } from '@quorate/core/model'
 import { isUnlocked } from '../keys/spending-terms.ts'
 import { countedBytes } from '../wire-bytes.ts'
 

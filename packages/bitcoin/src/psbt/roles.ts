@@ -1,14 +1,14 @@
 /** What is done to a PSBT, by the roles of BIP174: it is updated, signed, combined, finalized and extracted. */
 
-import { DecodeError, fromHex, toHex } from '@quorate/core/model'
 import {
   decodeTransaction,
   encodeTransaction,
   Transaction,
   type TransactionOutput,
   WireReader,
-} from '@quorate/core/protocols/nakamoto/rules'
-import { witnessProgramOf } from '@quorate/core/protocols/nakamoto/rules/script'
+} from '@quorate/core/bitcoin-rules'
+import { witnessProgramOf } from '@quorate/core/bitcoin-rules/script'
+import { DecodeError, fromHex, toHex } from '@quorate/core/model'
 import type { DescribedScript } from '../descriptors/descriptor.ts'
 import { scriptKind } from '../keys/script-kind.ts'
 import { Signer, type SpentOutputs } from '../keys/signing.ts'

@@ -1,4 +1,4 @@
-import { maximumMoney } from '@quorate/core/protocols/nakamoto/rules'
+import { maximumMoney } from '@quorate/core/bitcoin-rules'
 import { RpcError } from './rpc-error.ts'
 
 const decimals = 8

@@ -1,5 +1,3 @@
-import { DecodeError, fromHex } from '@quorate/core/model'
-import type { BlockEntry } from '@quorate/core/protocols/nakamoto'
 import {
   type Block,
   decodeBlock,
@@ -8,7 +6,9 @@ import {
   type Outpoint,
   outpointOf,
   type Transaction,
-} from '@quorate/core/protocols/nakamoto/rules'
+} from '@quorate/core/bitcoin-rules'
+import { DecodeError, fromHex } from '@quorate/core/model'
+import type { BlockEntry } from '@quorate/core/protocols/nakamoto'
 import { AddressError, scriptOfAddress } from '../keys/address.ts'
 import type { RegtestNode } from '../node/regtest-node.ts'
 import type { RpcArguments } from './rpc-arguments.ts'

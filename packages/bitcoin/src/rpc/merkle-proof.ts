@@ -4,7 +4,6 @@
  * back, the node's hash is written.
  */
 
-import { DecodeError } from '@quorate/core/model'
 import {
   type Block,
   type BlockHeader,
@@ -15,7 +14,8 @@ import {
   type Identifier,
   merkleRoot,
   WireReader,
-} from '@quorate/core/protocols/nakamoto/rules'
+} from '@quorate/core/bitcoin-rules'
+import { DecodeError } from '@quorate/core/model'
 import { bitBytes, countedBytes, int32Bytes, listBytes } from '../wire-bytes.ts'
 
 export interface MerkleProof {

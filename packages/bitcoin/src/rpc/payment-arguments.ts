@@ -5,8 +5,8 @@ import {
   Transaction,
   type TransactionInput,
   type TransactionOutput,
-} from '@quorate/core/protocols/nakamoto/rules'
-import { hashType, op, pushOf } from '@quorate/core/protocols/nakamoto/rules/script'
+} from '@quorate/core/bitcoin-rules'
+import { hashType, op, pushOf } from '@quorate/core/bitcoin-rules/script'
 import { type AddressType, addressTypes } from '../keys/output-scripts.ts'
 import { type Funded, fund, inputOf, sequences } from '../wallet/funding.ts'
 import type { Wallet } from '../wallet/wallet.ts'

@@ -1,5 +1,5 @@
+import { decodeTransaction, WireReader } from '@quorate/core/bitcoin-rules'
 import { toHex } from '@quorate/core/model'
-import { decodeTransaction, WireReader } from '@quorate/core/protocols/nakamoto/rules'
 import { pathText } from '../keys/extended-key.ts'
 import { scriptKind } from '../keys/script-kind.ts'
 import { type Fields, fieldsOfType, inputField, outputField, type Psbt } from '../psbt/psbt.ts'

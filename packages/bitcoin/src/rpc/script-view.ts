@@ -1,5 +1,5 @@
+import { witnessProgramOf } from '@quorate/core/bitcoin-rules/script'
 import { toHex } from '@quorate/core/model'
-import { witnessProgramOf } from '@quorate/core/protocols/nakamoto/rules/script'
 import { withChecksum } from '../descriptors/checksum.ts'
 import { addressOf } from '../keys/address.ts'
 import { scriptKind } from '../keys/script-kind.ts'

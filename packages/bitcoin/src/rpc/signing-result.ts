@@ -1,6 +1,6 @@
+import type { Transaction } from '@quorate/core/bitcoin-rules'
+import { poolScriptFlags, scriptErrors } from '@quorate/core/bitcoin-rules/script'
 import { toHex } from '@quorate/core/model'
-import type { Transaction } from '@quorate/core/protocols/nakamoto/rules'
-import { poolScriptFlags, scriptErrors } from '@quorate/core/protocols/nakamoto/rules/script'
 import type { SpentOutputs } from '../keys/signing.ts'
 import type { Psbt } from '../psbt/psbt.ts'
 import { extracted, spentOutputsOf } from '../psbt/roles.ts'

@@ -1,4 +1,3 @@
-import { toHex } from '@quorate/core/model'
 import {
   type Coin,
   encodeTransaction,
@@ -6,7 +5,8 @@ import {
   type TransactionInput,
   transactionSize,
   transactionWeight,
-} from '@quorate/core/protocols/nakamoto/rules'
+} from '@quorate/core/bitcoin-rules'
+import { toHex } from '@quorate/core/model'
 import { sumOf, virtualSize } from '../policy/fees.ts'
 import { Amount } from './amount.ts'
 import { scriptText } from './script-text.ts'

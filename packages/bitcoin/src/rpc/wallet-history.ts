@@ -1,4 +1,4 @@
-import type { Transaction } from '@quorate/core/protocols/nakamoto/rules'
+import type { Transaction } from '@quorate/core/bitcoin-rules'
 import { addressOf } from '../keys/address.ts'
 import type { RegtestNode } from '../node/regtest-node.ts'
 import { sumOf } from '../policy/fees.ts'

@@ -1,11 +1,11 @@
-import { nullIdentifier, nullIndex, Transaction } from '@quorate/core/protocols/nakamoto/rules'
+import { nullIdentifier, nullIndex, Transaction } from '@quorate/core/bitcoin-rules'
 import {
   hashOfLeaf,
   type ScriptFlag,
   scriptVerifier,
   type TweakedKey,
   taprootTweak,
-} from '@quorate/core/protocols/nakamoto/rules/script'
+} from '@quorate/core/bitcoin-rules/script'
 import { describe, expect, test } from 'vitest'
 import { curve } from '../keys/curve.ts'
 import { cases, ifPresent } from './testing/reference-vectors.ts'

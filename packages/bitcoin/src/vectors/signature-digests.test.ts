@@ -1,4 +1,4 @@
-import { decodeTransaction } from '@quorate/core/protocols/nakamoto/rules'
+import { decodeTransaction } from '@quorate/core/bitcoin-rules'
 import {
   hashOfBranch,
   hashOfLeaf,
@@ -6,7 +6,7 @@ import {
   SharedHashes,
   taprootDigest,
   taprootTweak,
-} from '@quorate/core/protocols/nakamoto/rules/script'
+} from '@quorate/core/bitcoin-rules/script'
 import { describe, expect, test } from 'vitest'
 import { curve } from '../keys/curve.ts'
 import { taprootPrivateKey } from '../keys/signing.ts'

@@ -3,12 +3,12 @@ import {
   decodeTransaction,
   type Transaction,
   type TransactionOutput,
-} from '@quorate/core/protocols/nakamoto/rules'
+} from '@quorate/core/bitcoin-rules'
 import {
   poolScriptFlags,
   type ScriptFlag,
   scriptVerifier,
-} from '@quorate/core/protocols/nakamoto/rules/script'
+} from '@quorate/core/bitcoin-rules/script'
 import { describe, expect, test } from 'vitest'
 import { curve } from '../keys/curve.ts'
 import { cases, ifPresent } from './testing/reference-vectors.ts'

@@ -1,4 +1,3 @@
-import { DecodeError } from '@quorate/core/model'
 import {
   type Block,
   type ChainParameters,
@@ -14,8 +13,9 @@ import {
   paymentsOf,
   type RuleViolation,
   totalSupply,
-} from '@quorate/core/protocols/nakamoto/rules'
-import { blockScriptFlags, type VerifyScripts } from '@quorate/core/protocols/nakamoto/rules/script'
+} from '@quorate/core/bitcoin-rules'
+import { blockScriptFlags, type VerifyScripts } from '@quorate/core/bitcoin-rules/script'
+import { DecodeError } from '@quorate/core/model'
 import type { BrokenRule } from './chain-report.ts'
 
 /** How many blocks the median time is taken over. */

@@ -1,5 +1,5 @@
+import { chains, encodeBlock, headerBytes, testnet3 } from '@quorate/core/bitcoin-rules'
 import { toHex } from '@quorate/core/model'
-import { chains, encodeBlock, headerBytes, testnet3 } from '@quorate/core/protocols/nakamoto/rules'
 import fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import { verifyScripts } from '../scripts.ts'

@@ -3,8 +3,8 @@ import {
   HeaderChainCheck,
   headerBytes,
   headerOffset,
-} from '@quorate/core/protocols/nakamoto/rules'
-import type { VerifyScripts } from '@quorate/core/protocols/nakamoto/rules/script'
+} from '@quorate/core/bitcoin-rules'
+import type { VerifyScripts } from '@quorate/core/bitcoin-rules/script'
 import { inOrderOfChain } from './block-order.ts'
 import { BodyCheck, brokenEncoding, brokenRule, checkAlone } from './body-check.ts'
 import type { ChainData } from './chain-data.ts'

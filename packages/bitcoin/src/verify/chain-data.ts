@@ -1,5 +1,5 @@
+import { decodeBlock, decodeHeader, headerBytes } from '@quorate/core/bitcoin-rules'
 import { DecodeError } from '@quorate/core/model'
-import { decodeBlock, decodeHeader, headerBytes } from '@quorate/core/protocols/nakamoto/rules'
 import { type BrokenFrame, framedBlocks, type StoredBlock, storedBlock } from './stored-blocks.ts'
 
 /** What somebody wants verified: headers of 80 bytes without anything between, or blocks. */

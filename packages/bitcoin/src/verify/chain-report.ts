@@ -1,4 +1,4 @@
-import type { ChainParameters, Identifier } from '@quorate/core/protocols/nakamoto/rules'
+import type { ChainParameters, Identifier } from '@quorate/core/bitcoin-rules'
 
 /** What was found out about a chain. */
 export interface ChainReport {

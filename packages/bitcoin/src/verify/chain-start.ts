@@ -7,7 +7,7 @@ import {
   headerBytes,
   LinkedHistory,
   mainnet,
-} from '@quorate/core/protocols/nakamoto/rules'
+} from '@quorate/core/bitcoin-rules'
 import type { ChainData } from './chain-data.ts'
 import { coinbaseHeightOf } from './coinbase-height.ts'
 

@@ -1,5 +1,5 @@
+import { decodeBlock, pushOfHeight } from '@quorate/core/bitcoin-rules'
 import { DecodeError, equalBytes } from '@quorate/core/model'
-import { decodeBlock, pushOfHeight } from '@quorate/core/protocols/nakamoto/rules'
 
 const opcode1 = 0x51
 /** Enough for 160 years of blocks. The first ones have their difficulty there, which takes four bytes. */

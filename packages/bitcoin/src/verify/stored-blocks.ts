@@ -1,9 +1,4 @@
-import {
-  type BlockHeader,
-  chains,
-  decodeHeader,
-  headerBytes,
-} from '@quorate/core/protocols/nakamoto/rules'
+import { type BlockHeader, chains, decodeHeader, headerBytes } from '@quorate/core/bitcoin-rules'
 
 /** A block of a file: its bytes, not yet decoded, and its header. */
 export interface StoredBlock {

@@ -1,4 +1,4 @@
-import { subsidyAt, type TransactionOutput } from '@quorate/core/protocols/nakamoto/rules'
+import { subsidyAt, type TransactionOutput } from '@quorate/core/bitcoin-rules'
 import { ancestorsOf } from '../node/pool-family.ts'
 import { sumOf } from '../policy/fees.ts'
 import { RpcError } from '../rpc/rpc-error.ts'

@@ -4,7 +4,7 @@ import {
   Transaction,
   type TransactionInput,
   type TransactionOutput,
-} from '@quorate/core/protocols/nakamoto/rules'
+} from '@quorate/core/bitcoin-rules'
 import type { AddressType } from '../keys/output-scripts.ts'
 import { isUnlocked, longestUnlocking, noUnlocking, termsOf } from '../keys/spending-terms.ts'
 import { feeFor, isDust, sumOf, virtualSize } from '../policy/fees.ts'

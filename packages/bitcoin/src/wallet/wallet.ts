@@ -1,4 +1,4 @@
-import { isMature, type Outpoint, type Transaction } from '@quorate/core/protocols/nakamoto/rules'
+import { isMature, type Outpoint, type Transaction } from '@quorate/core/bitcoin-rules'
 import { signed } from '../keys/signing.ts'
 import type { RegtestNode, UnspentOutput } from '../node/regtest-node.ts'
 import { reasonOf } from '../rpc/refusal-reason.ts'

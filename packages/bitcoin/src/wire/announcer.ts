@@ -1,4 +1,4 @@
-import type { Identifier } from '@quorate/core/protocols/nakamoto/rules'
+import type { Identifier } from '@quorate/core/bitcoin-rules'
 import { parentsFirst } from '../node/pool-family.ts'
 import type { RegtestNode } from '../node/regtest-node.ts'
 import { blockInventory } from './chain-server.ts'

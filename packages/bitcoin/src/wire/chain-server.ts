@@ -1,5 +1,5 @@
+import { Block, type Identifier, Transaction } from '@quorate/core/bitcoin-rules'
 import type { BlockEntry } from '@quorate/core/protocols/nakamoto'
-import { Block, type Identifier, Transaction } from '@quorate/core/protocols/nakamoto/rules'
 import type { RegtestNode } from '../node/regtest-node.ts'
 import { isSegwitVotedIn } from '../node/segwit-vote.ts'
 import {

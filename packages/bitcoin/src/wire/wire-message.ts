@@ -1,4 +1,3 @@
-import { DecodeError } from '@quorate/core/model'
 import {
   type Block,
   type BlockHeader,
@@ -14,7 +13,8 @@ import {
   maximumLocator,
   type Transaction,
   WireReader,
-} from '@quorate/core/protocols/nakamoto/rules'
+} from '@quorate/core/bitcoin-rules'
+import { DecodeError } from '@quorate/core/model'
 import { identity } from '../identity.ts'
 import { countedBytes, int32Bytes, int64Bytes, listBytes } from '../wire-bytes.ts'
 import type { Frame } from './frames.ts'

@@ -1,10 +1,10 @@
-import type { NakamotoMessage } from '@quorate/core/protocols/nakamoto'
 import {
   type Identifier,
   locatorHeights,
   nullIdentifier,
   type Transaction,
-} from '@quorate/core/protocols/nakamoto/rules'
+} from '@quorate/core/bitcoin-rules'
+import type { NakamotoMessage } from '@quorate/core/protocols/nakamoto'
 import type { ConnectedPeer, RegtestNode } from '../node/regtest-node.ts'
 import { Announcer } from './announcer.ts'
 import { ChainServer } from './chain-server.ts'

@@ -1,4 +1,4 @@
-import { type ChainParameters, chains } from '@quorate/core/protocols/nakamoto/rules'
+import { type ChainParameters, chains } from '@quorate/core/bitcoin-rules'
 import type { Command } from 'commander'
 import { UsageError } from '../exit-codes.ts'
 import { numberFlag } from './number-flag.ts'

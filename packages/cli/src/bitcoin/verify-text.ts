@@ -1,7 +1,7 @@
 import { styleText } from 'node:util'
 import type { BrokenRule, ChainReport } from '@quorate/bitcoin/verify'
+import { satoshisPerCoin } from '@quorate/core/bitcoin-rules'
 import { counted, rounded, whole } from '@quorate/core/experiments'
-import { satoshisPerCoin } from '@quorate/core/protocols/nakamoto/rules'
 import { labelled } from '../text-layout.ts'
 import { styledAs } from '../verdict-style.ts'
 import type { Verified } from './verify.ts'

@@ -1,6 +1,6 @@
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { encodeBlock, encodeHeader, mainnet, regtest } from '@quorate/core/protocols/nakamoto/rules'
+import { encodeBlock, encodeHeader, mainnet, regtest } from '@quorate/core/bitcoin-rules'
 import { describe, expect, test } from 'vitest'
 import { quorate, quorateJson, temporaryFolder } from '../testing/command.ts'
 

@@ -1,6 +1,6 @@
 import { ChainCheck, type ChainReport, StartError } from '@quorate/bitcoin/verify'
+import type { ChainParameters } from '@quorate/core/bitcoin-rules'
 import { whole } from '@quorate/core/experiments'
-import type { ChainParameters } from '@quorate/core/protocols/nakamoto/rules'
 import { exitCodes, UsageError } from '../exit-codes.ts'
 import { columnsOf } from '../text-layout.ts'
 import { type Ended, inSlices } from '../until-interrupted.ts'

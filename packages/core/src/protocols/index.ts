@@ -1,6 +1,6 @@
+export { meetsTarget, targetText } from '../bitcoin-rules/difficulty.ts'
 export { catalogue, protocolNamed, type Variant, variantNamed } from './catalogue.ts'
 export { loadProtocol, protocolNames } from './load-protocol.ts'
 export { Balance, Receipt } from './nakamoto/nakamoto.messages.ts'
-export { meetsTarget, targetText } from './nakamoto/rules/difficulty.ts'
 export { AddressBook } from './raft/raft.messages.ts'
 export { Raft } from './raft/raft.ts'

@@ -1,5 +1,5 @@
+import { payToWitnessProgram } from '@quorate/core/bitcoin-rules/script'
 import { toHex } from '@quorate/core/model'
-import { payToWitnessProgram } from '@quorate/core/protocols/nakamoto/rules/script'
 import { withChecksum } from '../../descriptors/checksum.ts'
 import { descriptorOf, hasPrivateKeys, isRanged, scriptsOf } from '../../descriptors/descriptor.ts'
 import { AddressError, addressOf, scriptOfAddress } from '../../keys/address.ts'

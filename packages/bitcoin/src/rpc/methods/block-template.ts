@@ -1,12 +1,12 @@
-import { toHex } from '@quorate/core/model'
 import {
   commitmentScript,
   maximumBlockWeight,
   subsidyAt,
   witnessCommitment,
   witnessRootOf,
-} from '@quorate/core/protocols/nakamoto/rules'
-import { poolScriptFlags, signatureCostOf } from '@quorate/core/protocols/nakamoto/rules/script'
+} from '@quorate/core/bitcoin-rules'
+import { poolScriptFlags, signatureCostOf } from '@quorate/core/bitcoin-rules/script'
+import { toHex } from '@quorate/core/model'
 import { feesOf, parentsOf } from '../../node/pool-family.ts'
 import type { RegtestNode } from '../../node/regtest-node.ts'
 import { versionAfter } from '../../node/segwit-vote.ts'

@@ -1,11 +1,6 @@
+import { type Block, encodeBlock, encodeHeader, outpointOf } from '@quorate/core/bitcoin-rules'
 import { toHex } from '@quorate/core/model'
 import type { BlockEntry } from '@quorate/core/protocols/nakamoto'
-import {
-  type Block,
-  encodeBlock,
-  encodeHeader,
-  outpointOf,
-} from '@quorate/core/protocols/nakamoto/rules'
 import { branchesOf, statusOf } from '../../node/branches.ts'
 import type { RegtestNode } from '../../node/regtest-node.ts'
 import { Amount } from '../amount.ts'

@@ -1,5 +1,5 @@
+import { encodeBlock, type Transaction } from '@quorate/core/bitcoin-rules'
 import { toHex } from '@quorate/core/model'
-import { encodeBlock, type Transaction } from '@quorate/core/protocols/nakamoto/rules'
 import { descriptorOf, isRanged } from '../../descriptors/descriptor.ts'
 import type { RegtestNode } from '../../node/regtest-node.ts'
 import { difficultyOf, hexOf, targetOf } from '../block-view.ts'

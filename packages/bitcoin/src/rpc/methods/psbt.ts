@@ -1,5 +1,5 @@
-import { Transaction } from '@quorate/core/protocols/nakamoto/rules'
-import { hashType } from '@quorate/core/protocols/nakamoto/rules/script'
+import { Transaction } from '@quorate/core/bitcoin-rules'
+import { hashType } from '@quorate/core/bitcoin-rules/script'
 import type { DescribedScript } from '../../descriptors/descriptor.ts'
 import { scriptKind } from '../../keys/script-kind.ts'
 import { isUnlocked, type Knowledge, noUnlocking } from '../../keys/spending-terms.ts'

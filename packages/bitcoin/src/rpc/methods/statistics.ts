@@ -1,9 +1,5 @@
+import { subsidyAt, transactionSize, transactionWeight } from '@quorate/core/bitcoin-rules'
 import type { BlockEntry } from '@quorate/core/protocols/nakamoto'
-import {
-  subsidyAt,
-  transactionSize,
-  transactionWeight,
-} from '@quorate/core/protocols/nakamoto/rules'
 import type { RegtestNode } from '../../node/regtest-node.ts'
 import { sumOf } from '../../policy/fees.ts'
 import { blockNamed, bodyOf } from '../decoded.ts'

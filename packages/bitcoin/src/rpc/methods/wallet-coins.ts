@@ -1,5 +1,5 @@
+import { maximumMoney } from '@quorate/core/bitcoin-rules'
 import { toHex } from '@quorate/core/model'
-import { maximumMoney } from '@quorate/core/protocols/nakamoto/rules'
 import { withChecksum } from '../../descriptors/checksum.ts'
 import { addressOf } from '../../keys/address.ts'
 import { scriptHashOf } from '../../node/script-hash.ts'

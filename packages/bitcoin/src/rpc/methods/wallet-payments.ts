@@ -1,4 +1,4 @@
-import type { Transaction } from '@quorate/core/protocols/nakamoto/rules'
+import type { Transaction } from '@quorate/core/bitcoin-rules'
 import { noUnlocking } from '../../keys/spending-terms.ts'
 import { childrenOf } from '../../node/pool-family.ts'
 import { lowestFeeRate, sumOf, virtualSize } from '../../policy/fees.ts'

@@ -1,4 +1,4 @@
-import { encodeNumber, op, pushOf } from '@quorate/core/protocols/nakamoto/rules/script'
+import { encodeNumber, op, pushOf } from '@quorate/core/bitcoin-rules/script'
 
 /**
  * A script as Bitcoin Core's vectors write it: names of instructions with or without OP_, numbers,

@@ -1,13 +1,13 @@
+import type { Block } from '../../bitcoin-rules/block.ts'
+import type { ChainParameters } from '../../bitcoin-rules/chain-parameters.ts'
+import type { CoinChange } from '../../bitcoin-rules/coin-set.ts'
+import type { Coin, Coins } from '../../bitcoin-rules/coins.ts'
+import { connectBlock, disconnectBlock } from '../../bitcoin-rules/ledger.ts'
+import type { RuleViolation } from '../../bitcoin-rules/rule-violation.ts'
+import type { Outpoint } from '../../bitcoin-rules/transaction.ts'
 import type { NodeId } from '../../model/index.ts'
 import type { BlockEntry } from './block-index.ts'
 import { ownerNode } from './node-owner.ts'
-import type { Block } from './rules/block.ts'
-import type { ChainParameters } from './rules/chain-parameters.ts'
-import type { CoinChange } from './rules/coin-set.ts'
-import type { Coin, Coins } from './rules/coins.ts'
-import { connectBlock, disconnectBlock } from './rules/ledger.ts'
-import type { RuleViolation } from './rules/rule-violation.ts'
-import type { Outpoint } from './rules/transaction.ts'
 
 /**
  * What connecting a block does to the coins of its branch: which it spends, and which it creates.

@@ -1,8 +1,8 @@
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
+import { fast } from '../../bitcoin-rules/chain-parameters.ts'
+import { BlockHeader } from '../../bitcoin-rules/header.ts'
 import { BlockEntry, forkPoint } from './block-index.ts'
-import { fast } from './rules/chain-parameters.ts'
-import { BlockHeader } from './rules/header.ts'
 
 function headerAfter(parent: BlockHeader, nonce: number): BlockHeader {
   const { version, merkleRoot, time, bits } = parent

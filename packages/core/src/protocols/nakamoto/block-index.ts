@@ -1,14 +1,14 @@
+import type { Block } from '../../bitcoin-rules/block.ts'
+import type { ChainParameters } from '../../bitcoin-rules/chain-parameters.ts'
+import { CoinSet } from '../../bitcoin-rules/coin-set.ts'
+import { workOf } from '../../bitcoin-rules/difficulty.ts'
+import type { BlockHeader } from '../../bitcoin-rules/header.ts'
+import { type HeaderLink, LinkedHistory } from '../../bitcoin-rules/header-history.ts'
+import type { Identifier } from '../../bitcoin-rules/identifier.ts'
+import { medianTimePast } from '../../bitcoin-rules/median-time.ts'
 import type { Host, Output } from '../../model/index.ts'
 import type { BlockEffects } from './block-effects.ts'
 import type { Message, RecordOf } from './nakamoto.messages.ts'
-import type { Block } from './rules/block.ts'
-import type { ChainParameters } from './rules/chain-parameters.ts'
-import { CoinSet } from './rules/coin-set.ts'
-import { workOf } from './rules/difficulty.ts'
-import type { BlockHeader } from './rules/header.ts'
-import { type HeaderLink, LinkedHistory } from './rules/header-history.ts'
-import type { Identifier } from './rules/identifier.ts'
-import { medianTimePast } from './rules/median-time.ts'
 
 /**
  * A header and its place in the tree, with all that follows from it and its ancestors. That is the

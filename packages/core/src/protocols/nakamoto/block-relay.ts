@@ -5,6 +5,16 @@
  * the transactions that it lacks. If short names collide, it asks for the whole block.
  */
 
+import type { Block } from '../../bitcoin-rules/block.ts'
+import {
+  type CompactBlock,
+  compactBlockOf,
+  type Reconstruction,
+  reconstruct,
+} from '../../bitcoin-rules/compact-block.ts'
+import type { BlockHeader } from '../../bitcoin-rules/header.ts'
+import type { Identifier } from '../../bitcoin-rules/identifier.ts'
+import type { Transaction } from '../../bitcoin-rules/transaction.ts'
 import type { NodeId } from '../../model/index.ts'
 import { BlockEntry } from './block-index.ts'
 import { acceptBlock, isEarly } from './chain-selection.ts'
@@ -20,16 +30,6 @@ import {
   refuse,
   settleRequest,
 } from './peer-keeping.ts'
-import type { Block } from './rules/block.ts'
-import {
-  type CompactBlock,
-  compactBlockOf,
-  type Reconstruction,
-  reconstruct,
-} from './rules/compact-block.ts'
-import type { BlockHeader } from './rules/header.ts'
-import type { Identifier } from './rules/identifier.ts'
-import type { Transaction } from './rules/transaction.ts'
 import {
   downloadWindow,
   fetchFrom,

@@ -1,12 +1,12 @@
+import type { Block } from '../../bitcoin-rules/block.ts'
+import type { ChainParameters } from '../../bitcoin-rules/chain-parameters.ts'
+import type { BlockHeader } from '../../bitcoin-rules/header.ts'
+import { type Identifier, nullIdentifier } from '../../bitcoin-rules/identifier.ts'
 import { machine } from '../../model/index.ts'
 import { type BlockEntry, type BlockIndex, blockIndexOf } from './block-index.ts'
 import { NakamotoCommand, NakamotoMessage, NakamotoRecord } from './nakamoto.messages.ts'
 import { chainOf, nakamotoParameters } from './nakamoto.parameters.ts'
 import { nakamotoState } from './nakamoto.state.ts'
-import type { Block } from './rules/block.ts'
-import type { ChainParameters } from './rules/chain-parameters.ts'
-import type { BlockHeader } from './rules/header.ts'
-import { type Identifier, nullIdentifier } from './rules/identifier.ts'
 
 /**
  * What a node keeps: the blocks on its disk, and the good headers whose blocks are still to come.

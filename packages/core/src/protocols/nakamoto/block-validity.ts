@@ -1,8 +1,8 @@
+import type { Identifier } from '../../bitcoin-rules/identifier.ts'
 import type { Checker, Moment, NodeId, Output, Violation } from '../../model/index.ts'
 import { type AuditedBlock, brief, type ChainAuditor } from './chain-auditor.ts'
 import type { NakamotoRecord } from './nakamoto.messages.ts'
 import type { Nakamoto } from './nakamoto.ts'
-import type { Identifier } from './rules/identifier.ts'
 
 interface FoundBlock {
   readonly id: Identifier

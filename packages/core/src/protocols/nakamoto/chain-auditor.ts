@@ -1,10 +1,10 @@
+import type { Block } from '../../bitcoin-rules/block.ts'
+import type { ChainParameters } from '../../bitcoin-rules/chain-parameters.ts'
+import type { BlockHeader } from '../../bitcoin-rules/header.ts'
+import type { Identifier } from '../../bitcoin-rules/identifier.ts'
+import type { Outpoint } from '../../bitcoin-rules/transaction.ts'
 import type { ParameterValues } from '../../model/index.ts'
 import { chainOf, type NakamotoParameters } from './nakamoto.parameters.ts'
-import type { Block } from './rules/block.ts'
-import type { ChainParameters } from './rules/chain-parameters.ts'
-import type { BlockHeader } from './rules/header.ts'
-import type { Identifier } from './rules/identifier.ts'
-import type { Outpoint } from './rules/transaction.ts'
 import { faultOfBody } from './specification/bodies.ts'
 import {
   ancestorOf,

@@ -1,8 +1,8 @@
+import type { Identifier } from '../../bitcoin-rules/identifier.ts'
 import type { Checker, Moment, NodeId, Output, Violation } from '../../model/index.ts'
 import type { NakamotoRecord } from './nakamoto.messages.ts'
 import type { Nakamoto } from './nakamoto.ts'
 import { ownerNode } from './node-owner.ts'
-import type { Identifier } from './rules/identifier.ts'
 
 /** Fewer blocks than this say nothing about a miner. */
 const fewestBlocks = 40

@@ -1,9 +1,9 @@
 import { describe, expect, test } from 'vitest'
+import { Block } from '../../bitcoin-rules/block.ts'
+import type { Identifier } from '../../bitcoin-rules/identifier.ts'
 import { decode } from '../../model/index.ts'
 import { Receipt } from './nakamoto.messages.ts'
 import type { Nakamoto } from './nakamoto.ts'
-import { Block } from './rules/block.ts'
-import type { Identifier } from './rules/identifier.ts'
 import { forgeBranch, forgePayment } from './testing/forged-blocks.ts'
 import { ScriptedNetwork } from './testing/scripted-network.ts'
 

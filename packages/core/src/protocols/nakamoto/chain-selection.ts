@@ -7,13 +7,13 @@
  * of them breaks a rule of money, it is marked invalid, and the next best branch is tried.
  */
 
+import type { Block } from '../../bitcoin-rules/block.ts'
+import type { Identifier } from '../../bitcoin-rules/identifier.ts'
+import type { RuleViolation } from '../../bitcoin-rules/rule-violation.ts'
 import { type BlockEntry, forkPoint } from './block-index.ts'
 import { connectCoins, reconnectCoins } from './coin-keeping.ts'
 import type { Nakamoto } from './nakamoto.ts'
 import { blame } from './peer-keeping.ts'
-import type { Block } from './rules/block.ts'
-import type { Identifier } from './rules/identifier.ts'
-import type { RuleViolation } from './rules/rule-violation.ts'
 
 /**
  * Takes in a block whose header is known, and changes the active chain if that makes a better one.

@@ -1,3 +1,19 @@
+import { CoinSet } from '../../bitcoin-rules/coin-set.ts'
+import type { Coin } from '../../bitcoin-rules/coins.ts'
+import {
+  type CompactBlock,
+  decodeCompactBlock,
+  encodeCompactBlock,
+} from '../../bitcoin-rules/compact-block.ts'
+import { headerBytes } from '../../bitcoin-rules/header.ts'
+import {
+  hashOf,
+  type Identifier,
+  identifierAt,
+  nullIdentifier,
+} from '../../bitcoin-rules/identifier.ts'
+import { transactionSize } from '../../bitcoin-rules/transaction.ts'
+import { countSize } from '../../bitcoin-rules/wire-writer.ts'
 import {
   bool,
   bytes,
@@ -11,13 +27,6 @@ import {
   text,
 } from '../../model/index.ts'
 import { digestBytes } from '../../model/sha256.ts'
-import { CoinSet } from './rules/coin-set.ts'
-import type { Coin } from './rules/coins.ts'
-import { type CompactBlock, decodeCompactBlock, encodeCompactBlock } from './rules/compact-block.ts'
-import { headerBytes } from './rules/header.ts'
-import { hashOf, type Identifier, identifierAt, nullIdentifier } from './rules/identifier.ts'
-import { transactionSize } from './rules/transaction.ts'
-import { countSize } from './rules/wire-writer.ts'
 
 /** Bytes of the short name of a transaction (BIP152). */
 const shortIdBytes = 6

@@ -1,7 +1,7 @@
+import type { Identifier } from '../../bitcoin-rules/identifier.ts'
 import type { Checker, Moment, NodeId, Output, Violation } from '../../model/index.ts'
 import { brief } from './chain-auditor.ts'
 import type { Nakamoto } from './nakamoto.ts'
-import type { Identifier } from './rules/identifier.ts'
 
 /** A block that some node counted as final, and when. */
 interface FinalBlock {

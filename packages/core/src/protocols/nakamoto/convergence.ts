@@ -1,3 +1,4 @@
+import type { Identifier } from '../../bitcoin-rules/identifier.ts'
 import {
   type Checker,
   type Micros,
@@ -8,7 +9,6 @@ import {
 } from '../../model/index.ts'
 import { brief } from './chain-auditor.ts'
 import type { Nakamoto } from './nakamoto.ts'
-import type { Identifier } from './rules/identifier.ts'
 
 /** A node that restarted so recently, in block intervals, may still be catching up. */
 const graceSpacings = 12

@@ -1,3 +1,5 @@
+import type { Identifier } from '../../bitcoin-rules/identifier.ts'
+import type { Outpoint, Transaction } from '../../bitcoin-rules/transaction.ts'
 import {
   type Checker,
   decode,
@@ -10,8 +12,6 @@ import {
 import { brief, type ChainAuditor } from './chain-auditor.ts'
 import { type NakamotoRecord, Receipt } from './nakamoto.messages.ts'
 import type { Nakamoto } from './nakamoto.ts'
-import type { Identifier } from './rules/identifier.ts'
-import type { Outpoint, Transaction } from './rules/transaction.ts'
 import { requestKey } from './wallet.ts'
 
 /** A payment that a client was told is final. */

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest'
-import { Block } from './rules/block.ts'
-import { hashOf, type Identifier } from './rules/identifier.ts'
-import { decodeTransaction } from './rules/transaction.ts'
+import { Block } from '../../bitcoin-rules/block.ts'
+import { hashOf, type Identifier } from '../../bitcoin-rules/identifier.ts'
+import { decodeTransaction } from '../../bitcoin-rules/transaction.ts'
 import { forgeBranch, forgePayment } from './testing/forged-blocks.ts'
 import { ScriptedNetwork } from './testing/scripted-network.ts'
 

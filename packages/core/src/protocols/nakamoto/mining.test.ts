@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest'
-import { checkBlock, checkBlockInContext } from './rules/block-rules.ts'
-import { decodeHeader, headerBytes } from './rules/header.ts'
-import { subsidyAt } from './rules/subsidy.ts'
+import { checkBlock, checkBlockInContext } from '../../bitcoin-rules/block-rules.ts'
+import { decodeHeader, headerBytes } from '../../bitcoin-rules/header.ts'
+import { subsidyAt } from '../../bitcoin-rules/subsidy.ts'
 import { ScriptedNetwork } from './testing/scripted-network.ts'
 
 const pay = { kind: 'pay', to: 1, amount: 1_000, fee: 700 } as const

@@ -3,17 +3,17 @@
  * the host needs the block it asks for it (`template`), and says when the work is found (`mined`).
  */
 
+import { Block, witnessRootOf } from '../../bitcoin-rules/block.ts'
+import { BlockHeader, decodeHeader, encodeHeader } from '../../bitcoin-rules/header.ts'
+import { nullIdentifier } from '../../bitcoin-rules/identifier.ts'
+import { merkleRoot } from '../../bitcoin-rules/merkle.ts'
+import { pushOf, pushOfHeight } from '../../bitcoin-rules/script/pushes.ts'
+import { finalSequence, nullIndex, Transaction } from '../../bitcoin-rules/transaction.ts'
+import { commitmentScript, witnessCommitment } from '../../bitcoin-rules/witness-commitment.ts'
 import { digestBytes } from '../../model/sha256.ts'
 import type { BlockEntry } from './block-index.ts'
 import type { Nakamoto } from './nakamoto.ts'
 import { lockToNode } from './node-owner.ts'
-import { Block, witnessRootOf } from './rules/block.ts'
-import { BlockHeader, decodeHeader, encodeHeader } from './rules/header.ts'
-import { nullIdentifier } from './rules/identifier.ts'
-import { merkleRoot } from './rules/merkle.ts'
-import { pushOf, pushOfHeight } from './rules/script/pushes.ts'
-import { finalSequence, nullIndex, Transaction } from './rules/transaction.ts'
-import { commitmentScript, witnessCommitment } from './rules/witness-commitment.ts'
 
 /** Signals for no new soft fork (BIP9), and is high enough for all old ones. */
 const blockVersion = 0x2000_0000

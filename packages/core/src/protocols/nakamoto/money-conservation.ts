@@ -1,9 +1,9 @@
+import type { CoinSet } from '../../bitcoin-rules/coin-set.ts'
+import type { Outpoint } from '../../bitcoin-rules/transaction.ts'
 import type { Checker, Moment, NodeId, Violation } from '../../model/index.ts'
 import type { AuditedBlock, ChainAuditor } from './chain-auditor.ts'
 import type { Nakamoto } from './nakamoto.ts'
 import { ownerNode } from './node-owner.ts'
-import type { CoinSet } from './rules/coin-set.ts'
-import type { Outpoint } from './rules/transaction.ts'
 import { sumOf } from './specification/money.ts'
 
 /**

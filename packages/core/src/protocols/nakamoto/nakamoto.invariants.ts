@@ -1,3 +1,4 @@
+import type { Identifier } from '../../bitcoin-rules/identifier.ts'
 import type { Checker, CheckerContext, Invariant, NodeId } from '../../model/index.ts'
 import { BlockValidity } from './block-validity.ts'
 import { brief, ChainAuditor } from './chain-auditor.ts'
@@ -11,7 +12,6 @@ import { faultOfWallet, MoneyConservation } from './money-conservation.ts'
 import { MostWork } from './most-work.ts'
 import type { NakamotoParameters } from './nakamoto.parameters.ts'
 import type { Nakamoto } from './nakamoto.ts'
-import type { Identifier } from './rules/identifier.ts'
 
 /** Fresh checkers for one run. The first has the auditor judge the blocks that the others ask about. */
 export function nakamotoCheckers({

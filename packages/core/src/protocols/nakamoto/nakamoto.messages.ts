@@ -1,4 +1,9 @@
 import {
+  blockType as block,
+  headerType as header,
+  transactionType as transaction,
+} from '../../bitcoin-rules/wire-types.ts'
+import {
   bool,
   bytes,
   type Infer,
@@ -12,11 +17,6 @@ import {
   union,
 } from '../../model/index.ts'
 import { compactBlockType, identifierType as identifier } from './chain-types.ts'
-import {
-  blockType as block,
-  headerType as header,
-  transactionType as transaction,
-} from './rules/wire-types.ts'
 
 /**
  * What nodes tell each other: Bitcoin's messages by their own names, one way or another. Where a

@@ -1,6 +1,6 @@
+import type { Identifier } from '../../bitcoin-rules/identifier.ts'
 import type { NodeId } from '../../model/index.ts'
 import type { Nakamoto } from './nakamoto.ts'
-import type { Identifier } from './rules/identifier.ts'
 
 /** The nodes whose chain ends in the same block, and one of them. */
 interface Side {

@@ -1,11 +1,11 @@
-import type { ParameterValues } from '../../model/index.ts'
 import {
   type ChainParameters,
   fast,
   mainnet,
   regtest,
   withoutHashing,
-} from './rules/chain-parameters.ts'
+} from '../../bitcoin-rules/chain-parameters.ts'
+import type { ParameterValues } from '../../model/index.ts'
 
 /** What attackers are told, and no honest node looks at. */
 const attackParameters = {

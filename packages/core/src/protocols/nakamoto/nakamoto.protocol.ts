@@ -1,3 +1,4 @@
+import { workOf } from '../../bitcoin-rules/difficulty.ts'
 import { microsPerSecond, type Protocol } from '../../model/index.ts'
 import { longestOutageSpacings } from './longest-outage.ts'
 import { nakamotoAttacks } from './nakamoto.attacks.ts'
@@ -10,7 +11,6 @@ import { chainOf, type NakamotoParameters } from './nakamoto.parameters.ts'
 import { Nakamoto } from './nakamoto.ts'
 import { nakamotoVariety } from './nakamoto.variety.ts'
 import { nakamotoWorlds } from './nakamoto.worlds.ts'
-import { workOf } from './rules/difficulty.ts'
 import { RelayStandIn } from './stand-in/relay-stand-in.ts'
 
 /** The hashes that a block at difficulty `nBits` takes on average. */

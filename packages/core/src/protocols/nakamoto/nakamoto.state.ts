@@ -1,3 +1,4 @@
+import { blockType, headerType, transactionType } from '../../bitcoin-rules/wire-types.ts'
 import {
   bool,
   durable,
@@ -18,7 +19,6 @@ import {
   compactBlockType,
   identifierType as identifier,
 } from './chain-types.ts'
-import { blockType, headerType, transactionType } from './rules/wire-types.ts'
 
 /** What a node has asked of one peer, since the peer's life began. */
 export const Peer = struct({

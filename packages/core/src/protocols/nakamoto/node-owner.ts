@@ -1,5 +1,5 @@
+import { lockTo, ownerOf } from '../../bitcoin-rules/ownership.ts'
 import type { NodeId } from '../../model/index.ts'
-import { lockTo, ownerOf } from './rules/ownership.ts'
 
 /**
  * Coins belong to nodes: the public key in a locking script is the number of a node, in four bytes,

@@ -3,13 +3,13 @@
  * answer should be here.
  */
 
+import type { CompactBlock } from '../../bitcoin-rules/compact-block.ts'
+import { type Identifier, nullIdentifier } from '../../bitcoin-rules/identifier.ts'
+import type { RuleViolation } from '../../bitcoin-rules/rule-violation.ts'
 import type { NodeId } from '../../model/index.ts'
 import type { BlockEntry } from './block-index.ts'
 import type { Peer } from './nakamoto.state.ts'
 import type { Nakamoto } from './nakamoto.ts'
-import type { CompactBlock } from './rules/compact-block.ts'
-import { type Identifier, nullIdentifier } from './rules/identifier.ts'
-import type { RuleViolation } from './rules/rule-violation.ts'
 
 /** Each request that a peer does not answer doubles the time it has for the next: so many times at most. */
 const largestBackoff = 6

@@ -1,17 +1,21 @@
 import { describe, expect, test } from 'vitest'
-import { equalBytes } from '../../model/index.ts'
-import type { BlockOrder } from './mining.ts'
-import { Nakamoto } from './nakamoto.ts'
-import type { Block } from './rules/block.ts'
-import { type ChainParameters, regtest, withoutHashing } from './rules/chain-parameters.ts'
-import { decodeHeader, encodeHeader } from './rules/header.ts'
-import type { VerifyScripts } from './rules/script/verify-scripts.ts'
+import type { Block } from '../../bitcoin-rules/block.ts'
+import {
+  type ChainParameters,
+  regtest,
+  withoutHashing,
+} from '../../bitcoin-rules/chain-parameters.ts'
+import { decodeHeader, encodeHeader } from '../../bitcoin-rules/header.ts'
+import type { VerifyScripts } from '../../bitcoin-rules/script/verify-scripts.ts'
 import {
   finalSequence,
   type Outpoint,
   Transaction,
   type TransactionFields,
-} from './rules/transaction.ts'
+} from '../../bitcoin-rules/transaction.ts'
+import { equalBytes } from '../../model/index.ts'
+import type { BlockOrder } from './mining.ts'
+import { Nakamoto } from './nakamoto.ts'
 import { ScriptedNetwork } from './testing/scripted-network.ts'
 
 /** A small language in the place of Script: a coin is spent by whoever repeats its locking script. */

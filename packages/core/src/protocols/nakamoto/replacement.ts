@@ -4,11 +4,11 @@
  * without its first rule: Bitcoin Core since version 28). In the simulator the first of two stays.
  */
 
+import type { Identifier } from '../../bitcoin-rules/identifier.ts'
+import { violation } from '../../bitcoin-rules/rule-violation.ts'
+import type { Transaction } from '../../bitcoin-rules/transaction.ts'
 import type { PooledTransaction } from './nakamoto.state.ts'
 import type { Nakamoto } from './nakamoto.ts'
-import type { Identifier } from './rules/identifier.ts'
-import { violation } from './rules/rule-violation.ts'
-import type { Transaction } from './rules/transaction.ts'
 import { ancestry, type PoolRefusal } from './transaction-pool.ts'
 
 /** A transaction replaces at most so many, with those that build on them. */

@@ -5,6 +5,10 @@
  * say hello, with their tips.
  */
 
+import type { BlockHeader } from '../../bitcoin-rules/header.ts'
+import { type Identifier, nullIdentifier } from '../../bitcoin-rules/identifier.ts'
+import { locatorHeights, maximumLocator } from '../../bitcoin-rules/locator.ts'
+import type { RuleViolation } from '../../bitcoin-rules/rule-violation.ts'
 import type { NodeId } from '../../model/index.ts'
 import type { BlockEntry } from './block-index.ts'
 import { isEarly } from './chain-selection.ts'
@@ -24,10 +28,6 @@ import {
   releaseBlocks,
   settleRequest,
 } from './peer-keeping.ts'
-import type { BlockHeader } from './rules/header.ts'
-import { type Identifier, nullIdentifier } from './rules/identifier.ts'
-import { locatorHeights, maximumLocator } from './rules/locator.ts'
-import type { RuleViolation } from './rules/rule-violation.ts'
 
 /** The most headers in one message. */
 export const maximumHeaders = 2_000

@@ -1,9 +1,9 @@
 import { describe, expect, test } from 'vitest'
+import type { Block } from '../../bitcoin-rules/block.ts'
+import type { Identifier } from '../../bitcoin-rules/identifier.ts'
+import type { Transaction } from '../../bitcoin-rules/transaction.ts'
+import { transactionSize } from '../../bitcoin-rules/transaction.ts'
 import type { NodeId } from '../../model/index.ts'
-import type { Block } from './rules/block.ts'
-import type { Identifier } from './rules/identifier.ts'
-import type { Transaction } from './rules/transaction.ts'
-import { transactionSize } from './rules/transaction.ts'
 import { forgeBranch, forgePayment } from './testing/forged-blocks.ts'
 import { ScriptedNetwork } from './testing/scripted-network.ts'
 

@@ -3,16 +3,20 @@
  * If two spend the same coin, the first stays, but for `replacement.ts`. What a reorganisation disconnects comes back here.
  */
 
+import type { Block } from '../../bitcoin-rules/block.ts'
+import type { Coin } from '../../bitcoin-rules/coins.ts'
+import type { Identifier } from '../../bitcoin-rules/identifier.ts'
+import { checkTransaction } from '../../bitcoin-rules/ledger.ts'
+import type { RuleViolation } from '../../bitcoin-rules/rule-violation.ts'
+import {
+  type Outpoint,
+  type Transaction,
+  transactionSize,
+} from '../../bitcoin-rules/transaction.ts'
 import { ledgerContext } from './block-effects.ts'
 import type { BlockEntry } from './block-index.ts'
 import type { PooledTransaction } from './nakamoto.state.ts'
 import type { Nakamoto } from './nakamoto.ts'
-import type { Block } from './rules/block.ts'
-import type { Coin } from './rules/coins.ts'
-import type { Identifier } from './rules/identifier.ts'
-import { checkTransaction } from './rules/ledger.ts'
-import type { RuleViolation } from './rules/rule-violation.ts'
-import { type Outpoint, type Transaction, transactionSize } from './rules/transaction.ts'
 
 /** A transaction and those in the pool that it builds on are at most so many. */
 export const longestAncestry = 25

@@ -3,14 +3,14 @@
  * passes on only what may be in the next block.
  */
 
+import type { Identifier } from '../../bitcoin-rules/identifier.ts'
+import type { RuleName } from '../../bitcoin-rules/law.ts'
+import { outpointOf, type Transaction } from '../../bitcoin-rules/transaction.ts'
 import type { NodeId } from '../../model/index.ts'
 import { poolGrew } from './mining.ts'
 import type { Message } from './nakamoto.messages.ts'
 import type { Nakamoto } from './nakamoto.ts'
 import { armRequestTimer, deadlineOf, peerOf } from './peer-keeping.ts'
-import type { Identifier } from './rules/identifier.ts'
-import type { RuleName } from './rules/law.ts'
-import { outpointOf, type Transaction } from './rules/transaction.ts'
 import type { PoolRefusal } from './transaction-pool.ts'
 
 /** The most transactions that one message may name. */

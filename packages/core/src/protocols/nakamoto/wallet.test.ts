@@ -1,9 +1,9 @@
 import { describe, expect, test } from 'vitest'
+import type { Block } from '../../bitcoin-rules/block.ts'
+import type { Identifier } from '../../bitcoin-rules/identifier.ts'
+import { encodeTransaction } from '../../bitcoin-rules/transaction.ts'
 import { decode, type NodeId, type Outcome } from '../../model/index.ts'
 import { Balance, Receipt } from './nakamoto.messages.ts'
-import type { Block } from './rules/block.ts'
-import type { Identifier } from './rules/identifier.ts'
-import { encodeTransaction } from './rules/transaction.ts'
 import { forgeBranch, forgePayment } from './testing/forged-blocks.ts'
 import { ScriptedNetwork } from './testing/scripted-network.ts'
 

@@ -4,15 +4,9 @@
  * request. So the wallet never pays twice, even if it is asked again after a crash.
  */
 
-import { DecodeError, encode, type NodeId, type RequestId } from '../../model/index.ts'
-import type { BlockEntry } from './block-index.ts'
-import { effectsOf } from './coin-keeping.ts'
-import { Balance, type Command, Receipt } from './nakamoto.messages.ts'
-import type { Nakamoto } from './nakamoto.ts'
-import { lockToNode, ownerNode } from './node-owner.ts'
-import { type Coin, isMature } from './rules/coins.ts'
-import type { Identifier } from './rules/identifier.ts'
-import { checkNoWitness, unlockWith } from './rules/ownership.ts'
+import { type Coin, isMature } from '../../bitcoin-rules/coins.ts'
+import type { Identifier } from '../../bitcoin-rules/identifier.ts'
+import { checkNoWitness, unlockWith } from '../../bitcoin-rules/ownership.ts'
 import {
   decodeTransaction,
   finalSequence,
@@ -20,7 +14,13 @@ import {
   Transaction,
   type TransactionInput,
   type TransactionOutput,
-} from './rules/transaction.ts'
+} from '../../bitcoin-rules/transaction.ts'
+import { DecodeError, encode, type NodeId, type RequestId } from '../../model/index.ts'
+import type { BlockEntry } from './block-index.ts'
+import { effectsOf } from './coin-keeping.ts'
+import { Balance, type Command, Receipt } from './nakamoto.messages.ts'
+import type { Nakamoto } from './nakamoto.ts'
+import { lockToNode, ownerNode } from './node-owner.ts'
 import { spendable, transactionsBetween } from './transaction-pool.ts'
 import { offer, relayOwn } from './transaction-relay.ts'
 

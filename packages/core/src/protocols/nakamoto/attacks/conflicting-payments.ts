@@ -1,6 +1,6 @@
+import type { Transaction } from '../../../bitcoin-rules/transaction.ts'
+import { transactionType } from '../../../bitcoin-rules/wire-types.ts'
 import { type NodeId, option, withFields } from '../../../model/index.ts'
-import type { Transaction } from '../rules/transaction.ts'
-import { transactionType } from '../rules/wire-types.ts'
 import { offer, relayOwn } from '../transaction-relay.ts'
 import { chooseCoins, signedPayment } from '../wallet.ts'
 import { SecretBranch } from './secret-branch.ts'

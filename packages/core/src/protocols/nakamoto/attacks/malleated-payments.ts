@@ -1,7 +1,7 @@
+import { Transaction } from '../../../bitcoin-rules/transaction.ts'
 import type { NodeId } from '../../../model/index.ts'
 import type { Message } from '../nakamoto.messages.ts'
 import { Nakamoto } from '../nakamoto.ts'
-import { Transaction } from '../rules/transaction.ts'
 
 /**
  * Passes payments on with a witness added, which neither their names nor their signatures cover. It

@@ -1,6 +1,6 @@
+import { Block } from '../../../bitcoin-rules/block.ts'
 import type { BlockEntry } from '../block-index.ts'
 import { Nakamoto } from '../nakamoto.ts'
-import { Block } from '../rules/block.ts'
 
 /**
  * Passes blocks on with their last transactions repeated, wherever that leaves the merkle root as it

@@ -1,3 +1,7 @@
+import type { Block } from '../../../bitcoin-rules/block.ts'
+import { type Identifier, nullIdentifier } from '../../../bitcoin-rules/identifier.ts'
+import type { Transaction } from '../../../bitcoin-rules/transaction.ts'
+import { blockType } from '../../../bitcoin-rules/wire-types.ts'
 import { list, natural, withFields } from '../../../model/index.ts'
 import { BlockEntry, forkPoint } from '../block-index.ts'
 import { acceptBlock } from '../chain-selection.ts'
@@ -5,10 +9,6 @@ import { identifierType } from '../chain-types.ts'
 import { acceptHeader } from '../header-tree.ts'
 import { assemble, foundBlock } from '../mining.ts'
 import { Nakamoto } from '../nakamoto.ts'
-import type { Block } from '../rules/block.ts'
-import { type Identifier, nullIdentifier } from '../rules/identifier.ts'
-import type { Transaction } from '../rules/transaction.ts'
-import { blockType } from '../rules/wire-types.ts'
 
 const NakamotoWithSecrets = withFields(Nakamoto, {
   /** The public block on which the secret branch begins. While it is null, the branch begins at the tip. */

@@ -1,6 +1,6 @@
+import type { Block } from '../../../bitcoin-rules/block.ts'
 import { type NodeId, oneOf, withFields } from '../../../model/index.ts'
 import type { BlockEntry } from '../block-index.ts'
-import type { Block } from '../rules/block.ts'
 import { type BranchLengths, SecretBranch } from './secret-branch.ts'
 
 /**

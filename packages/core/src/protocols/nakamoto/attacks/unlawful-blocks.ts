@@ -1,10 +1,10 @@
+import { Block } from '../../../bitcoin-rules/block.ts'
+import { isMature } from '../../../bitcoin-rules/coins.ts'
+import { BlockHeader, encodeHeader } from '../../../bitcoin-rules/header.ts'
+import type { Transaction } from '../../../bitcoin-rules/transaction.ts'
 import type { BlockEntry } from '../block-index.ts'
 import { assemble, foundBlock } from '../mining.ts'
 import { Nakamoto } from '../nakamoto.ts'
-import { Block } from '../rules/block.ts'
-import { isMature } from '../rules/coins.ts'
-import { BlockHeader, encodeHeader } from '../rules/header.ts'
-import type { Transaction } from '../rules/transaction.ts'
 import { chooseCoins, signedPayment } from '../wallet.ts'
 
 /** By how little a block breaks the law. */

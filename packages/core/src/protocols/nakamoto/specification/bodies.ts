@@ -1,8 +1,13 @@
+import type { Block } from '../../../bitcoin-rules/block.ts'
+import type { ChainParameters } from '../../../bitcoin-rules/chain-parameters.ts'
+import {
+  hashOf,
+  type Identifier,
+  identifierAt,
+  nullIdentifier,
+} from '../../../bitcoin-rules/identifier.ts'
+import type { Transaction } from '../../../bitcoin-rules/transaction.ts'
 import { doubleSha256 } from '../../../model/sha256.ts'
-import type { Block } from '../rules/block.ts'
-import type { ChainParameters } from '../rules/chain-parameters.ts'
-import { hashOf, type Identifier, identifierAt, nullIdentifier } from '../rules/identifier.ts'
-import type { Transaction } from '../rules/transaction.ts'
 
 /**
  * What Bitcoin demands of a block's transactions, money aside, written down a second time for the

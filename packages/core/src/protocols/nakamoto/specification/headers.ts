@@ -1,5 +1,5 @@
-import type { ChainParameters } from '../rules/chain-parameters.ts'
-import type { HeaderFields } from '../rules/header.ts'
+import type { ChainParameters } from '../../../bitcoin-rules/chain-parameters.ts'
+import type { HeaderFields } from '../../../bitcoin-rules/header.ts'
 
 /**
  * What Bitcoin demands of headers, written down a second time in the plainest way, for the auditor:

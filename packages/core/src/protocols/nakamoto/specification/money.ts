@@ -1,6 +1,6 @@
-import type { Block } from '../rules/block.ts'
-import type { ChainParameters } from '../rules/chain-parameters.ts'
-import type { Outpoint } from '../rules/transaction.ts'
+import type { Block } from '../../../bitcoin-rules/block.ts'
+import type { ChainParameters } from '../../../bitcoin-rules/chain-parameters.ts'
+import type { Outpoint } from '../../../bitcoin-rules/transaction.ts'
 
 /**
  * What Bitcoin demands of money, written down a second time for the auditor, like `headers.ts`: a

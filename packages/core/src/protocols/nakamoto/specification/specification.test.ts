@@ -1,22 +1,28 @@
 import fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
-import { Block, decodeBlock } from '../rules/block.ts'
-import { fast, mainnet, regtest } from '../rules/chain-parameters.ts'
-import type { Coins } from '../rules/coins.ts'
-import * as rules from '../rules/difficulty.ts'
-import { BlockHeader, decodeHeader, headerBytes } from '../rules/header.ts'
-import { LinkedHistory } from '../rules/header-history.ts'
-import { checkHeaderInContext } from '../rules/header-rules.ts'
-import { connectBlock } from '../rules/ledger.ts'
-import { merkleRoot } from '../rules/merkle.ts'
-import { subsidyAt } from '../rules/subsidy.ts'
+import { Block, decodeBlock } from '../../../bitcoin-rules/block.ts'
+import { fast, mainnet, regtest } from '../../../bitcoin-rules/chain-parameters.ts'
+import type { Coins } from '../../../bitcoin-rules/coins.ts'
+import * as rules from '../../../bitcoin-rules/difficulty.ts'
+import { BlockHeader, decodeHeader, headerBytes } from '../../../bitcoin-rules/header.ts'
+import { LinkedHistory } from '../../../bitcoin-rules/header-history.ts'
+import { checkHeaderInContext } from '../../../bitcoin-rules/header-rules.ts'
+import { connectBlock } from '../../../bitcoin-rules/ledger.ts'
+import { merkleRoot } from '../../../bitcoin-rules/merkle.ts'
+import { subsidyAt } from '../../../bitcoin-rules/subsidy.ts'
 import {
   ifPresent,
   realBlock,
   realHeaders,
   realHeadersStart,
-} from '../rules/testing/reference-data.ts'
-import { blockOf, coinbaseAt, input, payment, payTo } from '../rules/testing/sample-blocks.ts'
+} from '../../../bitcoin-rules/testing/reference-data.ts'
+import {
+  blockOf,
+  coinbaseAt,
+  input,
+  payment,
+  payTo,
+} from '../../../bitcoin-rules/testing/sample-blocks.ts'
 import { faultOfBody, merkleRootOf } from './bodies.ts'
 import {
   bitsAfter,

@@ -1,3 +1,6 @@
+import type { Block } from '../../../bitcoin-rules/block.ts'
+import { BlockHeader } from '../../../bitcoin-rules/header.ts'
+import type { Identifier } from '../../../bitcoin-rules/identifier.ts'
 import { toHex } from '../../../model/hex.ts'
 import {
   decode,
@@ -16,9 +19,6 @@ import { IdealSignatures } from '../../../simulator/signatures.ts'
 import { type NakamotoCommand, NakamotoMessage } from '../nakamoto.messages.ts'
 import { nakamotoParameters } from '../nakamoto.parameters.ts'
 import { Nakamoto } from '../nakamoto.ts'
-import type { Block } from '../rules/block.ts'
-import { BlockHeader } from '../rules/header.ts'
-import type { Identifier } from '../rules/identifier.ts'
 import { ScriptedHost, type TimerName } from './scripted-host.ts'
 
 export interface Envelope {

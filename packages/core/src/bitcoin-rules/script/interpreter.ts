@@ -1,0 +1,105 @@
+import { equalBytes } from '../../model/schema/index.ts'
+import type { Execution, Operations } from './execution.ts'
+import { type Instruction, instructionAt } from './instructions.ts'
+import { largestScript } from './locking-script.ts'
+import { isDisabled, op } from './opcodes.ts'
+import { arithmeticOperations } from './operations/arithmetic-operations.ts'
+import { hashOperations } from './operations/hash-operations.ts'
+import { lockTimeOperations } from './operations/lock-time-operations.ts'
+import { signatureOperations } from './operations/signature-operations.ts'
+import { stackOperations } from './operations/stack-operations.ts'
+import { isShortestPush } from './pushes.ts'
+import { fail } from './script-fault.ts'
+import { isTrue } from './script-number.ts'
+
+/** No item may be larger. */
+export const largestItem = 520
+/** Both stacks together hold no more items. */
+export const largestStack = 1_000
+
+const operations: Operations = {
+  [op.VERIFY]: ({ stack }) => {
+    if (!isTrue(stack.pop())) fail('VERIFY')
+  },
+  [op.RETURN]: () => fail('OP_RETURN'),
+  [op.EQUAL]: ({ stack }) => {
+    const [a, b] = stack.take(2) as [Uint8Array, Uint8Array]
+    stack.pushBoolean(equalBytes(a, b))
+  },
+  [op.EQUALVERIFY]: ({ stack }) => {
+    const [a, b] = stack.take(2) as [Uint8Array, Uint8Array]
+    if (!equalBytes(a, b)) fail('EQUALVERIFY')
+  },
+  ...stackOperations,
+  ...arithmeticOperations,
+  ...hashOperations,
+  ...lockTimeOperations,
+  ...signatureOperations,
+}
+
+/** Runs a script to its end (EvalScript of Bitcoin Core). Throws a `ScriptFault` if it fails. */
+export function run(execution: Execution): void {
+  const { script, stack, alternativeStack, conditions, version } = execution
+  if (version !== 'tapscript' && script.length > largestScript) fail('SCRIPT_SIZE')
+  let offset = 0
+  for (let place = 0; offset < script.length; place += 1) {
+    const instruction = instructionAt(script, offset) ?? fail('BAD_OPCODE')
+    step(execution, instruction, place)
+    if (stack.size + alternativeStack.length > largestStack) fail('STACK_SIZE')
+    offset = instruction.end
+  }
+  if (conditions.depth > 0) fail('UNBALANCED_CONDITIONAL')
+}
+
+/** @param place how many instructions come before this one */
+function step(execution: Execution, { opcode, data, end }: Instruction, place: number): void {
+  const { script, stack, conditions, version, flags } = execution
+  // These hold for instructions that are skipped too.
+  if (end - data > largestItem) fail('PUSH_SIZE')
+  if (opcode > op[16]) execution.countOperations(1)
+  if (isDisabled(opcode)) fail('DISABLED_OPCODE')
+  if (opcode === op.CODESEPARATOR && version === 'legacy' && flags.has('CONST_SCRIPTCODE')) {
+    fail('OP_CODESEPARATOR')
+  }
+  if (opcode >= op.IF && opcode <= op.ENDIF) return branch(execution, opcode)
+  if (!conditions.allTaken) return
+
+  if (opcode <= op.PUSHDATA4) {
+    const item = script.subarray(data, end)
+    if (flags.has('MINIMALDATA') && !isShortestPush(opcode, item)) fail('MINIMALDATA')
+    stack.push(item)
+  } else if (opcode <= op[16] && opcode !== op.RESERVED) {
+    stack.pushNumber(opcode - op[1] + 1)
+  } else if (opcode === op.CODESEPARATOR) {
+    execution.codeStart = end
+    execution.codeSeparator = place
+  } else {
+    const operation = operations[opcode] ?? fail('BAD_OPCODE')
+    operation(execution)
+  }
+}
+
+/** OP_IF, OP_NOTIF, OP_ELSE, OP_ENDIF: they are followed in skipped branches too, or none would end. */
+function branch(execution: Execution, opcode: number): void {
+  const { conditions } = execution
+  if (opcode === op.IF || opcode === op.NOTIF) {
+    // What a skipped branch would decide is never asked.
+    const taken = conditions.allTaken && takeCondition(execution) === (opcode === op.IF)
+    conditions.enter(taken)
+    return
+  }
+  if (opcode !== op.ELSE && opcode !== op.ENDIF) fail('BAD_OPCODE')
+  if (conditions.depth === 0) fail('UNBALANCED_CONDITIONAL')
+  if (opcode === op.ELSE) conditions.turn()
+  else conditions.leave()
+}
+
+function takeCondition({ stack, version, flags }: Execution): boolean {
+  if (stack.size === 0) fail('UNBALANCED_CONDITIONAL')
+  const condition = stack.pop()
+  // Or anyone could change how a witness says "true".
+  const isMinimal = condition.length === 0 || (condition.length === 1 && condition[0] === 1)
+  if (!isMinimal && version === 'tapscript') fail('TAPSCRIPT_MINIMALIF')
+  if (!isMinimal && version === 'witness' && flags.has('MINIMALIF')) fail('MINIMALIF')
+  return isTrue(condition)
+}

@@ -1,0 +1,50 @@
+import fc from 'fast-check'
+import { describe, expect, test } from 'vitest'
+import { fromHex, toHex } from '../../model/hex.ts'
+import { decodeNumber, encodeNumber, isTrue } from './script-number.ts'
+
+describe('numbers of Script', () => {
+  test.each([
+    [0, ''],
+    [-0, ''],
+    [1, '01'],
+    [-1, '81'],
+    [127, '7f'],
+    [128, '8000'],
+    [-128, '8080'],
+    [255, 'ff00'],
+    [-255, 'ff80'],
+    [2_147_483_647, 'ffffff7f'],
+    [-2_147_483_648, '0000008080'],
+  ])('%d is written as %s', (value, bytes) => {
+    expect(toHex(encodeNumber(value))).toBe(bytes)
+  })
+
+  test('what is written is read again, and is the shortest', () => {
+    fc.assert(
+      fc.property(fc.integer({ min: -(2 ** 39) + 1, max: 2 ** 39 - 1 }), (value) => {
+        expect(decodeNumber(encodeNumber(value), true, 5)).toBe(value)
+      }),
+    )
+  })
+
+  test.each(['00', '80', '0100', '0180', 'ff7f00'])('%s is longer than it need be', (bytes) => {
+    expect(() => decodeNumber(fromHex(bytes), true)).toThrow('UNKNOWN_ERROR')
+    expect(() => decodeNumber(fromHex(bytes), false)).not.toThrow()
+  })
+
+  test('an operand has at most four bytes', () => {
+    expect(() => decodeNumber(fromHex('0000000001'), false)).toThrow('UNKNOWN_ERROR')
+  })
+
+  test.each([
+    ['', false],
+    ['00', false],
+    ['0080', false],
+    ['80', false],
+    ['8000', true],
+    ['0001', true],
+  ])('%s counts as true: %s', (bytes, expected) => {
+    expect(isTrue(fromHex(bytes))).toBe(expected)
+  })
+})

@@ -1,0 +1,77 @@
+import { equalBytes } from '../../model/schema/index.ts'
+import { Execution, type SpendingInput } from './execution.ts'
+import { isPushOnly } from './instructions.ts'
+import { run } from './interpreter.ts'
+import { isPayToScriptHash, witnessProgramOf } from './locking-script.ts'
+import { pushOf } from './pushes.ts'
+import type { ScriptError } from './script-errors.ts'
+import { fail, ScriptFault } from './script-fault.ts'
+import { isTrue } from './script-number.ts'
+import { ScriptStack } from './script-stack.ts'
+import { SharedHashes } from './shared-hashes.ts'
+import type { SignatureCurve } from './signature-curve.ts'
+import type { VerifyScripts } from './verify-scripts.ts'
+import { runWitnessProgram } from './witness-program.ts'
+
+/** Makes the function by which a chain asks Script, from the functions of the curve. */
+export function scriptVerifier(curve: SignatureCurve): VerifyScripts {
+  return (transaction, spentOutputs, flags) => {
+    const shared = new SharedHashes(transaction, spentOutputs)
+    for (const [index, spentOutput] of spentOutputs.entries()) {
+      const reason = reasonAgainst({ transaction, index, spentOutput, shared, curve, flags })
+      if (reason !== undefined) return { inputIndex: index, reason }
+    }
+    return undefined
+  }
+}
+
+/** Why the input may not spend its coin; `undefined` if it may. */
+function reasonAgainst(input: SpendingInput): ScriptError | undefined {
+  try {
+    verify(input)
+    return undefined
+  } catch (error) {
+    if (error instanceof ScriptFault) return error.reason
+    throw error
+  }
+}
+
+/** VerifyScript of Bitcoin Core. Throws a `ScriptFault` if the input may not spend its coin. */
+function verify(input: SpendingInput): void {
+  const { transaction, index, spentOutput, flags } = input
+  const { unlockingScript = new Uint8Array(0), witness = [] } = transaction.inputs[index] ?? {}
+  const { lockingScript } = spentOutput
+  if (flags.has('SIGPUSHONLY') && !isPushOnly(unlockingScript)) fail('SIG_PUSHONLY')
+
+  // One script after the other on one stack: they are not joined, or the first could skip the second.
+  const pushed = new ScriptStack()
+  run(new Execution(input, 'legacy', unlockingScript, pushed))
+  let stack = new ScriptStack(pushed.items)
+  runToTrue(input, lockingScript, stack)
+
+  let redeemScript: Uint8Array | undefined
+  if (flags.has('P2SH') && isPayToScriptHash(lockingScript)) {
+    if (!isPushOnly(unlockingScript)) fail('SIG_PUSHONLY')
+    redeemScript = pushed.pop()
+    stack = pushed
+    runToTrue(input, redeemScript, stack)
+  }
+
+  const program = flags.has('WITNESS') ? witnessProgramOf(redeemScript ?? lockingScript) : undefined
+  if (program !== undefined) {
+    // What a witness unlocks has one unlocking script that will do, or others could change the id.
+    if (redeemScript === undefined) {
+      if (unlockingScript.length > 0) fail('WITNESS_MALLEATED')
+    } else if (!equalBytes(unlockingScript, pushOf(redeemScript))) {
+      fail('WITNESS_MALLEATED_P2SH')
+    }
+    return runWitnessProgram(input, program, redeemScript !== undefined)
+  }
+  if (flags.has('CLEANSTACK') && stack.size !== 1) fail('CLEANSTACK')
+  if (flags.has('WITNESS') && witness.length > 0) fail('WITNESS_UNEXPECTED')
+}
+
+function runToTrue(input: SpendingInput, script: Uint8Array, stack: ScriptStack): void {
+  run(new Execution(input, 'legacy', script, stack))
+  if (stack.size === 0 || !isTrue(stack.top)) fail('EVAL_FALSE')
+}

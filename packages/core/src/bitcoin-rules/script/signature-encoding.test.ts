@@ -1,0 +1,76 @@
+import fc from 'fast-check'
+import { describe, expect, test } from 'vitest'
+import { fromHex, toHex } from '../../model/hex.ts'
+import type { ScriptFlag } from './script-flags.ts'
+import { checkSignatureEncoding, readPublicKey, readSignature } from './signature-encoding.ts'
+
+const one = '00'.repeat(31)
+const strict = new Set<ScriptFlag>(['DERSIG'])
+
+describe('signatures', () => {
+  test('what is strict DER is read as what it says', () => {
+    const number = fc.uint8Array({ minLength: 1, maxLength: 31 }).filter(([first = 0]) => first > 0)
+    fc.assert(
+      fc.property(number, number, (r, s) => {
+        const integers = [r, s].map((digits) => {
+          const padded = (digits[0] as number) >= 0x80 ? [0, ...digits] : [...digits]
+          return [2, padded.length, ...padded]
+        })
+        const body = integers.flat()
+        const der = Uint8Array.of(0x30, body.length, ...body)
+        const expected = [r, s].map((digits) => toHex(digits).padStart(64, '0')).join('')
+        expect(toHex(readSignature(der) ?? new Uint8Array(0))).toBe(expected)
+        expect(() => checkSignatureEncoding(Uint8Array.of(...der, 1), strict)).not.toThrow()
+      }),
+    )
+  })
+
+  test.each([
+    ['a wrong length of the whole', '3000020101020102'],
+    ['a long form of the whole length', '308106020101020102'],
+    ['zeros before a number', '30080203000001020102'],
+    ['a long form of a length', '300702810101020102'],
+    ['zeros before a length', '300902840000000101020102'],
+    ['bytes that follow', '3006020101020102ffff'],
+  ])('%s is read, as in old blocks, and is not strict', (_, der) => {
+    expect(toHex(readSignature(fromHex(der)) ?? new Uint8Array(0))).toBe(`${one}01${one}02`)
+    expect(() => checkSignatureEncoding(fromHex(`${der}01`), strict)).toThrow('SIG_DER')
+  })
+
+  test.each([
+    '',
+    '30',
+    '3006',
+    '31060201010201',
+    '300602010102',
+    '30060301010201',
+    '30060201010205ff',
+  ])('%s is no signature', (der) => {
+    expect(readSignature(fromHex(der))).toBeUndefined()
+  })
+
+  test('a number that the curve does not have makes no signature', () => {
+    const order = 'fffffffffffffffffffffffffffffffebaaedce6af48a03bbfd25e8cd0364141'
+    expect(readSignature(fromHex(`3026022101${order}020101`))).toBeUndefined()
+  })
+
+  test('any bytes are read or refused', () => {
+    fc.assert(
+      fc.property(fc.uint8Array({ maxLength: 80 }), (bytes) => {
+        const der = Uint8Array.of(0x30, bytes.length, 2, ...bytes)
+        expect([undefined, 64]).toContain(readSignature(der)?.length)
+      }),
+    )
+  })
+})
+
+test('a key that says whether y is odd, and gives y in full, must be right', () => {
+  const x = '11'.repeat(32)
+  const even = `${'22'.repeat(31)}20`
+  const odd = `${'22'.repeat(31)}21`
+  expect(readPublicKey(fromHex(`06${x}${even}`))).toEqual(fromHex(`04${x}${even}`))
+  expect(readPublicKey(fromHex(`07${x}${odd}`))).toEqual(fromHex(`04${x}${odd}`))
+  expect(readPublicKey(fromHex(`06${x}${odd}`))).toBeUndefined()
+  expect(readPublicKey(fromHex(`05${x}${even}`))).toBeUndefined()
+  expect(readPublicKey(fromHex(`04${x}`))).toBeUndefined()
+})
