@@ -1,7 +1,10 @@
 import { describe, expect, test } from 'vitest'
 import { campaignScenario, Experiment, planOf, type Scenario } from '../experiments/index.ts'
 import type { Checker, Moment, NodeId } from '../model/index.ts'
-import { type EventRecord, ObservedHistory } from '../protocols/logical-clocks/observed-history.ts'
+import {
+  type EventRecord,
+  ObservedHistory,
+} from '../protocols/logical-clocks/checks/observed-history.ts'
 import { vectorLess } from '../protocols/logical-clocks/vector-clocks.ts'
 import { noEvent } from '../simulator/causes.ts'
 import type { CausalOrder } from './causal-order.ts'

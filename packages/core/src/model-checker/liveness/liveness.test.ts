@@ -1,9 +1,9 @@
 import { describe, expect, test } from 'vitest'
 import type { AnyNode, Goal } from '../../model/index.ts'
-import { paxosTermination } from '../../protocols/paxos/paxos.invariants.ts'
+import { paxosTermination } from '../../protocols/paxos/checks/paxos.invariants.ts'
 import { paxos } from '../../protocols/paxos/paxos.protocol.ts'
 import { Paxos } from '../../protocols/paxos/paxos.ts'
-import { raftProgress } from '../../protocols/raft/raft.invariants.ts'
+import { raftProgress } from '../../protocols/raft/checks/raft.invariants.ts'
 import { raft } from '../../protocols/raft/raft.protocol.ts'
 import { Raft } from '../../protocols/raft/raft.ts'
 import {

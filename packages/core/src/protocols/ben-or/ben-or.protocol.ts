@@ -1,11 +1,11 @@
 import type { Protocol } from '../../model/index.ts'
-import { benOrCheckers, benOrInvariants, benOrTermination } from './ben-or.invariants.ts'
-import { benOrLooks } from './ben-or.looks.ts'
-import { benOrMutants } from './ben-or.mutants.ts'
-import { narrateBenOr } from './ben-or.narration.ts'
 import { BenOr, type BenOrCommand } from './ben-or.ts'
-import { benOrVariety } from './ben-or.variety.ts'
-import { benOrWorlds } from './ben-or.worlds.ts'
+import { benOrCheckers, benOrInvariants, benOrTermination } from './checks/ben-or.invariants.ts'
+import { benOrMutants } from './checks/ben-or.mutants.ts'
+import { benOrVariety } from './checks/ben-or.variety.ts'
+import { benOrWorlds } from './checks/ben-or.worlds.ts'
+import { benOrLooks } from './presentation/ben-or.looks.ts'
+import { narrateBenOr } from './presentation/ben-or.narration.ts'
 
 export const benOr: Protocol<BenOr> = {
   name: 'ben-or',

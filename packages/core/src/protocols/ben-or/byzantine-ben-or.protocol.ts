@@ -1,11 +1,11 @@
 import type { Protocol } from '../../model/index.ts'
-import { benOrInvariants, byzantineBenOrCheckers } from './ben-or.invariants.ts'
 import { benOr } from './ben-or.protocol.ts'
-import { byzantineBenOrVariety } from './ben-or.variety.ts'
-import { byzantineBenOrWorlds } from './ben-or.worlds.ts'
-import { byzantineBenOrAttacks } from './byzantine-ben-or.attacks.ts'
-import { byzantineBenOrMutants } from './byzantine-ben-or.mutants.ts'
 import { ByzantineBenOr } from './byzantine-ben-or.ts'
+import { benOrInvariants, byzantineBenOrCheckers } from './checks/ben-or.invariants.ts'
+import { byzantineBenOrVariety } from './checks/ben-or.variety.ts'
+import { byzantineBenOrWorlds } from './checks/ben-or.worlds.ts'
+import { byzantineBenOrAttacks } from './checks/byzantine-ben-or.attacks.ts'
+import { byzantineBenOrMutants } from './checks/byzantine-ben-or.mutants.ts'
 
 export const byzantineBenOr: Protocol<ByzantineBenOr> = {
   ...benOr,

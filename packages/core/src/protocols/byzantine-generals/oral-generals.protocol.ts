@@ -1,14 +1,14 @@
 import type { Protocol } from '../../model/index.ts'
 import { commander, type GeneralsCommand, OralGenerals, orders } from './byzantine-generals.ts'
-import { generalsInvariants } from './generals.invariants.ts'
-import { oralLooks } from './generals.looks.ts'
-import { narrateGenerals } from './generals.narration.ts'
+import { generalsInvariants } from './checks/generals.invariants.ts'
+import { oralVariety } from './checks/generals.variety.ts'
+import { oralWorlds } from './checks/generals.worlds.ts'
+import { generalsCheckers } from './checks/interactive-consistency.ts'
+import { oralAttacks } from './checks/oral-generals.attacks.ts'
+import { oralMutants } from './checks/oral-generals.mutants.ts'
 import { checkTraitors, excessOf, largestDriftPpm, roundFor } from './generals.parameters.ts'
-import { oralVariety } from './generals.variety.ts'
-import { oralWorlds } from './generals.worlds.ts'
-import { generalsCheckers } from './interactive-consistency.ts'
-import { oralAttacks } from './oral-generals.attacks.ts'
-import { oralMutants } from './oral-generals.mutants.ts'
+import { oralLooks } from './presentation/generals.looks.ts'
+import { narrateGenerals } from './presentation/generals.narration.ts'
 
 /** What it costs a general to handle one message, at most. */
 const perMessageMicros = 20

@@ -1,14 +1,14 @@
 import type { Protocol } from '../../model/index.ts'
 import { commander, type GeneralsCommand, orders, SignedGenerals } from './byzantine-generals.ts'
-import { generalsInvariants } from './generals.invariants.ts'
-import { signedLooks } from './generals.looks.ts'
-import { narrateGenerals } from './generals.narration.ts'
+import { generalsInvariants } from './checks/generals.invariants.ts'
+import { signedVariety } from './checks/generals.variety.ts'
+import { signedWorlds } from './checks/generals.worlds.ts'
+import { generalsCheckers } from './checks/interactive-consistency.ts'
+import { signedAttacks } from './checks/signed-generals.attacks.ts'
+import { signedMutants } from './checks/signed-generals.mutants.ts'
 import { checkTraitors, excessOf, largestDriftPpm, roundFor } from './generals.parameters.ts'
-import { signedVariety } from './generals.variety.ts'
-import { signedWorlds } from './generals.worlds.ts'
-import { generalsCheckers } from './interactive-consistency.ts'
-import { signedAttacks } from './signed-generals.attacks.ts'
-import { signedMutants } from './signed-generals.mutants.ts'
+import { signedLooks } from './presentation/generals.looks.ts'
+import { narrateGenerals } from './presentation/generals.narration.ts'
 
 /** What it costs a lieutenant to verify one signature, at most. */
 const perSignatureMicros = 200

@@ -1,13 +1,13 @@
 import type { Protocol } from '../../model/index.ts'
-import { dlsAttacks } from './dls.attacks.ts'
-import { dlsCheckers, dlsInvariants, dlsTermination } from './dls.invariants.ts'
-import { dlsLooks } from './dls.looks.ts'
-import { dlsMutants } from './dls.mutants.ts'
-import { narrateDls } from './dls.narration.ts'
+import { dlsAttacks } from './checks/dls.attacks.ts'
+import { dlsCheckers, dlsInvariants, dlsTermination } from './checks/dls.invariants.ts'
+import { dlsMutants } from './checks/dls.mutants.ts'
+import { dlsVariety } from './checks/dls.variety.ts'
+import { dlsWorlds } from './checks/dls.worlds.ts'
 import { dlsRecoveryMicros, largestDriftPpm, usualDlsParameters } from './dls.parameters.ts'
 import { Dls, type DlsCommand } from './dls.ts'
-import { dlsVariety } from './dls.variety.ts'
-import { dlsWorlds } from './dls.worlds.ts'
+import { dlsLooks } from './presentation/dls.looks.ts'
+import { narrateDls } from './presentation/dls.narration.ts'
 
 export const dls: Protocol<Dls> = {
   name: 'dls',

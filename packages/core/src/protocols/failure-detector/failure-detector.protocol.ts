@@ -1,13 +1,13 @@
 import type { Protocol } from '../../model/index.ts'
-import { EventualStrongAccuracy } from './eventual-strong-accuracy.ts'
-import { detectorInvariants, suspectsTheCrashed } from './failure-detector.invariants.ts'
-import { detectorLooks } from './failure-detector.looks.ts'
-import { detectorMutants } from './failure-detector.mutants.ts'
-import { narrateDetector } from './failure-detector.narration.ts'
+import { EventualStrongAccuracy } from './checks/eventual-strong-accuracy.ts'
+import { detectorInvariants, suspectsTheCrashed } from './checks/failure-detector.invariants.ts'
+import { detectorMutants } from './checks/failure-detector.mutants.ts'
+import { detectorVariety } from './checks/failure-detector.variety.ts'
+import { detectorWorlds } from './checks/failure-detector.worlds.ts'
+import { StrongCompleteness } from './checks/strong-completeness.ts'
 import { FailureDetector } from './failure-detector.ts'
-import { detectorVariety } from './failure-detector.variety.ts'
-import { detectorWorlds } from './failure-detector.worlds.ts'
-import { StrongCompleteness } from './strong-completeness.ts'
+import { detectorLooks } from './presentation/failure-detector.looks.ts'
+import { narrateDetector } from './presentation/failure-detector.narration.ts'
 
 export const chandraToueg = {
   authors: 'Tushar Deepak Chandra and Sam Toueg',

@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest'
 import { Experiment, hunt, planOf, type RunReport, type Scenario } from '../../experiments/index.ts'
 import type { NodeId } from '../../model/index.ts'
-import { detectorInvariants } from './failure-detector.invariants.ts'
+import { detectorInvariants } from './checks/failure-detector.invariants.ts'
 import { failureDetector } from './failure-detector.protocol.ts'
 import type { FailureDetector } from './failure-detector.ts'
 import { perfectFailureDetector } from './perfect-failure-detector.protocol.ts'

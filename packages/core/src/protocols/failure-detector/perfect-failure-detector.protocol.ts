@@ -1,15 +1,18 @@
 import type { Protocol } from '../../model/index.ts'
-import { perfectDetectorInvariants, suspectsTheCrashed } from './failure-detector.invariants.ts'
-import { perfectDetectorLooks } from './failure-detector.looks.ts'
-import { narrateDetector } from './failure-detector.narration.ts'
+import {
+  perfectDetectorInvariants,
+  suspectsTheCrashed,
+} from './checks/failure-detector.invariants.ts'
+import { perfectDetectorVariety } from './checks/failure-detector.variety.ts'
+import { perfectDetectorWorlds } from './checks/failure-detector.worlds.ts'
+import { perfectDetectorMutants } from './checks/perfect-failure-detector.mutants.ts'
+import { StrongAccuracy } from './checks/strong-accuracy.ts'
+import { StrongCompleteness } from './checks/strong-completeness.ts'
 import { chandraToueg } from './failure-detector.protocol.ts'
 import { type DetectorParameters, detectorParameters, tickMicros } from './failure-detector.ts'
-import { perfectDetectorVariety } from './failure-detector.variety.ts'
-import { perfectDetectorWorlds } from './failure-detector.worlds.ts'
-import { perfectDetectorMutants } from './perfect-failure-detector.mutants.ts'
 import { certainTimeoutTicks, PerfectFailureDetector } from './perfect-failure-detector.ts'
-import { StrongAccuracy } from './strong-accuracy.ts'
-import { StrongCompleteness } from './strong-completeness.ts'
+import { perfectDetectorLooks } from './presentation/failure-detector.looks.ts'
+import { narrateDetector } from './presentation/failure-detector.narration.ts'
 
 export const perfectFailureDetector: Protocol<PerfectFailureDetector> = {
   name: 'perfect-failure-detector',

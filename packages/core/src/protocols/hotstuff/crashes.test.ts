@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest'
 import { Experiment, planOf, type Scenario } from '../../experiments/index.ts'
 import { Random } from '../../model/random.ts'
-import { hotStuffAttacks } from './hotstuff.attacks.ts'
+import { hotStuffAttacks } from './checks/hotstuff.attacks.ts'
 import type { HotStuff } from './hotstuff.ts'
 import { ScriptedCluster } from './testing/scripted-cluster.ts'
 

@@ -1,15 +1,19 @@
 import type { Protocol } from '../../model/index.ts'
-import { hotStuffAttacks } from './hotstuff.attacks.ts'
-import { hotStuffBeyond } from './hotstuff.beyond.ts'
-import { hotStuffCheckers, hotStuffInvariants, hotStuffProgress } from './hotstuff.invariants.ts'
-import { hotStuffLooks } from './hotstuff.looks.ts'
+import { hotStuffAttacks } from './checks/hotstuff.attacks.ts'
+import { hotStuffBeyond } from './checks/hotstuff.beyond.ts'
+import {
+  hotStuffCheckers,
+  hotStuffInvariants,
+  hotStuffProgress,
+} from './checks/hotstuff.invariants.ts'
+import { hotStuffMutants } from './checks/hotstuff.mutants.ts'
+import { hotStuffVariety } from './checks/hotstuff.variety.ts'
+import { hotStuffWorlds } from './checks/hotstuff.worlds.ts'
 import type { HotStuffCommand } from './hotstuff.messages.ts'
-import { hotStuffMutants } from './hotstuff.mutants.ts'
-import { narrateHotStuff } from './hotstuff.narration.ts'
 import { usualHotStuffParameters } from './hotstuff.parameters.ts'
 import { HotStuff } from './hotstuff.ts'
-import { hotStuffVariety } from './hotstuff.variety.ts'
-import { hotStuffWorlds } from './hotstuff.worlds.ts'
+import { hotStuffLooks } from './presentation/hotstuff.looks.ts'
+import { narrateHotStuff } from './presentation/hotstuff.narration.ts'
 import { maximumFaulty } from './quorum.ts'
 
 const unsigned = new Uint8Array(0)

@@ -1,12 +1,12 @@
 import type { Protocol } from '../../model/index.ts'
-import { lamportCheckers, lamportInvariants } from './lamport-clocks.invariants.ts'
-import { lamportMutants } from './lamport-clocks.mutants.ts'
-import { narrateLamportClocks } from './lamport-clocks.narration.ts'
+import { lamportCheckers, lamportInvariants } from './checks/lamport-clocks.invariants.ts'
+import { lamportMutants } from './checks/lamport-clocks.mutants.ts'
+import { logicalClocksBeyond } from './checks/logical-clocks.beyond.ts'
+import { logicalClocksVariety } from './checks/logical-clocks.variety.ts'
+import { clockWorlds } from './checks/logical-clocks.worlds.ts'
 import { LamportClocks } from './lamport-clocks.ts'
-import { logicalClocksBeyond } from './logical-clocks.beyond.ts'
-import { lamportLooks } from './logical-clocks.looks.ts'
-import { logicalClocksVariety } from './logical-clocks.variety.ts'
-import { clockWorlds } from './logical-clocks.worlds.ts'
+import { narrateLamportClocks } from './presentation/lamport-clocks.narration.ts'
+import { lamportLooks } from './presentation/logical-clocks.looks.ts'
 
 export const lamportClocks: Protocol<LamportClocks> = {
   name: 'lamport-clocks',

@@ -1,11 +1,11 @@
 import type { Protocol } from '../../model/index.ts'
-import { logicalClocksBeyond } from './logical-clocks.beyond.ts'
-import { vectorLooks } from './logical-clocks.looks.ts'
-import { logicalClocksVariety } from './logical-clocks.variety.ts'
-import { clockWorlds } from './logical-clocks.worlds.ts'
-import { vectorCheckers, vectorInvariants } from './vector-clocks.invariants.ts'
-import { vectorMutants } from './vector-clocks.mutants.ts'
-import { narrateVectorClocks } from './vector-clocks.narration.ts'
+import { logicalClocksBeyond } from './checks/logical-clocks.beyond.ts'
+import { logicalClocksVariety } from './checks/logical-clocks.variety.ts'
+import { clockWorlds } from './checks/logical-clocks.worlds.ts'
+import { vectorCheckers, vectorInvariants } from './checks/vector-clocks.invariants.ts'
+import { vectorMutants } from './checks/vector-clocks.mutants.ts'
+import { vectorLooks } from './presentation/logical-clocks.looks.ts'
+import { narrateVectorClocks } from './presentation/vector-clocks.narration.ts'
 import { VectorClocks } from './vector-clocks.ts'
 
 export const vectorClocks: Protocol<VectorClocks> = {

@@ -1,18 +1,18 @@
 import type { ParameterValues, Protocol } from '../../model/index.ts'
-import { multiPaxosBeyond } from './multi-paxos.beyond.ts'
+import { multiPaxosBeyond } from './checks/multi-paxos.beyond.ts'
 import {
   multiPaxosCheckers,
   multiPaxosInvariants,
   multiPaxosProgress,
-} from './multi-paxos.invariants.ts'
-import { multiPaxosLooks } from './multi-paxos.looks.ts'
-import { multiPaxosMutants } from './multi-paxos.mutants.ts'
-import { narrateMultiPaxos } from './multi-paxos.narration.ts'
+} from './checks/multi-paxos.invariants.ts'
+import { multiPaxosMutants } from './checks/multi-paxos.mutants.ts'
+import { multiPaxosTriggers } from './checks/multi-paxos.triggers.ts'
+import { multiPaxosTriggerVariety, multiPaxosVariety } from './checks/multi-paxos.variety.ts'
+import { multiPaxosWorlds } from './checks/multi-paxos.worlds.ts'
 import { checkMultiPaxosParameters, type multiPaxosParameters } from './multi-paxos.parameters.ts'
-import { multiPaxosTriggers } from './multi-paxos.triggers.ts'
 import { MultiPaxos, type MultiPaxosCommand, type MultiPaxosRecord } from './multi-paxos.ts'
-import { multiPaxosTriggerVariety, multiPaxosVariety } from './multi-paxos.variety.ts'
-import { multiPaxosWorlds } from './multi-paxos.worlds.ts'
+import { multiPaxosLooks } from './presentation/multi-paxos.looks.ts'
+import { narrateMultiPaxos } from './presentation/multi-paxos.narration.ts'
 import { Snapshot } from './snapshots.ts'
 
 export const multiPaxos: Protocol<MultiPaxos> = {

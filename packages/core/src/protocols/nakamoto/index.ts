@@ -15,6 +15,6 @@ export {
 export { type NakamotoParameters, nakamotoParameters } from './nakamoto.parameters.ts'
 export type { PooledTransaction } from './nakamoto.state.ts'
 export { Nakamoto } from './nakamoto.ts'
-export { rosenfeldProbability } from './reversal-risk.ts'
+export { rosenfeldProbability } from './presentation/reversal-risk.ts'
 export { type PoolRefusal, spendable } from './transaction-pool.ts'
 export { offer } from './transaction-relay.ts'

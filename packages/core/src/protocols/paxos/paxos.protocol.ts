@@ -1,12 +1,12 @@
 import type { Protocol } from '../../model/index.ts'
-import { paxosBeyond } from './paxos.beyond.ts'
-import { paxosCheckers, paxosInvariants, paxosTermination } from './paxos.invariants.ts'
-import { paxosLooks } from './paxos.looks.ts'
-import { paxosMutants } from './paxos.mutants.ts'
-import { narratePaxos } from './paxos.narration.ts'
+import { paxosBeyond } from './checks/paxos.beyond.ts'
+import { paxosCheckers, paxosInvariants, paxosTermination } from './checks/paxos.invariants.ts'
+import { paxosMutants } from './checks/paxos.mutants.ts'
+import { paxosVariety } from './checks/paxos.variety.ts'
+import { paxosWorlds } from './checks/paxos.worlds.ts'
 import { Paxos, type PaxosCommand } from './paxos.ts'
-import { paxosVariety } from './paxos.variety.ts'
-import { paxosWorlds } from './paxos.worlds.ts'
+import { paxosLooks } from './presentation/paxos.looks.ts'
+import { narratePaxos } from './presentation/paxos.narration.ts'
 
 export const paxos: Protocol<Paxos> = {
   name: 'paxos',

@@ -1,8 +1,8 @@
 import { describe, expect, test } from 'vitest'
 import { StateMachineSafety } from '../../checkers/state-machine-safety.ts'
-import { pbftCheckers } from './pbft.invariants.ts'
+import { pbftCheckers } from './checks/pbft.invariants.ts'
+import { pbftMutants } from './checks/pbft.mutants.ts'
 import type { PbftMessage } from './pbft.messages.ts'
-import { pbftMutants } from './pbft.mutants.ts'
 import type { Pbft } from './pbft.ts'
 import { among, ofKind, ScriptedReplicas } from './testing/scripted-replicas.ts'
 

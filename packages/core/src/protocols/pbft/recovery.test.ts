@@ -2,7 +2,7 @@ import fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import { StateMachineSafety } from '../../checkers/state-machine-safety.ts'
 import { Random } from '../../model/random.ts'
-import { pbftCheckers } from './pbft.invariants.ts'
+import { pbftCheckers } from './checks/pbft.invariants.ts'
 import { ofKind, ScriptedReplicas } from './testing/scripted-replicas.ts'
 
 describe('kill -9 of all replicas', () => {

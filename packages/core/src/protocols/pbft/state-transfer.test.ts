@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest'
 import type { NodeId } from '../../model/index.ts'
-import { pbftAttacks } from './pbft.attacks.ts'
+import { pbftAttacks } from './checks/pbft.attacks.ts'
 import type { PbftMessage } from './pbft.messages.ts'
 import type { Pbft } from './pbft.ts'
 import { among, type ReplicasOptions, ScriptedReplicas } from './testing/scripted-replicas.ts'

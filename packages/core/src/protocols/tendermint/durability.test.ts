@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest'
-import { HeightAgreement } from './height-agreement.ts'
+import { HeightAgreement } from './checks/height-agreement.ts'
 import { ScriptedValidators } from './testing/scripted-validators.ts'
 
 // Validator 3 is real, and its disk holds nothing before the script says so; the others are puppets.

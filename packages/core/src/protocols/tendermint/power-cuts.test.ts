@@ -1,12 +1,12 @@
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { decode, text } from '../../model/index.ts'
-import { Accountability } from './accountability.ts'
-import { HeightAgreement } from './height-agreement.ts'
-import { tendermintMutants } from './tendermint.mutants.ts'
+import { Accountability } from './checks/accountability.ts'
+import { HeightAgreement } from './checks/height-agreement.ts'
+import { tendermintMutants } from './checks/tendermint.mutants.ts'
+import { VoteDurability } from './checks/vote-durability.ts'
 import { Tendermint } from './tendermint.ts'
 import { ScriptedValidators, type TendermintTimer } from './testing/scripted-validators.ts'
-import { VoteDurability } from './vote-durability.ts'
 
 /** Something that happens; the number says to whom, or which. */
 type Step = readonly [

@@ -4,25 +4,25 @@ import {
   type Protocol,
   type Signature,
 } from '../../model/index.ts'
-import { tendermintAttacks } from './tendermint.attacks.ts'
-import { tendermintBeyond } from './tendermint.beyond.ts'
+import { tendermintAttacks } from './checks/tendermint.attacks.ts'
+import { tendermintBeyond } from './checks/tendermint.beyond.ts'
 import {
   tendermintCheckers,
   tendermintInvariants,
   tendermintProgress,
-} from './tendermint.invariants.ts'
-import { tendermintLooks } from './tendermint.looks.ts'
+} from './checks/tendermint.invariants.ts'
+import { tendermintMutants } from './checks/tendermint.mutants.ts'
+import { tendermintVariety } from './checks/tendermint.variety.ts'
+import { tendermintWorlds } from './checks/tendermint.worlds.ts'
+import { tendermintLooks } from './presentation/tendermint.looks.ts'
+import { narrateTendermint } from './presentation/tendermint.narration.ts'
 import type { TendermintCommand } from './tendermint.messages.ts'
-import { tendermintMutants } from './tendermint.mutants.ts'
-import { narrateTendermint } from './tendermint.narration.ts'
 import {
   checkTendermintParameters,
   type tendermintParameters,
   usualTendermintParameters,
 } from './tendermint.parameters.ts'
 import { Tendermint } from './tendermint.ts'
-import { tendermintVariety } from './tendermint.variety.ts'
-import { tendermintWorlds } from './tendermint.worlds.ts'
 import { maximumFaulty } from './voting-power.ts'
 
 const noSignature: Signature = new Uint8Array(0)

@@ -1,7 +1,10 @@
 import type { Identifier } from '../../../bitcoin-rules/identifier.ts'
 import { sqrt } from '../../../model/exact-math.ts'
-import { modelOf, policyKey } from '../../../protocols/nakamoto/attacks/optimal-selfish-mining.ts'
-import type { SelfishMiningPolicy } from '../../../protocols/nakamoto/attacks/selfish-mining-policy.ts'
+import {
+  modelOf,
+  policyKey,
+} from '../../../protocols/nakamoto/checks/attacks/optimal-selfish-mining.ts'
+import type { SelfishMiningPolicy } from '../../../protocols/nakamoto/checks/attacks/selfish-mining-policy.ts'
 import type { NakamotoParameters } from '../../../protocols/nakamoto/nakamoto.parameters.ts'
 import type { Nakamoto } from '../../../protocols/nakamoto/nakamoto.ts'
 import type { World } from '../../../simulator/world.ts'

@@ -1,6 +1,6 @@
 import { exp, pow } from '../../../model/exact-math.ts'
 
-export { rosenfeldProbability } from '../../../protocols/nakamoto/reversal-risk.ts'
+export { rosenfeldProbability } from '../../../protocols/nakamoto/presentation/reversal-risk.ts'
 
 /**
  * The probability that a double spend succeeds, as Nakamoto has it (2008, section 11): while the

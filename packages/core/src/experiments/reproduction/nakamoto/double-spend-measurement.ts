@@ -1,5 +1,5 @@
 import { ln, pow, sqrt } from '../../../model/exact-math.ts'
-import type { DoubleSpend } from '../../../protocols/nakamoto/attacks/double-spend.ts'
+import type { DoubleSpend } from '../../../protocols/nakamoto/checks/attacks/double-spend.ts'
 import type { World } from '../../../simulator/world.ts'
 import { miningWorld } from './mining-world.ts'
 

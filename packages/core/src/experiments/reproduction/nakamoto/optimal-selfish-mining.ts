@@ -1,4 +1,4 @@
-import { optimalSelfishMining as optimum } from '../../../protocols/nakamoto/attacks/selfish-mining-policy.ts'
+import { optimalSelfishMining as optimum } from '../../../protocols/nakamoto/checks/attacks/selfish-mining-policy.ts'
 import {
   computedRow,
   type Effort,

@@ -16,7 +16,7 @@ import {
 import { Random } from '../../../model/random.ts'
 import type { ScriptedHost } from '../../testing/scripted-host.ts'
 import { among, type MessageInFlight, ScriptedNodes } from '../../testing/scripted-nodes.ts'
-import { raftCheckers } from '../raft.checkers.ts'
+import { raftCheckers } from '../checks/raft.checkers.ts'
 import { type RaftCommand, RaftMessage, type RaftRecord } from '../raft.messages.ts'
 import { raftParameters } from '../raft.parameters.ts'
 import { Raft } from '../raft.ts'

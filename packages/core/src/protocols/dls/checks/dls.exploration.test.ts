@@ -1,0 +1,27 @@
+import { describe } from 'vitest'
+import type { WorldCounts } from '../../../model-checker/testing/small-worlds.ts'
+import {
+  testShortestCounterexamples,
+  testWorlds,
+} from '../../../model-checker/testing/world-tests.ts'
+import { dls } from '../dls.protocol.ts'
+
+const counts = [
+  [
+    'two processors of different minds, four rounds',
+    { uniqueStates: 24503, generatedStates: 30693, depth: 14 },
+  ],
+] satisfies [string, WorldCounts][]
+
+describe('DLS, every order of events', () => {
+  testWorlds(dls, counts)
+})
+
+// Not among them: locks, their proofs and their acknowledgements, which take four processors of whom one may
+// lie, and two phases of four rounds each.
+describe('a planted bug of DLS is found by a shortest way', () => {
+  testShortestCounterexamples(dls, [
+    ['too-few-lists', 'locks are proven', 2],
+    ['one-announcement-believed', 'consistency', 4],
+  ])
+})

@@ -1,0 +1,56 @@
+import {
+  type Checker,
+  equalBytes,
+  type Invariant,
+  type Moment,
+  type NodeId,
+  type Violation,
+} from '../../../model/index.ts'
+import type { Dls, DlsRecord, Lock } from '../dls.ts'
+
+const property = 'locks are proven'
+
+/** What is wrong with a lock, by a reckoning of its own: N − t must have found the value acceptable and proper (§3.2.2). */
+function lackIn({ value, phase, proof }: Lock, processors: number): string | undefined {
+  const faulty = Math.ceil(processors / 3) - 1
+  const finders = new Set<NodeId>()
+  for (const list of proof) {
+    const has = list.everything || list.values.some((other) => equalBytes(other, value))
+    if (has && list.phase === phase) finders.add(list.node)
+  }
+  if (finders.size + faulty >= processors) return undefined
+  return `locked a value of phase ${phase} that ${finders.size} of ${processors} processors found acceptable`
+}
+
+/** No correct processor locks a value that too few found acceptable: another may be decided already. */
+export class LocksAreProven implements Checker<Dls> {
+  readonly property = property
+  readonly kind = 'safety'
+  violation: Violation | undefined
+  private readonly processors: number
+
+  constructor(processors: number) {
+    this.processors = processors
+  }
+
+  recorded(node: NodeId, record: unknown, { event }: Moment): void {
+    const { kind, lock } = record as Extract<DlsRecord, { kind: 'lock' }>
+    const lack = kind === 'lock' ? lackIn(lock, this.processors) : undefined
+    if (lack === undefined) return
+    this.violation ??= { property, message: `node ${node} ${lack}`, nodes: [node], events: [event] }
+  }
+}
+
+/** The same of the locks that processors hold at one moment. */
+export const locksAreProven: Invariant<Dls> = {
+  property,
+  broken(nodes) {
+    for (const [id, { locks, host }] of nodes) {
+      for (const lock of locks) {
+        const lack = lackIn(lock, host.nodes.length)
+        if (lack !== undefined) return { nodes: [id], message: `node ${id} ${lack}` }
+      }
+    }
+    return undefined
+  },
+}

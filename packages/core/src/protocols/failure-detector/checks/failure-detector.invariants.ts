@@ -1,0 +1,44 @@
+import type { Goal, Invariant } from '../../../model/index.ts'
+import type { FailureDetector } from '../failure-detector.ts'
+
+export const detectorInvariants: readonly Invariant<FailureDetector>[] = [
+  {
+    property: 'nobody suspects itself',
+    broken(nodes) {
+      for (const [id, { suspects }] of nodes) {
+        if (suspects.has(id)) return { nodes: [id], message: `node ${id} suspects itself` }
+      }
+      return undefined
+    },
+  },
+]
+
+/** The nodes given here are those that are up, so none of them may be suspected. */
+export const perfectDetectorInvariants: readonly Invariant<FailureDetector>[] = [
+  ...detectorInvariants,
+  {
+    property: 'strong accuracy',
+    broken(nodes) {
+      for (const [p, { suspects }] of nodes) {
+        const q = [...suspects].find((suspect) => nodes.has(suspect))
+        if (q === undefined) continue
+        const message = `node ${p} suspects node ${q}, which has not crashed`
+        return { nodes: [p, q], message }
+      }
+      return undefined
+    },
+  },
+]
+
+/** Strong completeness and accuracy in the end: all that have crashed are suspected, and nobody else. */
+export const suspectsTheCrashed: Goal<FailureDetector> = {
+  property: 'completeness and accuracy in the end',
+  reached(nodes) {
+    for (const [p, { suspects, host }] of nodes) {
+      for (const q of host.nodes) {
+        if (p !== q && suspects.has(q) === nodes.has(q)) return false
+      }
+    }
+    return true
+  },
+}

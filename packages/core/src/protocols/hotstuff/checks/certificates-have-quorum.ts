@@ -1,0 +1,76 @@
+import { isByzantineQuorum } from '../../../checkers/byzantine-quorum.ts'
+import type { Checker, Invariant, Moment, NodeId, Violation } from '../../../model/index.ts'
+import type { HotStuffRecord, Signatures } from '../hotstuff.messages.ts'
+import type { HotStuff } from '../hotstuff.ts'
+
+const property = 'certificates have a quorum'
+
+function lackInRecord(record: HotStuffRecord, nodes: number): string | undefined {
+  switch (record.kind) {
+    case 'block':
+      return lackIn(record.block.justify.view, record.block.justify.votes, nodes)
+    case 'lock':
+      return lackIn(record.certificate.view, record.certificate.votes, nodes)
+    case 'timeout':
+      return lackIn(record.certificate.view, record.certificate.signatures, nodes)
+    case 'checkpoint':
+      return lackIn(record.checkpoint.view, record.checkpoint.votes, nodes)
+    case 'vote':
+      return undefined
+  }
+}
+
+/**
+ * What is wrong with a certificate. What a quorum is, is worked out here: a node's own formula may be the
+ * mistake. Nothing is signed in view 0, where everybody begins.
+ */
+function lackIn(view: number, signatures: Signatures, nodes: number): string | undefined {
+  if (view === 0) return undefined
+  let signers = 0
+  let last = -1
+  for (let i = 0; i < signatures.length; i += 1) {
+    const { node } = signatures[i] as Signatures[number]
+    // They come in order, so that none counts twice.
+    if (node > last) signers += 1
+    last = Math.max(last, node)
+  }
+  if (isByzantineQuorum(signers, nodes)) return undefined
+  return `goes by a certificate of view ${view} that only ${signers} of ${nodes} nodes have signed`
+}
+
+/** A correct node believes only what a quorum has signed: any two quorums share a correct node (paper, lemma 1). */
+export class CertificatesHaveQuorum implements Checker<HotStuff> {
+  readonly property = property
+  readonly kind = 'safety'
+  violation: Violation | undefined
+  private readonly nodes: number
+
+  constructor(nodes: number) {
+    this.nodes = nodes
+  }
+
+  recorded(node: NodeId, record: unknown, { event }: Moment): void {
+    if (this.violation !== undefined) return
+    const lack = lackInRecord(record as HotStuffRecord, this.nodes)
+    if (lack === undefined) return
+    this.violation = { property, message: `node ${node} ${lack}`, nodes: [node], events: [event] }
+  }
+}
+
+/** The same of what nodes hold at one moment. */
+export const certificatesHaveQuorum: Invariant<HotStuff> = {
+  property,
+  broken(nodes) {
+    for (const [id, { genericQC, lockedQC, timeoutCertificate, checkpoint, host }] of nodes) {
+      const { length } = host.nodes
+      const lack =
+        lackIn(genericQC.view, genericQC.votes, length) ??
+        lackIn(lockedQC.view, lockedQC.votes, length) ??
+        lackIn(checkpoint.view, checkpoint.votes, length) ??
+        (timeoutCertificate &&
+          lackIn(timeoutCertificate.view, timeoutCertificate.signatures, length))
+      if (lack !== undefined) return { nodes: [id], message: `node ${id} ${lack}` }
+    }
+    return undefined
+  },
+}

@@ -1,0 +1,40 @@
+import { describe } from 'vitest'
+import type { WorldCounts } from '../../../model-checker/testing/small-worlds.ts'
+import {
+  testShortestCounterexamples,
+  testWorlds,
+} from '../../../model-checker/testing/world-tests.ts'
+import { hotstuff } from '../hotstuff.protocol.ts'
+
+const counts = [
+  [
+    'two nodes, a request, a crash, a timeout, disks that take their time',
+    { uniqueStates: 588, generatedStates: 1_113, depth: 21 },
+  ],
+  [
+    'four nodes, the first leader with two faces, two requests',
+    { uniqueStates: 268, generatedStates: 634, depth: 18 },
+  ],
+  [
+    'four nodes, a request, no view given up',
+    { uniqueStates: 69_738, generatedStates: 210_401, depth: 29 },
+  ],
+  [
+    'two nodes, two requests, two timeouts, five views',
+    { uniqueStates: 93_141, generatedStates: 163_797, depth: 21 },
+  ],
+] satisfies [string, WorldCounts][]
+
+describe('HotStuff, every order of events', () => {
+  testWorlds(hotstuff, counts)
+})
+
+// Not among them: locks, commits by three in a row and votes in memory, which take several views of four
+// nodes; and what only keeps it from going on.
+describe('a planted bug of HotStuff is found by a shortest way', () => {
+  testShortestCounterexamples(hotstuff, [
+    ['requests-on-trust', 'validity', 15],
+    ['votes-counted-twice', 'certificates have a quorum', 7],
+    ['quorum-of-2f', 'certificates have a quorum', 2],
+  ])
+})

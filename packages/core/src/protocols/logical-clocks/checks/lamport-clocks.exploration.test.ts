@@ -1,0 +1,34 @@
+import { describe } from 'vitest'
+import type { WorldCounts } from '../../../model-checker/testing/small-worlds.ts'
+import {
+  testShortestCounterexamples,
+  testWorlds,
+} from '../../../model-checker/testing/world-tests.ts'
+import { lamportClocks } from '../lamport-clocks.protocol.ts'
+
+const counts = [
+  [
+    'two processes, three steps, a message lost and one repeated',
+    { uniqueStates: 1883, generatedStates: 4085, depth: 8 },
+  ],
+  [
+    'two processes, three steps, a crash, a message lost and one repeated, disks that take their time',
+    { uniqueStates: 100679, generatedStates: 287239, depth: 17 },
+  ],
+] satisfies [string, WorldCounts][]
+
+describe('Lamport clocks, every order of events', () => {
+  testWorlds(lamportClocks, counts)
+})
+
+describe('a planted bug of Lamport clocks is found by a shortest way', () => {
+  testShortestCounterexamples(lamportClocks, [
+    ['copied-on-receipt', 'no stamp from the future', 4],
+    ['no-maximum-on-receipt', 'clock condition', 2],
+    ['no-tick-on-receipt', 'clock condition', 2],
+    ['no-tick-on-sending', 'ticks between events', 1],
+    ['clock-in-memory', 'ticks between events', 3],
+    ['sent-before-written', 'no stamp from the future', 4],
+    ['ties-unbroken', 'total order', 3],
+  ])
+})

@@ -1,0 +1,18 @@
+import type { CheckWorld } from '../../../model/index.ts'
+
+/** Every order of a few steps of two processes. A step draws twice: whether it sends, which a low draw means, and to whom. */
+export const clockWorlds: readonly CheckWorld[] = [
+  {
+    name: 'two processes, three steps, a message lost and one repeated',
+    nodes: 2,
+    draws: [0, 0.9],
+    bounds: { timeouts: 3, losses: 1, duplications: 1 },
+  },
+  {
+    name: 'two processes, three steps, a crash, a message lost and one repeated, disks that take their time',
+    nodes: 2,
+    draws: [0, 0.9],
+    bounds: { timeouts: 3, crashes: 1, losses: 1, duplications: 1 },
+    disk: 'asynchronous',
+  },
+]

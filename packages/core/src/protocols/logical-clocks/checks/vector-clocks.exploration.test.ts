@@ -1,0 +1,34 @@
+import { describe } from 'vitest'
+import type { WorldCounts } from '../../../model-checker/testing/small-worlds.ts'
+import {
+  testShortestCounterexamples,
+  testWorlds,
+} from '../../../model-checker/testing/world-tests.ts'
+import { vectorClocks } from '../vector-clocks.protocol.ts'
+
+const counts = [
+  [
+    'two processes, three steps, a message lost and one repeated',
+    { uniqueStates: 1751, generatedStates: 3903, depth: 8 },
+  ],
+  [
+    'two processes, three steps, a crash, a message lost and one repeated, disks that take their time',
+    { uniqueStates: 51207, generatedStates: 184527, depth: 16 },
+  ],
+] satisfies [string, WorldCounts][]
+
+describe('Vector clocks, every order of events', () => {
+  testWorlds(vectorClocks, counts)
+})
+
+// Not among them: stamps that are copied or wrongly compared, which no moment shows: it takes the order of
+// the run.
+describe('a planted bug of Vector clocks is found by a shortest way', () => {
+  testShortestCounterexamples(vectorClocks, [
+    ['no-maximum-on-receipt', 'clock condition', 2],
+    ['no-tick-on-receipt', 'ticks between events', 2],
+    ['clock-in-memory', 'ticks between events', 3],
+    ['ticks-for-sender', 'nobody counts more events of a process than itself', 2],
+    ['sent-before-written', 'nobody counts more events of a process than itself', 4],
+  ])
+})

@@ -1,0 +1,103 @@
+import { describe, expect, test } from 'vitest'
+import { propertyBrokenBy, type WorldCounts } from '../../../model-checker/testing/small-worlds.ts'
+import {
+  testInsertionOrder,
+  testShortestCounterexamples,
+  testWorlds,
+} from '../../../model-checker/testing/world-tests.ts'
+import { multiPaxos } from '../multi-paxos.protocol.ts'
+
+const counts = [
+  [
+    'two nodes, two leaders, a write, a crash',
+    { uniqueStates: 13_540, generatedStates: 27_092, depth: 21 },
+  ],
+  [
+    'a leader, a write, a message lost and one repeated',
+    { uniqueStates: 19_915, generatedStates: 87_338, depth: 15 },
+  ],
+  [
+    'two leaders, one after the other or at once, and a write',
+    { uniqueStates: 25_062, generatedStates: 70_141, depth: 20 },
+  ],
+  [
+    'a leader, a write, a crash, disks that take their time',
+    { uniqueStates: 108_954, generatedStates: 375_457, depth: 21 },
+  ],
+  [
+    'a leader, a write, a heartbeat',
+    { uniqueStates: 176_551, generatedStates: 676_100, depth: 22 },
+  ],
+  ['a leader, two writes', { uniqueStates: 245_651, generatedStates: 830_334, depth: 20 }],
+  [
+    'a snapshot is sent and written, with a crash at any moment',
+    { uniqueStates: 1_078, generatedStates: 2_926, depth: 14 },
+  ],
+  [
+    'two nodes, a write and two reads, a crash',
+    { uniqueStates: 7_506, generatedStates: 13_966, depth: 15 },
+  ],
+  [
+    'two nodes, two writes and two reads, which must be answered',
+    { uniqueStates: 53_420, generatedStates: 92_051, depth: 16 },
+  ],
+  [
+    'a write at a new leader that the old one does not hear, and a read at any node',
+    { uniqueStates: 87_608, generatedStates: 123_737, depth: 19 },
+  ],
+  [
+    'a leader restarts from its snapshot and is asked for a read',
+    { uniqueStates: 2_657, generatedStates: 4_047, depth: 21 },
+  ],
+  [
+    'a candidate lacks slots that are only in a snapshot',
+    { uniqueStates: 223_813, generatedStates: 929_948, depth: 24 },
+  ],
+  [
+    'two leaders before, with different values for one slot, and a third',
+    { uniqueStates: 724, generatedStates: 2_244, depth: 15 },
+  ],
+  [
+    'a snapshot is fetched in pieces while the leader takes another',
+    { uniqueStates: 10_950, generatedStates: 31_440, depth: 22 },
+  ],
+] satisfies [string, WorldCounts][]
+
+describe('Multi-Paxos, every order of events', () => {
+  testWorlds(multiPaxos, counts)
+
+  testInsertionOrder(multiPaxos, 'two nodes, two leaders, a write, a crash')
+})
+
+describe('a planted bug of Multi-Paxos is found by a shortest way', () => {
+  testShortestCounterexamples(multiPaxos, [
+    ['promise-not-persisted', 'promises kept', 5],
+    ['accept-below-promise', 'promises kept', 7],
+    ['promises-ignored', 'chosen values stay', 10],
+    ['half-is-enough', 'promises kept', 1],
+    ['ballots-shared', 'assertion', 5],
+    ['accepted-before-written', 'what is counted is written', 10],
+    ['earlier-ballots-counted', 'what is counted is written', 1],
+    ['unwritten-slots-counted', 'what is counted is written', 6],
+    ['snapshot-loses-sessions', 'replicated state agrees', 10],
+    ['retry-run-again', 'exactly once', 8],
+  ])
+
+  const deposed = 'a write at a new leader that the old one does not hear, and a read at any node'
+  test.for([
+    ['read-without-round', deposed, 'linearizability'],
+    ['read-before-recovery', deposed, 'linearizability'],
+    [
+      'promised-without-the-past',
+      'a candidate lacks slots that are only in a snapshot',
+      'replicated state agrees',
+    ],
+    [
+      'accepted-taken-for-chosen',
+      'writes and reads, several leaders, snapshots and crashes',
+      'quorum on disk',
+    ],
+  ] as const)('%s, in the world: %s', ([bug, world, property]) => {
+    expect(propertyBrokenBy(multiPaxos, bug, world)).toBe(property)
+  })
+})

@@ -1,0 +1,30 @@
+import type { Checker, Moment, NodeId, Violation } from '../../../model/index.ts'
+import type { Nakamoto } from '../nakamoto.ts'
+
+/**
+ * Honest peers are heard: a node ignores only peers that sent what no correct node would. If an
+ * attacker could make one correct node ignore another, it would part them for good.
+ */
+export class HonestPeers implements Checker<Nakamoto> {
+  readonly property = 'honest peers are heard'
+  readonly kind = 'safety'
+  violation: Violation | undefined
+  private readonly byzantine: ReadonlySet<NodeId>
+
+  constructor(byzantine: ReadonlySet<NodeId>) {
+    this.byzantine = byzantine
+  }
+
+  finished(nodes: ReadonlyMap<NodeId, Nakamoto>, moment: Moment): void {
+    for (const [id, { misbehaving }] of nodes) {
+      const shunned = misbehaving.find((peer) => !this.byzantine.has(peer))
+      if (shunned === undefined) continue
+      this.violation ??= {
+        property: this.property,
+        message: `node ${id} does not listen to node ${shunned} any more, which is correct`,
+        nodes: [id, shunned],
+        events: [moment.event],
+      }
+    }
+  }
+}

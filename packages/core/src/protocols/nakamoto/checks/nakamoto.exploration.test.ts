@@ -1,0 +1,30 @@
+import { describe } from 'vitest'
+import type { WorldCounts } from '../../../model-checker/testing/small-worlds.ts'
+import {
+  testShortestCounterexamples,
+  testWorlds,
+} from '../../../model-checker/testing/world-tests.ts'
+import { nakamoto } from '../nakamoto.protocol.ts'
+
+const counts = [
+  ['two nodes, two blocks', { uniqueStates: 113, generatedStates: 169, depth: 8 }],
+  ['two nodes, two blocks, a crash', { uniqueStates: 4388, generatedStates: 8579, depth: 16 }],
+  [
+    'two nodes that do not know each other yet, two blocks',
+    { uniqueStates: 4536, generatedStates: 9205, depth: 14 },
+  ],
+  ['two nodes, three blocks', { uniqueStates: 1773, generatedStates: 3565, depth: 14 }],
+  ['three nodes, two blocks', { uniqueStates: 34645, generatedStates: 86446, depth: 20 }],
+] satisfies [string, WorldCounts][]
+
+describe('Nakamoto, every order of events', () => {
+  testWorlds(nakamoto, counts)
+})
+
+// Not among them: what takes payments, more blocks than fit, clocks that differ, or an attack.
+describe('a planted bug of Nakamoto is found by a shortest way', () => {
+  testShortestCounterexamples(nakamoto, [
+    ['median-time-ignored', 'conservation of money', 1],
+    ['lost-reward-kept', 'conservation of money', 9],
+  ])
+})

@@ -1,0 +1,54 @@
+import type { SettledSettings } from '../../../model/protocol.ts'
+import type { Random } from '../../../model/random.ts'
+
+/** The attacks that a small share of the hash power can try. Everything has to hold all the same. */
+const attacks = [
+  'selfish-mining',
+  'double-spend',
+  'eclipse',
+  'block-withholding',
+  'time-warp',
+  'mutated-copies',
+  'malleated-payments',
+  'unlawful-blocks',
+] as const
+
+/**
+ * The settings of one chaos run: few nodes and quick blocks for many forks, with payments, on links
+ * that are slow or fast against the time between blocks. Payments are final after 20 confirmations, so
+ * that outages may last for some intervals. One run in four is long, on the rules of regtest, where
+ * new money matures late and halves early. In some runs the last node attacks, with a tenth of the hash
+ * power.
+ */
+export function nakamotoVariety(
+  draw: Random,
+  settled?: SettledSettings,
+): { readonly [setting: string]: unknown } {
+  const targetSpacingSeconds = draw.pick([5, 10, 30])
+  const { nodes } = { nodes: draw.pick([3, 4, 6, 8]), ...settled }
+  const isRegtest = draw.bernoulli(0.25)
+  const settings = {
+    nodes,
+    network: draw.pick(['lan', 'wan', 'bitcoin']),
+    for: `${(isRegtest ? 200 : 120) * targetSpacingSeconds}s`,
+    workload: 'payments',
+    clients: draw.pick([1, 2, 3]),
+    parameters: {
+      chain: isRegtest ? 1 : 0,
+      targetSpacingSeconds,
+      blockBytes: 0,
+      compactBlockBytes: 0,
+      confirmations: 20,
+      timewarpGraceSeconds: draw.pick([-1, 0]),
+    },
+  }
+  // An attacker needs a majority against it.
+  if (nodes < 3 || !draw.bernoulli(0.5)) return settings
+  const honest = Array.from({ length: nodes - 1 }, () => 9)
+  return {
+    ...settings,
+    byzantine: [`${nodes - 1}=${draw.pick(attacks)}`],
+    hashPower: [...honest, nodes - 1],
+    parameters: { ...settings.parameters, attackGamma: 0.5, attackConfirmations: 2 },
+  }
+}

@@ -1,0 +1,100 @@
+import type { Block } from '../../../../bitcoin-rules/block.ts'
+import type { ChainParameters } from '../../../../bitcoin-rules/chain-parameters.ts'
+import {
+  hashOf,
+  type Identifier,
+  identifierAt,
+  nullIdentifier,
+} from '../../../../bitcoin-rules/identifier.ts'
+import type { Transaction } from '../../../../bitcoin-rules/transaction.ts'
+import { doubleSha256 } from '../../../../model/sha256.ts'
+
+/**
+ * What Bitcoin demands of a block's transactions, money aside, written down a second time for the
+ * auditor, like `headers.ts`.
+ */
+
+const coinSatoshis = 100_000_000
+const mostMoney = 21_000_000 * coinSatoshis
+const finalSequence = 2 ** 32 - 1
+/** Lock times from here on are seconds, those below are heights. */
+const firstLockInSeconds = 500_000_000
+
+/** Each hash of a level is that of two below it; the last of an odd number is its own neighbour. */
+export function merkleRootOf(ids: readonly Identifier[]): Identifier {
+  if (ids.length <= 1) return ids[0] ?? nullIdentifier
+  const above: Identifier[] = []
+  for (let i = 0; i < ids.length; i += 2) {
+    const left = ids[i] as Identifier
+    const right = ids[i + 1] ?? left
+    above.push(identifierAt(doubleSha256(Uint8Array.of(...hashOf(left), ...hashOf(right))), 0))
+  }
+  return merkleRootOf(above)
+}
+
+/** What is wrong with the body of a block, in one line. */
+export function faultOfBody(
+  block: Block,
+  height: number,
+  medianTime: number,
+  chain: ChainParameters,
+): string | undefined {
+  const { header, transactions } = block
+  const ids = transactions.map(({ id }) => id)
+  if (merkleRootOf(ids) !== header.merkleRoot)
+    return 'its merkle root is that of other transactions'
+  if (new Set(ids).size < ids.length) return 'a transaction is in it twice'
+  if (block.weight > 4_000_000 || 4 * block.strippedSize > 4_000_000) return 'it is too large'
+  if (4 * block.signatureOperations > 80_000) return 'it has too many signature operations'
+  if (transactions.findLastIndex(createsMoney) !== 0)
+    return 'not its first transaction alone is a coinbase'
+  const { unlockingScript } = (transactions[0] as Transaction).inputs[0] as Transaction['inputs'][0]
+  if (unlockingScript.length < 2 || unlockingScript.length > 100) {
+    return `the script of its coinbase has ${unlockingScript.length} bytes`
+  }
+  if (height >= chain.activation.bip34 && heightIn(unlockingScript) !== height) {
+    return `its coinbase does not begin with the height ${height}`
+  }
+  const time = height >= chain.activation.csv ? medianTime : header.time
+  for (const transaction of transactions) {
+    const fault = faultOfTransaction(transaction, height, time)
+    if (fault !== undefined) return `transaction ${transaction.id} ${fault}`
+  }
+  return undefined
+}
+
+function createsMoney({ inputs }: Transaction): boolean {
+  return (
+    inputs.length === 1 &&
+    inputs[0]?.previousId === nullIdentifier &&
+    inputs[0].previousIndex === 2 ** 32 - 1
+  )
+}
+
+/** The number that a script pushes first: small ones are instructions of their own, others bytes, lowest first. */
+function heightIn(script: Uint8Array): number {
+  const first = script[0] as number
+  if (first > 0x50 && first <= 0x60) return first - 0x50
+  return script.subarray(1, 1 + first).reduceRight((height, byte) => height * 256 + byte, 0)
+}
+
+function faultOfTransaction(transaction: Transaction, height: number, time: number) {
+  const { inputs, outputs, lockTime } = transaction
+  if (inputs.length === 0) return 'has no inputs'
+  if (outputs.length === 0) return 'has no outputs'
+  const places = inputs.map(({ previousId, previousIndex }) => `${previousId}:${previousIndex}`)
+  if (new Set(places).size < places.length) return 'spends a coin twice'
+  if (!createsMoney(transaction)) {
+    if (inputs.some(({ previousId }) => previousId === nullIdentifier)) return 'spends nothing'
+    if (inputs.some(({ witness }) => witness.length > 0)) return 'has a witness'
+  }
+  let sum = 0
+  for (const { value } of outputs) {
+    sum += value
+    if (value < 0 || sum > mostMoney) return 'pays out more money than there can be'
+  }
+  const passed = lockTime < (lockTime < firstLockInSeconds ? height : time)
+  if (lockTime === 0 || passed || inputs.every(({ sequence }) => sequence === finalSequence))
+    return undefined
+  return `is locked until ${lockTime}`
+}

@@ -1,0 +1,119 @@
+import type { Block } from '../../../../bitcoin-rules/block.ts'
+import type { ChainParameters } from '../../../../bitcoin-rules/chain-parameters.ts'
+import type { Outpoint } from '../../../../bitcoin-rules/transaction.ts'
+
+/**
+ * What Bitcoin demands of money, written down a second time for the auditor, like `headers.ts`: a
+ * table of who was paid what and when, from which a block takes coins and to which it adds others.
+ */
+
+/** An unspent output, as far as the rules ask about it. */
+export interface AuditedCoin {
+  readonly value: number
+  readonly height: number
+  readonly coinbase: boolean
+}
+
+export type AuditedCoins = Map<Outpoint, AuditedCoin>
+
+/** What a block did to the money, so that it can be taken back. */
+export interface MoneyChange {
+  readonly spent: ReadonlyMap<Outpoint, AuditedCoin>
+  readonly created: ReadonlyMap<Outpoint, AuditedCoin>
+}
+
+/** New money is halved every so many blocks, without the fractions of a satoshi. */
+export function subsidyOf(height: number, chain: ChainParameters): number {
+  let subsidy = chain.initialSubsidy
+  for (let at = chain.halvingInterval; at <= height && subsidy > 0; at += chain.halvingInterval) {
+    subsidy = Math.floor(subsidy / 2)
+  }
+  return subsidy
+}
+
+/**
+ * What the block at this height does to the coins of the blocks before it, which are left as they are.
+ * @param medianTimeAt the median time of the block at a height of this branch
+ * @returns the change, or what is wrong in one line
+ */
+export function moneyAfter(
+  coins: ReadonlyMap<Outpoint, AuditedCoin>,
+  { transactions }: Block,
+  height: number,
+  medianTimeAt: (height: number) => number,
+  chain: ChainParameters,
+): MoneyChange | string {
+  const spent: AuditedCoins = new Map()
+  const created: AuditedCoins = new Map()
+  let fees = 0
+  for (const [place, transaction] of transactions.entries()) {
+    const { id, version, inputs, outputs } = transaction
+    let balance = 0
+    for (const { previousId, previousIndex, sequence } of place === 0 ? [] : inputs) {
+      const name = `${previousId}:${previousIndex}`
+      const own = created.get(name)
+      const coin = own ?? (spent.has(name) ? undefined : coins.get(name))
+      if (coin === undefined) return `transaction ${id} spends ${name}, no coin`
+      if (coin.coinbase && height < coin.height + chain.coinbaseMaturity) {
+        return `transaction ${id} spends new money of block ${coin.height} at height ${height}`
+      }
+      if (
+        version >= 2 &&
+        height >= chain.activation.csv &&
+        isTooYoung(coin, sequence, height, medianTimeAt)
+      ) {
+        return `transaction ${id} spends a coin of block ${coin.height} sooner than it says itself`
+      }
+      if (own === undefined) spent.set(name, coin)
+      else created.delete(name)
+      balance += coin.value
+    }
+    for (const [index, { value, lockingScript }] of outputs.entries()) {
+      balance -= value
+      const name = `${id}:${index}`
+      if (created.has(name) || (coins.has(name) && !spent.has(name)))
+        return `transaction ${id} is there already`
+      const burnt = lockingScript[0] === 0x6a || lockingScript.length > 10_000
+      if (!burnt) created.set(name, { value, height, coinbase: place === 0 })
+    }
+    if (place > 0 && balance < 0)
+      return `transaction ${id} pays out ${-balance} satoshis more than it spends`
+    fees += balance
+  }
+  // The coinbase spends nothing, so that what it pays out was taken from the fees.
+  const excess = -fees - subsidyOf(height, chain)
+  if (excess > 0) return `its coinbase pays out ${excess} satoshis more than it may`
+  return { spent, created }
+}
+
+/** BIP68: an input may say how old its coin must be, in blocks or in units of 512 seconds. */
+function isTooYoung(
+  coin: AuditedCoin,
+  sequence: number,
+  height: number,
+  medianTimeAt: (height: number) => number,
+): boolean {
+  if (sequence >= 2 ** 31) return false
+  const age = sequence % 2 ** 16
+  const inSeconds = Math.floor(sequence / 2 ** 22) % 2 === 1
+  if (!inSeconds) return height < coin.height + age
+  return medianTimeAt(height - 1) < medianTimeAt(coin.height - 1) + 512 * age
+}
+
+/** Brings the coins from before a block to after it. */
+export function addChange(coins: AuditedCoins, { spent, created }: MoneyChange): void {
+  for (const name of spent.keys()) coins.delete(name)
+  for (const [name, coin] of created) coins.set(name, coin)
+}
+
+/** Brings the coins from after a block to before it. */
+export function takeBackChange(coins: AuditedCoins, { spent, created }: MoneyChange): void {
+  for (const name of created.keys()) coins.delete(name)
+  for (const [name, coin] of spent) coins.set(name, coin)
+}
+
+export function sumOf(coins: ReadonlyMap<Outpoint, AuditedCoin>): number {
+  let sum = 0
+  for (const { value } of coins.values()) sum += value
+  return sum
+}

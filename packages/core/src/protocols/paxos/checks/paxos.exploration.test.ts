@@ -1,0 +1,53 @@
+import { describe } from 'vitest'
+import type { WorldCounts } from '../../../model-checker/testing/small-worlds.ts'
+import {
+  testInsertionOrder,
+  testShortestCounterexamples,
+  testWorlds,
+} from '../../../model-checker/testing/world-tests.ts'
+import { paxos } from '../paxos.protocol.ts'
+
+const counts = [
+  ['one proposer', { uniqueStates: 503, generatedStates: 1_260, depth: 10 }],
+  [
+    'one proposer, a crash, a message lost',
+    { uniqueStates: 20_613, generatedStates: 77_819, depth: 13 },
+  ],
+  [
+    'one proposer, a crash, a message repeated',
+    { uniqueStates: 72_416, generatedStates: 236_271, depth: 15 },
+  ],
+  [
+    'two nodes, two proposers with another ballot, a crash',
+    { uniqueStates: 82_328, generatedStates: 182_587, depth: 20 },
+  ],
+  [
+    'one proposer, a crash, disks that take their time',
+    { uniqueStates: 93_960, generatedStates: 299_975, depth: 22 },
+  ],
+  [
+    'one proposer that begins two ballots',
+    { uniqueStates: 713_450, generatedStates: 2_344_022, depth: 20 },
+  ],
+  ['two proposers', { uniqueStates: 1_810_302, generatedStates: 5_742_747, depth: 21 }],
+] satisfies [string, WorldCounts][]
+
+describe('Paxos decides one value, and in the end, in every order of events', () => {
+  testWorlds(paxos, counts)
+
+  testInsertionOrder(paxos, 'one proposer, a crash, a message lost')
+})
+
+describe('a planted bug of Paxos is found by a shortest way', () => {
+  testShortestCounterexamples(paxos, [
+    ['promise-not-persisted', 'promises kept', 5],
+    ['accept-below-promise', 'promises kept', 5],
+    ['own-value', 'chosen values stay', 7],
+    ['lowest-ballot', 'chosen values stay', 10],
+    ['half-is-enough', 'quorum on disk', 1],
+    ['one-is-enough', 'quorum on disk', 1],
+    ['ballots-shared', 'one value a ballot', 6],
+    ['acceptances-across-ballots', 'quorum on disk', 7],
+    ['told-before-written', 'acceptances kept', 6],
+  ])
+})

@@ -1,0 +1,202 @@
+import { type Acceptances, ChosenOnDisk } from '../../../checkers/chosen-on-disk.ts'
+import { ProposedValue } from '../../../checkers/proposed-value.ts'
+import {
+  type Checker,
+  type CheckerContext,
+  equalBytes,
+  type Goal,
+  type Invariant,
+  type NodeId,
+} from '../../../model/index.ts'
+import type { Paxos, PaxosCommand, PaxosRecord, Proposal } from '../paxos.ts'
+import { AcceptanceKept } from './acceptance-kept.ts'
+import { OneValueABallot } from './one-value-a-ballot.ts'
+import { PromiseKept } from './promise-kept.ts'
+
+/** What Paxos itself promises beside agreement and integrity, which every decision has. */
+export function paxosCheckers(context: CheckerContext): Checker<Paxos>[] {
+  return [
+    new ProposedValue((command) => (command as PaxosCommand).value),
+    new PromiseKept(),
+    new AcceptanceKept(),
+    new OneValueABallot(),
+    new ChosenOnDisk(context, acceptancesIn),
+  ]
+}
+
+function acceptancesIn(record: unknown): Acceptances | undefined {
+  const written = record as PaxosRecord
+  if (written.kind !== 'acceptance') return undefined
+  return { slot: 1, ballots: [written.proposal.ballot] }
+}
+
+/** The proposal that a majority of acceptors holds on disk as its latest, if there is one: it is chosen. */
+function chosenAmong(nodes: ReadonlyMap<NodeId, Paxos>): Proposal | undefined {
+  const counts = new Map<number, number>()
+  for (const { accepted, writing, host } of nodes.values()) {
+    if (accepted === undefined || writing !== undefined) continue
+    const count = (counts.get(accepted.ballot) ?? 0) + 1
+    // More than half, in words of its own: what the nodes take for a majority may be the mistake.
+    if (2 * count > host.nodes.length) return accepted
+    counts.set(accepted.ballot, count)
+  }
+  return undefined
+}
+
+const agreement: Invariant<Paxos> = {
+  property: 'agreement',
+  broken(nodes) {
+    let first: { id: NodeId; decision: Uint8Array } | undefined
+    for (const [id, { decision }] of nodes) {
+      if (decision === undefined) continue
+      first ??= { id, decision }
+      if (!equalBytes(decision, first.decision)) {
+        return { nodes: [first.id, id], message: 'they have decided different values' }
+      }
+    }
+    return undefined
+  },
+}
+
+/**
+ * P2b: if a proposal is chosen, every higher-numbered proposal that is accepted has its value. And
+ * no learner has learned of another: so two values are never chosen, whether anybody knows or not.
+ */
+const chosenStays: Invariant<Paxos> = {
+  property: 'chosen values stay',
+  broken(nodes) {
+    const chosen = chosenAmong(nodes)
+    if (chosen === undefined) return undefined
+    for (const [id, { accepted, decision }] of nodes) {
+      const later = accepted !== undefined && accepted.ballot > chosen.ballot
+      if (later && !equalBytes(accepted.value, chosen.value)) {
+        const message = `it accepted another value in ballot ${accepted.ballot} than was chosen in ballot ${chosen.ballot}`
+        return { nodes: [id], message }
+      }
+      if (decision !== undefined && !equalBytes(decision, chosen.value)) {
+        const message = `it decided another value than was chosen in ballot ${chosen.ballot}`
+        return { nodes: [id], message }
+      }
+    }
+    return undefined
+  },
+}
+
+const oneValueABallot: Invariant<Paxos> = {
+  property: 'one value a ballot',
+  broken(nodes) {
+    const first = new Map<number, { id: NodeId; value: Uint8Array }>()
+    for (const [id, { accepted }] of nodes) {
+      if (accepted === undefined) continue
+      const known = first.get(accepted.ballot)
+      if (known === undefined) first.set(accepted.ballot, { id, value: accepted.value })
+      else if (!equalBytes(known.value, accepted.value)) {
+        const message = `they accepted different values in ballot ${accepted.ballot}`
+        return { nodes: [known.id, id], message }
+      }
+    }
+    return undefined
+  },
+}
+
+/**
+ * What is decided, a majority has accepted, and keeps (P2b). Of acceptors that are down nothing is known:
+ * so it is broken where half of them or more are up and have nothing of it.
+ */
+const quorumOnDisk: Invariant<Paxos> = {
+  property: 'quorum on disk',
+  broken(nodes) {
+    for (const [id, { decision, host }] of nodes) {
+      if (decision === undefined) continue
+      const lacking = [...nodes].filter(
+        ([, { accepted }]) => accepted === undefined || !equalBytes(accepted.value, decision),
+      )
+      if (2 * lacking.length < host.nodes.length) continue
+      const who = lacking.map(([acceptor]) => acceptor)
+      const message = `node ${id} has decided, and the disks of ${who.join(', ')} do not hold its value, of ${host.nodes.length} nodes`
+      return { nodes: [id, ...who.filter((acceptor) => acceptor !== id)], message }
+    }
+    return undefined
+  },
+}
+
+/** To accept a ballot is to promise it, and whoever is in phase 2 has the promises of a majority (§2.2). */
+function forgottenPromise(
+  nodes: ReadonlyMap<NodeId, Paxos>,
+): ReturnType<Invariant<Paxos>['broken']> {
+  for (const [id, { accepted, promised, phase, ballot, host }] of nodes) {
+    if (accepted !== undefined && accepted.ballot > promised) {
+      const message = `node ${id} has accepted ballot ${accepted.ballot}, and keeps to its promise of ballot ${promised} alone`
+      return { nodes: [id], message }
+    }
+    if (phase !== 'accept') continue
+    const below = [...nodes].filter(([, acceptor]) => acceptor.promised < ballot)
+    if (2 * below.length < host.nodes.length) continue
+    const who = below.map(([acceptor]) => acceptor)
+    const message = `node ${id} is in phase 2 of ballot ${ballot}, which takes the promises of a majority, and ${who.join(', ')} know of none`
+    return { nodes: [id, ...who], message }
+  }
+  return undefined
+}
+
+/**
+ * P1a: whoever gave a promise that a proposer counts still knows of it, and has accepted nothing below
+ * it that it did not tell.
+ */
+const promisesKept: Invariant<Paxos> = {
+  property: 'promises kept',
+  broken(nodes) {
+    for (const [proposer, { phase, ballot, promises }] of nodes) {
+      if (phase !== 'prepare') continue
+      for (const [acceptor, told] of promises) {
+        const node = nodes.get(acceptor)
+        if (node === undefined) continue
+        const now = node.accepted?.ballot ?? 0
+        const forgot = node.promised < ballot
+        if (!forgot && (now >= ballot || now === (told?.ballot ?? 0))) continue
+        const what = forgot ? 'has forgotten it' : `accepted ballot ${now} after it`
+        const message = `node ${acceptor} promised ballot ${ballot} to node ${proposer}, and ${what}`
+        return { nodes: [acceptor, proposer], message }
+      }
+    }
+    return forgottenPromise(nodes)
+  },
+}
+
+/** What a learner has heard that an acceptor accepted is on that acceptor's disk (§2.5). */
+const acceptancesKept: Invariant<Paxos> = {
+  property: 'acceptances kept',
+  broken(nodes) {
+    for (const [learner, { acceptances }] of nodes) {
+      for (const [acceptor, { ballot }] of acceptances) {
+        const node = nodes.get(acceptor)
+        if (node === undefined) continue
+        const now = node.accepted?.ballot ?? 0
+        if (now > ballot || (now === ballot && node.writing === undefined)) continue
+        const what =
+          now === ballot
+            ? 'its disk does not hold yet'
+            : `it no longer has: ${now === 0 ? 'nothing' : `ballot ${now}`} is there`
+        const message = `node ${acceptor} told node ${learner} of its acceptance in ballot ${ballot}, which ${what}`
+        return { nodes: [acceptor, learner], message }
+      }
+    }
+    return undefined
+  },
+}
+
+/** The same as predicates over one moment, for the explorer. */
+export const paxosInvariants: readonly Invariant<Paxos>[] = [
+  agreement,
+  promisesKept,
+  acceptancesKept,
+  chosenStays,
+  oneValueABallot,
+  quorumOnDisk,
+]
+
+/** Every learner learns of a decision. */
+export const paxosTermination: Goal<Paxos> = {
+  property: 'termination',
+  reached: (nodes) => [...nodes.values()].every(({ decision }) => decision !== undefined),
+}

@@ -1,0 +1,126 @@
+import { isByzantineQuorum } from '../../../checkers/byzantine-quorum.ts'
+import type { Checker, Invariant, Moment, NodeId, Violation } from '../../../model/index.ts'
+import type {
+  NewView,
+  PbftRecord,
+  PreparedCertificate,
+  StableCertificate,
+  Vote,
+} from '../pbft.messages.ts'
+import type { Pbft } from '../pbft.ts'
+
+const property = 'certificates have a quorum'
+
+/**
+ * What the paper demands of each certificate (§4.2 to §4.4). It is counted here anew, and no replica is
+ * asked, so that a replica that counts wrongly is found out. The methods return what is wrong, in words.
+ */
+class Signers {
+  private readonly nodes: number
+
+  constructor(nodes: number) {
+    this.nodes = nodes
+  }
+
+  lackIn(record: PbftRecord): string | undefined {
+    switch (record.kind) {
+      case 'prepared':
+        return this.ofPrepared(record.certificate)
+      case 'committed':
+        return this.of(record.certificate.commits, 'a committed batch')
+      case 'stable':
+        return this.ofStable(record.certificate)
+      case 'newView':
+        return this.ofNewView(record.newView)
+      default:
+        return undefined
+    }
+  }
+
+  /** What a replica holds at one moment. */
+  lackAt({ log, stable, newView }: Pbft): string | undefined {
+    for (const { prepared, committed } of log.values()) {
+      const lack =
+        (prepared && this.ofPrepared(prepared)) ??
+        (committed && this.of(committed.commits, 'a committed batch'))
+      if (lack !== undefined) return lack
+    }
+    return (stable && this.ofStable(stable)) ?? (newView && this.ofNewView(newView))
+  }
+
+  private ofPrepared({ prePrepare, prepares }: PreparedCertificate): string | undefined {
+    return this.of(prepares, 'a prepared batch', prePrepare.view % this.nodes)
+  }
+
+  private ofStable({ checkpoints }: StableCertificate): string | undefined {
+    return this.of(checkpoints, 'a checkpoint')
+  }
+
+  /** A new view needs view changes that were made for it, and these need proofs of what they say. */
+  private ofNewView({ view, viewChanges }: NewView): string | undefined {
+    let leavers = 0
+    let last = -1
+    for (const { view: entered, replica, stable, prepared } of viewChanges) {
+      if (entered === view && replica > last) leavers += 1
+      last = replica
+      let lack = stable && this.ofStable(stable)
+      for (const certificate of prepared) lack ??= this.ofPrepared(certificate)
+      if (lack !== undefined) return lack
+    }
+    return this.enough(leavers, 'a change to this view')
+  }
+
+  /** @param primary the replica whose pre-prepare counts as its vote, once */
+  private of(
+    votes: readonly Pick<Vote, 'replica'>[],
+    what: string,
+    primary?: NodeId,
+  ): string | undefined {
+    let signers = primary === undefined ? 0 : 1
+    let last = -1
+    for (let i = 0; i < votes.length; i += 1) {
+      const { replica } = votes[i] as Pick<Vote, 'replica'>
+      // They come in order, so that none counts twice.
+      if (replica <= last || replica === primary) continue
+      signers += 1
+      last = replica
+    }
+    return this.enough(signers, what)
+  }
+
+  private enough(signers: number, what: string): string | undefined {
+    if (isByzantineQuorum(signers, this.nodes)) return undefined
+    return `takes for ${what} what only ${signers} of ${this.nodes} replicas have signed`
+  }
+}
+
+/** A quorum has signed every certificate that a correct replica relies on: any two quorums share a correct one (§4.2). */
+export class CertificatesHaveQuorum implements Checker<Pbft> {
+  readonly property = property
+  readonly kind = 'safety'
+  violation: Violation | undefined
+  private readonly signers: Signers
+
+  constructor(nodes: number) {
+    this.signers = new Signers(nodes)
+  }
+
+  recorded(node: NodeId, record: unknown, { event }: Moment): void {
+    if (this.violation !== undefined) return
+    const lack = this.signers.lackIn(record as PbftRecord)
+    if (lack === undefined) return
+    this.violation = { property, message: `node ${node} ${lack}`, nodes: [node], events: [event] }
+  }
+}
+
+/** The same of what replicas hold at one moment. */
+export const certificatesHaveQuorum: Invariant<Pbft> = {
+  property,
+  broken(replicas) {
+    for (const [id, replica] of replicas) {
+      const lack = new Signers(replica.host.nodes.length).lackAt(replica)
+      if (lack !== undefined) return { nodes: [id], message: `node ${id} ${lack}` }
+    }
+    return undefined
+  },
+}

@@ -1,0 +1,67 @@
+import { DeferredChecker } from '../../../checkers/deferred-checker.ts'
+import {
+  type Checker,
+  equalBytes,
+  type Invariant,
+  type Moment,
+  type NodeId,
+} from '../../../model/index.ts'
+import { type NewView, nullDigest, type PbftRecord, type PrePrepare } from '../pbft.messages.ts'
+import type { Pbft } from '../pbft.ts'
+
+const property = 'new views are valid'
+
+/**
+ * In every new view that a correct replica enters, O follows from V (§4.4). The check shares no code
+ * with the replicas, since a mistake in `newViewContent` would make all of them agree on a wrong O.
+ */
+export class NewViewsValid extends DeferredChecker implements Checker<Pbft> {
+  readonly property = property
+
+  recorded(id: NodeId, record: PbftRecord, { event }: Moment): void {
+    const message = record.kind === 'newView' && violationAt(id, record.newView)
+    if (message) this.report(message, [id], event)
+  }
+}
+
+/** The same property as an invariant, for the model checker. */
+export const newViewsValid: Invariant<Pbft> = {
+  property,
+  broken(replicas) {
+    for (const [id, { newView }] of replicas) {
+      const message = newView && violationAt(id, newView)
+      if (message) return { nodes: [id], message }
+    }
+    return undefined
+  },
+}
+
+function violationAt(id: NodeId, newView: NewView): string | undefined {
+  const defect = defectOf(newView)
+  return defect && `node ${id} entered view ${newView.view}, which ${defect}`
+}
+
+function defectOf({ view, viewChanges, prePrepares }: NewView): string | undefined {
+  let low = 0
+  let high = 0
+  const latest = new Map<number, PrePrepare>()
+  for (const { stable, prepared } of viewChanges) {
+    low = Math.max(low, stable?.sequence ?? 0)
+    for (const { prePrepare } of prepared) {
+      const { sequence } = prePrepare
+      high = Math.max(high, sequence)
+      if (prePrepare.view > (latest.get(sequence)?.view ?? -1)) latest.set(sequence, prePrepare)
+    }
+  }
+  for (const [place, ordered] of prePrepares.entries()) {
+    const sequence = low + 1 + place
+    if (ordered.view !== view) return `contains a pre-prepare of view ${ordered.view}`
+    if (ordered.sequence !== sequence)
+      return `orders sequence number ${ordered.sequence} in the place of ${sequence}`
+    if (!equalBytes(ordered.digest, latest.get(sequence)?.digest ?? nullDigest))
+      return `orders another batch at sequence number ${sequence} than its view changes require`
+  }
+  const expected = Math.max(0, high - low)
+  if (prePrepares.length === expected) return undefined
+  return `has ${prePrepares.length} pre-prepares where its view changes require ${expected}`
+}

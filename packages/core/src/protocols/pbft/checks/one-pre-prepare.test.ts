@@ -1,0 +1,27 @@
+import { expect, test } from 'vitest'
+import { Experiment } from '../../../experiments/experiment.ts'
+import { planOf } from '../../../experiments/plan.ts'
+import { Pbft } from '../pbft.ts'
+
+class ForgetsWhatItAssigned extends Pbft {
+  override start(): void {
+    super.start()
+    this.assigned = this.lowWatermark
+  }
+}
+
+test.each([
+  [Pbft, undefined],
+  [ForgetsWhatItAssigned, 'node 0 accepted two batches for sequence number 1 in view 0'],
+])('a primary that restarts: %o', (node, message) => {
+  const scenario = {
+    protocol: 'pbft',
+    for: '2s',
+    clients: 1,
+    thinkTime: '100ms',
+    faults: ['crash:0@1s+1ms'],
+  }
+  const { properties } = new Experiment({ ...planOf(scenario), node }).complete().report(0)
+  const property = properties.find(({ name }) => name === 'one pre-prepare is accepted')
+  expect([property?.held, property?.witness?.message]).toEqual([message === undefined, message])
+})

@@ -1,0 +1,134 @@
+import { describe, expect, test } from 'vitest'
+import { explore, worldOptions } from '../../../model-checker/index.ts'
+import { propertyBrokenBy, type WorldCounts } from '../../../model-checker/testing/small-worlds.ts'
+import {
+  testInsertionOrder,
+  testShortestCounterexamples,
+  testWorlds,
+} from '../../../model-checker/testing/world-tests.ts'
+import { pbft } from '../pbft.protocol.ts'
+import { pastDenied, twoHaveExecuted } from './pbft.worlds.ts'
+
+const counts = [
+  [
+    'two replicas, two requests and a view change',
+    { uniqueStates: 7_478, generatedStates: 16_751, depth: 18 },
+  ],
+  [
+    'one replica, two requests, a crash, disks that take their time',
+    { uniqueStates: 858, generatedStates: 1_470, depth: 11 },
+  ],
+  ['three replicas and one request', { uniqueStates: 92_761, generatedStates: 271_118, depth: 16 }],
+  [
+    'two replicas, two requests, a view change and a crash',
+    { uniqueStates: 495_838, generatedStates: 1_104_188, depth: 22 },
+  ],
+  [
+    'four replicas, a view change: a primary that is silent from the start',
+    { uniqueStates: 3_190, generatedStates: 9_808, depth: 22 },
+  ],
+  [
+    'four replicas, a view change: one of two that have executed denies its past',
+    { uniqueStates: 9_787, generatedStates: 33_318, depth: 28 },
+  ],
+  [
+    'four replicas, a view change: a primary that falls silent once two have prepared',
+    { uniqueStates: 515_926, generatedStates: 3_212_400, depth: 32 },
+  ],
+  [
+    'four replicas, a view change: a primary that falls silent once two have executed',
+    { uniqueStates: 89_046, generatedStates: 466_800, depth: 28 },
+  ],
+  [
+    'four replicas, one of them slow, and replica 0 forges-requests',
+    { uniqueStates: 5, generatedStates: 5, depth: 4 },
+  ],
+  [
+    'four replicas, one of them slow, and replica 0 swaps-batches',
+    { uniqueStates: 26, generatedStates: 42, depth: 8 },
+  ],
+  [
+    'four replicas, a view change whose primary forges the new view',
+    { uniqueStates: 55, generatedStates: 98, depth: 8 },
+  ],
+  [
+    'four replicas, a view change whose primary makes up what others show',
+    { uniqueStates: 55, generatedStates: 98, depth: 8 },
+  ],
+  [
+    'four replicas, a view change: one of three shows a checkpoint that never was',
+    { uniqueStates: 22, generatedStates: 30, depth: 6 },
+  ],
+  [
+    'four replicas, a view change: one of three shows what was never prepared',
+    { uniqueStates: 22, generatedStates: 30, depth: 6 },
+  ],
+  [
+    'four replicas, a second view change whose primary reuses those of the first',
+    { uniqueStates: 339, generatedStates: 1_261, depth: 13 },
+  ],
+  [
+    'four replicas, one of which fetches a checkpoint, and one sends wrong state',
+    { uniqueStates: 1_020, generatedStates: 2_086, depth: 18 },
+  ],
+  [
+    'four replicas, one of which is behind, and one sends malformed proofs',
+    { uniqueStates: 65, generatedStates: 110, depth: 6 },
+  ],
+  [
+    'four replicas, a view change whose primary sends malformed new views',
+    { uniqueStates: 14_167, generatedStates: 37_570, depth: 28 },
+  ],
+  [
+    'four replicas, a view change after a stable checkpoint',
+    { uniqueStates: 421, generatedStates: 1_007, depth: 14 },
+  ],
+  [
+    'four replicas, a second view change with prepared certificates of two views',
+    { uniqueStates: 22_277, generatedStates: 116_647, depth: 28 },
+  ],
+] satisfies [string, WorldCounts][]
+
+describe('PBFT in every order of events', () => {
+  testWorlds(pbft, counts)
+
+  testInsertionOrder(pbft, 'two replicas, two requests and a view change')
+})
+
+describe('a planted bug of PBFT is found by a shortest way', () => {
+  testShortestCounterexamples(pbft, [
+    ['quorum-of-2f', 'certificates have a quorum', 3],
+    ['prepare-skipped', 'certificates have a quorum', 3],
+    ['prepared-forgotten', 'later views keep what is committed', 10],
+    ['acceptance-not-persisted', 'prepared certificates agree', 6],
+    ['retry-run-again', 'exactly once', 12],
+    ['new-view-unverified', 'new views are valid', 5],
+    ['view-change-checkpoint-unproved', 'certificates have a quorum', 5],
+    ['view-change-prepared-unproved', 'later views keep what is committed', 10],
+    ['view-change-of-another-view', 'certificates have a quorum', 5],
+    ['view-change-unsigned', 'later views keep what is committed', 10],
+    ['one-checkpoint-believed', 'certificates have a quorum', 8],
+    ['digest-unchecked', 'replicated state agrees', 3],
+    ['client-signature-unchecked', 'validity', 13],
+    ['watermarks-ignored', 'prepared certificates agree', 5, 'long'],
+    ['prepared-not-persisted', 'committed entries last', 16, 'long'],
+  ])
+
+  test.for([
+    ['state-parts-unverified', 'assertion'],
+    ['checkpoint-without-sessions', 'replicated state agrees'],
+  ] as const)('%s, in a state transfer', ([bug, property]) => {
+    const world = 'four replicas, one of which fetches a checkpoint, and one sends wrong state'
+    expect(propertyBrokenBy(pbft, bug, world)).toBe(property)
+  })
+
+  test.for([
+    { ...twoHaveExecuted, steps: 9 },
+    { ...pastDenied, steps: 11 },
+  ])('prepared-forgotten, also among four replicas: $name', ({ steps, ...world }) => {
+    const mutant = pbft.mutants.find(({ name }) => name === 'prepared-forgotten')
+    const { violation } = explore(worldOptions(pbft, world, mutant?.node))
+    expect(violation?.property).toBe('later views keep what is committed')
+    expect(violation?.path).toHaveLength(steps)
+  })
+})

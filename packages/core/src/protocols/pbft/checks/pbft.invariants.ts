@@ -1,0 +1,144 @@
+import {
+  LeadersTakeTurns,
+  leadersTakeTurns,
+  type Turns,
+} from '../../../checkers/leaders-take-turns.ts'
+import { ReplicasCatchUp } from '../../../checkers/replicas-catch-up.ts'
+import { replicatedStateAgrees } from '../../../checkers/replicated-state.ts'
+import { SnapshotsAgree } from '../../../checkers/snapshots-agree.ts'
+import { TimeoutsInTime } from '../../../checkers/timeouts-in-time.ts'
+import {
+  type Checker,
+  type CheckerContext,
+  equalBytes,
+  type Goal,
+  type Invariant,
+} from '../../../model/index.ts'
+import type { PbftRecord } from '../pbft.messages.ts'
+import { micros } from '../pbft.parameters.ts'
+import type { Pbft } from '../pbft.ts'
+import { quietTicks } from '../status.ts'
+import { CommittedCertificatesAgree, PreparedCertificatesAgree } from './certificates-agree.ts'
+import { CertificatesHaveQuorum, certificatesHaveQuorum } from './certificates-have-quorum.ts'
+import { LaterViewsKeepCommitted, laterViewsKeepCommitted } from './later-views-keep-committed.ts'
+import { NewViewsValid, newViewsValid } from './new-views-valid.ts'
+import { OnePrePrepare } from './one-pre-prepare.ts'
+import { PhasesInOrder, phasesInOrder } from './phases-in-order.ts'
+import { ViewChangesComplete } from './view-changes-complete.ts'
+
+/** What the paper proves of its own certificates; what all logs promise is added by the protocol's shape. */
+export function pbftCheckers(context: CheckerContext): Checker<Pbft>[] {
+  const { viewChangeTimeoutMs = 0, longestTimeoutMs = 0 } = context.parameters
+  return [
+    new CertificatesHaveQuorum(context.nodes.length),
+    new PreparedCertificatesAgree(),
+    new LaterViewsKeepCommitted(),
+    new CommittedCertificatesAgree(),
+    new LeadersTakeTurns(turnsOf),
+    new SnapshotsAgree((record: PbftRecord) => {
+      if (record.kind !== 'stable') return undefined
+      return { after: record.certificate.sequence, content: record.content }
+    }),
+    new TimeoutsInTime<Pbft>(context, {
+      // A request that is to be executed, or a view that is to begin.
+      waitingFor: ({ awaited, newViewAwaited, view }) => (newViewAwaited ? view : awaited),
+      // Twice as long for every view after the first that was left in vain (§4.5.2).
+      patienceMs: ({ viewsInVain }) =>
+        Math.min(longestTimeoutMs, viewChangeTimeoutMs * 2 ** Math.max(0, viewsInVain - 1)),
+    }),
+    new ViewChangesComplete(context),
+    new OnePrePrepare(),
+    new NewViewsValid(),
+    new PhasesInOrder(context),
+    ...(context.hasLastingFaults ? [] : [replicasCatchUp(context)]),
+  ]
+}
+
+function replicasCatchUp(context: CheckerContext): Checker<Pbft> {
+  const { nodes, parameters, boundMicros = 0 } = context
+  const { statusMs = 0, viewChangeTimeoutMs = 0 } = parameters
+  // An idle replica asks one peer for help per `quietTicks`, and only the last may have what it lacks.
+  const askingAllMs = nodes.length * quietTicks * statusMs
+  return new ReplicasCatchUp<Pbft>(context, {
+    executed: ({ executed }) => executed,
+    // Under load a transfer may start over with every new checkpoint, so that counts as progress too.
+    transferred: ({ transfer }) => transfer?.parts.at(-1) ?? transfer?.certificate,
+    allowedMicros: micros(askingAllMs + viewChangeTimeoutMs) + 4 * boundMicros,
+  })
+}
+
+/** Each replica is the primary of one view in |R| (§4). */
+function turnsOf(replica: Pbft): Turns {
+  return {
+    leaderAt: (turn) => replica.primaryOf(replica.view + turn),
+    shares: replica.host.nodes.map(() => 1),
+  }
+}
+
+/** Compares every two replicas' logs, sequence number by sequence number. */
+function ofEveryTwo(
+  property: string,
+  conflict: (left: Pbft, right: Pbft, sequence: number) => boolean,
+  what: string,
+): Invariant<Pbft> {
+  return {
+    property,
+    broken(nodes) {
+      for (const [leftId, left] of nodes) {
+        for (const [rightId, right] of nodes) {
+          if (rightId <= leftId) continue
+          for (const sequence of left.log.keys()) {
+            if (!conflict(left, right, sequence)) continue
+            return { nodes: [leftId, rightId], message: `${what} ${sequence}` }
+          }
+        }
+      }
+      return undefined
+    },
+  }
+}
+
+const preparedCertificatesAgree = ofEveryTwo(
+  'prepared certificates agree',
+  (left, right, sequence) => {
+    const one = left.log.get(sequence)?.prepared?.prePrepare
+    const other = right.log.get(sequence)?.prepared?.prePrepare
+    if (one === undefined || other === undefined || one.view !== other.view) return false
+    return !equalBytes(one.digest, other.digest)
+  },
+  'in the same view they have prepared different batches for sequence number',
+)
+
+const committedCertificatesAgree = ofEveryTwo(
+  'committed certificates agree',
+  (left, right, sequence) => {
+    const one = left.log.get(sequence)?.committed
+    const other = right.log.get(sequence)?.committed
+    return one !== undefined && other !== undefined && !equalBytes(one.digest, other.digest)
+  },
+  'they have committed different batches for sequence number',
+)
+
+/** The same as predicates over one moment, for the explorer. */
+export const pbftInvariants: readonly Invariant<Pbft>[] = [
+  certificatesHaveQuorum,
+  preparedCertificatesAgree,
+  laterViewsKeepCommitted,
+  committedCertificatesAgree,
+  leadersTakeTurns(turnsOf),
+  replicatedStateAgrees<Pbft>(
+    ({ executed }) => executed,
+    (left, right) =>
+      left.lowWatermark === right.lowWatermark &&
+      !equalBytes(left.stableContent, right.stableContent) &&
+      'stable checkpoints',
+  ),
+  newViewsValid,
+  phasesInOrder,
+]
+
+/** Every correct replica executes a request. */
+export const pbftProgress: Goal<Pbft> = {
+  property: 'progress',
+  reached: (nodes) => [...nodes.values()].every(({ executed }) => executed > 0),
+}

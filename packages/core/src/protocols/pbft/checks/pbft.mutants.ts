@@ -1,0 +1,387 @@
+import { runAgain } from '../../../machines/session.mutants.ts'
+import type { Execution } from '../../../machines/session.ts'
+import type { Request } from '../../../machines/signed-request.ts'
+import {
+  decode,
+  encode,
+  type LogPosition,
+  type Micros,
+  type Mutant,
+  type RequestId,
+} from '../../../model/index.ts'
+import {
+  CheckpointContent,
+  type PbftRecord,
+  type PrePrepare,
+  type PreparedCertificate,
+} from '../pbft.messages.ts'
+import { micros } from '../pbft.parameters.ts'
+import { Pbft } from '../pbft.ts'
+import {
+  forgedCheckpoints,
+  forgedNewView,
+  forgedRequests,
+  forgedViewChanges,
+  inventedCheckpoint,
+  inventedPrepared,
+  powerCut,
+  reusedNumbers,
+  reusedViewChanges,
+  swappedBatches,
+  twoFacedPrimary,
+} from './pbft.worlds.ts'
+
+class QuorumOf2f extends Pbft {
+  override get quorum(): number {
+    return super.quorum - 1
+  }
+}
+
+class SkipsPrepare extends Pbft {
+  override get preparesNeeded(): number {
+    return 0
+  }
+}
+
+class ForgetsPrepared extends Pbft {
+  override preparedCertificates(): PreparedCertificate[] {
+    return []
+  }
+}
+
+class BelievesNewView extends Pbft {
+  override followsFrom(): boolean {
+    return true
+  }
+}
+
+class BelievesCheckpointsOfOthers extends Pbft {
+  override isCheckpointProved(): boolean {
+    return true
+  }
+}
+
+class BelievesPreparedOfOthers extends Pbft {
+  override arePreparedProved(): boolean {
+    return true
+  }
+}
+
+class TakesOldViewChanges extends Pbft {
+  override isMadeFor(): boolean {
+    return true
+  }
+}
+
+class TakesUnsignedViewChanges extends Pbft {
+  override isViewChangeSigned(): boolean {
+    return true
+  }
+}
+
+class BelievesOneCheckpoint extends Pbft {
+  override get stableQuorum(): number {
+    return 1
+  }
+}
+
+class IgnoresDigests extends Pbft {
+  override isDigestOf(): boolean {
+    return true
+  }
+}
+
+class IgnoresClientSignatures extends Pbft {
+  override isClientSigned(): boolean {
+    return true
+  }
+}
+
+class IgnoresWatermarks extends Pbft {
+  override isInWindow(): boolean {
+    return true
+  }
+}
+
+class AcceptsFromMemory extends Pbft {
+  override record(record: PbftRecord): LogPosition {
+    if (record.kind !== 'prePrepare') return super.record(record)
+    this.apply(record)
+    return 0
+  }
+
+  override prepare(prePrepare: PrePrepare, position: LogPosition): void {
+    super.prepare(prePrepare, position)
+    this.durable(position)
+  }
+}
+
+class PreparesFromMemory extends Pbft {
+  override record(record: PbftRecord): LogPosition {
+    if (record.kind !== 'prepared') return super.record(record)
+    this.apply(record)
+    return 0
+  }
+
+  override commit(prePrepare: PrePrepare, position: LogPosition): void {
+    super.commit(prePrepare, position)
+    this.durable(position)
+  }
+}
+
+class WaitsTooLong extends Pbft {
+  override get viewChangeTimeout(): Micros {
+    return 60 * super.viewChangeTimeout
+  }
+}
+
+class TimeoutsDoNotGrow extends Pbft {
+  override get viewChangeTimeout(): Micros {
+    return micros(this.parameters.viewChangeTimeoutMs)
+  }
+}
+
+class AwaitsAnyRequest extends Pbft {
+  override forgetRequest(request: RequestId): void {
+    super.forgetRequest(request)
+    this.stopAwaiting()
+    this.awaitExecution()
+  }
+}
+
+class BelievesStateParts extends Pbft {
+  override isPart(): boolean {
+    return true
+  }
+}
+
+class LeavesOutSessions extends Pbft {
+  override checkpointContent(): Uint8Array {
+    const content = decode(CheckpointContent, super.checkpointContent())
+    return encode(CheckpointContent, { ...content, sessions: new Map() })
+  }
+}
+
+class RunsRetriesAgain extends Pbft {
+  override execute(request: Request): Execution {
+    const { maxSessions } = this.parameters
+    const { application } = this.host
+    return runAgain(application, this.sessions, request, request.body, this.index, maxSessions)
+  }
+}
+
+/** Against the replica that is the first primary. */
+const byzantinePrimary = (attack: string) => ({ nodes: 4, byzantine: [`0=${attack}`] })
+
+/**
+ * All replicas crash again and again. Their disks are so slow that most of what was executed is on none
+ * of them as committed. The network loses what they had said, and they leave the view before they say
+ * it again. So all that keeps what is committed is what the view changes show.
+ */
+export const powerCuts = {
+  parameters: { viewChangeTimeoutMs: 250, longestTimeoutMs: 500, statusMs: 3_000, maxInFlight: 1 },
+  scenario: {
+    nodes: 4,
+    network: 'lan',
+    disk: '50ms',
+    thinkTime: '2ms',
+    for: '6s',
+    byzantine: [],
+    faults: Array.from({ length: 8 }, (_, cut) => 300 + 733 * cut).flatMap((atMs) => [
+      `partition:0|1|2|3@${atMs - 1}ms+30ms`,
+      `crash:all@${atMs}ms+5ms`,
+    ]),
+  },
+} as const
+
+/** The classic mistakes, and some that are easy to make where the paper leaves the details open. */
+export const pbftMutants: readonly Mutant<Pbft>[] = [
+  {
+    name: 'quorum-of-2f',
+    bug: 'a quorum is 2f replicas, so that two of them need not share a correct one (§4.2)',
+    breaks: ['certificates have a quorum'],
+    node: QuorumOf2f,
+    scenario: byzantinePrimary('equivocates'),
+    world: twoFacedPrimary,
+  },
+  {
+    name: 'prepare-skipped',
+    bug: 'a backup commits what is pre-prepared, without prepares of others (§4.2)',
+    breaks: ['certificates have a quorum'],
+    node: SkipsPrepare,
+    scenario: byzantinePrimary('equivocates'),
+    world: twoFacedPrimary,
+  },
+  {
+    name: 'prepared-forgotten',
+    bug: 'a view change says nothing of what was prepared in earlier views (§4.4)',
+    breaks: ['later views keep what is committed'],
+    node: ForgetsPrepared,
+  },
+  {
+    name: 'new-view-unverified',
+    bug: 'backups take over what the new primary proposes again, without computing it from the view changes (§4.4)',
+    breaks: ['later views keep what is committed', 'new views are valid'],
+    node: BelievesNewView,
+    world: forgedNewView,
+    scenario: { nodes: 4, byzantine: ['1=forges-new-view'] },
+  },
+  {
+    name: 'view-change-checkpoint-unproved',
+    bug: 'a view change is valid without a proof of the checkpoint it begins with (§4.4)',
+    breaks: ['certificates have a quorum'],
+    node: BelievesCheckpointsOfOthers,
+    world: inventedCheckpoint,
+    scenario: { nodes: 4, byzantine: ['3=invents-checkpoints'] },
+  },
+  {
+    name: 'view-change-prepared-unproved',
+    bug: 'a view change is valid without proofs of what it says is prepared (§4.4)',
+    breaks: ['later views keep what is committed', 'view changes are complete'],
+    node: BelievesPreparedOfOthers,
+    world: inventedPrepared,
+    scenario: { nodes: 4, byzantine: ['3=invents-prepared'] },
+  },
+  {
+    name: 'view-change-of-another-view',
+    bug: 'a new view may begin with view changes that were made for another one (§4.4)',
+    breaks: ['certificates have a quorum'],
+    node: TakesOldViewChanges,
+    world: reusedViewChanges,
+    scenario: { nodes: 4, byzantine: ['2=reuses-view-changes'] },
+  },
+  {
+    name: 'view-change-unsigned',
+    bug: 'a new view may begin with view changes that their replicas have not signed (§4.4)',
+    breaks: ['later views keep what is committed'],
+    node: TakesUnsignedViewChanges,
+    world: forgedViewChanges,
+    scenario: { nodes: 4, byzantine: ['1=forges-view-changes'] },
+  },
+  {
+    name: 'one-checkpoint-believed',
+    bug: 'a checkpoint is stable when one replica says so (§4.3)',
+    breaks: ['certificates have a quorum'],
+    node: BelievesOneCheckpoint,
+    world: forgedCheckpoints,
+    scenario: { nodes: 4, byzantine: ['3=forges-checkpoints'] },
+  },
+  {
+    name: 'digest-unchecked',
+    bug: 'a backup does not compare the digest of a pre-prepare with the requests beside it (§4.2)',
+    breaks: ['state-machine safety', 'linearizability', 'assertion'],
+    node: IgnoresDigests,
+    world: swappedBatches,
+    scenario: byzantinePrimary('swaps-batches'),
+  },
+  {
+    name: 'client-signature-unchecked',
+    bug: 'a backup accepts requests that their clients have not signed (§4.1)',
+    breaks: ['linearizability', 'exactly once'],
+    node: IgnoresClientSignatures,
+    world: forgedRequests,
+    scenario: byzantinePrimary('forges-requests'),
+  },
+  {
+    name: 'watermarks-ignored',
+    bug: 'a backup accepts sequence numbers below h, of which it has forgotten what it accepted (§4.3)',
+    breaks: [
+      'prepared certificates agree',
+      'committed certificates agree',
+      'state-machine safety',
+      'assertion',
+    ],
+    node: IgnoresWatermarks,
+    world: reusedNumbers,
+    parameters: { checkpointInterval: 2, logWindow: 4 },
+    scenario: byzantinePrimary('reuses-sequence-numbers'),
+  },
+  {
+    name: 'acceptance-not-persisted',
+    bug: 'a replica takes part in ordering what it has not written to its disk',
+    breaks: [
+      'prepared certificates agree',
+      'committed certificates agree',
+      'state-machine safety',
+      'linearizability',
+      'assertion',
+      'progress',
+    ],
+    node: AcceptsFromMemory,
+    world: {
+      name: 'a primary that crashes, disks that take their time',
+      nodes: 3,
+      commands: [
+        { write: 'a', node: 0 },
+        { write: 'b', node: 0 },
+      ],
+      bounds: { crashes: 1 },
+      disk: 'asynchronous',
+    },
+  },
+  {
+    name: 'prepared-not-persisted',
+    bug: 'a replica commits without writing to its disk that it has prepared',
+    breaks: [
+      'committed certificates agree',
+      'state-machine safety',
+      'linearizability',
+      'assertion',
+      'progress',
+    ],
+    node: PreparesFromMemory,
+    ...powerCuts,
+    world: powerCut,
+  },
+  {
+    name: 'timeouts-too-long',
+    bug: 'a backup waits sixty times too long before it leaves a view (§4.5.2)',
+    breaks: ['timeouts in time', 'progress'],
+    node: WaitsTooLong,
+  },
+  {
+    name: 'timeouts-do-not-grow',
+    bug: 'all views are given the same time, so that none is ever long enough for a slow network (§4.5.2)',
+    breaks: ['progress'],
+    node: TimeoutsDoNotGrow,
+    parameters: { viewChangeTimeoutMs: 50, longestTimeoutMs: 30_000 },
+    scenario: { nodes: 4, network: 'wan', for: '5s' },
+  },
+  {
+    name: 'any-request-awaited',
+    bug: 'a backup is content with a primary that executes anything, whoever else waits (§4.5.2)',
+    breaks: ['progress'],
+    node: AwaitsAnyRequest,
+    scenario: { nodes: 4, byzantine: ['0=starves-clients'] },
+  },
+  {
+    name: 'state-parts-unverified',
+    bug: 'a replica that was left behind takes parts of a state that nobody has certified (thesis, §5.3.2)',
+    breaks: ['snapshots agree'],
+    node: BelievesStateParts,
+    parameters: { checkpointInterval: 2, logWindow: 4 },
+    scenario: { nodes: 4, byzantine: ['3=sends-wrong-state'] },
+  },
+  {
+    name: 'checkpoint-without-sessions',
+    bug: 'a checkpoint leaves out which requests have run, so that they run again (§4.3)',
+    breaks: ['exactly once', 'state-machine safety'],
+    node: LeavesOutSessions,
+    parameters: { checkpointInterval: 2, logWindow: 4 },
+  },
+  {
+    name: 'retry-run-again',
+    bug: 'a request that was ordered twice is run twice (§4.2)',
+    breaks: ['exactly once', 'linearizability'],
+    node: RunsRetriesAgain,
+    world: {
+      name: 'a request asked twice, two view changes',
+      nodes: 2,
+      commands: [
+        { write: 'a', node: 0, client: 1 },
+        { write: 'a', node: 1, client: 1 },
+      ],
+      bounds: { timeouts: { viewChange: 2 } },
+    },
+  },
+]

@@ -1,0 +1,76 @@
+import type { Micros, Mutant, NodeId } from '../../../model/index.ts'
+import type { Message } from '../raft.messages.ts'
+import { Raft } from '../raft.ts'
+import { longerLog } from './raft.worlds.ts'
+
+class VotesFromMemory extends Raft {
+  override recordVote(candidate: NodeId): void {
+    this.apply({ kind: 'vote', term: this.currentTerm, votedFor: candidate })
+  }
+}
+
+class VotesTwice extends Raft {
+  override mayVoteFor(_candidate: NodeId, message: Message<'requestVote'>): boolean {
+    return this.isUpToDate(message.lastLogIndex, message.lastLogTerm)
+  }
+}
+
+class VotesForAnyLog extends Raft {
+  override isUpToDate(_lastLogIndex: number, _lastLogTerm: number): boolean {
+    return true
+  }
+}
+
+class ComparesLengthsAlone extends Raft {
+  override isUpToDate(lastLogIndex: number, _lastLogTerm: number): boolean {
+    return lastLogIndex >= this.lastIndex
+  }
+}
+
+class StandsLate extends Raft {
+  override randomElectionSpread(): Micros {
+    return 60 * (this.minimumElectionTimeout + super.randomElectionSpread())
+  }
+}
+
+/** Planted bugs of elections. */
+export const raftElectionMutants: readonly Mutant<Raft>[] = [
+  {
+    name: 'vote-not-persisted',
+    bug: 'a server votes without writing its vote to disk first (§3.8)',
+    breaks: ['vote durability', 'election safety', 'log matching', 'assertion'],
+    node: VotesFromMemory,
+    world: {
+      name: 'two candidates in one term, a crash',
+      nodes: 3,
+      bounds: { timeouts: { election: 3 }, crashes: 1 },
+      atMost: { currentTerm: 1 },
+      only: [{ field: 'role', is: ['follower'], nodes: [2] }],
+    },
+  },
+  {
+    name: 'two-votes-in-a-term',
+    bug: 'a server votes for whoever asks, though it has voted in this term (§3.4)',
+    breaks: ['vote durability', 'election safety', 'log matching', 'assertion'],
+    node: VotesTwice,
+  },
+  {
+    name: 'stale-log-elected',
+    bug: 'a server votes for candidates whose logs lack entries of its own (§3.6.1)',
+    breaks: ['leader completeness', 'state-machine safety', 'linearizability', 'assertion'],
+    node: VotesForAnyLog,
+  },
+  {
+    name: 'longer-log-elected',
+    bug: 'a server votes for any log that is as long as its own, whatever the terms (§3.6.1)',
+    breaks: ['leader completeness', 'state-machine safety', 'linearizability', 'assertion'],
+    node: ComparesLengthsAlone,
+    world: longerLog,
+  },
+  {
+    name: 'late-elections',
+    bug: 'a server that hears no leader stands for election sixty times too late (§3.4)',
+    breaks: ['a leader in time'],
+    node: StandsLate,
+  },
+]

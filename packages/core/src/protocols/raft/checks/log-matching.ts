@@ -1,0 +1,111 @@
+import { FirstSeen } from '../../../checkers/first-seen.ts'
+import {
+  type Checker,
+  type Moment,
+  mix,
+  type NodeId,
+  type Violation,
+} from '../../../model/index.ts'
+import { Entry, type RaftRecord } from '../raft.messages.ts'
+import type { Raft } from '../raft.ts'
+
+// What is kept of an entry: its term, and a hash of it and of the term before it.
+const termFact = 0
+const fingerprintFact = 1
+
+/** An entry that some log has held, at an index where one of another term was seen first. */
+interface Seen {
+  readonly term: number
+  readonly fingerprint: number
+  readonly node: NodeId
+  readonly event: number
+}
+
+/**
+ * Log matching: if two logs contain an entry with the same index and term, then the logs are
+ * identical in all entries up through it (dissertation, figure 3.2).
+ *
+ * Checked as it is proved, by induction: whoever appends the entry of an index and term appends the
+ * same entry, after one of the same term. The whole history counts, crashed servers included.
+ */
+export class LogMatching implements Checker<Raft> {
+  readonly property = 'log matching'
+  readonly kind = 'safety'
+  violation: Violation | undefined
+  /** By index: the entry that was seen there first. */
+  private readonly first = new FirstSeen(2)
+  /** By index, seldom: what was seen there of other terms. */
+  private readonly others = new Map<number, Seen[]>()
+  /** What the node that is taking a step has appended in it. */
+  private readonly appended: { readonly index: number; readonly entries: readonly Entry[] }[] = []
+
+  recorded(_id: NodeId, record: unknown): void {
+    const recorded = record as RaftRecord
+    if (recorded.kind === 'append') this.appended.push(recorded)
+  }
+
+  stepped(id: NodeId, node: Raft, moment: Moment): void {
+    if (this.appended.length > 0) this.seeAppended(id, node, moment)
+  }
+
+  private seeAppended(id: NodeId, node: Raft, moment: Moment): void {
+    for (const { index, entries } of this.appended) {
+      // The entry before may be gone from the log, with a snapshot in its place: then it is not compared.
+      let before = index > node.discardedIndex ? node.termAt(index - 1) : undefined
+      for (let i = 0; i < entries.length; i += 1) {
+        const entry = entries[i] as Entry
+        if (before !== undefined) this.see(id, index + i, entry, before, moment)
+        before = entry.term
+      }
+    }
+    // Taken out one by one, since `length = 0` would free the array's memory, and the next step allocate it anew.
+    while (this.appended.length > 0) this.appended.pop()
+  }
+
+  private see(id: NodeId, index: number, entry: Entry, before: number, moment: Moment): void {
+    const { term } = entry
+    const fingerprint = mix(Entry.hash(0, entry), before)
+    if (!this.first.has(index)) {
+      this.first.noteFact(index, termFact, term)
+      this.first.noteFact(index, fingerprintFact, fingerprint)
+      this.first.note(index, id, moment.event)
+    } else if (this.first.factAt(index, termFact) !== term)
+      this.seeOther(id, index, term, fingerprint, moment)
+    else if (this.first.factAt(index, fingerprintFact) !== fingerprint) {
+      this.report(id, index, term, this.first.nodeAt(index), this.first.eventAt(index), moment)
+    }
+  }
+
+  private seeOther(
+    id: NodeId,
+    index: number,
+    term: number,
+    fingerprint: number,
+    moment: Moment,
+  ): void {
+    const others = this.others.get(index) ?? []
+    const seen = others.find((other) => other.term === term)
+    if (seen === undefined) {
+      const { event } = moment
+      this.others.set(index, [...others, { term, fingerprint, node: id, event }])
+    } else if (seen.fingerprint !== fingerprint) {
+      this.report(id, index, term, seen.node, seen.event, moment)
+    }
+  }
+
+  private report(
+    id: NodeId,
+    index: number,
+    term: number,
+    node: NodeId,
+    event: number,
+    moment: Moment,
+  ): void {
+    this.violation ??= {
+      property: this.property,
+      message: `node ${id} has another entry at index ${index} of term ${term}, or after one of another term, than node ${node}`,
+      nodes: [node, id],
+      events: [event, moment.event],
+    }
+  }
+}

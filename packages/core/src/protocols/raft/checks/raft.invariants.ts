@@ -1,0 +1,226 @@
+import { logsAreCompacted, replicatedStateAgrees } from '../../../checkers/replicated-state.ts'
+import type { Goal, Invariant, NodeId } from '../../../model/index.ts'
+import { option } from '../../../model/index.ts'
+import { AddressBook, type Configuration, Entry } from '../raft.messages.ts'
+import type { Raft } from '../raft.ts'
+import { configurationInvariants } from './configuration-invariants.ts'
+import { countedVotes } from './counted-votes.ts'
+
+const electionSafety: Invariant<Raft> = {
+  property: 'election safety',
+  broken(nodes) {
+    const leaders = new Map<number, NodeId>()
+    for (const [id, node] of nodes) {
+      if (node.role !== 'leader') continue
+      const other = leaders.get(node.currentTerm)
+      if (other !== undefined) {
+        return { nodes: [other, id], message: `both lead term ${node.currentTerm}` }
+      }
+      leaders.set(node.currentTerm, id)
+    }
+    return undefined
+  },
+}
+
+/** A property of two logs: the index at which they break it, if they do. */
+function ofEveryTwo(
+  property: string,
+  brokenAt: (left: Raft, right: Raft) => number | undefined,
+  message: string,
+): Invariant<Raft> {
+  return {
+    property,
+    broken(nodes) {
+      const living = [...nodes]
+      for (const [i, [leftId, left]] of living.entries()) {
+        for (const [rightId, right] of living.slice(i + 1)) {
+          const index = brokenAt(left, right)
+          if (index !== undefined) {
+            return { nodes: [leftId, rightId], message: `${message} ${index}` }
+          }
+        }
+      }
+      return undefined
+    },
+  }
+}
+
+/** The first index up to `last` at which two logs hold different entries, of those that both hold. */
+function firstDifference(left: Raft, right: Raft, last: number): number | undefined {
+  for (
+    let index = Math.max(left.discardedIndex, right.discardedIndex) + 1;
+    index <= last;
+    index += 1
+  ) {
+    if (!Entry.equal(left.entryAt(index), right.entryAt(index))) return index
+  }
+  return undefined
+}
+
+const logMatching = ofEveryTwo(
+  'log matching',
+  (left, right) => {
+    let last = Math.min(left.lastIndex, right.lastIndex)
+    while (last > 0 && left.termAt(last) !== right.termAt(last)) last -= 1
+    return firstDifference(left, right, last)
+  },
+  'their logs agree further on, but not at index',
+)
+
+const committedPrefixesAgree = ofEveryTwo(
+  'committed prefixes agree',
+  (left, right) => firstDifference(left, right, Math.min(left.commitIndex, right.commitIndex)),
+  'they have committed different entries at index',
+)
+
+/**
+ * Does a server's disk hold the entry that a leader has at an index? What one of them has discarded from its log
+ * was committed, and counts as held.
+ */
+function holds(server: Raft, leader: Raft, index: number): boolean {
+  if (index <= server.discardedIndex) return true
+  if (server.writes.length > 0 && server.durableIndex < index) return false
+  if (index <= leader.discardedIndex) return true
+  return index <= leader.lastIndex && server.termAt(index) === leader.termAt(index)
+}
+
+/**
+ * What a leader counts towards a commit is on the disk that it counts (§3.5, §3.8, §10.2.1). For itself it
+ * must have heard that its entries of this term are durable. Another server is asked for its log, unless it
+ * is in a later term: a later leader may have cut that log back.
+ */
+const countedIsWritten: Invariant<Raft> = {
+  property: 'what is counted is written',
+  broken(nodes) {
+    for (const [id, leader] of nodes) {
+      if (leader.role !== 'leader') continue
+      for (const [server, node] of nodes) {
+        const counted = leader.matchIndex[server] ?? 0
+        if (counted === 0 || node.currentTerm > leader.currentTerm) continue
+        const isWritten =
+          server === id
+            ? counted <= leader.lastIndex &&
+              !leader.writes.some(({ index }) => index >= leader.termStart && index <= counted)
+            : holds(node, leader, counted)
+        if (isWritten) continue
+        const message = `node ${id} counts entry ${counted} of node ${server}, whose disk does not hold it`
+        return { nodes: [id, server], message }
+      }
+    }
+    return undefined
+  },
+}
+
+/**
+ * A majority of the voters has on disk what is committed. Nothing is known of servers that are down, so this
+ * is broken only if half of the voters or more are up and lack it.
+ */
+const quorumOnDisk: Invariant<Raft> = {
+  property: 'quorum on disk',
+  broken(nodes) {
+    for (const [id, node] of nodes) {
+      const { commitIndex } = node
+      if (commitIndex === 0) continue
+      const lacks = (voter: NodeId) => {
+        const other = nodes.get(voter)
+        return other !== undefined && !holds(other, node, commitIndex)
+      }
+      const lacksMajority = (voters: readonly NodeId[]) =>
+        voters.length > 0 && 2 * voters.filter(lacks).length >= voters.length
+      const [voters, ...others] = committingConfigurations(node).map(({ voters, oldVoters }) =>
+        [voters, oldVoters].find(lacksMajority),
+      )
+      if (!voters || others.includes(undefined)) continue
+      const lacking = voters.filter(lacks)
+      const message = `node ${id} has committed entry ${commitIndex}, which the disks of ${lacking.join(', ')} do not hold, of the voters ${voters.join(', ')}`
+      return { nodes: [id, ...lacking.filter((other) => other !== id)], message }
+    }
+    return undefined
+  },
+}
+
+/**
+ * The configurations under which a server's last committed entry may have been committed: the one in force
+ * at that entry, or the next, which a leader uses as soon as it has appended it (§4.1).
+ */
+function committingConfigurations(server: Raft): Pick<Configuration, 'voters' | 'oldVoters'>[] {
+  const { commitIndex, snapshotIndex, configurations } = server
+  const configuration = server.configurationAt(commitIndex)
+  // The next one is appended only after this one is committed.
+  const isChange =
+    commitIndex > snapshotIndex && configurations.some(({ index }) => index === commitIndex)
+  if (isChange) return [configuration]
+  const next = configurations.find(({ index }) => index > commitIndex)
+  // A follower may not have the next one yet. After C_old,new it is known to be C_new (§4.3).
+  return [{ voters: configuration.voters, oldVoters: [] }, ...(next ? [next.configuration] : [])]
+}
+
+/** The leader of a term has in its log what any server of that term, or of an earlier one, has committed (figure 3.2). */
+const leaderCompleteness: Invariant<Raft> = {
+  property: 'leader completeness',
+  broken(nodes) {
+    for (const [id, leader] of nodes) {
+      if (leader.role !== 'leader') continue
+      for (const [server, node] of nodes) {
+        const { commitIndex } = node
+        if (commitIndex <= leader.discardedIndex || node.currentTerm > leader.currentTerm) continue
+        const term = node.termAt(commitIndex)
+        if (commitIndex <= leader.lastIndex && leader.termAt(commitIndex) === term) continue
+        const message = `node ${id} leads term ${leader.currentTerm} without entry ${commitIndex} of term ${term}, which node ${server} has committed`
+        return { nodes: [server, id], message }
+      }
+    }
+    return undefined
+  },
+}
+
+/** A read that waits for a read index would wait for ever if its server had no ReadIndex request to repeat. */
+const noStrandedReads: Invariant<Raft> = {
+  property: 'no stranded reads',
+  broken(nodes) {
+    for (const [id, { reads, readAsked }] of nodes) {
+      if (readAsked || reads.every(({ index }) => index !== undefined)) continue
+      return {
+        nodes: [id],
+        message: `node ${id} has a read without a read index, and asks for none`,
+      }
+    }
+    return undefined
+  },
+}
+
+const OptionalAddressBook = option(AddressBook)
+
+/** Raft's safety properties as predicates over one state, for the explorer. Simulated runs use `raftCheckers`. */
+export const raftInvariants: readonly Invariant<Raft>[] = [
+  electionSafety,
+  logMatching,
+  committedPrefixesAgree,
+  countedIsWritten,
+  quorumOnDisk,
+  leaderCompleteness,
+  countedVotes,
+  noStrandedReads,
+  ...configurationInvariants,
+  replicatedStateAgrees<Raft>(
+    ({ lastApplied }) => lastApplied,
+    (left, right) =>
+      !OptionalAddressBook.equal(left.addressBook, right.addressBook) && 'address books',
+  ),
+  logsAreCompacted<Raft>(
+    ({ lastApplied, snapshotIndex }) => lastApplied - snapshotIndex,
+    ({ parameters }) => parameters.snapshotEntries,
+  ),
+]
+
+/** Again and again, a leader commits in its own term, and all other members know of it. */
+export const raftProgress: Goal<Raft> = {
+  property: 'progress',
+  reached(nodes) {
+    const leader = [...nodes.values()].find(({ role }) => role === 'leader')
+    if (leader === undefined) return false
+    return [...nodes].every(
+      ([id, { commitIndex }]) => commitIndex >= leader.termStart || !leader.members.includes(id),
+    )
+  },
+}

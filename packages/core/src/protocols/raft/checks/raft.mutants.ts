@@ -1,0 +1,16 @@
+import type { Mutant } from '../../../model/index.ts'
+import type { Raft } from '../raft.ts'
+import { raftApplicationMutants } from './application.mutants.ts'
+import { raftElectionMutants } from './election.mutants.ts'
+import { raftMembershipMutants } from './membership.mutants.ts'
+import { raftReadMutants } from './reads.mutants.ts'
+import { raftReplicationMutants } from './replication.mutants.ts'
+
+/** The classic mistakes, and some that are easy to make where the paper leaves things open. */
+export const raftMutants: readonly Mutant<Raft>[] = [
+  ...raftElectionMutants,
+  ...raftReplicationMutants,
+  ...raftApplicationMutants,
+  ...raftReadMutants,
+  ...raftMembershipMutants,
+]

@@ -1,0 +1,58 @@
+import { expect, test } from 'vitest'
+import { campaignScenario } from '../../../experiments/drawn-settings.ts'
+import { Experiment } from '../../../experiments/experiment.ts'
+import { planOf } from '../../../experiments/plan.ts'
+import type { NodeId, RequestId } from '../../../model/index.ts'
+import { Configuration, type RaftCommand, type RaftMessage } from '../raft.messages.ts'
+import { Raft } from '../raft.ts'
+
+// These bugs bring no settings of their own, unlike planted bugs: chaos alone must find them.
+
+/** Single-server changes as published in 2014, without the fix of 2015. */
+class ChangesBeforeCommittingInTerm extends Raft {
+  override propose(command: RaftCommand, request: RequestId): void {
+    const { termStart } = this
+    if (command.kind === 'configure') this.termStart = 0
+    super.propose(command, request)
+    this.termStart = termStart
+  }
+
+  override transitionTo(voters: readonly NodeId[], learners: readonly NodeId[]) {
+    const present = this.configuration.voters
+    const changed = [...voters, ...present].filter(
+      (node) => voters.includes(node) !== present.includes(node),
+    )
+    return { voters, learners, oldVoters: changed.length <= 1 ? [] : present }
+  }
+}
+
+class SnapshotsLatestConfiguration extends Raft {
+  override configurationAt(): Configuration {
+    return Configuration(this.configuration)
+  }
+}
+
+class AcceptsReadIndexFromBeforeRestart extends Raft {
+  override receive(from: NodeId, message: RaftMessage): void {
+    super.receive(
+      from,
+      message.kind === 'readIndexReply' ? { ...message, epoch: this.readEpoch } : message,
+    )
+  }
+}
+
+test.each([
+  [
+    ChangesBeforeCommittingInTerm,
+    /^(electable logs are complete|leader completeness|election safety)/,
+  ],
+  [SnapshotsLatestConfiguration, /^snapshots match the log/],
+  [AcceptsReadIndexFromBeforeRestart, /^linearizability/],
+])('chaos finds %o within 500 runs', (node, property) => {
+  let because: string | undefined
+  for (let seed = 1; seed <= 500 && because === undefined; seed++) {
+    const plan = { ...planOf(campaignScenario('raft', seed)), node }
+    because = new Experiment(plan).complete().report(0).because
+  }
+  expect(because).toMatch(property)
+})

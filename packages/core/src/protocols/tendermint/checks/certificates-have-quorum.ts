@@ -1,0 +1,74 @@
+import { isByzantineQuorum } from '../../../checkers/byzantine-quorum.ts'
+import type { Checker, Invariant, Moment, NodeId, Violation } from '../../../model/index.ts'
+import type { Certificate, TendermintRecord } from '../tendermint.messages.ts'
+import type { Tendermint } from '../tendermint.ts'
+
+const property = 'certificates have a quorum'
+
+function certificateIn(record: TendermintRecord): Certificate | undefined {
+  switch (record.kind) {
+    case 'lock':
+    case 'valid':
+      return record.polka
+    case 'commit':
+    case 'install':
+      return record.commit.certificate
+    default:
+      return undefined
+  }
+}
+
+/** What is wrong with a certificate. What a quorum is, is worked out here: a validator's own formula may be the mistake. */
+function lackIn(
+  { type, height, round, signatures }: Certificate,
+  validators: number,
+  heaviestWeight: number,
+): string | undefined {
+  const all = validators - 1 + heaviestWeight
+  let power = 0
+  let last = -1
+  for (const { voter } of signatures) {
+    // They come in order, so that none counts twice.
+    if (voter > last) power += voter === 0 ? heaviestWeight : 1
+    last = Math.max(last, voter)
+  }
+  if (isByzantineQuorum(power, all)) return undefined
+  return `goes by ${type}s of height ${height}, round ${round}, that only ${power} of ${all} votes are behind`
+}
+
+/** A correct validator locks and decides only by a quorum of votes: any two quorums share a correct voter. */
+export class CertificatesHaveQuorum implements Checker<Tendermint> {
+  readonly property = property
+  readonly kind = 'safety'
+  violation: Violation | undefined
+  private readonly validators: number
+  private readonly heaviestWeight: number
+
+  constructor(validators: number, heaviestWeight: number) {
+    this.validators = validators
+    this.heaviestWeight = heaviestWeight
+  }
+
+  recorded(node: NodeId, record: unknown, { event }: Moment): void {
+    const certificate = this.violation ? undefined : certificateIn(record as TendermintRecord)
+    const lack = certificate && lackIn(certificate, this.validators, this.heaviestWeight)
+    if (lack === undefined) return
+    this.violation = { property, message: `node ${node} ${lack}`, nodes: [node], events: [event] }
+  }
+}
+
+/** The same of what validators hold at one moment. */
+export const certificatesHaveQuorum: Invariant<Tendermint> = {
+  property,
+  broken(nodes) {
+    for (const [id, { validPolka, commits, host, parameters }] of nodes) {
+      const { heaviestWeight } = parameters
+      let lack = validPolka && lackIn(validPolka, host.nodes.length, heaviestWeight)
+      for (const { certificate } of commits) {
+        lack ??= lackIn(certificate, host.nodes.length, heaviestWeight)
+      }
+      if (lack !== undefined) return { nodes: [id], message: `node ${id} ${lack}` }
+    }
+    return undefined
+  },
+}

@@ -1,0 +1,36 @@
+import { describe } from 'vitest'
+import type { WorldCounts } from '../../../model-checker/testing/small-worlds.ts'
+import {
+  testShortestCounterexamples,
+  testWorlds,
+} from '../../../model-checker/testing/world-tests.ts'
+import { tendermint } from '../tendermint.protocol.ts'
+
+const counts = [
+  [
+    'three validators, a request, one height without timeouts',
+    { uniqueStates: 4464, generatedStates: 17946, depth: 13 },
+  ],
+  [
+    '2 validators, two requests, one height in rounds 0 to 1',
+    { uniqueStates: 6381, generatedStates: 16309, depth: 22 },
+  ],
+] satisfies [string, WorldCounts][]
+
+describe('Tendermint, every order of events', () => {
+  testWorlds(tendermint, counts)
+})
+
+// Not among them: what takes several rounds of four validators (polkas that are believed, votes in
+// memory), and what only time shows (timeouts, values that are not repeated).
+describe('a planted bug of Tendermint is found by a shortest way', () => {
+  testShortestCounterexamples(tendermint, [
+    ['lock-ignored', 'one precommitted value a height', 11, 'long'],
+    ['quorum-of-2f', 'certificates have a quorum', 1],
+    ['precommit-without-polka', 'certificates have a quorum', 1],
+    ['own-vote-counted-early', 'committed entries last', 4],
+    ['lock-not-persisted', 'one precommitted value a height', 7],
+    ['requests-on-trust', 'validity', 12],
+    ['decisions-on-trust', 'certificates have a quorum', 4],
+  ])
+})

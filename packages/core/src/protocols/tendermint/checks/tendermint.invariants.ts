@@ -1,0 +1,118 @@
+import { isByzantineQuorum } from '../../../checkers/byzantine-quorum.ts'
+import {
+  LeadersTakeTurns,
+  leadersTakeTurns,
+  type Turns,
+} from '../../../checkers/leaders-take-turns.ts'
+import { SnapshotsAgree } from '../../../checkers/snapshots-agree.ts'
+import { TimeoutsInTime } from '../../../checkers/timeouts-in-time.ts'
+import type { Checker, CheckerContext, Goal, Invariant, NodeId } from '../../../model/index.ts'
+import type { TendermintRecord } from '../tendermint.messages.ts'
+import type { Tendermint } from '../tendermint.ts'
+import { Accountability } from './accountability.ts'
+import { CertificatesHaveQuorum, certificatesHaveQuorum } from './certificates-have-quorum.ts'
+import { HeightAgreement } from './height-agreement.ts'
+import { Validity } from './validity.ts'
+import { VoteDurability } from './vote-durability.ts'
+
+/**
+ * What the paper promises (section III), height by height. Also that no correct validator is accused, and
+ * that no counted vote is forgotten.
+ */
+export function tendermintCheckers(context: CheckerContext): Checker<Tendermint>[] {
+  const { nodes, byzantine, parameters } = context
+  return [
+    new CertificatesHaveQuorum(nodes.length, parameters.heaviestWeight ?? 1),
+    new HeightAgreement(),
+    new Validity(),
+    new Accountability(byzantine),
+    new VoteDurability(),
+    new LeadersTakeTurns(turnsOf),
+    new SnapshotsAgree((record: TendermintRecord) => {
+      if (record.kind !== 'snapshot' && record.kind !== 'install') return undefined
+      return { after: record.snapshot.height, content: record.snapshot.content }
+    }),
+    new TimeoutsInTime<Tendermint>(context, {
+      waitingFor: proposalAwaited,
+      patienceMs: ({ round }) =>
+        (parameters.timeoutProposeMs ?? 0) + round * (parameters.timeoutDeltaMs ?? 0),
+    }),
+  ]
+}
+
+/** Each validator proposes as often as it has votes. */
+function turnsOf(validator: Tendermint): Turns {
+  const { height, round, parameters, host } = validator
+  return {
+    leaderAt: (turn) => validator.proposer(height, round + turn),
+    shares: host.nodes.map((node) => (node === 0 ? parameters.heaviestWeight : 1)),
+  }
+}
+
+/** A number for each height and round in which a validator waits for a proposal. */
+function proposalAwaited({ step, height, round }: Tendermint): number | undefined {
+  return step === 'propose' ? height * 65_536 + round : undefined
+}
+
+type IdAt = readonly [height: number, id: Uint8Array]
+
+/** A property of what each validator holds to be so at a height: no two may hold different ids. */
+function oneIdAHeight(
+  property: string,
+  message: string,
+  idsOf: (node: Tendermint) => IdAt[],
+): Invariant<Tendermint> {
+  return {
+    property,
+    broken(nodes) {
+      const seen = new Map<number, { readonly id: string; readonly node: NodeId }>()
+      for (const [node, validator] of nodes) {
+        for (const [height, bytes] of idsOf(validator)) {
+          const id = String(bytes)
+          const first = seen.get(height)
+          if (first === undefined) seen.set(height, { id, node })
+          else if (first.id !== id) {
+            const both = first.node === node ? [node] : [first.node, node]
+            return { nodes: both, message: `${message} at height ${height}` }
+          }
+        }
+      }
+      return undefined
+    },
+  }
+}
+
+function decidedIds({ commits, discarded }: Tendermint): IdAt[] {
+  return commits.flatMap(({ certificate: { id } }, i): IdAt[] =>
+    id === undefined ? [] : [[discarded + i, id]],
+  )
+}
+
+function precommittedIds(validator: Tendermint): IdAt[] {
+  const ids = decidedIds(validator)
+  const all = validator.host.nodes.length - 1 + validator.parameters.heaviestWeight
+  for (const { precommits } of validator.rounds.values()) {
+    for (const { id, power } of precommits.tallies) {
+      if (id !== undefined && isByzantineQuorum(power, all)) ids.push([validator.height, id])
+    }
+  }
+  return ids
+}
+
+/** The same as predicates over one moment, for the explorer. */
+export const tendermintInvariants: readonly Invariant<Tendermint>[] = [
+  certificatesHaveQuorum,
+  oneIdAHeight('decisions agree', 'they have decided different blocks', decidedIds),
+  oneIdAHeight(
+    'one precommitted value a height',
+    'they see 2f+1 precommits for different blocks',
+    precommittedIds,
+  ),
+  leadersTakeTurns(turnsOf),
+]
+
+/** Every correct validator decides the first height. */
+export const tendermintProgress: Goal<Tendermint> = {
+  property: 'progress',
+  reached: (nodes) => [...nodes.values()].every(({ height }) => height > 0),
+}
