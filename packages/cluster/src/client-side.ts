@@ -34,7 +34,7 @@ export function createClientSide({
   members,
 }: ClientSideParts): ClientSide {
   const { protocol, bind, clientPort, allowFaults, tls, rootPassword, retention } = options
-  const { quotaBytes = usualQuotaBytes() } = options
+  const { quotaBytes = defaultQuotaBytes() } = options
   const store = host.application
   const signs = protocol.clients?.signs
   const settings = { quotaBytes, rootPassword, retention }
@@ -58,6 +58,6 @@ export function createClientSide({
 }
 
 /** Node.js sets its heap limit by the machine's memory. The store must leave room for the log, and for a leader's snapshot. */
-function usualQuotaBytes(): number {
+function defaultQuotaBytes(): number {
   return Math.floor(Math.min(2 * 2 ** 30, getHeapStatistics().heap_size_limit / 3))
 }

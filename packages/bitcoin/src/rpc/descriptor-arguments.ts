@@ -10,7 +10,7 @@ import { scriptHashOf } from '../node/script-hash.ts'
 import { RpcArguments } from './rpc-arguments.ts'
 import { RpcError } from './rpc-error.ts'
 
-const usualLastIndex = 999
+const defaultLastIndex = 999
 /** Deriving so many keys takes seconds. */
 const longestRange = 10_000
 
@@ -23,7 +23,7 @@ export function checkedDescriptorFrom(text: string): Descriptor {
 
 /** From `range`: the last index, or the first and the last. */
 export function rangeFrom(given: RpcArguments): IndexRange {
-  const range = given.value('range') ?? usualLastIndex
+  const range = given.value('range') ?? defaultLastIndex
   const [first, last] = (Array.isArray(range) ? range : [0, range]) as [number, number]
   if (
     !Number.isInteger(first) ||

@@ -17,14 +17,14 @@ interface RegtestFlags {
 }
 
 /** Bitcoin Core's port for JSON-RPC on regtest. */
-const usualPort = 18_443
+const defaultPort = 18_443
 
 /** `quorate bitcoin` itself: a node of a test network. */
 export function addRegtest(bitcoin: Command): void {
   bitcoin
     .option(
       '--port <n>',
-      `for JSON-RPC and the explorer; 0 for a free one [${usualPort}]`,
+      `for JSON-RPC and the explorer; 0 for a free one [${defaultPort}]`,
       portNumber('port'),
     )
     .option('--electrum-port <n>', 'for wallets [a free one]', portNumber('electrum-port'))
@@ -73,13 +73,13 @@ async function started(options: RegtestOptions): Promise<Regtest> {
   // It takes half of the command's time to start, and `verify` needs none of it.
   const { startRegtest } = await import('@quorate/bitcoin')
   try {
-    return await startRegtest({ port: usualPort, ...options })
+    return await startRegtest({ port: defaultPort, ...options })
   } catch (error) {
     const { code, name, message, port } = error as NodeJS.ErrnoException & {
       readonly port?: number
     }
-    if (code === 'EADDRINUSE' && port === usualPort && options.port === undefined) {
-      log(`Port ${usualPort} is in use: taking a free one.`)
+    if (code === 'EADDRINUSE' && port === defaultPort && options.port === undefined) {
+      log(`Port ${defaultPort} is in use: taking a free one.`)
       return await started({ ...options, port: 0 })
     }
     if (code === 'EADDRINUSE') throw new UsageError(`port ${port} is in use: choose another one`)

@@ -33,9 +33,9 @@ export interface ThreadedSearch {
   readonly limits?: SearchLimits
 }
 
-const usualSlots = 1 << 20
+const defaultSlots = 1 << 20
 const fewestSlots = 512
-const usualMaximumBytes = 2 ** 32
+const defaultMaxBytes = 2 ** 32
 /** Room for two thousand million slots: more than any search here needs. */
 const mostBytes = 2 ** 34
 const progressMs = 200
@@ -56,8 +56,8 @@ export async function exploreInThreads(
   {
     threads,
     aloneStates = 0,
-    maximumBytes = usualMaximumBytes,
-    initialSlots = usualSlots,
+    maximumBytes = defaultMaxBytes,
+    initialSlots = defaultSlots,
     onProgress,
     signal,
     limits = {},

@@ -32,7 +32,7 @@ export interface SearchChoice {
   readonly reduction: 'none' | 'partial-order'
 }
 
-const usualSteps = 1_000_000
+const defaultSteps = 1_000_000
 
 export function addSearchFlags(command: Command): Command {
   return command
@@ -80,7 +80,7 @@ export function searchChoice(flags: SearchFlags): SearchChoice {
     threads: threads ?? availableParallelism(),
     memoryBytes: memory === undefined ? undefined : memoryOf(memory, name),
     seed: seed ?? 1,
-    steps: steps ?? usualSteps,
+    steps: steps ?? defaultSteps,
     symmetry: symmetryOf(flags.symmetry),
     reduction: reductionOf(flags.reduction),
   }

@@ -24,10 +24,10 @@ export interface Searched extends Ended {
 }
 
 /** By default, a breadth-first search may use this share of the machine's memory for its states. */
-const usualMemoryShare = 0.5
+const defaultMemoryShare = 0.5
 
 /** The default size of the bit array of a bitstate search. */
-const usualBitstateBytes = 2 ** 27
+const defaultBitstateBytes = 2 ** 27
 
 /**
  * Searches a world in the chosen way, with a live line on stderr. Ctrl-C ends it early.
@@ -51,7 +51,7 @@ export async function searchWorld(
     case 'depth-first':
       return depthFirst(subject, world, choice)
     case 'bitstate': {
-      const bytes = choice.memoryBytes ?? usualBitstateBytes
+      const bytes = choice.memoryBytes ?? defaultBitstateBytes
       return plainly(
         asUsage(() => bitstate(options, { bytes })),
         name,
@@ -68,7 +68,7 @@ export async function searchWorld(
 }
 
 async function breadthFirst(world: CheckedWorld, choice: SearchChoice): Promise<Searched> {
-  const { symmetry, reduction, memoryBytes = Math.floor(totalmem() * usualMemoryShare) } = choice
+  const { symmetry, reduction, memoryBytes = Math.floor(totalmem() * defaultMemoryShare) } = choice
   const options = { ...world.options, symmetry, reduction, memoryBytes }
   const search = asUsage(() => new Exploration(options))
   const ended = await runSearch(search, world.name)

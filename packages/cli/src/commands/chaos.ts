@@ -9,7 +9,7 @@ import { chaosReport, chaosText } from '../chaos/chaos-report.ts'
 import { type ChaosOptions, runChaos } from '../chaos/chaos-run.ts'
 import { type FaultKind, faultKinds } from '../chaos/faults.ts'
 import { exitCodes, UsageError } from '../exit-codes.ts'
-import { checkHistoryFile, usualCheck } from '../linearizable/check-history.ts'
+import { checkHistoryFile, defaultCheck } from '../linearizable/check-history.ts'
 import { jsonOf } from '../linearizable/linearizable-document.ts'
 import { collect, wholeNumber } from '../run-flags.ts'
 import { asTyped } from '../run-text.ts'
@@ -105,7 +105,7 @@ function chaosOptions(name: string, flags: ChaosFlags, signal: AbortSignal): Cha
 async function chaos(options: ChaosOptions, flags: ChaosFlags): Promise<number> {
   const { directory, historyPath } = options
   const result = await runChaos(options)
-  const history = await checkHistoryFile(historyPath, usualCheck)
+  const history = await checkHistoryFile(historyPath, defaultCheck)
   const report = chaosReport(options, result, history)
   const isKept = flags.data !== undefined || report.verdict !== 'held'
   process.stdout.write(

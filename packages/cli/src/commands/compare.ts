@@ -2,7 +2,7 @@ import {
   type Comparison,
   type ComparisonSettings,
   checkComparison,
-  usualComparison,
+  defaultComparison,
 } from '@quorate/core/experiments'
 import { shareIn } from '@quorate/core/simulator'
 import type { Command } from 'commander'
@@ -36,14 +36,14 @@ export function addCompare(program: Command): void {
     .argument('[protocols...]', 'protocols with a log or a chain: raft pbft hotstuff nakamoto')
     .option(
       '--nodes <n>',
-      `how many nodes each has [${usualComparison.nodes}]`,
+      `how many nodes each has [${defaultComparison.nodes}]`,
       wholeNumber('nodes', 1, 1_000),
     )
-    .option('--network <name>', `lan, zones, wan or bitcoin [${usualComparison.network}]`)
+    .option('--network <name>', `lan, zones, wan or bitcoin [${defaultComparison.network}]`)
     .option('--seed <s>', 'what everything random comes from [1]', wholeNumber('seed'))
     .option(
       '--clients <list>',
-      `points of the curve of throughput [${usualComparison.clients.join(',')}]`,
+      `points of the curve of throughput [${defaultComparison.clients.join(',')}]`,
       clientsOf,
     )
     .option(
@@ -107,13 +107,13 @@ function exitCodeOf({ protocols }: Comparison): number {
 
 function settingsOf(protocols: readonly string[], flags: CompareFlags): ComparisonSettings {
   return {
-    protocols: protocols.length > 0 ? protocols : usualComparison.protocols,
-    nodes: flags.nodes ?? usualComparison.nodes,
-    network: flags.network ?? usualComparison.network,
-    seed: flags.seed ?? usualComparison.seed,
-    clients: flags.clients ?? usualComparison.clients,
-    risk: flags.risk ?? usualComparison.risk,
-    attackerShare: flags.attacker ?? usualComparison.attackerShare,
+    protocols: protocols.length > 0 ? protocols : defaultComparison.protocols,
+    nodes: flags.nodes ?? defaultComparison.nodes,
+    network: flags.network ?? defaultComparison.network,
+    seed: flags.seed ?? defaultComparison.seed,
+    clients: flags.clients ?? defaultComparison.clients,
+    risk: flags.risk ?? defaultComparison.risk,
+    attackerShare: flags.attacker ?? defaultComparison.attackerShare,
   }
 }
 

@@ -1,12 +1,12 @@
 import type { Command } from 'commander'
-import { existingClusterSettings, usualFolder } from '../service/cluster-folder.ts'
+import { defaultFolder, existingClusterSettings } from '../service/cluster-folder.ts'
 import { stopOwnerOf } from '../service/local-cluster.ts'
 
 export function addDown(program: Command): void {
   program
     .command('down')
     .description('stops what quorate up has started; the data stay')
-    .option('--data <folder>', 'the folder of the cluster', usualFolder)
+    .option('--data <folder>', 'the folder of the cluster', defaultFolder)
     .addHelpText('after', '\nExamples:\n  quorate down\n  quorate down --data signed')
     .action(async ({ data }: { readonly data: string }) => {
       const { protocol } = existingClusterSettings(data)

@@ -9,7 +9,7 @@ import { wholeNumber } from '../run-flags.ts'
 import { asTyped } from '../run-text.ts'
 import { snapshotIn } from '../service/backup-file.ts'
 import { servedProtocol } from '../service/cluster-flags.ts'
-import { usualFolder, usualPort, writeClusterSettings } from '../service/cluster-folder.ts'
+import { defaultFolder, defaultPort, writeClusterSettings } from '../service/cluster-folder.ts'
 import { print } from '../service/connection.ts'
 import { fillEmptyFolder } from '../service/empty-folder.ts'
 
@@ -26,7 +26,7 @@ export function addRestore(program: Command): void {
     .command('restore')
     .description('makes the data of a new cluster from a backup')
     .argument('<file>', 'written by quorate backup')
-    .option('--data <folder>', 'a new or empty folder', usualFolder)
+    .option('--data <folder>', 'a new or empty folder', defaultFolder)
     .option('--protocol <name>', 'raft or multi-paxos', 'raft')
     .option('--nodes <n>', 'how many nodes the new cluster has', wholeNumber('nodes', 1, 9), 3)
     .option('--id <n>', 'only the directory of this member, for quorate node', wholeNumber('id'))
@@ -55,7 +55,7 @@ async function restore(path: string, flags: RestoreFlags): Promise<void> {
   await fillEmptyFolder(data, async () => {
     if (id !== undefined) return await seed(data, id)
     for (let node = 0; node < nodes; node++) await seed(join(data, `node-${node}`), node)
-    writeClusterSettings(data, { protocol: protocol.name, nodes, port: usualPort() })
+    writeClusterSettings(data, { protocol: protocol.name, nodes, port: defaultPort() })
   })
   const start =
     id === undefined ? 'up' : `node --protocol ${protocol.name} --id ${id} --nodes ADDRESSES`

@@ -89,7 +89,7 @@ Examples:
 async function sweep(subject: string, flags: Flags): Promise<number> {
   checkEngine(flags)
   const plan = new SweepPlan(sweepOf(subject, flags))
-  const path = flags.results ?? usualPath(plan)
+  const path = flags.results ?? defaultPath(plan)
   const page = flags.html === undefined ? undefined : new OutputFile(flags.html)
   try {
     const program = programName()
@@ -176,7 +176,7 @@ async function engineOf(
 }
 
 /** The default file for results: in the current folder, named after the protocol and the sweep. */
-function usualPath({ sweep, hash }: SweepPlan): string {
+function defaultPath({ sweep, hash }: SweepPlan): string {
   const protocol = sweep.scenario.protocol.replace(/[^\w.+-]/g, '_')
   return `quorate-sweep-${protocol}-${hash.slice(0, 8)}.jsonl`
 }

@@ -9,10 +9,10 @@ import { certificateFiles } from '../service/certificate-files.ts'
 import { checkNodeFlags, nodesFlag, servedProtocol, usualNodes } from '../service/cluster-flags.ts'
 import {
   type ClusterSettings,
+  defaultFolder,
+  defaultPort,
   highestPort,
   readClusterSettings,
-  usualFolder,
-  usualPort,
   writeClusterSettings,
 } from '../service/cluster-folder.ts'
 import { runDetached } from '../service/detached.ts'
@@ -44,7 +44,7 @@ export function addUp(program: Command): void {
     .description('a replicated key-value store on this machine, a process for each node')
     .argument('[protocol]', 'raft, multi-paxos, pbft, tendermint or hotstuff [raft]')
     .option(...nodesFlag)
-    .option('--data <folder>', 'where the nodes keep their data and logs', usualFolder)
+    .option('--data <folder>', 'where the nodes keep their data and logs', defaultFolder)
     .option(
       '--port <n>',
       'clients connect to N, N + 1, ... [QUORATE_PORT, or 2379]',
@@ -126,7 +126,7 @@ function settingsOf(name: string | undefined, flags: UpFlags): ClusterSettings {
   return {
     protocol: protocol.name,
     nodes,
-    port: flags.port ?? saved?.port ?? usualPort(),
+    port: flags.port ?? saved?.port ?? defaultPort(),
     peerPorts: saved?.peerPorts,
     parameters: flags.param ?? saved?.parameters,
     certificates: absolute(flags.certificates) ?? saved?.certificates,
@@ -175,7 +175,7 @@ function announcement(
     pid: cluster.processOf(node),
   }))
   if (json) return `${JSON.stringify({ protocol, data, pid: process.pid, nodes })}\n`
-  const where = data === usualFolder ? '' : ` --data ${shellWord(data)}`
+  const where = data === defaultFolder ? '' : ` --data ${shellWord(data)}`
   const isOpen = !(cluster.keysDirectory || certificates || rootPasswordFile)
   return [
     `${protocol} is ready, with its data in ${data}`,

@@ -1,4 +1,4 @@
-import { type Compared, type Comparison, usualComparison } from '@quorate/core/experiments'
+import { type Compared, type Comparison, defaultComparison } from '@quorate/core/experiments'
 import { barChart } from '../pictures/bar-chart.ts'
 import { lineChart } from '../pictures/line-chart.ts'
 import { shortNumber } from '../pictures/number-text.ts'
@@ -45,10 +45,10 @@ function againCommand(comparison: Comparison): string {
   words.push(`--seed ${seed}`)
   const load = protocols.find((column) => column.load.length > 0)?.load
   const clients = load?.map((point) => point.clients).join(',')
-  if (clients !== undefined && clients !== usualComparison.clients.join(','))
+  if (clients !== undefined && clients !== defaultComparison.clients.join(','))
     words.push(`--clients ${clients}`)
-  if (risk !== usualComparison.risk) words.push(`--risk ${percentage(risk)}`)
-  if (attackerShare !== usualComparison.attackerShare)
+  if (risk !== defaultComparison.risk) words.push(`--risk ${percentage(risk)}`)
+  if (attackerShare !== defaultComparison.attackerShare)
     words.push(`--attacker ${percentage(attackerShare)}`)
   return words.join(' ')
 }

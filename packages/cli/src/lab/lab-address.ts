@@ -6,7 +6,7 @@ import { nameOf, type SettingField, settingFields } from '@quorate/core/settings
 import { protocolFile } from '@quorate/core/user-protocols'
 import { fragmentOf, openedPath, settingsIn } from '@quorate/lab'
 import { UsageError } from '../exit-codes.ts'
-import { checkHistoryFile, usualCheck } from '../linearizable/check-history.ts'
+import { checkHistoryFile, defaultCheck } from '../linearizable/check-history.ts'
 import type { HistoryReport } from '../linearizable/history-report.ts'
 import {
   drawnAround,
@@ -43,7 +43,7 @@ export async function subjectAddress(
   if (flag !== undefined)
     throw new UsageError(`${flag}: ${subject} is a ${recorded}, and says everything itself`)
   if (recorded === 'history')
-    return historyAddress(files, await checkHistoryFile(subject, usualCheck))
+    return historyAddress(files, await checkHistoryFile(subject, defaultCheck))
   return fileAddress(
     files,
     basename(subject),

@@ -42,7 +42,7 @@ export interface CheckOptions {
 }
 
 /** What is not given is guessed from the file. */
-export const usualCheck: CheckOptions = {
+export const defaultCheck: CheckOptions = {
   model: undefined,
   format: undefined,
   initial: undefined,

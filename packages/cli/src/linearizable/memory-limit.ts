@@ -3,7 +3,7 @@ import { runInNewContext } from 'node:vm'
 import { UsageError } from '../exit-codes.ts'
 
 /** The default limit for a search, in addition to the history. */
-const usualSearchBytes = 2 ** 30
+const defaultSearchBytes = 2 ** 30
 
 /**
  * Estimates of the memory that the program itself takes, and that each byte of a history takes: rather
@@ -49,7 +49,7 @@ export class MemoryLimit {
 
   /** The memory that is left for a search after the history has been read. */
   searchBytes(): number {
-    if (this.maxBytes === undefined) return usualSearchBytes
+    if (this.maxBytes === undefined) return defaultSearchBytes
     if (2 * usedBytes() > this.maxBytes) collectGarbage()
     const least = Math.min(this.maxBytes, leastSearchBytes)
     return Math.max(this.maxBytes - usedBytes(), least)
@@ -58,7 +58,7 @@ export class MemoryLimit {
   /** The heap limit for the process that runs the user's own model: it reads the history again. */
   heapBytes(historyCharacters: number): number {
     if (this.maxBytes === undefined) {
-      return usualSearchBytes + 2.5 * programBytes + 40 * historyCharacters
+      return defaultSearchBytes + 2.5 * programBytes + 40 * historyCharacters
     }
     const least = programBytes + bytesPerByte * historyCharacters
     return Math.max(this.maxBytes - programBytes, least)

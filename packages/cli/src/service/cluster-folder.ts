@@ -18,13 +18,13 @@ export interface ClusterSettings {
   readonly rootPasswordFile?: string | undefined
 }
 
-export const usualFolder = 'quorate-data'
+export const defaultFolder = 'quorate-data'
 export const highestPort = 65_527
 const fileName = 'cluster.json'
 const format = 1
 
 /** etcd's port, where its clients look first. */
-export function usualPort(): number {
+export function defaultPort(): number {
   return wholeNumber('port (QUORATE_PORT)', 1, highestPort)(process.env.QUORATE_PORT || '2379')
 }
 

@@ -16,10 +16,10 @@ import { servedProtocol } from './cluster-flags.ts'
 import {
   type ClusterSettings,
   clientPorts,
+  defaultFolder,
+  defaultPort,
   existingClusterSettings,
   readClusterSettings,
-  usualFolder,
-  usualPort,
 } from './cluster-folder.ts'
 import { durationMs } from './duration-flag.ts'
 
@@ -43,7 +43,7 @@ export function addConnectionFlags(command: Command, examples: readonly string[]
   return command
     .option('--json', 'print JSON')
     .optionsGroup('Which cluster:')
-    .option('--data <folder>', `the one that quorate up runs there [${usualFolder}]`)
+    .option('--data <folder>', `the one that quorate up runs there [${defaultFolder}]`)
     .option('--port <n>', 'the node at this port of this machine', wholeNumber('port', 1, 65_535))
     .option('--endpoints <list>', 'HOST:PORT,HOST:PORT,... [QUORATE_ENDPOINTS]')
     .option('--ca <file>', 'use TLS, and trust this authority')
@@ -97,7 +97,7 @@ export function print({ json }: ConnectionFlags, document: unknown, text: string
 }
 
 function connectOptions(flags: ConnectionFlags): ConnectOptions {
-  const folder = flags.data ?? usualFolder
+  const folder = flags.data ?? defaultFolder
   const named = flags.endpoints ?? (flags.port && `127.0.0.1:${flags.port}`)
   const listed = named ?? (flags.data === undefined ? process.env.QUORATE_ENDPOINTS : undefined)
   // The secrets of the local cluster never go to other addresses unasked.
@@ -107,7 +107,7 @@ function connectOptions(flags: ConnectionFlags): ConnectOptions {
   return {
     endpoints: listed
       ? listed.split(/[,\s]+/).filter((word) => word !== '')
-      : clientPorts(local ?? { nodes: 3, port: usualPort() }).map((port) => `127.0.0.1:${port}`),
+      : clientPorts(local ?? { nodes: 3, port: defaultPort() }).map((port) => `127.0.0.1:${port}`),
     keys: flags.keys ?? (signs ? folder : undefined),
     timeoutMs: flags.timeout,
     tls: tlsOf(flags, local),

@@ -13,7 +13,7 @@ interface Thread {
   readonly at: Int32Array
 }
 
-const usualFile = new URL(`./sweep-worker${extname(import.meta.url)}`, import.meta.url)
+const defaultFile = new URL(`./sweep-worker${extname(import.meta.url)}`, import.meta.url)
 
 /** The tasks were not finished, because the threads were stopped. */
 export class ThreadsStopped extends Error {
@@ -35,7 +35,7 @@ export class RunThreads {
   #closed = false
 
   /** @param file the thread's program; another one in tests */
-  constructor(count: number, file = usualFile) {
+  constructor(count: number, file = defaultFile) {
     this.count = count
     this.#file = file
   }

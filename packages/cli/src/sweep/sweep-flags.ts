@@ -1,4 +1,4 @@
-import { type Scenario, type Sweep, sweepFrom, usualSeeds } from '@quorate/core/experiments'
+import { defaultSeeds, type Scenario, type Sweep, sweepFrom } from '@quorate/core/experiments'
 import {
   fieldNamed,
   isDecimal,
@@ -35,7 +35,7 @@ export function sweepOf(subject: string, flags: SweepFlags): Sweep {
   return {
     scenario,
     vary,
-    seeds: given ?? base?.seeds ?? usualSeeds,
+    seeds: given ?? base?.seeds ?? defaultSeeds,
     // A scenario says everything itself. For a protocol in chaos, the seed draws the settings that were
     // not given.
     ...(base?.drawSettings || (isName(subject) && inChaos) ? { drawSettings: true } : {}),

@@ -34,7 +34,7 @@ export interface ClientPortOptions {
 }
 
 /** A request without an answer is given up after this time, and answered `unknown`. */
-const usualAnswerTimeoutMs = 10_000
+const defaultAnswerTimeoutMs = 10_000
 /** How often connections look for requests to give up. */
 const sweepMs = 500
 const maxConnections = 1_000
@@ -80,7 +80,7 @@ export class ClientPort {
   constructor(options: ClientPortOptions) {
     this.#options = options
     const vocabulary = new Vocabulary(options.protocol, options.allowFaults)
-    const answerTimeoutMs = options.answerTimeoutMs ?? usualAnswerTimeoutMs
+    const answerTimeoutMs = options.answerTimeoutMs ?? defaultAnswerTimeoutMs
     const speakLines = (socket: Socket) => {
       const connection = new ClientConnection(socket, {
         ...options,

@@ -14,8 +14,8 @@ export interface ClusterClientOptions {
   readonly attemptTimeoutMs?: number
 }
 
-const usualTimeoutMs = 10_000
-const usualAttemptTimeoutMs = 2_000
+const defaultTimeoutMs = 10_000
+const defaultAttemptTimeoutMs = 2_000
 /** The pause between attempts, from the third on. */
 const pauseMs = 20
 
@@ -44,8 +44,8 @@ export class ClusterClient {
 
   constructor(options: ClusterClientOptions) {
     this.#addresses = options.addresses
-    this.#timeoutMs = options.timeoutMs ?? usualTimeoutMs
-    this.#attemptTimeoutMs = options.attemptTimeoutMs ?? usualAttemptTimeoutMs
+    this.#timeoutMs = options.timeoutMs ?? defaultTimeoutMs
+    this.#attemptTimeoutMs = options.attemptTimeoutMs ?? defaultAttemptTimeoutMs
   }
 
   /** @throws RefusedError, UnknownOutcomeError or BadRequestError, as all methods do */

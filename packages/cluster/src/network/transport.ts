@@ -37,10 +37,10 @@ export interface TransportOptions {
   readonly silenceMs?: number
 }
 
-const usualMaxFrameBytes = 32 << 20
-const usualMaxQueueBytes = 64 << 20
-const usualBanMs = 1_000
-const usualSilenceMs = 10_000
+const defaultMaxFrameBytes = 32 << 20
+const defaultMaxQueueBytes = 64 << 20
+const defaultBanMs = 1_000
+const defaultSilenceMs = 10_000
 /** A node sends so many signs of life in the time after which silence would make it count as gone. */
 const wordsInSilence = 5
 /**
@@ -190,8 +190,8 @@ export class Transport {
       peer,
       address,
       tls: this.#options.tls,
-      maxQueueBytes: maxQueueBytes ?? usualMaxQueueBytes,
-      silenceMs: silenceMs ?? usualSilenceMs,
+      maxQueueBytes: maxQueueBytes ?? defaultMaxQueueBytes,
+      silenceMs: silenceMs ?? defaultSilenceMs,
       opened: (clientPort) => {
         lastReason = undefined
         this.#clientPorts.set(peer, clientPort)
@@ -211,8 +211,8 @@ export class Transport {
     const connection = new IncomingConnection(socket, {
       party,
       gate: this.gate,
-      maxFrameBytes: maxFrameBytes ?? usualMaxFrameBytes,
-      aliveMs: (silenceMs ?? usualSilenceMs) / wordsInSilence,
+      maxFrameBytes: maxFrameBytes ?? defaultMaxFrameBytes,
+      aliveMs: (silenceMs ?? defaultSilenceMs) / wordsInSilence,
       refuses: (peer) => this.#refuses(peer),
       opened: (opened, hello) => {
         for (const other of this.#incoming) {
@@ -225,7 +225,7 @@ export class Transport {
       receive: (peer, frame) =>
         frame[0] === callMark ? this.calls.receive(peer, frame) : receive(peer, frame),
       misbehaved: (peer, error) => {
-        this.#bannedUntil.set(peer, performance.now() + (banMs ?? usualBanMs))
+        this.#bannedUntil.set(peer, performance.now() + (banMs ?? defaultBanMs))
         report?.({ kind: 'misbehaved', peer, reason: error.message })
       },
       closed: (closed) => this.#incoming.delete(closed),

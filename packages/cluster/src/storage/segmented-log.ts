@@ -32,7 +32,7 @@ export interface LogContents {
   readonly records: readonly Uint8Array[]
 }
 
-const usualCheckpointBytes = 64 << 20
+const defaultCheckpointBytes = 64 << 20
 /** After `checkpointSoon`, a segment this long is enough. */
 const earlyCheckpointBytes = 4 << 20
 
@@ -113,7 +113,7 @@ export class SegmentedLog extends GroupCommit {
 
   protected override get isCheckpointDue(): boolean {
     if (this.#checkpointing !== undefined) return false
-    const { checkpointBytes = usualCheckpointBytes } = this.#options
+    const { checkpointBytes = defaultCheckpointBytes } = this.#options
     // Checkpoints must not cost much more than the records between them, however large the fields are.
     const enough = this.#isCheckpointWanted
       ? this.#lastCheckpointBytes / 4

@@ -25,7 +25,7 @@ export interface WriteAheadLogOptions extends CommitEvents {
 }
 
 const fileName = 'log'
-const usualCheckpointBytes = 64 << 20
+const defaultCheckpointBytes = 64 << 20
 
 /**
  * A log in one file, which can be copied or replaced as a whole. Commits wait while its checkpoint is
@@ -61,7 +61,7 @@ export class WriteAheadLog extends GroupCommit {
   }
 
   protected override get isCheckpointDue(): boolean {
-    const { checkpoint, checkpointBytes = usualCheckpointBytes } = this.#options
+    const { checkpoint, checkpointBytes = defaultCheckpointBytes } = this.#options
     return (
       checkpoint !== undefined && this.#file.bytes >= Math.max(checkpointBytes, 2 * this.#beginning)
     )

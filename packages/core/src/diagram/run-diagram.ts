@@ -13,11 +13,11 @@ import { DiagramBuilder } from './diagram-builder.ts'
 import type { MessageDiagram } from './message-diagram.ts'
 import { RunLanes } from './run-lanes.ts'
 import {
+  defaultMaxEvents,
   type Selection,
   type ShownEvents,
   selectEvents,
   selectRange,
-  usualMost,
 } from './shown-events.ts'
 import { WatchedRun } from './watched-run.ts'
 
@@ -47,12 +47,12 @@ export function diagramOfRun(
 /** Which events of a run its diagram shows. */
 export function eventsToDraw(
   experiment: Experiment,
-  { shown, most = usualMost }: RunDiagramOptions = {},
+  { shown, most = defaultMaxEvents }: RunDiagramOptions = {},
 ): Selection {
   if (shown?.kind === 'range') return selectRange(shown, experiment.world.trace.length, most)
   const recorded = experiment.world.causes && experiment.world.trace.recorded
   const { world } = recorded ? experiment : recordedAgain(experiment)
-  const usual = () => usualEvents(world.trace.length, brokenIn(experiment), most)
+  const usual = () => defaultEvents(world.trace.length, brokenIn(experiment), most)
   return selectEvents(world, shown ?? usual(), most)
 }
 
@@ -88,7 +88,7 @@ function recordedAgain({ plan, world }: Experiment): Experiment {
  * Of a short run, all events up to the violation; of a longer one, those that may have caused the
  * violation.
  */
-function usualEvents(
+function defaultEvents(
   length: number,
   broken: PropertyReport | undefined,
   most: number,

@@ -15,7 +15,7 @@ export interface Selection {
 }
 
 /** The most events that are usually drawn: the last ones. */
-export const usualMost = 160
+export const defaultMaxEvents = 160
 /**
  * If a past has more faults than this, it is shown without them; and likewise for losses. They are
  * steps of no node.
@@ -48,7 +48,7 @@ export function selectEvents(world: World, shown: ShownEvents, most: number): Se
 export function selectRange(
   { from, to }: Extract<ShownEvents, { kind: 'range' }>,
   length: number,
-  most = usualMost,
+  most = defaultMaxEvents,
 ): Selection {
   mustExist(from, length)
   mustExist(to, length)

@@ -22,7 +22,7 @@ export interface SvgDiagramOptions {
   readonly style?: 'own' | 'page' | 'none'
 }
 
-const usualWidth = 880
+const defaultWidth = 880
 
 /**
  * A diagram as SVG: lanes side by side, time downwards, and beside them what happens in words.
@@ -30,7 +30,7 @@ const usualWidth = 880
  * its place in `data-moment`.
  */
 export function svgDiagram(diagram: MessageDiagram, options: SvgDiagramOptions = {}): string {
-  const layout = layoutDiagram(diagram, options.width ?? usualWidth)
+  const layout = layoutDiagram(diagram, options.width ?? defaultWidth)
   const { width, height } = layout
   const style = { own: standaloneStyle, page: diagramStyle, none: undefined }[
     options.style ?? 'own'

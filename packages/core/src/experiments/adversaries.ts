@@ -4,9 +4,9 @@ import { Random } from '../model/random.ts'
 import type { ByzantineStrategy } from '../simulator/byzantine.ts'
 import { formatDuration, formatShare, parseDuration, shareIn } from '../simulator/faults/units.ts'
 
-const usualDelayMicros = 500_000
-const usualPeriodMicros = 500_000
-const usualProbability = 0.1
+const defaultDelayMicros = 500_000
+const defaultPeriodMicros = 500_000
+const defaultProbability = 0.1
 
 /** Every strategy that any Byzantine node may follow, as it is written. */
 const generalStrategies = ['silent', 'delayed:500ms', 'twins:500ms', 'corrupting:10%']
@@ -52,9 +52,9 @@ function parseStrategy(spec: string, text: string, protocol: Protocol): Byzantin
         if (setting === undefined) return { kind: 'silent' }
         break
       case 'delayed':
-        return { kind: 'delayed', delayMicros: atLeastOne(spec, setting, usualDelayMicros) }
+        return { kind: 'delayed', delayMicros: atLeastOne(spec, setting, defaultDelayMicros) }
       case 'twins':
-        return { kind: 'twins', periodMicros: atLeastOne(spec, setting, usualPeriodMicros) }
+        return { kind: 'twins', periodMicros: atLeastOne(spec, setting, defaultPeriodMicros) }
       case 'corrupting':
         return { kind: 'corrupting', probability: shareOf(spec, setting) }
     }
@@ -81,7 +81,7 @@ function durationOf(spec: string, text: string | undefined, usual: number): numb
 }
 
 function shareOf(spec: string, text: string | undefined): number {
-  if (text === undefined) return usualProbability
+  if (text === undefined) return defaultProbability
   const share = shareIn(text)
   if (share === undefined)
     throw new RangeError(`byzantine '${spec}': '${text}' is no share: write one such as 10%`)

@@ -5,7 +5,11 @@ import { linearizability, undecided } from './linearizability-report.ts'
 import type { PropertyReport } from './report.ts'
 
 /** Half a minute of work, more or less, and half a gigabyte. */
-const usualLimits: SearchLimits = { maxStates: 2_000_000, maxBytes: 1 << 29, maxSteps: 100_000_000 }
+const defaultLimits: SearchLimits = {
+  maxStates: 2_000_000,
+  maxBytes: 1 << 29,
+  maxSteps: 100_000_000,
+}
 
 /** What the clients of a run asked and were told. `points` and `writes` may spare the search. */
 export type ToldClients = Pick<KeyValueWorkload, 'history' | 'answers'> &
@@ -29,7 +33,7 @@ export class ClientHistoryCheck {
   private readonly work: Generator<string, PropertyReport, void>
 
   /** @param log knows the place of each write in the log; undefined if there is no log */
-  constructor(clients: ToldClients, log: ExactlyOnce | undefined, limits = usualLimits) {
+  constructor(clients: ToldClients, log: ExactlyOnce | undefined, limits = defaultLimits) {
     this.revision = clients.history.revision
     this.work = decide(clients, log, limits)
   }

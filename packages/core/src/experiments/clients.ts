@@ -2,7 +2,7 @@ import type { Micros, RequestForms } from '../model/index.ts'
 import { Administrator } from '../simulator/workload/administrator.ts'
 import { ClientGroups } from '../simulator/workload/client-groups.ts'
 import { KeyValueWorkload } from '../simulator/workload/key-value.ts'
-import { usualKeyValueSettings } from '../simulator/workload/key-value-settings.ts'
+import { defaultKeyValueSettings } from '../simulator/workload/key-value-settings.ts'
 import { PaymentWorkload } from '../simulator/workload/payments.ts'
 import { ProposalWorkload } from '../simulator/workload/proposals.ts'
 import { ScriptedCommands } from '../simulator/workload/scripted-commands.ts'
@@ -65,7 +65,7 @@ export class Clients {
     plan: Plan,
     onLatency: (micros: Micros, isGivenUp?: boolean) => void,
     requests: RequestForms = plan.protocol.requests,
-    mostOperations = usualKeyValueSettings.mostOperations,
+    mostOperations = defaultKeyValueSettings.mostOperations,
   ) {
     this.forms = requests
     if (plan.steps) {
@@ -80,14 +80,14 @@ export class Clients {
     if (plan.workload === 'key-value' && read && write) {
       this.keyValue = new KeyValueWorkload(
         {
-          ...usualKeyValueSettings,
+          ...defaultKeyValueSettings,
           clients: plan.clients,
-          thinkMicros: plan.thinkMicros ?? usualKeyValueSettings.thinkMicros,
+          thinkMicros: plan.thinkMicros ?? defaultKeyValueSettings.thinkMicros,
           operationsPerSecond: plan.operationsPerSecond,
-          readShare: plan.readShare ?? usualKeyValueSettings.readShare,
+          readShare: plan.readShare ?? defaultKeyValueSettings.readShare,
           mostOperations,
-          keys: plan.variedRequests ? variedKeys : usualKeyValueSettings.keys,
-          timeoutMicros: clientTimeoutOf(plan, usualKeyValueSettings.timeoutMicros),
+          keys: plan.variedRequests ? variedKeys : defaultKeyValueSettings.keys,
+          timeoutMicros: clientTimeoutOf(plan, defaultKeyValueSettings.timeoutMicros),
           scriptedClients: plan.requests?.filter(usesKeys).length ?? 0,
           spreadsReads: plan.variedRequests ?? false,
         },

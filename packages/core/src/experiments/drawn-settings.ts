@@ -11,7 +11,7 @@ import {
   wan,
   zones,
 } from '../simulator/network/profiles.ts'
-import { usualBound } from '../simulator/network/synchrony.ts'
+import { defaultDelayBound } from '../simulator/network/synchrony.ts'
 import { hasReads, type Plan, planOf } from './plan.ts'
 import { type Scenario, ScenarioError } from './scenario.ts'
 import { toleratesTriggeredChaos, withTriggeredChaos } from './triggered-chaos.ts'
@@ -138,6 +138,6 @@ function similarNetwork(
   known: readonly NetworkProfile[],
 ): { readonly name: string; readonly slower: boolean } {
   const profile = typeof network === 'string' ? profileNamed(network) : parseNetwork(network)
-  const similar = known.find((one) => usualBound(one) >= usualBound(profile))
+  const similar = known.find((one) => defaultDelayBound(one) >= defaultDelayBound(profile))
   return { name: (similar ?? wan).name, slower: similar === undefined }
 }

@@ -12,8 +12,9 @@ export {
   type ComparisonSettings,
   checkComparison,
   compared,
-  usualComparison,
+  defaultComparison,
 } from './comparison/comparison.ts'
+export * from './deprecated.ts'
 export { withDrawnSettings } from './drawn-settings.ts'
 export { type EventNames, eventNamesOf } from './event-names.ts'
 export { Experiment, type ExperimentOptions } from './experiment.ts'

@@ -2,7 +2,7 @@ import type { Micros, NodeId } from '../model/index.ts'
 import type { Fault, FaultAction, MessageAction } from '../simulator/faults/fault.ts'
 import type { Strike } from '../simulator/faults/fault-driver.ts'
 import { formatFault } from '../simulator/faults/fault-spec.ts'
-import { usualBound } from '../simulator/network/synchrony.ts'
+import { defaultDelayBound } from '../simulator/network/synchrony.ts'
 import { formatStrategy } from './adversaries.ts'
 import type { Plan } from './plan.ts'
 import { counted, timeSpan } from './quantity.ts'
@@ -96,7 +96,7 @@ function brokenByMessage(
   const { synchrony, network } = plan
   const bound = 'boundMicros' in synchrony ? synchrony.boundMicros : undefined
   const tookMicros = arrivesMicros - message.sentMicros
-  if (kind === 'hold' && tookMicros <= (bound ?? usualBound(network))) return undefined
+  if (kind === 'hold' && tookMicros <= (bound ?? defaultDelayBound(network))) return undefined
   return brokenAssumption(strike, plan)
 }
 

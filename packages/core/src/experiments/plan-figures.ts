@@ -2,11 +2,11 @@ import type { Micros } from '../model/index.ts'
 import { greatestOf } from '../model/index.ts'
 import { drawChaos } from '../simulator/faults/chaos.ts'
 import type { Fault, FaultAction } from '../simulator/faults/fault.ts'
-import { usualBound } from '../simulator/network/synchrony.ts'
+import { defaultDelayBound } from '../simulator/network/synchrony.ts'
 import type { World } from '../simulator/world.ts'
 import { formatStrategy } from './adversaries.ts'
 import type { Plan } from './plan.ts'
-import { type Trouble, usualProgressBoundMicros } from './progress.ts'
+import { defaultProgressBoundMicros, type Trouble } from './progress.ts'
 
 /** The share of a chaos run in which faults strike; in the rest it heals, and progress is demanded. */
 export const faultyShare = 0.6
@@ -34,7 +34,7 @@ export function healingMicrosOf(plan: Plan): Micros {
 export function progressBoundOf(plan: Plan): Micros {
   const { protocol, parameters, nodes } = plan
   const neededMicros = protocol.recoveryMicros?.(parameters, nodes, faultsEndOf(plan)) ?? 0
-  return Math.max(usualProgressBoundMicros, neededMicros)
+  return Math.max(defaultProgressBoundMicros, neededMicros)
 }
 
 /** What it is that is over at `faultsEndOf`. */
@@ -73,7 +73,7 @@ export function chaosOf(plan: Plan, world: World): Fault[] {
  */
 export function clientTimeoutOf({ variedRequests, network }: Plan, defaultMicros: Micros): Micros {
   if (!variedRequests) return defaultMicros
-  return Math.min(defaultMicros, Math.max(100_000, Math.round(4 * usualBound(network))))
+  return Math.min(defaultMicros, Math.max(100_000, Math.round(4 * defaultDelayBound(network))))
 }
 
 /** Each node's hash power. Together they find blocks at the target spacing at first. */

@@ -11,12 +11,12 @@ import {
 import { didYouMean } from '../model/nearest-name.ts'
 import { variantNamed } from '../protocols/catalogue.ts'
 import type { ByzantineStrategy } from '../simulator/byzantine.ts'
-import { type Costs, noCosts, usualCosts } from '../simulator/costs.ts'
-import { type DiskModel, instantDisk, usualDisk } from '../simulator/disk.ts'
+import { type Costs, defaultCosts, noCosts } from '../simulator/costs.ts'
+import { type DiskModel, defaultDisk, instantDisk } from '../simulator/disk.ts'
 import type { Fault } from '../simulator/faults/fault.ts'
 import { longestMicros, parseDuration } from '../simulator/faults/units.ts'
 import { type NetworkProfile, parseNetwork, profileNamed } from '../simulator/network/profiles.ts'
-import { type Synchrony, usualBound } from '../simulator/network/synchrony.ts'
+import { defaultDelayBound, type Synchrony } from '../simulator/network/synchrony.ts'
 import type { Step } from '../simulator/steps/step.ts'
 import { formatStep, parseStep } from '../simulator/steps/step-spec.ts'
 import type { Passing } from '../simulator/transmission.ts'
@@ -102,7 +102,7 @@ export function planOf(wanted: Scenario | OwnScenario): Plan {
     const given = { ...mutant?.parameters, ...scenario.parameters }
     const values = parameterValues(protocol.node.schema.parameters, {
       ...(chain ? blockParameters(network) : {}),
-      ...protocol.usualParameters?.(nodes, usualBound(network), given),
+      ...protocol.usualParameters?.(nodes, defaultDelayBound(network), given),
       ...given,
     })
     protocol.checkParameters?.(values, nodes, scenario.allowExcessFaults ?? false)
@@ -124,7 +124,7 @@ export function planOf(wanted: Scenario | OwnScenario): Plan {
     endMicros: within('for: ', () => endOf(scenario, protocol, parameters)),
     until: scenario.until,
     workload,
-    clients: workload === 'none' ? 0 : (scenario.clients ?? usualClients(workload, nodes)),
+    clients: workload === 'none' ? 0 : (scenario.clients ?? defaultClients(workload, nodes)),
     thinkMicros: within('thinkTime: ', () =>
       scenario.thinkTime === undefined ? undefined : parseDuration(scenario.thinkTime),
     ),
@@ -136,7 +136,7 @@ export function planOf(wanted: Scenario | OwnScenario): Plan {
     disk: within('disk: ', () => diskOf(scenario.disk ?? 'usual')),
     // A miner's work is hashing, which is simulated as a lottery. All other costs are in the
     // network's figures.
-    costs: chain ? noCosts : usualCosts,
+    costs: chain ? noCosts : defaultCosts,
     hashShares: within('hashPower: ', () => hashSharesOf(scenario.hashPower, nodes, protocol)),
     membershipChanges: within('membershipChanges: ', () => membershipChangesOf(scenario, protocol)),
     steps: undefined,
@@ -229,7 +229,7 @@ function workloadOf(scenario: Scenario, protocol: Protocol): WorkloadName {
   return workload
 }
 
-function usualClients(workload: WorkloadName, nodes: number): number {
+function defaultClients(workload: WorkloadName, nodes: number): number {
   switch (workload) {
     case 'proposals':
       return nodes
@@ -271,13 +271,13 @@ function synchronyOf(text: string | undefined, protocol: Protocol): Synchrony {
 }
 
 function diskOf(text: string): DiskModel {
-  if (text === 'usual') return usualDisk
+  if (text === 'usual') return defaultDisk
   if (text === 'none') return instantDisk
   if (!/^\d/.test(text))
     throw new RangeError(
       `'${text}' is no disk: write usual, none, or the time of a sync such as 2ms`,
     )
-  return { ...usualDisk, syncMicros: parseDuration(text) }
+  return { ...defaultDisk, syncMicros: parseDuration(text) }
 }
 
 /** A run without an end of its own ends when it has shown enough: twenty seconds of a log, a hundred blocks of a chain. */

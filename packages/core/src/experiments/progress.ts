@@ -9,7 +9,7 @@ export type Trouble = 'the start' | 'the last fault' | 'the network became timel
  * How long a protocol may take after that to serve every client again, unless its timeouts need
  * longer.
  */
-export const usualProgressBoundMicros = 60_000_000
+export const defaultProgressBoundMicros = 60_000_000
 
 /** What is demanded, of whom, and of how many. */
 export interface Liveness {
@@ -32,7 +32,7 @@ export class Progress {
   private trouble: Trouble
   private readonly boundMicros: Micros
 
-  constructor(sinceMicros: Micros, trouble: Trouble, boundMicros = usualProgressBoundMicros) {
+  constructor(sinceMicros: Micros, trouble: Trouble, boundMicros = defaultProgressBoundMicros) {
     this.sinceMicros = sinceMicros
     this.boundMicros = boundMicros
     this.trouble = trouble

@@ -5,7 +5,7 @@ import { Integrity } from '../checkers/integrity.ts'
 import { PrefixOrder } from '../checkers/prefix-order.ts'
 import { StateMachineSafety } from '../checkers/state-machine-safety.ts'
 import type { Checker, Protocol } from '../model/index.ts'
-import { usualBound } from '../simulator/network/synchrony.ts'
+import { defaultDelayBound } from '../simulator/network/synchrony.ts'
 import { hostProperties } from '../simulator/observers.ts'
 import { lateProperty } from './late-property.ts'
 import type { Plan } from './plan.ts'
@@ -30,7 +30,7 @@ export function propertiesOf(
     nodes,
     parameters: plan.parameters,
     byzantine: new Set(plan.byzantine.keys()),
-    boundMicros: usualBound(plan.network),
+    boundMicros: defaultDelayBound(plan.network),
     hasLastingFaults: hasLastingFaults(plan),
   }
   const own = plan.protocol.checkers(withSettledMicros(context, settled))

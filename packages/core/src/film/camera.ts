@@ -15,7 +15,7 @@ import { Support } from './support.ts'
 import { verdictsAtEnd, verdictsSoFar } from './verdicts.ts'
 
 /** A page unpacks and shows a window of so many events without a wait that anyone notices. */
-export const usualEventsInWindow = 2_000
+export const defaultEventsInWindow = 2_000
 
 /** In a network of more nodes than this, the sentence is not made anew at each step. */
 const nodesPerSentence = 16
@@ -62,7 +62,7 @@ export class Camera {
   readonly #places = new Map<number, number>()
 
   constructor(plan: Plan, options: CameraOptions = {}) {
-    this.#eventsInWindow = options.eventsInWindow ?? usualEventsInWindow
+    this.#eventsInWindow = options.eventsInWindow ?? defaultEventsInWindow
     this.#looks = plan.protocol.looks ?? plainLooks(plan.protocol)
     this.#messages = new FilmedMessages(plan.node, this.#looks)
     this.#family = new FamilyCamera(plan, this.#looks)

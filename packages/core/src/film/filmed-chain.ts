@@ -8,7 +8,7 @@ const blocksBefore = 24
 /** The depths for which a film says how likely a reversal is. */
 const deepest = 12
 /** The attacker that people fear, where nobody attacks. */
-const usualShare = 0.1
+const defaultShare = 0.1
 
 /** Who has how much of the hash power, and who attacks. */
 export type Miners = Pick<Plan, 'byzantine' | 'hashShares'>
@@ -97,7 +97,7 @@ export class ChainCamera {
 
 function riskOf({ byzantine, hashShares }: Miners): ReversalRisk {
   const real = [...byzantine.keys()].reduce((sum, node) => sum + (hashShares[node] ?? 0), 0)
-  const share = real > 0 ? real : usualShare
+  const share = real > 0 ? real : defaultShare
   const byDepth = Array.from({ length: deepest + 1 }, (_, depth) =>
     rosenfeldProbability(share, depth),
   )

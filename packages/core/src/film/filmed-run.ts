@@ -1,6 +1,6 @@
 import type { Plan } from '../experiments/index.ts'
 import type { Micros } from '../model/index.ts'
-import { Camera, type CameraOptions, usualEventsInWindow } from './camera.ts'
+import { Camera, type CameraOptions, defaultEventsInWindow } from './camera.ts'
 import type { Film } from './film.ts'
 import { Survey } from './survey.ts'
 
@@ -19,7 +19,7 @@ export class FilmedRun {
   /** Where the camera's window begins. */
   #fromMicros: Micros = 0
 
-  constructor(plan: Plan, { eventsInWindow = usualEventsInWindow }: CameraOptions = {}) {
+  constructor(plan: Plan, { eventsInWindow = defaultEventsInWindow }: CameraOptions = {}) {
     this.#plan = plan
     this.#eventsInWindow = eventsInWindow
     this.survey = new Survey(plan, eventsInWindow)

@@ -26,7 +26,7 @@ export interface FlpSettings extends Variant {
 /** Each initial configuration is looked at, and there are 2 to the power of the nodes. */
 const mostNodes = 7
 const mostSteps = 50_000
-const usualSteps = 200
+const defaultSteps = 200
 
 /** @throws ScenarioError: one line that says what is wrong and what would be right */
 export function flpSettings(options: FlpOptions): FlpSettings {
@@ -42,7 +42,7 @@ export function flpSettings(options: FlpOptions): FlpSettings {
     ...variant,
     name: options.protocol,
     nodes: nodesOf(protocol, options.nodes),
-    steps: within('steps', options.steps ?? usualSteps, 1, mostSteps),
+    steps: within('steps', options.steps ?? defaultSteps, 1, mostSteps),
     seed: within('seed', options.seed ?? 1, 0, Number.MAX_SAFE_INTEGER),
     values: [zero, one],
   }

@@ -8,7 +8,7 @@ export interface Costs {
 }
 
 /** A server of today: Ed25519 and SHA-256 in native code, a message handled in a few microseconds. */
-export const usualCosts: Costs = {
+export const defaultCosts: Costs = {
   messageMicros: 5,
   signMicros: 30,
   verifyMicros: 80,

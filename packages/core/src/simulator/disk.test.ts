@@ -1,9 +1,9 @@
 import fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import { Random } from '../model/random.ts'
-import { Disk, instantDisk, usualDisk } from './disk.ts'
+import { Disk, defaultDisk, instantDisk } from './disk.ts'
 
-const diskOf = (seed: number): Disk => new Disk(usualDisk, new Random(seed))
+const diskOf = (seed: number): Disk => new Disk(defaultDisk, new Random(seed))
 
 /** Appends the numbers from `first` to `last`, each of 100 bytes. */
 function appendAll(disk: Disk, first: number, last: number): void {

@@ -12,10 +12,10 @@ export const firstComparison = settingsOf(
 )
 
 /** These must be the same for all, so they are not left to each protocol. */
-const usualWorld = settingsOf('nodes=4&network=wan&for=10s')
+const defaultWorld = settingsOf('nodes=4&network=wan&for=10s')
 
-export function withUsualWorld(settings: readonly Setting[]): Setting[] {
-  return withDefaults(settings, usualWorld)
+export function withDefaultWorld(settings: readonly Setting[]): Setting[] {
+  return withDefaults(settings, defaultWorld)
 }
 
 export function comparedIn(settings: readonly Setting[]): string[] {

@@ -8,7 +8,7 @@ import { type PageAddress, rememberAddress } from '../page/page-address.ts'
 import { Player } from '../page/player.ts'
 import { Run } from '../page/run.ts'
 import type { Setting } from '../setting-texts.ts'
-import { comparedIn, mostCompared, settingsFor, withUsualWorld } from './compared-settings.ts'
+import { comparedIn, mostCompared, settingsFor, withDefaultWorld } from './compared-settings.ts'
 
 export interface Column {
   readonly protocol: string
@@ -30,7 +30,7 @@ export class Comparison {
 
   constructor(address: PageAddress) {
     const { player, columns } = this
-    const settings = withUsualWorld(address.settings)
+    const settings = withDefaultWorld(address.settings)
     this.edits = new Edits(settings, player, (changed) => {
       rememberAddress(changed)
       batch(() => this.start(changed))
@@ -68,7 +68,7 @@ export class Comparison {
       const settings = settingsFor(
         protocol,
         listedProtocol(protocol)?.shape ?? 'none',
-        withUsualWorld(common),
+        withDefaultWorld(common),
       )
       run.start(settings, atMicros)
       return { protocol, settings, run }

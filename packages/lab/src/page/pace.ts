@@ -21,9 +21,9 @@ const stepsPerFlight = 1.5
 
 /** @param keptMicros the flight of the window before. It stays if it nearly fits, so that scale and speed do not jitter. */
 export function paceOf(film: Film, keptMicros = 0): Pace {
-  const usualMicros = film.scenario ? usualFlight(film.messages) : stepsPerFlight * 1e6
+  const defaultMicros = film.scenario ? typicalFlight(film.messages) : stepsPerFlight * 1e6
   const flightMicros =
-    Math.abs(usualMicros - keptMicros) < keptMicros / 4 ? keptMicros : usualMicros
+    Math.abs(defaultMicros - keptMicros) < keptMicros / 4 ? keptMicros : defaultMicros
   const mostMicros = flightMicros * longestSilence
   /** Where silence ends, and how much had been left out by then. */
   const ends: Micros[] = [film.fromMicros]
@@ -62,7 +62,7 @@ export function paceOf(film: Film, keptMicros = 0): Pace {
 }
 
 /** What nine of ten messages do not exceed. */
-function usualFlight(messages: readonly FilmedMessage[]): Micros {
+function typicalFlight(messages: readonly FilmedMessage[]): Micros {
   const flights = messages.map(({ sentMicros, arrivesMicros }) => arrivesMicros - sentMicros)
   flights.sort((one, other) => one - other)
   return Math.max(1, flights[Math.floor(flights.length * 0.9)] ?? 1_000)

@@ -8,7 +8,7 @@ import { RpcError } from '../rpc-error.ts'
 import { feeOf } from '../transaction-view.ts'
 
 /** A month of blocks. */
-const usualWindow = 4_320
+const defaultWindow = 4_320
 
 /** Figures of blocks and of the chain. */
 export const statisticsMethods: Methods = {
@@ -40,7 +40,7 @@ export const statisticsMethods: Methods = {
     run: ({ node }, given) => {
       const end = given.has('blockhash') ? blockNamed(node, given) : node.tip
       const most = Math.max(0, end.height - 1)
-      const blocks = given.integer('nblocks', Math.min(usualWindow, most))
+      const blocks = given.integer('nblocks', Math.min(defaultWindow, most))
       if (blocks < 0 || blocks > most)
         throw new RpcError(
           'invalidParameter',

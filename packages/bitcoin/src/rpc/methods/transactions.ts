@@ -13,7 +13,7 @@ import { RpcError } from '../rpc-error.ts'
 import { feeOf, transactionView } from '../transaction-view.ts'
 
 /** Coins per 1,000 bytes. Whoever pays more probably errs. */
-const usualHighestFeeRate = 0.1
+const defaultMaxFeeRate = 0.1
 const mostTested = 25
 
 /** Transactions as they go over the wire. */
@@ -110,7 +110,7 @@ function reasons(refused: PoolRefusal): object {
 }
 
 function paysTooMuch(node: RegtestNode, transaction: Transaction, given: RpcArguments): boolean {
-  const highest = satoshisOf(given.value('maxfeerate') ?? usualHighestFeeRate)
+  const highest = satoshisOf(given.value('maxfeerate') ?? defaultMaxFeeRate)
   const coins = transaction.spends.map((outpoint) => node.coin(outpoint))
   const spent = coins.filter((coin) => coin !== undefined)
   if (highest === 0 || spent.length < coins.length) return false

@@ -24,7 +24,7 @@ import { signedPsbt, walletPsbt } from './psbt.ts'
 import { sendTransaction } from './transactions.ts'
 
 /** By so much `bumpfee` raises the rate if nobody names one: satoshis per 1,000 virtual bytes. */
-const usualBump = 5_000
+const defaultBump = 5_000
 const feeParameters = ['conf_target', 'estimate_mode', 'fee_rate']
 
 /** A wallet pays. */
@@ -200,7 +200,7 @@ function bump(
   if (childrenOf(machine, pooled).length > 0)
     throw new RpcError('invalidParameter', 'Transaction has descendants in the wallet')
   const oldRate = Math.floor((fee * 1_000) / virtualSize(transaction))
-  const feeRate = feeRateFrom(given) ?? Math.max(oldRate + usualBump, wallet.node.feeRate)
+  const feeRate = feeRateFrom(given) ?? Math.max(oldRate + defaultBump, wallet.node.feeRate)
   if (feeRate < oldRate + lowestFeeRate) {
     throw new RpcError(
       'invalidParameter',

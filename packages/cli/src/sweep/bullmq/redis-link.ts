@@ -69,7 +69,7 @@ export class RedisLink {
 
   /** Opens a connection. Requests wait while the server is away. */
   connection(): Connection {
-    const redis = this.#isCluster ? this.#clusterConnection() : new Redis(this.#url, usualOptions)
+    const redis = this.#isCluster ? this.#clusterConnection() : new Redis(this.#url, defaultOptions)
     redis.on('error', () => this.#gone())
     redis.on('close', () => this.#gone())
     redis.on('ready', () => this.#back())
@@ -89,7 +89,7 @@ export class RedisLink {
       ...(protocol === 'rediss:' ? { tls: {} } : {}),
     }
     return new Cluster([{ host: hostname, port: Number(port || 6379) }], {
-      redisOptions: { ...usualOptions, ...entry },
+      redisOptions: { ...defaultOptions, ...entry },
       clusterRetryStrategy: () => retryMillis,
       // Keep the host's name, and let the connection resolve it: a TLS certificate is for the name.
       dnsLookup: (address, answer) => answer(null, address),
@@ -133,7 +133,7 @@ export class RedisLink {
   }
 }
 
-const usualOptions = {
+const defaultOptions = {
   maxRetriesPerRequest: null,
   retryStrategy: () => retryMillis,
   // After a failover, the same address may lead to another server.

@@ -28,7 +28,7 @@ export interface Lock {
   release(): Promise<void>
 }
 
-const usualTtlSeconds = 10
+const defaultTtlSeconds = 10
 const retryMs = 100
 
 /** Waits for a lock, through any outage of the cluster, until `stop` aborts. */
@@ -41,7 +41,7 @@ export async function acquire(
   },
   stop: AbortSignal,
 ): Promise<Lock> {
-  const { name, value, ttlSeconds = usualTtlSeconds } = contender
+  const { name, value, ttlSeconds = defaultTtlSeconds } = contender
   if (typeof name !== 'string' || name === '') throw new BadRequestError('a lock needs a name')
   for (;;) {
     stop.throwIfAborted()

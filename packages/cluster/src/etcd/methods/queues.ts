@@ -22,7 +22,7 @@ import { randomId } from '../lease-keeper.ts'
 import { CallError, codes, failures } from '../method.ts'
 
 /** The time of the lease that a caller without one gets, as in etcd. */
-const usualLeaseSeconds = 60
+const defaultLeaseSeconds = 60
 const blankRange = rangeRequest.decode(new Uint8Array())
 const blankComparison = compare.decode(new Uint8Array())
 
@@ -130,7 +130,7 @@ export class Queues {
   }
 
   async #grant(call: Call): Promise<bigint> {
-    const lease = { ID: randomId(), TTL: usualLeaseSeconds }
+    const lease = { ID: randomId(), TTL: defaultLeaseSeconds }
     await this.#backend.write(unnamed(call), calls.leaseGrant, leaseGrantRequest.encode(lease))
     return lease.ID
   }

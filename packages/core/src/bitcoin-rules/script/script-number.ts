@@ -7,7 +7,7 @@ import { fail } from './script-fault.ts'
 
 const signBit = 0x80
 /** What operands of arithmetic may take. Lock times may take five, or none would fit after 2038. */
-const usualBytes = 4
+const defaultBytes = 4
 
 export function encodeNumber(value: number): Uint8Array {
   const bytes: number[] = []
@@ -22,7 +22,11 @@ export function encodeNumber(value: number): Uint8Array {
  * The number that these bytes are; ends the script if they are none.
  * @param minimal whether the shortest form is demanded
  */
-export function decodeNumber(bytes: Uint8Array, minimal: boolean, mostBytes = usualBytes): number {
+export function decodeNumber(
+  bytes: Uint8Array,
+  minimal: boolean,
+  mostBytes = defaultBytes,
+): number {
   if (bytes.length > mostBytes) fail('UNKNOWN_ERROR')
   if (minimal && !isShortest(bytes)) fail('UNKNOWN_ERROR')
   let value = 0

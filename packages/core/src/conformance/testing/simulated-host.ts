@@ -1,7 +1,7 @@
 import type { AnyNodeClass, Micros } from '../../model/index.ts'
 import { CommandList } from '../../model-checker/world/command-list.ts'
 import { noCosts } from '../../simulator/costs.ts'
-import { usualDisk } from '../../simulator/disk.ts'
+import { defaultDisk } from '../../simulator/disk.ts'
 import type { NetworkProfile } from '../../simulator/network/profiles.ts'
 import { World } from '../../simulator/world.ts'
 import type { Audience, HostUnderTest, Setting, SystemUnderTest } from './host-under-test.ts'
@@ -40,7 +40,7 @@ function worldOf(nodeClass: AnyNodeClass, setting: Setting, audience: Audience):
       network: networkOf(linkMicros),
       synchrony: { kind: 'measured' },
       costs: noCosts,
-      disk: { ...usualDisk, syncMicros, syncJitter: 0.1 },
+      disk: { ...defaultDisk, syncMicros, syncJitter: 0.1 },
       clockOffsetMicros: 1_000_000,
       clockDriftPpm: 200,
       hashesPerSecond: new Array<number>(nodes).fill(200),

@@ -3,10 +3,10 @@ import { nakamoto } from '../../protocols/nakamoto/nakamoto.protocol.ts'
 import { raft } from '../../protocols/raft/raft.protocol.ts'
 import { longestGap } from '../longest-gap.ts'
 import { aloneWith } from './alone.ts'
-import { checkComparison, compared, usualComparison } from './comparison.ts'
+import { checkComparison, compared, defaultComparison } from './comparison.ts'
 import { finalityOf } from './finality.ts'
 
-const settings = { ...usualComparison, nodes: 4, network: 'lan', clients: [4, 32] }
+const settings = { ...defaultComparison, nodes: 4, network: 'lan', clients: [4, 32] }
 
 describe('one write at a time', () => {
   test('takes the messages and the delays of the papers', () => {
@@ -27,7 +27,7 @@ describe('one write at a time', () => {
 
 describe('finality', () => {
   test('is immediate, or as many blocks deep as the risk requires', () => {
-    expect(finalityOf(raft as never, usualComparison, undefined)).toMatchObject({
+    expect(finalityOf(raft as never, defaultComparison, undefined)).toMatchObject({
       kind: 'immediate',
       depth: 0,
     })
@@ -45,7 +45,7 @@ describe('finality', () => {
 
   test('takes as long as blocks that come at random', () => {
     // The median of six exponential intervals is 5.67 means; 99 of 100 are below 13.1.
-    const finality = finalityOf(nakamoto as never, usualComparison, 600)
+    const finality = finalityOf(nakamoto as never, defaultComparison, 600)
     expect(finality.secondsP50 / 600).toBeCloseTo(5.67, 2)
     expect(finality.secondsP99 / 600).toBeCloseTo(13.11, 2)
   })

@@ -23,7 +23,7 @@ export interface ComparisonSettings {
   readonly attackerShare: number
 }
 
-export const usualComparison: ComparisonSettings = {
+export const defaultComparison: ComparisonSettings = {
   protocols: ['raft', 'pbft', 'hotstuff', 'nakamoto'],
   nodes: 7,
   network: 'wan',

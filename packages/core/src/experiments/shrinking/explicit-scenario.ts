@@ -2,7 +2,7 @@ import type { Fault, FaultAction } from '../../simulator/faults/fault.ts'
 import type { Strike } from '../../simulator/faults/fault-driver.ts'
 import { formatFault, isMomentary } from '../../simulator/faults/fault-spec.ts'
 import { formatDuration } from '../../simulator/faults/units.ts'
-import { usualBound } from '../../simulator/network/synchrony.ts'
+import { defaultDelayBound } from '../../simulator/network/synchrony.ts'
 import { formatStrategy } from '../adversaries.ts'
 import type { Experiment } from '../experiment.ts'
 import type { Plan } from '../plan.ts'
@@ -69,7 +69,7 @@ function decidedParameters(plan: Plan): { [name: string]: number } {
   const { parameters, node, protocol, scenario, mutant, network, nodes } = plan
   const declared = node.schema.parameters
   const decided = {
-    ...protocol.usualParameters?.(nodes, usualBound(network), scenario.parameters ?? {}),
+    ...protocol.usualParameters?.(nodes, defaultDelayBound(network), scenario.parameters ?? {}),
     ...mutant?.parameters,
     ...scenario.parameters,
   }

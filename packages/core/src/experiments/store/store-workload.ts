@@ -9,7 +9,7 @@ import type { FireStoreTrigger } from './store.triggers.ts'
 import { StoreClient } from './store-client.ts'
 import { storeServerOf } from './store-server.mutants.ts'
 
-const usualThinkMicros = 5_000
+const defaultThinkMicros = 5_000
 const defaultTimeoutMicros = 1_000_000
 
 /**
@@ -41,7 +41,7 @@ export class StoreWorkload implements Workload {
   }
 
   start(world: World): void {
-    const { clients, scenario, thinkMicros = usualThinkMicros, readShare = 0.5 } = this.plan
+    const { clients, scenario, thinkMicros = defaultThinkMicros, readShare = 0.5 } = this.plan
     const Server = storeServerOf(scenario)
     const fire: FireStoreTrigger = (name, node) => this.triggers?.fire(name, node)
     const servers = world.hosts.map(({ self }) => new Server(world, self, fire))

@@ -1,14 +1,15 @@
+export * from './deprecated.ts'
 export type { Estimate } from './intervals.ts'
 export { type RunRow, rowFrom, sweepRun } from './run-row.ts'
 export { type ShrunkRow, shrunkRowFrom, shrunkRun } from './shrunk-row.ts'
 export {
+  defaultSeeds,
   fieldName,
   type Sweep,
   SweepPlan,
   scenarioName,
   seedsText,
   sweepFrom,
-  usualSeeds,
   valueText,
 } from './sweep.ts'
 export {

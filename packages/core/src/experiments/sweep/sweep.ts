@@ -37,7 +37,7 @@ export interface SweepPoint {
 }
 
 /** The seeds of a sweep that names none. */
-export const usualSeeds = '1-100'
+export const defaultSeeds = '1-100'
 
 /** The most points and runs that a sweep may have: its rows are held in memory. */
 const mostPoints = 1_000
@@ -115,7 +115,7 @@ export function scenarioName({ seed: _, title: __, $schema: ___, ...decides }: S
  */
 export function sweepFrom(data: unknown): Sweep {
   checkData(data, sweepShape, 'the sweep')
-  const { scenario, vary = {}, seeds = usualSeeds, drawSettings } = data as Partial<Sweep>
+  const { scenario, vary = {}, seeds = defaultSeeds, drawSettings } = data as Partial<Sweep>
   return {
     scenario: scenarioFrom(scenario),
     vary,

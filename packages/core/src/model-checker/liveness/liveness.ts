@@ -59,7 +59,7 @@ export interface LivenessResult {
 }
 
 /** If a continuation has not reached the goal after so many steps, it counts as never reaching it. */
-const usualMostSteps = 10_000
+const defaultMaxSteps = 10_000
 
 /**
  * Whether every fair run reaches the goal, from every state that a finished exploration has seen.
@@ -68,7 +68,7 @@ const usualMostSteps = 10_000
 export function checkLiveness<N extends AnyNode>(
   exploration: Exploration<N>,
   goal: Goal<N>,
-  mostSteps: number = usualMostSteps,
+  mostSteps: number = defaultMaxSteps,
 ): LivenessResult {
   const check = new LivenessCheck(exploration, goal, mostSteps)
   while (check.advance(Number.POSITIVE_INFINITY));
@@ -90,7 +90,7 @@ export class LivenessCheck<N extends AnyNode> {
   #longest = 0
   #failed: { readonly component: Component; readonly end: Continuation } | undefined = undefined
 
-  constructor(exploration: Exploration<N>, goal: Goal<N>, mostSteps: number = usualMostSteps) {
+  constructor(exploration: Exploration<N>, goal: Goal<N>, mostSteps: number = defaultMaxSteps) {
     this.#goal = goal
     this.#graph = exploration.graph()
     const { setting, space } = this.#graph

@@ -4,7 +4,7 @@ import type { Claim, Expansion, Visited } from '../fingerprints/seen-states.ts'
 import type { ExploreOptions } from '../setup/options.ts'
 import { DepthFirst } from './depth-first.ts'
 
-const usualHashes = 3
+const defaultHashes = 3
 /** The largest array. Its bits are numbered by 32-bit numbers. */
 const maximumBytes = 2 ** 29
 const minimumBytes = 8
@@ -27,7 +27,7 @@ export interface BitstateMemory {
  */
 export function bitstate<N extends AnyNode>(
   options: ExploreOptions<N>,
-  { bytes, hashes = usualHashes }: BitstateMemory,
+  { bytes, hashes = defaultHashes }: BitstateMemory,
 ): DepthFirst<N> {
   if (options.bounds?.depth !== undefined && options.bounds.depth !== Number.POSITIVE_INFINITY) {
     throw new RangeError('bitstate: the depth cannot be bounded: bound the events instead')

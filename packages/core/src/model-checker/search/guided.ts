@@ -41,7 +41,7 @@ export function sampleWorld<N extends AnyNode>(options: ExploreOptions<N>): Guid
   )
 }
 
-const usualLength = 1_000
+const defaultLength = 1_000
 /** How likely a state with a known combination of node states is chosen, compared with a new combination. */
 const knownWeight = 0.2
 
@@ -89,7 +89,7 @@ export class Guided<N extends AnyNode> implements Visitor {
     this.#seed = walks.seed
     this.#random = new Random(walks.seed)
     this.#stepLimit = walks.steps
-    this.#lengthLimit = Math.min(depth, walks.length ?? usualLength)
+    this.#lengthLimit = Math.min(depth, walks.length ?? defaultLength)
     this.#stateLimit = states
     this.#prefer = walks.prefer ?? 'unseen'
     this.#nodeWords = layoutOf(this.#setting).budgetWords

@@ -53,7 +53,7 @@ export interface Setting<N extends AnyNode> {
 }
 
 const maximumCommands = 31
-const usualMemoryBytes = 4 * 2 ** 30
+const defaultMemoryBytes = 4 * 2 ** 30
 /** The first tables would not fit into less. */
 const minimumMemoryBytes = 64_000_000
 
@@ -177,7 +177,7 @@ function symmetryOf<N extends AnyNode>(
   return new Symmetry(parts, option)
 }
 
-function memoryOf(bytes = usualMemoryBytes): number {
+function memoryOf(bytes = defaultMemoryBytes): number {
   if (bytes >= minimumMemoryBytes) return bytes
   throw new RangeError(`explore: ${bytes} bytes of memory: must be at least ${minimumMemoryBytes}`)
 }

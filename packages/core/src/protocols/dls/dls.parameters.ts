@@ -39,7 +39,7 @@ export function dlsRecoveryMicros(
 const handlingMicros: Micros = 20_000
 
 /** Rounds for a network that keeps Δ: all begin a round within Δ of each other, and messages take Δ. */
-export function usualDlsParameters(
+export function defaultDlsParameters(
   _nodes: number,
   boundMicros: Micros,
 ): { readonly roundMs: number; readonly roundGrowthMs: number } {

@@ -4,7 +4,7 @@ import { dlsCheckers, dlsInvariants, dlsTermination } from './checks/dls.invaria
 import { dlsMutants } from './checks/dls.mutants.ts'
 import { dlsVariety } from './checks/dls.variety.ts'
 import { dlsWorlds } from './checks/dls.worlds.ts'
-import { dlsRecoveryMicros, largestDriftPpm, usualDlsParameters } from './dls.parameters.ts'
+import { defaultDlsParameters, dlsRecoveryMicros, largestDriftPpm } from './dls.parameters.ts'
 import { Dls, type DlsCommand } from './dls.ts'
 import { dlsLooks } from './presentation/dls.looks.ts'
 import { narrateDls } from './presentation/dls.narration.ts'
@@ -34,7 +34,7 @@ export const dls: Protocol<Dls> = {
   usualNodes: 4,
   node: Dls,
   requests: { propose: (value): DlsCommand => ({ kind: 'propose', value }) },
-  usualParameters: usualDlsParameters,
+  usualParameters: defaultDlsParameters,
   recoveryMicros: dlsRecoveryMicros,
   clocks: { largestJumpMicros: 3_600_000_000, largestDriftPpm },
   roleOf: (node) => (node.isCoordinator ? 'coordinator' : 'processor'),

@@ -1,6 +1,6 @@
 import { type Micros, microsPerMillisecond } from '../../model/index.ts'
 
-/** The times suit wide-area networks as they are; where Δ is known, `usualHotStuffParameters` are better. */
+/** The times suit wide-area networks as they are; where Δ is known, `defaultHotStuffParameters` are better. */
 export const hotStuffParameters = {
   viewTimeoutMs: {
     what: 'so long a node waits in a view before it gives up; as much longer for every f + 1 views given up since the last commit',
@@ -62,7 +62,7 @@ const handlingPerNodeMicros: Micros = 250
  * Timeouts for a network that keeps Δ: a view takes a block and the votes for it, 2Δ, if all are in
  * it at once. They may not be, and Δ may not hold: each view given up leaves as much more to the next.
  */
-export function usualHotStuffParameters(
+export function defaultHotStuffParameters(
   nodes: number,
   boundMicros: Micros,
 ): { readonly viewTimeoutMs: number; readonly fetchTimeoutMs: number } {

@@ -10,7 +10,7 @@ import { hotStuffMutants } from './checks/hotstuff.mutants.ts'
 import { hotStuffVariety } from './checks/hotstuff.variety.ts'
 import { hotStuffWorlds } from './checks/hotstuff.worlds.ts'
 import type { HotStuffCommand } from './hotstuff.messages.ts'
-import { usualHotStuffParameters } from './hotstuff.parameters.ts'
+import { defaultHotStuffParameters } from './hotstuff.parameters.ts'
 import { HotStuff } from './hotstuff.ts'
 import { hotStuffLooks } from './presentation/hotstuff.looks.ts'
 import { narrateHotStuff } from './presentation/hotstuff.narration.ts'
@@ -45,7 +45,7 @@ export const hotstuff: Protocol<HotStuff> = {
     year: 2019,
   },
   usualNodes: 4,
-  usualParameters: usualHotStuffParameters,
+  usualParameters: defaultHotStuffParameters,
   node: HotStuff,
   requests: {
     write: execute,

@@ -1,6 +1,6 @@
 import { type Micros, microsPerMillisecond, type ParameterValues } from '../../model/index.ts'
 
-/** The times suit wide-area networks as they are; where Δ is known, `usualPbftParameters` are better. */
+/** The times suit wide-area networks as they are; where Δ is known, `defaultPbftParameters` are better. */
 export const pbftParameters = {
   viewChangeTimeoutMs: {
     what: 'so long a backup waits for a request to be executed before it leaves the view; doubled with every further view that executes nothing (§4.5.2)',
@@ -82,7 +82,7 @@ const shortestStatusMs = 25
  * Times for a network in which no message takes longer than Δ: a request that the primary missed can
  * be passed on to it, and go through the three phases.
  */
-export function usualPbftParameters(
+export function defaultPbftParameters(
   _nodes: number,
   boundMicros: Micros,
   given: { readonly [name: string]: number },

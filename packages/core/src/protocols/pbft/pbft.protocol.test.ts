@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
 import { parameterValues } from '../../model/index.ts'
-import { checkPbftParameters, pbftParameters, usualPbftParameters } from './pbft.parameters.ts'
+import { checkPbftParameters, defaultPbftParameters, pbftParameters } from './pbft.parameters.ts'
 import { pbft } from './pbft.protocol.ts'
 
 test('parameters that cannot work together are refused in one line that says what would', () => {
@@ -16,8 +16,8 @@ test('parameters that cannot work together are refused in one line that says wha
 })
 
 test('where messages are fast a view is given up early, and a timeout that was asked for counts more', () => {
-  const fast = usualPbftParameters(4, 200, {})
-  const slow = usualPbftParameters(4, 600_000, {})
+  const fast = defaultPbftParameters(4, 200, {})
+  const slow = defaultPbftParameters(4, 600_000, {})
   expect(slow.viewChangeTimeoutMs).toBeGreaterThan(2_400)
   expect(fast.viewChangeTimeoutMs).toBeLessThan(slow.viewChangeTimeoutMs / 5)
   // What a primary missed can be passed on to it, and lost once, before it is given up.
@@ -27,7 +27,7 @@ test('where messages are fast a view is given up early, and a timeout that was a
   for (const viewChangeTimeoutMs of [1, 3_600_000]) {
     const given = { viewChangeTimeoutMs }
     const values = parameterValues(pbftParameters, {
-      ...usualPbftParameters(4, 200, given),
+      ...defaultPbftParameters(4, 200, given),
       ...given,
     })
     expect(() => checkPbftParameters(values)).not.toThrow()

@@ -7,7 +7,11 @@ import { pbftTriggers } from './checks/pbft.triggers.ts'
 import { pbftTriggerVariety, pbftVariety } from './checks/pbft.variety.ts'
 import { pbftWorlds } from './checks/pbft.worlds.ts'
 import type { PbftCommand } from './pbft.messages.ts'
-import { checkPbftParameters, type pbftParameters, usualPbftParameters } from './pbft.parameters.ts'
+import {
+  checkPbftParameters,
+  defaultPbftParameters,
+  type pbftParameters,
+} from './pbft.parameters.ts'
 import { Pbft } from './pbft.ts'
 import { pbftLooks } from './presentation/pbft.looks.ts'
 import { narratePbft } from './presentation/pbft.narration.ts'
@@ -42,7 +46,7 @@ export const pbft: Protocol<Pbft> = {
   },
   usualNodes: 4,
   node: Pbft,
-  usualParameters: usualPbftParameters,
+  usualParameters: defaultPbftParameters,
   checkParameters: (parameters) =>
     checkPbftParameters(parameters as ParameterValues<typeof pbftParameters>),
   requests: {

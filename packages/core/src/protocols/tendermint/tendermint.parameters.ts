@@ -3,7 +3,7 @@ import { type Micros, microsPerMillisecond, type ParameterValues } from '../../m
 /**
  * Timeouts grow with the round, timeoutX(r) = timeoutX + r × timeoutDelta: so whatever the network's
  * bound is after stabilisation, some round's timeouts exceed it. The defaults suit wide-area networks;
- * where Δ is known, `usualTendermintParameters` are better.
+ * where Δ is known, `defaultTendermintParameters` are better.
  */
 export const tendermintParameters = {
   timeoutProposeMs: {
@@ -110,7 +110,7 @@ const handlingPerNodeMicros: Micros = 250
  * Δ; later rounds have much more, also where disks are slower than this reckons with.
  * @param given what was asked for: an idle validator is not to speak more often than one that is stuck
  */
-export function usualTendermintParameters(
+export function defaultTendermintParameters(
   nodes: number,
   boundMicros: Micros,
   given: { readonly [name: string]: number },

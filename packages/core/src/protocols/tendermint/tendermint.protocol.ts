@@ -19,8 +19,8 @@ import { narrateTendermint } from './presentation/tendermint.narration.ts'
 import type { TendermintCommand } from './tendermint.messages.ts'
 import {
   checkTendermintParameters,
+  defaultTendermintParameters,
   type tendermintParameters,
-  usualTendermintParameters,
 } from './tendermint.parameters.ts'
 import { Tendermint } from './tendermint.ts'
 import { maximumFaulty } from './voting-power.ts'
@@ -60,7 +60,7 @@ export const tendermint: Protocol<Tendermint> = {
   },
   usualNodes: 4,
   node: Tendermint,
-  usualParameters: usualTendermintParameters,
+  usualParameters: defaultTendermintParameters,
   checkParameters: (parameters) =>
     checkTendermintParameters(parameters as ParameterValues<typeof tendermintParameters>),
   requests: {

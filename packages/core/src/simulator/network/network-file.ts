@@ -3,7 +3,7 @@ import { halved, measuredLatencies } from './latency.ts'
 import type { NetworkProfile, Placement, Topology } from './profile.ts'
 
 /** The share of an average latency that varies, where a file does not say. */
-const usualJitter = 0.05
+const defaultJitter = 0.05
 
 /** What a network file may contain. docs/files.md says what each key means. */
 const keys = [
@@ -51,7 +51,7 @@ export function parseNetwork(json: unknown): NetworkProfile {
   }
   const file = json as NetworkFile
   const regions = namesOf(file.regions)
-  const { jitter = usualJitter, ordered = true, name = 'file' } = file
+  const { jitter = defaultJitter, ordered = true, name = 'file' } = file
   check(isNumber(jitter, 0, 1), 'jitter', jitter, 'a number from 0 to 1')
   check(typeof ordered === 'boolean', 'ordered', ordered, 'true or false')
   check(typeof name === 'string' && name.trim() !== '', 'name', name, 'a text that is not empty')

@@ -30,7 +30,7 @@ const retransmissionMicros = 200_000
 const mostRetransmissions = 64
 
 /** Δ where none is given: four times the average latency between the two regions farthest apart. */
-export function usualBound(profile: NetworkProfile): Micros {
+export function defaultDelayBound(profile: NetworkProfile): Micros {
   let slowest = 0
   for (const row of profile.latency) {
     for (const model of row) slowest = Math.max(slowest, meanLatency(model))
@@ -61,7 +61,7 @@ export class MessageScheduler {
     this.retransmits = synchrony.kind === 'asynchronous'
     const bounded = synchrony.kind === 'synchronous' || synchrony.kind === 'partial'
     this.boundMicros = bounded
-      ? checkedMicros('bound', synchrony.boundMicros ?? usualBound(profile))
+      ? checkedMicros('bound', synchrony.boundMicros ?? defaultDelayBound(profile))
       : Number.POSITIVE_INFINITY
     this.stabilisationMicros =
       synchrony.kind === 'partial' ? checkedMicros('stabilisation time', synchrony.gstMicros) : 0

@@ -5,7 +5,7 @@ import type { World } from '../world.ts'
 import { Administrator } from './administrator.ts'
 import { ClientGroups } from './client-groups.ts'
 import { KeyValueWorkload } from './key-value.ts'
-import { usualKeyValueSettings } from './key-value-settings.ts'
+import { defaultKeyValueSettings } from './key-value-settings.ts'
 
 const paceMicros = 20_000
 const untilMicros = 5_000_000
@@ -70,7 +70,7 @@ describe('an administrator', () => {
 })
 
 test('groups of clients are each told of their own', () => {
-  const settings = { ...usualKeyValueSettings, clients: 2 }
+  const settings = { ...defaultKeyValueSettings, clients: 2 }
   const keyValue = new KeyValueWorkload(settings, deskForms)
   const administrator = new Administrator(deskForms, 2, paceMicros, untilMicros)
   const groups = new ClientGroups([

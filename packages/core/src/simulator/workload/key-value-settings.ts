@@ -32,7 +32,7 @@ export interface KeyValueSettings {
   readonly spreadsReads?: boolean
 }
 
-export const usualKeyValueSettings: KeyValueSettings = {
+export const defaultKeyValueSettings: KeyValueSettings = {
   clients: 5,
   keys: 20,
   zipf: 0.9,

@@ -7,13 +7,13 @@ import { deskForms } from '../testing/desk.protocol.ts'
 import { allDesks, deskOf, deskWorld } from '../testing/desk-world.ts'
 import type { World, WorldOptions } from '../world.ts'
 import { KeyValueWorkload } from './key-value.ts'
-import { type KeyValueSettings, usualKeyValueSettings } from './key-value-settings.ts'
+import { defaultKeyValueSettings, type KeyValueSettings } from './key-value-settings.ts'
 
 function start(
   settings: Partial<KeyValueSettings> = {},
   options: Partial<WorldOptions> = {},
 ): { world: World; workload: KeyValueWorkload } {
-  const all = { ...usualKeyValueSettings, clients: 1, ...settings }
+  const all = { ...defaultKeyValueSettings, clients: 1, ...settings }
   const workload = new KeyValueWorkload(all, deskForms)
   return { world: deskWorld(workload, all.clients, options), workload }
 }

@@ -8,7 +8,7 @@ import type {
 } from '../../../model/index.ts'
 import { Random } from '../../../model/random.ts'
 import { IdealSignatures } from '../../../simulator/signatures.ts'
-import { usualDlsParameters } from '../dls.parameters.ts'
+import { defaultDlsParameters } from '../dls.parameters.ts'
 import { Dls, DlsMessage, type DlsRecord, type Value } from '../dls.ts'
 
 export interface Sent {
@@ -33,7 +33,7 @@ export class ScriptedRounds {
     const ids = Array.from({ length: nodes }, (_, id) => id)
     this.records = ids.map(() => 0)
     this.processors = ids.map(
-      (self) => new Dls(this.hostOf(self, ids), usualDlsParameters(nodes, 1_000)),
+      (self) => new Dls(this.hostOf(self, ids), defaultDlsParameters(nodes, 1_000)),
     )
     for (const processor of this.processors) processor.start()
   }

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest'
 import { campaignScenario, Experiment, planOf, type Scenario } from '../../../experiments/index.ts'
-import { usualHotStuffParameters } from '../hotstuff.parameters.ts'
+import { defaultHotStuffParameters } from '../hotstuff.parameters.ts'
 
 function runOf(scenario: Scenario) {
   return new Experiment(planOf(scenario), { verifyFold: true }).complete().report(0)
@@ -28,9 +28,9 @@ test('where f of ten leaders are silent and the network was long broken, timeout
 
 describe('the usual timeouts', () => {
   test('grow with the bound of the network, and a little with the nodes', () => {
-    expect(usualHotStuffParameters(4, 180)).toEqual({ viewTimeoutMs: 22, fetchTimeoutMs: 11 })
-    expect(usualHotStuffParameters(100, 180).viewTimeoutMs).toBe(46)
-    expect(usualHotStuffParameters(4, 500_000).viewTimeoutMs).toBe(1_021)
+    expect(defaultHotStuffParameters(4, 180)).toEqual({ viewTimeoutMs: 22, fetchTimeoutMs: 11 })
+    expect(defaultHotStuffParameters(100, 180).viewTimeoutMs).toBe(46)
+    expect(defaultHotStuffParameters(4, 500_000).viewTimeoutMs).toBe(1_021)
   })
 
   test.each([

@@ -1,0 +1,5 @@
+/** The names of earlier releases. */
+export {
+  /** @deprecated Use `defaultSeeds`. */
+  defaultSeeds as usualSeeds,
+} from './sweep.ts'
