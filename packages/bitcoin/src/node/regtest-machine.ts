@@ -25,7 +25,7 @@ import {
 } from '@quorate/core/protocols/nakamoto'
 import { curve } from '../keys/curve.ts'
 import { refuseSpending } from '../policy/pool-policy.ts'
-import { refuseUnusual } from '../policy/standard-transaction.ts'
+import { checkStandardTransaction } from '../policy/standard-transaction.ts'
 import { bestPaying } from './block-filling.ts'
 import type { MachineHost } from './machine-host.ts'
 import { machineSeconds } from './node-clock.ts'
@@ -65,7 +65,7 @@ export class RegtestMachine extends Nakamoto {
 
   override acceptTransaction(transaction: Transaction): PoolRefusal | undefined {
     const isNews = !this.pool.has(transaction.id)
-    const refused = refuseUnusual(transaction) ?? super.acceptTransaction(transaction)
+    const refused = checkStandardTransaction(transaction) ?? super.acceptTransaction(transaction)
     if (refused === undefined && isNews) (this.host as MachineHost).pooled(transaction)
     return refused
   }
@@ -103,7 +103,7 @@ export class RegtestMachine extends Nakamoto {
     try {
       return transactions.map(
         (transaction) =>
-          refuseUnusual(transaction) ??
+          checkStandardTransaction(transaction) ??
           super.acceptTransaction(transaction) ??
           (this.pool.get(transaction.id) as PooledTransaction).fee,
       )

@@ -10,7 +10,7 @@ import {
 import { describe, expect, test } from 'vitest'
 import { isDust } from './fees.ts'
 import { refuseSpending } from './pool-policy.ts'
-import { refuseUnusual } from './standard-transaction.ts'
+import { checkStandardTransaction } from './standard-transaction.ts'
 
 const hash = new Uint8Array(20).fill(7)
 const keyHash = payToWitnessProgram({ version: 0, program: hash })
@@ -55,7 +55,7 @@ describe('the form of a transaction', () => {
     ['dust', { scripts: [keyHash, keyHash], value: 293 }],
     ['tx-size-small', { scripts: [Uint8Array.of(op.RETURN)] }],
   ] satisfies [string, Changes][])('%s: %o', (reason, changes) => {
-    expect(refuseUnusual(payment(changes))?.core).toBe(reason)
+    expect(checkStandardTransaction(payment(changes))?.core).toBe(reason)
   })
 
   test.each([
@@ -71,7 +71,7 @@ describe('the form of a transaction', () => {
       { scripts: [payToWitnessProgram({ version: 9, program: hash })] },
     ],
   ] satisfies [string, Changes][])('%s is taken', (_, changes) => {
-    expect(refuseUnusual(payment(changes))).toBeUndefined()
+    expect(checkStandardTransaction(payment(changes))).toBeUndefined()
   })
 })
 

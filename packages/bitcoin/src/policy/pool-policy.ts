@@ -3,7 +3,7 @@ import { poolScriptFlags, signatureCostOf } from '@quorate/core/bitcoin-rules/sc
 import { isDust, refuseLowFee, virtualSize } from './fees.ts'
 import type { PolicyRefusal } from './refusal.ts'
 import { refusal } from './refusal.ts'
-import { refuseUnusualInputs } from './standard-inputs.ts'
+import { checkStandardInputs } from './standard-inputs.ts'
 
 /**
  * What Bitcoin Core 30 demands of a transaction for its pool, once the coins are known, and before their
@@ -16,8 +16,8 @@ export function refuseSpending(
   fee: number,
 ): PolicyRefusal | undefined {
   const signatureCost = signatureCostOf(transaction, coins, poolScriptFlags)
-  const unusual = refuseUnusualInputs(transaction, coins, signatureCost)
-  if (unusual !== undefined) return unusual
+  const nonstandard = checkStandardInputs(transaction, coins, signatureCost)
+  if (nonstandard !== undefined) return nonstandard
   // Dust is for the next transaction to spend, in the same block: so no miner may want this one alone.
   if (fee > 0 && transaction.outputs.some(isDust)) {
     return refusal('dust', 'an output is worth less than it costs to spend it')

@@ -27,7 +27,7 @@ const annexTag = 0x50
  * Bitcoin Core 30). A block may have others.
  * @param coins in the order of the inputs
  */
-export function refuseUnusualInputs(
+export function checkStandardInputs(
   transaction: Transaction,
   coins: readonly TransactionOutput[],
   signatureCost: number,
@@ -40,25 +40,29 @@ export function refuseUnusualInputs(
     operations += redeemOperations + countSignatureOperations(unlockingScript, true)
     if (redeemScript === undefined) operations += countSignatureOperations(lockingScript, true)
     const kind = scriptKind(lockingScript)
-    const isUnusual =
+    const isNonstandard =
       kind === 'nonstandard' ||
       kind === 'witness_unknown' ||
       redeemOperations > mostRedeemOperations ||
       operations > mostLegacyOperations
-    if (isUnusual)
+    if (isNonstandard)
       return refusal('bad-txns-nonstandard-inputs', `input ${i} spends in no usual way`)
   }
-  const unusual = transaction.inputs.findIndex(
-    (input, i) => input.witness.length > 0 && !isUsualWitness(input, coins[i] as TransactionOutput),
+  const nonstandard = transaction.inputs.findIndex(
+    (input, i) =>
+      input.witness.length > 0 && !isStandardWitness(input, coins[i] as TransactionOutput),
   )
-  if (unusual >= 0) {
-    return refusal('bad-witness-nonstandard', `the witness of input ${unusual} has no usual form`)
+  if (nonstandard >= 0) {
+    return refusal(
+      'bad-witness-nonstandard',
+      `the witness of input ${nonstandard} has no usual form`,
+    )
   }
   if (signatureCost <= mostSignatureCost) return undefined
   return refusal('bad-txns-too-many-sigops', `the signature operations cost ${signatureCost}`)
 }
 
-function isUsualWitness(
+function isStandardWitness(
   { unlockingScript, witness }: TransactionInput,
   { lockingScript }: TransactionOutput,
 ): boolean {
@@ -74,11 +78,11 @@ function isUsualWitness(
     )
   }
   const isTaproot = program.version === 1 && program.program.length === 32
-  return !isTaproot || isPayToScriptHash(lockingScript) || isUsualTaproot(witness)
+  return !isTaproot || isPayToScriptHash(lockingScript) || isStandardTaproot(witness)
 }
 
 /** By a key, or by a script with short items; and without an annex, which has no meaning yet. */
-function isUsualTaproot(witness: readonly Uint8Array[]): boolean {
+function isStandardTaproot(witness: readonly Uint8Array[]): boolean {
   if (witness.length === 1) return true
   const [first] = witness.at(-1) as Uint8Array
   if (first === undefined || first === annexTag) return false

@@ -25,7 +25,7 @@ const mostDust = 1
  * Whether the transaction by itself has a usual form (IsStandardTx of Bitcoin Core 30). A block may have
  * others. What breaks a rule of consensus is left to those rules, which have reasons of their own.
  */
-export function refuseUnusual(transaction: Transaction): PolicyRefusal | undefined {
+export function checkStandardTransaction(transaction: Transaction): PolicyRefusal | undefined {
   if (transaction.isCoinbase || checkTransactionAlone(transaction) !== undefined) return undefined
   const { version, inputs, outputs } = transaction
   if (version < 1 || version > highestVersion) {
@@ -46,8 +46,8 @@ export function refuseUnusual(transaction: Transaction): PolicyRefusal | undefin
       )
     }
   }
-  const unusual = refuseUnusualOutputs(transaction)
-  if (unusual !== undefined) return unusual
+  const nonstandard = checkStandardOutputs(transaction)
+  if (nonstandard !== undefined) return nonstandard
   if (outputs.filter(isDust).length > mostDust) {
     return refusal('dust', 'more than one output is worth less than it costs to spend it')
   }
@@ -56,7 +56,7 @@ export function refuseUnusual(transaction: Transaction): PolicyRefusal | undefin
   return refusal('tx-size-small', `the transaction takes ${size} bytes, fewer than ${smallestSize}`)
 }
 
-function refuseUnusualOutputs({ outputs }: Transaction): PolicyRefusal | undefined {
+function checkStandardOutputs({ outputs }: Transaction): PolicyRefusal | undefined {
   let data = 0
   for (const [i, { lockingScript }] of outputs.entries()) {
     const kind = scriptKind(lockingScript)
