@@ -34,7 +34,7 @@ async function load(
   [contender, kind]: Pairing,
   operation: (typeof operations)[number],
   clients: number,
-  leastCalls = 0,
+  minCalls = 0,
 ) {
   const driver = drivers[kind](contender.urls[await leaderOf(contender)] as string)
   await driver.read('key-0')
@@ -42,7 +42,7 @@ async function load(
   const startMs = performance.now()
   let calls = 0
   const client = async () => {
-    while (calls < leastCalls || performance.now() < startMs + roundMs) {
+    while (calls < minCalls || performance.now() < startMs + roundMs) {
       calls += 1
       await driver[operation](`key-${(calls * 7_919) % keys}`)
     }

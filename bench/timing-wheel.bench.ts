@@ -31,19 +31,19 @@ const messageKind = 0
 const events = 1_000_000
 const repetitions = 5
 /** A message takes up to 2 ms. */
-const longestDelayMicros = 2_000
+const maxDelayMicros = 2_000
 
 /** Events a second, with `pending` messages in the queue. */
 function measure(queue: Queue, pending: number): number {
   const random = new Random(1)
   const payload = { text: 'a message' }
   for (let i = 0; i < pending; i++) {
-    queue.schedule(random.below(longestDelayMicros), messageKind, i, 0, 0, payload)
+    queue.schedule(random.below(maxDelayMicros), messageKind, i, 0, 0, payload)
   }
   const begun = process.cpuUsage().user
   for (let i = 0; i < events; i++) {
     const { timeMicros, node } = queue.pop() as ScheduledEvent
-    queue.schedule(timeMicros + random.below(longestDelayMicros), messageKind, node, 0, 0, payload)
+    queue.schedule(timeMicros + random.below(maxDelayMicros), messageKind, node, 0, 0, payload)
   }
   return (events * 1_000_000) / (process.cpuUsage().user - begun)
 }

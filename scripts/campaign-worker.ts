@@ -67,7 +67,7 @@ export interface Failure {
  */
 const shrinkingEvents = 600_000
 /** Only the first few failures of a protocol are reduced. */
-const mostShrunk = 3
+const maxShrunk = 3
 
 function failureOf(
   { seed, because = '', scenario, verdict, properties }: RunReport,
@@ -149,7 +149,7 @@ function survived({
     result.events += metrics.events
     result.faults += metrics.faults
     result.decisions += metrics.decisions
-    if (verdict !== 'held') failures.push(failureOf(report, failures.length < mostShrunk))
+    if (verdict !== 'held') failures.push(failureOf(report, failures.length < maxShrunk))
   }
   return { kind: 'survived', variant, runs, ...result, failures }
 }

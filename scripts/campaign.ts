@@ -19,7 +19,7 @@ import type { Failure, Task, TaskResult } from './campaign-worker.ts'
 
 const runsPerTask = 100
 /** A longer command is not shown: the command above it shrinks the run again. */
-const longestCommand = 1_500
+const maxCommand = 1_500
 
 const { values } = parseArgs({
   options: {
@@ -30,7 +30,7 @@ const { values } = parseArgs({
   },
 })
 const runs = Number(values.runs)
-const maximumHunt = Number(values.hunt)
+const maxHunt = Number(values.hunt)
 const firstSeed = Number(values.first)
 
 interface Survival {
@@ -66,7 +66,7 @@ function tasksOf(): Task[] {
   const runsAndHunts = [...campaignVariants(), ...storeVariants()]
     .filter(wanted)
     .flatMap(({ planted, ...subject }): Task[] => {
-      if (planted) return [{ kind: 'hunt', ...subject, maximumRuns: maximumHunt }]
+      if (planted) return [{ kind: 'hunt', ...subject, maximumRuns: maxHunt }]
       return Array.from({ length: Math.ceil(runs / runsPerTask) }, (_, piece) => ({
         kind: 'survive',
         ...subject,
@@ -154,7 +154,7 @@ function noteHunt({ variant, runs: tried, found }: Extract<TaskResult, { kind: '
 function waysBack({ replay, shrunk }: Failure): string {
   const lines = [replay]
   if (shrunk) lines.push(`shrunk: ${shrunk.how}`)
-  if (shrunk && shrunk.replay.length <= longestCommand) lines.push(shrunk.replay)
+  if (shrunk && shrunk.replay.length <= maxCommand) lines.push(shrunk.replay)
   return lines.map((line) => `    ${line}\n`).join('')
 }
 

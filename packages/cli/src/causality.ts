@@ -8,7 +8,7 @@ import { eventLines, eventText } from './event-text.ts'
  * The text shows at most this many events, and as many messages: the last ones. The JSON has all of
  * them.
  */
-const mostShown = 200
+const maxShown = 200
 
 /** What may have caused one event, as data: what `quorate replay --past --json` prints. */
 export interface PastDocument {
@@ -89,7 +89,7 @@ export function pastText(document: PastDocument, experiment: Experiment): string
       '',
       'What may have caused it:',
     ])
-    const shown = past.slice(-mostShown)
+    const shown = past.slice(-maxShown)
     if (shown.length < past.length)
       lines.push(`  … ${whole(past.length - shown.length)} earlier events (--json has them all)`)
     const events = shown.map((number) => world.trace.at(number))
@@ -147,7 +147,7 @@ function messageLines(
   { world, plan }: Experiment,
 ): readonly string[] {
   const width = String(messages.at(-1)?.receivedIn ?? '').length
-  const shown = messages.slice(-mostShown)
+  const shown = messages.slice(-maxShown)
   const left = messages.length - shown.length
   const lines = shown.map(({ sentIn, receivedIn }) => {
     const [from, to] = [sentIn, receivedIn].map((event) => String(event).padStart(width))

@@ -19,9 +19,9 @@ export function drawnText(
 }
 
 /** Ranges are taken from this many runs at most. */
-const mostRunsSeen = 1_000
+const maxRunsSeen = 1_000
 /** If a setting has more values than this, their number is shown instead. */
-const mostTexts = 5
+const maxTexts = 5
 
 /**
  * The settings that the seeds of a sweep draw: `nodes 3 to 5, network lan or wan`; empty if all are
@@ -31,7 +31,7 @@ export function drawnRanges(sweep: Sweep): string {
   if (!sweep.drawSettings) return ''
   const plan = new SweepPlan(sweep)
   const drawn = new Map<string, Set<unknown>>()
-  for (let run = 0; run < Math.min(plan.runs, mostRunsSeen); run++) {
+  for (let run = 0; run < Math.min(plan.runs, maxRunsSeen); run++) {
     for (const [field, value] of drawnSettings(plan.givenOf(run), plan.scenarioOf(run)))
       drawn.set(
         field,
@@ -48,7 +48,7 @@ function rangeText(values: readonly unknown[]): string {
     .filter((value) => typeof value === 'number')
     .sort((left, right) => left - right)
   if (numbers.length > 1) return `${numbers[0]} to ${numbers.at(-1)}`
-  return values.length > mostTexts ? `in ${values.length} ways` : values.join(' or ')
+  return values.length > maxTexts ? `in ${values.length} ways` : values.join(' or ')
 }
 
 /** The settings of a scenario that were not given, each parameter by itself. */

@@ -18,7 +18,7 @@ const labelWidth = 15
 const firstStages = 9
 const lastStages = 3
 /** At most this many characters of a step are shown. */
-const longestStep = 100
+const maxStep = 100
 
 /** What the theorem says about one protocol, for a person to read. */
 export function flpText(report: FlpReport, columns = columnsOf(process.stdout)): string {
@@ -124,7 +124,7 @@ function numbered(place: number): string {
 /** A step in one line; certificates and the like are cut short. */
 function stepText(step: Step): string {
   const text = describeStep(step)
-  return text.length > longestStep ? `${text.slice(0, longestStep)}…` : text
+  return text.length > maxStep ? `${text.slice(0, maxStep)}…` : text
 }
 
 function scheduleLines(report: FlpReport, schedule: ScheduleReport, columns: number): string[] {

@@ -39,7 +39,7 @@ export function momentOf({ world, plan }: Experiment): MomentDocument {
 }
 
 /** At most this many characters of a value are shown, however wide the output is. */
-const longestValue = 90
+const maxValue = 90
 
 export function momentText(moment: MomentDocument, columns: number): string {
   const { event, virtualSeconds, now, nodes } = moment
@@ -58,7 +58,7 @@ export function nodeLines(nodes: readonly NodeMoment[], columns: number): string
     )
     for (const [name, value] of Object.entries(state))
       lines.push(
-        `    ${name.padEnd(width)}  ${shortly(value, Math.min(longestValue, columns - width - 6))}`,
+        `    ${name.padEnd(width)}  ${shortly(value, Math.min(maxValue, columns - width - 6))}`,
       )
   }
   return lines

@@ -168,7 +168,7 @@ function virtualTime(seconds: number): string {
 }
 
 /** With fewer answers than this, each bar would stand for one or two. */
-const fewestForHistogram = 20
+const minForHistogram = 20
 
 function latencyLines({ metrics }: RunReport, { latency }: Experiment, row: Row): string[] {
   const { latencyMs, givenUp, stillWaiting, longestOutageMs } = metrics
@@ -185,7 +185,7 @@ function latencyLines({ metrics }: RunReport, { latency }: Experiment, row: Row)
     row('latency', figures),
     ...(without === '' ? [] : [row('unanswered', without)]),
   ]
-  if (latency.count < fewestForHistogram) return rows
+  if (latency.count < minForHistogram) return rows
   const indent = ' '.repeat(labelWidth)
   return [...rows, ...histogramLines(latency.ranges()).map((line) => indent + line)]
 }

@@ -4,7 +4,7 @@ import { columnsOf, labelled, labelledCommand } from './text-layout.ts'
 
 const labelWidth = 15
 /** A longer command is not shown: the text then advises to keep the scenario in a file. */
-export const longestCommand = 480
+export const maxCommand = 480
 
 /**
  * How far a violated run was reduced, and the command that runs the reduced scenario.
@@ -22,7 +22,7 @@ export function shrunkText(
     row('shrunk', `${sizeText(from)} → ${sizeText(to)}`),
     row('', because),
     ...(complete ? [] : [row('', `not yet the smallest: ${whole(tests)} runs were tried`)]),
-    command.length <= longestCommand
+    command.length <= maxCommand
       ? labelledCommand('', labelWidth, asTyped(command), columns)
       : row('', 'its scenario is long: keep it in a file, with --shrunk smallest.yaml'),
   ]

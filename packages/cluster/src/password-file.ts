@@ -1,6 +1,6 @@
 import { closeSync, openSync, readSync } from 'node:fs'
 
-const mostBytes = 65_536
+const maxBytes = 65_536
 
 /**
  * The first line of a file, exactly as it is. Nodes and commands both use this, so they agree on a password.
@@ -12,7 +12,7 @@ export function readPasswordFile(path: string, refuse: (problem: string) => Erro
     const bytes = beginningOf(path)
     // Windows PowerShell writes UTF-16 with a byte-order mark.
     const encoding = bytes[0] === 0xff ? 'utf-16le' : bytes[0] === 0xfe ? 'utf-16be' : 'utf-8'
-    if (bytes.length <= mostBytes) text = new TextDecoder(encoding, { fatal: true }).decode(bytes)
+    if (bytes.length <= maxBytes) text = new TextDecoder(encoding, { fatal: true }).decode(bytes)
   } catch (error) {
     const { syscall, code } = error as NodeJS.ErrnoException
     throw refuse(`${path} ${syscall ? `cannot be read (${code})` : 'is not UTF-8 text'}`)
@@ -25,7 +25,7 @@ export function readPasswordFile(path: string, refuse: (problem: string) => Erro
 
 /** Reads one byte past the limit at most. A pipe or a device has no size, and may have no end. */
 function beginningOf(path: string): Uint8Array {
-  const bytes = new Uint8Array(mostBytes + 1)
+  const bytes = new Uint8Array(maxBytes + 1)
   const file = openSync(path, 'r')
   try {
     for (let length = 0; ; ) {

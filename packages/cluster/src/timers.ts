@@ -9,7 +9,7 @@ interface Armed {
 }
 
 /** The longest delay that `setTimeout` accepts. */
-const longestDelayMs = 2 ** 31 - 1
+const maxDelayMs = 2 ** 31 - 1
 
 /**
  * Named timers on the machine's clock. Every heartbeat moves a deadline to a later time, which costs
@@ -51,7 +51,7 @@ export class Timers {
     const delayMs = Math.ceil((timer.deadline - monotonicMicros()) / microsPerMillisecond)
     // `setTimeout` would wait a millisecond at least.
     if (delayMs <= 0) this.#wake(name, timer)
-    else timer.wakeUp = setTimeout(() => this.#wake(name, timer), Math.min(delayMs, longestDelayMs))
+    else timer.wakeUp = setTimeout(() => this.#wake(name, timer), Math.min(delayMs, maxDelayMs))
   }
 
   #wake(name: string, timer: Armed): void {

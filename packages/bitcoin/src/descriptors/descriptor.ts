@@ -35,17 +35,17 @@ const allowed: { readonly [place in Place]: readonly string[] } = {
   sh: ['pk', 'pkh', 'multi', 'sortedmulti', 'wpkh', 'wsh'],
   wsh: ['pk', 'pkh', 'multi', 'sortedmulti'],
 }
-const mostKeys = { top: 3, sh: 15, wsh: 16 } as const
-const longestRedeemScriptBytes = 520
-const longestText = 30_000
+const maxKeys = { top: 3, sh: 15, wsh: 16 } as const
+const maxRedeemScriptBytes = 520
+const maxText = 30_000
 
 /**
  * Reads a descriptor. If it has a checksum, that must be right.
  * @throws DescriptorError, AddressError, PrivateKeyError
  */
 export function descriptorOf(text: string): Descriptor {
-  if (text.length > longestText)
-    throw new DescriptorError(`a descriptor has at most ${longestText} characters`)
+  if (text.length > maxText)
+    throw new DescriptorError(`a descriptor has at most ${maxText} characters`)
   const [body = '', checksum] = text.split('#')
   const descriptor = parse(body, 'top')
   const checked = withChecksum(body)
@@ -93,7 +93,7 @@ function parse(text: string, place: Place): Descriptor {
     case 'tr':
       return ofOneKey(name, inner)
     default:
-      return multisig(name, inner, mostKeys[place])
+      return multisig(name, inner, maxKeys[place])
   }
 }
 
@@ -117,7 +117,7 @@ function wrapped(name: 'sh' | 'wsh', inner: Descriptor): Descriptor {
           witnessScript: script,
         }
       }
-      if (script.length > longestRedeemScriptBytes)
+      if (script.length > maxRedeemScriptBytes)
         throw new DescriptorError('P2SH script is too large')
       return { ...described, text, lockingScript: inScriptHash(script), redeemScript: script }
     },

@@ -7,7 +7,7 @@ import { RpcError } from '../rpc/rpc-error.ts'
 import type { ElectrumSession } from './electrum-session.ts'
 
 /** One period of difficulty, as clients fetch them. */
-const mostHeaders = 2_016
+const maxHeaders = 2_016
 
 /** The headers of the active chain. */
 export const blockMethods: RpcMethods<ElectrumSession> = {
@@ -27,7 +27,7 @@ export const blockMethods: RpcMethods<ElectrumSession> = {
       const asked = given.integer('count')
       if (start < 0 || asked < 0) throw new RpcError('invalidParameter', 'negative height or count')
       const headers: string[] = []
-      for (let height = start; headers.length < Math.min(asked, mostHeaders); height += 1) {
+      for (let height = start; headers.length < Math.min(asked, maxHeaders); height += 1) {
         const block = node.blockAt(height)
         if (block === undefined) break
         headers.push(toHex(encodeHeader(block.header)))
@@ -37,7 +37,7 @@ export const blockMethods: RpcMethods<ElectrumSession> = {
       return {
         count: headers.length,
         hex: headers.join(''),
-        max: mostHeaders,
+        max: maxHeaders,
         ...(isProved && proof(node, start + headers.length - 1, checkpoint)),
       }
     },

@@ -7,11 +7,11 @@ import { LineTooLong, linesOf } from './lines.ts'
 import { electrumMethods } from './methods.ts'
 import { ScriptLedger } from './script-ledger.ts'
 
-const mostConnections = 256
+const maxConnections = 256
 /** A request is one line. The longest that anybody needs brings a transaction of 400,000 bytes. */
-const longestLineBytes = 2_000_000
+const maxLineBytes = 2_000_000
 /** A client that leaves so much unread is cut off. */
-const mostUnreadBytes = 64_000_000
+const maxUnreadBytes = 64_000_000
 
 /**
  * The port for wallets: the Electrum protocol, as lines of JSON over TCP, bound to this machine. Clients
@@ -41,7 +41,7 @@ export class ElectrumDoor {
     this.#node = node
     this.#ledger = new ScriptLedger(node)
     this.#server = createServer((socket) => void this.#serve(socket))
-    this.#server.maxConnections = mostConnections
+    this.#server.maxConnections = maxConnections
     this.#leaveNode = node.watch(() => this.#tellSoon())
   }
 
@@ -68,7 +68,7 @@ export class ElectrumDoor {
     // A connection that breaks also ends the loop below.
     socket.on('error', () => {})
     try {
-      for await (const line of linesOf(socket, longestLineBytes)) {
+      for await (const line of linesOf(socket, maxLineBytes)) {
         if (line.trim() === '') continue
         const { text } = await this.#rpc.answer(line, session)
         if (text !== '' && !say(socket, text)) await once(socket, 'drain')
@@ -92,6 +92,6 @@ export class ElectrumDoor {
 
 /** @returns whether the client keeps up */
 function say(socket: Socket, text: string): boolean {
-  if (socket.writableLength > mostUnreadBytes) socket.destroy()
+  if (socket.writableLength > maxUnreadBytes) socket.destroy()
   return socket.destroyed || socket.write(text)
 }

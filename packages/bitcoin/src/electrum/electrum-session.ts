@@ -4,7 +4,7 @@ import type { RegtestNode } from '../node/regtest-node.ts'
 import { RpcError } from '../rpc/rpc-error.ts'
 import type { ScriptLedger } from './script-ledger.ts'
 
-const mostSubscriptions = 10_000
+const maxSubscriptions = 10_000
 
 /** The end of the chain, as the protocol shows it. */
 export interface TipView {
@@ -39,8 +39,8 @@ export class ElectrumSession {
 
   /** @throws RpcError if the client has too many subscriptions */
   followScript(scriptHash: string): string | null {
-    if (this.#statuses.size >= mostSubscriptions && !this.#statuses.has(scriptHash)) {
-      throw new RpcError('misc', `a connection has at most ${mostSubscriptions} subscriptions`)
+    if (this.#statuses.size >= maxSubscriptions && !this.#statuses.has(scriptHash)) {
+      throw new RpcError('misc', `a connection has at most ${maxSubscriptions} subscriptions`)
     }
     const status = this.ledger.status(scriptHash)
     this.#statuses.set(scriptHash, status)

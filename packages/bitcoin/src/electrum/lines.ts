@@ -7,11 +7,11 @@ export class LineTooLong extends Error {
 
 /**
  * The lines that come in these pieces, without their ends. What follows the last end is no line yet.
- * @throws LineTooLong once a line has more than `mostBytes`, whether it ends or not
+ * @throws LineTooLong once a line has more than `maxBytes`, whether it ends or not
  */
 export async function* linesOf(
   pieces: AsyncIterable<Uint8Array>,
-  mostBytes: number,
+  maxBytes: number,
 ): AsyncGenerator<string> {
   let begun: Uint8Array[] = []
   let bytes = 0
@@ -21,7 +21,7 @@ export async function* linesOf(
       const end = piece.indexOf(lineEnd, start)
       const part = piece.subarray(start, end < 0 ? piece.length : end)
       bytes += part.length
-      if (bytes > mostBytes) throw new LineTooLong(`a line has more than ${mostBytes} bytes`)
+      if (bytes > maxBytes) throw new LineTooLong(`a line has more than ${maxBytes} bytes`)
       begun.push(part)
       if (end < 0) break
       yield Buffer.concat(begun).toString('utf8')

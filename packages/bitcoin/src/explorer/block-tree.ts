@@ -6,7 +6,7 @@ import { counted } from './page-parts.ts'
 
 const shownHeights = 10
 /** The active chain, and as many branches beside it as a phone has room for. */
-const mostLanes = 3
+const maxLanes = 3
 
 export type Standing = 'active' | 'rival' | 'stale' | 'invalid' | 'announced'
 
@@ -44,7 +44,7 @@ export function blockTree(node: RegtestNode, chosen?: BlockEntry, withDepths = f
     last,
   )
   const shown = [...lanes]
-    .filter(([, lane]) => lane < mostLanes)
+    .filter(([, lane]) => lane < maxLanes)
     .sort(([one], [other]) => one.height - other.height)
   const place = (height: number) => `--step:${height - first};--age:${last - height}`
   const blocks = shown.map(([entry, lane]) => {

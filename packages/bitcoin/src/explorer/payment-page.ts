@@ -10,7 +10,7 @@ import { actionButton, type Page } from './page.ts'
 import { blockLink, counted, facts, feeOfPayment, listing, transactionLink } from './page-parts.ts'
 import { type Caution, cautionForm, cautionOf, riskLadder, riskText } from './reversal-risk.ts'
 
-const longestScriptText = 120
+const maxScriptText = 120
 
 /**
  * One transaction, followed from the pool to its final depth.
@@ -110,7 +110,7 @@ function outputCells(output: TransactionOutput | undefined): Content[] {
     return [html`<a class="mono" href="/address/${address}">${address}</a>`, value]
   const text = scriptText(output.lockingScript)
   return [
-    html`<code>${text.slice(0, longestScriptText)}${text.length > longestScriptText && '…'}</code>`,
+    html`<code>${text.slice(0, maxScriptText)}${text.length > maxScriptText && '…'}</code>`,
     value,
   ]
 }

@@ -21,7 +21,7 @@ export class HttpError extends Error {
   }
 }
 
-const mostConnections = 1_024
+const maxConnections = 1_024
 /** Some routes mine and pay without a password. A page from elsewhere must not make a browser call them. */
 const localOrigin = /^https?:\/\/(localhost|127\.0\.0\.1|\[::1\])(:\d+)?$/
 
@@ -46,7 +46,7 @@ export class HttpDoor {
     this.#server = createServer((request, response) => void this.#answer(request, response))
     // A test may block this process for seconds. Its idle connections must not be closed under it then.
     this.#server.keepAliveTimeout = 0
-    this.#server.maxConnections = mostConnections
+    this.#server.maxConnections = maxConnections
   }
 
   get port(): number {

@@ -2,7 +2,7 @@ import type { IncomingMessage } from 'node:http'
 import { HttpError } from './http-door.ts'
 
 /** A block of 4,000,000 bytes in hexadecimal digits, and room around it. */
-const longestBody = 9_000_000
+const maxBody = 9_000_000
 
 /** @throws HttpError if it is longer than any correct one */
 export async function readBody(request: IncomingMessage): Promise<string> {
@@ -10,7 +10,7 @@ export async function readBody(request: IncomingMessage): Promise<string> {
   let length = 0
   for await (const part of request) {
     length += (part as Buffer).length
-    if (length > longestBody) throw new HttpError(413, `a request has at most ${longestBody} bytes`)
+    if (length > maxBody) throw new HttpError(413, `a request has at most ${maxBody} bytes`)
     parts.push(part as Buffer)
   }
   return Buffer.concat(parts).toString('utf8')

@@ -18,8 +18,8 @@ interface Resource {
 
 type Call = (method: string, parameters: readonly unknown[]) => Promise<unknown>
 
-const mostHeaders = 2_000
-const mostOutpoints = 15
+const maxHeaders = 2_000
+const maxOutpoints = 15
 /** The height that stands for the pool. */
 const poolHeight = 0x7fff_ffff
 
@@ -90,8 +90,8 @@ export class RestRoute implements HttpRoute {
 
 function headers(node: RegtestNode, id: string, count: string): Resource {
   const length = /^\d+$/.test(count) ? Number(count) : 0
-  if (length < 1 || length > mostHeaders)
-    refuse(400, `Header count is invalid or out of acceptable range (1-${mostHeaders}): ${count}`)
+  if (length < 1 || length > maxHeaders)
+    refuse(400, `Header count is invalid or out of acceptable range (1-${maxHeaders}): ${count}`)
   const first = node.machine.entryOf(id)
   const entries =
     first && node.machine.isActive(first)
@@ -109,8 +109,8 @@ function coins(node: RegtestNode, words: readonly string[]): Resource {
   const withPool = words[0] === 'checkmempool'
   const asked = words.slice(Number(withPool))
   if (asked.length === 0) refuse(400, 'Error: empty request')
-  if (asked.length > mostOutpoints)
-    refuse(400, `Error: max outpoints exceeded (max: ${mostOutpoints}, tried: ${asked.length})`)
+  if (asked.length > maxOutpoints)
+    refuse(400, `Error: max outpoints exceeded (max: ${maxOutpoints}, tried: ${asked.length})`)
   const answers = asked.map((word) => {
     if (!/^[\da-f]{64}-\d+$/i.test(word)) refuse(400, 'Parse error')
     const outpoint = word.toLowerCase().replace('-', ':')

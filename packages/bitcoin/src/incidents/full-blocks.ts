@@ -8,7 +8,7 @@ import { inputOf } from '../wallet/funding.ts'
  * input and its change each weighs 490 units more than four times the script.
  */
 const scriptBytes = 99_775
-const mostBlocks = 100
+const maxBlocks = 100
 const transactionsInBlock = 10
 /** OP_RETURN, and a push whose length takes four bytes. */
 const scriptStart = [0x6a, 0x4e]
@@ -25,8 +25,8 @@ export function fillBlocks(
   count: number,
   feeRate: number,
 ): void {
-  if (!Number.isInteger(count) || count < 1 || count > mostBlocks)
-    throw new RangeError(`${count} blocks to fill: it must be 1 to ${mostBlocks}`)
+  if (!Number.isInteger(count) || count < 1 || count > maxBlocks)
+    throw new RangeError(`${count} blocks to fill: it must be 1 to ${maxBlocks}`)
   if (!(feeRate >= lowestFeeRate))
     throw new RangeError(
       `the fee rate must be at least ${lowestFeeRate / 1_000} satoshis a virtual byte`,

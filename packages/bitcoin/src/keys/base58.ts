@@ -5,7 +5,7 @@ import { doubleSha256 } from '@quorate/core/model'
 const digits = '123456789ABCDEFGHJKLMNPQRSTUVWXYZabcdefghijkmnopqrstuvwxyz'
 const checksumBytes = 4
 /** No key or address is longer. Reading takes time by the square of the length. */
-const longestText = 120
+const maxText = 120
 
 export function encodeBase58Check(payload: Uint8Array): string {
   const bytes = Buffer.concat([payload, checksumOf(payload)])
@@ -20,7 +20,7 @@ export function encodeBase58Check(payload: Uint8Array): string {
 
 /** The bytes without their checksum; undefined if it is wrong or the text is something else. */
 export function decodeBase58Check(text: string): Uint8Array | undefined {
-  if (text.length > longestText) return undefined
+  if (text.length > maxText) return undefined
   let number = 0n
   for (const letter of text) {
     const digit = digits.indexOf(letter)

@@ -13,7 +13,7 @@ export interface Bech32Text {
 
 const letters = 'qpzry9x8gf2tvdw0s3jn54khce6mua7l'
 const checksumLength = 6
-const longestText = 90
+const maxText = 90
 const constants = { bech32: 1, bech32m: 0x2bc8_30a3 } as const
 const generators = [0x3b6a_57b2, 0x2650_8e6d, 0x1ea1_19fa, 0x3d42_33dd, 0x2a14_62b3]
 
@@ -33,7 +33,7 @@ export function encodeBech32({ variant, prefix, values }: Bech32Text): string {
 /** What the text says, without its checksum; undefined if that is wrong or the text is something else. */
 export function decodeBech32(text: string): Bech32Text | undefined {
   const lower = text.toLowerCase()
-  if (text.length > longestText || (text !== lower && text !== text.toUpperCase())) return undefined
+  if (text.length > maxText || (text !== lower && text !== text.toUpperCase())) return undefined
   const end = lower.lastIndexOf('1')
   const prefix = lower.slice(0, Math.max(end, 0))
   const values = Array.from(lower.slice(end + 1), (letter) => letters.indexOf(letter))

@@ -1,10 +1,10 @@
-import { maximumBlockWeight } from '@quorate/core/bitcoin-rules'
+import { maxBlockWeight } from '@quorate/core/bitcoin-rules'
 import { poolScriptFlags, signatureCostOf } from '@quorate/core/bitcoin-rules/script'
 import { type Nakamoto, type PooledTransaction, spendable } from '@quorate/core/protocols/nakamoto'
 import { ancestorsOf, feesOf, parentsFirst } from './pool-family.ts'
 
 /** What a block has left beside its header and its coinbase. */
-const room = { weight: maximumBlockWeight - 4_000, signatureCost: 80_000 - 400 } as const
+const room = { weight: maxBlockWeight - 4_000, signatureCost: 80_000 - 400 } as const
 
 /**
  * The transactions for the next block, by fee rate. Each is rated together with its ancestors, so a child

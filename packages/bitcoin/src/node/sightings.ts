@@ -8,7 +8,7 @@ export interface Sighting {
   readonly height: number
 }
 
-const mostBytes = 50_000_000
+const maxBytes = 50_000_000
 
 /**
  * The transactions that were in the pool or in a block that was replaced. So the node can say what became
@@ -35,7 +35,7 @@ export class Sightings {
     this.#byId.set(sighting.transaction.id, sighting)
     this.#bytes += transactionSize(sighting.transaction)
     for (const [id, { transaction }] of this.#byId) {
-      if (this.#bytes <= mostBytes) return
+      if (this.#bytes <= maxBytes) return
       this.#byId.delete(id)
       this.#bytes -= transactionSize(transaction)
     }

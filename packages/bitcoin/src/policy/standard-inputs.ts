@@ -10,15 +10,15 @@ import {
 import { scriptKind } from '../keys/script-kind.ts'
 import { type PolicyRefusal, refusal } from './refusal.ts'
 
-const mostRedeemOperations = 15
+const maxRedeemOperations = 15
 /** Signature checks outside witnesses that a transaction may run (BIP54). */
-const mostLegacyOperations = 2_500
+const maxLegacyOperations = 2_500
 /** A fifth of what a block may have. */
-const mostSignatureCost = 16_000
+const maxSignatureCost = 16_000
 
-const longestWitnessScript = 3_600
-const mostWitnessItems = 100
-const longestWitnessItem = 80
+const maxWitnessScript = 3_600
+const maxWitnessItems = 100
+const maxWitnessItem = 80
 
 const annexTag = 0x50
 
@@ -43,8 +43,8 @@ export function checkStandardInputs(
     const isNonstandard =
       kind === 'nonstandard' ||
       kind === 'witness_unknown' ||
-      redeemOperations > mostRedeemOperations ||
-      operations > mostLegacyOperations
+      redeemOperations > maxRedeemOperations ||
+      operations > maxLegacyOperations
     if (isNonstandard)
       return refusal('bad-txns-nonstandard-inputs', `input ${i} spends in no usual way`)
   }
@@ -58,7 +58,7 @@ export function checkStandardInputs(
       `the witness of input ${nonstandard} has no usual form`,
     )
   }
-  if (signatureCost <= mostSignatureCost) return undefined
+  if (signatureCost <= maxSignatureCost) return undefined
   return refusal('bad-txns-too-many-sigops', `the signature operations cost ${signatureCost}`)
 }
 
@@ -72,8 +72,8 @@ function isStandardWitness(
   if (program.version === 0 && program.program.length === 32) {
     const items = witness.slice(0, -1)
     return (
-      (witness.at(-1) as Uint8Array).length <= longestWitnessScript &&
-      items.length <= mostWitnessItems &&
+      (witness.at(-1) as Uint8Array).length <= maxWitnessScript &&
+      items.length <= maxWitnessItems &&
       areShort(items)
     )
   }
@@ -90,5 +90,5 @@ function isStandardTaproot(witness: readonly Uint8Array[]): boolean {
 }
 
 function areShort(items: readonly Uint8Array[]): boolean {
-  return items.every(({ length }) => length <= longestWitnessItem)
+  return items.every(({ length }) => length <= maxWitnessItem)
 }

@@ -10,16 +10,16 @@ import { isDust } from './fees.ts'
 import { type PolicyRefusal, refusal } from './refusal.ts'
 
 const highestVersion = 3
-const largestWeight = 400_000
+const maxWeight = 400_000
 /** One more than what two hashes of a merkle tree take, which could be taken for a transaction. */
-const smallestSize = 65
-const longestUnlockingScript = 1_650
+const minSize = 65
+const maxUnlockingScript = 1_650
 /** What all scripts that begin with OP_RETURN may take together. */
-const mostData = largestWeight / 4
+const maxData = maxWeight / 4
 /** The most keys of a multisignature that is no script's hash. */
-const mostKeys = 3
+const maxKeys = 3
 /** One, which the next transaction must spend: see `pool-policy.ts`. */
-const mostDust = 1
+const maxDust = 1
 
 /**
  * Whether the transaction by itself has a usual form (IsStandardTx of Bitcoin Core 30). A block may have
@@ -32,11 +32,11 @@ export function checkStandardTransaction(transaction: Transaction): PolicyRefusa
     return refusal('version', `the version is ${version}, not 1 to ${highestVersion}`)
   }
   const weight = transactionWeight(transaction)
-  if (weight > largestWeight) {
-    return refusal('tx-size', `the transaction weighs ${weight}, more than ${largestWeight}`)
+  if (weight > maxWeight) {
+    return refusal('tx-size', `the transaction weighs ${weight}, more than ${maxWeight}`)
   }
   for (const [i, { unlockingScript }] of inputs.entries()) {
-    if (unlockingScript.length > longestUnlockingScript) {
+    if (unlockingScript.length > maxUnlockingScript) {
       return refusal('scriptsig-size', `the unlocking script of input ${i} is too long`)
     }
     if (!isPushOnly(unlockingScript)) {
@@ -48,24 +48,24 @@ export function checkStandardTransaction(transaction: Transaction): PolicyRefusa
   }
   const nonstandard = checkStandardOutputs(transaction)
   if (nonstandard !== undefined) return nonstandard
-  if (outputs.filter(isDust).length > mostDust) {
+  if (outputs.filter(isDust).length > maxDust) {
     return refusal('dust', 'more than one output is worth less than it costs to spend it')
   }
   const size = strippedSize(transaction)
-  if (size >= smallestSize) return undefined
-  return refusal('tx-size-small', `the transaction takes ${size} bytes, fewer than ${smallestSize}`)
+  if (size >= minSize) return undefined
+  return refusal('tx-size-small', `the transaction takes ${size} bytes, fewer than ${minSize}`)
 }
 
 function checkStandardOutputs({ outputs }: Transaction): PolicyRefusal | undefined {
   let data = 0
   for (const [i, { lockingScript }] of outputs.entries()) {
     const kind = scriptKind(lockingScript)
-    if (kind === 'nonstandard' || (kind === 'multisig' && keysOf(lockingScript) > mostKeys)) {
+    if (kind === 'nonstandard' || (kind === 'multisig' && keysOf(lockingScript) > maxKeys)) {
       return refusal('scriptpubkey', `the locking script of output ${i} has no usual form`)
     }
     if (kind === 'nulldata') data += lockingScript.length
-    if (data > mostData)
-      return refusal('datacarrier', `the outputs have more than ${mostData} bytes of data`)
+    if (data > maxData)
+      return refusal('datacarrier', `the outputs have more than ${maxData} bytes of data`)
   }
   return undefined
 }

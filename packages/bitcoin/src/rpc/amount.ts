@@ -1,4 +1,4 @@
-import { maximumMoney } from '@quorate/core/bitcoin-rules'
+import { maxMoney } from '@quorate/core/bitcoin-rules'
 import { RpcError } from './rpc-error.ts'
 
 const decimals = 8
@@ -40,7 +40,6 @@ export function satoshisOf(coins: unknown): number {
   const tooFine = places > decimals && !/^0*$/.test(digits.slice(decimals - places))
   if (tooFine || kept.length > 40) throw new RpcError('typeError', 'Invalid amount')
   const satoshis = Number(kept || digits.slice(0, decimals - places) || '0')
-  if (sign === '-' || satoshis > maximumMoney)
-    throw new RpcError('typeError', 'Amount out of range')
+  if (sign === '-' || satoshis > maxMoney) throw new RpcError('typeError', 'Amount out of range')
   return satoshis
 }

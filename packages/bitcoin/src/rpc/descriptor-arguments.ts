@@ -12,7 +12,7 @@ import { RpcError } from './rpc-error.ts'
 
 const defaultLastIndex = 999
 /** Deriving so many keys takes seconds. */
-const longestRange = 10_000
+const maxRange = 10_000
 
 /** A descriptor where Bitcoin Core insists on its checksum. */
 export function checkedDescriptorFrom(text: string): Descriptor {
@@ -34,8 +34,8 @@ export function rangeFrom(given: RpcArguments): IndexRange {
   ) {
     throw new RpcError('invalidParameter', 'Range must be specified as end or as [begin,end]')
   }
-  if (last - first > longestRange)
-    throw new RpcError('invalidParameter', `Range is too large: at most ${longestRange}`)
+  if (last - first > maxRange)
+    throw new RpcError('invalidParameter', `Range is too large: at most ${maxRange}`)
   return [first, last]
 }
 

@@ -22,9 +22,9 @@ export interface RpcAnswer {
 type Identified = { readonly id: unknown; readonly isSecond: boolean; readonly hasId: boolean }
 type Result = { readonly value: unknown } | { readonly error: RpcError }
 
-const mostCallsInBatch = 10_000
+const maxCallsInBatch = 10_000
 /** A batch whose answers take more characters is cut off with an error. */
-const longestBatchAnswer = 64_000_000
+const maxBatchAnswer = 64_000_000
 
 /** Answers JSON-RPC as Bitcoin Core does: versions 1.x and 2.0, single calls and batches. */
 export class JsonRpc<Context> {
@@ -53,10 +53,8 @@ export class JsonRpc<Context> {
   }
 
   async #batch(calls: readonly unknown[], context: Context): Promise<RpcAnswer> {
-    if (calls.length > mostCallsInBatch) {
-      return failure(
-        new RpcError('invalidRequest', `a batch has at most ${mostCallsInBatch} calls`),
-      )
+    if (calls.length > maxCallsInBatch) {
+      return failure(new RpcError('invalidRequest', `a batch has at most ${maxCallsInBatch} calls`))
     }
     const answers: string[] = []
     let length = 0
@@ -65,7 +63,7 @@ export class JsonRpc<Context> {
       if (identified.isSecond && !identified.hasId) continue
       const answer = answerText(identified, result).trimEnd()
       length += answer.length
-      if (length > longestBatchAnswer) {
+      if (length > maxBatchAnswer) {
         return failure(new RpcError('invalidRequest', 'the answers of this batch are too long'))
       }
       answers.push(answer)

@@ -69,10 +69,10 @@ function areLinked(bytes: Uint8Array): boolean {
 }
 
 /** A hash that begins with so many zeros is no accident. */
-const leastZeros = 8
+const minZeros = 8
 
 function startsWithWork(bytes: Uint8Array): boolean {
-  return storedBlock(bytes).header.id.startsWith('0'.repeat(leastZeros))
+  return storedBlock(bytes).header.id.startsWith('0'.repeat(minZeros))
 }
 
 /** The lines of a text of nothing but hexadecimal digits, as bytes. */

@@ -5,9 +5,9 @@ import { RpcError } from '../rpc/rpc-error.ts'
 import type { Wallet, WalletCoin } from './wallet.ts'
 
 /** The faucet mines at most so many blocks for one payment. The reward halves every 150. */
-const mostBlocks = 1_000
+const maxBlocks = 1_000
 /** The pool takes a row of 25 payments that build on each other. The faucet leaves half to its payees. */
-const longestRow = 12
+const maxRow = 12
 const mendedByBlocks = ['Insufficient funds', 'too-long-mempool-chain']
 
 /** Pays whoever asks. If it lacks coins, it mines blocks until it has some. */
@@ -41,7 +41,7 @@ export class Faucet {
   payAll(outputs: readonly TransactionOutput[]): string {
     const { wallet, lockingScript } = this
     const [wanted, reach] = [sumOf(outputs), this.#reach()]
-    for (let mined = 0; wanted < reach && mined <= mostBlocks; mined += 1) {
+    for (let mined = 0; wanted < reach && mined <= maxBlocks; mined += 1) {
       try {
         return wallet.pay({
           outputs,
@@ -61,16 +61,14 @@ export class Faucet {
   #maySpend({ id, untrusted }: WalletCoin): boolean {
     const { machine } = this.wallet.node
     const pooled = machine.pool.get(id)
-    return (
-      !untrusted && (pooled === undefined || ancestorsOf(machine, pooled).length + 1 < longestRow)
-    )
+    return !untrusted && (pooled === undefined || ancestorsOf(machine, pooled).length + 1 < maxRow)
   }
 
   /** What it has, and what the next blocks would bring. */
   #reach(): number {
     const { tip, chain } = this.wallet.node
     let sum = sumOf(this.wallet.coins().map(({ coin }) => coin))
-    for (let i = 1; i <= mostBlocks - chain.coinbaseMaturity; i += 1)
+    for (let i = 1; i <= maxBlocks - chain.coinbaseMaturity; i += 1)
       sum += subsidyAt(tip.height + i, chain)
     return sum
   }

@@ -2,7 +2,7 @@ import type { Identifier } from '@quorate/core/bitcoin-rules'
 import { parentsFirst } from '../node/pool-family.ts'
 import type { RegtestNode } from '../node/regtest-node.ts'
 import { blockInventory } from './chain-server.ts'
-import { itemType, mostItems, nonceBytes, type WireMessage } from './wire-message.ts'
+import { itemType, maxItems, nonceBytes, type WireMessage } from './wire-message.ts'
 
 /** A peer that answers no ping hears of transactions after this time. */
 const pongTimeoutMs = 10_000
@@ -88,8 +88,8 @@ export class Announcer {
       type: itemType.transaction,
       id,
     }))
-    for (let start = 0; start < items.length; start += mostItems) {
-      this.#send({ kind: 'inv', items: items.slice(start, start + mostItems) })
+    for (let start = 0; start < items.length; start += maxItems) {
+      this.#send({ kind: 'inv', items: items.slice(start, start + maxItems) })
     }
   }
 }

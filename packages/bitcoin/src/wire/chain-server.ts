@@ -6,13 +6,13 @@ import {
   type ChainRequest,
   type Item,
   itemType,
-  mostHeaders,
+  maxHeaders,
   type Version,
   type WireMessage,
 } from './wire-message.ts'
 
 /** The most blocks that the answer to `getblocks` names. */
-const mostNamedBlocks = 500
+const maxNamedBlocks = 500
 /** These peers ask for witnesses before segwit is voted in, and ban whoever sends them. */
 const countsVotes = /^\/bcoin:v?1\.0\./
 
@@ -31,16 +31,14 @@ export class ChainServer {
   headers(request: ChainRequest): WireMessage {
     const entries =
       request.locator.length > 0
-        ? this.#following(request, mostHeaders)
+        ? this.#following(request, maxHeaders)
         : [this.#node.machine.entryOf(request.stop)]
     return { kind: 'headers', headers: entries.flatMap((entry) => entry?.header ?? []) }
   }
 
   blockNames(request: ChainRequest): WireMessage {
-    const entries = this.#following(request, mostNamedBlocks).filter(
-      ({ id }) => id !== request.stop,
-    )
-    if (entries.length === mostNamedBlocks) this.#lastNamed = entries.at(-1)?.id
+    const entries = this.#following(request, maxNamedBlocks).filter(({ id }) => id !== request.stop)
+    if (entries.length === maxNamedBlocks) this.#lastNamed = entries.at(-1)?.id
     return blockInventory(entries)
   }
 

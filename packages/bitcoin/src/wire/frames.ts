@@ -10,7 +10,7 @@ export interface Frame {
 const regtestMagic = 0xfabf_b5da
 /** Where the parts of a frame begin. The network's magic number comes first. */
 const offset = { command: 4, length: 16, checksum: 20, payload: 24 } as const
-const longestPayloadBytes = 4_000_000
+const maxPayloadBytes = 4_000_000
 
 export function encodeFrame({ command, payload }: Frame): Buffer {
   const head = Buffer.alloc(offset.payload)
@@ -52,7 +52,7 @@ export class FrameReader {
 function payloadLength(head: Buffer): number {
   if (head.readUInt32BE() !== regtestMagic) throw new DecodeError('no frame of regtest')
   const length = head.readUInt32LE(offset.length)
-  if (length > longestPayloadBytes) throw new DecodeError(`a frame of ${length} bytes`)
+  if (length > maxPayloadBytes) throw new DecodeError(`a frame of ${length} bytes`)
   return length
 }
 

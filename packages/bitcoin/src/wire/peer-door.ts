@@ -9,7 +9,7 @@ import { WireConnection } from './wire-connection.ts'
 import { nonceBytes, type Version } from './wire-message.ts'
 import { WirePeer } from './wire-peer.ts'
 
-const mostInbound = 100
+const maxInbound = 100
 const redialMs = 1_000
 
 type Traffic = Pick<Socket, 'bytesRead' | 'bytesWritten'>
@@ -43,7 +43,7 @@ export class PeerDoor {
   constructor(node: RegtestNode, log: (line: string) => void = () => {}) {
     this.#node = node
     this.#log = log
-    this.#server.maxConnections = mostInbound
+    this.#server.maxConnections = maxInbound
     this.#server.on('connection', (socket) => void this.#accept(socket))
   }
 

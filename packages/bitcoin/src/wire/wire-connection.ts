@@ -7,7 +7,7 @@ const handshakeMs = 60_000
 /** The first version that answers a ping (BIP31). */
 const oldestProtocol = 60_001
 /** A peer that asks for more blocks, headers and names than this, and does not read them, is cut off. */
-const mostUnsentItems = 200_000
+const maxUnsentItems = 200_000
 
 /** Who takes the messages of a connection once the handshake is done. */
 export interface MessageReceiver {
@@ -61,7 +61,7 @@ export class WireConnection {
 
   send(message: WireMessage): void {
     this.#unsentItems += itemsOf(message)
-    if (this.#unsentItems > mostUnsentItems) return this.close('it does not read what it asks for')
+    if (this.#unsentItems > maxUnsentItems) return this.close('it does not read what it asks for')
     this.#unsent.push(message)
     this.#writeSoon()
   }

@@ -10,7 +10,7 @@ import {
   hashOf,
   headerBytes,
   type Identifier,
-  maximumLocator,
+  maxLocator,
   type Transaction,
   WireReader,
 } from '@quorate/core/bitcoin-rules'
@@ -60,10 +60,10 @@ export interface Item {
 /** What an item names. A request adds `witness` to get the witnesses too (BIP144). */
 export const itemType = { transaction: 1, block: 2, witness: 0x4000_0000 } as const
 
-export const mostItems = 50_000
-export const mostHeaders = 2_000
+export const maxItems = 50_000
+export const maxHeaders = 2_000
 export const nonceBytes = 8
-const longestAgentBytes = 256
+const maxAgentBytes = 256
 /** The two addresses of a `version`. Nobody relies on them. */
 const addressesBytes = 52
 
@@ -137,15 +137,15 @@ export function decodeMessage({ command: kind, payload }: Frame): WireMessage | 
     case 'inv':
     case 'getdata':
     case 'notfound':
-      return { kind, items: readList(reader, mostItems, readItem) }
+      return { kind, items: readList(reader, maxItems, readItem) }
     case 'getheaders':
     case 'getblocks': {
       reader.int32() // the sender's version
-      const locator = readList(reader, maximumLocator, () => reader.identifier())
+      const locator = readList(reader, maxLocator, () => reader.identifier())
       return { kind, locator, stop: reader.identifier() }
     }
     case 'headers':
-      return { kind, headers: readList(reader, mostHeaders, readHeader) }
+      return { kind, headers: readList(reader, maxHeaders, readHeader) }
     case 'block':
       return { kind, block: decodeBlock(payload) }
     case 'tx':
@@ -163,7 +163,7 @@ function readVersion(reader: WireReader): Version {
   reader.raw(addressesBytes)
   const nonce = readNonce(reader)
   const name = reader.counted()
-  if (name.length > longestAgentBytes) throw new DecodeError(`an agent of ${name.length} bytes`)
+  if (name.length > maxAgentBytes) throw new DecodeError(`an agent of ${name.length} bytes`)
   // The agent is shown on terminals.
   const agent = Buffer.from(name)
     .toString('latin1')

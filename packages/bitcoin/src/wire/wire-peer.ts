@@ -11,7 +11,7 @@ import { ChainServer } from './chain-server.ts'
 import type { MessageReceiver, WireConnection } from './wire-connection.ts'
 import { type Item, itemType, type Version, type WireMessage } from './wire-message.ts'
 
-const mostEarlyTransactions = 5_000
+const maxEarlyTransactions = 5_000
 
 /**
  * Translates between one peer on Bitcoin's wire and the class `Nakamoto`. What may change the chain or the
@@ -106,7 +106,7 @@ export class WirePeer implements MessageReceiver {
     this.#pass({ kind: 'transaction', transaction })
     const { pool, requests } = this.#node.machine
     const isEarly = requests.size > 0 && !pool.has(transaction.id)
-    if (isEarly && this.#early.size < mostEarlyTransactions) this.#early.add(transaction.id)
+    if (isEarly && this.#early.size < maxEarlyTransactions) this.#early.add(transaction.id)
   }
 
   #askAgain(): void {

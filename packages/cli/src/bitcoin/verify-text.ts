@@ -8,7 +8,7 @@ import type { Verified } from './verify.ts'
 
 const labelWidth = 12
 /** What takes less time tells nothing of the speed. */
-const leastSeconds = 0.2
+const minSeconds = 0.2
 
 /** What was verified, for a person to read: the verdict first, then the figures. */
 export function verifyText({ file, report, ...ended }: Verified, columns: number): string {
@@ -24,7 +24,7 @@ export function verifyText({ file, report, ...ended }: Verified, columns: number
     ...(verified > 0 ? [row('up to', tipOf(report))] : []),
     ...moneyRows(report).map((text) => row('money', text)),
     ...(report.others > 0 ? [row('beside it', othersOf(report))] : []),
-    ...(ended.wallSeconds < leastSeconds
+    ...(ended.wallSeconds < minSeconds
       ? []
       : [row('speed', `${rounded(verified / ended.wallSeconds)} ${report.kind} a second`)]),
   ].join('\n')}\n`

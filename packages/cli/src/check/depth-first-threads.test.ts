@@ -64,7 +64,7 @@ describe('a search in threads', () => {
     const full = await exploreInThreads(subject, {
       threads: 2,
       initialSlots: 512,
-      maximumBytes: 8_192,
+      maxBytes: 8_192,
     })
     expect(full).toMatchObject({ verdict: 'inconclusive', complete: false, endedBy: 'memory' })
     const bounded = {

@@ -22,7 +22,7 @@ export interface ThreadedSearch {
   /** Up to so many states this thread searches alone, and so in the same order every time. With 0 it waits for the others. */
   readonly aloneStates?: number
   /** The limit for the table of states. If it needs more, the search ends and is inconclusive. */
-  readonly maximumBytes?: number
+  readonly maxBytes?: number
   /** The initial size of the table, a power of two. It grows as needed. */
   readonly initialSlots?: number
   /** Called a few times a second. */
@@ -34,7 +34,7 @@ export interface ThreadedSearch {
 }
 
 const defaultSlots = 1 << 20
-const fewestSlots = 512
+const minSlots = 512
 const defaultMaxBytes = 2 ** 32
 /** Room for two thousand million slots: more than any search here needs. */
 const mostBytes = 2 ** 34
@@ -56,7 +56,7 @@ export async function exploreInThreads(
   {
     threads,
     aloneStates = 0,
-    maximumBytes = defaultMaxBytes,
+    maxBytes = defaultMaxBytes,
     initialSlots = defaultSlots,
     onProgress,
     signal,
@@ -65,9 +65,9 @@ export async function exploreInThreads(
 ): Promise<ExplorationResult> {
   const options = limited(optionsOfSubject(subject), limits)
   const depthLimit = options.bounds?.depth ?? Number.POSITIVE_INFINITY
-  const slots = slotsWithin(maximumBytes, initialSlots, depthLimit)
+  const slots = slotsWithin(maxBytes, initialSlots, depthLimit)
   const bytes = FingerprintTable.bytesFor(slots, depthLimit)
-  const most = Math.min(mostBytes, Math.max(bytes, maximumBytes))
+  const most = Math.min(mostBytes, Math.max(bytes, maxBytes))
   const memory = SharedWork.create(threads, slots, bytes, most)
   const work = new SharedWork(memory)
   const stop = () => work.stop()
@@ -102,7 +102,7 @@ export async function exploreInThreads(
 /** The wanted number of slots, halved until it fits into the memory. */
 function slotsWithin(bytes: number, wanted: number, depthLimit: number): number {
   let slots = wanted
-  while (slots > fewestSlots && FingerprintTable.bytesFor(slots, depthLimit) > bytes) slots /= 2
+  while (slots > minSlots && FingerprintTable.bytesFor(slots, depthLimit) > bytes) slots /= 2
   return slots
 }
 

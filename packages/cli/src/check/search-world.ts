@@ -125,7 +125,7 @@ async function inThreads(
         signal,
         limits,
         onProgress: (progress) => report.show(progress),
-        ...(memoryBytes === undefined ? {} : { maximumBytes: memoryBytes }),
+        ...(memoryBytes === undefined ? {} : { maxBytes: memoryBytes }),
       },
     ),
   )

@@ -61,7 +61,7 @@ export class SharedWork {
     threads: number,
     slots: number,
     tableBytes: number,
-    maximumBytes: number,
+    maxBytes: number,
   ): SharedMemory {
     const control = new SharedArrayBuffer((headWords + threads * perThread) * 4)
     const numbers = new Int32Array(control)
@@ -71,7 +71,7 @@ export class SharedWork {
       threads,
       control,
       offers: new SharedArrayBuffer(offerWords * 4),
-      table: new SharedArrayBuffer(tableBytes, { maxByteLength: maximumBytes }),
+      table: new SharedArrayBuffer(tableBytes, { maxByteLength: maxBytes }),
     }
   }
 

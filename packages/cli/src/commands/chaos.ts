@@ -31,7 +31,7 @@ interface ChaosFlags {
 }
 
 /** A longer history could be too large for the checker. */
-const longestMinutes = 30
+const maxMinutes = 30
 
 /** Frequent snapshots, so that faults hit them and nodes that fell behind need them. */
 const frequentSnapshots = { snapshotEntries: 200, trailingEntries: 50, snapshotSlots: 200 }
@@ -44,8 +44,8 @@ export function addChaos(program: Command): void {
     .option(...nodesFlag)
     .option(
       '--for <time>',
-      `how long, at most ${longestMinutes}min [60s]`,
-      durationMs('for', longestMinutes),
+      `how long, at most ${maxMinutes}min [60s]`,
+      durationMs('for', maxMinutes),
     )
     .option('--rounds <n>', 'end after so many rounds of faults', wholeNumber('rounds', 1, 10_000))
     .option('--faults <kinds>', `some of ${faultKinds.join(', ')} [all]`, kindsIn)
@@ -93,7 +93,7 @@ function chaosOptions(name: string, flags: ChaosFlags, signal: AbortSignal): Cha
     historyPath: join(directory, 'history.jsonl'),
     seed: flags.seed,
     kinds: flags.faults ?? faultKinds,
-    durationMs: flags.for ?? (flags.rounds === undefined ? 1 : longestMinutes) * 60_000,
+    durationMs: flags.for ?? (flags.rounds === undefined ? 1 : maxMinutes) * 60_000,
     rounds: flags.rounds ?? Number.POSITIVE_INFINITY,
     signal,
     onFault: ({ seconds, text }) => {

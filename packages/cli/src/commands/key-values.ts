@@ -20,7 +20,7 @@ interface KeyFlags extends ConnectionFlags {
 }
 
 const prefixFlag = ['--prefix', 'all keys that begin with it'] as const
-const largestValueBytes = 1.5 * 2 ** 20
+const maxValueBytes = 1.5 * 2 ** 20
 const entriesPerPage = 1_000
 
 export function addGet(program: Command): void {
@@ -152,8 +152,7 @@ async function standardInput(): Promise<Uint8Array> {
   let length = 0
   for await (const piece of process.stdin as AsyncIterable<Buffer>) {
     length += piece.length
-    if (length > largestValueBytes)
-      throw new UsageError('the value is too large: the limit is 1.5 MiB')
+    if (length > maxValueBytes) throw new UsageError('the value is too large: the limit is 1.5 MiB')
     pieces.push(piece)
   }
   return Buffer.concat(pieces)

@@ -125,10 +125,10 @@ function foundRun(replay: string, scenario: Scenario, isDrawn: boolean): Found {
 }
 
 /** A reduced run is drawn if it has at most so many events: more are hard to follow. */
-const mostEventsDrawn = 80
+const maxEventsDrawn = 80
 
 function shrunkStory({ scenario, to }: Shrunk): string {
-  if (to.events > mostEventsDrawn) return ''
+  if (to.events > maxEventsDrawn) return ''
   return `\n${diagramText(diagramOfRun(new Experiment(planOf(scenario)).complete()))}`
 }
 

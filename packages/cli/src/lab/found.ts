@@ -1,5 +1,5 @@
 import { asTyped } from '../run-text.ts'
-import { longestCommand } from '../shrunk-text.ts'
+import { maxCommand } from '../shrunk-text.ts'
 import type { ServedFiles } from './lab-server.ts'
 
 /** What a command found, which the lab can show. */
@@ -31,7 +31,7 @@ export async function showFound(found: Found | undefined, flags: FoundFlags): Pr
   }
   if (found === undefined || flags.json || flags.csv) return
   const command =
-    found.command.length > longestCommand ? 'the same command, with --open' : asTyped(found.command)
+    found.command.length > maxCommand ? 'the same command, with --open' : asTyped(found.command)
   process.stderr.write(`See it in the lab: ${command}\n`)
 }
 

@@ -52,8 +52,8 @@ export interface Drawn {
 }
 
 /** How many answers a picture shows, and how many open operations from before it. */
-const mostAnswers = 40
-const mostOpenBefore = 8
+const maxAnswers = 40
+const maxOpenBefore = 8
 
 const gap = 14
 const pointGap = 13
@@ -129,11 +129,11 @@ function labelWidth({ labelOf, unplaced }: Drawn, operation: RecordedOperation):
 function windowOf({ operations, unplaced }: Drawn): { from: number; until: number } {
   const returns = operations.flatMap((operation) => operation.return ?? []).sort((a, b) => a - b)
   if (unplaced === undefined) {
-    return { from: 0, until: returns[mostAnswers - 1] ?? Number.POSITIVE_INFINITY }
+    return { from: 0, until: returns[maxAnswers - 1] ?? Number.POSITIVE_INFINITY }
   }
   const until = unplaced.return as number
   const before = returns.filter((place) => place <= until)
-  return { from: before.at(-mostAnswers - 1) ?? 0, until }
+  return { from: before.at(-maxAnswers - 1) ?? 0, until }
 }
 
 function chosen(
@@ -151,7 +151,7 @@ function chosen(
     openBefore
       .filter((operation) => places.has(operation) || order.length === 0)
       .sort((a, b) => (places.get(b) ?? -1) - (places.get(a) ?? -1) || b.call - a.call)
-      .slice(0, mostOpenBefore),
+      .slice(0, maxOpenBefore),
   )
   const shown = operations.filter((operation) => {
     const { call, return: end } = operation

@@ -9,7 +9,7 @@ import { doubtsOf, type HistoryReport, recordedOf, whyUnplaced } from './history
 import { certaintyText, contentText, shortReason, verdictNames } from './linearizable-text.ts'
 
 /** At most so many parts of a history without a violation are drawn. */
-const mostParts = 3
+const maxParts = 3
 const longestLabel = 24
 
 /**
@@ -73,7 +73,7 @@ function drawnParts(report: HistoryReport): readonly DrawnPart[] {
       ? outcome.orders.map(({ name, order }) => [name, order])
       : [],
   )
-  return largest.slice(0, mostParts).map((part) => drawn(part, orders.get(part.name) ?? []))
+  return largest.slice(0, maxParts).map((part) => drawn(part, orders.get(part.name) ?? []))
 }
 
 /** The labels of operations. They leave out the key if all operations have the same. */

@@ -13,7 +13,7 @@ const programBytes = 100 * 2 ** 20
 const bytesPerByte = 14
 
 /** A search always gets up to this much, even if the program itself already takes more than the limit. */
-const leastSearchBytes = 16 * 2 ** 20
+const minSearchBytes = 16 * 2 ** 20
 
 /**
  * Keeps the process within `--limit-memory`, including the history. When the limit is reached, it runs the
@@ -51,7 +51,7 @@ export class MemoryLimit {
   searchBytes(): number {
     if (this.maxBytes === undefined) return defaultSearchBytes
     if (2 * usedBytes() > this.maxBytes) collectGarbage()
-    const least = Math.min(this.maxBytes, leastSearchBytes)
+    const least = Math.min(this.maxBytes, minSearchBytes)
     return Math.max(this.maxBytes - usedBytes(), least)
   }
 
@@ -66,10 +66,7 @@ export class MemoryLimit {
 
   /** Whether the process takes more than allowed, even after a garbage collection. */
   isExceeded(): boolean {
-    const most = Math.max(
-      this.maxBytes ?? Number.POSITIVE_INFINITY,
-      programBytes + leastSearchBytes,
-    )
+    const most = Math.max(this.maxBytes ?? Number.POSITIVE_INFINITY, programBytes + minSearchBytes)
     if (usedBytes() <= most) return false
     collectGarbage()
     return usedBytes() > most

@@ -3,10 +3,10 @@ import { UsageError } from '../exit-codes.ts'
 import { usable } from '../run-flags.ts'
 
 /** Reads a flag such as `--timeout 5s`, for commander. */
-export function durationMs(flag: string, longestMinutes: number): (text: string) => number {
+export function durationMs(flag: string, maxMinutes: number): (text: string) => number {
   return (text) => {
     const valueMs = Math.ceil(usable(() => parseDuration(text)) / 1_000)
-    if (valueMs > 0 && valueMs <= longestMinutes * 60_000) return valueMs
-    throw new UsageError(`--${flag} is '${text}': it must be from 1ms to ${longestMinutes}min`)
+    if (valueMs > 0 && valueMs <= maxMinutes * 60_000) return valueMs
+    throw new UsageError(`--${flag} is '${text}': it must be from 1ms to ${maxMinutes}min`)
   }
 }

@@ -22,9 +22,9 @@ import {
 } from './sweep-columns.ts'
 
 /** The most lines in one plot: more cannot be told apart. */
-const mostLines = 8
-const mostPlots = 6
-const mostRows = 40
+const maxLines = 8
+const maxPlots = 6
+const maxRows = 40
 
 /** A sweep as a page with plots, which opens from a file. */
 export function sweepPage(report: SweepReport): string {
@@ -99,7 +99,7 @@ function heading({ title, unit }: Column): string {
 /** How the runs ended, unless all held. */
 function verdictSection(report: SweepReport): Section[] {
   const { verdicts, doneRuns, points } = report
-  if (verdicts.held === doneRuns || points.length > mostRows) return []
+  if (verdicts.held === doneRuns || points.length > maxRows) return []
   const of = (['held', 'violated', 'inconclusive'] as const).filter((name) => verdicts[name] > 0)
   const charts = of.map((verdict, hue) => {
     const title = verdict === 'held' ? 'Held' : verdict === 'violated' ? 'Violated' : 'Inconclusive'
@@ -157,8 +157,8 @@ function variedSections(report: SweepReport): Section[] {
 
 function variedText(report: SweepReport, field: string): string {
   const others = seriesBeside(report, field).size
-  if (others > mostLines)
-    return `Each with its 95% interval. Of ${others} combinations of the rest, the first ${mostLines} are drawn.`
+  if (others > maxLines)
+    return `Each with its 95% interval. Of ${others} combinations of the rest, the first ${maxLines} are drawn.`
   return 'Each with its 95% interval, unless that is smaller than the mark.'
 }
 
@@ -176,7 +176,7 @@ function seriesBeside({ points }: SweepReport, field: string): Map<string, Point
 }
 
 function curve(report: SweepReport, field: string, column: Column): string {
-  const series = [...seriesBeside(report, field)].slice(0, mostLines).map(([name, points]) => ({
+  const series = [...seriesBeside(report, field)].slice(0, maxLines).map(([name, points]) => ({
     name,
     style: 'line' as const,
     points: points.flatMap((point) => {
@@ -195,7 +195,7 @@ function curve(report: SweepReport, field: string, column: Column): string {
 
 function intervals(report: SweepReport, field: string, column: Column): string {
   const values = report.sweep.vary[field] ?? []
-  const rows = [...seriesBeside(report, field)].slice(0, mostLines).flatMap(([name, points]) =>
+  const rows = [...seriesBeside(report, field)].slice(0, maxLines).flatMap(([name, points]) =>
     points.map((point) => {
       const estimate = point.measures[column.name]?.[column.by]
       return {
@@ -253,9 +253,9 @@ function distributionSection(report: SweepReport): Section[] {
   )
   if (all.length === 0) return []
   const caption = 'the share of the runs whose median latency is at most so many ms'
-  const plots = all.slice(0, mostPlots).map(([name, points]) => {
+  const plots = all.slice(0, maxPlots).map(([name, points]) => {
     const title = name || 'Median latency of a run'
-    const series = points.slice(0, mostLines).map(({ settings, latencyQuantilesMs = [] }) => ({
+    const series = points.slice(0, maxLines).map(({ settings, latencyQuantilesMs = [] }) => ({
       name: field in settings ? `${fieldName(field)} ${valueText(settings[field])}` : '',
       style: 'curve' as const,
       points: latencyQuantilesMs.map((x, i) => ({ x, y: i * 5 })),
@@ -270,7 +270,7 @@ function distributionSection(report: SweepReport): Section[] {
     })
     return figure(title, caption, chart)
   })
-  const first = all.length > mostPlots ? ` The first ${mostPlots} of ${all.length} are drawn.` : ''
+  const first = all.length > maxPlots ? ` The first ${maxPlots} of ${all.length} are drawn.` : ''
   return [
     {
       title: 'Not all runs alike',

@@ -12,7 +12,7 @@ import {
 import { greatestOf } from '@quorate/core/model'
 import { drawnRanges } from '../drawn-text.ts'
 import { asTyped } from '../run-text.ts'
-import { longestCommand } from '../shrunk-text.ts'
+import { maxCommand } from '../shrunk-text.ts'
 import { labelled, labelledCommand, wrapped } from '../text-layout.ts'
 import { styledAs, verdictWords } from '../verdict-style.ts'
 import { columnsOfSweep, figureText, intervalsText, shareText } from './sweep-columns.ts'
@@ -119,7 +119,7 @@ function failureLines({ points }: SweepReport, failure: FailureReport, width: nu
       `${sizeText(shrunk.from)} → ${sizeText(shrunk.to)}${how}`,
       width,
     ),
-    shrunk.replay.length <= longestCommand
+    shrunk.replay.length <= maxCommand
       ? labelledCommand('    run', labelWidth + 4, asTyped(shrunk.replay), width)
       : labelled(
           '',

@@ -7,7 +7,7 @@ import type { Task } from './task.ts'
  * than this.
  */
 const chunkMillis = 200
-const mostInChunk = 256
+const maxInChunk = 256
 
 /** Runs the tasks in threads of this process, in chunks that take about as long, however short a run is. */
 export class ThreadsEngine implements Engine {
@@ -49,7 +49,7 @@ export class ThreadsEngine implements Engine {
   }
 
   #chunk(tasks: Iterator<Task>): Task[] {
-    const size = Math.min(mostInChunk, Math.max(1, Math.round(chunkMillis / this.#taskMillis)))
+    const size = Math.min(maxInChunk, Math.max(1, Math.round(chunkMillis / this.#taskMillis)))
     const chunk: Task[] = []
     while (chunk.length < size) {
       const next = tasks.next()

@@ -6,8 +6,8 @@ import {
   callErrorOf,
   codes,
   failures,
-  largestMessageBytes,
   type Methods,
+  maxMessageBytes,
   type StreamHandler,
 } from '../etcd/method.ts'
 import { FrameDecoder } from '../network/frame-decoder.ts'
@@ -48,7 +48,7 @@ class LibraryConnection implements Connection {
   readonly #socket: Socket
   readonly #options: LibraryDoorOptions
   readonly #batch: FrameBatch<NodeFrame>
-  readonly #decoder = new FrameDecoder(largestMessageBytes)
+  readonly #decoder = new FrameDecoder(maxMessageBytes)
   readonly #frames: ClientFrame[] = []
   readonly #streams = new Map<number, Stream>()
   /** The calls without an answer, each with those who want to hear if the client leaves. */

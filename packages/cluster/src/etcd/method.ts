@@ -69,7 +69,7 @@ export interface StreamHandler {
 }
 
 /** The longest message that a door takes. It is above the limit for a request, which has its own error. */
-export const largestMessageBytes = 2 << 20
+export const maxMessageBytes = 2 << 20
 
 /** The status codes of gRPC that are used here. */
 export const codes = {

@@ -6,9 +6,9 @@ const derive = promisify<string, string, number, Buffer>(scrypt)
 /** Names the cost too: N = 16384, r = 8, p = 1, which are the defaults of Node.js. */
 const scheme = 'scrypt-14-8-1'
 const keyBytes = 32
-const mostWaiting = 64
-const mostWaitingOfOne = 8
-const mostRemembered = 1_000
+const maxWaiting = 64
+const maxWaitingOfOne = 8
+const maxRemembered = 1_000
 
 /** Hashes and checks passwords. It runs one hash at a time, because the disk's syncs need the same threads. */
 export class Passwords {
@@ -28,7 +28,7 @@ export class Passwords {
   async matches(password: string, hash: string, asker: object): Promise<boolean> {
     const name = createHmac('sha256', this.#secret).update(`${hash}\0${password}`).digest('base64')
     const check = this.#checks.get(name) ?? this.#check(password, hash, asker)
-    if (this.#checks.size > mostRemembered) this.#checks.clear()
+    if (this.#checks.size > maxRemembered) this.#checks.clear()
     this.#checks.set(name, check)
     if (!(await check.catch(() => false))) this.#checks.delete(name)
     return await check
@@ -43,7 +43,7 @@ export class Passwords {
 
   #derive(password: string, salt: string, asker: object): Promise<Buffer> {
     const own = this.#askers.filter((other) => other === asker).length
-    if (own >= mostWaitingOfOne || this.#askers.length >= mostWaiting) throw failures.tooMany()
+    if (own >= maxWaitingOfOne || this.#askers.length >= maxWaiting) throw failures.tooMany()
     this.#askers.push(asker)
     const derived = this.#last
       .then(() => derive(password, salt, keyBytes))

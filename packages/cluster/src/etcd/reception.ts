@@ -20,7 +20,7 @@ import {
 import type { CallCounts } from './metrics.ts'
 
 /** The same limit as etcd's. */
-const largestRequestBytes = 1.5 * (1 << 20)
+const maxRequestBytes = 1.5 * (1 << 20)
 
 interface OpenStream {
   readonly caller: Caller
@@ -88,7 +88,7 @@ export class Reception {
 
   #admit({ connection, needsLeader }: Caller, bytes: number): void {
     if (this.state === 'closed') throw failures.stopped()
-    if (bytes > largestRequestBytes) throw failures.tooLarge()
+    if (bytes > maxRequestBytes) throw failures.tooLarge()
     if (needsLeader && this.#backend.standing.leader === undefined) throw failures.noLeader()
     this.#backend.turns.admit(connection, bytes)
   }

@@ -4,22 +4,22 @@ import { type Connection, failures } from './method.ts'
 const sliceMs = 5
 /** After a longer job, its connection rests for as long. A commit needs many turns of the event loop. */
 const longJobMs = 20
-const longestRestMs = 500
+const maxRestMs = 500
 /** A connection waits while it has so many bytes to read. If that takes too long, it is closed. */
-const mostUnreadBytes = 8 << 20
-const longestStallMs = 30_000
+const maxUnreadBytes = 8 << 20
+const maxStallMs = 30_000
 /** Beyond this for all together, the connection with the most is closed. */
-const mostUnreadBytesInAll = 256 << 20
+const maxUnreadBytesInAll = 256 << 20
 /** Requests without an answer, of one connection and of all. */
-const mostRequestBytes = 64 << 20
-const mostRequestBytesInAll = 256 << 20
+const maxRequestBytes = 64 << 20
+const maxRequestBytesInAll = 256 << 20
 /** A connection may always have so much, whatever the others do. */
 const assuredRequestBytes = 16 << 10
 /** About what a waiting call takes beside its request. */
 const callBytes = 2_048
 /** Writes on their way through the log, of one connection and of all. */
-const mostWriteBytes = 1 << 20
-const mostWriteBytesInAll = 4 << 20
+const maxWriteBytes = 1 << 20
+const maxWriteBytesInAll = 4 << 20
 const pollMs = 10
 
 interface Job {
@@ -57,8 +57,7 @@ export class Turns {
   /** Counts a request until `release`. @throws CallError if too many wait already */
   admit(connection: Connection, bytes: number): void {
     const share = this.#shareOf(connection)
-    const limit =
-      this.#requestBytes > mostRequestBytesInAll ? assuredRequestBytes : mostRequestBytes
+    const limit = this.#requestBytes > maxRequestBytesInAll ? assuredRequestBytes : maxRequestBytes
     if (share.requestBytes + bytes > limit) throw failures.tooMany()
     share.requestBytes += bytes + callBytes
     this.#requestBytes += bytes + callBytes
@@ -84,9 +83,7 @@ export class Turns {
   ): T | Promise<T> {
     const share = this.#shareOf(connection)
     const isFree =
-      this.#spentMs < sliceMs &&
-      share[lane].length === 0 &&
-      connection.unreadBytes < mostUnreadBytes
+      this.#spentMs < sliceMs && share[lane].length === 0 && connection.unreadBytes < maxUnreadBytes
     if (isFree && !isResting(share) && (lane === 'reads' || this.#mayWrite(share)))
       return this.#timed(share, work)
     return new Promise((resolve, fail) => {
@@ -108,7 +105,7 @@ export class Turns {
     } finally {
       const endMs = performance.now()
       const tookMs = endMs - startMs
-      share.restsUntilMs = tookMs > longJobMs ? endMs + Math.min(tookMs, longestRestMs) : 0
+      share.restsUntilMs = tookMs > longJobMs ? endMs + Math.min(tookMs, maxRestMs) : 0
       this.#answered.add(share.connection)
       this.#spentMs += tookMs
       if (this.#spentMs > sliceMs / 2) this.#schedule()
@@ -116,7 +113,7 @@ export class Turns {
   }
 
   #mayWrite({ writeBytes }: Share): boolean {
-    return writeBytes < mostWriteBytes && this.#writeBytes < mostWriteBytesInAll
+    return writeBytes < maxWriteBytes && this.#writeBytes < maxWriteBytesInAll
   }
 
   #schedule(): void {
@@ -147,12 +144,12 @@ export class Turns {
   }
 
   #isStalled(share: Share): boolean {
-    if (share.connection.unreadBytes < mostUnreadBytes) {
+    if (share.connection.unreadBytes < maxUnreadBytes) {
       share.stalledSinceMs = undefined
       return false
     }
     share.stalledSinceMs ??= performance.now()
-    if (performance.now() - share.stalledSinceMs > longestStallMs) this.#close(share.connection)
+    if (performance.now() - share.stalledSinceMs > maxStallMs) this.#close(share.connection)
     return true
   }
 
@@ -165,7 +162,7 @@ export class Turns {
       if (unreadBytes > (worst?.unreadBytes ?? 0)) worst = connection
       total += unreadBytes
     }
-    if (worst && total > mostUnreadBytesInAll) this.#close(worst)
+    if (worst && total > maxUnreadBytesInAll) this.#close(worst)
   }
 
   #close(connection: Connection): void {

@@ -14,7 +14,7 @@ import { callErrorOf, codeNames, type MessageStream } from './method.ts'
 const progressMs = 5_000
 const fragmentBytes = 1 << 20
 /** Only a deletion of many large values can reach it. */
-const mostEventBytes = 64 << 20
+const maxEventBytes = 64 << 20
 /** Stands for the whole stream, or for a watch that was not created. */
 const noWatch = -1
 
@@ -164,7 +164,7 @@ export class WatchStream implements Conversation {
     const events = nextEvents(store.history, watch)
     if (events === 'compacted')
       return this.#cancel(watch, { compactRevision: store.history.compacted })
-    if (events.reduce((bytes, event) => bytes + eventBytes(event), 0) > mostEventBytes) {
+    if (events.reduce((bytes, event) => bytes + eventBytes(event), 0) > maxEventBytes) {
       return this.#cancel(watch, { cancelReason: 'the events of one revision are too large' })
     }
     this.#behind.delete(watch)

@@ -30,4 +30,4 @@ export interface Http2Session {
 
 export type AcceptExchange = (exchange: Exchange) => ExchangeListener
 
-export const mostStreams = 10_000
+export const maxStreams = 10_000

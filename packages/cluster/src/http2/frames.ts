@@ -36,9 +36,9 @@ export const errorCodes = {
 export const preface = Buffer.from('PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n')
 export const headBytes = 9
 /** Both ways. Every peer must take so much, and none is allowed more. */
-export const largestPayloadBytes = 16_384
+export const maxPayloadBytes = 16_384
 /** Of a window, and of the id of a stream. */
-export const largestNumber = 2 ** 31 - 1
+export const maxNumber = 2 ** 31 - 1
 export const firstWindowBytes = 65_535
 
 export interface Frame {
@@ -71,12 +71,12 @@ export function frameAt(bytes: Buffer, start: number): Frame | undefined {
   if (bytes.length < start + headBytes) return undefined
   const length = bytes.readUIntBE(start, 3)
   const type = bytes[start + 3] as number
-  if (length > largestPayloadBytes || length !== (exactLengths.get(type) ?? length)) {
+  if (length > maxPayloadBytes || length !== (exactLengths.get(type) ?? length)) {
     throw new ConnectionError('frameSize', `a frame of type ${type} has ${length} bytes`)
   }
   const end = start + headBytes + length
   if (bytes.length < end) return undefined
-  const stream = bytes.readInt32BE(start + 5) & largestNumber
+  const stream = bytes.readInt32BE(start + 5) & maxNumber
   const isOfConnection =
     type === frameTypes.settings || type === frameTypes.ping || type === frameTypes.goAway
   const mayBeEither = type === frameTypes.windowUpdate || type > frameTypes.continuation
@@ -105,7 +105,7 @@ export function contentOf(frame: Frame): Buffer {
 
 /** Priorities are otherwise ignored, as RFC 9113 allows. */
 export function checkPriority({ payload, stream }: Frame, start: number): void {
-  if ((payload.readInt32BE(start) & largestNumber) === stream)
+  if ((payload.readInt32BE(start) & maxNumber) === stream)
     throw new ConnectionError('protocol', 'a stream depends on itself')
 }
 
@@ -137,7 +137,7 @@ export class FrameOutput {
   add(type: number, frameFlags: number, stream: number, payload: Uint8Array): void {
     if (this.#end + headBytes + payload.length > this.#buffer.length) {
       this.flush()
-      this.#buffer = Buffer.allocUnsafe(4 * (headBytes + largestPayloadBytes))
+      this.#buffer = Buffer.allocUnsafe(4 * (headBytes + maxPayloadBytes))
       this.#start = 0
       this.#end = 0
     }

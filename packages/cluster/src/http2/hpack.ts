@@ -5,12 +5,12 @@ import { type HeaderField, huffmanLengths, staticFields } from './hpack-tables.t
 // HPACK, the compression of headers (RFC 7541).
 
 /** For the headers of one request, compressed or not. */
-export const largestHeaderBytes = 32_768
-const largestTableBytes = 4_096
-const longestCodeBits = 30
+export const maxHeaderBytes = 32_768
+const maxTableBytes = 4_096
+const maxCodeBits = 30
 
 /** For each length of code, the bytes that have it, in the order of their codes. */
-const bytesByLength = Array.from({ length: longestCodeBits + 1 }, (_, bits) =>
+const bytesByLength = Array.from({ length: maxCodeBits + 1 }, (_, bits) =>
   [...huffmanLengths.keys()].filter((byte) => huffmanLengths[byte] === bits),
 )
 
@@ -22,7 +22,7 @@ export class HeaderDecoder {
   /** The newest first. */
   readonly #table: HeaderField[] = []
   #tableBytes = 0
-  #capacityBytes = largestTableBytes
+  #capacityBytes = maxTableBytes
   #block: Buffer = Buffer.alloc(0)
   #position = 0
   /** The last block, unless it changed the table. Most calls of a client have the same headers. */
@@ -47,14 +47,14 @@ export class HeaderDecoder {
       const first = block[this.#position] as number
       if (first >> 5 === 1) {
         this.#capacityBytes = this.#integer(5)
-        if (fields.length > 0 || this.#capacityBytes > largestTableBytes)
+        if (fields.length > 0 || this.#capacityBytes > maxTableBytes)
           throw malformed('a wrong change of the table size')
         this.#evict()
         continue
       }
       const field = first & 0x80 ? this.#at(this.#integer(7)) : this.#literal((first & 0x40) !== 0)
       bytes += sizeOf(field)
-      if (bytes > largestHeaderBytes)
+      if (bytes > maxHeaderBytes)
         throw new ConnectionError('excessiveLoad', 'the headers are too long')
       fields.push(field)
     }
@@ -136,7 +136,7 @@ function huffmanText(block: Buffer, start: number, end: number): string {
       bits = 0
       code = 0
       first = 0
-    } else if (bits === longestCodeBits) throw malformed('a text holds the code for its end')
+    } else if (bits === maxCodeBits) throw malformed('a text holds the code for its end')
     else first = (first + candidates.length) << 1
   }
   if (bits > 7 || code !== (1 << bits) - 1) throw malformed('a text is wrongly padded')

@@ -5,12 +5,12 @@ import {
   type ServerHttp2Stream,
 } from 'node:http2'
 import type { Socket } from 'node:net'
-import { type AcceptExchange, type Exchange, type Http2Session, mostStreams } from './exchange.ts'
+import { type AcceptExchange, type Exchange, type Http2Session, maxStreams } from './exchange.ts'
 
 /** Serves a connection with the HTTP/2 of Node.js. */
 export function nodeSession(socket: Socket, accept: AcceptExchange): Http2Session {
   const server = createServer({
-    settings: { maxConcurrentStreams: mostStreams },
+    settings: { maxConcurrentStreams: maxStreams },
     maxSessionMemory: 128,
   })
   const unread = { bytes: 0 }

@@ -1,5 +1,5 @@
 import type { Socket } from 'node:net'
-import { type AcceptExchange, type Http2Session, mostStreams } from './exchange.ts'
+import { type AcceptExchange, type Http2Session, maxStreams } from './exchange.ts'
 import {
   ConnectionError,
   checkPriority,
@@ -12,11 +12,11 @@ import {
   frameAt,
   frameTypes,
   headBytes,
-  largestNumber,
+  maxNumber,
   preface,
   words,
 } from './frames.ts'
-import { HeaderDecoder, largestHeaderBytes } from './hpack.ts'
+import { HeaderDecoder, maxHeaderBytes } from './hpack.ts'
 import { isOrdinary, requestFields } from './request-fields.ts'
 import { ownSettings, receiveWindowBytes, windowOfSettings } from './settings.ts'
 import { Sender, Stream } from './stream.ts'
@@ -24,10 +24,10 @@ import { Sender, Stream } from './stream.ts'
 /** After so many frames, other connections and the node's peers get a turn. */
 const framesPerTurn = 512
 /** A client is not read while it has so much to read. Its pings and settings all need answers. */
-const mostUnsentBytes = 1 << 20
-const mostHeaderFrames = 16
+const maxUnsentBytes = 1 << 20
+const maxHeaderFrames = 16
 /** Frames may still come on streams that were reset here. So many of those streams are remembered. */
-const mostResets = 1_024
+const maxResets = 1_024
 /** A client has so long to read why its connection ends. */
 const lingerMs = 1_000
 const lastPing = Buffer.from('draining')
@@ -88,7 +88,7 @@ class Session implements Http2Session {
   goAway(): void {
     if (this.#state !== 'open') return
     this.#state = 'warned'
-    this.#output.add(frameTypes.goAway, 0, 0, words(largestNumber, errorCodes.none))
+    this.#output.add(frameTypes.goAway, 0, 0, words(maxNumber, errorCodes.none))
     this.#output.add(frameTypes.ping, 0, 0, lastPing)
   }
 
@@ -138,7 +138,7 @@ class Session implements Http2Session {
     }
     this.#isWaiting = true
     this.#socket.pause()
-    if (this.#socket.writableLength > mostUnsentBytes) this.#socket.once('drain', goOn)
+    if (this.#socket.writableLength > maxUnsentBytes) this.#socket.once('drain', goOn)
     else setImmediate(goOn)
   }
 
@@ -175,7 +175,7 @@ class Session implements Http2Session {
       throw new ConnectionError('protocol', 'the headers are interrupted')
     pieces.push(frame.payload)
     const block = Buffer.concat(pieces)
-    if (pieces.length > mostHeaderFrames || block.length > largestHeaderBytes)
+    if (pieces.length > maxHeaderFrames || block.length > maxHeaderBytes)
       throw new ConnectionError('excessiveLoad', 'the headers are too long')
     if ((frame.flags & flags.endHeaders) === 0) return
     this.#unfinished = undefined
@@ -193,7 +193,7 @@ class Session implements Http2Session {
     if (list !== this.#checked?.list) this.#checked = { list, headers: requestFields(list) }
     const { headers } = this.#checked
     if (headers === undefined) return this.#reset(id, errorCodes.protocol)
-    if (this.#state === 'draining' || this.#streams.size >= mostStreams)
+    if (this.#state === 'draining' || this.#streams.size >= maxStreams)
       return this.#reset(id, errorCodes.refusedStream)
     const stream = new Stream(id, headers, this.#sender)
     this.#streams.set(id, stream)
@@ -245,17 +245,17 @@ class Session implements Http2Session {
   }
 
   #takeWindowUpdate(frame: Frame): void {
-    const bytes = frame.payload.readInt32BE(0) & largestNumber
+    const bytes = frame.payload.readInt32BE(0) & maxNumber
     if (bytes === 0) throw new ConnectionError('protocol', 'a window grows by nothing')
     if (frame.stream === 0) {
       this.#sender.connectionWindow += bytes
-      if (this.#sender.connectionWindow > largestNumber)
+      if (this.#sender.connectionWindow > maxNumber)
         throw new ConnectionError('flowControl', 'the window is too large')
       return
     }
     const stream = this.#streamOf(frame)
     stream?.widen(bytes)
-    if (stream && stream.window > largestNumber) this.#reset(stream.id, errorCodes.flowControl)
+    if (stream && stream.window > maxNumber) this.#reset(stream.id, errorCodes.flowControl)
   }
 
   #takePing(frame: Frame): void {
@@ -286,7 +286,7 @@ class Session implements Http2Session {
 
   #reset(id: number, code: number): void {
     if (this.#resets.has(id)) return
-    if (this.#resets.size === mostResets) this.#resets.clear()
+    if (this.#resets.size === maxResets) this.#resets.clear()
     this.#resets.add(id)
     this.#output.add(frameTypes.reset, 0, id, words(code))
     this.#remove(this.#streams.get(id))

@@ -1,6 +1,6 @@
-import { mostStreams } from './exchange.ts'
-import { ConnectionError, largestNumber, largestPayloadBytes, words } from './frames.ts'
-import { largestHeaderBytes } from './hpack.ts'
+import { maxStreams } from './exchange.ts'
+import { ConnectionError, maxNumber, maxPayloadBytes, words } from './frames.ts'
+import { maxHeaderBytes } from './hpack.ts'
 
 const ids = { push: 2, streams: 3, window: 4, frameSize: 5, headerSize: 6 } as const
 const settingBytes = 6
@@ -11,9 +11,9 @@ export const receiveWindowBytes = 4 << 20
 const setting = (id: number, value: number) => words(id, value).subarray(2)
 
 export const ownSettings = Buffer.concat([
-  setting(ids.streams, mostStreams),
+  setting(ids.streams, maxStreams),
   setting(ids.window, receiveWindowBytes),
-  setting(ids.headerSize, largestHeaderBytes),
+  setting(ids.headerSize, maxHeaderBytes),
 ])
 
 /**
@@ -28,11 +28,11 @@ export function windowOfSettings(payload: Buffer): number | undefined {
   for (let start = 0; start < payload.length; start += settingBytes) {
     const id = payload.readUInt16BE(start)
     const value = payload.readUInt32BE(start + 2)
-    const isWrongSize = id === ids.frameSize && (value < largestPayloadBytes || value >= 1 << 24)
+    const isWrongSize = id === ids.frameSize && (value < maxPayloadBytes || value >= 1 << 24)
     if (isWrongSize || (id === ids.push && value > 1))
       throw new ConnectionError('protocol', `setting ${id} cannot be ${value}`)
     if (id !== ids.window) continue
-    if (value > largestNumber) throw new ConnectionError('flowControl', 'the window is too large')
+    if (value > maxNumber) throw new ConnectionError('flowControl', 'the window is too large')
     window = value
   }
   return window

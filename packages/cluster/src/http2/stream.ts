@@ -1,17 +1,11 @@
 import type { Exchange, ExchangeListener, Fields } from './exchange.ts'
-import {
-  type FrameOutput,
-  firstWindowBytes,
-  flags,
-  frameTypes,
-  largestPayloadBytes,
-} from './frames.ts'
+import { type FrameOutput, firstWindowBytes, flags, frameTypes, maxPayloadBytes } from './frames.ts'
 import { encodeFields } from './hpack.ts'
 
 /** A stream with so much waiting is full. */
 const fullBytes = 64 << 10
 /** Data waits in its stream while the socket has so much, so that short responses can pass long ones. */
-const mostUnsentBytes = 256 << 10
+const maxUnsentBytes = 256 << 10
 
 /** Sends the data of a connection's streams in turns, as far as the client's windows allow. */
 export class Sender {
@@ -31,8 +25,8 @@ export class Sender {
 
   /** How much the next frame of data may hold. */
   get roomBytes(): number {
-    return this.output.unsentBytes < mostUnsentBytes
-      ? Math.min(this.connectionWindow, largestPayloadBytes)
+    return this.output.unsentBytes < maxUnsentBytes
+      ? Math.min(this.connectionWindow, maxPayloadBytes)
       : 0
   }
 

@@ -1,11 +1,11 @@
 import { digestBytes } from '../model/sha256.ts'
-import { type Block, maximumBlockWeight } from './block.ts'
+import { type Block, maxBlockWeight } from './block.ts'
 import type { ChainParameters } from './chain-parameters.ts'
 import { checkHeader } from './header-rules.ts'
 import { isFinal } from './lock-time.ts'
 import { type RuleViolation, violation } from './rule-violation.ts'
 import { pushOfHeight } from './script/pushes.ts'
-import { maximumSignatureCost } from './script/signature-operations.ts'
+import { maxSignatureCost } from './script/signature-operations.ts'
 import { strippedSize } from './transaction.ts'
 import { checkTransactionAlone } from './transaction-rules.ts'
 import { checkWitnesses } from './witness-commitment.ts'
@@ -91,10 +91,10 @@ function checkSize(block: Block): RuleViolation | undefined {
   const { length } = block.transactions
   if (length === 0) return violation('block-size', `block ${block.id} has no transactions`)
   const weight = block.strippedSize * witnessScale
-  if (weight <= maximumBlockWeight) return undefined
+  if (weight <= maxBlockWeight) return undefined
   return violation(
     'block-size',
-    `block ${block.id} takes ${block.strippedSize} bytes without witnesses, but at most ${maximumBlockWeight / witnessScale} may it`,
+    `block ${block.id} takes ${block.strippedSize} bytes without witnesses, but at most ${maxBlockWeight / witnessScale} may it`,
   )
 }
 
@@ -117,10 +117,10 @@ function checkTransactions(block: Block): RuleViolation | undefined {
     if (broken !== undefined) return broken
   }
   const cost = block.signatureOperations * witnessScale
-  if (cost <= maximumSignatureCost) return undefined
+  if (cost <= maxSignatureCost) return undefined
   return violation(
     'signature-operations',
-    `the signature operations of block ${block.id} cost ${cost}, but at most ${maximumSignatureCost} may they`,
+    `the signature operations of block ${block.id} cost ${cost}, but at most ${maxSignatureCost} may they`,
   )
 }
 
@@ -135,9 +135,9 @@ function checkCoinbaseHeight(block: Block, height: number): RuleViolation | unde
 }
 
 function checkWeight(block: Block): RuleViolation | undefined {
-  if (block.weight <= maximumBlockWeight) return undefined
+  if (block.weight <= maxBlockWeight) return undefined
   return violation(
     'block-weight',
-    `block ${block.id} weighs ${block.weight}, but at most ${maximumBlockWeight} may it`,
+    `block ${block.id} weighs ${block.weight}, but at most ${maxBlockWeight} may it`,
   )
 }

@@ -3,8 +3,8 @@ import { type Identifier, nullIdentifier } from './identifier.ts'
 import { ImmutableValue } from './immutable-value.ts'
 import { type MerkleRoot, merkleRoot } from './merkle.ts'
 import {
+  minTransaction,
   readTransaction,
-  smallestTransaction,
   strippedSize,
   type Transaction,
   transactionSize,
@@ -14,7 +14,7 @@ import { WireReader } from './wire-reader.ts'
 import { countSize, WireWriter } from './wire-writer.ts'
 
 /** The weight that a block may have, which bounds its bytes too (BIP141). */
-export const maximumBlockWeight = 4_000_000
+export const maxBlockWeight = 4_000_000
 
 /** A block: immutable, so that all that follows from it is computed at most once, whoever asks. */
 export class Block extends ImmutableValue {
@@ -114,7 +114,7 @@ export function decodeBlock(bytes: Uint8Array): Block {
 
 function readBlock(reader: WireReader): Block {
   const header = readHeader(reader)
-  const count = reader.count(smallestTransaction)
+  const count = reader.count(minTransaction)
   const transactions: Transaction[] = []
   for (let i = 0; i < count; i += 1) transactions.push(readTransaction(reader))
   return new Block(header, transactions)

@@ -23,7 +23,7 @@ import { countSize, WireWriter } from './wire-writer.ts'
 const nonceBytes = 8
 const shortIdBytes = 6
 /** A block's transactions are numbered in 16 bits here. */
-const maximumTransactions = 0xffff
+const maxTransactions = 0xffff
 
 export interface PrefilledTransaction {
   /** The place in the block. */
@@ -175,7 +175,7 @@ export function decodeCompactBlock(bytes: Uint8Array): CompactBlock {
   const prefilled: PrefilledTransaction[] = []
   const prefilledCount = reader.count(1)
   const total = count + prefilledCount
-  if (total > maximumTransactions) throw new DecodeError(`a compact block of ${total} transactions`)
+  if (total > maxTransactions) throw new DecodeError(`a compact block of ${total} transactions`)
   let index = -1
   for (let i = 0; i < prefilledCount; i += 1) {
     index += 1 + reader.compactSize()

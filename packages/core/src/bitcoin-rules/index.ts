@@ -1,4 +1,4 @@
-export { Block, decodeBlock, encodeBlock, maximumBlockWeight, witnessRootOf } from './block.ts'
+export { Block, decodeBlock, encodeBlock, maxBlockWeight, witnessRootOf } from './block.ts'
 export { checkBlock, checkBlockInContext } from './block-rules.ts'
 export {
   type ActivationHeights,
@@ -62,7 +62,7 @@ export {
   type LedgerContext,
   revertTransaction,
 } from './ledger.ts'
-export { locatorHeights, maximumLocator } from './locator.ts'
+export { locatorHeights, maxLocator } from './locator.ts'
 export { isFinal, isOldEnough } from './lock-time.ts'
 export { medianTimePast } from './median-time.ts'
 export { type MerkleRoot, merkleBranch, merkleRoot, rootOfBranch } from './merkle.ts'
@@ -71,13 +71,13 @@ export { requiredBits, retarget } from './retarget.ts'
 export { type RuleViolation, violation } from './rule-violation.ts'
 export { pushOf, pushOfHeight } from './script/pushes.ts'
 export { checkScripts, checkSignatureCost, paymentsOf } from './script-rules.ts'
-export { largestSupplyAt, subsidyAt } from './subsidy.ts'
+export { maxSupplyAt, subsidyAt } from './subsidy.ts'
 export {
   decodeTransaction,
   decodeUnsignedTransaction,
   encodeTransaction,
   finalSequence,
-  maximumMoney,
+  maxMoney,
   nullIndex,
   type Outpoint,
   outpointOf,

@@ -24,7 +24,7 @@ import {
 } from './testing/sample-blocks.ts'
 import {
   finalSequence,
-  maximumMoney,
+  maxMoney,
   nullIndex,
   Transaction,
   type TransactionFields,
@@ -293,9 +293,9 @@ describe('what is within the law', () => {
     const checks = new Transaction({ version, inputs, outputs, lockTime })
     // The coinbase's own output has one more.
     expect(checkBlock(blockOf([coinbase, checks]), chain)).toBeUndefined()
-    expect(alone({ outputs: [payTo(1, maximumMoney)] })).toBeUndefined()
-    expect(alone({ outputs: [payTo(1, maximumMoney + 1)] })?.rule).toBe('output-value')
-    expect(alone({ outputs: [payTo(1, maximumMoney), payTo(1, 1)] })?.rule).toBe('output-value')
+    expect(alone({ outputs: [payTo(1, maxMoney)] })).toBeUndefined()
+    expect(alone({ outputs: [payTo(1, maxMoney + 1)] })?.rule).toBe('output-value')
+    expect(alone({ outputs: [payTo(1, maxMoney), payTo(1, 1)] })?.rule).toBe('output-value')
   })
 
   test.each([

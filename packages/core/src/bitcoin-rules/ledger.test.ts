@@ -15,7 +15,7 @@ import {
   revertTransaction,
 } from './ledger.ts'
 import { medianTimePast } from './median-time.ts'
-import { largestSupplyAt, subsidyAt } from './subsidy.ts'
+import { maxSupplyAt, subsidyAt } from './subsidy.ts'
 import { firstBlocks, ifUnpacked } from './testing/reference-data.ts'
 import { blockOf, coinbaseAt, payment, payTo, verify } from './testing/sample-blocks.ts'
 import type { Transaction } from './transaction.ts'
@@ -134,7 +134,7 @@ describe('connecting and disconnecting', () => {
           expect(result.supplyChange).toBeLessThanOrEqual(subsidyAt(i + 1, chain))
           expect(result.fees).toBeGreaterThanOrEqual(0)
         })
-        expect(supply).toBeLessThanOrEqual(largestSupplyAt(plans.length, chain))
+        expect(supply).toBeLessThanOrEqual(maxSupplyAt(plans.length, chain))
       }),
     )
   })

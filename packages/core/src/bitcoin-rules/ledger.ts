@@ -14,7 +14,7 @@ import { isFinal, isOldEnough } from './lock-time.ts'
 import { checkOwners, type VerifySignature } from './ownership.ts'
 import { type RuleViolation, violation } from './rule-violation.ts'
 import { subsidyAt } from './subsidy.ts'
-import { maximumMoney, type Outpoint, type Transaction, transactionWeight } from './transaction.ts'
+import { maxMoney, type Outpoint, type Transaction, transactionWeight } from './transaction.ts'
 import { checkTransactionAlone } from './transaction-rules.ts'
 
 /**
@@ -226,7 +226,7 @@ function feeOf(
     }
     value += coin.value
   }
-  if (value > maximumMoney) throw new Error(`coins of ${value} satoshis: more than can ever exist`)
+  if (value > maxMoney) throw new Error(`coins of ${value} satoshis: more than can ever exist`)
   const paid = sumOfOutputs(transaction)
   if (paid > value) {
     return violation(

@@ -1,6 +1,6 @@
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
-import { locatorHeights, maximumLocator } from './locator.ts'
+import { locatorHeights, maxLocator } from './locator.ts'
 
 test('ten heights one by one, then steps that double, then the genesis block', () => {
   expect(locatorHeights(100)).toEqual([
@@ -19,7 +19,7 @@ test('a fork is found to within twice its distance, with few names', () => {
       const heights = locatorHeights(tip)
       expect(heights[0]).toBe(tip)
       expect(heights[heights.length - 1]).toBe(0)
-      expect(heights.length).toBeLessThanOrEqual(maximumLocator)
+      expect(heights.length).toBeLessThanOrEqual(maxLocator)
       expect(heights.every((height, i) => i === 0 || height < (heights[i - 1] as number))).toBe(
         true,
       )

@@ -1,7 +1,7 @@
 /** How many of the latest blocks are named one by one. */
 const dense = 10
 /** No peer may send a longer locator (MAX_LOCATOR_SZ of Bitcoin Core). */
-export const maximumLocator = 101
+export const maxLocator = 101
 
 /**
  * The heights that a block locator names, highest first: the ten latest one by one, then in steps that

@@ -9,7 +9,7 @@ import { type RuleViolation, violation } from './rule-violation.ts'
  */
 
 /** The step of difficulty is at most this, either way. */
-export const largestStep = 4
+export const maxStep = 4
 
 /**
  * The `nBits` of the block at `height`, whose parent is the last of `history`.
@@ -66,8 +66,8 @@ export function retarget(
   parameters: ChainParameters,
 ): number {
   const expected = parameters.retargetInterval * parameters.targetSpacingSeconds
-  const least = Math.floor(expected / largestStep)
-  const span = Math.min(Math.max(lastTime - firstTime, least), expected * largestStep)
+  const least = Math.floor(expected / maxStep)
+  const span = Math.min(Math.max(lastTime - firstTime, least), expected * maxStep)
   const target = (decodeCompact(bits).value * BigInt(span)) / BigInt(expected)
   return encodeCompact(target > parameters.limit ? parameters.limit : target)
 }

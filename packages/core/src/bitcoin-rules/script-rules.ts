@@ -2,7 +2,7 @@ import type { Block } from './block.ts'
 import { type RuleViolation, violation } from './rule-violation.ts'
 import { scriptErrors } from './script/script-errors.ts'
 import type { ScriptFlags } from './script/script-flags.ts'
-import { maximumSignatureCost, signatureCostOf } from './script/signature-operations.ts'
+import { maxSignatureCost, signatureCostOf } from './script/signature-operations.ts'
 import type { VerifyScripts } from './script/verify-scripts.ts'
 import type { Transaction, TransactionOutput } from './transaction.ts'
 
@@ -34,10 +34,10 @@ export function checkSignatureCost(
   for (const [transaction, coins] of paymentsOf(block, inputCoins)) {
     cost += signatureCostOf(transaction, coins, flags)
   }
-  if (cost <= maximumSignatureCost) return undefined
+  if (cost <= maxSignatureCost) return undefined
   return violation(
     'signature-operations',
-    `the signature operations of block ${block.id} cost ${cost}, but at most ${maximumSignatureCost} may they`,
+    `the signature operations of block ${block.id} cost ${cost}, but at most ${maxSignatureCost} may they`,
   )
 }
 

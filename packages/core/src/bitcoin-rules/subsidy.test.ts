@@ -1,8 +1,8 @@
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { fast, mainnet, regtest } from './chain-parameters.ts'
-import { largestSupplyAt, subsidyAt } from './subsidy.ts'
-import { maximumMoney } from './transaction.ts'
+import { maxSupplyAt, subsidyAt } from './subsidy.ts'
+import { maxMoney } from './transaction.ts'
 
 test.each([
   [0, 5_000_000_000],
@@ -27,8 +27,8 @@ test('regtest halves every 150 blocks', () => {
 
 test('the sum over all blocks of mainnet is the known one, a little under 21 million coins', () => {
   // Bitcoin Core's subsidy test counts the genesis block's 50 coins too.
-  expect(largestSupplyAt(7_000_000, mainnet) + subsidyAt(0, mainnet)).toBe(2_099_999_997_690_000)
-  expect(largestSupplyAt(100_000_000, mainnet)).toBeLessThan(maximumMoney)
+  expect(maxSupplyAt(7_000_000, mainnet) + subsidyAt(0, mainnet)).toBe(2_099_999_997_690_000)
+  expect(maxSupplyAt(100_000_000, mainnet)).toBeLessThan(maxMoney)
 })
 
 test('the supply at a height is the sum of the subsidies up to it', () => {
@@ -37,7 +37,7 @@ test('the supply at a height is the sum of the subsidies up to it', () => {
     fc.property(chains, fc.nat(1_000), (chain, height) => {
       let sum = 0
       for (let h = 1; h <= height; h += 1) sum += subsidyAt(h, chain)
-      expect(largestSupplyAt(height, chain)).toBe(sum)
+      expect(maxSupplyAt(height, chain)).toBe(sum)
     }),
   )
 })

@@ -10,7 +10,7 @@ export function subsidyAt(height: number, parameters: ChainParameters): number {
 }
 
 /** All the money that blocks up to this height may have created; the genesis block's was never spendable. */
-export function largestSupplyAt(height: number, parameters: ChainParameters): number {
+export function maxSupplyAt(height: number, parameters: ChainParameters): number {
   let supply = 0
   let from = 1
   while (from <= height) {

@@ -1,10 +1,10 @@
 import { type RuleViolation, violation } from './rule-violation.ts'
-import { isNullInput, maximumMoney, strippedSize, type Transaction } from './transaction.ts'
+import { isNullInput, maxMoney, strippedSize, type Transaction } from './transaction.ts'
 
 /** A quarter of what a block may weigh, since bytes that are no witness weigh four. */
-const maximumStrippedSize = 1_000_000
-const shortestCoinbaseScript = 2
-const longestCoinbaseScript = 100
+const maxStrippedSize = 1_000_000
+const minCoinbaseScript = 2
+const maxCoinbaseScript = 100
 
 /** The rules that a transaction keeps by itself (CheckTransaction of Bitcoin Core, in its order). */
 export function checkTransactionAlone(transaction: Transaction): RuleViolation | undefined {
@@ -14,10 +14,10 @@ export function checkTransactionAlone(transaction: Transaction): RuleViolation |
     return violation('outputs-present', `transaction ${transaction.id} has no outputs`)
   }
   const size = strippedSize(transaction)
-  if (size > maximumStrippedSize) {
+  if (size > maxStrippedSize) {
     return violation(
       'transaction-size',
-      `transaction ${transaction.id} takes ${size} bytes, but at most ${maximumStrippedSize} may it`,
+      `transaction ${transaction.id} takes ${size} bytes, but at most ${maxStrippedSize} may it`,
     )
   }
   return (
@@ -31,17 +31,17 @@ function checkOutputs(transaction: Transaction): RuleViolation | undefined {
   let total = 0
   for (const [index, { value }] of transaction.outputs.entries()) {
     // Both are checked before they are added, so that no sum can leave the safe integers.
-    if (value < 0 || value > maximumMoney) {
+    if (value < 0 || value > maxMoney) {
       return violation(
         'output-value',
-        `output ${index} of transaction ${transaction.id} is ${value} satoshis, not 0 to ${maximumMoney}`,
+        `output ${index} of transaction ${transaction.id} is ${value} satoshis, not 0 to ${maxMoney}`,
       )
     }
     total += value
-    if (total > maximumMoney) {
+    if (total > maxMoney) {
       return violation(
         'output-value',
-        `the outputs of transaction ${transaction.id} sum to more than ${maximumMoney} satoshis`,
+        `the outputs of transaction ${transaction.id} sum to more than ${maxMoney} satoshis`,
       )
     }
   }
@@ -56,10 +56,10 @@ function checkInputsDiffer(transaction: Transaction): RuleViolation | undefined 
 
 function checkCoinbaseScript(transaction: Transaction): RuleViolation | undefined {
   const length = transaction.inputs[0]?.unlockingScript.length ?? 0
-  if (length >= shortestCoinbaseScript && length <= longestCoinbaseScript) return undefined
+  if (length >= minCoinbaseScript && length <= maxCoinbaseScript) return undefined
   return violation(
     'coinbase-script',
-    `the coinbase's script takes ${length} bytes, not ${shortestCoinbaseScript} to ${longestCoinbaseScript}`,
+    `the coinbase's script takes ${length} bytes, not ${minCoinbaseScript} to ${maxCoinbaseScript}`,
   )
 }
 

@@ -9,7 +9,7 @@ import { countedSize, countSize, WireWriter } from './wire-writer.ts'
 
 /** Amounts of money are whole satoshis; all that will ever exist fit well in a safe integer. */
 export const satoshisPerCoin = 100_000_000
-export const maximumMoney = 21_000_000 * satoshisPerCoin
+export const maxMoney = 21_000_000 * satoshisPerCoin
 
 /** The index of the output that a coinbase points to, which does not exist. */
 export const nullIndex = 0xffff_ffff
@@ -245,9 +245,9 @@ export function decodeUnsignedTransaction(bytes: Uint8Array): Transaction {
 }
 
 /** No transaction takes fewer bytes: what bounds the number of transactions in a block. */
-export const smallestTransaction = 10
-const smallestInput = 41
-const smallestOutput = 9
+export const minTransaction = 10
+const minInput = 41
+const minOutput = 9
 
 const noWitness: readonly Uint8Array[] = []
 
@@ -268,7 +268,7 @@ export function readTransaction(reader: WireReader): Transaction {
 }
 
 function readInputs(reader: WireReader): TransactionInput[] {
-  const count = reader.count(smallestInput)
+  const count = reader.count(minInput)
   const inputs: TransactionInput[] = []
   for (let i = 0; i < count; i += 1) {
     inputs.push({
@@ -283,7 +283,7 @@ function readInputs(reader: WireReader): TransactionInput[] {
 }
 
 function readOutputs(reader: WireReader): TransactionOutput[] {
-  const count = reader.count(smallestOutput)
+  const count = reader.count(minOutput)
   const outputs: TransactionOutput[] = []
   for (let i = 0; i < count; i += 1) {
     outputs.push({ value: reader.int64(), lockingScript: reader.counted() })

@@ -2,7 +2,7 @@ import fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import { DecodeError, decode, encode } from '../model/schema/index.ts'
 import { fast, withoutHashing } from './chain-parameters.ts'
-import { largestSupplyAt } from './subsidy.ts'
+import { maxSupplyAt } from './subsidy.ts'
 import { blockOf, coinbaseAt, owner, payment, payTo, verify } from './testing/sample-blocks.ts'
 import type { Transaction } from './transaction.ts'
 import { UtxoLedger } from './utxo-ledger.ts'
@@ -207,7 +207,7 @@ test('no sequence of commands makes money out of nothing', () => {
       }
       const supply = client.ask({ kind: 'supply' })
       if (supply.kind !== 'amount') throw new Error(supply.kind)
-      expect(supply.satoshis).toBeLessThanOrEqual(largestSupplyAt(client.height, chain))
+      expect(supply.satoshis).toBeLessThanOrEqual(maxSupplyAt(client.height, chain))
     }),
   )
 })

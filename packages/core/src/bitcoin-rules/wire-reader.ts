@@ -3,7 +3,7 @@ import { digestBytes } from '../model/sha256.ts'
 import { type Identifier, identifierAt } from './identifier.ts'
 
 /** No length or count on Bitcoin's wire may be larger (MAX_SIZE of Bitcoin Core). */
-const largestCount = 0x0200_0000
+const maxCount = 0x0200_0000
 
 /**
  * Reads Bitcoin's formats: little-endian numbers and counts of variable width. Trusts nothing: what
@@ -51,7 +51,7 @@ export class WireReader {
   /** A count in Bitcoin's variable width, refused where a shorter form would have done. */
   count(minimumBytesEach: number): number {
     const count = this.compactSize()
-    if (count > largestCount) throw new DecodeError(`a count of ${count}, above ${largestCount}`)
+    if (count > maxCount) throw new DecodeError(`a count of ${count}, above ${maxCount}`)
     if (count * minimumBytesEach > this.left) {
       throw new DecodeError(`a count of ${count} in the ${this.left} bytes that are left`)
     }

@@ -71,10 +71,10 @@ function outcomeText({ f, outcome, value, result, version }: RecordedOperation):
   return isDone ? 'succeeded' : `was answered ${datumText(result)}${versionText(version)}`
 }
 
-const mostAlternatives = 6
+const maxAlternatives = 6
 
 function alternatives(states: readonly string[]): string {
-  const shown = states.slice(0, mostAlternatives)
+  const shown = states.slice(0, maxAlternatives)
   if (states.length > shown.length)
     return `${shown.join(', ')} or ${states.length - shown.length} others`
   const last = shown.at(-1) as string

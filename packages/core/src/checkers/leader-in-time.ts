@@ -60,7 +60,7 @@ export class LeaderInTime<N extends AnyNode> implements Checker<N> {
   private readonly context: Pick<CheckerContext, 'settledMicros'>
   private readonly roleOf: (node: N) => Role
   private readonly roles: (Role | undefined)[] = []
-  private readonly longestWaitMicros: Micros
+  private readonly maxWaitMicros: Micros
   private readonly standing: Absence
   private readonly leading: Absence
 
@@ -76,12 +76,12 @@ export class LeaderInTime<N extends AnyNode> implements Checker<N> {
   ) {
     this.context = context
     this.roleOf = roleOf
-    this.longestWaitMicros = (timeoutMs + spreadMs) * microsPerMillisecond
+    this.maxWaitMicros = (timeoutMs + spreadMs) * microsPerMillisecond
     // Where messages are slow compared with the timeout, elections may fail for ever.
     const isTimely = (context.boundMicros ?? 0) <= 2 * timeoutMs * microsPerMillisecond
     const waits = isTimely ? waitsUntilOneLeads : Number.POSITIVE_INFINITY
-    this.standing = new Absence('stood for election', waitsUntilOneStands * this.longestWaitMicros)
-    this.leading = new Absence('led', waits * this.longestWaitMicros)
+    this.standing = new Absence('stood for election', waitsUntilOneStands * this.maxWaitMicros)
+    this.leading = new Absence('led', waits * this.maxWaitMicros)
   }
 
   stepped(id: NodeId, node: N, moment: Moment): void {
@@ -114,7 +114,7 @@ export class LeaderInTime<N extends AnyNode> implements Checker<N> {
     for (const { from, to, event } of long) {
       const micros = to - Math.max(from, settled)
       if (micros <= allowedMicros) continue
-      const allowed = `a node waits for a leader for ${seconds(this.longestWaitMicros)} at most`
+      const allowed = `a node waits for a leader for ${seconds(this.maxWaitMicros)} at most`
       this.violation ??= {
         property: this.property,
         message: `nobody ${what} for ${seconds(micros)} once the faults were over, though ${allowed}`,

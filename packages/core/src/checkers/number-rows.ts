@@ -1,6 +1,6 @@
 const rowsPerChunk = 1 << 12
 /** The first chunk begins with room for so many rows, and doubles: most runs of a sweep are short. */
-const fewestRows = 8
+const minRows = 8
 
 /**
  * A table of numbers with a row for each index. A cell that was never set is NaN.
@@ -33,7 +33,7 @@ export class NumberRows {
   }
 
   private grow(number: number, place: number): Float64Array {
-    let rows = number === 0 ? fewestRows : rowsPerChunk
+    let rows = number === 0 ? minRows : rowsPerChunk
     while (rows * this.width <= place) rows *= 2
     const chunk = new Float64Array(rows * this.width).fill(Number.NaN)
     chunk.set(this.chunks[number] ?? [])

@@ -4,7 +4,7 @@ import { isUtf8, readUtf8 } from '../model/utf8.ts'
 import { commandText } from './operation-text.ts'
 
 /** Of a longer text or hexadecimal number, only the beginning is shown. */
-const longestText = 20
+const maxText = 20
 
 /** A value or a command in the message of a violation, as diagrams print it. */
 export function valueText(value: Uint8Array): string {
@@ -35,8 +35,8 @@ export function commandWords(hex: string): string {
 export function hexText(hex: string): string {
   const text = readableText(hex)
   if (text !== undefined)
-    return text.length <= longestText ? `'${text}'` : `'${text.slice(0, longestText)}…'`
-  return hex.length <= longestText ? hex : `${hex.slice(0, 8)}…`
+    return text.length <= maxText ? `'${text}'` : `'${text.slice(0, maxText)}…'`
+  return hex.length <= maxText ? hex : `${hex.slice(0, 8)}…`
 }
 
 /** The ASCII text that hexadecimal digits stand for, if they do. */
@@ -44,7 +44,7 @@ function readableText(hex: string): string | undefined {
   if (!/^(?:[2-6][0-9a-f]|7[0-9a-e])+$/.test(hex)) return undefined
   const codes = hex.match(/../g) ?? []
   return codes
-    .slice(0, longestText + 1)
+    .slice(0, maxText + 1)
     .map((code) => String.fromCharCode(Number.parseInt(code, 16)))
     .join('')
 }

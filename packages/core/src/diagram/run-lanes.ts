@@ -5,9 +5,9 @@ import type { Lane } from './message-diagram.ts'
 import { laneOf } from './path-diagram.ts'
 
 /** If there are more nodes, only those have lanes that take part in what is shown. */
-const mostIdleNodes = 10
+const maxIdleNodes = 10
 /** If there are more clients, they share a lane. */
-const mostClientLanes = 3
+const maxClientLanes = 3
 
 /** The lanes of a run, and which of them belongs to each node and client. */
 export class RunLanes {
@@ -31,7 +31,7 @@ export class RunLanes {
       if (kind === 'propose') asking.set(this.#clientOf(peer), peer)
       if (kind === 'reply' && !asking.has(peer)) asking.set(peer, peer)
     }
-    if (plan.nodes <= mostIdleNodes) {
+    if (plan.nodes <= maxIdleNodes) {
       for (let node = 0; node < plan.nodes; node += 1) nodes.add(node)
     }
     const lanes = ascending(nodes).map((node, place) => {
@@ -39,7 +39,7 @@ export class RunLanes {
       const strategy = plan.byzantine.get(node)
       return laneOf(node, strategy && `lies: ${formatStrategy(strategy)}`)
     })
-    const shared = asking.size > mostClientLanes
+    const shared = asking.size > maxClientLanes
     for (const [client, number] of [...asking].sort(([left], [right]) => left - right)) {
       this.#clients.set(client, lanes.length)
       if (!shared) lanes.push({ name: `client ${number}`, label: `c${number}`, role: 'client' })

@@ -20,7 +20,7 @@ export const defaultMaxEvents = 160
  * If a past has more faults than this, it is shown without them; and likewise for losses. They are
  * steps of no node.
  */
-const mostFaultsOrLosses = 24
+const maxFaultsOrLosses = 24
 
 /**
  * @param world with its trace and causes
@@ -103,6 +103,6 @@ function faultsAndLossesOf(
     if (kind === 'fault') faults.push(event)
     if (kind === 'lost' && past.has(causes?.of(event) ?? -1)) losses.push(event)
   }
-  const few = (events: number[]) => (events.length <= mostFaultsOrLosses ? events : [])
+  const few = (events: number[]) => (events.length <= maxFaultsOrLosses ? events : [])
   return [...few(faults), ...few(losses)]
 }

@@ -61,7 +61,7 @@ const labelLetterWidth = 6.3
 const labelHeight = 14
 const lineHeight = 17
 const headHeight = 52
-const shortestRow = 36
+const minRow = 36
 /** From the top of a row to its marks. */
 const markAt = 20
 const omissionHeight = 30
@@ -131,7 +131,7 @@ function placeMoments(diagram: MessageDiagram, left: number, right: number): Pla
       const line = all.findIndex((one) => one.mark === mark || one.kind === said)
       return y + lineHeight * wrapped.slice(0, Math.max(0, line)).flat().length
     })
-    const height = Math.max(shortestRow, markAt + (lines.length - 0.5) * lineHeight + 8)
+    const height = Math.max(minRow, markAt + (lines.length - 0.5) * lineHeight + 8)
     const row = { x: 0, y: top, width: right, height }
     top += height
     return { y, row, lines, markYs }

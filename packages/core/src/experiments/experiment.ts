@@ -297,7 +297,7 @@ export class Experiment {
   report(wallSeconds: number): RunReport {
     const { plan, world, clients } = this
     const { latency, stillWaiting } = withWaiting(this.waited, clients.waits(world))
-    const outageMicros = this.outages.longestMicros(world.nowMicros)
+    const outageMicros = this.outages.maxMicros(world.nowMicros)
     const properties = this.properties()
     const outside = this.outside()
     const missed = missedFaults(plan, this.faults)

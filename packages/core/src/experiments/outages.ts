@@ -26,7 +26,7 @@ export class Outages {
   }
 
   /** The longest outage, including one that still lasts. */
-  longestMicros(nowMicros: Micros): Micros {
+  maxMicros(nowMicros: Micros): Micros {
     return this.gap.until(nowMicros)
   }
 

@@ -116,11 +116,11 @@ function assumedOfClocks(
 
 function assumedOfOutages(
   forMicros: Micros | undefined,
-  longestMicros: Micros | undefined,
+  maxMicros: Micros | undefined,
 ): string | undefined {
-  if (longestMicros === undefined || (forMicros ?? Number.POSITIVE_INFINITY) <= longestMicros)
+  if (maxMicros === undefined || (forMicros ?? Number.POSITIVE_INFINITY) <= maxMicros)
     return undefined
-  return `the network is not broken for longer than ${timeSpan(longestMicros)}`
+  return `the network is not broken for longer than ${timeSpan(maxMicros)}`
 }
 
 /** More nodes that lie, or have failed for good, than the protocol tolerates. */

@@ -58,12 +58,9 @@ export function chaosOf(plan: Plan, world: World): Fault[] {
     paceMicros: untilMicros / 20,
     leader: plan.protocol.leader,
     assumes: plan.protocol,
-    maximumCrashes: Math.max(
-      0,
-      plan.protocol.resilience.maximumFaulty(plan.nodes) - liarsFromTheStart,
-    ),
+    maxCrashes: Math.max(0, plan.protocol.resilience.maximumFaulty(plan.nodes) - liarsFromTheStart),
     longestOutageMicros: plan.protocol.longestOutageMicros?.(plan.parameters),
-    largestClockJumpMicros: plan.protocol.clocks.largestJumpMicros,
+    maxClockJumpMicros: plan.protocol.clocks.largestJumpMicros,
   })
 }
 

@@ -14,7 +14,7 @@ import type { ByzantineStrategy } from '../simulator/byzantine.ts'
 import { type Costs, defaultCosts, noCosts } from '../simulator/costs.ts'
 import { type DiskModel, defaultDisk, instantDisk } from '../simulator/disk.ts'
 import type { Fault } from '../simulator/faults/fault.ts'
-import { longestMicros, parseDuration } from '../simulator/faults/units.ts'
+import { maxMicros, parseDuration } from '../simulator/faults/units.ts'
 import { type NetworkProfile, parseNetwork, profileNamed } from '../simulator/network/profiles.ts'
 import { defaultDelayBound, type Synchrony } from '../simulator/network/synchrony.ts'
 import type { Step } from '../simulator/steps/step.ts'
@@ -292,7 +292,7 @@ function endOf(scenario: Scenario, protocol: Protocol, parameters: ParameterValu
   if (protocol.shape === 'chain' && spacing !== undefined) {
     // With `until` the run ends by itself: this is enough time for a slow start and bad luck.
     const blocks = scenario.until === undefined ? 100 : scenario.until * 5 + 50
-    return Math.min(longestMicros, Math.round(blocks * spacing * microsPerSecond))
+    return Math.min(maxMicros, Math.round(blocks * spacing * microsPerSecond))
   }
   return (scenario.until === undefined ? 20 : 3600) * microsPerSecond
 }

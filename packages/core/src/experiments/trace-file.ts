@@ -10,7 +10,7 @@ import { CutOff, Fields, sourceOf, type TraceSource } from './trace-source.ts'
 const magic = 'quorate trace '
 const latestVersion = 2
 /** The most bytes that a version has, with the end of its line. */
-const longestVersion = 8
+const maxVersion = 8
 const checksumBytes = 4
 /** The trace hash: how many digits, and the digits. */
 const hashBytes = 17
@@ -93,7 +93,7 @@ const damaged = `the trace is damaged, its checksum is wrong: ${recordAgain}`
 
 function versionOf(source: TraceSource): number {
   if (source.length === 0) throw new ScenarioError('the file is empty: give a trace')
-  const bytes = source.read(0, Math.min(source.length, magic.length + longestVersion))
+  const bytes = source.read(0, Math.min(source.length, magic.length + maxVersion))
   const start = Array.from(bytes, (byte) => String.fromCharCode(byte)).join('')
   const [, digits] = /^quorate trace (\d+)\n/.exec(start) ?? []
   if (digits === undefined) {

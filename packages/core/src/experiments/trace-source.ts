@@ -20,7 +20,7 @@ export class CutOff extends Error {
   override readonly name = 'CutOff'
 }
 
-const longestNatural = 8
+const maxNatural = 8
 
 /** Reads fields one after the other. */
 export class Fields {
@@ -45,10 +45,10 @@ export class Fields {
     const left = this.#source.length - this.at
     // A whole file never ends with a number: after the last one come more bytes than a number can
     // have.
-    if (left < longestNatural) throw new CutOff('it ends too early')
-    const reader = new Reader(this.#source.read(this.at, longestNatural))
+    if (left < maxNatural) throw new CutOff('it ends too early')
+    const reader = new Reader(this.#source.read(this.at, maxNatural))
     const value = reader.natural()
-    this.at += longestNatural - reader.left
+    this.at += maxNatural - reader.left
     return value
   }
 

@@ -94,10 +94,10 @@ export class Camera {
    * Goes on by at most so many events.
    * @returns true once the window is full or the run is over: then `film` has it
    */
-  advance(maximumEvents: number): boolean {
+  advance(maxEvents: number): boolean {
     const { experiment } = this
     const { trace } = experiment.world
-    const end = Math.min(trace.length + maximumEvents, this.#windowEnd)
+    const end = Math.min(trace.length + maxEvents, this.#windowEnd)
     let isOver = experiment.isOver
     while (!isOver && trace.length < end) {
       isOver = experiment.advance(1)

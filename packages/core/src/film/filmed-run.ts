@@ -34,13 +34,13 @@ export class FilmedRun {
 
   /**
    * Works on the window that has a moment, or on the last one if the run ends before.
-   * @param maximumEvents it returns after the time that so many take to film
+   * @param maxEvents it returns after the time that so many take to film
    * @returns undefined until the window is there
    */
-  advance(atMicros: Micros, maximumEvents: number): Film | undefined {
+  advance(atMicros: Micros, maxEvents: number): Film | undefined {
     const window = this.survey.windowAt(atMicros)
     if (window === undefined) {
-      this.survey.advance(maximumEvents * skippingSpeed)
+      this.survey.advance(maxEvents * skippingSpeed)
       return undefined
     }
     if (!this.#camera || atMicros < this.#fromMicros) {
@@ -52,11 +52,11 @@ export class FilmedRun {
     // The window before is filmed too, to learn when timers were set and who has voted.
     const ahead = (window - 1) * this.#eventsInWindow - world.trace.length
     if (ahead > 0 && !this.showsWholePast) {
-      camera.skip(Math.min(ahead, maximumEvents * skippingSpeed))
+      camera.skip(Math.min(ahead, maxEvents * skippingSpeed))
       this.#fromMicros = world.nowMicros
       return undefined
     }
-    if (!camera.advance(maximumEvents)) return undefined
+    if (!camera.advance(maxEvents)) return undefined
     const film = camera.film()
     this.#fromMicros = film.toMicros
     if (film.isOver) this.rewind()

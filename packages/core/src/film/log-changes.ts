@@ -2,7 +2,7 @@ import type { LogCell, LogGlance, Micros } from '../model/index.ts'
 import type { FilmedLog } from './film.ts'
 
 /** Of a longer log, a window begins with so many of its last entries. */
-const mostEntries = 24
+const maxEntries = 24
 /** So many entries after the committed ones are compared at each step, and all of them when the log grows otherwise than at its end. */
 const fewEntries = 32
 
@@ -21,7 +21,7 @@ export class LogChanges {
     this.filmed = []
     if (!shown) return
     this.#cells = new Map()
-    this.#firstIndex = Math.max(shown.firstIndex, shown.lastIndex - mostEntries + 1)
+    this.#firstIndex = Math.max(shown.firstIndex, shown.lastIndex - maxEntries + 1)
     this.#lastIndex = this.#firstIndex - 1
     this.#committedIndex = 0
     this.look(shown, atMicros)

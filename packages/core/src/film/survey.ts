@@ -14,7 +14,7 @@ export interface Outcome {
   readonly growth: readonly { readonly atMicros: Micros; readonly decisions: number }[]
 }
 
-const mostSamples = 1_000
+const maxSamples = 1_000
 
 /** Does a run without filming it, to learn quickly how it ends and when each window begins. */
 export class Survey {
@@ -66,7 +66,7 @@ export class Survey {
   #sample(decisions: number): void {
     if (decisions < (this.#growth.at(-1)?.decisions ?? 0) + this.#decisionsPerSample) return
     this.#growth.push({ atMicros: this.nowMicros, decisions })
-    if (this.#growth.length < mostSamples) return
+    if (this.#growth.length < maxSamples) return
     this.#growth = this.#growth.filter((_, place) => place % 2 === 0)
     this.#decisionsPerSample *= 2
   }

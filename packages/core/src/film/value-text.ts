@@ -4,10 +4,10 @@ import { toHex } from '../model/hex.ts'
 import type { Type } from '../model/schema/type.ts'
 
 /** A longer list is shown by its length alone. */
-const mostElements = 12
+const maxElements = 12
 /** A larger value is shown by its size alone. */
 const mostBytes = 1_000
-const longestText = 60
+const maxText = 60
 
 /** The value of a node's field as short text: `3`, `none`, `2 3 4`, `5 entries`. */
 export function valueText(type: Type<unknown>, value: unknown): string {
@@ -30,7 +30,7 @@ function bytesText(bytes: Uint8Array): string {
 
 /** Numbers are shown as they are: most are nodes, or a number for each node. */
 function listText(size: number, values: Iterable<unknown>): string {
-  if (size === 0 || size > mostElements) return sizeText(size)
+  if (size === 0 || size > maxElements) return sizeText(size)
   const elements = [...values]
   if (!elements.every((element) => typeof element === 'number')) return sizeText(size)
   return (values instanceof Set ? elements.sort((a, b) => a - b) : elements).join(' ')
@@ -40,11 +40,9 @@ function listText(size: number, values: Iterable<unknown>): string {
 export function shownSizeOf(value: unknown): number | undefined {
   if (Array.isArray(value)) {
     const { length } = value
-    return length === 0 || length > mostElements || typeof value[0] !== 'number'
-      ? length
-      : undefined
+    return length === 0 || length > maxElements || typeof value[0] !== 'number' ? length : undefined
   }
-  return value instanceof Map || (value instanceof Set && value.size > mostElements)
+  return value instanceof Map || (value instanceof Set && value.size > maxElements)
     ? value.size
     : undefined
 }
@@ -61,5 +59,5 @@ function shortened(whole: string): string {
     /[0-9a-f]{64,}/g,
     (hash) => `${(hash.replace(/^0+/, '') || hash).slice(0, 8)}…`,
   )
-  return text.length <= longestText ? text : `${text.slice(0, longestText - 1)}…`
+  return text.length <= maxText ? text : `${text.slice(0, maxText - 1)}…`
 }

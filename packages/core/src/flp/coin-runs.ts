@@ -12,7 +12,7 @@ import type { CoinReport } from './report.ts'
 const proposals = [0, 1, 1]
 
 /** No run is known to take so many steps. One that did would count as undecided. */
-const mostSteps = 20_000
+const maxSteps = 20_000
 
 interface CoinRun {
   readonly decided: boolean
@@ -53,7 +53,7 @@ export class CoinRuns {
     const adversary = new Adversary(system, lookAhead, { configuration, witnesses }, coins)
     const present = adversary.configuration
     let openSteps = 0
-    while (present.decisions.includes(undefined) && present.steps < mostSteps) {
+    while (present.decisions.includes(undefined) && present.steps < maxSteps) {
       if (isBivalent(adversary.witnesses)) openSteps = present.steps
       const open = isBivalent(adversary.witnesses) && adversary.extend('quick') !== undefined
       if (!open) adversary.extendFairly()

@@ -24,8 +24,8 @@ export interface FlpSettings extends Variant {
 }
 
 /** Each initial configuration is looked at, and there are 2 to the power of the nodes. */
-const mostNodes = 7
-const mostSteps = 50_000
+const maxNodes = 7
+const maxSteps = 50_000
 const defaultSteps = 200
 
 /** @throws ScenarioError: one line that says what is wrong and what would be right */
@@ -42,7 +42,7 @@ export function flpSettings(options: FlpOptions): FlpSettings {
     ...variant,
     name: options.protocol,
     nodes: nodesOf(protocol, options.nodes),
-    steps: within('steps', options.steps ?? defaultSteps, 1, mostSteps),
+    steps: within('steps', options.steps ?? defaultSteps, 1, maxSteps),
     seed: within('seed', options.seed ?? 1, 0, Number.MAX_SAFE_INTEGER),
     values: [zero, one],
   }
@@ -60,11 +60,11 @@ function variantOf(name: string): Variant {
 /** The theorem is about protocols that tolerate one crash. */
 function nodesOf({ name, resilience }: Protocol, given: number | undefined): number {
   let fewest = 1
-  while (fewest < mostNodes && resilience.maximumFaulty(fewest) < 1) fewest += 1
-  const nodes = within('nodes', given ?? fewest, 1, mostNodes)
+  while (fewest < maxNodes && resilience.maximumFaulty(fewest) < 1) fewest += 1
+  const nodes = within('nodes', given ?? fewest, 1, maxNodes)
   if (resilience.maximumFaulty(nodes) >= 1) return nodes
   throw new ScenarioError(
-    `nodes is ${nodes}: ${name} tolerates a crash (${resilience.bound}) with ${fewest} to ${mostNodes}`,
+    `nodes is ${nodes}: ${name} tolerates a crash (${resilience.bound}) with ${fewest} to ${maxNodes}`,
   )
 }
 

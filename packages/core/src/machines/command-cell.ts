@@ -1,7 +1,7 @@
 import { decodeCommand } from './key-value-command.ts'
 
 /** As many characters as a cell of a drawn log has room for. */
-const longestCell = 8
+const maxCell = 8
 
 /**
  * A command of the key-value store as a cell of a drawn log: `k2=5`. Other commands are shown by their
@@ -9,7 +9,7 @@ const longestCell = 8
  */
 export function commandCell(body: Uint8Array): string {
   const text = cellText(body)
-  return text.length <= longestCell ? text : `${text.slice(0, longestCell - 1)}…`
+  return text.length <= maxCell ? text : `${text.slice(0, maxCell - 1)}…`
 }
 
 function cellText(body: Uint8Array): string {
@@ -39,5 +39,5 @@ export function batchCell(requests: readonly { readonly body: Uint8Array }[]): s
   const [first, second] = requests
   if (first === undefined) return 'nothing'
   const text = commandCell(first.body)
-  return second === undefined ? text : `${text.slice(0, longestCell - 1)}…`
+  return second === undefined ? text : `${text.slice(0, maxCell - 1)}…`
 }

@@ -24,8 +24,8 @@ const ln2Low = 1.9082149292705877e-10
 const inverseLn2 = 1.4426950408889634
 const twoTo54 = 18014398509481984
 /** e to the power x overflows above the first, and is zero below the second. */
-const largestArgument = 709.782712893384
-const smallestArgument = -745.1332191019411
+const maxArgument = 709.782712893384
+const minArgument = -745.1332191019411
 
 /** Correctly rounded by IEEE 754, so every engine's own will do. */
 export const sqrt: (x: number) => number = Math.sqrt
@@ -91,15 +91,15 @@ function powOfPositive(x: number, exponent: number): number {
   const low = sumError + tail - (high - sum)
 
   const product = exponent * high
-  if (product > largestArgument + 1) return Number.POSITIVE_INFINITY
-  if (product < smallestArgument - 1) return 0
+  if (product > maxArgument + 1) return Number.POSITIVE_INFINITY
+  if (product < minArgument - 1) return 0
   return expOfSum(product, productError(exponent, high) + exponent * low)
 }
 
 /** e to the power `x + tail`, for a `tail` far smaller than one. */
 function expOfSum(x: number, tail: number): number {
-  if (!(x <= largestArgument)) return Number.isNaN(x) ? x : Number.POSITIVE_INFINITY
-  if (x < smallestArgument) return 0
+  if (!(x <= maxArgument)) return Number.isNaN(x) ? x : Number.POSITIVE_INFINITY
+  if (x < minArgument) return 0
   // Most arguments are small, and the processor need not wait for the rounding then.
   const k = Math.abs(x) < 0.34 ? 0 : Math.floor(x * inverseLn2 + 0.5)
   const high = x - k * ln2High

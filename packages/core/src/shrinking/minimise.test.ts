@@ -42,7 +42,7 @@ test('what is kept still fails, in its order, and no element of it can be left o
 test('a limit gives the best so far, and says that it may not be minimal', () => {
   const fails = (part: readonly number[]) => part.includes(3) && part.includes(4)
   const whole = minimise(upTo(100), fails)
-  const limited = minimise(upTo(100), fails, { maximumTests: 8 })
+  const limited = minimise(upTo(100), fails, { maxTests: 8 })
   expect(limited).toMatchObject({ minimal: false, tests: 8 })
   expect(fails(limited.kept)).toBe(true)
   expect(limited.kept.length).toBeGreaterThan(whole.kept.length)

@@ -13,7 +13,7 @@ export interface MinimiseOptions {
    * At most so many lists are tried. If left out, as many as it takes, which is at most quadratic
    * in the length of the list.
    */
-  readonly maximumTests?: number
+  readonly maxTests?: number
   /** Asked before each test: returns true once the caller's own budget is spent. */
   exhausted?(): boolean
 }
@@ -31,9 +31,9 @@ export function minimise<T>(
   stillFails: (part: readonly T[]) => boolean,
   options: MinimiseOptions = {},
 ): Minimised<T> {
-  const { maximumTests = Number.POSITIVE_INFINITY } = options
+  const { maxTests = Number.POSITIVE_INFINITY } = options
   const search = new Minimisation(list)
-  while (!search.over && search.tests < maximumTests && !options.exhausted?.()) {
+  while (!search.over && search.tests < maxTests && !options.exhausted?.()) {
     search.answer(stillFails(search.candidate))
   }
   return search.result

@@ -1,4 +1,4 @@
-const smallestCapacity = 16
+const minCapacity = 16
 
 /**
  * First in, first out: a ring of places, so that taking and adding move nothing and leave no garbage.
@@ -37,7 +37,7 @@ export class Fifo<T> {
   }
 
   #grow(): void {
-    const capacity = Math.max(smallestCapacity, this.#places.length)
+    const capacity = Math.max(minCapacity, this.#places.length)
     const inOrder = [...this.#places.slice(this.#first), ...this.#places.slice(0, this.#first)]
     this.#places = inOrder.concat(new Array<undefined>(capacity).fill(undefined))
     this.#first = 0

@@ -10,11 +10,11 @@ import type { SimulatedNodeParts } from './simulated-node-parts.ts'
 import type { World } from './world.ts'
 
 /** The longest delay of a timer, 142 years: a longer one counts as this, and never goes off. */
-const longestDelayMicros = 2 ** 52
+const maxDelayMicros = 2 ** 52
 
 /** When a timer goes off. Its delay is measured by the clock, if one is given. */
 export function deadlineAfter(nowMicros: Micros, delay: Micros, clock?: Clock): Micros {
-  const localDelay = Math.min(Math.max(0, Math.round(delay)), longestDelayMicros)
+  const localDelay = Math.min(Math.max(0, Math.round(delay)), maxDelayMicros)
   const deadline = nowMicros + (clock ? clock.globalDelay(localDelay) : localDelay)
   return Math.min(deadline, Number.MAX_SAFE_INTEGER)
 }

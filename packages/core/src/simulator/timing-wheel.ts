@@ -19,7 +19,7 @@ const disarmed = -1
 const reminderKind = -1
 const sharedReminderKind = -2
 const periodMicros = 2 ** 20
-const fewestSlots = 256
+const minSlots = 256
 /** The wheel grows until it has so many slots for each event. */
 const slotsPerEvent = 4
 
@@ -64,7 +64,7 @@ export class TimingWheel {
   /** The timers that share a reminder, by the number of their period. */
   readonly #sharedReminders = new Map<number, Timer[]>()
   /** The last event of each slot. A slot is a ring: after its last event comes its first. */
-  #slots = emptySlots(fewestSlots)
+  #slots = emptySlots(minSlots)
   #inSlots = 0
   /** A power of two, so that multiplying by it is exact. */
   #slotsPerMicro = 1 / 8

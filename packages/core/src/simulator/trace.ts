@@ -40,7 +40,7 @@ export const traceEventBytes = 24
 const twoTo32 = 2 ** 32
 const eventsPerChunk = 1 << 14
 /** The first chunk begins with room for so many, and doubles: most runs of a shrinking are that short. */
-const fewestEvents = 1 << 7
+const minEvents = 1 << 7
 const forgotten = new DataView(new ArrayBuffer(0))
 
 /**
@@ -149,7 +149,7 @@ export class Trace {
   #chunkWithRoom(offset: number): DataView {
     const chunks = this.#chunks
     if (offset === 0) {
-      const events = this.length === 0 ? fewestEvents : eventsPerChunk
+      const events = this.length === 0 ? minEvents : eventsPerChunk
       chunks.push(new DataView(new ArrayBuffer(events * traceEventBytes)))
     }
     const last = chunks[chunks.length - 1] as DataView

@@ -13,7 +13,7 @@ import { useOwned } from '../page/use-owned.ts'
 import { useShortcuts } from '../page/use-shortcuts.ts'
 import { isNarrow } from '../page/viewport.ts'
 import './compare.css'
-import { comparedIn, fewestCompared, firstComparison, mostCompared } from './compared-settings.ts'
+import { comparedIn, firstComparison, maxCompared, minCompared } from './compared-settings.ts'
 import { type Column, Comparison } from './comparison.ts'
 import { Growth } from './growth.tsx'
 import { Results } from './results.tsx'
@@ -22,7 +22,7 @@ import { Results } from './results.tsx'
 export default function CompareScreen({ address }: { readonly address: PageAddress }) {
   const given = comparedIn(address.settings)[0] ? address : { settings: firstComparison }
   const { length } = comparedIn(given.settings)
-  const isPossible = length >= fewestCompared && length <= mostCompared
+  const isPossible = length >= minCompared && length <= maxCompared
   if (isPossible && catalogue.value.protocols.length > 0) return <SideBySide address={given} />
   return (
     <>
@@ -49,7 +49,7 @@ function SideBySide({ address }: { readonly address: PageAddress }) {
     <div class="sentence">
       Each
       <WorldWords edits={edits} shape="log" />
-      {next && names.length < mostCompared && (
+      {next && names.length < maxCompared && (
         <button type="button" class="shown" onClick={() => compare(comparison, [...names, next])}>
           Add a protocol
         </button>
@@ -123,7 +123,7 @@ function OneProtocol({
         >
           Open in the lab
         </button>
-        {names.length > fewestCompared && (
+        {names.length > minCompared && (
           <button
             type="button"
             class="link"

@@ -3,8 +3,8 @@ import { calmSettings } from '../page/scenario/calm-settings.ts'
 import { withSetting } from '../page/scenario/changed-settings.ts'
 import { type Setting, settingsOf, textOf } from '../setting-texts.ts'
 
-export const fewestCompared = 2
-export const mostCompared = 4
+export const minCompared = 2
+export const maxCompared = 4
 
 /** One node of four is cut off. All three go on, each at its own price. */
 export const firstComparison = settingsOf(

@@ -8,7 +8,7 @@ import { type PageAddress, rememberAddress } from '../page/page-address.ts'
 import { Player } from '../page/player.ts'
 import { Run } from '../page/run.ts'
 import type { Setting } from '../setting-texts.ts'
-import { comparedIn, mostCompared, settingsFor, withDefaultWorld } from './compared-settings.ts'
+import { comparedIn, maxCompared, settingsFor, withDefaultWorld } from './compared-settings.ts'
 
 export interface Column {
   readonly protocol: string
@@ -64,7 +64,7 @@ export class Comparison {
     this.player.pause()
     this.player.cursorMicros.value = atMicros
     this.columns.value = protocols.map((protocol, place) => {
-      const run = before[place]?.run ?? new Run(new Player(this.player), mostCompared)
+      const run = before[place]?.run ?? new Run(new Player(this.player), maxCompared)
       const settings = settingsFor(
         protocol,
         listedProtocol(protocol)?.shape ?? 'none',

@@ -4,19 +4,19 @@ import { type LogAt, logAt, placeAt } from './film-at.ts'
 import { toneOf } from './period-tone.ts'
 import type { Player } from './player.ts'
 
-const mostRows = 7
+const maxRows = 7
 
 /** The end of every node's log, side by side: who has what, and what is committed. */
 export function Logs({ player, columns }: { readonly player: Player; readonly columns: number }) {
   const places = useComputed(() =>
     player.film.value.logs
-      .slice(0, mostRows)
+      .slice(0, maxRows)
       .map((log) => placeAt(log, player.shownMicros.value))
       .join(),
   )
   const at = places.value.split(',')
   const logs = player.film.value.logs
-    .slice(0, mostRows)
+    .slice(0, maxRows)
     .map((log, node) => logAt(log, Number(at[node])))
   const last = greatestOf([columns, ...logs.map((log) => log?.lastIndex ?? 0)])
   const indexes = Array.from({ length: columns }, (_, place) => last - columns + 1 + place)
@@ -24,7 +24,7 @@ export function Logs({ player, columns }: { readonly player: Player; readonly co
     <section class="logs" aria-labelledby="logs-title">
       <div class="heading">
         <h2 id="logs-title">
-          Logs{player.film.value.nodes > mostRows && ` of 0 to ${mostRows - 1}`}
+          Logs{player.film.value.nodes > maxRows && ` of 0 to ${maxRows - 1}`}
         </h2>
         <p class="key">underlined: committed</p>
         <p class="key">dashed: not yet</p>
@@ -44,7 +44,7 @@ export function Logs({ player, columns }: { readonly player: Player; readonly co
         </thead>
         <tbody>
           {player.order.value
-            .filter((node) => node < mostRows)
+            .filter((node) => node < maxRows)
             .map((node, row, nodes) => (
               <LogRow
                 key={node}

@@ -15,7 +15,7 @@ export interface Pace {
   microsAt(drawn: number): Micros
 }
 
-const longestSilence = 1.5
+const maxSilence = 1.5
 /** For a film that has steps and no time. */
 const stepsPerFlight = 1.5
 
@@ -24,7 +24,7 @@ export function paceOf(film: Film, keptMicros = 0): Pace {
   const defaultMicros = film.scenario ? typicalFlight(film.messages) : stepsPerFlight * 1e6
   const flightMicros =
     Math.abs(defaultMicros - keptMicros) < keptMicros / 4 ? keptMicros : defaultMicros
-  const mostMicros = flightMicros * longestSilence
+  const maxMicros = flightMicros * maxSilence
   /** Where silence ends, and how much had been left out by then. */
   const ends: Micros[] = [film.fromMicros]
   const leftOut: Micros[] = [0]
@@ -32,8 +32,8 @@ export function paceOf(film: Film, keptMicros = 0): Pace {
   let total = 0
   for (const atMicros of [...film.steps.map((step) => step.atMicros), film.toMicros]) {
     const silence = atMicros - earlier
-    if (silence > mostMicros) {
-      total += silence - mostMicros
+    if (silence > maxMicros) {
+      total += silence - maxMicros
       ends.push(atMicros)
       leftOut.push(total)
     }

@@ -223,7 +223,7 @@ export class Player {
   }
 
   /** Plays up to this moment, in so many seconds at most. It jumps if the way is far or motion is not wanted. */
-  playTo(micros: Micros, mostSeconds: number): void {
+  playTo(micros: Micros, maxSeconds: number): void {
     this.pause()
     if (wantsNoMotion() || !hasMoment(this.film.peek(), micros)) {
       this.goTo(micros)
@@ -231,7 +231,7 @@ export class Player {
     }
     const { drawnAt } = this.pace.peek()
     const seconds = (drawnAt(micros) - drawnAt(this.cursorMicros.peek())) / flightsPerSecond
-    this.haste = Math.max(1, seconds / this.speed.peek() / mostSeconds)
+    this.haste = Math.max(1, seconds / this.speed.peek() / maxSeconds)
     this.untilMicros = micros
     this.start()
   }
@@ -241,10 +241,10 @@ export class Player {
     this.tickMicros.value = this.cursorMicros.peek()
     this.isPlaying.value = true
     // Where motion is not wanted, the run is shown as one still picture a second.
-    const leastMs = wantsNoMotion() ? 1_000 : 0
+    const minMs = wantsNoMotion() ? 1_000 : 0
     let earlier = performance.now()
     const draw = (now: number) => {
-      if (now - earlier > leastMs) {
+      if (now - earlier > minMs) {
         // A hidden tab gets no frames. It goes on where it was.
         this.move(Math.min(1, (now - earlier) / 1000))
         if (Math.floor(now / tickMs) !== Math.floor(earlier / tickMs))

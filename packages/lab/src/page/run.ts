@@ -10,7 +10,7 @@ import { Player } from './player.ts'
 import { startWorker } from './workers.ts'
 
 /** The packed windows of all runs on the page take at most this. It is enough for a million events. */
-const mostPackedBytes = 64_000_000
+const maxPackedBytes = 64_000_000
 
 /** A run on the page. It has a worker film it, and gives its player the window that the cursor is in. */
 export class Run {
@@ -25,7 +25,7 @@ export class Run {
   readonly refusal = signal<string | undefined>(undefined)
   readonly outcome = signal<Outcome | undefined>(undefined)
 
-  private readonly mostBytes: number
+  private readonly maxBytes: number
   private worker: Worker | undefined
   private isWorkerFull = false
   private number = 0
@@ -40,7 +40,7 @@ export class Run {
   /** @param runsOnPage how many runs share the page's memory */
   constructor(player = new Player(), runsOnPage = 1) {
     this.player = player
-    this.mostBytes = mostPackedBytes / runsOnPage
+    this.maxBytes = maxPackedBytes / runsOnPage
     this.player.onOutside = () => void this.followCursor()
   }
 
@@ -84,14 +84,14 @@ export class Run {
   }
 
   private ask(): void {
-    const { number: run, settings, mostBytes } = this
+    const { number: run, settings, maxBytes } = this
     if (!this.worker) {
       this.worker = startWorker(this.isWorkerFull, (message) => this.refuse(message))
       this.worker.onmessage = ({ data }) => batch(() => this.hear(data))
     }
     this.isBusy.value = true
     const atMicros = this.player.cursorMicros.peek()
-    this.worker.postMessage({ run, settings, atMicros, mostBytes } satisfies FilmRequest)
+    this.worker.postMessage({ run, settings, atMicros, maxBytes } satisfies FilmRequest)
   }
 
   private async followCursor(): Promise<void> {

@@ -15,7 +15,7 @@ export const notice = signal<{ readonly text: string; readonly isError: boolean 
   undefined,
 )
 
-const mostFileBytes = 100_000_000
+const maxFileBytes = 100_000_000
 
 let opening = new AbortController()
 
@@ -58,9 +58,9 @@ export async function openFile(
   entry: 'pushState' | 'replaceState' = 'pushState',
 ): Promise<void> {
   const { name, size } = file
-  if (size > mostFileBytes)
+  if (size > maxFileBytes)
     return complain(
-      `${name} has ${Math.round(size / 1e6)} MB: at most ${mostFileBytes / 1e6} MB are opened here`,
+      `${name} has ${Math.round(size / 1e6)} MB: at most ${maxFileBytes / 1e6} MB are opened here`,
     )
   opening.abort()
   opening = new AbortController()

@@ -39,13 +39,13 @@ export class FilmService {
     this.isWorking = false
   }
 
-  private async turnTo({ run, settings, atMicros, mostBytes }: FilmRequest): Promise<void> {
+  private async turnTo({ run, settings, atMicros, maxBytes }: FilmRequest): Promise<void> {
     this.request = undefined
     if (run !== this.run || !this.filming) {
       this.run = run
       const protocol = textOf(settings, 'protocol')
       if (protocol !== undefined) await this.load(protocol)
-      this.filming = new Filming(planOf(scenarioOf(settings)), mostBytes, (news) => this.tell(news))
+      this.filming = new Filming(planOf(scenarioOf(settings)), maxBytes, (news) => this.tell(news))
     }
     this.filming.wantedMicros = atMicros
   }

@@ -4,10 +4,10 @@ import { type PackedFilm, unpacked } from '../packed-film.ts'
 import { Filming } from './filming.ts'
 import type { FilmNews } from './messages.ts'
 
-async function newsOf(mostBytes: number, clients = 2) {
+async function newsOf(maxBytes: number, clients = 2) {
   const news: FilmNews[] = []
   const plan = planOf({ protocol: 'raft', network: 'wan', clients, for: '30s' })
-  const filming = new Filming(plan, mostBytes, (one) => one.kind !== 'progress' && news.push(one))
+  const filming = new Filming(plan, maxBytes, (one) => one.kind !== 'progress' && news.push(one))
   filming.wantedMicros = 0
   while (filming.hasWork) await filming.slice()
   const batches = news.filter((one) => one.kind === 'packed')

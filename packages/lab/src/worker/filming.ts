@@ -28,10 +28,10 @@ export class Filming {
   private outline: Outline | undefined
   private readonly batch: PackedFilm[] = []
 
-  constructor(plan: Plan, mostBytes: number, tell: (news: FilmNews) => void) {
+  constructor(plan: Plan, maxBytes: number, tell: (news: FilmNews) => void) {
     this.plan = plan
     this.run = new FilmedRun(plan)
-    this.bytesLeft = mostBytes
+    this.bytesLeft = maxBytes
     this.tell = tell
   }
 

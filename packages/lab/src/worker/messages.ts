@@ -9,7 +9,7 @@ export interface FilmRequest {
   readonly settings: readonly Setting[]
   readonly atMicros: Micros
   /** How much memory the packed windows of this run may take. */
-  readonly mostBytes: number
+  readonly maxBytes: number
 }
 
 /** What the worker tells the page of a run. */

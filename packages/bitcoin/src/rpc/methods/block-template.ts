@@ -1,6 +1,6 @@
 import {
   commitmentScript,
-  maximumBlockWeight,
+  maxBlockWeight,
   subsidyAt,
   witnessCommitment,
   witnessRootOf,
@@ -67,8 +67,8 @@ function templateOf(node: RegtestNode): object {
     mutable: ['time', 'transactions', 'prevblock'],
     noncerange: '00000000ffffffff',
     sigoplimit: 80_000,
-    sizelimit: maximumBlockWeight,
-    weightlimit: maximumBlockWeight,
+    sizelimit: maxBlockWeight,
+    weightlimit: maxBlockWeight,
     curtime: machine.candidateTime(tip),
     bits: hexOf(tip.header.bits),
     height: tip.height + 1,

@@ -10,7 +10,7 @@ import { RpcError } from '../rpc-error.ts'
 import { hashesPerSecond } from './statistics.ts'
 
 /** Six blocks in a row move the time on by a second, and no block may be two hours ahead of the clock. */
-const mostBlocks = 40_000
+const maxBlocks = 40_000
 /** After so many blocks others get their turn. */
 const blocksInRow = 100
 
@@ -73,8 +73,8 @@ export async function generate(
   count: number,
   payTo: Uint8Array,
 ): Promise<string[]> {
-  if (!Number.isInteger(count) || count < 0 || count > mostBlocks) {
-    throw new RpcError('invalidParameter', `nblocks is ${count}: it must be 0 to ${mostBlocks}`)
+  if (!Number.isInteger(count) || count < 0 || count > maxBlocks) {
+    throw new RpcError('invalidParameter', `nblocks is ${count}: it must be 0 to ${maxBlocks}`)
   }
   const ids: string[] = []
   for (let i = 0; i < count; i += 1) {

@@ -14,7 +14,7 @@ import { feeOf, transactionView } from '../transaction-view.ts'
 
 /** Coins per 1,000 bytes. Whoever pays more probably errs. */
 const defaultMaxFeeRate = 0.1
-const mostTested = 25
+const maxTested = 25
 
 /** Transactions as they go over the wire. */
 export const transactionMethods: Methods = {
@@ -35,10 +35,10 @@ export const transactionMethods: Methods = {
           'verify',
           'Fee exceeds maximum configured by user (e.g. -maxtxfee, maxfeerate)',
         )
-      const mostBurnt = satoshisOf(given.value('maxburnamount') ?? 0)
+      const maxBurnt = satoshisOf(given.value('maxburnamount') ?? 0)
       if (
         transaction.outputs.some(
-          ({ value, lockingScript }) => value > mostBurnt && isUnspendable(lockingScript),
+          ({ value, lockingScript }) => value > maxBurnt && isUnspendable(lockingScript),
         )
       ) {
         throw new RpcError(
@@ -53,10 +53,10 @@ export const transactionMethods: Methods = {
     parameters: ['rawtxs', 'maxfeerate'],
     run: ({ node }, given) => {
       const texts = given.list('rawtxs')
-      if (texts.length < 1 || texts.length > mostTested) {
+      if (texts.length < 1 || texts.length > maxTested) {
         throw new RpcError(
           'invalidParameter',
-          `Array must contain between 1 and ${mostTested} transactions.`,
+          `Array must contain between 1 and ${maxTested} transactions.`,
         )
       }
       const transactions = texts.map((text) => transactionFrom(String(text)))

@@ -1,4 +1,4 @@
-import { maximumMoney } from '@quorate/core/bitcoin-rules'
+import { maxMoney } from '@quorate/core/bitcoin-rules'
 import { toHex } from '@quorate/core/model'
 import { withChecksum } from '../../descriptors/checksum.ts'
 import { addressOf } from '../../keys/address.ts'
@@ -49,12 +49,12 @@ export const walletCoinMethods: Methods = {
 }
 
 /** @param withWatched whether addresses count that a wallet with keys only watches */
-function balancesOf(wallet: Wallet, leastConfirmations = 0, withWatched = false) {
+function balancesOf(wallet: Wallet, minConfirmations = 0, withWatched = false) {
   const coins = wallet
     .coins()
     .filter(
       (coin) =>
-        coin.confirmations >= leastConfirmations && (withWatched || isSpendable(wallet, coin)),
+        coin.confirmations >= minConfirmations && (withWatched || isSpendable(wallet, coin)),
     )
   const sum = (counts: (coin: WalletCoin) => boolean) =>
     new Amount(sumOf(coins.filter(counts).map(({ coin }) => coin)))
@@ -76,8 +76,8 @@ function wantedCoins(wallet: Wallet, given: RpcArguments): WalletCoin[] {
     query.has(name) ? satoshisOf(query.value(name)) : otherwise
   const [least, most, enough] = [
     amount('minimumAmount', 0),
-    amount('maximumAmount', maximumMoney),
-    amount('minimumSumAmount', maximumMoney),
+    amount('maximumAmount', maxMoney),
+    amount('minimumSumAmount', maxMoney),
   ]
   const scripts = new Set(
     given.list('addresses', []).map((address) => scriptHashOf(scriptFrom(String(address)))),

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest'
 import type { Task } from '../task.ts'
 import { Batches } from './batches.ts'
-import { mostInBatch } from './sweep-queue.ts'
+import { maxInBatch } from './sweep-queue.ts'
 
 /** Run r is of point r mod 2, with the seeds of each from 1. */
 function task(run: number): Task {
@@ -38,11 +38,11 @@ test('short runs of one scenario, with seeds that follow each other, are one job
 })
 
 test('no job has more runs than it may, however short they are', () => {
-  const all = batches(upTo(4 * mostInBatch))
+  const all = batches(upTo(4 * maxInBatch))
   all.learn(0, 1, 0)
   all.learn(1, 1, 0)
   expect(runsOf(all.take(100, 1_000)).map(({ length }) => length)).toEqual(
-    Array(4).fill(mostInBatch),
+    Array(4).fill(maxInBatch),
   )
 })
 

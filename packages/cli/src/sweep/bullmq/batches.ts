@@ -1,5 +1,5 @@
 import type { Task } from '../task.ts'
-import { mostInBatch } from './sweep-queue.ts'
+import { maxInBatch } from './sweep-queue.ts'
 
 /** How long a job should take: much longer than its way to Redis and back, which then hardly counts. */
 const batchMillis = 200
@@ -24,15 +24,15 @@ export class Batches {
     return this.#ended
   }
 
-  /** Takes the next tasks, as jobs: at most `mostJobs` jobs with `mostRuns` runs in all. */
-  take(mostJobs: number, mostRuns: number): Task[][] {
+  /** Takes the next tasks, as jobs: at most `maxJobs` jobs with `maxRuns` runs in all. */
+  take(maxJobs: number, maxRuns: number): Task[][] {
     const full: Task[][] = []
     const open = new Map<number, Task[]>()
-    for (let taken = 0; taken < mostRuns; taken++) {
+    for (let taken = 0; taken < maxRuns; taken++) {
       const task = this.#held ?? this.#next()
       this.#held = undefined
       if (!task) break
-      if (!this.#put(task, open, full, mostJobs)) {
+      if (!this.#put(task, open, full, maxJobs)) {
         this.#held = task
         break
       }
@@ -59,13 +59,13 @@ export class Batches {
   }
 
   /** @returns whether there was room for it */
-  #put(task: Task, open: Map<number, Task[]>, full: Task[][], mostJobs: number): boolean {
+  #put(task: Task, open: Map<number, Task[]>, full: Task[][], maxJobs: number): boolean {
     const point = this.#pointOf(task.run)
     const begun = open.get(point)
     const last = begun?.at(-1)
     // The seeds of a job follow each other. Runs that are already done leave gaps, where a new job begins.
     const follows = last !== undefined && seedOf(task) === seedOf(last) + 1
-    if (!follows && full.length + open.size >= mostJobs) return false
+    if (!follows && full.length + open.size >= maxJobs) return false
     if (begun && !follows) full.push(begun)
     const batch = begun && follows ? begun : []
     batch.push(task)
@@ -80,7 +80,7 @@ export class Batches {
   #sizeFor({ kind }: Task, point: number): number {
     const millis = this.#runMillis.get(point)
     if (kind === 'shrink' || millis === undefined) return 1
-    return Math.min(mostInBatch, Math.max(1, Math.round(batchMillis / millis)))
+    return Math.min(maxInBatch, Math.max(1, Math.round(batchMillis / millis)))
   }
 }
 

@@ -32,8 +32,8 @@ import {
  * At most so many jobs and runs are in Redis, done or not, so that its memory does not grow with the
  * sweep.
  */
-const mostJobs = 2_000
-const mostRuns = 16_000
+const maxJobs = 2_000
+const maxRuns = 16_000
 /** The first number of jobs, before it is known how long a run takes and how many are done at once. */
 const firstJobs = 64
 const collectedAtOnce = 100
@@ -227,13 +227,13 @@ export class BullmqEngine implements Engine {
   /** Adds jobs once half of them are done. The number of jobs doubles each time, up to the limit. */
   async #fill(batches: Batches): Promise<void> {
     const runs = [...this.#outstanding.values()].reduce((sum, tasks) => sum + tasks.length, 0)
-    if (batches.ended || this.#outstanding.size > this.#window / 2 || runs > mostRuns / 2) return
+    if (batches.ended || this.#outstanding.size > this.#window / 2 || runs > maxRuns / 2) return
     const now = performance.now()
     if (this.#collected === 0 && now - this.#filledAt < heartbeatMillis) return
     this.#filledAt = now
     this.#collected = 0
-    const added = batches.take(this.#window - this.#outstanding.size, mostRuns - runs)
-    this.#window = Math.min(mostJobs, 2 * this.#window)
+    const added = batches.take(this.#window - this.#outstanding.size, maxRuns - runs)
+    this.#window = Math.min(maxJobs, 2 * this.#window)
     await this.#add(added)
   }
 

@@ -9,7 +9,7 @@ import {
 import type { Task } from '../task.ts'
 
 /** The most runs that a job may have. */
-export const mostInBatch = 64
+export const maxInBatch = 64
 
 /** The prefix of BullMQ's keys in Redis. Its braces make a cluster keep them on one server. */
 export const keyPrefix = '{quorate}'
@@ -91,7 +91,7 @@ export function batchFrom(data: unknown): Batch {
     readonly [field: string]: unknown
   }
   const known = kind === 'run' || kind === 'shrink'
-  const counted = Array.isArray(runs) && runs.length > 0 && runs.length <= mostInBatch
+  const counted = Array.isArray(runs) && runs.length > 0 && runs.length <= maxInBatch
   if (!known || !counted || !runs.every((run) => Number.isSafeInteger(run) && run >= 0))
     throw new ScenarioError('this is no task of a sweep')
   const drawn = drawSettings === true ? { drawSettings } : {}

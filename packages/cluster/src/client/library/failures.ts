@@ -1,5 +1,5 @@
 import { refusals } from '@quorate/core/machines/etcd'
-import { CallError, codes, failures, largestMessageBytes } from '../../etcd/method.ts'
+import { CallError, codes, failures, maxMessageBytes } from '../../etcd/method.ts'
 import {
   BadRequestError,
   CompactedError,
@@ -75,7 +75,7 @@ export function checkSendable({ request, what }: Call, deadlineMs: number): void
     )
   }
   const framingBytes = 1_024
-  if (request.length + framingBytes > largestMessageBytes)
+  if (request.length + framingBytes > maxMessageBytes)
     throw finalError(what, failures.tooLarge(), false)
 }
 

@@ -10,7 +10,7 @@ import { type Channel, methods } from './channel.ts'
 import { idText, wholeNumber } from './entries.ts'
 
 /** Timers of Node.js cannot wait longer. */
-const longestTimerMs = 2 ** 31 - 1
+const maxTimerMs = 2 ** 31 - 1
 /** The holder gives a lease up a little early, since its clock may be slower than the leader's. */
 const trustedShare = 0.95
 
@@ -68,7 +68,7 @@ export class Lease {
   }
 
   get #lifeMs(): number {
-    return Math.min(1_000 * this.ttlSeconds * trustedShare, longestTimerMs)
+    return Math.min(1_000 * this.ttlSeconds * trustedShare, maxTimerMs)
   }
 
   async #keepAlive(grantAskedMs: number): Promise<void> {

@@ -23,7 +23,7 @@ export interface Patience {
   readonly attemptTimeoutMs: number
 }
 
-const longestPauseMs = 100
+const maxPauseMs = 100
 
 /** Sends a call again for as long as that is safe, and keeps track of whether it may have been done. */
 export class RetryingChannel implements Channel {
@@ -104,7 +104,7 @@ export class RetryingChannel implements Channel {
 
   /** Waits before the next attempt. Returns false if there is no point in one. */
   async #pause(failure: Failure, attempt: number, deadlineMs: number): Promise<boolean> {
-    const pauseMs = Math.min(10 * attempt, longestPauseMs)
+    const pauseMs = Math.min(10 * attempt, maxPauseMs)
     if (failure === 'wrong' || failure === 'full' || this.#isClosed) return false
     if (performance.now() + 2 * pauseMs >= deadlineMs) return false
     await sleep(pauseMs)

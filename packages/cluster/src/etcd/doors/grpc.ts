@@ -5,8 +5,8 @@ import {
   type Connection,
   callErrorOf,
   codes,
-  largestMessageBytes,
   type MessageStream,
+  maxMessageBytes,
   type StreamHandler,
   type UnaryMethod,
 } from '../method.ts'
@@ -25,7 +25,7 @@ const unitsMs = new Map(
 )
 const callBytes = 1_024
 const fieldBytes = 64
-const longestTimerMs = 2 ** 31 - 1
+const maxTimerMs = 2 ** 31 - 1
 
 /** One gRPC call on an HTTP/2 stream. */
 export class GrpcCall implements ExchangeListener, MessageStream, Caller {
@@ -171,7 +171,7 @@ export class GrpcCall implements ExchangeListener, MessageStream, Caller {
     const timeoutMs = Math.ceil(
       Number(timeout.slice(0, -1)) * Number(unitsMs.get(timeout.slice(-1))),
     )
-    if (!(timeoutMs >= 0 && timeoutMs < longestTimerMs)) return
+    if (!(timeoutMs >= 0 && timeoutMs < maxTimerMs)) return
     this.#deadline = setTimeout(
       () => this.end(new CallError(codes.deadlineExceeded, 'context deadline exceeded')),
       timeoutMs,
@@ -185,10 +185,10 @@ function endOfMessage(bytes: Buffer, start: number): number {
   if (bytes[start] !== 0)
     throw new CallError(codes.unimplemented, 'compressed messages are not supported')
   const length = bytes.readUInt32BE(start + 1)
-  if (length <= largestMessageBytes) return start + prefixBytes + length
+  if (length <= maxMessageBytes) return start + prefixBytes + length
   throw new CallError(
     codes.resourceExhausted,
-    `grpc: received message larger than max (${length} vs. ${largestMessageBytes})`,
+    `grpc: received message larger than max (${length} vs. ${maxMessageBytes})`,
   )
 }
 

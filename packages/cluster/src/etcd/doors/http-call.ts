@@ -8,8 +8,8 @@ import {
   callErrorOf,
   codes,
   failures,
-  largestMessageBytes,
   type MessageStream,
+  maxMessageBytes,
   type StreamHandler,
   type StreamMethod,
 } from '../method.ts'
@@ -20,7 +20,7 @@ const statuses = [
   200, 408, 500, 400, 504, 404, 409, 403, 429, 412, 409, 400, 501, 500, 503, 500, 401,
 ]
 /** Base64 makes a request longer by a third. */
-const largestBodyBytes = 1.5 * largestMessageBytes
+const maxBodyBytes = 1.5 * maxMessageBytes
 /** A stored value must never run as a page in a browser. */
 const safeHeaders = { 'x-content-type-options': 'nosniff', 'cache-control': 'no-store' }
 
@@ -93,7 +93,7 @@ export class HttpCall implements Caller {
     return new Promise((resolve, reject) => {
       const listener = (piece: Buffer) => {
         try {
-          if (this.partial.length > largestBodyBytes) throw failures.tooLarge()
+          if (this.partial.length > maxBodyBytes) throw failures.tooLarge()
           if (!this.#isClosed) take(piece)
         } catch (error) {
           this.request.off('data', listener)

@@ -10,7 +10,7 @@ import { servePlain } from './plain-door.ts'
 import { opened, type ServiceBehind } from './service-behind.ts'
 
 /** A client that sends more requests than this without reading their responses is disconnected. */
-const mostPipelined = 64
+const maxPipelined = 64
 
 /** What the port has found out about a connection. */
 export interface Visitor {
@@ -86,7 +86,7 @@ export class HttpDoor {
 
   #serve(request: IncomingMessage, response: ServerResponse): void {
     const connection = this.#connections.get(request.socket)
-    if (connection === undefined || connection.calls.size >= mostPipelined) {
+    if (connection === undefined || connection.calls.size >= maxPipelined) {
       request.socket.destroy()
       return
     }

@@ -1,7 +1,7 @@
 import { failures } from '../method.ts'
 
-const mostBytesOfOne = 32 << 20
-const mostBytesInAll = 256 << 20
+const maxBytesOfOne = 32 << 20
+const maxBytesInAll = 256 << 20
 /** A connection may always have so much, whatever the others do. */
 const assuredBytes = 64 << 10
 
@@ -13,7 +13,7 @@ export class Intake {
   /** @throws CallError, and has then counted nothing */
   hold(connection: object, bytes: number): void {
     const held = (this.#held.get(connection) ?? 0) + bytes
-    if (bytes > 0 && held > (this.#bytes > mostBytesInAll ? assuredBytes : mostBytesOfOne))
+    if (bytes > 0 && held > (this.#bytes > maxBytesInAll ? assuredBytes : maxBytesOfOne))
       throw failures.tooMany()
     this.#held.set(connection, held)
     this.#bytes += bytes

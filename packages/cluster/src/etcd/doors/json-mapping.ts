@@ -7,7 +7,7 @@ import { CallError, codes } from '../method.ts'
 const camelNames =
   /[A-Z]{2}|^(isLearner|dbSize|dbSizeInUse|raftIndex|raftAppliedIndex|permType|authRevision)$/
 const deepestMessage = 64
-const longestList = 4_096
+const maxList = 4_096
 
 type Content = Record<string, unknown>
 
@@ -95,8 +95,8 @@ function contentOf(message: Message<unknown>, json: unknown, what: string, depth
         ? contentOf(type.message(), item, jsonName, depth + 1)
         : scalarOf(type, item, jsonName)
     if (!isRepeated) content[name] = read(value)
-    else if (Array.isArray(value) && value.length <= longestList) content[name] = value.map(read)
-    else throw wrong(jsonName, `a list of at most ${longestList} items`)
+    else if (Array.isArray(value) && value.length <= maxList) content[name] = value.map(read)
+    else throw wrong(jsonName, `a list of at most ${maxList} items`)
   }
   return content
 }

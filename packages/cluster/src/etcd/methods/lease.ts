@@ -18,12 +18,12 @@ import { type Handlers, streaming, unary } from '../handler.ts'
 import { type LeaseKeeper, randomId } from '../lease-keeper.ts'
 
 /** A lease lives for so long at least, so that an election does not end it. */
-const shortestSeconds = 2
+const minSeconds = 2
 
 export function leaseHandlers(backend: Backend, keeper: LeaseKeeper): Handlers {
   const { store, turns } = backend
   const grant = unary('users', leaseGrantRequest, leaseGrantResponse, ({ ID, TTL }, call) => {
-    const granted = { ID: ID || randomId(), TTL: Math.max(TTL, shortestSeconds) }
+    const granted = { ID: ID || randomId(), TTL: Math.max(TTL, minSeconds) }
     return backend.write(call, calls.leaseGrant, leaseGrantRequest.encode(granted))
   })
   const revoke = unary('users', leaseRevokeRequest, headed, (_, call, request) =>

@@ -1,7 +1,7 @@
 import { equalBytes } from '../../model/schema/index.ts'
 import type { Execution, Operations } from './execution.ts'
 import { type Instruction, instructionAt } from './instructions.ts'
-import { largestScript } from './locking-script.ts'
+import { maxScript } from './locking-script.ts'
 import { isDisabled, op } from './opcodes.ts'
 import { arithmeticOperations } from './operations/arithmetic-operations.ts'
 import { hashOperations } from './operations/hash-operations.ts'
@@ -13,9 +13,9 @@ import { fail } from './script-fault.ts'
 import { isTrue } from './script-number.ts'
 
 /** No item may be larger. */
-export const largestItem = 520
+export const maxItem = 520
 /** Both stacks together hold no more items. */
-export const largestStack = 1_000
+export const maxStack = 1_000
 
 const operations: Operations = {
   [op.VERIFY]: ({ stack }) => {
@@ -40,12 +40,12 @@ const operations: Operations = {
 /** Runs a script to its end (EvalScript of Bitcoin Core). Throws a `ScriptFault` if it fails. */
 export function run(execution: Execution): void {
   const { script, stack, alternativeStack, conditions, version } = execution
-  if (version !== 'tapscript' && script.length > largestScript) fail('SCRIPT_SIZE')
+  if (version !== 'tapscript' && script.length > maxScript) fail('SCRIPT_SIZE')
   let offset = 0
   for (let place = 0; offset < script.length; place += 1) {
     const instruction = instructionAt(script, offset) ?? fail('BAD_OPCODE')
     step(execution, instruction, place)
-    if (stack.size + alternativeStack.length > largestStack) fail('STACK_SIZE')
+    if (stack.size + alternativeStack.length > maxStack) fail('STACK_SIZE')
     offset = instruction.end
   }
   if (conditions.depth > 0) fail('UNBALANCED_CONDITIONAL')
@@ -55,7 +55,7 @@ export function run(execution: Execution): void {
 function step(execution: Execution, { opcode, data, end }: Instruction, place: number): void {
   const { script, stack, conditions, version, flags } = execution
   // These hold for instructions that are skipped too.
-  if (end - data > largestItem) fail('PUSH_SIZE')
+  if (end - data > maxItem) fail('PUSH_SIZE')
   if (opcode > op[16]) execution.countOperations(1)
   if (isDisabled(opcode)) fail('DISABLED_OPCODE')
   if (opcode === op.CODESEPARATOR && version === 'legacy' && flags.has('CONST_SCRIPTCODE')) {

@@ -6,12 +6,12 @@ import { joined } from './wire-parts.ts'
 /** The forms of locking scripts that consensus knows. */
 
 /** A script longer than this fails whenever it is run. */
-export const largestScript = 10_000
+export const maxScript = 10_000
 const hashBytes = 20
 
 /** No one can ever spend what this script locks: it is not worth remembering as a coin. */
 export function isUnspendable(lockingScript: Uint8Array): boolean {
-  return lockingScript[0] === op.RETURN || lockingScript.length > largestScript
+  return lockingScript[0] === op.RETURN || lockingScript.length > maxScript
 }
 
 /** <key> CHECKSIG: the coin is locked by a key that all can see. The first blocks have such. */

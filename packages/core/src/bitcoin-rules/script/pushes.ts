@@ -1,13 +1,13 @@
 import { op } from './opcodes.ts'
 import { encodeNumber } from './script-number.ts'
 
-const longestPush = 0xffff
+const maxPush = 0xffff
 
 /** The script that pushes these bytes, the shortest there is but for single small numbers. */
 export function pushOf(bytes: Uint8Array): Uint8Array {
   const { length } = bytes
-  if (length > longestPush) {
-    throw new RangeError(`a push of ${length} bytes: at most ${longestPush} fit`)
+  if (length > maxPush) {
+    throw new RangeError(`a push of ${length} bytes: at most ${maxPush} fit`)
   }
   const prefix =
     length < op.PUSHDATA1

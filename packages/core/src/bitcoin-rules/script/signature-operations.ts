@@ -10,11 +10,11 @@ import type { ScriptFlags } from './script-flags.ts'
  */
 
 /** What a multisignature counts for where the number of its keys is not read: the most there can be. */
-const mostKeys = 20
+const maxKeys = 20
 /** An operation outside a witness costs as much as four inside (BIP141). */
 const legacyCost = 4
 /** What the signature operations of a block may cost. */
-export const maximumSignatureCost = 80_000
+export const maxSignatureCost = 80_000
 
 /**
  * How many signature checks a script names.
@@ -26,7 +26,7 @@ export function countSignatureOperations(script: Uint8Array, readsKeys = false):
   for (const { opcode } of instructionsOf(script)) {
     if (opcode === op.CHECKSIG || opcode === op.CHECKSIGVERIFY) count += 1
     if (opcode === op.CHECKMULTISIG || opcode === op.CHECKMULTISIGVERIFY) {
-      count += readsKeys && isSmallNumber(previous) ? previous - op[1] + 1 : mostKeys
+      count += readsKeys && isSmallNumber(previous) ? previous - op[1] + 1 : maxKeys
     }
     previous = opcode
   }

@@ -2,7 +2,7 @@ import { digestBytes } from '../../model/sha256.ts'
 import { countedSize, countSize } from '../wire-writer.ts'
 import { Execution, type SpendingInput } from './execution.ts'
 import { instructionAt } from './instructions.ts'
-import { largestStack } from './interpreter.ts'
+import { maxStack } from './interpreter.ts'
 import { isSuccess } from './opcodes.ts'
 import { runInWitness } from './run-in-witness.ts'
 import { fail } from './script-fault.ts'
@@ -64,7 +64,7 @@ function runTapscript(
     if (input.flags.has('DISCOURAGE_OP_SUCCESS')) fail('DISCOURAGE_OP_SUCCESS')
     return
   }
-  if (items.length > largestStack) fail('STACK_SIZE')
+  if (items.length > maxStack) fail('STACK_SIZE')
   runInWitness(new Execution(input, 'tapscript', script, new ScriptStack(items), tapscript))
 }
 

@@ -136,7 +136,7 @@ function* firstViolation<Command, Result>(
   // The likely place: with this many returns there should be no order, and with one less there
   // should be one.
   let guess = returnsBy(contradictedBy)
-  let guessesLeft = mostGuesses
+  let guessesLeft = maxGuesses
   function* search(
     returns: number,
     effort: number,
@@ -186,7 +186,7 @@ function* firstViolation<Command, Result>(
 }
 
 /** After this many guesses that did not find the place, the range is halved instead. */
-const mostGuesses = 6
+const maxGuesses = 6
 
 /**
  * The history at the moment when exactly `returned`, in this order, had returned, and `last` was

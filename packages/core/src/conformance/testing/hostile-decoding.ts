@@ -18,7 +18,7 @@ const telling = [0x00, 0x01, 0x02, 0x03, 0x7e, 0x7f, 0x80, 0x81, 0xfd, 0xfe, 0xf
  * be.
  */
 const keptOfAKind = 100
-const longestKept = 1_000
+const maxKept = 1_000
 
 /** Encodings that begin with the same byte, and so are of the same kind. */
 interface Group {
@@ -50,7 +50,7 @@ export class HostileBytes {
   /** Keeps bytes that were accepted, to change them further. */
   keep(bytes: Uint8Array): void {
     const group = this.#groups.get(bytes[0])
-    if (!group || bytes.length > longestKept) return
+    if (!group || bytes.length > maxKept) return
     const { encodings, real } = group
     if (encodings.length < real + keptOfAKind) encodings.push(bytes)
     else encodings[real + this.#random.below(keptOfAKind)] = bytes

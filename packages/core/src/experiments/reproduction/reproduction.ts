@@ -66,7 +66,7 @@ export interface Reproduction {
 }
 
 /** How many standard errors a measured figure may be from the published one. */
-const mostErrors = 3
+const maxErrors = 3
 
 /** A row for what was measured: it agrees within three standard errors. */
 export function measuredRow(row: {
@@ -77,8 +77,8 @@ export function measuredRow(row: {
   readonly runs: number
   readonly how: string
 }): Row {
-  const agrees = Math.abs(row.ours - row.theirs) <= mostErrors * row.standardError
-  return { ...row, tolerance: `${mostErrors} standard errors`, agrees }
+  const agrees = Math.abs(row.ours - row.theirs) <= maxErrors * row.standardError
+  return { ...row, tolerance: `${maxErrors} standard errors`, agrees }
 }
 
 /** A row for what was computed: it agrees to so many decimal places of the published figure. */

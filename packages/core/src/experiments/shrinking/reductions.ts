@@ -86,10 +86,10 @@ const startsShare = 0.5
 const worthwhileFactor = 1.5
 
 /**
- * A run of more than `longestStart` events is no other start. The search for one ends after
+ * A run of more than `maxStart` events is no other start. The search for one ends after
  * `startsInVain` times the events of the best drawn run were tried in vain.
  */
-const longestStart = 5_000
+const maxStart = 5_000
 const startsInVain = 500
 
 /**
@@ -101,7 +101,7 @@ function* otherStarts(
   { given, first, drawn }: { readonly given: Shown; readonly first: Shown; readonly drawn: Shown },
 ): Reductions {
   const tries = new ReseededRuns(given, 'starts')
-  let isFirst = first !== drawn && lengthOf(first) < longestStart
+  let isFirst = first !== drawn && lengthOf(first) < maxStart
   for (let least = stepsOf(search); least > fewSteps && search.spentShare() < startsShare; ) {
     const share = startsShare - search.spentShare()
     const events = startsInVain * lengthOf(drawn)
@@ -147,7 +147,7 @@ const timesInVain = 60
 /** The search ends in any case once this share of the budget is spent. */
 const shareInAll = 0.5
 /** It also ends after this many tries in vain: scenarios that cannot be run cost nothing. */
-const mostInVain = 2_000
+const maxInVain = 2_000
 
 /** Looks for a shorter run that shows the same violation. */
 function* shorterReseeded(search: Search, given: Shown): Reductions {
@@ -175,7 +175,7 @@ function* firstToShow(
 ): Generator<Candidate, boolean, boolean> {
   const lastShare = search.spentShare() + share
   const lastEvents = search.spentEvents() + events
-  for (let inVain = 0; inVain < mostInVain; inVain++) {
+  for (let inVain = 0; inVain < maxInVain; inVain++) {
     if (search.spentShare() > lastShare || search.spentEvents() > lastEvents) return false
     if (yield next()) return true
   }
@@ -351,7 +351,7 @@ function* shorterFaults(search: Search): Reductions {
  */
 function* shorterWaits(search: Search): Reductions {
   const { plan } = search.best()
-  if (!plan.steps || plan.steps.length > mostTimed) return
+  if (!plan.steps || plan.steps.length > maxTimed) return
   const table = new TimeTable(plan)
   if (yield { scenario: table.with([]) }) return
   yield { scenario: table.withTimeoutsInTheirTime() }
@@ -364,7 +364,7 @@ function* shorterWaits(search: Search): Reductions {
 }
 
 /** Nobody reads the times of a longer list. */
-const mostTimed = 300
+const maxTimed = 300
 
 function* fewerTargets(search: Search): Reductions {
   for (const [i, fault] of search.best().plan.faults.entries()) {

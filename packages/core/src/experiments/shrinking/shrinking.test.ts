@@ -35,13 +35,13 @@ function shows(scenario: Scenario, property: string): boolean {
   return report.properties.some(({ name, witness }) => name === property && witness !== undefined)
 }
 
-describe.each(bugs)('a run of %s', (variant, mostEvents) => {
+describe.each(bugs)('a run of %s', (variant, maxEvents) => {
   const { given, shrunk } = shrunkRunOf(variant)
   const { scenario, property, from, to } = shrunk
 
   test('is reduced to a few events whose data alone shows the same violation', () => {
     expect(shrunk.complete).toBe(true)
-    expect(to.events).toBeLessThanOrEqual(mostEvents)
+    expect(to.events).toBeLessThanOrEqual(maxEvents)
     expect(to.nodes).toBeLessThanOrEqual(from.nodes)
     expect(to.faults).toBeLessThanOrEqual(from.faults)
     const copy = JSON.parse(JSON.stringify(scenario)) as Scenario

@@ -16,8 +16,8 @@ import { isWithinModel } from './within-model.ts'
  * bounds.
  */
 const budgetFactor = 20
-const smallestBudget = 1_500_000
-const largestBudget = 3_000_000
+const minBudget = 1_500_000
+const maxBudget = 3_000_000
 /** A run that is longer than the best by more than this factor and these events is no reduction. */
 const longerFactor = 1.25
 const longerEvents = 100
@@ -230,7 +230,7 @@ export class Shrinking {
     if (!this.best) return
     this.from = sizeOf(experiment)
     const { events } = this.from
-    const usual = Math.min(largestBudget, Math.max(smallestBudget, events * budgetFactor))
+    const usual = Math.min(maxBudget, Math.max(minBudget, events * budgetFactor))
     this.budget = this.testedEvents + (this.givenBudget ?? usual)
     this.mayLeaveModel = !isWithinModel(experiment.plan)
     this.best = { ...this.best, scenario: this.given }

@@ -12,14 +12,14 @@ import { type Shrunk, shrink } from './shrinking.ts'
 const planted = campaignVariants().flatMap(({ variant, planted }) => (planted ? [variant] : []))
 
 /** How many seeds are searched for a violated run. */
-const mostSeeds = 4
+const maxSeeds = 4
 const anyRun = fc.record({
   variant: fc.constantFrom(...planted),
   seed: fc.integer({ min: 1, max: 1e6 }),
 })
 
 function violated(variant: string, firstSeed: number): Scenario | undefined {
-  for (let seed = firstSeed; seed < firstSeed + mostSeeds; seed++) {
+  for (let seed = firstSeed; seed < firstSeed + maxSeeds; seed++) {
     const scenario = { ...campaignScenario(variant, seed), for: '2s' }
     if (new Experiment(planOf(scenario)).complete().report(0).verdict === 'violated')
       return scenario

@@ -40,13 +40,13 @@ export interface SweepPoint {
 export const defaultSeeds = '1-100'
 
 /** The most points and runs that a sweep may have: its rows are held in memory. */
-const mostPoints = 1_000
-const mostRuns = 1_000_000
+const maxPoints = 1_000
+const maxRuns = 1_000_000
 /**
  * If settings are drawn, so many runs are planned before any is done. This finds given settings
  * that do not fit the drawn ones.
  */
-const mostRunsPlanned = 1_000
+const maxRunsPlanned = 1_000
 
 /** Fields that cannot be varied: they do not change a run, or are the same for all runs. */
 const fixedFields = ['seed', 'title', 'expect', 'interventions', '$schema', 'parameters']
@@ -69,11 +69,11 @@ export class SweepPlan {
     this.firstSeed = first
     this.seedCount = last - first + 1
     this.points = pointsOf(this.sweep)
-    if (this.runs > mostRuns)
+    if (this.runs > maxRuns)
       throw new ScenarioError(
-        `${counted(this.points.length, 'point')} with ${counted(this.seedCount, 'seed')} each ${this.runs === 1 ? 'is' : 'are'} ${whole(this.runs)} runs: at most ${whole(mostRuns)} are possible`,
+        `${counted(this.points.length, 'point')} with ${counted(this.seedCount, 'seed')} each ${this.runs === 1 ? 'is' : 'are'} ${whole(this.runs)} runs: at most ${whole(maxRuns)} are possible`,
       )
-    const planned = given.drawSettings ? mostRunsPlanned : this.points.length
+    const planned = given.drawSettings ? maxRunsPlanned : this.points.length
     for (let run = 0; run < Math.min(planned, this.runs); run++)
       within(this.points[this.pointOf(run)]?.label ?? '', () => planOf(this.scenarioOf(run)))
     const points = this.points.map(({ name }) => name)
@@ -153,8 +153,8 @@ function pointsOf({ scenario, vary }: Sweep): SweepPoint[] {
     if (new Set(values.map(fingerprint)).size < values.length)
       throw new ScenarioError(`vary.${field} has a value twice`)
     all = all.flatMap((settings) => values.map((value) => ({ ...settings, [field]: value })))
-    if (all.length > mostPoints)
-      throw new ScenarioError(`what is varied makes more than ${mostPoints} points`)
+    if (all.length > maxPoints)
+      throw new ScenarioError(`what is varied makes more than ${maxPoints} points`)
   }
   return all.map((settings) => {
     const label = labelOf(settings)

@@ -2,11 +2,11 @@ import { hexText } from '../../checkers/value-text.ts'
 import type { View } from '../../model/schema/type.ts'
 
 /** Of a longer list, only the first elements are shown. */
-const mostElements = 4
+const maxElements = 4
 /** Fields that are nested deeper are not shown. */
 const deepest = 3
 /** Of a longer description, only the beginning is shown. */
-const longestDetail = 200
+const maxDetail = 200
 
 /** Puts a text of a view into words. Most texts are bytes as hexadecimal digits. */
 export type ReadBytes = (text: string) => string
@@ -65,13 +65,13 @@ function valueText(value: View, depth: number, read: ReadBytes): string {
 }
 
 function listText(values: readonly View[], depth: number, read: ReadBytes): string {
-  const shown = values.slice(0, mostElements).map((value) => valueText(value, depth + 1, read))
+  const shown = values.slice(0, maxElements).map((value) => valueText(value, depth + 1, read))
   if (shown.length < values.length) shown.push(`… ${values.length} in all`)
   return `[${shown.join(', ')}]`
 }
 
 function shortened(text: string): string {
-  if (text.length <= longestDetail) return text
-  const cut = text.lastIndexOf(', ', longestDetail)
-  return `${text.slice(0, cut > 0 ? cut : longestDetail)}, …`
+  if (text.length <= maxDetail) return text
+  const cut = text.lastIndexOf(', ', maxDetail)
+  return `${text.slice(0, cut > 0 ? cut : maxDetail)}, …`
 }

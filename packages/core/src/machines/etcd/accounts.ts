@@ -24,7 +24,7 @@ export type Permission = MessageOf<typeof permission>
 /** Only the digest of a token is kept, so that a backup lets nobody in. */
 const login = message({ digest: bytes(1), atMs: whole(2) })
 /** A further login ends the user's oldest one. */
-const mostLoginsAUser = 2_000
+const maxLoginsAUser = 2_000
 
 export const accountActions = {
   enable: 1,
@@ -162,7 +162,7 @@ export class Accounts {
     if (user?.passwordHash !== passwordHash || login === undefined) throw refusal('wrongPassword')
     user.logins.set(login.digest, login.atMs)
     const [oldest = ''] = user.logins.keys()
-    if (user.logins.size > mostLoginsAUser) user.logins.delete(oldest)
+    if (user.logins.size > maxLoginsAUser) user.logins.delete(oldest)
   }
 
   addUser({ user, passwordHash }: AccountChange): void {

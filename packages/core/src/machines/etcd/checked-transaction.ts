@@ -7,11 +7,11 @@ import { Refusal, refusal } from './refusal.ts'
 const mostOperations = 128
 
 /** The limit for a transaction together with all those within it. */
-const mostSteps = 4_096
+const maxSteps = 4_096
 
 /** @throws Refusal if a transaction is not well formed, whatever the store holds */
 export function checkTransaction(transaction: Transaction): void {
-  if (stepsOf(transaction) > mostSteps) throw refusal('tooManyOperations')
+  if (stepsOf(transaction) > maxSteps) throw refusal('tooManyOperations')
   checkParts(transaction, mostOperations)
   changesOf(transaction.success)
   changesOf(transaction.failure)

@@ -1,7 +1,7 @@
 import { byteString, compareBytes, copyBytes } from './protobuf.ts'
 
 /** A page is split in two once it has more keys or bytes than this. */
-const mostKeys = 128
+const maxKeys = 128
 const mostBytes = 16 << 10
 
 /**
@@ -41,7 +41,7 @@ export class KeyIndex {
   push(from: Uint8Array, start: number, end: number, value: number): void {
     this.sought = undefined
     let page = this.pages[this.pages.length - 1] as Page
-    if (page.length >= 0.75 * mostKeys || page.usedBytes >= 0.75 * mostBytes) {
+    if (page.length >= 0.75 * maxKeys || page.usedBytes >= 0.75 * mostBytes) {
       page = new Page(new Uint8Array(Math.min(mostBytes, Math.ceil(page.usedBytes / 0.75))), [], [])
       this.pages.push(page)
       this.bounds.push(byteString(from, start, end))
@@ -123,7 +123,7 @@ class Page {
   }
 
   get isOverfull(): boolean {
-    return this.length > mostKeys || (this.length > 2 && this.usedBytes > mostBytes)
+    return this.length > maxKeys || (this.length > 2 && this.usedBytes > mostBytes)
   }
 
   keyAt(place: number): string {

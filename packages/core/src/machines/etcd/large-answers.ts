@@ -5,7 +5,7 @@ import { Refusal } from './refusal.ts'
 export const keptAside = 255
 
 /** The oldest answers are dropped when all together refer to more keys than this. */
-const mostKeys = 1_000_000
+const maxKeys = 1_000_000
 
 /**
  * Large answers to writes. A protocol keeps the last result of every client, on every replica and in every
@@ -24,7 +24,7 @@ export class LargeAnswers {
     this.count += 1
     this.waiting.set(this.count, { keys, encode })
     this.keys += keys
-    this.dropWhile(() => this.keys > mostKeys)
+    this.dropWhile(() => this.keys > maxKeys)
     return new Refusal(keptAside, String(this.count))
   }
 

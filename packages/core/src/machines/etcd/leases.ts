@@ -1,7 +1,7 @@
 import { refusal } from './refusal.ts'
 
 /** As long as etcd allows. */
-const longestSeconds = 9_000_000_000
+const maxSeconds = 9_000_000_000
 
 export interface Lease {
   readonly ttlSeconds: number
@@ -37,7 +37,7 @@ export class Leases {
   /** @throws Refusal */
   grant(id: bigint, ttlSeconds: number): void {
     if (id === 0n) throw refusal('leaseMissing')
-    if (ttlSeconds > longestSeconds) throw refusal('leaseTooLong')
+    if (ttlSeconds > maxSeconds) throw refusal('leaseTooLong')
     if (this.leases.has(id)) throw refusal('leaseExists')
     this.leases.set(id, { ttlSeconds, keys: new Set() })
   }

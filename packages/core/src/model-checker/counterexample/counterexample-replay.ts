@@ -12,7 +12,7 @@ import type { Counterexample } from './counterexample.ts'
 import { type ReplayedStep, takeSteps } from './replay.ts'
 
 /** If a continuation has not reached the goal after so many steps, it counts as never reaching it. */
-const mostSteps = 10_000
+const maxSteps = 10_000
 
 interface Conflict {
   readonly nodes: readonly NodeId[]
@@ -98,7 +98,7 @@ function unreached(
     }
     return goal.reached(withoutLiars(options, live))
   }
-  const { kind } = new FairContinuation(setting, space, isGoal, mostSteps).from(state)
+  const { kind } = new FairContinuation(setting, space, isGoal, maxSteps).from(state)
   if (kind === 'reached') return undefined
   return {
     nodes: [],

@@ -5,11 +5,11 @@ import { stepFrom } from './step-shape.ts'
 
 const schema = 'quorate.counterexample/1'
 /** A longer file is no counterexample of ours: no search would find so long a path. */
-const maximumCharacters = 1 << 26
-const maximumSteps = 1_000_000
-const maximumNodes = 1_000
+const maxCharacters = 1 << 26
+const maxSteps = 1_000_000
+const maxNodes = 1_000
 /** Messages have a few levels of fields. No counterexample of ours is nested deeper than this. */
-const maximumDepth = 64
+const maxDepth = 64
 
 /** How an explored world came to break a property. It is plain data, and enough to take the same steps again. */
 export interface Counterexample {
@@ -53,9 +53,9 @@ export function looksLikeCounterexample(text: string): boolean {
  * @throws RangeError, one line, for anything but a whole counterexample file
  */
 export function decodeCounterexample(text: string): Counterexample {
-  if (text.length > maximumCharacters) {
+  if (text.length > maxCharacters) {
     throw new RangeError(
-      `the counterexample has ${text.length} characters: at most ${maximumCharacters}`,
+      `the counterexample has ${text.length} characters: at most ${maxCharacters}`,
     )
   }
   const data = objectIn(parsed(text), 'the file')
@@ -109,8 +109,8 @@ function parsed(text: string): unknown {
 }
 
 function stepsIn(value: unknown): Step[] {
-  if (!Array.isArray(value) || value.length > maximumSteps) {
-    throw new RangeError(`steps must be a list of at most ${maximumSteps} steps`)
+  if (!Array.isArray(value) || value.length > maxSteps) {
+    throw new RangeError(`steps must be a list of at most ${maxSteps} steps`)
   }
   return value.map((step: unknown, number) => {
     const place = `steps[${number}]`
@@ -120,7 +120,7 @@ function stepsIn(value: unknown): Step[] {
 }
 
 function nodesIn(value: unknown): NodeId[] {
-  const valid = Array.isArray(value) && value.every((node) => isNatural(node, maximumNodes - 1))
+  const valid = Array.isArray(value) && value.every((node) => isNatural(node, maxNodes - 1))
   if (!valid) throw new RangeError('nodes must be a list of the numbers of nodes')
   return value
 }
@@ -144,7 +144,6 @@ function objectIn(value: unknown, place: string): { readonly [name: string]: unk
 
 function checkDepth(value: unknown, place: string, depth: number): void {
   if (typeof value !== 'object' || value === null) return
-  if (depth === maximumDepth)
-    throw new RangeError(`${place} is nested deeper than ${maximumDepth} levels`)
+  if (depth === maxDepth) throw new RangeError(`${place} is nested deeper than ${maxDepth} levels`)
   for (const part of Object.values(value)) checkDepth(part, place, depth + 1)
 }

@@ -42,7 +42,7 @@ export class FairContinuation<N extends AnyNode> {
   readonly #setting: Setting<N>
   readonly #space: StateSpace<N>
   readonly #isGoal: (fields: (place: number) => number) => boolean
-  readonly #mostSteps: number
+  readonly #maxSteps: number
   readonly #turns: readonly Turn[]
   /** The moments at which nothing was in flight. */
   readonly #calm = new VectorTable()
@@ -58,12 +58,12 @@ export class FairContinuation<N extends AnyNode> {
     setting: Setting<N>,
     space: StateSpace<N>,
     isGoal: (fields: (place: number) => number) => boolean,
-    mostSteps: number,
+    maxSteps: number,
   ) {
     this.#setting = setting
     this.#space = space
     this.#isGoal = isGoal
-    this.#mostSteps = mostSteps
+    this.#maxSteps = maxSteps
     this.#turns = turnsOf(setting)
   }
 
@@ -75,7 +75,7 @@ export class FairContinuation<N extends AnyNode> {
     this.#thrown = undefined
     /** By the place of a moment at which nothing was in flight, the step at which this run came there. */
     const passed = new Map<number, number>()
-    for (let steps = 0; steps <= this.#mostSteps; steps += 1) {
+    for (let steps = 0; steps <= this.#maxSteps; steps += 1) {
       if (this.#isGoal((place) => this.#fieldsOf(place))) return this.#reached(passed, steps)
       if (!this.#bringAbout()) {
         const place = this.#calmPlace()
@@ -87,7 +87,7 @@ export class FairContinuation<N extends AnyNode> {
       }
       if (this.#thrown !== undefined) return { kind: 'threw', steps, thrown: this.#thrown }
     }
-    return { kind: 'long', steps: this.#mostSteps }
+    return { kind: 'long', steps: this.#maxSteps }
   }
 
   #reached(passed: ReadonlyMap<number, number>, steps: number): Continuation {

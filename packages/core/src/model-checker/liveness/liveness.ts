@@ -63,14 +63,14 @@ const defaultMaxSteps = 10_000
 
 /**
  * Whether every fair run reaches the goal, from every state that a finished exploration has seen.
- * @param mostSteps the most steps that a run takes beyond the bounds
+ * @param maxSteps the most steps that a run takes beyond the bounds
  */
 export function checkLiveness<N extends AnyNode>(
   exploration: Exploration<N>,
   goal: Goal<N>,
-  mostSteps: number = defaultMaxSteps,
+  maxSteps: number = defaultMaxSteps,
 ): LivenessResult {
-  const check = new LivenessCheck(exploration, goal, mostSteps)
+  const check = new LivenessCheck(exploration, goal, maxSteps)
   while (check.advance(Number.POSITIVE_INFINITY));
   return check.result()
 }
@@ -90,7 +90,7 @@ export class LivenessCheck<N extends AnyNode> {
   #longest = 0
   #failed: { readonly component: Component; readonly end: Continuation } | undefined = undefined
 
-  constructor(exploration: Exploration<N>, goal: Goal<N>, mostSteps: number = defaultMaxSteps) {
+  constructor(exploration: Exploration<N>, goal: Goal<N>, maxSteps: number = defaultMaxSteps) {
     this.#goal = goal
     this.#graph = exploration.graph()
     const { setting, space } = this.#graph
@@ -110,7 +110,7 @@ export class LivenessCheck<N extends AnyNode> {
       setting,
       space,
       (fields) => this.#isGoal(fields),
-      mostSteps,
+      maxSteps,
     )
   }
 

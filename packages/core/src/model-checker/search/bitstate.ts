@@ -6,7 +6,7 @@ import { DepthFirst } from './depth-first.ts'
 
 const defaultHashes = 3
 /** The largest array. Its bits are numbered by 32-bit numbers. */
-const maximumBytes = 2 ** 29
+const maxBytes = 2 ** 29
 const minimumBytes = 8
 
 export interface BitstateMemory {
@@ -46,8 +46,8 @@ class BitArray implements Visited {
   #omitted = 0
 
   constructor(bytes: number, hashes: number) {
-    if (!(bytes >= minimumBytes && bytes <= maximumBytes)) {
-      throw new RangeError(`bitstate: ${bytes} bytes: must be ${minimumBytes} to ${maximumBytes}`)
+    if (!(bytes >= minimumBytes && bytes <= maxBytes)) {
+      throw new RangeError(`bitstate: ${bytes} bytes: must be ${minimumBytes} to ${maxBytes}`)
     }
     if (!(Number.isSafeInteger(hashes) && hashes >= 1)) {
       throw new RangeError(`bitstate: ${hashes} hashes: must be a natural number from 1`)

@@ -91,7 +91,7 @@ const statesBetweenLooks = 1024
 /** Memory for one remembered step, with the new state of the node and the new envelopes. 750 bytes were measured. */
 const bytesPerRun = 1000
 /** Engines end a process with a larger heap, no matter how much memory the machine has. */
-const maximumHeapBytes = 1.5 * 2 ** 30
+const maxHeapBytes = 1.5 * 2 ** 30
 
 /** An exploration that is done in slices, so that its caller can show progress and stop it. */
 export class Exploration<N extends AnyNode> implements Visitor {
@@ -248,7 +248,7 @@ export class Exploration<N extends AnyNode> implements Visitor {
       (this.commuting?.bytes ?? 0) +
       (this.#reduced?.bytes ?? 0)
     const all = heap + tables + this.#states.bytesSoon
-    this.#isOutOfMemory = heap > maximumHeapBytes || all > this.#byteLimit
+    this.#isOutOfMemory = heap > maxHeapBytes || all > this.#byteLimit
   }
 
   #depthOf(state: number): number {

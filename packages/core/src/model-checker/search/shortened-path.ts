@@ -9,8 +9,8 @@ import type { Step } from '../world/step.ts'
 import type { ExploredViolation } from './exploration.ts'
 
 /** The limits for all trials together: steps taken, and states expanded. */
-const maximumSteps = 20_000_000
-const maximumStates = 50_000
+const maxSteps = 20_000_000
+const maxStates = 50_000
 
 /**
  * The same violation, with every step removed that it does not need. At the end of the path the same
@@ -29,7 +29,7 @@ export function shortened<N extends AnyNode>(
     throw new Error(`the path to a violation of '${property}' does not lead there again`)
   }
   const { kept } = minimise(path, (part) => trials.conflictOn(part) !== undefined, {
-    exhausted: () => trials.steps > maximumSteps || trials.states > maximumStates,
+    exhausted: () => trials.steps > maxSteps || trials.states > maxStates,
   })
   return { property, ...(trials.conflictOn(kept) as Conflict), path: kept, foundAfter: path.length }
 }

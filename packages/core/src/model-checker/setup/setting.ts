@@ -52,10 +52,10 @@ export interface Setting<N extends AnyNode> {
   readonly reduction: Reduction
 }
 
-const maximumCommands = 31
+const maxCommands = 31
 const defaultMemoryBytes = 4 * 2 ** 30
 /** The first tables would not fit into less. */
-const minimumMemoryBytes = 64_000_000
+const minMemoryBytes = 64_000_000
 
 /** @throws RangeError for options that make no world, saying which */
 export function settingOf<N extends AnyNode>(options: ExploreOptions<N>): Setting<N> {
@@ -178,16 +178,16 @@ function symmetryOf<N extends AnyNode>(
 }
 
 function memoryOf(bytes = defaultMemoryBytes): number {
-  if (bytes >= minimumMemoryBytes) return bytes
-  throw new RangeError(`explore: ${bytes} bytes of memory: must be at least ${minimumMemoryBytes}`)
+  if (bytes >= minMemoryBytes) return bytes
+  throw new RangeError(`explore: ${bytes} bytes of memory: must be at least ${minMemoryBytes}`)
 }
 
 function checkCounts(nodes: number, commands: readonly ExploredCommand[]): void {
   if (!Number.isSafeInteger(nodes) || nodes < 1) {
     throw new RangeError(`explore: ${nodes} nodes: must be a natural number from 1`)
   }
-  if (commands.length > maximumCommands) {
-    throw new RangeError(`explore: ${commands.length} commands: at most ${maximumCommands}`)
+  if (commands.length > maxCommands) {
+    throw new RangeError(`explore: ${commands.length} commands: at most ${maxCommands}`)
   }
   for (const { node } of commands) {
     if (node !== undefined && !(Number.isSafeInteger(node) && node >= 0 && node < nodes)) {

@@ -12,7 +12,7 @@ import { checkPossible, ImpossibleOpening, type OwnOpeningEvent, placedEvent } f
 /** No envelope. */
 const absent = -1
 /** If nodes still send messages after so many deliveries, they will never stop. */
-const maximumSettling = 100_000
+const maxSettling = 100_000
 
 /** The state in which exploration begins. Its parts are given as places. */
 export interface FirstState {
@@ -131,10 +131,10 @@ class Beginning<N extends AnyNode> {
   #settle(among: readonly NodeId[], others: number[] = []): Thrown | undefined {
     const { envelopes } = this.#setting.world
     for (let delivered = 0; this.#inFlight.length > 0; delivered += 1) {
-      if (delivered === maximumSettling) {
+      if (delivered === maxSettling) {
         throw new ImpossibleOpening(
           { settle: among },
-          `the nodes have not settled after ${maximumSettling} messages`,
+          `the nodes have not settled after ${maxSettling} messages`,
         )
       }
       const envelope = this.#inFlight.shift() as number

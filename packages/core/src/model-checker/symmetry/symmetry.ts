@@ -14,7 +14,7 @@ import { SymmetryCheck } from './symmetry-check.ts'
 export type SymmetryOption = 'none' | 'nodes' | readonly NodeId[]
 
 /** With more nodes there are too many permutations to try all of them on every state. */
-const maximumInterchangeable = 6
+const maxInterchangeable = 6
 
 /**
  * The group of permutations of nodes that do not change a world: its commands, its twins and its first
@@ -130,9 +130,9 @@ function checkNodes(nodes: readonly NodeId[], count: number): void {
     }
   }
   if (new Set(nodes).size < nodes.length) throw new RangeError('symmetry: a node is named twice')
-  if (nodes.length > maximumInterchangeable) {
+  if (nodes.length > maxInterchangeable) {
     throw new RangeError(
-      `symmetry: ${nodes.length} interchangeable nodes: at most ${maximumInterchangeable}`,
+      `symmetry: ${nodes.length} interchangeable nodes: at most ${maxInterchangeable}`,
     )
   }
 }

@@ -7,7 +7,7 @@ const chunkWords = 1 << chunkBits
 const firstWords = 1 << 13
 const initialVectors = 1024
 /** The start of a vector is a 32-bit number of words: that is enough for 16 GB of vectors. */
-const maximumWords = 2 ** 32
+const maxWords = 2 ** 32
 /** `bytesSoon` says what the table will take with so many vectors more. */
 const vectorsAhead = 100_000
 
@@ -94,15 +94,15 @@ export class VectorTable implements StateStore {
 
   /** The most that it will take, in bytes, while it grows by `vectorsAhead`. A part that is being copied counts twice. */
   get bytesSoon(): number {
-    if (this.#lastBegin + 2 * chunkWords > maximumWords) return Number.POSITIVE_INFINITY
+    if (this.#lastBegin + 2 * chunkWords > maxWords) return Number.POSITIVE_INFINITY
     const soon = this.count + vectorsAhead
     const starts = soon > this.#starts.length ? 2 * this.#starts.byteLength : 0
-    const slots = soon > this.#mostVectors ? 2 * this.#slots.byteLength : 0
+    const slots = soon > this.#maxVectors ? 2 * this.#slots.byteLength : 0
     return this.bytes + starts + slots + 4 * chunkWords
   }
 
   /** How many the hash table takes before it grows. */
-  get #mostVectors(): number {
+  get #maxVectors(): number {
     return (this.#slots.length / 8) * 3
   }
 
@@ -172,7 +172,7 @@ export class VectorTable implements StateStore {
     this.#slots[slot + 1] = place + 1
     this.count += 1
     this.end += length
-    if (this.count > this.#mostVectors) this.#growSlots()
+    if (this.count > this.#maxVectors) this.#growSlots()
     return place
   }
 

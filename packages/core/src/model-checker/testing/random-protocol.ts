@@ -30,7 +30,7 @@ const phases = 3
 const words = 2
 /** The energy of a start, a timer or a command: how long a chain of further messages it may cause. */
 const firstEnergy = 1
-const mostActions = 3
+const maxActions = 3
 
 type Event = 'start' | 'timeout' | 'propose' | 'receive'
 const events: readonly Event[] = ['start', 'timeout', 'propose', 'receive']
@@ -78,7 +78,7 @@ export function randomProtocol({ seed, symmetric, throws, forwards }: RandomTrai
       const situation = [who, this.phase, this.kept, events.indexOf(event), detail]
       const base = situation.reduce(mix, mix(0, seed))
       let left = energy
-      for (let i = 0; i < mostActions; i += 1) {
+      for (let i = 0; i < maxActions; i += 1) {
         const draw = finish(mix(base, i)) >>> 0
         left = this.act(draw % 16, draw >>> 8, from, left, request)
       }

@@ -17,7 +17,7 @@ import { isCalm, randomWorld } from './random-world.ts'
 
 const everything = Number.POSITIVE_INFINITY
 /** A world of more states is passed over. */
-const mostStates = 500
+const maxStates = 500
 
 interface Explored {
   readonly seed: number
@@ -33,7 +33,7 @@ function* worldsOf(
 ): Generator<Explored> {
   for (let seed = 0; seed < count; seed += 1) {
     const options = optionsOf(seed)
-    const bounds = { ...options.bounds, states: mostStates }
+    const bounds = { ...options.bounds, states: maxStates }
     const exploration = new Exploration({ ...options, bounds })
     exploration.advance(everything)
     const result = exploration.result()
@@ -64,7 +64,7 @@ describe('in worlds drawn at random', () => {
     let smaller = 0
     let threw = 0
     for (const { seed, options, exploration, result } of worldsOf(700)) {
-      const bounds = { ...options.bounds, states: 20 * mostStates }
+      const bounds = { ...options.bounds, states: 20 * maxStates }
       const reduced = new Exploration({ ...options, bounds, reduction: 'partial-order' })
       reduced.advance(everything)
       expect([seed, preserved(reduced)]).toEqual([seed, preserved(exploration)])
@@ -111,7 +111,7 @@ describe('in worlds drawn at random', () => {
     })
     let cut = 0
     for (const { seed, options, result } of worldsOf(300, watched)) {
-      const bounds = { ...options.bounds, states: 20 * mostStates }
+      const bounds = { ...options.bounds, states: 20 * maxStates }
       const search = new DepthFirst({ ...options, bounds })
       while (search.advance(50));
       const found = search.result()

@@ -9,7 +9,7 @@ export interface WorldCounts {
 }
 
 /** Larger worlds are asked for safety alone: whether a goal is reached takes as long again. */
-const mostStatesForLiveness = 400_000
+const maxStatesForLiveness = 400_000
 
 /**
  * Explores one of the protocol's worlds whole.
@@ -23,7 +23,7 @@ export function exploreWorld<N extends AnyNode>(protocol: Protocol<N>, name: str
   const { violation, complete, uniqueStates, generatedStates, depth } = exploration.result()
   if (violation) throw new Error(`${violation.property}: ${violation.message}`)
   if (!complete) throw new Error('not everything was seen')
-  const isSmall = uniqueStates <= mostStatesForLiveness
+  const isSmall = uniqueStates <= maxStatesForLiveness
   if (protocol.eventually && world.liveness !== false && isSmall) {
     const { verdict, violation: never } = checkLiveness(exploration, protocol.eventually)
     if (verdict !== 'held') throw new Error(`${protocol.eventually.property}: ${never?.message}`)

@@ -4,7 +4,7 @@ import { explore, sampleWorld, worldOptions } from '../index.ts'
 import { exploreWorld, shortestCounterexample, type WorldCounts } from './small-worlds.ts'
 
 /** A world in which more states are generated is for `npm run campaign:conformance`. */
-const mostGeneratedStates = 300_000
+const maxGeneratedStates = 300_000
 
 const isCampaign = process.env.QUORATE_LONG_TESTS !== undefined
 
@@ -21,7 +21,7 @@ export function testWorlds<N extends AnyNode>(
   worlds: readonly CheckWorld[] = protocol.worlds ?? [],
 ): void {
   const now = counts.filter(
-    ([, { generatedStates }]) => isCampaign || generatedStates <= mostGeneratedStates,
+    ([, { generatedStates }]) => isCampaign || generatedStates <= maxGeneratedStates,
   )
   test.for(now)('%s', ([name, expected]) => {
     expect(exploreWorld(protocol, name)).toEqual(expected)

@@ -130,7 +130,7 @@ export function equalBytes(left: Uint8Array, right: Uint8Array): boolean {
 /**
  * The longest `bigNatural`: more than any use needs, yet cheap to read when a stranger sends it.
  */
-const maximumBigBytes = 1_024
+const maxBigBytes = 1_024
 
 /** A natural number of up to 1,024 bytes, such as the work of a chain of blocks: its bytes, highest first. */
 export const bigNatural: Type<bigint> = {
@@ -141,7 +141,7 @@ export const bigNatural: Type<bigint> = {
   write: (writer, value) => {
     if (value < 0n) throw new RangeError(`cannot encode ${value}: not a natural number`)
     const digits = bigToBytes(value)
-    if (digits.length > maximumBigBytes) {
+    if (digits.length > maxBigBytes) {
       throw new RangeError(`cannot encode a number of ${digits.length} bytes: 1,024 at most`)
     }
     writer.bytes(digits)
@@ -149,7 +149,7 @@ export const bigNatural: Type<bigint> = {
   read: (reader) => {
     const digits = reader.bytes()
     if (digits[0] === 0) throw new DecodeError('a number with padding')
-    if (digits.length > maximumBigBytes) {
+    if (digits.length > maxBigBytes) {
       throw new DecodeError(`a number of ${digits.length} bytes: 1,024 at most`)
     }
     return digits.length === 0 ? 0n : BigInt(`0x${toHex(digits)}`)

@@ -13,7 +13,7 @@ import { narrateGenerals } from './presentation/generals.narration.ts'
 /** What it costs a general to handle one message, at most. */
 const perMessageMicros = 20
 
-function maximumTraitors(nodes: number): number {
+function maxTraitors(nodes: number): number {
   return Math.max(0, Math.floor((nodes - 1) / 3))
 }
 
@@ -27,7 +27,7 @@ function lastRoundMessages(nodes: number, traitors: number): number {
   return Math.min(messages, mostMessages)
 }
 
-const resilience = { bound: 'n > 3m', maximumFaulty: maximumTraitors }
+const resilience = { bound: 'n > 3m', maximumFaulty: maxTraitors }
 
 export const byzantineGenerals: Protocol<OralGenerals> = {
   name: 'byzantine-generals',
@@ -52,7 +52,7 @@ export const byzantineGenerals: Protocol<OralGenerals> = {
   requests: { propose: (value): GeneralsCommand => ({ kind: 'propose', value }) },
   proposedValues: orders,
   usualParameters(nodes, boundMicros, given) {
-    const traitors = given.traitors ?? maximumTraitors(nodes)
+    const traitors = given.traitors ?? maxTraitors(nodes)
     const messages = lastRoundMessages(nodes, traitors)
     return { traitors, roundMs: roundFor(boundMicros, traitors, messages, perMessageMicros) }
   },

@@ -14,11 +14,11 @@ import { narrateGenerals } from './presentation/generals.narration.ts'
 const perSignatureMicros = 200
 
 /** With fewer than two loyal generals nothing is asked (§4). */
-function maximumTraitors(nodes: number): number {
+function maxTraitors(nodes: number): number {
   return Math.max(0, nodes - 2)
 }
 
-const resilience = { bound: 'n > m + 1', maximumFaulty: maximumTraitors }
+const resilience = { bound: 'n > m + 1', maximumFaulty: maxTraitors }
 
 export const signedGenerals: Protocol<SignedGenerals> = {
   name: 'signed-generals',
@@ -43,7 +43,7 @@ export const signedGenerals: Protocol<SignedGenerals> = {
   requests: { propose: (value): GeneralsCommand => ({ kind: 'propose', value }) },
   proposedValues: orders,
   usualParameters(nodes, boundMicros, given) {
-    const traitors = given.traitors ?? maximumTraitors(nodes)
+    const traitors = given.traitors ?? maxTraitors(nodes)
     // Everyone may send two orders, each under up to m + 1 names.
     const signatures = 2 * nodes * (traitors + 1)
     return { traitors, roundMs: roundFor(boundMicros, traitors, signatures, perSignatureMicros) }

@@ -35,13 +35,13 @@ import {
   fetchFrom,
   fetchFromAll,
   lastStored,
-  maximumInFlight,
+  maxInFlight,
   receiveHeaders,
   resumeHeaders,
 } from './synchronisation.ts'
 
 /** A reorganisation of up to so many blocks is announced with all its headers, a longer one with the last. */
-const maximumAnnounced = 8
+const maxAnnounced = 8
 const nonceBytes = 8
 /** A day of Bitcoin's blocks. */
 export const longPastSpacings = 144
@@ -64,7 +64,7 @@ export function isOwnBlock(node: Nakamoto, entry: BlockEntry): boolean {
 
 export function announcementOf(fork: BlockEntry, tip: BlockEntry): Message<'headers'> {
   const count = tip.height - fork.height
-  if (count === 1 || count > maximumAnnounced) return tip.announcement
+  if (count === 1 || count > maxAnnounced) return tip.announcement
   const headers: BlockHeader[] = []
   for (let height = fork.height + 1; height <= tip.height; height += 1) {
     headers.push(tip.ancestor(height).header)
@@ -77,7 +77,7 @@ export function receiveGetData(
   from: NodeId,
   { blocks, compact }: Message<'getData'>,
 ): void {
-  if (blocks.length > maximumInFlight) return node.ignore(from)
+  if (blocks.length > maxInFlight) return node.ignore(from)
   const missing: Identifier[] = []
   for (const id of blocks) {
     const entry = node.entryOf(id)

@@ -1,4 +1,4 @@
-import { type Block, maximumBlockWeight } from '../../bitcoin-rules/block.ts'
+import { type Block, maxBlockWeight } from '../../bitcoin-rules/block.ts'
 import { checkBlock, checkBlockInContext } from '../../bitcoin-rules/block-rules.ts'
 import type { Coin } from '../../bitcoin-rules/coins.ts'
 import type { BlockHeader } from '../../bitcoin-rules/header.ts'
@@ -78,7 +78,7 @@ import {
   ancestry,
   evict,
   isPooled,
-  longestAncestry,
+  maxAncestry,
   type PoolRefusal,
   paysMore,
   removeFromPool,
@@ -107,7 +107,7 @@ import {
 /** Room in a block for the header, the count and the coinbase. */
 const reservedWeight = 4_000
 /** Bitcoin allows 80,000, four a legacy operation; some are left for the coinbase. */
-const maximumSignatureOperations = 19_900
+const maxSignatureOperations = 19_900
 
 /**
  * Nakamoto consensus (Nakamoto, "Bitcoin: A Peer-to-Peer Electronic Cash System", 2008), with the
@@ -261,7 +261,7 @@ export class Nakamoto extends BlockStore {
     if (unwanted !== undefined) return unwanted
     const unsigned = this.checkOwners(transaction, coins)
     if (unsigned !== undefined) return unsigned
-    if (ancestry(this, transaction).size >= longestAncestry) {
+    if (ancestry(this, transaction).size >= maxAncestry) {
       return {
         kind: 'policy',
         core: 'too-long-mempool-chain',
@@ -338,8 +338,8 @@ export class Nakamoto extends BlockStore {
           ({ previousId }) => !this.pool.has(previousId) || ids.has(previousId),
         )
         const fits =
-          weight + pooled.weight <= maximumBlockWeight &&
-          operations + transaction.signatureOperations <= maximumSignatureOperations
+          weight + pooled.weight <= maxBlockWeight &&
+          operations + transaction.signatureOperations <= maxSignatureOperations
         if (!built || !fits) continue
         chosen.push(pooled)
         ids.add(transaction.id)

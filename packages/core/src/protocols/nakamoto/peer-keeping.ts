@@ -12,7 +12,7 @@ import type { Peer } from './nakamoto.state.ts'
 import type { Nakamoto } from './nakamoto.ts'
 
 /** Each request that a peer does not answer doubles the time it has for the next: so many times at most. */
-const largestBackoff = 6
+const maxBackoff = 6
 
 export function meetPeers(node: Nakamoto): void {
   const { genesis } = node.index
@@ -126,7 +126,7 @@ export function settleRequest(node: Nakamoto, id: Identifier): boolean {
 
 /** By when a peer should have sent so many answers. */
 export function deadlineOf(node: Nakamoto, peer: Peer, answers: number): number {
-  const patience = 2 ** Math.min(peer.unanswered, largestBackoff)
+  const patience = 2 ** Math.min(peer.unanswered, maxBackoff)
   return node.host.now() + Math.round(requestTimeoutMicros(node) * answers * patience)
 }
 

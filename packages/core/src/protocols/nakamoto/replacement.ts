@@ -12,7 +12,7 @@ import type { Nakamoto } from './nakamoto.ts'
 import { ancestry, type PoolRefusal } from './transaction-pool.ts'
 
 /** A transaction replaces at most so many, with those that build on them. */
-const mostReplaced = 100
+const maxReplaced = 100
 /** What a replacement pays beyond what it replaces: satoshis for every 1,000 virtual bytes of its own. */
 const incrementalFee = 100
 
@@ -74,10 +74,10 @@ export function refuseReplacement(
     for (const { previousId } of rival.transaction.inputs) parents.add(previousId)
   }
   const replaced = withDescendants(node, rivals)
-  if (replaced.length > mostReplaced) {
+  if (replaced.length > maxReplaced) {
     return refuse(
       'too many potential replacements',
-      `${replaced.length} would have to go, but at most ${mostReplaced} may`,
+      `${replaced.length} would have to go, but at most ${maxReplaced} may`,
     )
   }
   const added = transaction.inputs.find(

@@ -4,7 +4,7 @@ import { BlockHeader } from '../../bitcoin-rules/header.ts'
 import { decode, encode, type NodeId } from '../../model/index.ts'
 import type { NakamotoMessage } from './nakamoto.messages.ts'
 import { nakamotoState } from './nakamoto.state.ts'
-import { downloadWindow, maximumHeaders, maximumInFlight } from './synchronisation.ts'
+import { downloadWindow, maxHeaders, maxInFlight } from './synchronisation.ts'
 import { forgeBranch } from './testing/forged-blocks.ts'
 import { type Envelope, ScriptedNetwork } from './testing/scripted-network.ts'
 
@@ -40,14 +40,14 @@ describe('catching up', () => {
       if (message.kind === 'getData' && from === 3) {
         asked.set(to, (asked.get(to) ?? 0) + message.blocks.length)
         const { peers, activeChain, headers } = network.node(3)
-        for (const { inFlight } of peers) expect(inFlight).toBeLessThanOrEqual(maximumInFlight)
+        for (const { inFlight } of peers) expect(inFlight).toBeLessThanOrEqual(maxInFlight)
         const highest = Math.max(...message.blocks.map((id) => network.node(3).entry(id).height))
         expect(highest).toBeLessThanOrEqual(activeChain.length + downloadWindow)
         expect(headers.size).toBeGreaterThan(0)
       }
       if (message.kind === 'headers' && to === 3) {
         headersMessages += 1
-        expect(message.headers.length).toBeLessThanOrEqual(maximumHeaders)
+        expect(message.headers.length).toBeLessThanOrEqual(maxHeaders)
       }
       if (message.kind === 'getHeaders') expect(message.locator.length).toBeLessThan(40)
     })
@@ -73,7 +73,7 @@ describe('catching up', () => {
     })
     network.deliverAll()
     split(network, [0], [1])
-    for (let i = 0; i <= maximumHeaders; i += 1) {
+    for (let i = 0; i <= maxHeaders; i += 1) {
       network.mine(0)
       network.mine(1)
       network.deliverAll()
@@ -84,7 +84,7 @@ describe('catching up', () => {
     })
     network.mine(0)
     network.deliverAll()
-    expect(network.node(1).tip.height).toBe(maximumHeaders + 2)
+    expect(network.node(1).tip.height).toBe(maxHeaders + 2)
     expect(network.node(1).activeTip).toBe(network.node(0).activeTip)
   })
 

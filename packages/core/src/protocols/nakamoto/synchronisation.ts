@@ -7,7 +7,7 @@
 
 import type { BlockHeader } from '../../bitcoin-rules/header.ts'
 import { type Identifier, nullIdentifier } from '../../bitcoin-rules/identifier.ts'
-import { locatorHeights, maximumLocator } from '../../bitcoin-rules/locator.ts'
+import { locatorHeights, maxLocator } from '../../bitcoin-rules/locator.ts'
 import type { RuleViolation } from '../../bitcoin-rules/rule-violation.ts'
 import type { NodeId } from '../../model/index.ts'
 import type { BlockEntry } from './block-index.ts'
@@ -30,9 +30,9 @@ import {
 } from './peer-keeping.ts'
 
 /** The most headers in one message. */
-export const maximumHeaders = 2_000
+export const maxHeaders = 2_000
 /** The most blocks that one peer is asked for at a time. */
-export const maximumInFlight = 16
+export const maxInFlight = 16
 /** Blocks are asked for up to so many above the last stored one. */
 export const downloadWindow = 1_024
 
@@ -69,7 +69,7 @@ export function receiveHeaders(
   if (headers.length === 1 && known !== undefined && node.isStored(known)) {
     return noteHas(node, from, known)
   }
-  if (headers.length > maximumHeaders) return node.ignore(from)
+  if (headers.length > maxHeaders) return node.ignore(from)
   if (known === undefined && !node.isKnown(first.previous)) {
     if (node.marks.has(first.previous)) return
     peerOf(node, from).claimed = (headers[headers.length - 1] as BlockHeader).id
@@ -79,7 +79,7 @@ export function receiveHeaders(
   const { end, broken } = node.acceptHeaders(headers)
   if (end !== undefined) noteHas(node, from, end)
   if (broken !== undefined) refuse(node, from, broken)
-  if (headers.length === maximumHeaders && broken === undefined) askMoreHeaders(node, from, end)
+  if (headers.length === maxHeaders && broken === undefined) askMoreHeaders(node, from, end)
   else if (node.headersRequest !== undefined) finishHeaders(node, from)
   if (node.headers.size > node.parameters.headersAhead) node.forgetSideBranches()
   if (end !== undefined && !node.isIgnored(from)) fetchFrom(node, from, end)
@@ -157,7 +157,7 @@ export function receiveGetHeaders(
   from: NodeId,
   { locator }: Message<'getHeaders'>,
 ): void {
-  if (locator.length > maximumLocator || locator.length === 0) return node.ignore(from)
+  if (locator.length > maxLocator || locator.length === 0) return node.ignore(from)
   let common = node.index.genesis
   for (const id of locator) {
     const entry = node.entryOf(id)
@@ -167,7 +167,7 @@ export function receiveGetHeaders(
   }
   noteHas(node, from, common)
   const headers: BlockHeader[] = []
-  const end = Math.min(node.tip.height, common.height + maximumHeaders)
+  const end = Math.min(node.tip.height, common.height + maxHeaders)
   for (let height = common.height + 1; height <= end; height += 1) {
     headers.push(node.entry(node.activeChain[height] as Identifier).header)
   }
@@ -180,7 +180,7 @@ export function receiveGetHeaders(
 export function fetchFrom(node: Nakamoto, from: NodeId, end = bestOf(node, from)): void {
   const { tip } = node
   const peer = peerOf(node, from)
-  const free = maximumInFlight - peer.inFlight
+  const free = maxInFlight - peer.inFlight
   if (free <= 0 || node.isStored(end) || node.isBetter(tip, end)) return
   if (peer.unanswered > 0 && hasBetterSource(node, peer, end)) return
   if (end.parent === tip) return requestNext(node, from, end)

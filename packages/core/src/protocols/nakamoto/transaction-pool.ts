@@ -19,7 +19,7 @@ import type { PooledTransaction } from './nakamoto.state.ts'
 import type { Nakamoto } from './nakamoto.ts'
 
 /** A transaction and those in the pool that it builds on are at most so many. */
-export const longestAncestry = 25
+export const maxAncestry = 25
 
 /** Why a transaction did not enter the pool. One refused by `policy` breaks no rule. */
 export type PoolRefusal = RuleViolation | PolicyRefusal

@@ -14,9 +14,9 @@ import { armRequestTimer, deadlineOf, peerOf } from './peer-keeping.ts'
 import type { PoolRefusal } from './transaction-pool.ts'
 
 /** The most transactions that one message may name. */
-const maximumInventory = 50_000
+const maxInventory = 50_000
 /** The most transactions that are on their way at once. */
-const maximumWanted = 5_000
+const maxWanted = 5_000
 
 /** Rules that a transaction breaks by itself, whatever the coins are: no correct node passes that on. */
 const provable: ReadonlySet<RuleName> = new Set([
@@ -48,7 +48,7 @@ export function receiveInventory(
   from: NodeId,
   { transactions }: Message<'inventory'>,
 ): void {
-  if (transactions.length > maximumInventory) return node.ignore(from)
+  if (transactions.length > maxInventory) return node.ignore(from)
   const asked: Identifier[] = []
   for (const id of transactions) {
     // If its first coin is unspent, the transaction is in the chain already.
@@ -56,7 +56,7 @@ export function receiveInventory(
     const wanted = node.wanted.get(id)
     if (wanted !== undefined) {
       if (!wanted.holders.includes(from)) wanted.holders.push(from)
-    } else if (node.wanted.size < maximumWanted) {
+    } else if (node.wanted.size < maxWanted) {
       node.wanted.set(id, { deadline: deadlineOf(node, peerOf(node, from), 1), holders: [] })
       asked.push(id)
     }
@@ -71,7 +71,7 @@ export function receiveGetTransactions(
   from: NodeId,
   { transactions }: Message<'getTransactions'>,
 ): void {
-  if (transactions.length > maximumInventory) return node.ignore(from)
+  if (transactions.length > maxInventory) return node.ignore(from)
   for (const id of transactions) {
     const pooled = node.pool.get(id)
     if (pooled === undefined) continue

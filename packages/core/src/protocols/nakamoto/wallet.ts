@@ -25,7 +25,7 @@ import { spendable, transactionsBetween } from './transaction-pool.ts'
 import { offer, relayOwn } from './transaction-relay.ts'
 
 /** A payment spends at most so many coins. */
-const maximumInputs = 200
+const maxInputs = 200
 /** Every so many blocks a wallet reminds its peers of payments that are in no block. */
 const reminderInterval = 2
 
@@ -94,7 +94,7 @@ export function chooseCoins(node: Nakamoto, sum: number): [Outpoint, Coin][] | u
     left.height === right.height ? (leftName < rightName ? -1 : 1) : left.height - right.height,
   )
   let value = 0
-  for (let i = 0; i < Math.min(free.length, maximumInputs); i += 1) {
+  for (let i = 0; i < Math.min(free.length, maxInputs); i += 1) {
     value += (free[i] as [Outpoint, Coin])[1].value
     if (value >= sum) return free.slice(0, i + 1)
   }

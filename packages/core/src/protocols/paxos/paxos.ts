@@ -132,7 +132,7 @@ const parameters = {
 } as const
 
 /** The random wait of a proposer doubles with each of its ballots, this many times at most. */
-const maximumDoublings = 8
+const maxDoublings = 8
 
 export class Paxos extends machine({
   state,
@@ -394,7 +394,7 @@ export class Paxos extends machine({
   }
 
   private randomBackoff(): number {
-    const factor = 1 << Math.min(this.ballots - 1, maximumDoublings)
+    const factor = 1 << Math.min(this.ballots - 1, maxDoublings)
     return Math.floor(this.host.random() * micros(this.parameters.backoffMs) * factor)
   }
 

@@ -76,7 +76,7 @@ export const pbftParameters = {
 
 /** What requests wait for beside messages: their turn under load, disks, what is lost and sent again. */
 const servingMs = 250
-const shortestStatusMs = 25
+const minStatusMs = 25
 
 /**
  * Times for a network in which no message takes longer than Δ: a request that the primary missed can
@@ -96,7 +96,7 @@ export function defaultPbftParameters(
   return {
     viewChangeTimeoutMs,
     longestTimeoutMs: Math.max(pbftParameters.longestTimeoutMs.initial, viewChangeTimeoutMs),
-    statusMs: Math.ceil(boundMs / 4 + shortestStatusMs),
+    statusMs: Math.ceil(boundMs / 4 + minStatusMs),
   }
 }
 

@@ -5,7 +5,7 @@ import type { RequestId } from '../../model/index.ts'
 import type { Pbft } from './pbft.ts'
 
 /** So many requests at most are passed on to the primary in one tick. */
-const mostRelayed = 64
+const maxRelayed = 64
 
 /** Does this request wait to be executed? */
 export function isWaiting(replica: Pbft, { client, sequence }: RequestId): boolean {
@@ -54,7 +54,7 @@ export function relayRequests(replica: Pbft): void {
   if (replica.changing || replica.isPrimary) return
   const { queue } = replica
   let relayed = 0
-  for (let i = 0; i < queue.length && relayed < mostRelayed; i += 1) {
+  for (let i = 0; i < queue.length && relayed < maxRelayed; i += 1) {
     const waiting = queue[i] as { client: number; sequence: number; since: number }
     if (waiting.since + 1 >= replica.ticks) return
     if (!isWaiting(replica, waiting)) continue

@@ -10,7 +10,7 @@ import type { Tendermint } from './tendermint.ts'
 // One that is far behind gets a snapshot, proved by the decision that carries its hash.
 
 /** The most blocks in one answer: who lacks more asks again. */
-const mostBlocks = 16
+const maxBlocks = 16
 
 /**
  * Asks a peer that is at a later height. It is asked once for each height that it says it is at, so a
@@ -31,7 +31,7 @@ export function sendBlocks(validator: Tendermint, peer: NodeId, from: number): v
     return
   }
   const first = from - discarded
-  host.send(peer, { kind: 'commits', commits: commits.slice(first, first + mostBlocks) })
+  host.send(peer, { kind: 'commits', commits: commits.slice(first, first + maxBlocks) })
 }
 
 export function onCommits(

@@ -10,7 +10,7 @@ import type { Tendermint } from './tendermint.ts'
 // tells its peers what it holds, and they send what it lacks, whoever signed it.
 
 /** The most votes in one message: the next status brings the rest. */
-const mostVotes = 256
+const maxVotes = 256
 
 /** Tells the peers what this validator holds, if it got nowhere since it last looked, or now and then while idle. */
 export function onStatusTimeout(validator: Tendermint): void {
@@ -95,7 +95,7 @@ function sendLacking(validator: Tendermint, peer: NodeId, { rounds }: Message<'s
     passProposals(validator, peer, mine, theirs)
   }
   if (votes.length > 0) {
-    validator.host.send(peer, { kind: 'votes', votes: votes.slice(0, mostVotes) })
+    validator.host.send(peer, { kind: 'votes', votes: votes.slice(0, maxVotes) })
   }
 }
 

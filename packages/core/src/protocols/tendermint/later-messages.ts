@@ -5,10 +5,10 @@ import type { Tendermint } from './tendermint.ts'
 // Messages that come early are kept, but few of each validator: nobody can fill the memory of others.
 
 /** Of each peer so many messages for the next height are kept: a round of it takes three. */
-const mostAhead = 8
+const maxAhead = 8
 
 /** Of each validator the messages of so many rounds beyond the next are kept. More than one, as the next may be lost. */
-const mostRoundsAhead = 2
+const maxRoundsAhead = 2
 
 /** May a message that `signer` has signed for this round of the present height be kept? */
 export function mayKeep(validator: Tendermint, round: number, signer: NodeId): boolean {
@@ -19,7 +19,7 @@ export function mayKeep(validator: Tendermint, round: number, signer: NodeId): b
     if (other === round) return true
     if (other > validator.round + 1) ahead += 1
   }
-  return ahead < mostRoundsAhead
+  return ahead < maxRoundsAhead
 }
 
 function isHeardIn(validator: Tendermint, round: number, signer: NodeId): boolean {
@@ -38,5 +38,5 @@ export function keepForNextHeight(
   message: TendermintMessage,
 ): void {
   const kept = ahead.get(from) ?? []
-  if (kept.length < mostAhead && !kept.includes(message)) ahead.set(from, [...kept, message])
+  if (kept.length < maxAhead && !kept.includes(message)) ahead.set(from, [...kept, message])
 }

@@ -9,14 +9,14 @@ const limits: ChaosLimits = {
   paceMicros: 500_000,
   leader: 'leader',
   longestOutageMicros: undefined,
-  largestClockJumpMicros: 0,
+  maxClockJumpMicros: 0,
   assumes: {
     channels: 'lossy',
     crashes: 'recover',
     synchrony: 'partially synchronous',
     shape: 'log',
   },
-  maximumCrashes: 2,
+  maxCrashes: 2,
 }
 
 const draw = (seed: number, changed: Partial<ChaosLimits> = {}) =>
@@ -51,7 +51,7 @@ test('seeds differ in which kinds of faults there are, and each kind comes in so
 
 test('clocks jump only where the protocol allows it, and no farther', () => {
   const jumps = Array.from({ length: 200 }, (_, seed) =>
-    draw(seed, { largestClockJumpMicros: 1000 }),
+    draw(seed, { maxClockJumpMicros: 1000 }),
   ).flatMap((faults) =>
     faults.flatMap(({ action }) => (action.kind === 'clock' ? action.jumpMicros : [])),
   )

@@ -19,9 +19,9 @@ export interface ChaosLimits {
   /** What the protocol assumes of its network and its nodes. */
   readonly assumes: Pick<Protocol, 'channels' | 'crashes' | 'synchrony' | 'shape'>
   /** How many nodes may crash, where crashes are for good. */
-  readonly maximumCrashes: number
+  readonly maxCrashes: number
   /** The largest jump of a clock that the protocol assumes; 0: clocks do not jump. */
-  readonly largestClockJumpMicros: Micros
+  readonly maxClockJumpMicros: Micros
 }
 
 /** The limits of a run, with the share of its faults that are aimed at the leader. */
@@ -60,7 +60,7 @@ const makers: { readonly [kind: string]: Maker } = {
   clock: (draw, limits) => ({
     kind: 'clock',
     target: { kind: 'random' },
-    jumpMicros: draw.below(limits.largestClockJumpMicros + 1),
+    jumpMicros: draw.below(limits.maxClockJumpMicros + 1),
   }),
 }
 
@@ -94,7 +94,7 @@ export function drawChaos(draw: Random, limits: ChaosLimits): Fault[] {
 }
 
 /** The kinds of faults that leave a run within what its protocol assumes. */
-function kindsWithin({ assumes, largestClockJumpMicros }: ChaosLimits): string[] {
+function kindsWithin({ assumes, maxClockJumpMicros }: ChaosLimits): string[] {
   return Object.keys(makers).filter((kind) => {
     switch (kind) {
       case 'crash':
@@ -115,7 +115,7 @@ function kindsWithin({ assumes, largestClockJumpMicros }: ChaosLimits): string[]
         // timely by another measure.)
         return assumes.synchrony !== 'synchronous' || assumes.shape === 'chain'
       case 'clock':
-        return largestClockJumpMicros > 0
+        return maxClockJumpMicros > 0
       default:
         return true
     }
@@ -126,7 +126,7 @@ function kindsWithin({ assumes, largestClockJumpMicros }: ChaosLimits): string[]
 function crashesForGood(draw: Random, limits: ChaosLimits): Fault[] {
   const nodes = Array.from({ length: limits.nodes }, (_, node) => node)
   draw.shuffle(nodes)
-  return nodes.slice(0, draw.below(limits.maximumCrashes + 1)).map((node) => {
+  return nodes.slice(0, draw.below(limits.maxCrashes + 1)).map((node) => {
     // Most of them early, while there is something left to decide.
     const early = draw.next() * draw.next()
     return {

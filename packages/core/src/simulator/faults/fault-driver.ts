@@ -31,7 +31,7 @@ export interface FaultDriverOptions {
 }
 
 /** As many as one line can show. */
-const mostOthers = 3
+const maxOthers = 3
 
 /** A fault that is in force. */
 interface ActiveFault {
@@ -149,7 +149,7 @@ export class FaultDriver {
     const strike = { ...fault, atMicros: nowMicros, nodes: [], arrivesMicros }
     if (arrivesMicros !== undefined) this.strikes.push(strike)
     else {
-      const otherMessages = world.flights.similarTo(action.message).slice(0, mostOthers)
+      const otherMessages = world.flights.similarTo(action.message).slice(0, maxOthers)
       this.strikes.push({ ...strike, otherMessages })
     }
   }

@@ -9,9 +9,9 @@ const microsPerUnit: { readonly [unit: string]: number } = {
   d: 86_400 * microsPerSecond,
 }
 
-const largestFactor = 1_000_000
+const maxFactor = 1_000_000
 /** Far beyond any run, and so far within 2^53 that times can be added. */
-export const longestMicros = 36_525 * 86_400 * microsPerSecond
+export const maxMicros = 36_525 * 86_400 * microsPerSecond
 
 /**
  * A span of time as people write it: `250ms`, `5s`, `1.5min`, `10min`, `2h`, `1d`. Units are always written.
@@ -25,7 +25,7 @@ export function parseDuration(text: string): Micros {
     )
   }
   const micros = Math.round(Number(match[1]) * (microsPerUnit[match[2] as string] as number))
-  if (micros > longestMicros)
+  if (micros > maxMicros)
     throw new RangeError(`'${text}' is too long a time: write at most 36525d, a hundred years`)
   return micros
 }
@@ -73,7 +73,7 @@ export function formatShare(share: number): string {
 export function parseFactor(text: string): number {
   const match = /^(\d+(?:\.\d+)?)x$/.exec(text)
   const factor = match ? Number(match[1]) : Number.NaN
-  if (!(factor >= 1 && factor <= largestFactor))
+  if (!(factor >= 1 && factor <= maxFactor))
     throw new RangeError(
       `'${text}' is not a factor: write a number from 1 to a million and x, such as 10x`,
     )

@@ -1,7 +1,7 @@
 import type { Micros, NodeId } from '../../model/index.ts'
 
-const mostNodes = 2 ** 16
-const mostKinds = 256
+const maxNodes = 2 ** 16
+const maxKinds = 256
 
 /**
  * Counts the messages of one kind that one step sends on one link, so that each has a name of its
@@ -13,7 +13,7 @@ export class MessageCount {
 
   /** The number of the next message, from 1 on. */
   next(kind: number, from: NodeId, to: NodeId, sentMicros: Micros): number {
-    const name = (from * mostNodes + to) * mostKinds + kind
+    const name = (from * maxNodes + to) * maxKinds + kind
     const latest = this.#latest.get(name)
     if (latest?.sentMicros === sentMicros) return ++latest.count
     if (latest) {

@@ -26,7 +26,7 @@ const keys = [
  * More regions would hardly matter in a run of 10,000 nodes, and each pair of them has a latency of
  * its own.
  */
-const mostRegions = 1_000
+const maxRegions = 1_000
 
 /** The keys whose values are texts, and stay so. */
 const texts: readonly string[] = ['name', 'what', 'source', 'unit', 'regions']
@@ -120,9 +120,9 @@ function numbersMeant(value: unknown): unknown {
 function namesOf(regions: unknown): readonly string[] {
   const named = Array.isArray(regions) && regions.every((name) => typeof name === 'string')
   check(named && regions.length > 0, 'regions', regions, 'a list of at least one name')
-  if (regions.length > mostRegions)
+  if (regions.length > maxRegions)
     throw new RangeError(
-      `the network file has ${regions.length} regions: at most ${mostRegions} are possible`,
+      `the network file has ${regions.length} regions: at most ${maxRegions} are possible`,
     )
   return regions
 }

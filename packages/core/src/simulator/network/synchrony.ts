@@ -27,7 +27,7 @@ const asynchronousTail = 1.2
 /** How long a sender waits on average before it sends again. */
 const retransmissionMicros = 200_000
 /** A message that is lost this often in a row never arrives: the loss was meant to be certain. */
-const mostRetransmissions = 64
+const maxRetransmissions = 64
 
 /** Δ where none is given: four times the average latency between the two regions farthest apart. */
 export function defaultDelayBound(profile: NetworkProfile): Micros {
@@ -85,7 +85,7 @@ export class MessageScheduler {
    */
   retransmissionDelay(lossProbability: number): number {
     let delay = 0
-    for (let lost = 0; lost < mostRetransmissions; lost++) {
+    for (let lost = 0; lost < maxRetransmissions; lost++) {
       delay += this.#random.exponential(retransmissionMicros)
       if (!this.#random.bernoulli(lossProbability)) return delay
     }

@@ -6,7 +6,7 @@ const rowLength = 8
 const timeAt = 0
 const nextAt = 1
 /** A new row passes at most so many others of its slot. */
-const mostPassed = 16
+const maxPassed = 16
 const latestTime = 2 ** 30
 
 /**
@@ -60,7 +60,7 @@ export class RowQueue {
     let before = noRow
     let after = this.firstRows[slot] as number
     for (let passed = 0; after !== noRow && (cells[after + timeAt] as number) <= time; passed++) {
-      if (passed === mostPassed) return noRow
+      if (passed === maxPassed) return noRow
       before = after
       after = cells[after + nextAt] as number
     }

@@ -20,7 +20,7 @@ const parcelAt = 6
 /** In place of a parcel's number: the row is the end of a sync. */
 const noParcel = -1
 /** The wave carries at most so many different messages, until it has run empty. */
-const mostParcels = 64
+const maxParcels = 64
 
 /**
  * The events of a stand-in on a calm network: its messages, and the syncs of its records.
@@ -143,7 +143,7 @@ export class Wave {
     const parcels = this.#parcels
     for (let number = parcels.length - 1; number >= 0; number--)
       if ((parcels[number] as Parcel).message === message) return number
-    if (parcels.length === mostParcels) return noParcel
+    if (parcels.length === maxParcels) return noParcel
     return parcels.push(this.world.transmission.parcelOf(message)) - 1
   }
 

@@ -5,7 +5,7 @@ import './ballots.css'
 import { type BallotAt, ballotsAt } from './ballots-at.ts'
 
 /** So many ballots are shown, the last ones. */
-const mostBallots = 8
+const maxBallots = 8
 
 /**
  * Who promised each ballot, and who accepted in it. Any two majorities share a node: so a later ballot
@@ -19,7 +19,7 @@ export default function BallotsView({ reel }: FamilyProps) {
   const values = [...new Set(ballots.flatMap(({ value }) => value ?? []))]
   const toneOf = (value: string | undefined) =>
     value === undefined ? '' : ['t1', 't5', 't2', 't3', 't4'][values.indexOf(value) % 5]
-  const shown = ballots.slice(-mostBallots)
+  const shown = ballots.slice(-maxBallots)
   if (shown.length === 0) return <p class="key">Nobody has begun a ballot yet.</p>
   return (
     <section class="family ballots" aria-labelledby="ballots-title">

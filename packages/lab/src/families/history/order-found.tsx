@@ -1,7 +1,7 @@
 import type { FamilyProps } from '../reel.ts'
 import './history.css'
 
-const mostRows = 10
+const maxRows = 10
 
 /** The end of the order that explains the answers, as far as the cursor has come. */
 export default function OrderFound({ reel }: FamilyProps) {
@@ -14,7 +14,7 @@ export default function OrderFound({ reel }: FamilyProps) {
     <section class="order-found" aria-labelledby="order-title">
       <h2 id="order-title">The order that was found</h2>
       <ul>
-        {rows.slice(-mostRows).map(({ number, text, process, isUnplaced, callMicros }) => (
+        {rows.slice(-maxRows).map(({ number, text, process, isUnplaced, callMicros }) => (
           <li key={callMicros} class={isUnplaced ? 'broken' : ''}>
             <b>{number ?? '×'}</b>
             <span>

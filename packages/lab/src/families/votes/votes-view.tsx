@@ -8,9 +8,9 @@ import { saidBy, type Value, VotesIndex } from './votes-index.ts'
 
 type Values = ReadonlyMap<string, Value>
 
-const mostRows = 10
+const maxRows = 10
 /** Of more voters than this, only the count is shown. */
-const mostSlots = 13
+const maxSlots = 13
 
 /** Who voted for what, phase by phase, as each node has heard it. */
 export default function VotesView({ reel }: FamilyProps) {
@@ -23,7 +23,7 @@ export default function VotesView({ reel }: FamilyProps) {
   const rows = number === undefined ? [] : index.value.at(number, reel.cursorMicros.value)
   const first = rows.find((votes) => votes !== undefined)
   if (number === undefined || !first) return <p class="key">Nobody has voted yet.</p>
-  const shown = rows.slice(0, mostRows)
+  const shown = rows.slice(0, maxRows)
   const { subjects } = index.value
   const place = subjects.indexOf(number)
   const go = (step: number) => {
@@ -173,7 +173,7 @@ function PhaseHead({
             ? 'final'
             : `by ${speakers[0]}`}
       </small>
-      {isVote && speakers.length > 0 && speakers.length <= mostSlots && (
+      {isVote && speakers.length > 0 && speakers.length <= maxSlots && (
         <span class="slots names" aria-hidden="true">
           {speakers.map((speaker, place) => (
             <i key={place}>{speaker}</i>
@@ -206,7 +206,7 @@ function Phase({
   return (
     <>
       <span class="slots" aria-hidden="true">
-        {said.length <= mostSlots &&
+        {said.length <= maxSlots &&
           said.map((value, place) => {
             const shown = value === undefined ? undefined : values.get(value)
             const state = !shown ? 'empty' : value === most?.[0] ? 'with' : 'against'

@@ -4,7 +4,7 @@ import { useLayoutEffect, useRef } from 'preact/hooks'
 import type { Player } from '../player.ts'
 import { useInks } from '../time/use-inks.ts'
 import { useRoving } from '../use-roving.ts'
-import { flightOf, mostArrows, paintFlights } from './paint-flights.ts'
+import { flightOf, maxArrows, paintFlights } from './paint-flights.ts'
 import { cutLines, type RingGeometry } from './ring-geometry.ts'
 
 interface Props {
@@ -51,7 +51,7 @@ function Grips({ player, geometry }: Props) {
   const flying = player.inFlight.value
   return (
     <div ref={grips}>
-      {flying.length <= mostArrows &&
+      {flying.length <= maxArrows &&
         flying.map((place, rank) => {
           const message = player.film.value.messages[place] as FilmedMessage
           if (message.lost === 'cut') return null

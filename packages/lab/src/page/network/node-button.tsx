@@ -8,7 +8,7 @@ import { NodeMark } from './node-mark.tsx'
 import type { Point, RingGeometry } from './ring-geometry.ts'
 
 /** In a larger ring, the words beside the nodes would cover each other. */
-export const mostWithWords = 10
+export const maxWithWords = 10
 
 /** A node of the ring: a button that takes it into the hand. */
 export function NodeButton({
@@ -43,7 +43,7 @@ export function NodeButton({
         {isHeld && <circle class="held" r={nodeRadius + 9} />}
       </svg>
       <span class="unseen">{node} </span>
-      {player.order.value.length <= mostWithWords ? (
+      {player.order.value.length <= maxWithWords ? (
         <NodeWords player={player} node={node} at={at} place={place} />
       ) : (
         <span class="unseen">{at?.glance?.role ?? 'down'}</span>

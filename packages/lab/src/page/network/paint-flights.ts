@@ -13,11 +13,11 @@ import {
 } from './ring-geometry.ts'
 
 /** More messages than this are drawn as dots, and cannot be taken into the hand. */
-export const mostArrows = 100
+export const maxArrows = 100
 /** Of more messages than this, an even sample is drawn. */
-const mostDots = 1_000
+const maxDots = 1_000
 /** With more messages than this, the way ahead of each is left out. */
-const mostWays = 12
+const maxWays = 12
 
 /** Draws the messages that are on their way, around a centre at 0, 0. */
 export function paintFlights(
@@ -29,19 +29,19 @@ export function paintFlights(
   const { messages, nodes } = player.film.value
   const flying = player.inFlight.value
   const cuts = cutLines(player.sides.value, geometry)
-  const every = Math.ceil(flying.length / mostDots)
+  const every = Math.ceil(flying.length / maxDots)
   for (const place of flying) {
     if (place % every !== 0) continue
     const message = messages[place] as FilmedMessage
     const { way, at, turn, isLost } = flightOf(message, player.shownMicros.value, cuts, geometry)
     const ink = inks[toneOf(message.glance.period)]
     pen.fillStyle = isLost ? inks.fault : ink
-    if (flying.length > mostArrows || nodes > 20) {
+    if (flying.length > maxArrows || nodes > 20) {
       pen.fillRect(at.x - 1.5, at.y - 1.5, 3, 3)
       continue
     }
     pen.save()
-    if (!isLost && flying.length <= mostWays) paintLine(pen, way.to, at, inks.lane, [1.5, 4])
+    if (!isLost && flying.length <= maxWays) paintLine(pen, way.to, at, inks.lane, [1.5, 4])
     paintLine(pen, way.from, at, ink, [])
     if (isLost) paintLoss(pen, inks.fault, at.x, at.y, new Map())
     else {

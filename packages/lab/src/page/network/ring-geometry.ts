@@ -12,13 +12,13 @@ export interface RingGeometry {
   placeOf(node: NodeId): Point
 }
 
-const mostNodeRadius = 25
+const maxNodeRadius = 25
 /** The part of the ring that nodes may cover, so that there is room between them. */
 const covered = 0.5
 
 export function ringGeometry(order: readonly NodeId[], radius: number): RingGeometry {
   const nodeRadius = Math.min(
-    mostNodeRadius,
+    maxNodeRadius,
     radius * 0.23,
     Math.max(3, (Math.PI * radius * covered) / order.length),
   )

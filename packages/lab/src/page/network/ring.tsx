@@ -6,7 +6,7 @@ import { seconds } from '../time-text.ts'
 import { useRoving } from '../use-roving.ts'
 import { CutGesture } from './cut-gesture.tsx'
 import { Messages } from './messages.tsx'
-import { mostWithWords, NodeButton } from './node-button.tsx'
+import { maxWithWords, NodeButton } from './node-button.tsx'
 import { cutLines, type RingGeometry, ringGeometry } from './ring-geometry.ts'
 
 /** The room around the ring for its nodes and their words, in pixels. */
@@ -26,7 +26,7 @@ export function Ring({
   const order = player.order.value
   const ring = useRef<HTMLFieldSetElement>(null)
   const { width, height } = useSize(ring)
-  const { beside, above } = order.length > mostWithWords ? { beside: 30, above: 32 } : room
+  const { beside, above } = order.length > maxWithWords ? { beside: 30, above: 32 } : room
   const radius = Math.max(56, Math.floor(Math.min(width / 2 - beside, height / 2 - above)))
   const geometry = useMemo(() => ringGeometry(order, radius), [order, radius])
   useRoving(ring, '.node')

@@ -1,7 +1,7 @@
 import { clockText, roundStep } from '../time-text.ts'
 import type { Plate } from './paint-tile.ts'
 
-const mostApart = 44
+const maxApart = 44
 
 /** The times beside the lanes: round ones, as far apart as a line of text needs. */
 export function TimeLabels({
@@ -26,7 +26,7 @@ export function TimeLabels({
 
 /** How far apart the times are, and how many digits they need after the point. */
 export function scaleOf(plate: Plate): { readonly stepMicros: number; readonly digits: number } {
-  const stepMicros = plate.film.scenario ? roundStep(plate.microsIn(mostApart)) : 1e6
+  const stepMicros = plate.film.scenario ? roundStep(plate.microsIn(maxApart)) : 1e6
   const digits = Math.max(0, 6 - Math.floor(Math.log10(stepMicros)))
   return { stepMicros, digits }
 }
@@ -34,12 +34,12 @@ export function scaleOf(plate: Plate): { readonly stepMicros: number; readonly d
 function timesIn(plate: Plate, top: number, height: number): { micros: number; text: string }[] {
   const { stepMicros, digits } = scaleOf(plate)
   const times: { micros: number; text: string }[] = []
-  let y = top - mostApart
+  let y = top - maxApart
   while (y < top + height) {
     // The next round time that is far enough from the one before.
     const micros =
-      Math.ceil(plate.microsAt(Math.max(0, y + mostApart * 0.75)) / stepMicros) * stepMicros
-    const next = Math.max(plate.yOf(micros), y + mostApart * 0.75)
+      Math.ceil(plate.microsAt(Math.max(0, y + maxApart * 0.75)) / stepMicros) * stepMicros
+    const next = Math.max(plate.yOf(micros), y + maxApart * 0.75)
     if (micros > plate.film.toMicros) break
     const text = clockText(micros, digits)
     if (micros >= plate.film.fromMicros && text !== times.at(-1)?.text) times.push({ micros, text })

@@ -5,7 +5,7 @@ import { pushOf } from '../pushes.ts'
 import { fail } from '../script-fault.ts'
 import { checkEcdsaSignature, checkTapscriptSignature } from '../signature-checks.ts'
 
-const mostKeys = 20
+const maxKeys = 20
 
 /** SIGNATURE KEY: is it the key's signature? */
 function checkSignature(execution: Execution): boolean {
@@ -29,7 +29,7 @@ function checkMultisignature(execution: Execution): boolean {
   const { stack, flags, version } = execution
   if (version === 'tapscript') fail('TAPSCRIPT_CHECKMULTISIG')
   const keyCount = execution.numberOf(stack.pop())
-  if (keyCount < 0 || keyCount > mostKeys) fail('PUBKEY_COUNT')
+  if (keyCount < 0 || keyCount > maxKeys) fail('PUBKEY_COUNT')
   execution.countOperations(keyCount)
   const keys = stack.take(keyCount)
   const signatureCount = execution.numberOf(stack.pop())

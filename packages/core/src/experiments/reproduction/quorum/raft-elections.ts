@@ -33,7 +33,7 @@ const syncMs = 11
 const crashedFromMicros: Micros = 2_000_000
 
 /** How far a measured time may be from the published one. */
-const mostOff = 0.25
+const maxOff = 0.25
 
 /** For each of so many crashes of the leader, the milliseconds until another one leads. */
 function downtimesMs(spreadMs: number, trials: number): number[] {
@@ -99,8 +99,8 @@ export const raftElections: Reproduction = {
         name: rowName(spreadMs, which),
         theirs: theirs ?? Number.NaN,
         ours,
-        tolerance: theirs === undefined ? 'none: read off no figure' : `${mostOff * 100}%`,
-        agrees: theirs === undefined || Math.abs(ours / theirs - 1) <= mostOff,
+        tolerance: theirs === undefined ? 'none: read off no figure' : `${maxOff * 100}%`,
+        agrees: theirs === undefined || Math.abs(ours / theirs - 1) <= maxOff,
         runs: trials,
         how,
         ...(finding === undefined ? {} : { finding }),

@@ -5,14 +5,14 @@ import type { Nakamoto } from '../nakamoto.ts'
 import { ownerNode } from '../node-owner.ts'
 
 /** Fewer blocks than this say nothing about a miner. */
-const fewestBlocks = 40
+const minBlocks = 40
 /**
  * The share of a miner's blocks that gets into the best chain is at least so much of the same share
  * for all miners.
  */
-const smallestPart = 1 / 3
+const minPart = 1 / 3
 /** A shorter chain says nothing about attackers. */
-const fewestForAttackers = 100
+const minForAttackers = 100
 /** A deeper reorganisation shows that nodes were apart for long, and says nothing about miners. */
 const deepestReorganisation = 10
 
@@ -74,7 +74,7 @@ export class ChainQuality implements Checker<Nakamoto> {
     const height = chain.length - 1
     let count = 0
     for (const id of chain) if (this.attackers.has(id)) count += 1
-    if (height < fewestForAttackers || count <= height / 2) return
+    if (height < minForAttackers || count <= height / 2) return
     this.violation = {
       property: this.property,
       message: `of the ${height} blocks of the best chain ${count} are the attackers'`,
@@ -97,7 +97,7 @@ export class ChainQuality implements Checker<Nakamoto> {
     }
     const share = keptOfAll / this.miners.size
     for (const [miner, count] of found) {
-      if (count.mined < fewestBlocks || count.kept >= count.mined * share * smallestPart) continue
+      if (count.mined < minBlocks || count.kept >= count.mined * share * minPart) continue
       const all = `${keptOfAll} of all ${this.miners.size}`
       this.violation ??= {
         property: this.property,

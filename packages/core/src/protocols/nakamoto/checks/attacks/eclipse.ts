@@ -5,7 +5,7 @@ import type { Transaction } from '../../../../bitcoin-rules/transaction.ts'
 import { bool, type NodeId, withFields } from '../../../../model/index.ts'
 import type { BlockEntry } from '../../block-index.ts'
 import type { Message, NakamotoMessage } from '../../nakamoto.messages.ts'
-import { maximumHeaders } from '../../synchronisation.ts'
+import { maxHeaders } from '../../synchronisation.ts'
 import { ConflictingPayments } from './conflicting-payments.ts'
 
 /**
@@ -91,7 +91,7 @@ export class Eclipse extends withFields(ConflictingPayments, {
     const headers: BlockHeader[] = []
     const from = (known ?? this.index.genesis).height + 1
     for (let height = from; height <= secretTip.height; height += 1) {
-      if (headers.length < maximumHeaders) headers.push(secretTip.ancestor(height).header)
+      if (headers.length < maxHeaders) headers.push(secretTip.ancestor(height).header)
     }
     this.host.send(this.victim, { kind: 'headers', headers })
   }

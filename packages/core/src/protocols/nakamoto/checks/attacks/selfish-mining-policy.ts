@@ -29,7 +29,7 @@ const wait = selfishActions.indexOf('wait')
 const revenuePrecision = 1e-6
 /** What a value may still change in a sweep when an average is all but known. */
 const gainPrecision = 1e-8
-const mostSweeps = 200_000
+const maxSweeps = 200_000
 
 /** What to do in each state, and what it brings in. */
 export class SelfishMiningPolicy {
@@ -100,12 +100,12 @@ class AverageReward {
    */
   isPositive(rho: number): boolean {
     this.rho = rho
-    for (let sweep = 0; sweep < mostSweeps; sweep += 1) {
+    for (let sweep = 0; sweep < maxSweeps; sweep += 1) {
       const { least, most } = this.sweep()
       if (least > 0) return true
       if (most <= 0 || most - least < gainPrecision) return false
     }
-    throw new Error(`no average after ${mostSweeps} sweeps: T = ${this.model.truncation}`)
+    throw new Error(`no average after ${maxSweeps} sweeps: T = ${this.model.truncation}`)
   }
 
   /** The best action of each state, by the values as they are. */

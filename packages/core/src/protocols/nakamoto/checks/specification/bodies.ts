@@ -15,7 +15,7 @@ import { doubleSha256 } from '../../../../model/sha256.ts'
  */
 
 const coinSatoshis = 100_000_000
-const mostMoney = 21_000_000 * coinSatoshis
+const maxMoney = 21_000_000 * coinSatoshis
 const finalSequence = 2 ** 32 - 1
 /** Lock times from here on are seconds, those below are heights. */
 const firstLockInSeconds = 500_000_000
@@ -91,7 +91,7 @@ function faultOfTransaction(transaction: Transaction, height: number, time: numb
   let sum = 0
   for (const { value } of outputs) {
     sum += value
-    if (value < 0 || sum > mostMoney) return 'pays out more money than there can be'
+    if (value < 0 || sum > maxMoney) return 'pays out more money than there can be'
   }
   const passed = lockTime < (lockTime < firstLockInSeconds ? height : time)
   if (lockTime === 0 || passed || inputs.every(({ sequence }) => sequence === finalSequence))
