@@ -53,7 +53,7 @@ async function freePort(): Promise<number> {
 
 const sizeOf = (file: string) => (existsSync(file) ? statSync(file).size : 0)
 const linesOf = (file: string) => readFileSync(file, 'utf8').split('\n').sort().join('\n')
-const sleep = (millis: number) => new Promise((next) => setTimeout(next, millis))
+const sleep = (durationMs: number) => new Promise((next) => setTimeout(next, durationMs))
 
 async function compare(words: readonly string[], url: string): Promise<void> {
   const [protocol] = words

@@ -1,6 +1,6 @@
 /** A command that takes longer than this shows its progress. */
-const patienceMillis = 2_000
-const refreshMillis = 200
+const patienceMs = 2_000
+const refreshMs = 200
 
 /**
  * One line on stderr that shows the progress of a command, once it has taken two seconds. Only on a
@@ -13,8 +13,8 @@ export class ProgressLine {
 
   show(text: () => string): void {
     const now = performance.now()
-    if (!process.stderr.isTTY || now - this.#started < patienceMillis) return
-    if (now - this.#shownAt < refreshMillis) return
+    if (!process.stderr.isTTY || now - this.#started < patienceMs) return
+    if (now - this.#shownAt < refreshMs) return
     this.#shownAt = now
     this.#shown = true
     // A terminal that does not know its width says 0.

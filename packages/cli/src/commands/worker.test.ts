@@ -7,7 +7,7 @@ import { quorate, quorateIn, type Running, start, temporaryFolder } from '../tes
 import { freePort, RedisServer, redisFound, unlessRedis } from '../testing/redis-server.ts'
 
 /** Processes start and die here one after the other: on a busy machine that takes its time. */
-const patienceMillis = 180_000
+const patienceMs = 180_000
 
 const brief = ['--for', '5s', '--clients', '2', '--think-time', '50ms']
 const swept = ['sweep', 'raft', ...brief, '--vary', 'nodes=3,5', '--runs', '60', '--json']
@@ -53,98 +53,92 @@ function clientOf({ url }: RedisServer): Redis {
   return client
 }
 
-describe.skipIf(!redisFound)(
-  `a sweep over workers${unlessRedis}`,
-  { timeout: patienceMillis },
-  () => {
-    test('equals that of one machine, with a worker killed in the middle and another that joins late', async () => {
-      const server = await RedisServer.started()
-      const folder = temporaryFolder()
-      const [alone, shared] = [join(folder, 'alone'), join(folder, 'shared')]
-      const one = await quorate(...swept, '--results', alone)
-      const [first, second] = [worker(server.url), worker(server.url)]
-      const sweep = sweepOn(server.url, shared)
-      await until(() => resultsIn(shared) >= 20, sweep)
-      first.process.kill('SIGKILL')
-      const late = worker(server.url)
-      const { exitCode, stdout } = await sweep.result
+describe.skipIf(!redisFound)(`a sweep over workers${unlessRedis}`, { timeout: patienceMs }, () => {
+  test('equals that of one machine, with a worker killed in the middle and another that joins late', async () => {
+    const server = await RedisServer.started()
+    const folder = temporaryFolder()
+    const [alone, shared] = [join(folder, 'alone'), join(folder, 'shared')]
+    const one = await quorate(...swept, '--results', alone)
+    const [first, second] = [worker(server.url), worker(server.url)]
+    const sweep = sweepOn(server.url, shared)
+    await until(() => resultsIn(shared) >= 20, sweep)
+    first.process.kill('SIGKILL')
+    const late = worker(server.url)
+    const { exitCode, stdout } = await sweep.result
+    expect(exitCode).toBe(0)
+    expect(stdout).toBe(one.stdout)
+    expect(linesOf(shared)).toEqual(linesOf(alone))
+    // Nothing is left on the server, and who is told to stop does.
+    const client = clientOf(server)
+    await until(async () => (await client.keys(`${keyPrefix}*`)).length === 0, late)
+    for (const { process } of [second, late]) process.kill('SIGTERM')
+    const stopped = await Promise.all([second.result, late.result])
+    for (const { exitCode, stderr } of stopped) {
       expect(exitCode).toBe(0)
-      expect(stdout).toBe(one.stdout)
-      expect(linesOf(shared)).toEqual(linesOf(alone))
-      // Nothing is left on the server, and who is told to stop does.
-      const client = clientOf(server)
-      await until(async () => (await client.keys(`${keyPrefix}*`)).length === 0, late)
-      for (const { process } of [second, late]) process.kill('SIGTERM')
-      const stopped = await Promise.all([second.result, late.result])
-      for (const { exitCode, stderr } of stopped) {
-        expect(exitCode).toBe(0)
-        expect(stderr).toMatch(/Stopped after \d+ runs\n$/)
-      }
-    })
+      expect(stderr).toMatch(/Stopped after \d+ runs\n$/)
+    }
+  })
 
-    test('goes on when the command that collects is killed', async () => {
-      const server = await RedisServer.started()
-      const file = join(temporaryFolder(), 'results')
-      const long = [...swept, '--seeds', '1-5000'].filter((word) => !/^(--runs|60)$/.test(word))
-      worker(server.url)
-      const killed = sweepOn(server.url, file, long)
-      await until(() => resultsIn(file) >= 10, killed)
-      killed.process.kill('SIGKILL')
-      await killed.result
-      const before = resultsIn(file)
-      const sweep = sweepOn(server.url, file, long)
-      await until(() => resultsIn(file) > before, sweep)
-      sweep.process.kill('SIGINT')
-      const { exitCode, stdout, stderr } = await sweep.result
-      expect(exitCode).toBe(130)
-      expect(stderr).toContain(`${file} has ${before} of 10000 runs\n`)
-      expect(JSON.parse(stdout).doneRuns).toBe(resultsIn(file))
-      expect(await clientOf(server).hlen(sweepsKey)).toBe(0)
-    })
+  test('goes on when the command that collects is killed', async () => {
+    const server = await RedisServer.started()
+    const file = join(temporaryFolder(), 'results')
+    const long = [...swept, '--seeds', '1-5000'].filter((word) => !/^(--runs|60)$/.test(word))
+    worker(server.url)
+    const killed = sweepOn(server.url, file, long)
+    await until(() => resultsIn(file) >= 10, killed)
+    killed.process.kill('SIGKILL')
+    await killed.result
+    const before = resultsIn(file)
+    const sweep = sweepOn(server.url, file, long)
+    await until(() => resultsIn(file) > before, sweep)
+    sweep.process.kill('SIGINT')
+    const { exitCode, stdout, stderr } = await sweep.result
+    expect(exitCode).toBe(130)
+    expect(stderr).toContain(`${file} has ${before} of 10000 runs\n`)
+    expect(JSON.parse(stdout).doneRuns).toBe(resultsIn(file))
+    expect(await clientOf(server).hlen(sweepsKey)).toBe(0)
+  })
 
-    test('does a protocol in a file, where the worker is told of it', async () => {
-      const server = await RedisServer.started()
-      const folder = temporaryFolder()
-      await quorateIn(folder, 'new', 'mine')
-      const begin = (...words: string[]) => {
-        const running = start([...words, '--redis', server.url], {}, folder)
-        onTestFinished(() => {
-          running.process.kill('SIGKILL')
-        })
-        return running
-      }
-      const sweep = begin('sweep', './mine.ts', '--runs', '5', '--engine', 'bullmq')
-      const stranger = begin('worker', '--threads', '1')
-      let said = ''
-      stranger.process.stderr?.on('data', (text) => {
-        said += text
+  test('does a protocol in a file, where the worker is told of it', async () => {
+    const server = await RedisServer.started()
+    const folder = temporaryFolder()
+    await quorateIn(folder, 'new', 'mine')
+    const begin = (...words: string[]) => {
+      const running = start([...words, '--redis', server.url], {}, folder)
+      onTestFinished(() => {
+        running.process.kill('SIGKILL')
       })
-      await until(
-        () => /has a protocol in a file: start the worker with --protocol/.test(said),
-        stranger,
-      )
-      begin('worker', '--threads', '1', '--protocol', './mine.ts')
-      expect(await sweep.result).toMatchObject({
-        exitCode: 0,
-        stdout: expect.stringContaining('held  5'),
-      })
+      return running
+    }
+    const sweep = begin('sweep', './mine.ts', '--runs', '5', '--engine', 'bullmq')
+    const stranger = begin('worker', '--threads', '1')
+    let said = ''
+    stranger.process.stderr?.on('data', (text) => {
+      said += text
     })
+    await until(
+      () => /has a protocol in a file: start the worker with --protocol/.test(said),
+      stranger,
+    )
+    begin('worker', '--threads', '1', '--protocol', './mine.ts')
+    expect(await sweep.result).toMatchObject({
+      exitCode: 0,
+      stdout: expect.stringContaining('held  5'),
+    })
+  })
 
-    test('is refused in one line where nobody listens', async () => {
-      const url = `redis://:secret@127.0.0.1:${await freePort()}`
-      const file = join(temporaryFolder(), 'results')
-      const both = await Promise.all([worker(url).result, sweepOn(url, file).result])
-      for (const { exitCode, stdout, stderr } of both) {
-        expect(exitCode).toBe(2)
-        expect(stdout).toBe('')
-        const [said = ''] = stderr.trimEnd().split('\n').slice(-1)
-        expect(said).toMatch(
-          /^quorate: cannot use Redis at 127\.0\.0\.1:\d+: nobody listens there$/,
-        )
-      }
-    })
-  },
-)
+  test('is refused in one line where nobody listens', async () => {
+    const url = `redis://:secret@127.0.0.1:${await freePort()}`
+    const file = join(temporaryFolder(), 'results')
+    const both = await Promise.all([worker(url).result, sweepOn(url, file).result])
+    for (const { exitCode, stdout, stderr } of both) {
+      expect(exitCode).toBe(2)
+      expect(stdout).toBe('')
+      const [said = ''] = stderr.trimEnd().split('\n').slice(-1)
+      expect(said).toMatch(/^quorate: cannot use Redis at 127\.0\.0\.1:\d+: nobody listens there$/)
+    }
+  })
+})
 
 test.each([
   [[], /--redis/],

@@ -69,12 +69,12 @@ function finality({ finality: { kind, depth, secondsP50 } }: Compared): string {
 }
 
 /** A time in few characters: 12 ms, 1.3 s, 57 min. */
-export function time(millis: number): string {
-  if (!Number.isFinite(millis)) return '–'
-  if (millis < 1000) return `${shortNumber(millis)} ms`
-  if (millis < 120_000) return `${shortNumber(millis / 1000)} s`
-  if (millis < 7_200_000) return `${Math.round(millis / 60_000)} min`
-  return `${shortNumber(millis / 3_600_000)} h`
+export function time(durationMs: number): string {
+  if (!Number.isFinite(durationMs)) return '–'
+  if (durationMs < 1000) return `${shortNumber(durationMs)} ms`
+  if (durationMs < 120_000) return `${shortNumber(durationMs / 1000)} s`
+  if (durationMs < 7_200_000) return `${Math.round(durationMs / 60_000)} min`
+  return `${shortNumber(durationMs / 3_600_000)} h`
 }
 
 /** A factor in words: `3.9 times`, `4.45 million times`. */

@@ -3,7 +3,7 @@ import { ProgressLine } from '../progress-line.ts'
 import type { Engine } from './engine.ts'
 import type { SweepResults } from './sweep-results.ts'
 
-const refreshMillis = 250
+const refreshMs = 250
 
 /**
  * Does what is left of a sweep, with a live line on stderr. First the missing runs; then it is known which
@@ -26,7 +26,7 @@ export async function conductSweep(
         ? `${whole(plan.runs)} runs; making ${counted(shrinking, 'failure')} smaller, ${engine.workers}`
         : liveLine(plan, results, engine, (results.done - before) / seconds)
     })
-  }, refreshMillis)
+  }, refreshMs)
   try {
     await engine.perform(results.repeatedRun(), results, signal)
     if (!signal.aborted) await engine.perform(results.missingRuns(), results, signal)

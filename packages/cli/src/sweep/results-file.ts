@@ -19,7 +19,7 @@ const schema = 'quorate.sweep-results/1'
  * How often lines are synced to the disk. Only a crash of the machine can lose them, not the end of the
  * process.
  */
-const syncMillis = 500
+const syncMs = 500
 const readAtOnce = 1 << 20
 
 /** The results that are kept. */
@@ -98,7 +98,7 @@ export class ResultsFile {
       this.#timer = undefined
       // An error here is thrown by the next call of append.
       this.durable().catch(() => {})
-    }, syncMillis)
+    }, syncMs)
   }
 
   /** Resolves once all that was appended is on the disk. */

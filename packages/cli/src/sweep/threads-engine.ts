@@ -6,14 +6,14 @@ import type { Task } from './task.ts'
  * How long a thread works before it hands over its results. With short runs, a kill loses no more work
  * than this.
  */
-const chunkMillis = 200
+const chunkMs = 200
 const maxInChunk = 256
 
 /** Runs the tasks in threads of this process, in chunks that take about as long, however short a run is. */
 export class ThreadsEngine implements Engine {
   readonly #threads: RunThreads
   /** How long a task takes, by recent measurements. */
-  #taskMillis = chunkMillis
+  #taskMs = chunkMs
 
   constructor(count: number) {
     this.#threads = new RunThreads(count)
@@ -30,8 +30,8 @@ export class ThreadsEngine implements Engine {
       for (let chunk = this.#chunk(tasks); chunk.length > 0; chunk = this.#chunk(tasks)) {
         const started = performance.now()
         const results = await this.#threads.perform(chunk)
-        const millis = (performance.now() - started) / chunk.length
-        this.#taskMillis += (millis - this.#taskMillis) / 2
+        const durationMs = (performance.now() - started) / chunk.length
+        this.#taskMs += (durationMs - this.#taskMs) / 2
         keeper.keep(results)
       }
     }
@@ -49,7 +49,7 @@ export class ThreadsEngine implements Engine {
   }
 
   #chunk(tasks: Iterator<Task>): Task[] {
-    const size = Math.min(maxInChunk, Math.max(1, Math.round(chunkMillis / this.#taskMillis)))
+    const size = Math.min(maxInChunk, Math.max(1, Math.round(chunkMs / this.#taskMs)))
     const chunk: Task[] = []
     while (chunk.length < size) {
       const next = tasks.next()

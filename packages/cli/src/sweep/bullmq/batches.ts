@@ -2,14 +2,14 @@ import type { Task } from '../task.ts'
 import { maxInBatch } from './sweep-queue.ts'
 
 /** How long a job should take: much longer than its way to Redis and back, which then hardly counts. */
-const batchMillis = 200
+const batchMs = 200
 
 /** Groups the tasks of a sweep into jobs that all take about as long, however short a run is. */
 export class Batches {
   readonly #tasks: Iterator<Task>
   readonly #pointOf: (run: number) => number
   /** By point of the sweep: how long one of its runs takes, by recent measurements. */
-  readonly #runMillis = new Map<number, number>()
+  readonly #runMs = new Map<number, number>()
   /** The task that did not fit into the last batch of jobs. */
   #held: Task | undefined
   #ended = false
@@ -44,11 +44,11 @@ export class Batches {
    * Notes how long a job took. Part of the time was waiting, which weighs most in a job with few runs. So a
    * shorter time than expected is taken over at once, and a longer one only by half.
    */
-  learn(run: number, runs: number, millis: number): void {
+  learn(run: number, runs: number, durationMs: number): void {
     const point = this.#pointOf(run)
-    const each = millis / runs
-    const earlier = this.#runMillis.get(point) ?? each
-    this.#runMillis.set(point, Math.min(each, (earlier + each) / 2))
+    const each = durationMs / runs
+    const earlier = this.#runMs.get(point) ?? each
+    this.#runMs.set(point, Math.min(each, (earlier + each) / 2))
   }
 
   #next(): Task | undefined {
@@ -78,9 +78,9 @@ export class Batches {
   }
 
   #sizeFor({ kind }: Task, point: number): number {
-    const millis = this.#runMillis.get(point)
-    if (kind === 'shrink' || millis === undefined) return 1
-    return Math.min(maxInBatch, Math.max(1, Math.round(batchMillis / millis)))
+    const durationMs = this.#runMs.get(point)
+    if (kind === 'shrink' || durationMs === undefined) return 1
+    return Math.min(maxInBatch, Math.max(1, Math.round(batchMs / durationMs)))
   }
 }
 

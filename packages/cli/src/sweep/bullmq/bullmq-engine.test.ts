@@ -63,7 +63,7 @@ afterAll(async () => {
 })
 
 const newFile = () => join(folder, `results-${files++}`)
-const sleep = (millis: number) => new Promise((next) => setTimeout(next, millis))
+const sleep = (durationMs: number) => new Promise((next) => setTimeout(next, durationMs))
 const never = new AbortController().signal
 
 async function until(condition: () => boolean | Promise<boolean>): Promise<void> {

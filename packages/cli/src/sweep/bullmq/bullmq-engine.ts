@@ -37,17 +37,17 @@ const maxRuns = 16_000
 /** The first number of jobs, before it is known how long a run takes and how many are done at once. */
 const firstJobs = 64
 const collectedAtOnce = 100
-const idleMillis = 100
-const heartbeatMillis = 1_000
+const idleMs = 100
+const heartbeatMs = 1_000
 /**
  * Ask the user for workers after so many heartbeats without one: a running worker takes about a second
  * to find the sweep.
  */
 const lonelyHeartbeats = 3
 /** A collector that sends no heartbeat for so long counts as gone. */
-const collectorMillis = 5_000
+const collectorMs = 5_000
 /** How long a finished sweep waits for the server to clean up. */
-const patienceMillis = 5_000
+const patienceMs = 5_000
 
 /** A script, so that a takeover between the comparison and the write cannot be overwritten. */
 const renewClaim = `
@@ -138,7 +138,7 @@ export class BullmqEngine implements Engine {
   /** Deletes everything of the sweep from Redis, except results that were not collected. */
   async close(): Promise<void> {
     // All results are here, so there is no need to wait long for a server that has gone away.
-    const patience = delay(patienceMillis, undefined, { ref: false })
+    const patience = delay(patienceMs, undefined, { ref: false })
     try {
       if (this.#redis.status === 'ready')
         await Promise.race([this.#link.allowed(() => this.#tidy()), patience])
@@ -157,7 +157,7 @@ export class BullmqEngine implements Engine {
       await this.#fill(batches)
       const collected = await this.#collect(keeper, batches)
       if (batches.ended && this.#outstanding.size === 0 && !(await this.#trySuspect())) break
-      if (collected === 0) await delay(idleMillis)
+      if (collected === 0) await delay(idleMs)
     }
     if (signal.aborted) await this.#queue.drain()
     while ((await this.#collect(keeper, batches)) > 0);
@@ -179,20 +179,20 @@ export class BullmqEngine implements Engine {
    */
   async #becomeCollector(): Promise<void> {
     const key = collectorKey(this.#plan.hash)
-    const patience = performance.now() + collectorMillis + heartbeatMillis
-    while ((await this.#redis.set(key, this.#self, 'PX', collectorMillis, 'NX')) === null) {
+    const patience = performance.now() + collectorMs + heartbeatMs
+    while ((await this.#redis.set(key, this.#self, 'PX', collectorMs, 'NX')) === null) {
       if (performance.now() > patience)
         throw new UsageError(
           `another quorate sweep is at work on this sweep at ${this.#link.place}: wait for it, or stop it`,
         )
-      await delay(heartbeatMillis / 4)
+      await delay(heartbeatMs / 4)
     }
   }
 
   /** Renews the claim. Throws if this process was halted for so long that another one has taken over. */
   async #remainCollector(): Promise<void> {
     const key = collectorKey(this.#plan.hash)
-    if ((await this.#redis.eval(renewClaim, 1, key, this.#self, collectorMillis)) === 0) {
+    if ((await this.#redis.eval(renewClaim, 1, key, this.#self, collectorMs)) === 0) {
       this.#replaced = true
       throw new UsageError(
         `another quorate sweep has taken over this sweep at ${this.#link.place} while this one was halted`,
@@ -206,7 +206,7 @@ export class BullmqEngine implements Engine {
    */
   async #heartbeat(): Promise<void> {
     const now = performance.now()
-    if (now - this.#heardAt < heartbeatMillis) return
+    if (now - this.#heardAt < heartbeatMs) return
     this.#heardAt = now
     const entry: SweepEntry = { version: this.#version }
     await this.#remainCollector()
@@ -229,7 +229,7 @@ export class BullmqEngine implements Engine {
     const runs = [...this.#outstanding.values()].reduce((sum, tasks) => sum + tasks.length, 0)
     if (batches.ended || this.#outstanding.size > this.#window / 2 || runs > maxRuns / 2) return
     const now = performance.now()
-    if (this.#collected === 0 && now - this.#filledAt < heartbeatMillis) return
+    if (this.#collected === 0 && now - this.#filledAt < heartbeatMs) return
     this.#filledAt = now
     this.#collected = 0
     const added = batches.take(this.#window - this.#outstanding.size, maxRuns - runs)

@@ -2,8 +2,8 @@ import { setTimeout as delay } from 'node:timers/promises'
 import { Cluster, Redis } from 'ioredis'
 import { UsageError } from '../../exit-codes.ts'
 
-const connectMillis = 5_000
-const retryMillis = 1_000
+const connectMs = 5_000
+const retryMs = 1_000
 
 /** A connection: to one server, or to all of a cluster. */
 export type Connection = Redis | Cluster
@@ -38,7 +38,7 @@ export class RedisLink {
     const { url, place } = addressOf(address)
     const first = new Redis(url, {
       lazyConnect: true,
-      connectTimeout: connectMillis,
+      connectTimeout: connectMs,
       maxRetriesPerRequest: 0,
       retryStrategy: () => null,
     })
@@ -51,7 +51,7 @@ export class RedisLink {
     try {
       info = await Promise.race([
         first.connect().then(() => first.info()),
-        delay(connectMillis, undefined, { signal: patience.signal }).then(() => {
+        delay(connectMs, undefined, { signal: patience.signal }).then(() => {
           throw new Error('timeout')
         }),
       ])
@@ -90,7 +90,7 @@ export class RedisLink {
     }
     return new Cluster([{ host: hostname, port: Number(port || 6379) }], {
       redisOptions: { ...defaultOptions, ...entry },
-      clusterRetryStrategy: () => retryMillis,
+      clusterRetryStrategy: () => retryMs,
       // Keep the host's name, and let the connection resolve it: a TLS certificate is for the name.
       dnsLookup: (address, answer) => answer(null, address),
     })
@@ -110,7 +110,7 @@ export class RedisLink {
         if (!(error instanceof Error) || error.name !== 'ReplyError') throw error
         if (!isOfFailover(error) || signal?.aborted || this.#closed)
           throw new UsageError(`Redis at ${this.place} refuses: ${error.message.split('\n')[0]}`)
-        await delay(retryMillis)
+        await delay(retryMs)
       }
     }
   }
@@ -135,7 +135,7 @@ export class RedisLink {
 
 const defaultOptions = {
   maxRetriesPerRequest: null,
-  retryStrategy: () => retryMillis,
+  retryStrategy: () => retryMs,
   // After a failover, the same address may lead to another server.
   reconnectOnError: isOfFailover,
 }

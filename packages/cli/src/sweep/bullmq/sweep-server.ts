@@ -17,7 +17,7 @@ import {
   tasksOf,
 } from './sweep-queue.ts'
 
-const lookMillis = 500
+const lookMs = 500
 
 /** A sweep that this process works for. */
 interface Served {
@@ -81,7 +81,7 @@ export class SweepServer {
     try {
       while (!signal.aborted) {
         await Promise.race([this.#link.allowed(() => this.#look()), stopped])
-        await Promise.race([new Promise((next) => setTimeout(next, lookMillis)), stopped])
+        await Promise.race([new Promise((next) => setTimeout(next, lookMs)), stopped])
       }
     } finally {
       // If the server is away, its jobs become free when their locks expire.

@@ -37,9 +37,9 @@ export class ToldRun {
   }
 
   /** Goes on until a time, or else to the end of the run. */
-  until(millis = Number.POSITIVE_INFINITY): this {
+  until(durationMs = Number.POSITIVE_INFINITY): this {
     const { experiment } = this
-    while (!experiment.isOver && experiment.world.nowMicros < millis * 1000) {
+    while (!experiment.isOver && experiment.world.nowMicros < durationMs * 1000) {
       experiment.advance(1)
       this.listen()
     }

@@ -11,7 +11,7 @@ interface Row {
   readonly cells: readonly string[]
 }
 
-const millisPerUnit: ReadonlyMap<string, number> = new Map([
+const msPerUnit: ReadonlyMap<string, number> = new Map([
   ['', 1],
   ['ms', 1],
   ['s', 1_000],
@@ -76,7 +76,7 @@ export function latencyTable(text: string): MeasuredNetwork {
         `line ${line} has ${values.length} latencies for ${regions.length} regions`,
       )
     lines[place] = line
-    table[place] = values.map((cell) => millisIn(cell, line, decimal))
+    table[place] = values.map((cell) => msIn(cell, line, decimal))
   }
   return { regions, roundTripMs: completed(regions, (from, to) => table[from]?.[to]) }
 }
@@ -116,11 +116,11 @@ export function latencyPairs(content: object): MeasuredNetwork | undefined {
   const targets = Object.values(pairs).flatMap((row) => Object.keys(row))
   const regions = [...new Set([...Object.keys(pairs), ...targets])]
   const measured = (from: number, to: number) => {
-    const millis = pairs[regions[from] as string]?.[regions[to] as string]
-    if (typeof millis === 'number') return millis
-    if (millis === undefined || millis === null) return undefined
+    const durationMs = pairs[regions[from] as string]?.[regions[to] as string]
+    if (typeof durationMs === 'number') return durationMs
+    if (durationMs === undefined || durationMs === null) return undefined
     throw new RangeError(
-      `the latency from '${regions[from]}' to '${regions[to]}' is ${JSON.stringify(millis)}: write a number of milliseconds`,
+      `the latency from '${regions[from]}' to '${regions[to]}' is ${JSON.stringify(durationMs)}: write a number of milliseconds`,
     )
   }
   return { regions, roundTripMs: completed(regions, measured) }
@@ -137,10 +137,10 @@ function completed(
 ): number[][] {
   return regions.map((name, from) =>
     regions.map((other, to) => {
-      const millis = measured(from, to) ?? measured(to, from) ?? (from === to ? 0 : undefined)
-      if (millis === undefined)
+      const durationMs = measured(from, to) ?? measured(to, from) ?? (from === to ? 0 : undefined)
+      if (durationMs === undefined)
         throw new RangeError(`there is no latency between '${name}' and '${other}', either way`)
-      return millis
+      return durationMs
     }),
   )
 }
@@ -160,12 +160,12 @@ function plainName(name: string): string {
   return name.toLowerCase().replace(/\s+/g, ' ')
 }
 
-function millisIn(cell: string, line: number, sign: '.' | ',' | undefined): number | undefined {
+function msIn(cell: string, line: number, sign: '.' | ',' | undefined): number | undefined {
   if (missing.test(cell)) return undefined
   const plain = cell.normalize('NFKC')
   const [, number = '', power = '', unit = ''] =
     /^([\d.,\s]*\d)(e[+-]?\d+)?\s*([a-zμ]*)\.?$/i.exec(plain) ?? []
-  const scale = millisPerUnit.get(unit.toLowerCase())
+  const scale = msPerUnit.get(unit.toLowerCase())
   if (number === '' || scale === undefined) throw noLatency(cell, line)
   if (sign === undefined && number.includes(','))
     throw new RangeError(

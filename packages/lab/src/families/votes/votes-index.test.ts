@@ -22,7 +22,7 @@ test('values have letters, in the order in which they come up, and keep them', (
 
 test('what is voted on at a time is what most nodes vote on', () => {
   expect(index.subjectAt(0)).toBeUndefined()
-  expect([100, 180, 399].map((millis) => index.subjectAt(millis * 1000))).toEqual([1, 2, 4])
+  expect([100, 180, 399].map((durationMs) => index.subjectAt(durationMs * 1000))).toEqual([1, 2, 4])
 })
 
 test('what a liar said is known from those who heard it', () => {
