@@ -16,7 +16,7 @@ const leftOut: { readonly [file: string]: readonly string[] } = {
   'simulator/faults/connection-reset.ts': ['resetConnections'],
   'simulator/faults/old-messages.ts': ['OldMessages'],
   'simulator/network/peer-graph.ts': ['peerGraph'],
-  'simulator/standing-in/standing-in.ts': ['standingInOf'],
+  'simulator/fast-path/fast-path-driver.ts': ['fastPathDriverOf'],
   'simulator/network/rounded-exp.ts': ['roundedExp'],
   'simulator/network/calm-links.ts': ['planOnCalmLinks'],
   'simulator/network/peer-links.ts': ['PeerLinks'],

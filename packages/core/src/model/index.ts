@@ -8,7 +8,9 @@ export type {
 } from './check-world.ts'
 export type { Checker, CheckerContext, Invariant, Moment, Violation } from './checker.ts'
 export { clientSigner, signedRequest } from './client-signature.ts'
+export * from './deprecated.ts'
 export { dropFirst } from './drop-first.ts'
+export type { FastPath, FastPathHost } from './fast-path.ts'
 export type {
   Glance,
   LogCell,
@@ -70,7 +72,6 @@ export { requestId } from './request-id.ts'
 export * from './schema/index.ts'
 export { doubleSha256, doubleSha256Into, sha256 } from './sha256.ts'
 export type { SnapshotHandle, SnapshotHead, SnapshotStore } from './snapshot-store.ts'
-export type { StandIn, StandInHost } from './stand-in.ts'
 export type { StateMachine } from './state-machine.ts'
 export { successionDelay } from './succession.ts'
 export type { Trigger } from './trigger.ts'

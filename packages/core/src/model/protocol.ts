@@ -1,5 +1,6 @@
 import type { CheckWorld } from './check-world.ts'
 import type { Checker, CheckerContext, Invariant } from './checker.ts'
+import type { FastPath, FastPathHost } from './fast-path.ts'
 import type { Looks } from './glance.ts'
 import type { Goal } from './goal.ts'
 import type { Signature } from './host.ts'
@@ -8,7 +9,6 @@ import type { AnyNode, AnyNodeClass } from './machine.ts'
 import type { ParameterValues } from './parameters.ts'
 import type { Random } from './random.ts'
 import type { SnapshotHandle } from './snapshot-store.ts'
-import type { StandIn, StandInHost } from './stand-in.ts'
 import type { Trigger } from './trigger.ts'
 
 /** What a protocol promises, and all that hosts, checkers, the command line and the lab know of it. */
@@ -43,7 +43,7 @@ export interface Protocol<N extends AnyNode = AnyNode> {
   readonly usualNodes: number
   readonly node: AnyNodeClass<N>
   /** A fresh stand-in for the nodes of one run; undefined for a class that it does not agree with. */
-  standIn?(nodeClass: AnyNodeClass, host: StandInHost): StandIn<N> | undefined
+  standIn?(nodeClass: AnyNodeClass, host: FastPathHost): FastPath<N> | undefined
   /**
    * Checks that the parameters, each of which is in its range, fit each other and the number of
    * nodes.

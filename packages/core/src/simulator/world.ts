@@ -13,6 +13,7 @@ import { Random } from '../model/random.ts'
 import { Adversary, classOf } from './adversary.ts'
 import type { ByzantineStrategy } from './byzantine.ts'
 import { Causes, noEvent } from './causes.ts'
+import { type FastPathDriver, fastPathDriverOf } from './fast-path/fast-path-driver.ts'
 import { hostsOf } from './hosts.ts'
 import { InFlight, type MessageInFlight } from './in-flight/in-flight.ts'
 import type { MessageName } from './in-flight/message-name.ts'
@@ -26,7 +27,6 @@ import type { ScheduledEvent } from './scheduled-event.ts'
 import { SchemaSamples } from './schema-samples.ts'
 import { IdealSignatures } from './signatures.ts'
 import type { SimulatedNode } from './simulated-node.ts'
-import { type StandingIn, standingInOf } from './standing-in/standing-in.ts'
 import { Journal } from './steps/journal.ts'
 import { Streams } from './streams.ts'
 import { type Timer, TimingWheel } from './timing-wheel.ts'
@@ -64,7 +64,7 @@ export class World {
   /** Undefined where what is sent is not recorded. */
   readonly journal: Journal | undefined
   /** Undefined where the class handles every message. */
-  readonly standingIn: StandingIn | undefined
+  readonly standingIn: FastPathDriver | undefined
   /** The nodes, by number. */
   readonly hosts: readonly SimulatedNode[]
   /** The nodes, and after them the second copies of twins, by place. */
@@ -135,7 +135,7 @@ export class World {
     const expectedHashes = protocol.expectedHashes ?? (() => Number.POSITIVE_INFINITY)
     const lottery = new Lottery(random.split('lottery'), options.hashesPerSecond, expectedHashes)
     this.mining = new Mining(lottery, wheel)
-    this.standingIn = protocol.standIn && standingInOf(this)
+    this.standingIn = protocol.standIn && fastPathDriverOf(this)
     this.#places = hostsOf(this, random, this.#adversary, this.#unobserved)
     this.hosts = this.#places.slice(0, nodes)
     for (const [liar, strategy] of byzantine) {

@@ -6,12 +6,12 @@ import { nakamotoCheckers, nakamotoInvariants } from './checks/nakamoto.invarian
 import { nakamotoMutants } from './checks/nakamoto.mutants.ts'
 import { nakamotoVariety } from './checks/nakamoto.variety.ts'
 import { nakamotoWorlds } from './checks/nakamoto.worlds.ts'
+import { RelayFastPath } from './fast-path/relay-fast-path.ts'
 import { longestOutageSpacings } from './longest-outage.ts'
 import { chainOf, type NakamotoParameters } from './nakamoto.parameters.ts'
 import { Nakamoto } from './nakamoto.ts'
 import { nakamotoLooks } from './presentation/nakamoto.looks.ts'
 import { narrateNakamoto } from './presentation/nakamoto.narration.ts'
-import { RelayStandIn } from './stand-in/relay-stand-in.ts'
 
 /** The hashes that a block at difficulty `nBits` takes on average. */
 export function expectedHashes(nBits: number): number {
@@ -54,7 +54,7 @@ export const nakamoto: Protocol<Nakamoto> = {
   },
   usualNodes: 8,
   node: Nakamoto,
-  standIn: (nodeClass, host) => (nodeClass === Nakamoto ? new RelayStandIn(host) : undefined),
+  standIn: (nodeClass, host) => (nodeClass === Nakamoto ? new RelayFastPath(host) : undefined),
   checkParameters: (parameters) => void chainOf(parameters as NakamotoParameters),
   requests: {
     pay: (to, amount, fee) => ({ kind: 'pay', to, amount, fee }),

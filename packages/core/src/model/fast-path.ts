@@ -8,7 +8,7 @@ import type { Micros, NodeId, Output } from './index.ts'
  * without it, event for event, and no host has to use it. The class must not override `durable`, which is
  * not called for a stand-in's records.
  */
-export interface StandIn<N> {
+export interface FastPath<N> {
   /**
    * Begins to stand in for a node, if the message that it is about to get makes that worthwhile. The node's fields
    * are then out of date until `handBack`.
@@ -32,7 +32,7 @@ export interface StandIn<N> {
 export type Handling = 'done' | 'recorded' | 'not routine'
 
 /** The calls of `Host`, for any node that is stood in for. A timer is given by its place in the schema. */
-export interface StandInHost {
+export interface FastPathHost {
   /** The links from nodes to their peers. They have numbers, so that facts about them fit in a column. */
   readonly connections: {
     readonly nodes: number

@@ -1,14 +1,14 @@
-import type { AnyNode, NodeId, StandIn } from '../../model/index.ts'
+import type { AnyNode, FastPath, NodeId } from '../../model/index.ts'
 import { noLink } from '../network/connections.ts'
 import type { Parcel } from '../parcels.ts'
 import type { World } from '../world.ts'
+import { FastPathQueue } from './fast-path-queue.ts'
 import { type HostParts, HostRows } from './host-rows.ts'
-import { Wave } from './wave.ts'
 
 /** A protocol's stand-in at work in one world. Nobody outside sees a node or a host that is out of date. */
-export class StandingIn {
-  readonly standIn: StandIn<AnyNode>
-  readonly wave: Wave
+export class FastPathDriver {
+  readonly standIn: FastPath<AnyNode>
+  readonly wave: FastPathQueue
   readonly #world: World
   readonly #rows: HostRows
   /** By place: the parts of its host while a node is stood in for. */
@@ -16,7 +16,7 @@ export class StandingIn {
   /** The nodes that somebody has looked at, and so may have kept. */
   readonly #seen = new Set<NodeId>()
 
-  constructor(world: World, standIn: StandIn<AnyNode>, wave: Wave, rows: HostRows) {
+  constructor(world: World, standIn: FastPath<AnyNode>, wave: FastPathQueue, rows: HostRows) {
     this.standIn = standIn
     this.wave = wave
     this.#world = world
@@ -95,7 +95,7 @@ export class StandingIn {
  * Undefined where the class must handle every message: if somebody looks at every step, if steps are listed,
  * if messages are copied or frozen, or if they may have to wait for a busy node.
  */
-export function standingInOf(world: World): StandingIn | undefined {
+export function fastPathDriverOf(world: World): FastPathDriver | undefined {
   const { options } = world
   const { protocol, checkers, costs } = options
   if (options.standIn === false || options.schedule || options.recordSendings) return undefined
@@ -103,8 +103,8 @@ export function standingInOf(world: World): StandingIn | undefined {
     return undefined
   if (options.passing !== 'reference' || Object.values(costs).some((cost) => cost > 0))
     return undefined
-  const wave = new Wave(world)
+  const wave = new FastPathQueue(world)
   const rows = new HostRows(world, wave)
   const standIn = protocol.standIn?.(options.node, rows)
-  return standIn && new StandingIn(world, standIn, wave, rows)
+  return standIn && new FastPathDriver(world, standIn, wave, rows)
 }

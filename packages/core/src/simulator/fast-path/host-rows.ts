@@ -1,4 +1,4 @@
-import type { Micros, NodeId, Output, StandInHost, Type } from '../../model/index.ts'
+import type { FastPathHost, Micros, NodeId, Output, Type } from '../../model/index.ts'
 import { nextInRow, type Random, type RandomState } from '../../model/random.ts'
 import type { Clock } from '../clock.ts'
 import { type Disk, syncMicrosOf } from '../disk.ts'
@@ -6,7 +6,7 @@ import { deadlineAfter } from '../node-services.ts'
 import type { Timer } from '../timing-wheel.ts'
 import { eventCode } from '../trace.ts'
 import type { World } from '../world.ts'
-import type { Wave } from './wave.ts'
+import type { FastPathQueue } from './fast-path-queue.ts'
 
 /** What a row takes the place of. */
 export interface HostParts {
@@ -35,17 +35,17 @@ const syncing = 2
  * The hosts of the nodes that are stood in for, as one row of numbers each. A `SimulatedNode` with its parts is
  * some twenty objects. In a large network none of them is in the processor's cache when the next block comes.
  */
-export class HostRows implements StandInHost {
-  readonly connections: StandInHost['connections']
+export class HostRows implements FastPathHost {
+  readonly connections: FastPathHost['connections']
   readonly #world: World
-  readonly #wave: Wave
+  readonly #wave: FastPathQueue
   readonly #cells: Int32Array
   readonly #clockOffsetsMicros: Float64Array
   /** The record that was persisted last. All nodes persist the same one. */
   #record: unknown = undefined
   #recordBytes = 0
 
-  constructor(world: World, wave: Wave) {
+  constructor(world: World, wave: FastPathQueue) {
     this.connections = world.network.connections
     this.#world = world
     this.#wave = wave

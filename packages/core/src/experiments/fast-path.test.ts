@@ -1,8 +1,8 @@
 import { afterEach, describe, expect, test, vi } from 'vitest'
 import { Random } from '../model/random.ts'
+import { RelayFastPath } from '../protocols/nakamoto/fast-path/relay-fast-path.ts'
 import { nakamoto } from '../protocols/nakamoto/nakamoto.protocol.ts'
 import { Nakamoto } from '../protocols/nakamoto/nakamoto.ts'
-import { RelayStandIn } from '../protocols/nakamoto/stand-in/relay-stand-in.ts'
 import type { Disk } from '../simulator/disk.ts'
 import { Experiment, type ExperimentOptions } from './experiment.ts'
 import { planOf } from './plan.ts'
@@ -143,7 +143,7 @@ describe('a run is the same as if the class handled every message', () => {
     })
     const shrunk = () => shrink(scenario, { maximumEvents: 20_000 })
     const quick = shrunk()
-    vi.spyOn(RelayStandIn.prototype, 'takeOver').mockReturnValue(false)
+    vi.spyOn(RelayFastPath.prototype, 'takeOver').mockReturnValue(false)
     expect(quick?.property).toBe('common prefix')
     expect(quick).toEqual(shrunk())
   })

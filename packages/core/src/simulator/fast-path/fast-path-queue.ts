@@ -7,8 +7,8 @@ import { queuedKind } from '../queued-kind.ts'
 import { ScheduledEvent } from '../scheduled-event.ts'
 import { eventCode } from '../trace.ts'
 import type { World } from '../world.ts'
+import type { FastPathDriver } from './fast-path-driver.ts'
 import { noRow, RowQueue } from './row-queue.ts'
-import type { StandingIn } from './standing-in.ts'
 
 // The cells of a row. `a` is as in a `ScheduledEvent`, and `b` is the link back to the sender.
 const sequenceAt = 2
@@ -32,7 +32,7 @@ const maxParcels = 64
  * `send` and `run` are arrows, and the fields that they read are only declared, here and in the parts. Each field is
  * then written once, and V8 compiles it as a constant.
  */
-export class Wave {
+export class FastPathQueue {
   declare private readonly world: World
   declare private readonly rows: RowQueue
   declare private readonly plan: PlanOnLinks
@@ -91,7 +91,7 @@ export class Wave {
   }
 
   /** Lets its events happen until the wheel has an earlier one, the world stops, or a limit is reached. */
-  readonly run = (standingIn: StandingIn, limitMicros: Micros, lastEvent: number): void => {
+  readonly run = (standingIn: FastPathDriver, limitMicros: Micros, lastEvent: number): void => {
     const world = this.world
     const { wheel, trace } = world
     const { standIn } = standingIn

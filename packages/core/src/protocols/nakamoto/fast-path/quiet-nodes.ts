@@ -1,4 +1,4 @@
-import type { NodeId, StandInHost } from '../../../model/index.ts'
+import type { FastPathHost, NodeId } from '../../../model/index.ts'
 import type { BlockEntry } from '../block-index.ts'
 import type { Nakamoto } from '../nakamoto.ts'
 import { isExpecting, peerOf } from '../peer-keeping.ts'
@@ -48,7 +48,7 @@ export class QuietNodes {
   readonly announced: Int32Array
   private readonly chain = new RoutineChain()
 
-  constructor({ nodes, linkNumbers }: StandInHost['connections']) {
+  constructor({ nodes, linkNumbers }: FastPathHost['connections']) {
     const column = () => new Array<undefined>(nodes).fill(undefined)
     this.nodes = column()
     this.tips = column()
