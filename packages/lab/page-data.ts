@@ -1,6 +1,6 @@
 import { planOf } from '@quorate/core/experiments'
-import { Camera } from '@quorate/core/film'
 import { catalogue } from '@quorate/core/protocols'
+import { Recorder } from '@quorate/core/recording'
 import { networkProfiles } from '@quorate/core/simulator'
 import type { Catalogue } from './src/page/catalogue.ts'
 import { homeScene } from './src/page/home-scene.ts'
@@ -10,8 +10,8 @@ import { scenarioOf } from './src/scenario-address.ts'
  * A program that prints the data files of the page, by name. It runs when the page is built. With these files
  * the page can list every protocol and play its first scene before any simulator is loaded.
  */
-const camera = new Camera(planOf(scenarioOf(homeScene)))
-camera.advance(Number.POSITIVE_INFINITY)
+const recorder = new Recorder(planOf(scenarioOf(homeScene)))
+recorder.advance(Number.POSITIVE_INFINITY)
 
 const listed: Catalogue = {
   protocols: catalogue.map((protocol) => ({
@@ -28,4 +28,6 @@ const listed: Catalogue = {
   networks: networkProfiles.map(({ name, summary }) => ({ name, summary })),
 }
 
-process.stdout.write(JSON.stringify({ 'home-film.json': camera.film(), 'catalogue.json': listed }))
+process.stdout.write(
+  JSON.stringify({ 'home-film.json': recorder.film(), 'catalogue.json': listed }),
+)

@@ -21,7 +21,7 @@ const leftOut: { readonly [file: string]: readonly string[] } = {
   'simulator/network/calm-links.ts': ['planOnCalmLinks'],
   'simulator/network/peer-links.ts': ['PeerLinks'],
   'experiments/chain-figures.ts': ['ChainFigures', 'longestChainOf'],
-  'film/filmed-chain.ts': ['ChainCamera'],
+  'recording/chain-recorder.ts': ['ChainRecorder'],
   // Runs that list their steps, as shrunk runs do.
   'simulator/steps/step-spec.ts': ['parseStep', 'formatStep'],
   'simulator/steps/schedule.ts': ['Schedule'],

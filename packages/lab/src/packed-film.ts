@@ -1,11 +1,11 @@
-import type { Film } from '@quorate/core/film'
+import type { Recording } from '@quorate/core/recording'
 
 /** A window of a long run, compressed to some 45 bytes an event. */
-export interface PackedFilm extends Pick<Film, 'fromMicros' | 'toMicros' | 'isOver'> {
+export interface PackedFilm extends Pick<Recording, 'fromMicros' | 'toMicros' | 'isOver'> {
   readonly bytes: ArrayBuffer
 }
 
-export async function packed(film: Film): Promise<PackedFilm> {
+export async function packed(film: Recording): Promise<PackedFilm> {
   const { fromMicros, toMicros, isOver } = film
   const stream = new Response(JSON.stringify(film)).body?.pipeThrough(
     new CompressionStream('deflate'),
@@ -14,7 +14,7 @@ export async function packed(film: Film): Promise<PackedFilm> {
 }
 
 /** Without a `Response`, which would wait for a later task: the page would draw a frame of the old window first. */
-export async function unpacked({ bytes }: PackedFilm): Promise<Film> {
+export async function unpacked({ bytes }: PackedFilm): Promise<Recording> {
   const { readable, writable } = new DecompressionStream('deflate')
   const writer = writable.getWriter()
   void writer.write(new Uint8Array(bytes))

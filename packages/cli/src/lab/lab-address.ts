@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs'
 import { basename } from 'node:path'
 import { planOf, type Scenario } from '@quorate/core/experiments'
-import { filmOfHistory } from '@quorate/core/film'
+import { recordHistory } from '@quorate/core/recording'
 import { nameOf, type SettingField, settingFields } from '@quorate/core/settings'
 import { protocolFile } from '@quorate/core/user-protocols'
 import { fragmentOf, openedPath, settingsIn } from '@quorate/lab'
@@ -78,7 +78,7 @@ export function fileAddress(
 /** A history is checked here, with the user's model and flags. The page gets the film of the result. */
 export function historyAddress(files: ServedFiles, report: HistoryReport): string {
   const path = openedPath(basename(report.file))
-  files.set(path, Buffer.from(JSON.stringify(filmOfHistory(report))))
+  files.set(path, Buffer.from(JSON.stringify(recordHistory(report))))
   return `#${fragmentOf([['film', path]])}`
 }
 

@@ -1,4 +1,4 @@
-import type { FilmedProtocol } from '@quorate/core/film'
+import type { RecordedProtocol } from '@quorate/core/recording'
 import { calmSettings } from '../page/scenario/calm-settings.ts'
 import { withSetting } from '../page/scenario/changed-settings.ts'
 import { type Setting, settingsOf, textOf } from '../setting-texts.ts'
@@ -25,7 +25,7 @@ export function comparedIn(settings: readonly Setting[]): string[] {
 /** The scenario of one protocol: the common world, and clients that suit it. */
 export function settingsFor(
   protocol: string,
-  shape: FilmedProtocol['shape'],
+  shape: RecordedProtocol['shape'],
   common: readonly Setting[],
 ): Setting[] {
   // With its usual pace, a chain would find no block in the seconds that the others need.

@@ -1,6 +1,6 @@
 import { batch, effect, signal, untracked } from '@preact/signals'
-import { blankFilm, type Film } from '@quorate/core/film'
 import { greatestOf, leastOf } from '@quorate/core/model'
+import { emptyRecording, type Recording } from '@quorate/core/recording'
 import { listedProtocol } from '../page/catalogue.ts'
 import { Edits } from '../page/edits.ts'
 import { Hand } from '../page/hand/hand.ts'
@@ -77,7 +77,7 @@ export class Comparison {
 }
 
 /** The time that all windows have in common, with every step in it. */
-function merged(players: readonly Player[]): Film {
+function merged(players: readonly Player[]): Recording {
   const films = players.map(({ film }) => film.value)
   const open = films.filter(({ isOver }) => !isOver)
   const longest = films.reduce((one, other) => (other.endMicros > one.endMicros ? other : one))
@@ -91,7 +91,7 @@ function merged(players: readonly Player[]): Film {
     .map((step, event) => ({ ...step, event }))
   return {
     ...longest,
-    protocol: blankFilm.protocol,
+    protocol: emptyRecording.protocol,
     marks: [],
     steps,
     fromMicros,

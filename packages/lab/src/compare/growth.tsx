@@ -1,4 +1,4 @@
-import type { Outcome } from '@quorate/core/film'
+import type { Outcome } from '@quorate/core/recording'
 import { useLayoutEffect, useRef } from 'preact/hooks'
 import Plot from 'uplot'
 import 'uplot/dist/uPlot.min.css'

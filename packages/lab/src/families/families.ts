@@ -1,4 +1,4 @@
-import type { Film } from '@quorate/core/film'
+import type { Recording } from '@quorate/core/recording'
 import type { ComponentType } from 'preact'
 import { lazy } from '../page/lazy.tsx'
 import type { FamilyProps } from './reel.ts'
@@ -37,7 +37,7 @@ const history: Family = {
 }
 
 /** The family that a film has data for; undefined where the network and the logs say all. */
-export function familyOf({ family, glances }: Film): Family | undefined {
+export function familyOf({ family, glances }: Recording): Family | undefined {
   if (family?.votes) {
     return glances.some((list) => list.at(-1)?.lies !== undefined) ? votesWithLiars : votes
   }

@@ -1,11 +1,11 @@
 import type { ReadonlySignal } from '@preact/signals'
-import type { Film } from '@quorate/core/film'
 import type { Micros } from '@quorate/core/model'
+import type { Recording } from '@quorate/core/recording'
 import { placeAt } from '../page/film-at.ts'
 
 /** A film, and the moment of it that is looked at. */
 export interface Reel {
-  readonly film: ReadonlySignal<Film>
+  readonly film: ReadonlySignal<Recording>
   readonly cursorMicros: ReadonlySignal<Micros>
 }
 

@@ -1,5 +1,5 @@
 import { Experiment, planOf } from '@quorate/core/experiments'
-import { Camera } from '@quorate/core/film'
+import { Recorder } from '@quorate/core/recording'
 import { expect, test } from 'vitest'
 import { scenarioOf, settingsOf } from '../scenario-address.ts'
 import { type Challenge, challenges, judged } from './challenges.ts'
@@ -22,9 +22,9 @@ test.for(challenges)('$title: doing nothing does not solve it', (challenge) => {
 test('Paxos stays undecided if a few accepts are dropped; to crash it is against the rules', () => {
   let moves = ''
   for (let drops = 0; drops < 8 && attempt(undecided, moves) === 'open'; drops += 1) {
-    const camera = new Camera(planOf(scenarioOf(settingsOf(undecided.scenario + moves))))
-    camera.advance(Number.POSITIVE_INFINITY)
-    const { marks, messages } = camera.film()
+    const recorder = new Recorder(planOf(scenarioOf(settingsOf(undecided.scenario + moves))))
+    recorder.advance(Number.POSITIVE_INFINITY)
+    const { marks, messages } = recorder.film()
     const decidedMicros = marks.find(({ kind }) => kind === 'decided')?.atMicros ?? 0
     const accept = messages.findLast(
       ({ kind, lost, arrivesMicros }) =>

@@ -1,6 +1,6 @@
 import { existsSync } from 'node:fs'
 import { planOf } from '@quorate/core/experiments'
-import { Camera, type Film } from '@quorate/core/film'
+import { Recorder, type Recording } from '@quorate/core/recording'
 import { describe, expect, test } from 'vitest'
 import { scenarioOf, settingsOf } from '../scenario-address.ts'
 import { checked } from './checked.ts'
@@ -9,20 +9,20 @@ import { lessons } from './lessons.ts'
 
 const guide = new URL('../../../../docs/', import.meta.url)
 
-function filmOf({ scenario }: Scene): Film {
-  const camera = new Camera(planOf(scenarioOf(settingsOf(scenario))), {
+function filmOf({ scenario }: Scene): Recording {
+  const recorder = new Recorder(planOf(scenarioOf(settingsOf(scenario))), {
     eventsInWindow: Number.POSITIVE_INFINITY,
   })
-  camera.advance(Number.POSITIVE_INFINITY)
-  return camera.film()
+  recorder.advance(Number.POSITIVE_INFINITY)
+  return recorder.film()
 }
 
 /** What has happened by the time that the reader is asked, or by the time of the answer. */
 class Moment {
-  readonly film: Film
+  readonly film: Recording
   readonly micros: number
 
-  constructor(film: Film, seconds: number) {
+  constructor(film: Recording, seconds: number) {
     this.film = film
     this.micros = seconds * 1_000_000
   }

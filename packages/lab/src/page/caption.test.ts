@@ -1,8 +1,8 @@
-import type { Film, FilmedVerdict } from '@quorate/core/film'
+import type { RecordedVerdict, Recording } from '@quorate/core/recording'
 import { expect, test } from 'vitest'
 import { captionOf } from './caption.ts'
 
-const paxos: Film['protocol'] = {
+const paxos: Recording['protocol'] = {
   name: 'paxos',
   title: 'Paxos',
   family: 'crash',
@@ -11,7 +11,7 @@ const paxos: Film['protocol'] = {
 }
 const told = { title: 'A value is chosen.', reason: 'No other value can win.' }
 const violations = ['promises kept', 'agreement'].map(
-  (property): FilmedVerdict => ({
+  (property): RecordedVerdict => ({
     property,
     status: 'violated',
     atMicros: 5,

@@ -1,5 +1,5 @@
-import type { Film, FilmedVerdict } from '@quorate/core/film'
 import type { Told } from '@quorate/core/model'
+import type { RecordedVerdict, Recording } from '@quorate/core/recording'
 
 /**
  * The caption of a moment. A protocol's own captions explain it by its guarantees, such as "no other
@@ -12,8 +12,8 @@ import type { Told } from '@quorate/core/model'
  */
 export function captionOf(
   told: Told | undefined,
-  { title: protocol, bug, shape }: Film['protocol'],
-  violations: readonly FilmedVerdict[],
+  { title: protocol, bug, shape }: Recording['protocol'],
+  violations: readonly RecordedVerdict[],
   past: number,
 ): Told {
   const { title = '', reason = '' } = told ?? {}

@@ -1,5 +1,5 @@
 import { signal } from '@preact/signals'
-import type { FilmedProtocol } from '@quorate/core/film'
+import type { RecordedProtocol } from '@quorate/core/recording'
 
 /** The protocols and networks that can be run. */
 export interface Catalogue {
@@ -11,7 +11,7 @@ interface ListedProtocol {
   readonly name: string
   readonly title: string
   readonly summary: string
-  readonly shape: FilmedProtocol['shape']
+  readonly shape: RecordedProtocol['shape']
   /** What it tolerates, with the bound as the paper writes it. */
   readonly tolerates: string
   readonly synchrony: string

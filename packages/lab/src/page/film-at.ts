@@ -1,5 +1,5 @@
-import type { Film, FilmedFault, FilmedLog } from '@quorate/core/film'
 import type { LogCell, Micros } from '@quorate/core/model'
+import type { FaultInterval, RecordedLog, Recording } from '@quorate/core/recording'
 
 /** What a film says of one moment. Its lists are in the order of time, so each is searched by halving. */
 
@@ -21,7 +21,7 @@ export function lastPlace(length: number, holds: (place: number) => boolean): nu
 }
 
 /** The messages that are on their way: sent, and neither arrived nor quite gone. */
-export function inFlightAt({ messages }: Film, micros: Micros): number[] {
+export function inFlightAt({ messages }: Recording, micros: Micros): number[] {
   const places: number[] = []
   messages.forEach(({ sentMicros, arrivesMicros }, place) => {
     if (sentMicros <= micros && micros < arrivesMicros) places.push(place)
@@ -31,7 +31,7 @@ export function inFlightAt({ messages }: Film, micros: Micros): number[] {
 
 /** Whether a window has a moment. The last window has all that come after its start. */
 export function hasMoment(
-  { fromMicros, toMicros, isOver }: Pick<Film, 'fromMicros' | 'toMicros' | 'isOver'>,
+  { fromMicros, toMicros, isOver }: Pick<Recording, 'fromMicros' | 'toMicros' | 'isOver'>,
   micros: Micros,
 ): boolean {
   return fromMicros <= micros && (micros < toMicros || isOver)
@@ -46,7 +46,7 @@ export interface LogAt {
 }
 
 /** The log after the change at this place. */
-export function logAt(changes: readonly FilmedLog[], place: number): LogAt | undefined {
+export function logAt(changes: readonly RecordedLog[], place: number): LogAt | undefined {
   const latest = changes[place]
   if (!latest) return undefined
   return {
@@ -55,7 +55,7 @@ export function logAt(changes: readonly FilmedLog[], place: number): LogAt | und
     committedIndex: latest.committedIndex,
     cell(index) {
       for (let at = place; at >= 0; at -= 1) {
-        const { keep, added } = changes[at] as FilmedLog
+        const { keep, added } = changes[at] as RecordedLog
         if (index > keep) return added[index - keep - 1]
       }
       return undefined
@@ -64,7 +64,7 @@ export function logAt(changes: readonly FilmedLog[], place: number): LogAt | und
 }
 
 /** The latest cut of the network that is in force. */
-export function cutAt({ faults }: Film, micros: Micros): FilmedFault | undefined {
+export function cutAt({ faults }: Recording, micros: Micros): FaultInterval | undefined {
   return faults.findLast(
     ({ sides, atMicros, endMicros = Number.POSITIVE_INFINITY }) =>
       sides.length > 1 && atMicros <= micros && micros < endMicros,
@@ -73,7 +73,7 @@ export function cutAt({ faults }: Film, micros: Micros): FilmedFault | undefined
 
 /** Where faults begin and end, up to a moment, in the order of time. */
 export function faultEdges(
-  faults: readonly FilmedFault[],
+  faults: readonly FaultInterval[],
   toMicros: Micros,
 ): { readonly atMicros: Micros; readonly text: string }[] {
   return faults

@@ -1,11 +1,11 @@
-import type { FilmedFault } from '@quorate/core/film'
 import type { NodeId } from '@quorate/core/model'
+import type { FaultInterval } from '@quorate/core/recording'
 
 /**
  * The order in which the nodes stand, in the ring and as lanes. Nodes on the same side of a cut are
  * neighbours, so that one line can part them.
  */
-export function nodeOrder(nodes: number, cut: FilmedFault | undefined): readonly NodeId[] {
+export function nodeOrder(nodes: number, cut: FaultInterval | undefined): readonly NodeId[] {
   const all = Array.from({ length: nodes }, (_, node) => node)
   const sides = cut?.sides ?? []
   const sideOf = (node: NodeId) => sides.findIndex((side) => side.includes(node))

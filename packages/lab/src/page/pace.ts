@@ -1,5 +1,5 @@
-import type { Film, FilmedMessage } from '@quorate/core/film'
 import type { Micros } from '@quorate/core/model'
+import type { RecordedMessage, Recording } from '@quorate/core/recording'
 import { lastPlace } from './film-at.ts'
 
 /**
@@ -20,7 +20,7 @@ const maxSilence = 1.5
 const stepsPerFlight = 1.5
 
 /** @param keptMicros the flight of the window before. It stays if it nearly fits, so that scale and speed do not jitter. */
-export function paceOf(film: Film, keptMicros = 0): Pace {
+export function paceOf(film: Recording, keptMicros = 0): Pace {
   const defaultMicros = film.scenario ? typicalFlight(film.messages) : stepsPerFlight * 1e6
   const flightMicros =
     Math.abs(defaultMicros - keptMicros) < keptMicros / 4 ? keptMicros : defaultMicros
@@ -62,7 +62,7 @@ export function paceOf(film: Film, keptMicros = 0): Pace {
 }
 
 /** What nine of ten messages do not exceed. */
-function typicalFlight(messages: readonly FilmedMessage[]): Micros {
+function typicalFlight(messages: readonly RecordedMessage[]): Micros {
   const flights = messages.map(({ sentMicros, arrivesMicros }) => arrivesMicros - sentMicros)
   flights.sort((one, other) => one - other)
   return Math.max(1, flights[Math.floor(flights.length * 0.9)] ?? 1_000)

@@ -1,14 +1,14 @@
 import { batch, computed, type Signal, signal } from '@preact/signals'
+import { greatestOf, type Micros, type NodeId } from '@quorate/core/model'
 import {
-  blankFilm,
-  type Film,
-  type FilmedMark,
-  type FilmedVerdict,
+  emptyRecording,
   type Outcome,
   type Outline,
   outlineOf,
-} from '@quorate/core/film'
-import { greatestOf, type Micros, type NodeId } from '@quorate/core/model'
+  type RecordedMark,
+  type RecordedVerdict,
+  type Recording,
+} from '@quorate/core/recording'
 import { cutAt, hasMoment, inFlightAt, placeAt } from './film-at.ts'
 import { nodeOrder } from './node-order.ts'
 import { paceOf } from './pace.ts'
@@ -27,7 +27,7 @@ const tickMs = 66
  * it simulates nothing.
  */
 export class Player {
-  readonly film = signal(blankFilm)
+  readonly film = signal(emptyRecording)
   readonly cursorMicros = signal<Micros>(0)
   readonly isPlaying = signal(false)
   readonly speed = signal(1)
@@ -136,7 +136,7 @@ export class Player {
   }
 
   /** Shows another film: another window, or that of a changed scenario. */
-  show(film: Film, cursorMicros = this.cursorMicros.peek()): void {
+  show(film: Recording, cursorMicros = this.cursorMicros.peek()): void {
     const held = this.held.peek()
     const before = this.film.peek()
     batch(() => {
@@ -169,7 +169,7 @@ export class Player {
     this.look()
   }
 
-  goToViolation({ atMicros, events }: FilmedVerdict): void {
+  goToViolation({ atMicros, events }: RecordedVerdict): void {
     this.goTo(atMicros, greatestOf(events, -1))
   }
 
@@ -216,7 +216,7 @@ export class Player {
   }
 
   /** Plays up to the next mark of this kind, in two seconds at most. */
-  playUntil(kind: FilmedMark['kind']): void {
+  playUntil(kind: RecordedMark['kind']): void {
     const now = this.cursorMicros.peek()
     const mark = this.marks.peek().find((one) => one.kind === kind && one.atMicros > now)
     if (mark) this.playTo(mark.atMicros, 2)

@@ -1,6 +1,6 @@
 import { batch, signal } from '@preact/signals'
-import type { Film, FilmedVerdict, Outcome } from '@quorate/core/film'
 import type { Micros } from '@quorate/core/model'
+import type { Outcome, RecordedVerdict, Recording } from '@quorate/core/recording'
 import { type PackedFilm, unpacked } from '../packed-film.ts'
 import type { Setting } from '../setting-texts.ts'
 import { leftOutText } from '../worker/left-out.ts'
@@ -62,7 +62,7 @@ export class Run {
   }
 
   /** Shows a film that needs no worker. */
-  show(film: Film, atMicros = startOf(film)): void {
+  show(film: Recording, atMicros = startOf(film)): void {
     batch(() => {
       this.player.show(film, atMicros)
       this.isReady.value = true
@@ -130,7 +130,7 @@ export class Run {
     }
   }
 
-  private takeWindow(film: Film): void {
+  private takeWindow(film: Recording): void {
     const { player } = this
     const now = player.cursorMicros.peek()
     this.isBusy.value = false
@@ -164,12 +164,12 @@ export class Run {
   }
 }
 
-function isViolated({ status }: FilmedVerdict): boolean {
+function isViolated({ status }: RecordedVerdict): boolean {
   return status === 'violated'
 }
 
 /** Where a film is first looked at: where it went wrong, or where something is first achieved. */
-function startOf({ verdicts, marks, steps, scenario, toMicros }: Film): Micros {
+function startOf({ verdicts, marks, steps, scenario, toMicros }: Recording): Micros {
   const achieved = marks.find(({ kind }) => ['committed', 'decided', 'block'].includes(kind))
   const early = scenario && steps[Math.min(40, steps.length - 1)]
   return (verdicts.find(isViolated) ?? achieved ?? early)?.atMicros ?? toMicros

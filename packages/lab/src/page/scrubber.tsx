@@ -1,6 +1,6 @@
 import { useSignalEffect } from '@preact/signals'
-import type { Outline } from '@quorate/core/film'
 import type { Micros } from '@quorate/core/model'
+import type { Outline } from '@quorate/core/recording'
 import { useRef } from 'preact/hooks'
 import { faultEdges } from './film-at.ts'
 import { toneOf } from './period-tone.ts'

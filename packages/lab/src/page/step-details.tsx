@@ -1,4 +1,4 @@
-import type { Film, FilmedMessage, FilmedStep } from '@quorate/core/film'
+import type { RecordedMessage, Recording, RecordingStep } from '@quorate/core/recording'
 import type { Player } from './player.ts'
 import { seconds } from './time-text.ts'
 
@@ -23,7 +23,7 @@ export function StepDetails({ player }: { readonly player: Player }) {
   )
 }
 
-function Because({ player, step }: { readonly player: Player; readonly step: FilmedStep }) {
+function Because({ player, step }: { readonly player: Player; readonly step: RecordingStep }) {
   const { steps } = player.film.value
   const causes = step.because.slice(0, 3).flatMap((place) => {
     const cause = steps[place]
@@ -46,7 +46,7 @@ function Because({ player, step }: { readonly player: Player; readonly step: Fil
   )
 }
 
-function Changes({ step }: { readonly step: FilmedStep }) {
+function Changes({ step }: { readonly step: RecordingStep }) {
   if (step.changes.length === 0) return null
   return (
     <>
@@ -70,9 +70,9 @@ function Changes({ step }: { readonly step: FilmedStep }) {
 
 const lossWords = { cut: 'lost at the cut', loss: 'lost on the way', down: 'nobody there' } as const
 
-function Sent({ film, step }: { readonly film: Film; readonly step: FilmedStep }) {
+function Sent({ film, step }: { readonly film: Recording; readonly step: RecordingStep }) {
   if (step.sent.length === 0) return null
-  const sent = step.sent.map((place) => film.messages[place] as FilmedMessage)
+  const sent = step.sent.map((place) => film.messages[place] as RecordedMessage)
   const groups = Map.groupBy(sent, ({ glance, lost }) => `${lost ?? ''} ${glance.text}`)
   return (
     <>

@@ -1,4 +1,4 @@
-import type { FilmedMark } from '@quorate/core/film'
+import type { RecordedMark } from '@quorate/core/recording'
 import type { Player } from './player.ts'
 import { ChoiceWord } from './scenario/word.tsx'
 import { seconds } from './time-text.ts'
@@ -86,7 +86,7 @@ function rounded(number: number): string {
   return String(Number(number.toPrecision(number < 10 ? 1 : 2)))
 }
 
-const goals: readonly { readonly kind: FilmedMark['kind']; readonly text: string }[] = [
+const goals: readonly { readonly kind: RecordedMark['kind']; readonly text: string }[] = [
   { kind: 'committed', text: 'a commit' },
   { kind: 'decided', text: 'a decision' },
   { kind: 'block', text: 'a block' },

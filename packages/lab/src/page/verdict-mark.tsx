@@ -1,7 +1,7 @@
-import type { FilmedVerdict } from '@quorate/core/film'
+import type { RecordedVerdict } from '@quorate/core/recording'
 
 /** A tick holds, a dotted ring is open, a boxed cross is violated. */
-export function VerdictMark({ status }: { readonly status: FilmedVerdict['status'] }) {
+export function VerdictMark({ status }: { readonly status: RecordedVerdict['status'] }) {
   if (status === 'held')
     return (
       <svg aria-hidden="true" class="verdict" viewBox="0 0 16 16">

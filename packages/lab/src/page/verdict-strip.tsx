@@ -1,5 +1,5 @@
 import { useComputed } from '@preact/signals'
-import type { FilmedVerdict } from '@quorate/core/film'
+import type { RecordedVerdict } from '@quorate/core/recording'
 import type { ComponentChildren } from 'preact'
 import { useState } from 'preact/hooks'
 import { lazy } from './lazy.tsx'
@@ -104,7 +104,7 @@ function Running({ run }: { readonly run: Run }) {
   return <>Running{percent > 0 && ` ${percent}%`}</>
 }
 
-function Held({ verdicts }: { readonly verdicts: readonly FilmedVerdict[] }) {
+function Held({ verdicts }: { readonly verdicts: readonly RecordedVerdict[] }) {
   const held = verdicts.filter(({ status }) => status === 'held')
   const open = verdicts.filter(({ status }) => status !== 'held')
   if (isNarrow.value)
@@ -146,7 +146,7 @@ function Violated({
   verdict,
 }: {
   readonly player: Player
-  readonly verdict: FilmedVerdict
+  readonly verdict: RecordedVerdict
 }) {
   const { property, detail, events, moments } = verdict
   const named = [...new Set([...events.slice(0, 1), ...events.slice(-1)])]

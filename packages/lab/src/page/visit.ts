@@ -1,5 +1,5 @@
 import { signal } from '@preact/signals'
-import type { Film } from '@quorate/core/film'
+import type { Recording } from '@quorate/core/recording'
 import { errorText } from '../error-text.ts'
 import { textOf } from '../setting-texts.ts'
 import { type PageAddress, readAddress, writeAddress } from './page-address.ts'
@@ -7,7 +7,7 @@ import { doTask } from './workers.ts'
 
 /** What the page shows: what an address says, or the film of a file. */
 export const visit = signal<
-  PageAddress | { readonly name: string; readonly film: Film } | undefined
+  PageAddress | { readonly name: string; readonly film: Recording } | undefined
 >(undefined)
 
 /** A line under the top row: what is being opened, or why it cannot be. */

@@ -1,6 +1,6 @@
 import type { Plan } from '@quorate/core/experiments'
-import { Camera, FilmedRun, type Outline, outlineOf } from '@quorate/core/film'
 import type { Micros } from '@quorate/core/model'
+import { type Outline, outlineOf, Recorder, SeekableRecording } from '@quorate/core/recording'
 import { type PackedFilm, packed } from '../packed-film.ts'
 import type { FilmNews } from './messages.ts'
 
@@ -19,18 +19,18 @@ export class Filming {
   /** The moment that the page waits for. */
   wantedMicros: Micros | undefined
   private readonly plan: Plan
-  private readonly run: FilmedRun
+  private readonly run: SeekableRecording
   private readonly tell: (news: FilmNews) => void
   private isOutcomeTold = false
   private bytesLeft: number
   private isPacking = true
-  private camera: Camera | undefined
+  private recorder: Recorder | undefined
   private outline: Outline | undefined
   private readonly batch: PackedFilm[] = []
 
   constructor(plan: Plan, maxBytes: number, tell: (news: FilmNews) => void) {
     this.plan = plan
-    this.run = new FilmedRun(plan)
+    this.run = new SeekableRecording(plan)
     this.bytesLeft = maxBytes
     this.tell = tell
   }
@@ -70,12 +70,12 @@ export class Filming {
   }
 
   private async pack(): Promise<void> {
-    this.camera ??= new Camera(
+    this.recorder ??= new Recorder(
       this.plan,
       this.hasShortWindows ? { eventsInWindow: eventsInShortWindow } : {},
     )
-    if (!this.camera.advance(eventsPerSlice)) return
-    const film = this.camera.film()
+    if (!this.recorder.advance(eventsPerSlice)) return
+    const film = this.recorder.film()
     const window = await packed(film)
     this.batch.push(window)
     this.outline = outlineOf(film, this.run.survey.nowMicros, this.outline)
@@ -84,7 +84,7 @@ export class Filming {
     if (this.isPacking && this.batch.length < windowsPerBatch) return
     this.tell({ kind: 'packed', windows: this.batch.splice(0), outline: this.outline })
     if (this.isPacking) return
-    this.camera = undefined
+    this.recorder = undefined
     this.run.rewind()
   }
 }

@@ -1,5 +1,5 @@
-import type { Film, Outcome, Outline } from '@quorate/core/film'
 import type { Micros } from '@quorate/core/model'
+import type { Outcome, Outline, Recording } from '@quorate/core/recording'
 import type { PackedFilm } from '../packed-film.ts'
 import type { Setting } from '../setting-texts.ts'
 
@@ -16,7 +16,7 @@ export interface FilmRequest {
 export type FilmNews =
   /** How much of the work that the page waits for is done, from 0 to 1. */
   | { readonly kind: 'progress'; readonly share: number }
-  | { readonly kind: 'window'; readonly film: Film }
+  | { readonly kind: 'window'; readonly film: Recording }
   | { readonly kind: 'outcome'; readonly outcome: Outcome }
   /** The next windows of a long run, and its outline so far. */
   | { readonly kind: 'packed'; readonly windows: readonly PackedFilm[]; readonly outline: Outline }

@@ -8,19 +8,19 @@ import {
   repeatedKey,
 } from '@quorate/core/checkers'
 import { decodeTraceFile, Experiment, planOf, scenarioFrom } from '@quorate/core/experiments'
-import { type Film, filmOfCounterexample, filmOfHistory } from '@quorate/core/film'
 import {
   decodeCounterexample,
   looksLikeCounterexample,
   referenceModels,
   replayCounterexample,
 } from '@quorate/core/model-checker'
+import { type Recording, recordCounterexample, recordHistory } from '@quorate/core/recording'
 import { exactSettings } from '../scenario-settings.ts'
 import { loadAnyProtocol } from '../served/own-protocol.ts'
 import type { Setting } from '../setting-texts.ts'
 
 /** A trace and a scenario are runs, which can be changed. A counterexample and a history can only be watched. */
-export type Opened = { readonly settings: readonly Setting[] } | { readonly film: Film }
+export type Opened = { readonly settings: readonly Setting[] } | { readonly film: Recording }
 
 /** @throws Error with one line that says what is wrong with the file */
 export async function openedFile(file: Blob): Promise<Opened> {
@@ -58,7 +58,7 @@ async function counterexample(text: string): Promise<Opened> {
   const found = decodeCounterexample(text)
   if (!referenceModels.some(({ name }) => name === found.protocol))
     await loadAnyProtocol(found.protocol)
-  return { film: filmOfCounterexample(found, replayCounterexample(found)) }
+  return { film: recordCounterexample(found, replayCounterexample(found)) }
 }
 
 /** A search that needs more is for the command line. */
@@ -73,7 +73,7 @@ function history(text: string): Opened {
       recorded: origins,
     } = objectHistory(guessedObject(recorded), recorded, {})
     const outcome = checkLinearizability(history, model, limits)
-    return { film: filmOfHistory({ origins, parts: model.partition(history), outcome }) }
+    return { film: recordHistory({ origins, parts: model.partition(history), outcome }) }
   } catch (error) {
     if (!(error instanceof HistoryError)) throw error
     throw new RangeError(`not a trace, counterexample, scenario or history: ${error.message}`)

@@ -1,8 +1,8 @@
-import type { FilmedBallot } from '@quorate/core/film'
 import type { Micros, NodeId } from '@quorate/core/model'
+import type { RecordedBallot } from '@quorate/core/recording'
 
 /** A ballot as it stands at one moment. */
-export interface BallotAt extends Omit<FilmedBallot, 'promised' | 'accepted'> {
+export interface BallotAt extends Omit<RecordedBallot, 'promised' | 'accepted'> {
   readonly promised: readonly NodeId[]
   readonly accepted: readonly NodeId[]
   /** The earlier ballot whose value it had to take, and who told of it. */
@@ -10,8 +10,8 @@ export interface BallotAt extends Omit<FilmedBallot, 'promised' | 'accepted'> {
 }
 
 /** The ballots that have begun by then, the lowest first. */
-export function ballotsAt(ballots: readonly FilmedBallot[], micros: Micros): BallotAt[] {
-  const by = (moments: FilmedBallot['promised']) =>
+export function ballotsAt(ballots: readonly RecordedBallot[], micros: Micros): BallotAt[] {
+  const by = (moments: RecordedBallot['promised']) =>
     moments
       .filter(({ atMicros }) => atMicros <= micros)
       .map(({ node }) => node)
@@ -41,9 +41,9 @@ export function ballotsAt(ballots: readonly FilmedBallot[], micros: Micros): Bal
 
 /** Whether a node had accepted in an earlier ballot when it promised this one. */
 function hadAccepted(
-  ballots: readonly FilmedBallot[],
+  ballots: readonly RecordedBallot[],
   earlier: number,
-  { promised }: FilmedBallot,
+  { promised }: RecordedBallot,
   node: NodeId,
 ): boolean {
   const first = ballots.find(({ number }) => number === earlier)

@@ -1,10 +1,10 @@
-import type { Film, FilmedBlock, FilmedChain } from '@quorate/core/film'
 import type { Micros, NodeId } from '@quorate/core/model'
+import type { RecordedBlock, RecordedChain, Recording } from '@quorate/core/recording'
 import { type Tone, toneOf } from '../../page/period-tone.ts'
 import { latestAt } from '../reel.ts'
 
 /** A block as it stands at one moment. */
-export interface BlockAt extends FilmedBlock {
+export interface BlockAt extends RecordedBlock {
   readonly place: number
   /** `chain`: the longest chain has it. `fork`: some do, on a branch of their own. `hidden`: nobody but the miner knows of it. `stale`: nobody builds on it. */
   readonly state: 'chain' | 'fork' | 'hidden' | 'stale'
@@ -32,7 +32,7 @@ export interface ChainAt {
 }
 
 /** The tree of blocks at this time: its last `heights` heights. */
-export function chainAt(film: Film, micros: Micros, heights: number): ChainAt | undefined {
+export function chainAt(film: Recording, micros: Micros, heights: number): ChainAt | undefined {
   const { chain } = film.family
   if (!chain) return undefined
   const { blocks, hashShares } = chain
@@ -72,7 +72,7 @@ export function chainAt(film: Film, micros: Micros, heights: number): ChainAt | 
     shown.map((place): [number, BlockAt] => [
       place,
       {
-        ...(blocks[place] as FilmedBlock),
+        ...(blocks[place] as RecordedBlock),
         place,
         state: stateOf(place),
         row: rows.get(place) ?? 0,
@@ -101,19 +101,19 @@ export function chainAt(film: Film, micros: Micros, heights: number): ChainAt | 
   }
 }
 
-function heightOf(blocks: readonly FilmedBlock[], place: number): number {
+function heightOf(blocks: readonly RecordedBlock[], place: number): number {
   return blocks[place]?.height ?? 0
 }
 
 /** The places of a block and of all before it. */
-function branchOf(blocks: readonly FilmedBlock[], tip: number): Set<number> {
+function branchOf(blocks: readonly RecordedBlock[], tip: number): Set<number> {
   const branch = new Set<number>()
   for (let at: number | undefined = tip; at !== undefined; at = blocks[at]?.parent) branch.add(at)
   return branch
 }
 
 /** Every branch beside the chain gets a row of its own, as far up as there is room. */
-function rowsOf({ blocks }: FilmedChain, shown: readonly number[], main: ReadonlySet<number>) {
+function rowsOf({ blocks }: RecordedChain, shown: readonly number[], main: ReadonlySet<number>) {
   const rows = new Map<number, number>()
   /** By row, the heights that are taken. */
   const taken: Set<number>[] = [new Set()]
@@ -122,7 +122,7 @@ function rowsOf({ blocks }: FilmedChain, shown: readonly number[], main: Readonl
       rows.set(place, 0)
       continue
     }
-    const { height, parent } = blocks[place] as FilmedBlock
+    const { height, parent } = blocks[place] as RecordedBlock
     const before = parent === undefined ? 0 : (rows.get(parent) ?? 0)
     let row = Math.max(1, before)
     while (taken[row]?.has(height)) row += 1

@@ -1,14 +1,14 @@
-import type { FilmedHearsay } from '@quorate/core/film'
 import type { Micros, NodeId } from '@quorate/core/model'
+import type { RecordedHearsay } from '@quorate/core/recording'
 
 /** What was said along one path, and what others say of it. */
-export interface Saying extends Omit<FilmedHearsay, 'atMicros'> {
+export interface Saying extends Omit<RecordedHearsay, 'atMicros'> {
   readonly repeated: readonly Saying[]
 }
 
 /** The sayings of a moment as a tree: under each, what others say of it. */
-export function sayingsAt(hearsay: readonly FilmedHearsay[], micros: Micros): Saying[] {
-  const latest = new Map<string, FilmedHearsay>()
+export function sayingsAt(hearsay: readonly RecordedHearsay[], micros: Micros): Saying[] {
+  const latest = new Map<string, RecordedHearsay>()
   for (const item of hearsay) {
     if (item.atMicros > micros) break
     // Signed orders may come along one path, and differ.

@@ -1,9 +1,9 @@
 import { planOf, type Scenario } from '@quorate/core/experiments'
-import { Camera, type Film } from '@quorate/core/film'
+import { Recorder, type Recording } from '@quorate/core/recording'
 
 /** The film of a whole run. */
-export function filmed(scenario: Scenario): Film {
-  const camera = new Camera(planOf(scenario))
-  while (!camera.advance(10_000));
-  return camera.film()
+export function filmed(scenario: Scenario): Recording {
+  const recorder = new Recorder(planOf(scenario))
+  while (!recorder.advance(10_000));
+  return recorder.film()
 }

@@ -1,5 +1,5 @@
-import type { FilmedVotes } from '@quorate/core/film'
 import type { Micros, NodeId, VotesGlance } from '@quorate/core/model'
+import type { RecordedVotes } from '@quorate/core/recording'
 import { latestAt } from '../reel.ts'
 
 /** A vote for nothing, and one whose value is not known. */
@@ -21,10 +21,10 @@ const tones = ['t1', 't5', 't2', 't3', 't4']
 export class VotesIndex {
   /** What there are votes on, in ascending order. */
   readonly subjects: readonly number[]
-  readonly #bySubject = new Map<number, FilmedVotes[][]>()
+  readonly #bySubject = new Map<number, RecordedVotes[][]>()
 
   /** @param votes by node */
-  constructor(votes: readonly (readonly FilmedVotes[])[]) {
+  constructor(votes: readonly (readonly RecordedVotes[])[]) {
     for (const [node, list] of votes.entries()) {
       for (const filmed of list) {
         const { number } = filmed.votes.subject

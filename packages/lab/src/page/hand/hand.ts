@@ -1,5 +1,5 @@
-import type { FilmedMessage } from '@quorate/core/film'
 import type { Micros, NodeId } from '@quorate/core/model'
+import type { RecordedMessage } from '@quorate/core/recording'
 import type { Setting } from '../../setting-texts.ts'
 import type { Edits } from '../edits.ts'
 import { exactText } from '../time-text.ts'
@@ -66,20 +66,20 @@ export class Hand {
     this.strike(`reseed:${earlier.length + 1}`)
   }
 
-  drop({ name }: FilmedMessage): void {
+  drop({ name }: RecordedMessage): void {
     this.strike(`drop:${name}`)
   }
 
-  deliver({ name }: FilmedMessage): void {
+  deliver({ name }: RecordedMessage): void {
     this.strike(`deliver:${name}`)
   }
 
   /** Lets a message take twice as long. */
-  delay({ name, sentMicros, arrivesMicros }: FilmedMessage): void {
+  delay({ name, sentMicros, arrivesMicros }: RecordedMessage): void {
     this.strike(`hold:${name}`, exactText(arrivesMicros - sentMicros))
   }
 
-  double({ name }: FilmedMessage): void {
+  double({ name }: RecordedMessage): void {
     this.strike(`repeat:${name}`)
   }
 

@@ -1,5 +1,5 @@
 import { effect } from '@preact/signals'
-import type { FilmedMessage } from '@quorate/core/film'
+import type { RecordedMessage } from '@quorate/core/recording'
 import { useLayoutEffect, useRef } from 'preact/hooks'
 import type { Player } from '../player.ts'
 import { useInks } from '../time/use-inks.ts'
@@ -53,7 +53,7 @@ function Grips({ player, geometry }: Props) {
     <div ref={grips}>
       {flying.length <= maxArrows &&
         flying.map((place, rank) => {
-          const message = player.film.value.messages[place] as FilmedMessage
+          const message = player.film.value.messages[place] as RecordedMessage
           if (message.lost === 'cut') return null
           const { at } = flightOf(message, player.shownMicros.value, cuts, geometry)
           return (

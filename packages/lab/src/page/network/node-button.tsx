@@ -1,6 +1,6 @@
 import { computed } from '@preact/signals'
-import type { FilmedGlance } from '@quorate/core/film'
 import type { NodeId } from '@quorate/core/model'
+import type { RecordedNodeState } from '@quorate/core/recording'
 import { useMemo } from 'preact/hooks'
 import { toneOf } from '../period-tone.ts'
 import type { Player } from '../player.ts'
@@ -59,7 +59,7 @@ function TimeLeft({
   radius,
 }: {
   readonly player: Player
-  readonly at: FilmedGlance | undefined
+  readonly at: RecordedNodeState | undefined
   readonly radius: number
 }) {
   const { setMicros = 0, dueMicros = 0 } = at?.timer ?? {}
@@ -97,7 +97,7 @@ function NodeWords({
 }: {
   readonly player: Player
   readonly node: NodeId
-  readonly at: FilmedGlance | undefined
+  readonly at: RecordedNodeState | undefined
   readonly place: Point
 }) {
   const { glance, condition, lies } = at ?? {}
@@ -134,7 +134,7 @@ function Pips({
 }: {
   readonly player: Player
   readonly node: NodeId
-  readonly at: FilmedGlance | undefined
+  readonly at: RecordedNodeState | undefined
 }) {
   const { glance } = at ?? {}
   const { nodes } = player.film.value

@@ -1,4 +1,4 @@
-import type { FilmedGlance } from '@quorate/core/film'
+import type { RecordedNodeState } from '@quorate/core/recording'
 import { toneOf } from '../period-tone.ts'
 
 /**
@@ -11,7 +11,7 @@ export function NodeMark({
   radius,
 }: {
   readonly name: string
-  readonly at: FilmedGlance | undefined
+  readonly at: RecordedNodeState | undefined
   readonly radius: number
 }) {
   const tone = toneOf(at?.glance?.period)

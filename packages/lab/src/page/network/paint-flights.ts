@@ -1,4 +1,4 @@
-import type { FilmedMessage } from '@quorate/core/film'
+import type { RecordedMessage } from '@quorate/core/recording'
 import { toneOf } from '../period-tone.ts'
 import type { Player } from '../player.ts'
 import type { Inks } from '../time/inks.ts'
@@ -32,7 +32,7 @@ export function paintFlights(
   const every = Math.ceil(flying.length / maxDots)
   for (const place of flying) {
     if (place % every !== 0) continue
-    const message = messages[place] as FilmedMessage
+    const message = messages[place] as RecordedMessage
     const { way, at, turn, isLost } = flightOf(message, player.shownMicros.value, cuts, geometry)
     const ink = inks[toneOf(message.glance.period)]
     pen.fillStyle = isLost ? inks.fault : ink
@@ -71,7 +71,7 @@ function paintLine(
 
 /** Where a message is on its way, and whether it is already lost there. */
 export function flightOf(
-  { from, to, sentMicros, arrivesMicros, lost }: FilmedMessage,
+  { from, to, sentMicros, arrivesMicros, lost }: RecordedMessage,
   now: number,
   cuts: readonly Line[],
   { placeOf, nodeRadius }: RingGeometry,

@@ -1,11 +1,17 @@
-import type { Film } from '@quorate/core/film'
+import type { Recording } from '@quorate/core/recording'
 import { Run } from '../run.ts'
 import { RunViews } from '../run-views.tsx'
 import { Top } from '../top.tsx'
 import { useOwned } from '../use-owned.ts'
 
 /** A counterexample or a history, in the views of a run. */
-export default function OpenedFilm({ name, film }: { readonly name: string; readonly film: Film }) {
+export default function OpenedFilm({
+  name,
+  film,
+}: {
+  readonly name: string
+  readonly film: Recording
+}) {
   const run = useOwned(() => {
     const shown = new Run()
     shown.show(film)

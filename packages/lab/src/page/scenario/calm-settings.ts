@@ -1,7 +1,7 @@
-import type { FilmedProtocol } from '@quorate/core/film'
+import type { RecordedProtocol } from '@quorate/core/recording'
 import { type Setting, settingsOf } from '../../setting-texts.ts'
 
-const calm: { readonly [shape in FilmedProtocol['shape']]: string } = {
+const calm: { readonly [shape in RecordedProtocol['shape']]: string } = {
   log: 'network=wan&clients=2&reads=0&think-time=250ms&for=10s',
   decision: 'network=wan',
   chain: 'nodes=9&network=bitcoin&for=4h',
@@ -9,6 +9,6 @@ const calm: { readonly [shape in FilmedProtocol['shape']]: string } = {
 }
 
 /** Settings under which the eye can follow a protocol. The command line's defaults put it under full load. */
-export function calmSettings(shape: FilmedProtocol['shape']): Setting[] {
+export function calmSettings(shape: RecordedProtocol['shape']): Setting[] {
   return settingsOf(calm[shape])
 }

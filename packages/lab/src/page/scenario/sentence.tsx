@@ -1,4 +1,4 @@
-import type { FilmedProtocol } from '@quorate/core/film'
+import type { RecordedProtocol } from '@quorate/core/recording'
 import { useState } from 'preact/hooks'
 import { type Setting, textOf } from '../../setting-texts.ts'
 import { catalogue, listedProtocol } from '../catalogue.ts'
@@ -44,7 +44,7 @@ export function WorldWords({
   shape,
 }: {
   readonly edits: Edits
-  readonly shape: FilmedProtocol['shape']
+  readonly shape: RecordedProtocol['shape']
 }) {
   const settings = edits.settings.value
   const { nodes, scenario } = edits.player.film.value

@@ -1,4 +1,4 @@
-import type { FilmedProtocol } from '@quorate/core/film'
+import type { RecordedProtocol } from '@quorate/core/recording'
 import type { Setting } from '../../setting-texts.ts'
 
 /** What may go wrong in a run, as words of the scenario's sentence and as its settings. */
@@ -11,7 +11,7 @@ export interface Trouble {
 const troubling = ['fault', 'chaos', 'intervene', 'byzantine', 'allow-excess-faults']
 
 /** What can be chosen for a protocol of this shape: each strikes while something is going on. */
-export function troublesFor(shape: FilmedProtocol['shape'], nodes: number): readonly Trouble[] {
+export function troublesFor(shape: RecordedProtocol['shape'], nodes: number): readonly Trouble[] {
   const { at, lasts } = times[shape]
   const all = Array.from({ length: nodes }, (_, node) => node)
   const minority = Math.ceil(nodes / 2) - 1
@@ -33,7 +33,7 @@ export function troublesFor(shape: FilmedProtocol['shape'], nodes: number): read
 }
 
 const times: {
-  readonly [shape in FilmedProtocol['shape']]: { readonly at: string; readonly lasts: string }
+  readonly [shape in RecordedProtocol['shape']]: { readonly at: string; readonly lasts: string }
 } = {
   log: { at: '2.2s', lasts: '3s' },
   none: { at: '2.2s', lasts: '3s' },

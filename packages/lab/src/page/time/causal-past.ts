@@ -1,5 +1,5 @@
-import type { Film } from '@quorate/core/film'
 import { addAll } from '@quorate/core/model'
+import type { Recording } from '@quorate/core/recording'
 
 /** Where every message answers another, the past has no end. The nearest part is enough. */
 const mostMessages = 40
@@ -8,7 +8,7 @@ const mostMessages = 40
  * The messages that a step rests on: those that led to it, back to where a node last acted by itself, because
  * its time was up or a client asked.
  */
-export function causalPast({ steps }: Film, step: number): ReadonlySet<number> {
+export function causalPast({ steps }: Recording, step: number): ReadonlySet<number> {
   const messages = new Set<number>()
   const seen = new Set<number>()
   const open = [step]

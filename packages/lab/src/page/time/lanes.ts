@@ -1,5 +1,5 @@
-import type { Film, FilmedFault } from '@quorate/core/film'
 import type { NodeId } from '@quorate/core/model'
+import type { FaultInterval, Recording } from '@quorate/core/recording'
 
 /** Where the lanes of the diagram are, from its left edge, in pixels. */
 export interface Lanes {
@@ -7,19 +7,24 @@ export interface Lanes {
   readonly right: number
   xOf(node: NodeId): number
   /** The line between the sides of a cut: undefined if it does not part these nodes. */
-  cutBetween(fault: FilmedFault, from: NodeId, to: NodeId): number | undefined
+  cutBetween(fault: FaultInterval, from: NodeId, to: NodeId): number | undefined
   /** All lines of a cut. */
-  cutsOf(fault: FilmedFault): readonly number[]
+  cutsOf(fault: FaultInterval): readonly number[]
 }
 
-export function lanesOf(film: Film, order: readonly NodeId[], left: number, right: number): Lanes {
+export function lanesOf(
+  film: Recording,
+  order: readonly NodeId[],
+  left: number,
+  right: number,
+): Lanes {
   const gap = (right - left) / Math.max(1, order.length - 1)
   const places = new Map(order.map((node, place) => [node, place]))
   const xOf = (node: NodeId) => left + (places.get(node) ?? 0) * gap
-  const sideOf = ({ sides }: FilmedFault, node: NodeId) =>
+  const sideOf = ({ sides }: FaultInterval, node: NodeId) =>
     sides.findIndex((side) => side.includes(node))
   /** The places after which another side begins. */
-  const borders = (fault: FilmedFault) =>
+  const borders = (fault: FaultInterval) =>
     order
       .slice(1)
       .flatMap((node, place) =>

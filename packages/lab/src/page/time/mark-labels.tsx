@@ -1,6 +1,6 @@
 import { computed } from '@preact/signals'
-import type { FilmedMark } from '@quorate/core/film'
 import type { Micros } from '@quorate/core/model'
+import type { RecordedMark } from '@quorate/core/recording'
 import { useMemo } from 'preact/hooks'
 import { faultEdges, placeAt } from '../film-at.ts'
 import type { Player } from '../player.ts'
@@ -10,7 +10,7 @@ interface Label {
   readonly atMicros: Micros
   readonly y: number
   readonly text: string
-  readonly kind: FilmedMark['kind'] | 'fault' | 'violation' | 'step'
+  readonly kind: RecordedMark['kind'] | 'fault' | 'violation' | 'step'
   /** The step that it leads to, if it is one. */
   readonly step: number | undefined
 }

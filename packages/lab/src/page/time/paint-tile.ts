@@ -1,5 +1,11 @@
-import type { Film, FilmedGlance, FilmedMark, FilmedMessage, FilmedStep } from '@quorate/core/film'
 import type { MessageGlance, Micros, NodeId } from '@quorate/core/model'
+import type {
+  RecordedMark,
+  RecordedMessage,
+  RecordedNodeState,
+  Recording,
+  RecordingStep,
+} from '@quorate/core/recording'
 import { lastPlace, placeAt } from '../film-at.ts'
 import { toneOf } from '../period-tone.ts'
 import { causalPast } from './causal-past.ts'
@@ -8,11 +14,11 @@ import type { Lanes } from './lanes.ts'
 
 /** What the space-time diagram is drawn from. It does not depend on the cursor, so a drawn tile stays. */
 export interface Plate {
-  readonly film: Film
+  readonly film: Recording
   readonly lanes: Lanes
   readonly inks: Inks
   /** The steps that show a violation. */
-  readonly broken: readonly FilmedStep[]
+  readonly broken: readonly RecordingStep[]
   /** Where the labels begin. */
   readonly labelX: number
   readonly width: number
@@ -58,7 +64,7 @@ export function showsChosen(
   const last = film.steps[chosen]?.atMicros ?? 0
   let first = last
   for (const place of causalPast(film, chosen))
-    first = Math.min(first, (film.messages[place] as FilmedMessage).sentMicros)
+    first = Math.min(first, (film.messages[place] as RecordedMessage).sentMicros)
   return broken.length > 0 || (yOf(first) < bottom + reach && yOf(last) > top - reach)
 }
 
@@ -72,7 +78,7 @@ export function paintChosen(
   const { film, lanes, inks, yOf } = plate
   pen.translate(0, -top)
   for (const place of causalPast(film, chosen))
-    paintMessage(pen, plate, film.messages[place] as FilmedMessage, true, new Map())
+    paintMessage(pen, plate, film.messages[place] as RecordedMessage, true, new Map())
   for (const { node, atMicros } of plate.broken) {
     if (node === undefined) continue
     const [x, y] = [lanes.xOf(node), yOf(atMicros)]
@@ -89,8 +95,8 @@ export function paintChosen(
   pen.stroke()
 }
 
-function marksIn({ marks }: Film, from: Micros, to: Micros): readonly FilmedMark[] {
-  const first = lastPlace(marks.length, (at) => (marks[at] as FilmedMark).atMicros < from) + 1
+function marksIn({ marks }: Recording, from: Micros, to: Micros): readonly RecordedMark[] {
+  const first = lastPlace(marks.length, (at) => (marks[at] as RecordedMark).atMicros < from) + 1
   return marks.slice(first, placeAt(marks, to) + 1)
 }
 
@@ -137,7 +143,7 @@ function paintLane(
   const glances = film.glances[node] ?? []
   const x = lanes.xOf(node)
   for (let place = Math.max(0, placeAt(glances, from)); place < glances.length; place += 1) {
-    const { atMicros, condition, glance } = glances[place] as FilmedGlance
+    const { atMicros, condition, glance } = glances[place] as RecordedNodeState
     if (atMicros > to) break
     const end = glances[place + 1]?.atMicros ?? film.toMicros
     const standing = glance?.standing ?? 'follows'
@@ -170,13 +176,13 @@ function paintMessages(pen: CanvasRenderingContext2D, plate: Plate, from: Micros
   const every = Math.ceil(seen.length / mostMessages)
   const crossed = new Map<number, number>()
   for (let place = 0; place < seen.length; place += every)
-    paintMessage(pen, plate, seen[place] as FilmedMessage, false, crossed)
+    paintMessage(pen, plate, seen[place] as RecordedMessage, false, crossed)
 }
 
 function paintMessage(
   pen: CanvasRenderingContext2D,
   plate: Plate,
-  message: FilmedMessage,
+  message: RecordedMessage,
   isStrong: boolean,
   crossed: Map<number, number>,
 ) {
@@ -209,7 +215,7 @@ function paintMessage(
   if (lost !== undefined) paintLoss(pen, inks.fault, x, y, crossed)
 }
 
-function wallOf({ film, lanes }: Plate, { from, to, sentMicros }: FilmedMessage) {
+function wallOf({ film, lanes }: Plate, { from, to, sentMicros }: RecordedMessage) {
   for (const fault of film.faults) {
     const { atMicros, endMicros = film.toMicros, sides } = fault
     if (sides.length < 2 || sentMicros > endMicros) continue
@@ -278,7 +284,7 @@ export function paintHead(
   pen.fill()
 }
 
-function paintMark(pen: CanvasRenderingContext2D, plate: Plate, mark: FilmedMark) {
+function paintMark(pen: CanvasRenderingContext2D, plate: Plate, mark: RecordedMark) {
   const { lanes, inks, yOf } = plate
   const { node, kind, atMicros, period } = mark
   if (node === undefined) return

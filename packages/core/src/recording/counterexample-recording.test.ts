@@ -7,7 +7,7 @@ import {
   worldOptions,
 } from '../model-checker/index.ts'
 import { catalogue } from '../protocols/index.ts'
-import { filmOfCounterexample } from './counterexample-film.ts'
+import { recordCounterexample } from './counterexample-recording.ts'
 
 test.for(catalogue.filter(({ worlds }) => worlds?.length))(
   'a path of $name becomes a film',
@@ -25,9 +25,9 @@ test.for(catalogue.filter(({ worlds }) => worlds?.length))(
       steps,
     } as unknown as Counterexample
     const replay = replayCounterexample(found)
-    expect(() => filmOfCounterexample(found, replay)).toThrow('short holds at the end')
+    expect(() => recordCounterexample(found, replay)).toThrow('short holds at the end')
 
-    const film = filmOfCounterexample(found, { ...replay, broken })
+    const film = recordCounterexample(found, { ...replay, broken })
     expect(steps.length).toBeGreaterThan(0)
     expect(film.steps).toHaveLength(steps.length + 1)
     expect(film.verdicts.at(-1)).toMatchObject({ status: 'violated', events: [steps.length] })

@@ -1,25 +1,25 @@
 import type { AnyNode, Looks, Micros, NodeId } from '../model/index.ts'
-import type { FamilyFilm } from './family-film.ts'
-import { BallotsCamera } from './filmed-ballots.ts'
-import { ChainCamera, type Miners } from './filmed-chain.ts'
-import { HearsayCamera } from './filmed-hearsay.ts'
-import { VotesCamera } from './filmed-votes.ts'
+import { BallotRecorder } from './ballot-recorder.ts'
+import { ChainRecorder, type Miners } from './chain-recorder.ts'
+import type { FamilyRecording } from './family-recording.ts'
+import { HearsayRecorder } from './hearsay-recorder.ts'
+import { VoteRecorder } from './vote-recorder.ts'
 
 /** Films what a protocol declares beside glances and logs: votes, ballots, hearsay, the tree of blocks. */
-export class FamilyCamera {
+export class FamilyRecorder {
   readonly #looks: Looks
-  readonly #votes: readonly VotesCamera[] | undefined
-  readonly #hearsay: readonly HearsayCamera[] | undefined
-  readonly #ballots: BallotsCamera | undefined
-  readonly #chain: ChainCamera | undefined
+  readonly #votes: readonly VoteRecorder[] | undefined
+  readonly #hearsay: readonly HearsayRecorder[] | undefined
+  readonly #ballots: BallotRecorder | undefined
+  readonly #chain: ChainRecorder | undefined
 
   constructor(plan: Miners & { readonly nodes: number }, looks: Looks) {
     const nodes = Array.from({ length: plan.nodes })
     this.#looks = looks
-    this.#votes = looks.votes && nodes.map(() => new VotesCamera())
-    this.#hearsay = looks.hearsay && nodes.map(() => new HearsayCamera())
-    this.#ballots = looks.ballot && new BallotsCamera()
-    this.#chain = looks.chain && new ChainCamera(plan, looks.blockName ?? ((id) => id))
+    this.#votes = looks.votes && nodes.map(() => new VoteRecorder())
+    this.#hearsay = looks.hearsay && nodes.map(() => new HearsayRecorder())
+    this.#ballots = looks.ballot && new BallotRecorder()
+    this.#chain = looks.chain && new ChainRecorder(plan, looks.blockName ?? ((id) => id))
   }
 
   /** Begins a window. */
@@ -38,7 +38,7 @@ export class FamilyCamera {
     if (chain) this.#chain?.look(id, chain(node), atMicros)
   }
 
-  get filmed(): FamilyFilm {
+  get filmed(): FamilyRecording {
     return {
       votes: this.#votes?.map(({ filmed }) => filmed),
       hearsay: this.#hearsay?.map(({ filmed }) => filmed),

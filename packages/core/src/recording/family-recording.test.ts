@@ -1,15 +1,15 @@
 import { expect, test } from 'vitest'
 import { planOf, type Scenario } from '../experiments/index.ts'
-import { Camera } from './camera.ts'
-import type { Film } from './film.ts'
+import { Recorder } from './recorder.ts'
+import type { Recording } from './recording.ts'
 
 /** The windows of a run. */
-function filmed(scenario: Scenario, eventsInWindow?: number): Film[] {
-  const camera = new Camera(planOf(scenario), eventsInWindow ? { eventsInWindow } : {})
-  const films: Film[] = []
+function filmed(scenario: Scenario, eventsInWindow?: number): Recording[] {
+  const recorder = new Recorder(planOf(scenario), eventsInWindow ? { eventsInWindow } : {})
+  const films: Recording[] = []
   while (films.at(-1)?.isOver !== true) {
-    while (!camera.advance(1_000));
-    films.push(camera.film())
+    while (!recorder.advance(1_000));
+    films.push(recorder.film())
   }
   return films
 }

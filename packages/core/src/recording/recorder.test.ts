@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
 import { Experiment, planOf, type Scenario } from '../experiments/index.ts'
-import { Camera, type Film, type FilmedMessage, FilmedRun } from './index.ts'
+import { type RecordedMessage, Recorder, type Recording, SeekableRecording } from './index.ts'
 
 /** Two leaders, one majority: the leader of term 1 is cut off, and the others elect another. */
 const cutOff: Scenario = {
@@ -15,10 +15,10 @@ const cutOff: Scenario = {
   faults: ['partition:0,1|2,3,4@2.2s+3s'],
 }
 
-function filmOf(scenario: Scenario): Film {
-  const camera = new Camera(planOf(scenario))
-  while (!camera.advance(100));
-  return camera.film()
+function filmOf(scenario: Scenario): Recording {
+  const recorder = new Recorder(planOf(scenario))
+  while (!recorder.advance(100));
+  return recorder.film()
 }
 
 const film = filmOf(cutOff)
@@ -75,10 +75,10 @@ test('who is down receives nothing, and has no glance', () => {
 })
 
 test('a message that a hand has reached for arrives as it was made to', () => {
-  const crossing = ({ from, to, sentMicros }: FilmedMessage) =>
+  const crossing = ({ from, to, sentMicros }: RecordedMessage) =>
     from === 1 && to === 4 && sentMicros < 2_000_000
   const [first, second, third, fourth] = film.messages.filter(crossing)
-  const at = (message: FilmedMessage | undefined) =>
+  const at = (message: RecordedMessage | undefined) =>
     `${message?.name}@${(message?.sentMicros ?? 0) + 100}us`
   const { messages } = filmOf({
     ...cutOff,
@@ -90,7 +90,7 @@ test('a message that a hand has reached for arrives as it was made to', () => {
       `repeat:${at(fourth)}+50ms`,
     ],
   })
-  const named = (message: FilmedMessage | undefined) =>
+  const named = (message: RecordedMessage | undefined) =>
     messages.filter(({ name }) => name === message?.name)
   expect(named(first)).toMatchObject([{ lost: 'loss' }])
   expect(named(second)).toMatchObject([{ arrivesMicros: (second?.sentMicros ?? 0) + 100 }])
@@ -116,11 +116,11 @@ test('a node that begins to lie is shown as such from then on, both of its faces
 })
 
 test('the changes of the logs give the logs', () => {
-  const camera = new Camera(planOf(cutOff))
-  while (!camera.advance(100));
-  const { looks } = camera.experiment.plan.protocol
-  const nodes = camera.experiment.world.alive()
-  camera.film().logs.forEach((changes, id) => {
+  const recorder = new Recorder(planOf(cutOff))
+  while (!recorder.advance(100));
+  const { looks } = recorder.experiment.plan.protocol
+  const nodes = recorder.experiment.world.alive()
+  recorder.film().logs.forEach((changes, id) => {
     const texts: string[] = []
     for (const { keep, added } of changes)
       texts.splice(keep, texts.length, ...added.map(({ text }) => text))
@@ -133,11 +133,11 @@ test('the changes of the logs give the logs', () => {
 
 test('a long run is filmed in windows, which go on where the one before ended', () => {
   const scenario: Scenario = { ...cutOff, for: '20s', faults: [] }
-  const camera = new Camera(planOf(scenario), { eventsInWindow: 600 })
-  const films: Film[] = []
+  const recorder = new Recorder(planOf(scenario), { eventsInWindow: 600 })
+  const films: Recording[] = []
   do {
-    while (!camera.advance(500));
-    films.push(camera.film())
+    while (!recorder.advance(500));
+    films.push(recorder.film())
   } while (!films.at(-1)?.isOver)
   expect(films.length).toBeGreaterThan(2)
   films.slice(1).forEach((film, i) => {
@@ -150,9 +150,11 @@ test('a long run is filmed in windows, which go on where the one before ended', 
 })
 
 test('any window of a long run can be asked for, in any order', () => {
-  const run = new FilmedRun(planOf({ ...cutOff, for: '20s', faults: [] }), { eventsInWindow: 500 })
+  const run = new SeekableRecording(planOf({ ...cutOff, for: '20s', faults: [] }), {
+    eventsInWindow: 500,
+  })
   const windowAt = (seconds: number) => {
-    let film: Film | undefined
+    let film: Recording | undefined
     while (!film) film = run.advance(seconds * 1_000_000, 300)
     return film
   }
@@ -170,14 +172,14 @@ test('any window of a long run can be asked for, in any order', () => {
 test('a window is the same whether the camera has skipped to it or filmed all before it', () => {
   const plan = planOf({ ...cutOff, for: '20s', faults: ['crash:1@3s+2s', 'isolate:0@4s'] })
   const options = { eventsInWindow: 300 }
-  const run = new FilmedRun(plan, options)
-  let skipped: Film | undefined
+  const run = new SeekableRecording(plan, options)
+  let skipped: Recording | undefined
   while (!skipped) skipped = run.advance(18_000_000, 50)
-  const camera = new Camera(plan, options)
-  let filmed: Film
+  const recorder = new Recorder(plan, options)
+  let filmed: Recording
   do {
-    camera.advance(Number.POSITIVE_INFINITY)
-    filmed = camera.film()
+    recorder.advance(Number.POSITIVE_INFINITY)
+    filmed = recorder.film()
   } while (filmed.toMicros <= 18_000_000)
   expect(skipped).toEqual(filmed)
 })

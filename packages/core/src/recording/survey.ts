@@ -1,14 +1,14 @@
 import { Experiment, type Plan, type RunReport } from '../experiments/index.ts'
 import type { Micros } from '../model/index.ts'
 import type { LatencyRange } from '../simulator/index.ts'
-import type { FilmedVerdict } from './film.ts'
+import type { RecordedVerdict } from './recording.ts'
 import { verdictsAtEnd } from './verdicts.ts'
 
 /** What is known of a whole run. */
 export interface Outcome {
   readonly report: RunReport
   readonly endMicros: Micros
-  readonly verdicts: readonly FilmedVerdict[]
+  readonly verdicts: readonly RecordedVerdict[]
   readonly latency: readonly LatencyRange[]
   /** How the number of decisions grew. Of a long run, these are samples. */
   readonly growth: readonly { readonly atMicros: Micros; readonly decisions: number }[]

@@ -1,9 +1,9 @@
 import type { Micros, VotesGlance } from '../model/index.ts'
-import type { FilmedVotes } from './family-film.ts'
+import type { RecordedVotes } from './family-recording.ts'
 
 /** Films the votes that one node hears. What has not changed is the same object, which takes no more memory. */
-export class VotesCamera {
-  filmed: FilmedVotes[] = []
+export class VoteRecorder {
+  filmed: RecordedVotes[] = []
   /** By the subject's number, with its text to compare. */
   readonly #known = new Map<number, { readonly text: string; readonly votes: VotesGlance }>()
 

@@ -3,14 +3,14 @@ import type { Glance, Looks, Micros, NodeId } from '../model/index.ts'
 import type { SimulatedNode } from '../simulator/simulated-node.ts'
 import type { World } from '../simulator/world.ts'
 import { FieldChanges } from './field-changes.ts'
-import type { FilmedChange, FilmedGlance } from './film.ts'
 import { LogChanges } from './log-changes.ts'
+import type { RecordedChange, RecordedNodeState } from './recording.ts'
 
-type Shown = Pick<FilmedGlance, 'glance' | 'twin'>
+type Shown = Pick<RecordedNodeState, 'glance' | 'twin'>
 
 /** Films one node: what it looks like, its log, and what each step changes. */
-export class FilmedNode {
-  glances: FilmedGlance[] = []
+export class NodeRecorder {
+  glances: RecordedNodeState[] = []
   readonly log = new LogChanges()
   readonly #world: World
   readonly #host: SimulatedNode
@@ -55,7 +55,7 @@ export class FilmedNode {
   }
 
   /** Notes what has changed since the last look, and returns the changed fields. */
-  look(atMicros: Micros): FilmedChange[] {
+  look(atMicros: Micros): RecordedChange[] {
     const { node, paused } = this.#host
     const condition = node === undefined ? 'down' : paused ? 'paused' : 'up'
     const shown = this.#shown()
@@ -102,11 +102,11 @@ export class FilmedNode {
     return twin ? { glance, twin } : { glance }
   }
 
-  #timerOf(last: FilmedGlance | undefined, setMicros: Micros, dueMicros: Micros) {
+  #timerOf(last: RecordedNodeState | undefined, setMicros: Micros, dueMicros: Micros) {
     return last?.timer?.dueMicros === dueMicros ? last.timer : { setMicros, dueMicros }
   }
 
-  #add(glance: FilmedGlance): void {
+  #add(glance: RecordedNodeState): void {
     // What happens at one time is seen at once.
     if (this.glances.length > 1 && this.glances.at(-1)?.atMicros === glance.atMicros)
       this.glances.pop()

@@ -4,24 +4,24 @@ import type { Micros, NodeId, VotesGlance } from '../model/index.ts'
  * What a film has beside glances and logs, for protocols that declare more of their looks. Of each part,
  * undefined where the protocol has nothing of the kind.
  */
-export interface FamilyFilm {
+export interface FamilyRecording {
   /** By node: the votes on one decision, each time that they have changed for this node. */
-  readonly votes?: readonly (readonly FilmedVotes[])[] | undefined
+  readonly votes?: readonly (readonly RecordedVotes[])[] | undefined
   /** The ballots so far, the lowest first. */
-  readonly ballots?: readonly FilmedBallot[] | undefined
+  readonly ballots?: readonly RecordedBallot[] | undefined
   /** By node: what it was told, as it came. A later item replaces the one of the same path. */
-  readonly hearsay?: readonly (readonly FilmedHearsay[])[] | undefined
-  readonly chain?: FilmedChain | undefined
-  readonly history?: FilmedHistory | undefined
+  readonly hearsay?: readonly (readonly RecordedHearsay[])[] | undefined
+  readonly chain?: RecordedChain | undefined
+  readonly history?: HistoryRecording | undefined
 }
 
 /** The operations of a recorded history. Its processes take the place of nodes. */
-export interface FilmedHistory {
+export interface HistoryRecording {
   readonly processes: readonly string[]
-  readonly operations: readonly FilmedOperation[]
+  readonly operations: readonly HistoryOperation[]
 }
 
-export interface FilmedOperation {
+export interface HistoryOperation {
   readonly process: number
   /** `read → 3`. */
   readonly text: string
@@ -34,12 +34,12 @@ export interface FilmedOperation {
   readonly isUnplaced: boolean
 }
 
-export interface FilmedVotes {
+export interface RecordedVotes {
   readonly atMicros: Micros
   readonly votes: VotesGlance
 }
 
-export interface FilmedBallot {
+export interface RecordedBallot {
   readonly number: number
   readonly proposer: NodeId
   readonly needed: number
@@ -55,7 +55,7 @@ export interface BallotMoment {
   readonly atMicros: Micros
 }
 
-export interface FilmedHearsay {
+export interface RecordedHearsay {
   readonly atMicros: Micros
   readonly path: readonly NodeId[]
   readonly said: string | undefined
@@ -63,16 +63,16 @@ export interface FilmedHearsay {
 }
 
 /** The tree of blocks. Blocks are named by their places in `blocks`, where parents come before their children. */
-export interface FilmedChain {
-  readonly blocks: readonly FilmedBlock[]
+export interface RecordedChain {
+  readonly blocks: readonly RecordedBlock[]
   /** By node. */
-  readonly tips: readonly (readonly FilmedTip[])[]
+  readonly tips: readonly (readonly RecordedTip[])[]
   /** By node: its share of the hash power. */
   readonly hashShares: readonly number[]
   readonly risk: ReversalRisk
 }
 
-export interface FilmedBlock {
+export interface RecordedBlock {
   /** `4e77`. */
   readonly name: string
   readonly height: number
@@ -82,7 +82,7 @@ export interface FilmedBlock {
   readonly foundMicros: Micros
 }
 
-export interface FilmedTip {
+export interface RecordedTip {
   readonly atMicros: Micros
   /** Where its chain ends. */
   readonly tip: number

@@ -1,14 +1,14 @@
 import type { BallotGlance, Micros, NodeId } from '../model/index.ts'
-import type { BallotMoment, FilmedBallot } from './family-film.ts'
+import type { BallotMoment, RecordedBallot } from './family-recording.ts'
 
-interface Ballot extends FilmedBallot {
+interface Ballot extends RecordedBallot {
   value: string | undefined
   readonly promised: BallotMoment[]
   readonly accepted: BallotMoment[]
 }
 
 /** Keeps who has promised each ballot, and accepted in it. */
-export class BallotsCamera {
+export class BallotRecorder {
   readonly #ballots = new Map<number, Ballot>()
 
   look(node: NodeId, glance: BallotGlance, atMicros: Micros): void {
@@ -23,7 +23,7 @@ export class BallotsCamera {
     note(ballot.accepted, node, atMicros)
   }
 
-  get filmed(): FilmedBallot[] {
+  get filmed(): RecordedBallot[] {
     const ballots = [...this.#ballots.values()].sort((left, right) => left.number - right.number)
     return ballots.map((ballot) => ({
       ...ballot,

@@ -2,13 +2,13 @@ import { Experiment, type Plan } from '../experiments/index.ts'
 import type { Looks, Micros, NodeId, Output, Situation, Told } from '../model/index.ts'
 import { noEvent, type Taken } from '../simulator/causes.ts'
 import type { TraceEvent } from '../simulator/trace.ts'
-import type { Film, FilmedMark, FilmedStep } from './film.ts'
-import { FamilyCamera } from './filmed-family.ts'
-import { FilmedFaults } from './filmed-faults.ts'
-import { FilmedMessages } from './filmed-messages.ts'
-import { FilmedNode } from './filmed-node.ts'
-import { filmedProtocol } from './filmed-protocol.ts'
+import { FamilyRecorder } from './family-recorder.ts'
+import { FaultRecorder } from './fault-recorder.ts'
+import { MessageRecorder } from './message-recorder.ts'
+import { NodeRecorder } from './node-recorder.ts'
 import { plainLooks } from './plain-looks.ts'
+import { recordedProtocol } from './recorded-protocol.ts'
+import type { RecordedMark, Recording, RecordingStep } from './recording.ts'
 import { situationOf } from './situation.ts'
 import { entries, eventTitle, hueOf, outputTitle, turnOf } from './step-words.ts'
 import { Support } from './support.ts'
@@ -20,24 +20,24 @@ export const defaultEventsInWindow = 2_000
 /** In a network of more nodes than this, the sentence is not made anew at each step. */
 const nodesPerSentence = 16
 
-export interface CameraOptions {
+export interface RecorderOptions {
   /** A window is full with so many events, or a few more. */
   readonly eventsInWindow?: number
 }
 
-type Step = Omit<FilmedStep, 'sent'> & { readonly sent: number[] }
+type Step = Omit<RecordingStep, 'sent'> & { readonly sent: number[] }
 
 /**
  * Films a run, window by window. It is the run that the command line does: to be filmed changes nothing
  * of it.
  */
-export class Camera {
+export class Recorder {
   readonly experiment: Experiment
   readonly #looks: Looks
-  readonly #nodes: readonly FilmedNode[]
-  readonly #messages: FilmedMessages
-  readonly #faults: FilmedFaults
-  readonly #family: FamilyCamera
+  readonly #nodes: readonly NodeRecorder[]
+  readonly #messages: MessageRecorder
+  readonly #faults: FaultRecorder
+  readonly #family: FamilyRecorder
   readonly #support = new Support()
   #situation: Situation
 
@@ -56,16 +56,16 @@ export class Camera {
   readonly #eventsInWindow: number
   #windowEnd = 0
   #steps: Step[] = []
-  #marks: FilmedMark[] = []
+  #marks: RecordedMark[] = []
   #told: (Told & { readonly atMicros: Micros })[] = []
   /** By event, the place of its step. */
   readonly #places = new Map<number, number>()
 
-  constructor(plan: Plan, options: CameraOptions = {}) {
+  constructor(plan: Plan, options: RecorderOptions = {}) {
     this.#eventsInWindow = options.eventsInWindow ?? defaultEventsInWindow
     this.#looks = plan.protocol.looks ?? plainLooks(plan.protocol)
-    this.#messages = new FilmedMessages(plan.node, this.#looks)
-    this.#family = new FamilyCamera(plan, this.#looks)
+    this.#messages = new MessageRecorder(plan.node, this.#looks)
+    this.#family = new FamilyRecorder(plan, this.#looks)
     this.experiment = new Experiment(plan, {
       recordTrace: true,
       recordCauses: true,
@@ -82,9 +82,9 @@ export class Camera {
       onOutput?.(node, output)
     }
     this.#nodes = world.hosts.map(({ self }) => {
-      return new FilmedNode(world, self, this.#looks)
+      return new NodeRecorder(world, self, this.#looks)
     })
-    this.#faults = new FilmedFaults(world.hosts.map(({ self }) => self))
+    this.#faults = new FaultRecorder(world.hosts.map(({ self }) => self))
     this.#situation = situationOf(world, false)
     this.#begin(0)
     this.#look()
@@ -131,13 +131,13 @@ export class Camera {
   }
 
   /** The window as far as it has come. The next one begins. */
-  film(): Film {
+  film(): Recording {
     const { experiment } = this
     const { plan, world, isOver } = experiment
     const { nowMicros } = world
     for (const { id, isDown } of this.#nodes) if (isDown) this.#messages.wasDown(id, nowMicros)
-    const film: Film = {
-      protocol: filmedProtocol(plan.protocol, plan.mutant?.name),
+    const film: Recording = {
+      protocol: recordedProtocol(plan.protocol, plan.mutant?.name),
       scenario: plan.scenario,
       nodes: plan.nodes,
       fromMicros: this.#fromMicros,
@@ -236,7 +236,7 @@ export class Camera {
       return
     }
     const { node: id, peer } = traced
-    const node = this.#nodes[id] as FilmedNode
+    const node = this.#nodes[id] as NodeRecorder
     if (kind === 'crash' || kind === 'restart') this.#messages.wasDown(id, atMicros)
     const received =
       kind === 'deliver' ? this.#messages.receive(peer, id, content, atMicros) : undefined
@@ -279,7 +279,7 @@ export class Camera {
     return events.flatMap((event) => this.#places.get(event) ?? [])
   }
 
-  #markOutputs(mark: Omit<FilmedMark, 'kind' | 'text'>, outputs: readonly Output[]): void {
+  #markOutputs(mark: Omit<RecordedMark, 'kind' | 'text'>, outputs: readonly Output[]): void {
     const first = this.#committedIndex + 1
     for (const output of outputs) {
       if (output.kind === 'committed')

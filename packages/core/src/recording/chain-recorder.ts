@@ -1,7 +1,7 @@
 import type { Plan } from '../experiments/index.ts'
 import { rosenfeldProbability } from '../experiments/reproduction/nakamoto/double-spend-formulas.ts'
 import type { BlockGlance, ChainGlance, Micros, NodeId } from '../model/index.ts'
-import type { FilmedBlock, FilmedChain, FilmedTip, ReversalRisk } from './family-film.ts'
+import type { RecordedBlock, RecordedChain, RecordedTip, ReversalRisk } from './family-recording.ts'
 
 /** A window begins with so many blocks before the tips of the nodes. */
 const blocksBefore = 24
@@ -14,7 +14,7 @@ const defaultShare = 0.1
 export type Miners = Pick<Plan, 'byzantine' | 'hashShares'>
 
 /** Films the tree of blocks, and where each node stands in it. */
-export class ChainCamera {
+export class ChainRecorder {
   readonly #nameOf: (id: string) => string
   readonly #hashShares: readonly number[]
   readonly #risk: ReversalRisk
@@ -24,8 +24,8 @@ export class ChainCamera {
     { readonly miner: NodeId | undefined; readonly atMicros: Micros }
   >()
   readonly #last: ChainGlance[] = []
-  #blocks: FilmedBlock[] = []
-  #tips: FilmedTip[][] = []
+  #blocks: RecordedBlock[] = []
+  #tips: RecordedTip[][] = []
   /** By id, the place of a block. */
   readonly #places = new Map<string, number>()
 
@@ -50,7 +50,7 @@ export class ChainCamera {
     this.#note(node, chain, atMicros)
   }
 
-  get filmed(): FilmedChain {
+  get filmed(): RecordedChain {
     return {
       blocks: this.#blocks,
       tips: this.#tips,

@@ -14,27 +14,30 @@ import type {
   ReplayedStep,
   Step,
 } from '../model-checker/index.ts'
-import { blankFilm } from './blank-film.ts'
+import { emptyRecording } from './empty-recording.ts'
+import { FamilyRecorder } from './family-recorder.ts'
 import { FieldChanges } from './field-changes.ts'
-import type {
-  Film,
-  FilmedChange,
-  FilmedGlance,
-  FilmedMark,
-  FilmedMessage,
-  FilmedStep,
-} from './film.ts'
-import { FamilyCamera } from './filmed-family.ts'
-import { filmedProtocol } from './filmed-protocol.ts'
 import { LogChanges } from './log-changes.ts'
 import { plainLooks } from './plain-looks.ts'
+import { recordedProtocol } from './recorded-protocol.ts'
+import type {
+  RecordedChange,
+  RecordedMark,
+  RecordedMessage,
+  RecordedNodeState,
+  Recording,
+  RecordingStep,
+} from './recording.ts'
 import { hueOf, outputTitle, turnOf } from './step-words.ts'
 
 /**
  * A counterexample as a film. The explorer knows no time, so each step takes one second.
  * @throws RangeError if its steps do not break its property
  */
-export function filmOfCounterexample(found: Counterexample, replay: CounterexampleReplay): Film {
+export function recordCounterexample(
+  found: Counterexample,
+  replay: CounterexampleReplay,
+): Recording {
   const { property, quorate, lasso } = found
   const { options, opening, steps, broken } = replay
   if (!broken) {
@@ -43,16 +46,16 @@ export function filmOfCounterexample(found: Counterexample, replay: Counterexamp
     )
   }
   const endMicros = steps.length * microsPerSecond
-  const camera = new PathCamera(options, opening, endMicros)
-  for (const step of steps) camera.take(step)
+  const recorder = new PathRecorder(options, opening, endMicros)
+  for (const step of steps) recorder.take(step)
   const bug = options.protocol?.mutants.find(({ name }) => found.protocol.endsWith(`+${name}`))
   const cycle = lasso === undefined ? '' : `; the steps from ${lasso + 1} on repeat for ever`
   return {
-    ...blankFilm,
-    ...camera.filmed,
+    ...emptyRecording,
+    ...recorder.filmed,
     protocol: options.protocol
-      ? filmedProtocol(options.protocol, bug?.name)
-      : { ...blankFilm.protocol, title: found.protocol },
+      ? recordedProtocol(options.protocol, bug?.name)
+      : { ...emptyRecording.protocol, title: found.protocol },
     nodes: options.nodes,
     toMicros: endMicros,
     endMicros,
@@ -79,20 +82,20 @@ const modelLooks: Looks = {
 
 type Nodes = ReadonlyMap<NodeId, AnyNode>
 
-class PathCamera {
+class PathRecorder {
   readonly #looks: Looks
   readonly #liars: readonly NodeId[]
   readonly #endMicros: Micros
-  readonly #family: FamilyCamera
+  readonly #family: FamilyRecorder
   readonly #nodes: readonly {
-    readonly glances: FilmedGlance[]
+    readonly glances: RecordedNodeState[]
     readonly log: LogChanges
     readonly fields: FieldChanges
   }[]
-  readonly #steps: FilmedStep[] = []
-  readonly #messages: FilmedMessage[] = []
-  readonly #marks: FilmedMark[] = []
-  readonly #told: Film['told'][number][] = []
+  readonly #steps: RecordingStep[] = []
+  readonly #messages: RecordedMessage[] = []
+  readonly #marks: RecordedMark[] = []
+  readonly #told: Recording['told'][number][] = []
   /** The places of the messages in flight, by what they say. The first sent is the first to arrive. */
   readonly #inFlight = new Map<string, number[]>()
 
@@ -107,7 +110,7 @@ class PathCamera {
       fields: new FieldChanges(),
     }))
     const hashShares = this.#nodes.map(() => 1 / nodes)
-    this.#family = new FamilyCamera({ nodes, hashShares, byzantine: new Map() }, this.#looks)
+    this.#family = new FamilyRecorder({ nodes, hashShares, byzantine: new Map() }, this.#looks)
     this.#look(opening, 0)
     this.#steps.push({
       event: 0,
@@ -122,7 +125,7 @@ class PathCamera {
   }
 
   get filmed(): Pick<
-    Film,
+    Recording,
     'steps' | 'messages' | 'marks' | 'told' | 'glances' | 'logs' | 'family'
   > {
     return {
@@ -168,7 +171,7 @@ class PathCamera {
   }
 
   /** Notes what all nodes look like. Returns the changed fields of each. */
-  #look(nodes: Nodes, atMicros: Micros): FilmedChange[][] {
+  #look(nodes: Nodes, atMicros: Micros): RecordedChange[][] {
     const all = [...this.#nodes.keys()]
     const down = all.filter((id) => !nodes.has(id))
     const situation = { sides: [all], down, paused: [], liars: this.#liars }
@@ -212,7 +215,7 @@ class PathCamera {
     // What no step has sent was on its way from the start.
     if (!this.#inFlight.get(key)?.length) this.#send(envelope, 0)
     const place = this.#inFlight.get(key)?.shift() as number
-    const message = this.#messages[place] as FilmedMessage
+    const message = this.#messages[place] as RecordedMessage
     this.#messages[place] = { ...message, arrivesMicros, lost: isLost ? 'loss' : undefined }
     return place
   }

@@ -1,13 +1,13 @@
 import type { Scenario } from '../experiments/index.ts'
 import type { Glance, LogCell, MessageGlance, Micros, NodeId, Told } from '../model/index.ts'
-import type { FamilyFilm } from './family-film.ts'
+import type { FamilyRecording } from './family-recording.ts'
 
 /**
  * A window of a run, as plain data. A page moves a cursor through it: to look back, to step and to play
  * simulates nothing. All lists are in the order of time, and all places are indexes of these lists.
  */
-export interface Film {
-  readonly protocol: FilmedProtocol
+export interface Recording {
+  readonly protocol: RecordedProtocol
   /**
    * The scenario as it ran, with all that chaos drew. A counterexample and a history have none. They have no
    * time either: there, one second stands for one step.
@@ -20,22 +20,22 @@ export interface Film {
   readonly isOver: boolean
   /** When the run has ended, or will at the latest: the length of its axis of time. */
   readonly endMicros: Micros
-  readonly steps: readonly FilmedStep[]
-  readonly messages: readonly FilmedMessage[]
+  readonly steps: readonly RecordingStep[]
+  readonly messages: readonly RecordedMessage[]
   /** By node. The first is what it was at `fromMicros`. */
-  readonly glances: readonly (readonly FilmedGlance[])[]
+  readonly glances: readonly (readonly RecordedNodeState[])[]
   /** By node; empty where the protocol has no log. */
-  readonly logs: readonly (readonly FilmedLog[])[]
-  readonly family: FamilyFilm
+  readonly logs: readonly (readonly RecordedLog[])[]
+  readonly family: FamilyRecording
   readonly told: readonly (Told & { readonly atMicros: Micros })[]
-  readonly faults: readonly FilmedFault[]
-  readonly marks: readonly FilmedMark[]
-  readonly verdicts: readonly FilmedVerdict[]
+  readonly faults: readonly FaultInterval[]
+  readonly marks: readonly RecordedMark[]
+  readonly verdicts: readonly RecordedVerdict[]
   /** Of the whole run; empty until it is over. */
   readonly traceHash: string
 }
 
-export interface FilmedProtocol {
+export interface RecordedProtocol {
   readonly name: string
   readonly title: string
   readonly family: string
@@ -47,7 +47,7 @@ export interface FilmedProtocol {
 }
 
 /** One event of the run: something that happened to one node, one client or the network. */
-export interface FilmedStep {
+export interface RecordingStep {
   /** Its number in the trace. */
   readonly event: number
   readonly atMicros: Micros
@@ -57,7 +57,7 @@ export interface FilmedStep {
   readonly title: string
   /** The places of the steps that it rests on, the nearest cause first. */
   readonly because: readonly number[]
-  readonly changes: readonly FilmedChange[]
+  readonly changes: readonly RecordedChange[]
   /** The place of the message that arrived, if one did. */
   readonly received: number | undefined
   /** The places of the messages that it sent. */
@@ -65,13 +65,13 @@ export interface FilmedStep {
 }
 
 /** A field of a node that a step changed, both values as short text. */
-export interface FilmedChange {
+export interface RecordedChange {
   readonly field: string
   readonly before: string
   readonly after: string
 }
 
-export interface FilmedMessage {
+export interface RecordedMessage {
   readonly from: NodeId
   readonly to: NodeId
   /** As the protocol calls it: `appendEntries`. */
@@ -85,7 +85,7 @@ export interface FilmedMessage {
   readonly name: string
 }
 
-export interface FilmedGlance {
+export interface RecordedNodeState {
   readonly atMicros: Micros
   readonly condition: 'up' | 'down' | 'paused'
   /** Undefined while it is down. */
@@ -98,7 +98,7 @@ export interface FilmedGlance {
 }
 
 /** A change of a log: entries up to `keep` stay, and `added` follow. */
-export interface FilmedLog {
+export interface RecordedLog {
   readonly atMicros: Micros
   readonly firstIndex: number
   readonly keep: number
@@ -106,7 +106,7 @@ export interface FilmedLog {
   readonly committedIndex: number
 }
 
-export interface FilmedFault {
+export interface FaultInterval {
   /** As in the scenario: `partition:0,1|2,3,4@2.2s+3s`. */
   readonly spec: string
   /** In plain words: `cut 0 1 from 2 3 4`. */
@@ -120,7 +120,7 @@ export interface FilmedFault {
 }
 
 /** Something worth going to. */
-export interface FilmedMark {
+export interface RecordedMark {
   readonly atMicros: Micros
   readonly kind: 'elected' | 'stands' | 'committed' | 'decided' | 'block' | 'client'
   readonly node: NodeId | undefined
@@ -131,7 +131,7 @@ export interface FilmedMark {
 }
 
 /** What is known of a property from a time on. */
-export interface FilmedVerdict {
+export interface RecordedVerdict {
   readonly property: string
   readonly atMicros: Micros
   readonly status: 'held' | 'pending' | 'inconclusive' | 'violated'

@@ -1,10 +1,10 @@
 import type { Experiment, PropertyReport } from '../experiments/index.ts'
 import { propertiesOf } from '../experiments/properties.ts'
 import { greatestOf } from '../model/index.ts'
-import type { FilmedVerdict } from './film.ts'
+import type { RecordedVerdict } from './recording.ts'
 
 /** What is known of a run's properties while it goes on. Some take long to check: that is done at its end. */
-export function verdictsSoFar({ plan }: Experiment): FilmedVerdict[] {
+export function verdictsSoFar({ plan }: Experiment): RecordedVerdict[] {
   const begin = { atMicros: 0, events: [], moments: [] }
   const own = propertiesOf(plan).map(({ property, kind }) =>
     kind === 'safety'
@@ -27,7 +27,7 @@ export function verdictsSoFar({ plan }: Experiment): FilmedVerdict[] {
 }
 
 /** What is known of a run's properties once it is over, and since when. */
-export function verdictsAtEnd(experiment: Experiment): FilmedVerdict[] {
+export function verdictsAtEnd(experiment: Experiment): RecordedVerdict[] {
   const { trace, nowMicros } = experiment.world
   const momentOf = (event: number) => trace.at(event).timeMicros
   return experiment.properties().flatMap((report) => {
@@ -46,7 +46,7 @@ export function verdictsAtEnd(experiment: Experiment): FilmedVerdict[] {
 }
 
 function outcomeOf({ held, witness, undecided }: PropertyReport): {
-  readonly status: FilmedVerdict['status']
+  readonly status: RecordedVerdict['status']
   readonly detail: string
   readonly events: readonly number[]
 } {

@@ -1,7 +1,7 @@
-import type { Film } from './film.ts'
+import type { Recording } from './recording.ts'
 
 /** A film in which nothing happens. */
-export const blankFilm: Film = {
+export const emptyRecording: Recording = {
   protocol: { name: '', title: '', family: '', shape: 'none', attacks: [] },
   scenario: undefined,
   nodes: 0,

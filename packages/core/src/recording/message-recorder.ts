@@ -2,19 +2,19 @@ import type { AnyNodeClass, Looks, MessageGlance, Micros, NodeId } from '../mode
 import type { Taken } from '../simulator/causes.ts'
 import type { Strike } from '../simulator/faults/fault-driver.ts'
 import { formatMessageName } from '../simulator/in-flight/message-name.ts'
-import type { FilmedMessage } from './film.ts'
+import type { RecordedMessage } from './recording.ts'
 
 /** A message that is on its way. */
 interface Open {
   readonly content: unknown
-  filmed: { -readonly [K in keyof FilmedMessage]: FilmedMessage[K] }
+  filmed: { -readonly [K in keyof RecordedMessage]: RecordedMessage[K] }
   /** Its place in the present window. */
   place: number
 }
 
 /** Films the messages of a run. A window begins with those that are on their way. */
-export class FilmedMessages {
-  filmed: FilmedMessage[] = []
+export class MessageRecorder {
+  filmed: RecordedMessage[] = []
   readonly #type: AnyNodeClass['schema']['message']
   readonly #looks: Looks
   /** By receiver. */
@@ -45,7 +45,7 @@ export class FilmedMessages {
     const { from, to, message, lostBecause } = taken
     if (from === to) return undefined
     const kind = this.#type.kinds[this.#type.kindOf(message as never)] as string
-    const filmed: FilmedMessage = {
+    const filmed: RecordedMessage = {
       from,
       to,
       kind,

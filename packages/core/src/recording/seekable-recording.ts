@@ -1,7 +1,7 @@
 import type { Plan } from '../experiments/index.ts'
 import type { Micros } from '../model/index.ts'
-import { Camera, type CameraOptions, defaultEventsInWindow } from './camera.ts'
-import type { Film } from './film.ts'
+import { defaultEventsInWindow, Recorder, type RecorderOptions } from './recorder.ts'
+import type { Recording } from './recording.ts'
 import { Survey } from './survey.ts'
 
 /** To run without filming is about this many times faster. */
@@ -11,15 +11,15 @@ const skippingSpeed = 8
  * A run whose windows can be asked for in any order. The camera skips ahead to a later window. For an earlier
  * one the run is done again from its start.
  */
-export class FilmedRun {
+export class SeekableRecording {
   readonly survey: Survey
   readonly #plan: Plan
   readonly #eventsInWindow: number
-  #camera: Camera | undefined
+  #recorder: Recorder | undefined
   /** Where the camera's window begins. */
   #fromMicros: Micros = 0
 
-  constructor(plan: Plan, { eventsInWindow = defaultEventsInWindow }: CameraOptions = {}) {
+  constructor(plan: Plan, { eventsInWindow = defaultEventsInWindow }: RecorderOptions = {}) {
     this.#plan = plan
     this.#eventsInWindow = eventsInWindow
     this.survey = new Survey(plan, eventsInWindow)
@@ -27,8 +27,8 @@ export class FilmedRun {
 
   /** How far the work on the window with this moment is, from 0 to 1. */
   shareDone(atMicros: Micros): number {
-    const filmedMicros = this.#camera?.experiment.world.nowMicros ?? 0
-    const doneMicros = Math.min(atMicros, this.survey.nowMicros) + filmedMicros
+    const recordedMicros = this.#recorder?.experiment.world.nowMicros ?? 0
+    const doneMicros = Math.min(atMicros, this.survey.nowMicros) + recordedMicros
     return Math.min(1, doneMicros / Math.max(1, 2 * atMicros))
   }
 
@@ -37,27 +37,27 @@ export class FilmedRun {
    * @param maxEvents it returns after the time that so many take to film
    * @returns undefined until the window is there
    */
-  advance(atMicros: Micros, maxEvents: number): Film | undefined {
+  advance(atMicros: Micros, maxEvents: number): Recording | undefined {
     const window = this.survey.windowAt(atMicros)
     if (window === undefined) {
       this.survey.advance(maxEvents * skippingSpeed)
       return undefined
     }
-    if (!this.#camera || atMicros < this.#fromMicros) {
-      this.#camera = new Camera(this.#plan, { eventsInWindow: this.#eventsInWindow })
+    if (!this.#recorder || atMicros < this.#fromMicros) {
+      this.#recorder = new Recorder(this.#plan, { eventsInWindow: this.#eventsInWindow })
       this.#fromMicros = 0
     }
-    const camera = this.#camera
-    const { world } = camera.experiment
+    const recorder = this.#recorder
+    const { world } = recorder.experiment
     // The window before is filmed too, to learn when timers were set and who has voted.
     const ahead = (window - 1) * this.#eventsInWindow - world.trace.length
     if (ahead > 0 && !this.showsWholePast) {
-      camera.skip(Math.min(ahead, maxEvents * skippingSpeed))
+      recorder.skip(Math.min(ahead, maxEvents * skippingSpeed))
       this.#fromMicros = world.nowMicros
       return undefined
     }
-    if (!camera.advance(maxEvents)) return undefined
-    const film = camera.film()
+    if (!recorder.advance(maxEvents)) return undefined
+    const film = recorder.film()
     this.#fromMicros = film.toMicros
     if (film.isOver) this.rewind()
     return film.isOver || atMicros < film.toMicros ? film : undefined
@@ -65,7 +65,7 @@ export class FilmedRun {
 
   /** Frees the memory of the run so far. The next window is filmed from the start. */
   rewind(): void {
-    this.#camera = undefined
+    this.#recorder = undefined
   }
 
   /** Blocks and ballots are drawn with their whole past, so the camera must see all of it. */

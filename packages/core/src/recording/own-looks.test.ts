@@ -3,7 +3,7 @@ import { planOf } from '../experiments/index.ts'
 import type { Looks } from '../model/index.ts'
 import { defineProtocol, type ProtocolDeclaration } from '../user-protocols/index.ts'
 import { FirstCome } from '../user-protocols/testing/first-come.ts'
-import { Camera } from './camera.ts'
+import { Recorder } from './recorder.ts'
 
 const declaration = {
   name: 'first-come',
@@ -22,9 +22,9 @@ const looks: Looks<FirstCome> = {
 }
 
 function filmed(protocol: ProtocolDeclaration<FirstCome>) {
-  const camera = new Camera(planOf({ protocol: defineProtocol(protocol), seed: 1 }))
-  while (!camera.advance(1_000));
-  return camera.film()
+  const recorder = new Recorder(planOf({ protocol: defineProtocol(protocol), seed: 1 }))
+  while (!recorder.advance(1_000));
+  return recorder.film()
 }
 
 test('a protocol of one’s own is drawn as it says', () => {

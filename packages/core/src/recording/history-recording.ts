@@ -8,8 +8,8 @@ import {
 } from '../checkers/index.ts'
 import { counted } from '../experiments/index.ts'
 import { type Micros, microsPerSecond, type Told } from '../model/index.ts'
-import { blankFilm } from './blank-film.ts'
-import type { Film, FilmedStep, FilmedVerdict } from './film.ts'
+import { emptyRecording } from './empty-recording.ts'
+import type { RecordedVerdict, Recording, RecordingStep } from './recording.ts'
 
 /** A recorded history, and what the check found. */
 export interface CheckedHistory {
@@ -28,7 +28,7 @@ const mostOperations = 200
  * One part of a history as a film: the operations up to the one that fits into no order, or else the first
  * ones. Each call and each answer is a step of one second.
  */
-export function filmOfHistory(checked: CheckedHistory): Film {
+export function recordHistory(checked: CheckedHistory): Recording {
   const { part, order, unplaced, status, told } = findingOf(checked)
   const all = recordedOf(checked, part?.operations ?? [])
   const last = unplaced?.return ?? Number.POSITIVE_INFINITY
@@ -60,7 +60,7 @@ export function filmOfHistory(checked: CheckedHistory): Film {
       ? ` This shows ${shown.length} of ${counted(size, 'operation')}, all on ${partName(part.name)}.`
       : ''
   return {
-    ...blankFilm,
+    ...emptyRecording,
     toMicros: endMicros,
     endMicros,
     steps: edges.map(stepOf),
@@ -74,7 +74,7 @@ interface Finding {
   readonly part: HistoryPart<unknown, unknown> | undefined
   readonly order: readonly RecordedOperation[]
   readonly unplaced?: RecordedOperation
-  readonly status: FilmedVerdict['status']
+  readonly status: RecordedVerdict['status']
   readonly told: Told
 }
 
@@ -137,7 +137,11 @@ function edgesOf(operations: readonly RecordedOperation[]): Edge[] {
   return [...calls, ...answers].sort((one, other) => one.place - other.place)
 }
 
-function stepOf({ operation, isAnswer }: Edge, event: number, edges: readonly Edge[]): FilmedStep {
+function stepOf(
+  { operation, isAnswer }: Edge,
+  event: number,
+  edges: readonly Edge[],
+): RecordingStep {
   const { process, callLine, returnLine = callLine } = operation
   const [verb, line] = isAnswer ? ['ends', returnLine] : ['begins', callLine]
   return {
@@ -153,10 +157,10 @@ function stepOf({ operation, isAnswer }: Edge, event: number, edges: readonly Ed
 }
 
 function verdictsOf(
-  status: FilmedVerdict['status'],
+  status: RecordedVerdict['status'],
   unplaced: RecordedOperation | undefined,
   moments: readonly Micros[],
-): FilmedVerdict[] {
+): RecordedVerdict[] {
   const first = {
     property: 'linearizability',
     atMicros: 0,

@@ -1,5 +1,5 @@
 import type { LogCell, LogGlance, Micros } from '../model/index.ts'
-import type { FilmedLog } from './film.ts'
+import type { RecordedLog } from './recording.ts'
 
 /** Of a longer log, a window begins with so many of its last entries. */
 const maxEntries = 24
@@ -8,7 +8,7 @@ const fewEntries = 32
 
 /** Films the log of one node, as changes. */
 export class LogChanges {
-  filmed: FilmedLog[] = []
+  filmed: RecordedLog[] = []
   #cells = new Map<number, LogCell>()
   #firstIndex = 1
   #lastIndex = 0

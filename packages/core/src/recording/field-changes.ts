@@ -1,7 +1,7 @@
 import type { AnyNode, AnyNodeClass } from '../model/index.ts'
 import type { FieldObject } from '../model/schema/fields.ts'
 import type { Type } from '../model/schema/type.ts'
-import type { FilmedChange } from './film.ts'
+import type { RecordedChange } from './recording.ts'
 import { shownSizeOf, sizeText, valueText } from './value-text.ts'
 
 /** What is kept of a collection that is shown by its size alone. To copy it at each step would take too long. */
@@ -26,13 +26,13 @@ export class FieldChanges {
   }
 
   /** What has changed since the last call. What would read the same is left out. */
-  since(node: AnyNode): FilmedChange[] {
+  since(node: AnyNode): RecordedChange[] {
     const { names, types } = (node.constructor as unknown as AnyNodeClass).state
     const fields = node as unknown as FieldObject
     const known = this.#kept
     const kept = known ?? []
     this.#kept = kept
-    const changes: FilmedChange[] = []
+    const changes: RecordedChange[] = []
     for (let i = 0; i < names.length; i += 1) {
       const name = names[i] as string
       const type = types[i] as Type<unknown>

@@ -3,14 +3,14 @@ import type { FaultAction } from '../simulator/faults/fault.ts'
 import type { Strike } from '../simulator/faults/fault-driver.ts'
 import { formatFault, isMomentary } from '../simulator/faults/fault-spec.ts'
 import { faultText } from './fault-text.ts'
-import type { FilmedFault } from './film.ts'
+import type { FaultInterval } from './recording.ts'
 
-type Open = { -readonly [K in keyof FilmedFault]: FilmedFault[K] } & {
+type Open = { -readonly [K in keyof FaultInterval]: FaultInterval[K] } & {
   readonly action: FaultAction
 }
 
 /** The faults of a run so far, each with the time at which it ended or will. */
-export class FilmedFaults {
+export class FaultRecorder {
   readonly #all: Open[] = []
   readonly #nodes: readonly NodeId[]
 
@@ -75,7 +75,7 @@ export class FilmedFaults {
   }
 
   /** Those of a window. */
-  between(fromMicros: Micros, toMicros: Micros): FilmedFault[] {
+  between(fromMicros: Micros, toMicros: Micros): FaultInterval[] {
     return this.#all
       .filter(
         ({ atMicros, endMicros = Number.POSITIVE_INFINITY }) =>

@@ -1,11 +1,11 @@
 import type { Micros, NodeId, Period } from '../model/index.ts'
-import type { Film, FilmedFault, FilmedMark } from './film.ts'
+import type { FaultInterval, RecordedMark, Recording } from './recording.ts'
 
 /** A run at a glance: who led, what broke and what was achieved. It stays small however long the run is. */
 export interface Outline {
   readonly reigns: readonly Reign[]
-  readonly faults: readonly FilmedFault[]
-  readonly marks: readonly Omit<FilmedMark, 'step'>[]
+  readonly faults: readonly FaultInterval[]
+  readonly marks: readonly Omit<RecordedMark, 'step'>[]
 }
 
 export interface Reign {
@@ -22,7 +22,7 @@ const resolution = 400
  * The outline of a run up to the end of a window.
  * @param before the outline of the windows before it
  */
-export function outlineOf(film: Film, endMicros: Micros, before?: Outline): Outline {
+export function outlineOf(film: Recording, endMicros: Micros, before?: Outline): Outline {
   const partOf = (micros: Micros) => Math.floor((micros / Math.max(1, endMicros)) * resolution)
   const achieved = film.marks.filter(({ kind }) => kind !== 'client' && kind !== 'stands')
   return {
@@ -45,7 +45,7 @@ function lastOfEach<Item>(items: readonly Item[], keyOf: (item: Item) => string)
   return [...new Map(items.map((item) => [keyOf(item), item])).values()]
 }
 
-function reignsOf(film: Film, before: readonly Reign[]): Reign[] {
+function reignsOf(film: Recording, before: readonly Reign[]): Reign[] {
   const reigns = [...before]
   for (const [node, glances] of film.glances.entries()) {
     let latest = reigns.findLastIndex((reign) => reign.node === node)

@@ -1,9 +1,9 @@
 import type { HearsayGlance, Micros } from '../model/index.ts'
-import type { FilmedHearsay } from './family-film.ts'
+import type { RecordedHearsay } from './family-recording.ts'
 
 /** Films what one node is told. */
-export class HearsayCamera {
-  filmed: FilmedHearsay[] = []
+export class HearsayRecorder {
+  filmed: RecordedHearsay[] = []
   readonly #known = new Map<string, HearsayGlance>()
 
   /** Begins a window with all that the node was told. */
