@@ -1,4 +1,4 @@
-export type { BlockGlance, ChainGlance } from './chain-glance.ts'
+export type { BlockSummary, ChainSummary } from './chain-summary.ts'
 export type {
   CheckWorld,
   OpeningEvent,
@@ -11,19 +11,8 @@ export { clientSigner, signedRequest } from './client-signature.ts'
 export * from './deprecated.ts'
 export { dropFirst } from './drop-first.ts'
 export type { FastPath, FastPathHost } from './fast-path.ts'
-export type {
-  Glance,
-  LogCell,
-  LogGlance,
-  Looks,
-  MessageGlance,
-  Period,
-  Situation,
-  Tally,
-  Told,
-} from './glance.ts'
 export type { Goal } from './goal.ts'
-export type { HearsayGlance } from './hearsay-glance.ts'
+export type { HearsaySummary } from './hearsay-summary.ts'
 export { fromHex, toHex } from './hex.ts'
 export type { AttackerHost, Digest, Host, Signature } from './host.ts'
 export {
@@ -53,6 +42,17 @@ export {
   parameterValues,
 } from './parameters.ts'
 export type {
+  Caption,
+  LogCell,
+  LogSummary,
+  MessageSummary,
+  NodeSummary,
+  Period,
+  Presentation,
+  Situation,
+  Tally,
+} from './presentation.ts'
+export type {
   Attack,
   Beyond,
   ClientRule,
@@ -75,4 +75,4 @@ export type { SnapshotHandle, SnapshotHead, SnapshotStore } from './snapshot-sto
 export type { StateMachine } from './state-machine.ts'
 export { successionDelay } from './succession.ts'
 export type { Trigger } from './trigger.ts'
-export type { BallotGlance, ValueMeaning, VotesGlance, VotingPhase } from './votes-glance.ts'
+export type { BallotSummary, ValueMeaning, VotesSummary, VotingPhase } from './votes-summary.ts'

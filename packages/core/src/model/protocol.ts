@@ -1,12 +1,12 @@
 import type { CheckWorld } from './check-world.ts'
 import type { Checker, CheckerContext, Invariant } from './checker.ts'
 import type { FastPath, FastPathHost } from './fast-path.ts'
-import type { Looks } from './glance.ts'
 import type { Goal } from './goal.ts'
 import type { Signature } from './host.ts'
 import type { Micros, NodeId } from './identity.ts'
 import type { AnyNode, AnyNodeClass } from './machine.ts'
 import type { ParameterValues } from './parameters.ts'
+import type { Presentation } from './presentation.ts'
 import type { Random } from './random.ts'
 import type { SnapshotHandle } from './snapshot-store.ts'
 import type { Trigger } from './trigger.ts'
@@ -161,7 +161,7 @@ export interface Protocol<N extends AnyNode = AnyNode> {
   /** What is happening now, in one plain sentence. */
   narrate(nodes: ReadonlyMap<NodeId, N>): string
   /** What it looks like: left out, it is drawn by its roles alone. */
-  readonly looks?: Looks<N>
+  readonly looks?: Presentation<N>
 }
 
 /** Who takes part in a protocol whose members can change. */

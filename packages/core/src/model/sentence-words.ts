@@ -1,5 +1,5 @@
-import type { Situation } from './glance.ts'
 import type { NodeId } from './identity.ts'
+import type { Situation } from './presentation.ts'
 
 /** What the sentences of all protocols are made of, so that they read alike. */
 

@@ -1,4 +1,4 @@
-import type { BallotGlance, Micros, NodeId } from '../model/index.ts'
+import type { BallotSummary, Micros, NodeId } from '../model/index.ts'
 import type { BallotMoment, RecordedBallot } from './family-recording.ts'
 
 interface Ballot extends RecordedBallot {
@@ -11,7 +11,7 @@ interface Ballot extends RecordedBallot {
 export class BallotRecorder {
   readonly #ballots = new Map<number, Ballot>()
 
-  look(node: NodeId, glance: BallotGlance, atMicros: Micros): void {
+  look(node: NodeId, glance: BallotSummary, atMicros: Micros): void {
     const { accepted, promised } = glance
     // The promise that comes with an acceptance was never given by itself.
     if (promised > 0 && accepted?.ballot !== promised) {
@@ -32,7 +32,7 @@ export class BallotRecorder {
     }))
   }
 
-  #ballot(number: number, { needed, proposerOf }: BallotGlance): Ballot {
+  #ballot(number: number, { needed, proposerOf }: BallotSummary): Ballot {
     const known = this.#ballots.get(number)
     if (known) return known
     const ballot = {

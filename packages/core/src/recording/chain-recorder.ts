@@ -1,6 +1,6 @@
 import type { Plan } from '../experiments/index.ts'
 import { rosenfeldProbability } from '../experiments/reproduction/nakamoto/double-spend-formulas.ts'
-import type { BlockGlance, ChainGlance, Micros, NodeId } from '../model/index.ts'
+import type { BlockSummary, ChainSummary, Micros, NodeId } from '../model/index.ts'
 import type { RecordedBlock, RecordedChain, RecordedTip, ReversalRisk } from './family-recording.ts'
 
 /** A window begins with so many blocks before the tips of the nodes. */
@@ -23,7 +23,7 @@ export class ChainRecorder {
     string,
     { readonly miner: NodeId | undefined; readonly atMicros: Micros }
   >()
-  readonly #last: ChainGlance[] = []
+  readonly #last: ChainSummary[] = []
   #blocks: RecordedBlock[] = []
   #tips: RecordedTip[][] = []
   /** By id, the place of a block. */
@@ -43,7 +43,7 @@ export class ChainRecorder {
     for (const [node, chain] of this.#last.entries()) this.#note(node, chain, atMicros)
   }
 
-  look(node: NodeId, chain: ChainGlance, atMicros: Micros): void {
+  look(node: NodeId, chain: ChainSummary, atMicros: Micros): void {
     const last = this.#last[node]
     if (last?.tip === chain.tip && last.minesOn === chain.minesOn) return
     this.#last[node] = chain
@@ -59,7 +59,7 @@ export class ChainRecorder {
     }
   }
 
-  #note(node: NodeId, { minesOn, tip }: ChainGlance, atMicros: Micros): void {
+  #note(node: NodeId, { minesOn, tip }: ChainSummary, atMicros: Micros): void {
     const places = {
       tip: this.#place(tip, node, atMicros),
       minesOn: minesOn && this.#place(minesOn, node, atMicros),
@@ -68,10 +68,10 @@ export class ChainRecorder {
   }
 
   /** The place of a block. If it is new, so are maybe some before it: whoever has it first has found it. */
-  #place(block: BlockGlance, node: NodeId, atMicros: Micros): number {
-    const added: BlockGlance[] = []
+  #place(block: BlockSummary, node: NodeId, atMicros: Micros): number {
+    const added: BlockSummary[] = []
     const limit = this.#blocks.length === 0 ? blocksBefore : Number.POSITIVE_INFINITY
-    let next: BlockGlance | undefined = block
+    let next: BlockSummary | undefined = block
     while (next && !this.#places.has(next.id) && added.length < limit) {
       added.push(next)
       next = next.parent

@@ -1,10 +1,10 @@
 import { viewText, wordsOf } from '../experiments/words/view-words.ts'
 import {
   type AnyNode,
-  type Looks,
   type Micros,
   microsPerSecond,
   type NodeId,
+  type Presentation,
 } from '../model/index.ts'
 import type {
   Counterexample,
@@ -14,11 +14,11 @@ import type {
   ReplayedStep,
   Step,
 } from '../model-checker/index.ts'
+import { defaultPresentation } from './default-presentation.ts'
 import { emptyRecording } from './empty-recording.ts'
 import { FamilyRecorder } from './family-recorder.ts'
 import { FieldChanges } from './field-changes.ts'
 import { LogChanges } from './log-changes.ts'
-import { plainLooks } from './plain-looks.ts'
 import { recordedProtocol } from './recorded-protocol.ts'
 import type {
   RecordedChange,
@@ -74,7 +74,7 @@ export function recordCounterexample(
 }
 
 /** A reference model is no protocol, and declares no looks. */
-const modelLooks: Looks = {
+const modelPresentation: Presentation = {
   glance: () => ({ standing: 'follows', role: '' }),
   message: () => ({ sense: 'carries', text: '' }),
   tell: () => ({ title: '', reason: '' }),
@@ -83,7 +83,7 @@ const modelLooks: Looks = {
 type Nodes = ReadonlyMap<NodeId, AnyNode>
 
 class PathRecorder {
-  readonly #looks: Looks
+  readonly #looks: Presentation
   readonly #liars: readonly NodeId[]
   readonly #endMicros: Micros
   readonly #family: FamilyRecorder
@@ -101,7 +101,7 @@ class PathRecorder {
 
   constructor(options: ExploreOptions, opening: Nodes, endMicros: Micros) {
     const { protocol, nodes, twins = [], attackers = [] } = options
-    this.#looks = protocol ? (protocol.looks ?? plainLooks(protocol)) : modelLooks
+    this.#looks = protocol ? (protocol.looks ?? defaultPresentation(protocol)) : modelPresentation
     this.#liars = [...twins, ...attackers].map(({ node }) => node)
     this.#endMicros = endMicros
     this.#nodes = Array.from({ length: nodes }, () => ({
@@ -143,12 +143,12 @@ class PathRecorder {
     const event = this.#steps.length
     const atMicros = event * microsPerSecond
     const node = 'node' in step ? step.node : step.to
-    const before = this.#glanceOf(node)
+    const before = this.#summaryOf(node)
     const changes = this.#look(nodes, atMicros)[node] ?? []
     const isArrival = step.kind === 'deliver' || step.kind === 'lose'
     const received = isArrival ? this.#arrive(step, step.kind === 'lose', atMicros) : undefined
     const message = this.#messages[received ?? -1]
-    const turn = turnOf(node, before, this.#glanceOf(node))
+    const turn = turnOf(node, before, this.#summaryOf(node))
     const concluded = outputTitle(node, outputs)
     const title = turn?.text ?? concluded ?? titleOf(step)
     this.#steps.push({
@@ -162,11 +162,11 @@ class PathRecorder {
       sent: (step.kind === 'duplicate' ? [step] : sent).map((one) => this.#send(one, atMicros)),
     })
     const kind = turn?.mark ?? (concluded ? 'decided' : undefined)
-    const period = hueOf(this.#glanceOf(node))
+    const period = hueOf(this.#summaryOf(node))
     if (kind) this.#marks.push({ atMicros, kind, node, period, text: title, step: event })
   }
 
-  #glanceOf(node: NodeId) {
+  #summaryOf(node: NodeId) {
     return this.#nodes[node]?.glances.at(-1)?.glance
   }
 
@@ -198,7 +198,7 @@ class PathRecorder {
       from,
       to,
       kind: wordsOf(message).label,
-      glance: { sense: 'beat', period: hueOf(this.#glanceOf(from)), text: viewText(message) },
+      glance: { sense: 'beat', period: hueOf(this.#summaryOf(from)), text: viewText(message) },
       sentMicros,
       // Unless a step takes it, it is still on its way at the end.
       arrivesMicros: 2 * this.#endMicros,

@@ -1,4 +1,4 @@
-import type { AnyNode, Looks, Micros, NodeId } from '../model/index.ts'
+import type { AnyNode, Micros, NodeId, Presentation } from '../model/index.ts'
 import { BallotRecorder } from './ballot-recorder.ts'
 import { ChainRecorder, type Miners } from './chain-recorder.ts'
 import type { FamilyRecording } from './family-recording.ts'
@@ -7,13 +7,13 @@ import { VoteRecorder } from './vote-recorder.ts'
 
 /** Films what a protocol declares beside glances and logs: votes, ballots, hearsay, the tree of blocks. */
 export class FamilyRecorder {
-  readonly #looks: Looks
+  readonly #looks: Presentation
   readonly #votes: readonly VoteRecorder[] | undefined
   readonly #hearsay: readonly HearsayRecorder[] | undefined
   readonly #ballots: BallotRecorder | undefined
   readonly #chain: ChainRecorder | undefined
 
-  constructor(plan: Miners & { readonly nodes: number }, looks: Looks) {
+  constructor(plan: Miners & { readonly nodes: number }, looks: Presentation) {
     const nodes = Array.from({ length: plan.nodes })
     this.#looks = looks
     this.#votes = looks.votes && nodes.map(() => new VoteRecorder())

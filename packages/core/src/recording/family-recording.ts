@@ -1,4 +1,4 @@
-import type { Micros, NodeId, VotesGlance } from '../model/index.ts'
+import type { Micros, NodeId, VotesSummary } from '../model/index.ts'
 
 /**
  * What a film has beside glances and logs, for protocols that declare more of their looks. Of each part,
@@ -36,7 +36,7 @@ export interface HistoryOperation {
 
 export interface RecordedVotes {
   readonly atMicros: Micros
-  readonly votes: VotesGlance
+  readonly votes: VotesSummary
 }
 
 export interface RecordedBallot {

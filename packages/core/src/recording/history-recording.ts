@@ -7,7 +7,7 @@ import {
   unplacedText,
 } from '../checkers/index.ts'
 import { counted } from '../experiments/index.ts'
-import { type Micros, microsPerSecond, type Told } from '../model/index.ts'
+import { type Caption, type Micros, microsPerSecond } from '../model/index.ts'
 import { emptyRecording } from './empty-recording.ts'
 import type { RecordedVerdict, Recording, RecordingStep } from './recording.ts'
 
@@ -75,7 +75,7 @@ interface Finding {
   readonly order: readonly RecordedOperation[]
   readonly unplaced?: RecordedOperation
   readonly status: RecordedVerdict['status']
-  readonly told: Told
+  readonly told: Caption
 }
 
 function findingOf(checked: CheckedHistory): Finding {

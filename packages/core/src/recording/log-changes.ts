@@ -1,4 +1,4 @@
-import type { LogCell, LogGlance, Micros } from '../model/index.ts'
+import type { LogCell, LogSummary, Micros } from '../model/index.ts'
 import type { RecordedLog } from './recording.ts'
 
 /** Of a longer log, a window begins with so many of its last entries. */
@@ -15,7 +15,7 @@ export class LogChanges {
   #committedIndex = 0
 
   /** Begins a window with the log as it is. */
-  begin(log: LogGlance | undefined, atMicros: Micros): void {
+  begin(log: LogSummary | undefined, atMicros: Micros): void {
     // A node that is down keeps the log that it had.
     const shown = log ?? this.#known()
     this.filmed = []
@@ -27,7 +27,7 @@ export class LogChanges {
     this.look(shown, atMicros)
   }
 
-  #known(): LogGlance | undefined {
+  #known(): LogSummary | undefined {
     if (this.filmed.length === 0) return undefined
     const cells = this.#cells
     return {
@@ -39,7 +39,7 @@ export class LogChanges {
   }
 
   /** Notes what has changed since the last look. */
-  look(log: LogGlance, atMicros: Micros): void {
+  look(log: LogSummary, atMicros: Micros): void {
     const firstIndex = Math.max(log.firstIndex, Math.min(this.#firstIndex, log.lastIndex + 1))
     const { lastIndex, committedIndex } = log
     // A snapshot may have taken the place of entries that this node never had.
@@ -63,7 +63,7 @@ export class LogChanges {
   }
 
   /** The last entry up to which the log is as it was. What was committed does not change. */
-  #unchangedUpTo(log: LogGlance, firstIndex: number): number {
+  #unchangedUpTo(log: LogSummary, firstIndex: number): number {
     const end = Math.min(this.#lastIndex, log.lastIndex)
     const start = Math.max(firstIndex, Math.min(this.#committedIndex, end) + 1)
     const isLonger = log.lastIndex >= this.#lastIndex && this.#isSame(log, this.#lastIndex)
@@ -75,7 +75,7 @@ export class LogChanges {
     return end
   }
 
-  #isSame(log: LogGlance, index: number): boolean {
+  #isSame(log: LogSummary, index: number): boolean {
     if (index < log.firstIndex) return true
     const cell = log.cell(index)
     const known = this.#cells.get(index)

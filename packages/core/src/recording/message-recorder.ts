@@ -1,4 +1,4 @@
-import type { AnyNodeClass, Looks, MessageGlance, Micros, NodeId } from '../model/index.ts'
+import type { AnyNodeClass, MessageSummary, Micros, NodeId, Presentation } from '../model/index.ts'
 import type { Taken } from '../simulator/causes.ts'
 import type { Strike } from '../simulator/faults/fault-driver.ts'
 import { formatMessageName } from '../simulator/in-flight/message-name.ts'
@@ -16,13 +16,13 @@ interface Open {
 export class MessageRecorder {
   filmed: RecordedMessage[] = []
   readonly #type: AnyNodeClass['schema']['message']
-  readonly #looks: Looks
+  readonly #looks: Presentation
   /** By receiver. */
   readonly #open = new Map<NodeId, Open[]>()
   /** A broadcast sends one object to all: it is looked at once. */
-  #glanced: { readonly message: unknown; readonly glance: MessageGlance } | undefined
+  #glanced: { readonly message: unknown; readonly glance: MessageSummary } | undefined
 
-  constructor({ schema }: AnyNodeClass, looks: Looks) {
+  constructor({ schema }: AnyNodeClass, looks: Presentation) {
     this.#type = schema.message
     this.#looks = looks
   }
@@ -49,7 +49,7 @@ export class MessageRecorder {
       from,
       to,
       kind,
-      glance: this.#glanceOf(message),
+      glance: this.#summaryOf(message),
       sentMicros: taken.leavesMicros,
       arrivesMicros: taken.arrivesMicros,
       lost: lostBecause === 'not lost' ? undefined : lostBecause,
@@ -120,7 +120,7 @@ export class MessageRecorder {
     )
   }
 
-  #glanceOf(message: unknown): MessageGlance {
+  #summaryOf(message: unknown): MessageSummary {
     const known = this.#glanced
     if (known && known.message === message) return known.glance
     const glance = this.#looks.message(message)

@@ -1,5 +1,5 @@
 import { formatStrategy } from '../experiments/adversaries.ts'
-import type { Glance, Looks, Micros, NodeId } from '../model/index.ts'
+import type { Micros, NodeId, NodeSummary, Presentation } from '../model/index.ts'
 import type { SimulatedNode } from '../simulator/simulated-node.ts'
 import type { World } from '../simulator/world.ts'
 import { FieldChanges } from './field-changes.ts'
@@ -14,13 +14,13 @@ export class NodeRecorder {
   readonly log = new LogChanges()
   readonly #world: World
   readonly #host: SimulatedNode
-  readonly #looks: Looks
+  readonly #looks: Presentation
   readonly #fields = new FieldChanges()
   #last: Shown = { glance: undefined }
   /** The same as text, to compare the next one with. */
   #text = ''
 
-  constructor(world: World, id: NodeId, looks: Looks) {
+  constructor(world: World, id: NodeId, looks: Presentation) {
     this.#world = world
     this.#host = world.hostOf(id)
     this.#looks = looks
@@ -31,7 +31,7 @@ export class NodeRecorder {
   }
 
   /** What it looks like now. */
-  get glance(): Glance | undefined {
+  get glance(): NodeSummary | undefined {
     return this.glances.at(-1)?.glance
   }
 

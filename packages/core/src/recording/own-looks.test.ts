@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
 import { planOf } from '../experiments/index.ts'
-import type { Looks } from '../model/index.ts'
+import type { Presentation } from '../model/index.ts'
 import { defineProtocol, type ProtocolDeclaration } from '../user-protocols/index.ts'
 import { FirstCome } from '../user-protocols/testing/first-come.ts'
 import { Recorder } from './recorder.ts'
@@ -12,7 +12,7 @@ const declaration = {
   node: FirstCome,
 } satisfies ProtocolDeclaration<FirstCome>
 
-const looks: Looks<FirstCome> = {
+const looks: Presentation<FirstCome> = {
   glance: ({ chosen }) => ({
     standing: chosen ? 'decided' : 'follows',
     role: chosen ? 'knows it' : 'asks',

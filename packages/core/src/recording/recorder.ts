@@ -1,12 +1,12 @@
 import { Experiment, type Plan } from '../experiments/index.ts'
-import type { Looks, Micros, NodeId, Output, Situation, Told } from '../model/index.ts'
+import type { Caption, Micros, NodeId, Output, Presentation, Situation } from '../model/index.ts'
 import { noEvent, type Taken } from '../simulator/causes.ts'
 import type { TraceEvent } from '../simulator/trace.ts'
+import { defaultPresentation } from './default-presentation.ts'
 import { FamilyRecorder } from './family-recorder.ts'
 import { FaultRecorder } from './fault-recorder.ts'
 import { MessageRecorder } from './message-recorder.ts'
 import { NodeRecorder } from './node-recorder.ts'
-import { plainLooks } from './plain-looks.ts'
 import { recordedProtocol } from './recorded-protocol.ts'
 import type { RecordedMark, Recording, RecordingStep } from './recording.ts'
 import { situationOf } from './situation.ts'
@@ -33,7 +33,7 @@ type Step = Omit<RecordingStep, 'sent'> & { readonly sent: number[] }
  */
 export class Recorder {
   readonly experiment: Experiment
-  readonly #looks: Looks
+  readonly #looks: Presentation
   readonly #nodes: readonly NodeRecorder[]
   readonly #messages: MessageRecorder
   readonly #faults: FaultRecorder
@@ -57,13 +57,13 @@ export class Recorder {
   #windowEnd = 0
   #steps: Step[] = []
   #marks: RecordedMark[] = []
-  #told: (Told & { readonly atMicros: Micros })[] = []
+  #told: (Caption & { readonly atMicros: Micros })[] = []
   /** By event, the place of its step. */
   readonly #places = new Map<number, number>()
 
   constructor(plan: Plan, options: RecorderOptions = {}) {
     this.#eventsInWindow = options.eventsInWindow ?? defaultEventsInWindow
-    this.#looks = plan.protocol.looks ?? plainLooks(plan.protocol)
+    this.#looks = plan.protocol.looks ?? defaultPresentation(plan.protocol)
     this.#messages = new MessageRecorder(plan.node, this.#looks)
     this.#family = new FamilyRecorder(plan, this.#looks)
     this.experiment = new Experiment(plan, {

@@ -1,5 +1,12 @@
 import type { Scenario } from '../experiments/index.ts'
-import type { Glance, LogCell, MessageGlance, Micros, NodeId, Told } from '../model/index.ts'
+import type {
+  Caption,
+  LogCell,
+  MessageSummary,
+  Micros,
+  NodeId,
+  NodeSummary,
+} from '../model/index.ts'
 import type { FamilyRecording } from './family-recording.ts'
 
 /**
@@ -27,7 +34,7 @@ export interface Recording {
   /** By node; empty where the protocol has no log. */
   readonly logs: readonly (readonly RecordedLog[])[]
   readonly family: FamilyRecording
-  readonly told: readonly (Told & { readonly atMicros: Micros })[]
+  readonly told: readonly (Caption & { readonly atMicros: Micros })[]
   readonly faults: readonly FaultInterval[]
   readonly marks: readonly RecordedMark[]
   readonly verdicts: readonly RecordedVerdict[]
@@ -76,7 +83,7 @@ export interface RecordedMessage {
   readonly to: NodeId
   /** As the protocol calls it: `appendEntries`. */
   readonly kind: string
-  readonly glance: MessageGlance
+  readonly glance: MessageSummary
   readonly sentMicros: Micros
   /** When it arrives, or would have: it is lost if `lost` says why. */
   readonly arrivesMicros: Micros
@@ -89,9 +96,9 @@ export interface RecordedNodeState {
   readonly atMicros: Micros
   readonly condition: 'up' | 'down' | 'paused'
   /** Undefined while it is down. */
-  readonly glance: Glance | undefined
+  readonly glance: NodeSummary | undefined
   /** The glance of the other copy, for a node that is two. */
-  readonly twin?: Glance | undefined
+  readonly twin?: NodeSummary | undefined
   /** When the timer that its glance names was set, and when it is due. */
   readonly timer: { readonly setMicros: Micros; readonly dueMicros: Micros } | undefined
   readonly lies: string | undefined

@@ -4,7 +4,7 @@ import type { Plan } from '../experiments/index.ts'
 import { viewText } from '../experiments/words/view-words.ts'
 import { decodeResult } from '../machines/key-value-command.ts'
 import { toHex } from '../model/hex.ts'
-import type { Glance, NodeId, Output, Reply } from '../model/index.ts'
+import type { NodeId, NodeSummary, Output, Reply } from '../model/index.ts'
 import type { Type } from '../model/schema/type.ts'
 import type { TraceEvent } from '../simulator/trace.ts'
 
@@ -70,8 +70,8 @@ export interface Turn {
 /** The turn that a step has brought: `4 leads term 2`. */
 export function turnOf(
   node: NodeId,
-  before: Glance | undefined,
-  after: Glance | undefined,
+  before: NodeSummary | undefined,
+  after: NodeSummary | undefined,
 ): Turn | undefined {
   if (!before || !after) return undefined
   const { period } = after
@@ -113,6 +113,6 @@ function decidedText(value: Uint8Array): string {
 }
 
 /** The number that gives a node its colour; 0 for none. */
-export function hueOf(glance: Glance | undefined): number {
+export function hueOf(glance: NodeSummary | undefined): number {
   return glance?.period?.hue ?? glance?.period?.number ?? 0
 }

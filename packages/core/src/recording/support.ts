@@ -1,4 +1,4 @@
-import type { Glance, NodeId } from '../model/index.ts'
+import type { NodeId, NodeSummary } from '../model/index.ts'
 
 /** Who has agreed to what one node asks for, and in which events the node heard of it. */
 interface Agreed {
@@ -15,7 +15,7 @@ export class Support {
   readonly #wrote = new Map<NodeId, { readonly event: number; readonly position: number }>()
 
   /** A node has taken a step: what it looked like before, and does now. */
-  stepped(node: NodeId, event: number, glance: Glance | undefined): void {
+  stepped(node: NodeId, event: number, glance: NodeSummary | undefined): void {
     const { tally, period } = glance ?? {}
     if (!tally) {
       this.#agreed.delete(node)

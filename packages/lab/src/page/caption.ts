@@ -1,4 +1,4 @@
-import type { Told } from '@quorate/core/model'
+import type { Caption } from '@quorate/core/model'
 import type { RecordedVerdict, Recording } from '@quorate/core/recording'
 
 /**
@@ -11,11 +11,11 @@ import type { RecordedVerdict, Recording } from '@quorate/core/recording'
  * @param past how many of them have happened by this moment
  */
 export function captionOf(
-  told: Told | undefined,
+  told: Caption | undefined,
   { title: protocol, bug, shape }: Recording['protocol'],
   violations: readonly RecordedVerdict[],
   past: number,
-): Told {
+): Caption {
   const { title = '', reason = '' } = told ?? {}
   if (shape === 'chain' && bug === undefined) return { title, reason }
   const planted = bug === undefined ? '' : `This ${protocol} has the planted bug ${bug}.`

@@ -4,8 +4,8 @@ import { benOrCheckers, benOrInvariants, benOrTermination } from './checks/ben-o
 import { benOrMutants } from './checks/ben-or.mutants.ts'
 import { benOrVariety } from './checks/ben-or.variety.ts'
 import { benOrWorlds } from './checks/ben-or.worlds.ts'
-import { benOrLooks } from './presentation/ben-or.looks.ts'
 import { narrateBenOr } from './presentation/ben-or.narration.ts'
+import { benOrPresentation } from './presentation/ben-or.presentation.ts'
 
 export const benOr: Protocol<BenOr> = {
   name: 'ben-or',
@@ -77,7 +77,7 @@ export const benOr: Protocol<BenOr> = {
   ],
   variety: benOrVariety,
   narrate: narrateBenOr,
-  looks: benOrLooks,
+  looks: benOrPresentation,
 }
 
 function roleOf(node: BenOr): string {

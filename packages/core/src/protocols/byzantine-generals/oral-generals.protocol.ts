@@ -7,8 +7,8 @@ import { generalsCheckers } from './checks/interactive-consistency.ts'
 import { oralAttacks } from './checks/oral-generals.attacks.ts'
 import { oralMutants } from './checks/oral-generals.mutants.ts'
 import { checkTraitors, excessOf, largestDriftPpm, roundFor } from './generals.parameters.ts'
-import { oralLooks } from './presentation/generals.looks.ts'
 import { narrateGenerals } from './presentation/generals.narration.ts'
+import { oralPresentation } from './presentation/generals.presentation.ts'
 
 /** What it costs a general to handle one message, at most. */
 const perMessageMicros = 20
@@ -104,5 +104,5 @@ export const byzantineGenerals: Protocol<OralGenerals> = {
   ],
   variety: oralVariety,
   narrate: narrateGenerals,
-  looks: oralLooks,
+  looks: oralPresentation,
 }

@@ -7,8 +7,8 @@ import { generalsCheckers } from './checks/interactive-consistency.ts'
 import { signedAttacks } from './checks/signed-generals.attacks.ts'
 import { signedMutants } from './checks/signed-generals.mutants.ts'
 import { checkTraitors, excessOf, largestDriftPpm, roundFor } from './generals.parameters.ts'
-import { signedLooks } from './presentation/generals.looks.ts'
 import { narrateGenerals } from './presentation/generals.narration.ts'
+import { signedPresentation } from './presentation/generals.presentation.ts'
 
 /** What it costs a lieutenant to verify one signature, at most. */
 const perSignatureMicros = 200
@@ -83,5 +83,5 @@ export const signedGenerals: Protocol<SignedGenerals> = {
   ],
   variety: signedVariety,
   narrate: narrateGenerals,
-  looks: signedLooks,
+  looks: signedPresentation,
 }

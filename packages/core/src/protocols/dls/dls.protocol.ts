@@ -6,8 +6,8 @@ import { dlsVariety } from './checks/dls.variety.ts'
 import { dlsWorlds } from './checks/dls.worlds.ts'
 import { defaultDlsParameters, dlsRecoveryMicros, largestDriftPpm } from './dls.parameters.ts'
 import { Dls, type DlsCommand } from './dls.ts'
-import { dlsLooks } from './presentation/dls.looks.ts'
 import { narrateDls } from './presentation/dls.narration.ts'
+import { dlsPresentation } from './presentation/dls.presentation.ts'
 
 export const dls: Protocol<Dls> = {
   name: 'dls',
@@ -72,5 +72,5 @@ export const dls: Protocol<Dls> = {
   ],
   variety: dlsVariety,
   narrate: narrateDls,
-  looks: dlsLooks,
+  looks: dlsPresentation,
 }

@@ -6,8 +6,8 @@ import { detectorVariety } from './checks/failure-detector.variety.ts'
 import { detectorWorlds } from './checks/failure-detector.worlds.ts'
 import { StrongCompleteness } from './checks/strong-completeness.ts'
 import { FailureDetector } from './failure-detector.ts'
-import { detectorLooks } from './presentation/failure-detector.looks.ts'
 import { narrateDetector } from './presentation/failure-detector.narration.ts'
+import { detectorPresentation } from './presentation/failure-detector.presentation.ts'
 
 export const chandraToueg = {
   authors: 'Tushar Deepak Chandra and Sam Toueg',
@@ -67,5 +67,5 @@ export const failureDetector: Protocol<FailureDetector> = {
   ],
   variety: detectorVariety,
   narrate: narrateDetector,
-  looks: detectorLooks,
+  looks: detectorPresentation,
 }

@@ -11,8 +11,8 @@ import { StrongCompleteness } from './checks/strong-completeness.ts'
 import { chandraToueg } from './failure-detector.protocol.ts'
 import { type DetectorParameters, detectorParameters, tickMicros } from './failure-detector.ts'
 import { certainTimeoutTicks, PerfectFailureDetector } from './perfect-failure-detector.ts'
-import { perfectDetectorLooks } from './presentation/failure-detector.looks.ts'
 import { narrateDetector } from './presentation/failure-detector.narration.ts'
+import { perfectDetectorPresentation } from './presentation/failure-detector.presentation.ts'
 
 export const perfectFailureDetector: Protocol<PerfectFailureDetector> = {
   name: 'perfect-failure-detector',
@@ -92,5 +92,5 @@ export const perfectFailureDetector: Protocol<PerfectFailureDetector> = {
   ],
   variety: perfectDetectorVariety,
   narrate: narrateDetector,
-  looks: perfectDetectorLooks,
+  looks: perfectDetectorPresentation,
 }

@@ -12,8 +12,8 @@ import { hotStuffWorlds } from './checks/hotstuff.worlds.ts'
 import type { HotStuffCommand } from './hotstuff.messages.ts'
 import { defaultHotStuffParameters } from './hotstuff.parameters.ts'
 import { HotStuff } from './hotstuff.ts'
-import { hotStuffLooks } from './presentation/hotstuff.looks.ts'
 import { narrateHotStuff } from './presentation/hotstuff.narration.ts'
+import { hotStuffPresentation } from './presentation/hotstuff.presentation.ts'
 import { maximumFaulty } from './quorum.ts'
 
 const unsigned = new Uint8Array(0)
@@ -81,5 +81,5 @@ export const hotstuff: Protocol<HotStuff> = {
   beyond: hotStuffBeyond,
   variety: hotStuffVariety,
   narrate: narrateHotStuff,
-  looks: hotStuffLooks,
+  looks: hotStuffPresentation,
 }

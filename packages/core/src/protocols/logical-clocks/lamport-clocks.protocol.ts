@@ -6,7 +6,7 @@ import { logicalClocksVariety } from './checks/logical-clocks.variety.ts'
 import { clockWorlds } from './checks/logical-clocks.worlds.ts'
 import { LamportClocks } from './lamport-clocks.ts'
 import { narrateLamportClocks } from './presentation/lamport-clocks.narration.ts'
-import { lamportLooks } from './presentation/logical-clocks.looks.ts'
+import { lamportPresentation } from './presentation/logical-clocks.presentation.ts'
 
 export const lamportClocks: Protocol<LamportClocks> = {
   name: 'lamport-clocks',
@@ -41,5 +41,5 @@ export const lamportClocks: Protocol<LamportClocks> = {
   beyond: logicalClocksBeyond,
   variety: logicalClocksVariety,
   narrate: narrateLamportClocks,
-  looks: lamportLooks,
+  looks: lamportPresentation,
 }

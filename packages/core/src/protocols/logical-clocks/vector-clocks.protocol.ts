@@ -4,7 +4,7 @@ import { logicalClocksVariety } from './checks/logical-clocks.variety.ts'
 import { clockWorlds } from './checks/logical-clocks.worlds.ts'
 import { vectorCheckers, vectorInvariants } from './checks/vector-clocks.invariants.ts'
 import { vectorMutants } from './checks/vector-clocks.mutants.ts'
-import { vectorLooks } from './presentation/logical-clocks.looks.ts'
+import { vectorPresentation } from './presentation/logical-clocks.presentation.ts'
 import { narrateVectorClocks } from './presentation/vector-clocks.narration.ts'
 import { VectorClocks } from './vector-clocks.ts'
 
@@ -41,5 +41,5 @@ export const vectorClocks: Protocol<VectorClocks> = {
   beyond: logicalClocksBeyond,
   variety: logicalClocksVariety,
   narrate: narrateVectorClocks,
-  looks: vectorLooks,
+  looks: vectorPresentation,
 }

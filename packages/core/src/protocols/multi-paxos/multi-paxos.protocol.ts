@@ -11,8 +11,8 @@ import { multiPaxosTriggerVariety, multiPaxosVariety } from './checks/multi-paxo
 import { multiPaxosWorlds } from './checks/multi-paxos.worlds.ts'
 import { checkMultiPaxosParameters, type multiPaxosParameters } from './multi-paxos.parameters.ts'
 import { MultiPaxos, type MultiPaxosCommand, type MultiPaxosRecord } from './multi-paxos.ts'
-import { multiPaxosLooks } from './presentation/multi-paxos.looks.ts'
 import { narrateMultiPaxos } from './presentation/multi-paxos.narration.ts'
+import { multiPaxosPresentation } from './presentation/multi-paxos.presentation.ts'
 import { Snapshot } from './snapshots.ts'
 
 export const multiPaxos: Protocol<MultiPaxos> = {
@@ -61,5 +61,5 @@ export const multiPaxos: Protocol<MultiPaxos> = {
   variety: multiPaxosVariety,
   triggerVariety: multiPaxosTriggerVariety,
   narrate: narrateMultiPaxos,
-  looks: multiPaxosLooks,
+  looks: multiPaxosPresentation,
 }

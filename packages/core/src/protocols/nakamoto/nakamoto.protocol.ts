@@ -10,8 +10,8 @@ import { RelayFastPath } from './fast-path/relay-fast-path.ts'
 import { longestOutageSpacings } from './longest-outage.ts'
 import { chainOf, type NakamotoParameters } from './nakamoto.parameters.ts'
 import { Nakamoto } from './nakamoto.ts'
-import { nakamotoLooks } from './presentation/nakamoto.looks.ts'
 import { narrateNakamoto } from './presentation/nakamoto.narration.ts'
+import { nakamotoPresentation } from './presentation/nakamoto.presentation.ts'
 
 /** The hashes that a block at difficulty `nBits` takes on average. */
 export function expectedHashes(nBits: number): number {
@@ -75,5 +75,5 @@ export const nakamoto: Protocol<Nakamoto> = {
   beyond: nakamotoBeyond,
   variety: nakamotoVariety,
   narrate: narrateNakamoto,
-  looks: nakamotoLooks,
+  looks: nakamotoPresentation,
 }

@@ -5,8 +5,8 @@ import { paxosMutants } from './checks/paxos.mutants.ts'
 import { paxosVariety } from './checks/paxos.variety.ts'
 import { paxosWorlds } from './checks/paxos.worlds.ts'
 import { Paxos, type PaxosCommand } from './paxos.ts'
-import { paxosLooks } from './presentation/paxos.looks.ts'
 import { narratePaxos } from './presentation/paxos.narration.ts'
+import { paxosPresentation } from './presentation/paxos.presentation.ts'
 
 export const paxos: Protocol<Paxos> = {
   name: 'paxos',
@@ -45,5 +45,5 @@ export const paxos: Protocol<Paxos> = {
   beyond: paxosBeyond,
   variety: paxosVariety,
   narrate: narratePaxos,
-  looks: paxosLooks,
+  looks: paxosPresentation,
 }

@@ -13,8 +13,8 @@ import {
   type pbftParameters,
 } from './pbft.parameters.ts'
 import { Pbft } from './pbft.ts'
-import { pbftLooks } from './presentation/pbft.looks.ts'
 import { narratePbft } from './presentation/pbft.narration.ts'
+import { pbftPresentation } from './presentation/pbft.presentation.ts'
 import { maximumFaulty } from './quorum.ts'
 
 const unsigned = new Uint8Array(0)
@@ -89,5 +89,5 @@ export const pbft: Protocol<Pbft> = {
   variety: pbftVariety,
   triggerVariety: pbftTriggerVariety,
   narrate: narratePbft,
-  looks: pbftLooks,
+  looks: pbftPresentation,
 }

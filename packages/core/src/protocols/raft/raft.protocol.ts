@@ -6,8 +6,8 @@ import { raftMutants } from './checks/raft.mutants.ts'
 import { raftTriggers } from './checks/raft.triggers.ts'
 import { raftTriggerVariety, raftVariety } from './checks/raft.variety.ts'
 import { raftWorlds } from './checks/raft.worlds.ts'
-import { raftLooks } from './presentation/raft.looks.ts'
 import { narrateRaft } from './presentation/raft.narration.ts'
+import { raftPresentation } from './presentation/raft.presentation.ts'
 import { Configuration, type RaftCommand, type RaftRecord, Snapshot } from './raft.messages.ts'
 import { checkRaftParameters, raftParameters } from './raft.parameters.ts'
 import { Raft } from './raft.ts'
@@ -92,5 +92,5 @@ export const raft: Protocol<Raft> = {
   variety: raftVariety,
   triggerVariety: raftTriggerVariety,
   narrate: narrateRaft,
-  looks: raftLooks,
+  looks: raftPresentation,
 }

@@ -14,8 +14,8 @@ import {
 import { tendermintMutants } from './checks/tendermint.mutants.ts'
 import { tendermintVariety } from './checks/tendermint.variety.ts'
 import { tendermintWorlds } from './checks/tendermint.worlds.ts'
-import { tendermintLooks } from './presentation/tendermint.looks.ts'
 import { narrateTendermint } from './presentation/tendermint.narration.ts'
+import { tendermintPresentation } from './presentation/tendermint.presentation.ts'
 import type { TendermintCommand } from './tendermint.messages.ts'
 import {
   checkTendermintParameters,
@@ -93,5 +93,5 @@ export const tendermint: Protocol<Tendermint> = {
   beyond: tendermintBeyond,
   variety: tendermintVariety,
   narrate: narrateTendermint,
-  looks: tendermintLooks,
+  looks: tendermintPresentation,
 }

@@ -1,4 +1,4 @@
-import type { Micros, NodeId, VotesGlance } from '@quorate/core/model'
+import type { Micros, NodeId, VotesSummary } from '@quorate/core/model'
 import type { RecordedVotes } from '@quorate/core/recording'
 import { latestAt } from '../reel.ts'
 
@@ -52,7 +52,7 @@ export class VotesIndex {
   }
 
   /** By node: the votes as it had heard them by then. */
-  at(subject: number, micros: Micros): (VotesGlance | undefined)[] {
+  at(subject: number, micros: Micros): (VotesSummary | undefined)[] {
     return (this.#bySubject.get(subject) ?? []).map((list) => latestAt(list, micros)?.votes)
   }
 
@@ -93,7 +93,7 @@ export class VotesIndex {
 
 /** What a speaker said in a phase, as one node has heard it. */
 export function saidIn(
-  votes: VotesGlance | undefined,
+  votes: VotesSummary | undefined,
   phase: string,
   speaker: NodeId,
 ): string | undefined {
@@ -105,7 +105,7 @@ export function saidIn(
 export function saidBy(
   speaker: NodeId,
   phase: string,
-  rows: readonly (VotesGlance | undefined)[],
+  rows: readonly (VotesSummary | undefined)[],
 ): Map<string, NodeId[]> {
   const said = new Map<string, NodeId[]>()
   for (const [listener, votes] of rows.entries()) {

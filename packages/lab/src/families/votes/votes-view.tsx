@@ -1,5 +1,5 @@
 import { useComputed, useSignal } from '@preact/signals'
-import type { NodeId, VotesGlance, VotingPhase } from '@quorate/core/model'
+import type { NodeId, VotesSummary, VotingPhase } from '@quorate/core/model'
 import { useMemo } from 'preact/hooks'
 import { type FamilyProps, latestAt } from '../reel.ts'
 import '../family.css'
@@ -31,7 +31,7 @@ export default function VotesView({ reel }: FamilyProps) {
   }
   // Nodes may be in different rounds: the last one is shown.
   const latest = rows.reduce(
-    (best: VotesGlance, votes) =>
+    (best: VotesSummary, votes) =>
       votes && votes.period.number > best.period.number ? votes : best,
     first,
   )
@@ -124,7 +124,7 @@ export default function VotesView({ reel }: FamilyProps) {
   )
 }
 
-function phaseOf(votes: VotesGlance | undefined, name: string): VotingPhase | undefined {
+function phaseOf(votes: VotesSummary | undefined, name: string): VotingPhase | undefined {
   return votes?.phases.find((phase) => phase.name === name)
 }
 

@@ -1,5 +1,5 @@
 import { useComputed } from '@preact/signals'
-import type { NodeId, VotesGlance } from '@quorate/core/model'
+import type { NodeId, VotesSummary } from '@quorate/core/model'
 import { type FamilyProps, latestAt } from '../reel.ts'
 import './votes.css'
 import { saidBy, saidIn, VotesIndex } from './votes-index.ts'
@@ -66,7 +66,7 @@ export default function WhoCanWin({ reel }: FamilyProps) {
 }
 
 /** The first phase in which all vote. */
-function votingPhase(rows: readonly (VotesGlance | undefined)[]) {
+function votingPhase(rows: readonly (VotesSummary | undefined)[]) {
   for (const votes of rows) {
     const phase = votes?.phases.find(({ speakers }) => speakers.length > 1)
     if (phase) return phase

@@ -1,4 +1,4 @@
-import type { MessageGlance, Micros, NodeId } from '@quorate/core/model'
+import type { MessageSummary, Micros, NodeId } from '@quorate/core/model'
 import type {
   RecordedMark,
   RecordedMessage,
@@ -161,7 +161,7 @@ function paintLane(
   }
 }
 
-const strengths: { readonly [sense in MessageGlance['sense']]: number } = {
+const strengths: { readonly [sense in MessageSummary['sense']]: number } = {
   beat: 0.6,
   carries: 0.85,
   answers: 0.4,
@@ -250,7 +250,7 @@ export function paintLoss(
 /** The head of a message, its tip at 0, 0. Its shape says what kind it is. */
 export function paintHead(
   pen: CanvasRenderingContext2D,
-  sense: MessageGlance['sense'],
+  sense: MessageSummary['sense'],
   paper: string,
 ) {
   pen.beginPath()

@@ -1,0 +1,144 @@
+import {
+  type Caption,
+  greatestOf,
+  type MessageSummary,
+  type NodeId,
+  type NodeSummary,
+  type Presentation,
+  type Situation,
+  type VotesSummary,
+} from '../../../model/index.ts'
+import { howMany } from '../../../model/sentence-words.ts'
+import { type BenOr, type BenOrMessage, bits, countOf, type Tally } from '../ben-or.ts'
+
+/** For both protocols of the paper: they differ in how many messages are enough. */
+export const benOrPresentation: Presentation<BenOr> = { glance, message, votes, tell }
+
+function glance(node: BenOr): NodeSummary {
+  const { decided, phase, proposed, round, value } = node
+  if (round === 0) return { standing: 'follows', role: 'waits' }
+  const period = { name: 'round', number: round }
+  if (decided !== undefined) {
+    return { standing: 'decided', role: 'has decided', period, value: decided }
+  }
+  const arrived = node.arrived.get(round)
+  const heard = phase === 'report' ? arrived?.reports : arrived?.proposals
+  const tally = {
+    what: phase === 'report' ? 'reports' : 'proposals',
+    from: [...(heard?.senders ?? [])],
+    needed: node.host.nodes.length - node.faulty,
+  }
+  return proposed === undefined
+    ? { standing: 'follows', role: 'reports', period, tally, value }
+    : { standing: 'stands', role: 'proposes', period, tally, value: proposed }
+}
+
+function message(message: unknown): MessageSummary {
+  const { kind, round, value } = message as BenOrMessage
+  if (kind === 'report')
+    return { sense: 'asks', period: round, text: `holds ${value} in round ${round}` }
+  const text = value === undefined ? 'has seen no majority' : `has seen a majority for ${value}`
+  return { sense: 'gives', period: round, text: `${text} in round ${round}` }
+}
+
+/** The present round: how often each value was reported and proposed. The node keeps no more than that. */
+function votes(node: BenOr): VotesSummary[] {
+  const { decided, decidedRound, proposed, round, phase } = node
+  if (round === 0) return []
+  const arrived = node.arrived.get(round)
+  const needed = node.host.nodes.length - node.faulty
+  const period = { name: 'round', number: round }
+  return [
+    {
+      subject: period,
+      period,
+      phases: [
+        {
+          name: 'report',
+          speakers: [],
+          said: saidIn(arrived?.reports),
+          needed,
+          outcome:
+            phase === 'report'
+              ? undefined
+              : proposed === undefined
+                ? 'no majority'
+                : `most hold ${proposed}`,
+        },
+        {
+          name: 'propose',
+          speakers: [],
+          said: saidIn(arrived?.proposals),
+          needed,
+          outcome: undefined,
+        },
+        {
+          name: 'decide',
+          speakers: [node.host.self],
+          said: [decided],
+          needed: 1,
+          outcome: decided && `decided in round ${decidedRound}`,
+        },
+      ],
+      meanings: [],
+    },
+  ]
+}
+
+function saidIn(tally: Tally | undefined): string[] {
+  if (tally === undefined) return []
+  const said = bits.flatMap((bit) => new Array<string>(countOf(tally, bit)).fill(bit))
+  return [...said, ...new Array<string>(tally.senders.size - said.length).fill('?')]
+}
+
+function tell(nodes: ReadonlyMap<NodeId, BenOr>, { liars }: Situation): Caption {
+  const honest = [...nodes].filter(([id]) => !liars.includes(id)).map(([, node]) => node)
+  const [first] = honest
+  if (first === undefined)
+    return { title: 'No honest node is up.', reason: 'None of them comes back.' }
+  const decided = honest.find((node) => node.decided !== undefined)?.decided
+  if (decided !== undefined) {
+    return {
+      title: `Decided: ${decided}.`,
+      reason: honest.every((node) => node.decided !== undefined)
+        ? 'Every honest node that is up knows it.'
+        : 'One node has seen enough proposals to be sure. All others must follow in the next round.',
+    }
+  }
+  const members = first.host.nodes.length
+  const needed = members - first.faulty
+  if (nodes.size < needed) {
+    return {
+      title: 'Too many nodes are down.',
+      reason: `Each waits for ${howMany(needed)} of ${howMany(members)} in every step, and they do not come back.`,
+    }
+  }
+  const round = greatestOf(honest.map((node) => node.round))
+  const present = honest.filter((node) => node.round === round)
+  const proposed = present.find((node) => node.proposed !== undefined)?.proposed
+  if (proposed !== undefined) {
+    return {
+      title: `A majority for ${proposed} was seen.`,
+      reason: `Whoever hears of it takes ${proposed} over. Those who do not hear of it toss a coin.`,
+    }
+  }
+  if (round < 2 && honest.some((node) => node.round === 0)) {
+    return {
+      title: 'The nodes begin.',
+      reason: 'Each waits for a client that proposes 0 or 1 to it.',
+    }
+  }
+  const values = new Set(honest.filter((node) => node.round > 0).map((node) => node.value))
+  const [only] = values
+  return values.size === 1
+    ? {
+        title: `All hold ${only}.`,
+        reason:
+          'Whoever hears it from a majority proposes it, and with enough proposals it is decided.',
+      }
+    : {
+        title: 'The nodes are split.',
+        reason:
+          'Some hold 0, some 1. Whoever sees no majority tosses a coin, until enough coins fall alike.',
+      }
+}

@@ -1,0 +1,96 @@
+import type { Caption, NodeId, Situation } from '../../../model/index.ts'
+import { capital, howMany, nodesText } from '../../../model/sentence-words.ts'
+import { commander, type Generals } from '../byzantine-generals.ts'
+
+type Lieutenant = readonly [id: NodeId, node: Generals]
+
+/** What is happening now, as somebody sees who knows the traitors. */
+export function generalsCaption(
+  nodes: ReadonlyMap<NodeId, Generals>,
+  { liars }: Situation,
+): Caption {
+  const loyal = [...nodes].filter(([id]) => id !== commander && !liars.includes(id))
+  const [first] = loyal
+  if (first === undefined)
+    return { title: 'No loyal lieutenant is left.', reason: 'So nothing is asked of anybody.' }
+  const traitor = liars.includes(commander)
+  const order = nodes.get(commander)?.order
+  if (loyal.every(([, { decision }]) => decision !== undefined)) {
+    return decided(loyal, traitor ? undefined : (order ?? 'retreat'), liars)
+  }
+  const { lastRound } = first[1]
+  const round = Math.min(first[1].round, lastRound)
+  if (round === 0) {
+    return {
+      title:
+        order === undefined
+          ? 'The commander awaits an order.'
+          : `The commander is to order: ${order}.`,
+      reason: traitor
+        ? 'But the commander is a traitor, and may tell each lieutenant something else.'
+        : 'It is sent to every lieutenant when the round ends.',
+    }
+  }
+  if (round === 1) {
+    return {
+      title: traitor
+        ? 'The commander is a traitor.'
+        : `The commander orders: ${order ?? 'nothing'}.`,
+      reason: traitor
+        ? 'Each lieutenant hears an order, but not all need to hear the same.'
+        : 'It goes to every lieutenant. None of them can know yet whether all were told the same.',
+    }
+  }
+  const whose = liars.filter((id) => id !== commander)
+  const lies =
+    whose.length === 0
+      ? ''
+      : ` ${capital(nodesText(whose, 'traitor'))} ${whose.length === 1 ? 'says what it likes' : 'say what they like'}.`
+  return {
+    title: 'The lieutenants compare what they heard.',
+    reason: `In round ${round} of ${lastRound} each passes on what came in the round before.${lies}`,
+  }
+}
+
+/** @param order what a loyal commander ordered */
+function decided(
+  loyal: readonly Lieutenant[],
+  order: string | undefined,
+  liars: readonly NodeId[],
+): Caption {
+  const choosing = (what: string) =>
+    loyal.filter(([, { decision }]) => decision === what).map(([id]) => id)
+  const [attacking, retreating] = [choosing('attack'), choosing('retreat')]
+  const traitors = `${howMany(liars.length)} ${liars.length === 1 ? 'traitor' : 'traitors'}`
+  if (attacking.length > 0 && retreating.length > 0) {
+    return {
+      title: 'The loyal lieutenants disagree.',
+      reason: `${verb(attacking, 'attack')}, ${verb(retreating, 'retreat')}: ${liars.length === 0 ? 'not all messages came in time' : `${traitors} were too many`}.`,
+    }
+  }
+  const what = attacking.length > 0 ? 'attack' : 'retreat'
+  const title = `All loyal lieutenants ${what}.`
+  if (order === undefined) {
+    return {
+      title,
+      reason: 'The commander was a traitor, so any order is right, as long as all obey the same.',
+    }
+  }
+  if (order !== what) {
+    return {
+      title,
+      reason: `But the commander is loyal, and ordered to ${order}: they were misled.`,
+    }
+  }
+  return {
+    title,
+    reason:
+      liars.length === 0
+        ? 'It is what the commander ordered.'
+        : `It is what the commander ordered, whatever ${traitors} said.`,
+  }
+}
+
+function verb(ids: readonly NodeId[], what: string): string {
+  return `${capital(nodesText(ids, 'general'))} ${what}${ids.length === 1 ? 's' : ''}`
+}

@@ -1,0 +1,86 @@
+import type {
+  HearsaySummary,
+  MessageSummary,
+  NodeSummary,
+  Presentation,
+} from '../../../model/index.ts'
+import {
+  commander,
+  type Generals,
+  type GeneralsMessage,
+  nextHands,
+  type OralGenerals,
+  pathNumber,
+  type RelayPath,
+  type SignedGenerals,
+  signers,
+} from '../byzantine-generals.ts'
+import { generalsCaption } from './generals.caption.ts'
+
+export const oralPresentation: Presentation<OralGenerals> = {
+  glance: (node) => glance(node, node.heard.get(pathNumber([commander], 0))),
+  message,
+  hearsay: oralHearsay,
+  tell: generalsCaption,
+}
+
+export const signedPresentation: Presentation<SignedGenerals> = {
+  glance: (node) => glance(node, [...node.seen].join(' and ')),
+  message,
+  hearsay: signedHearsay,
+  tell: generalsCaption,
+}
+
+/** @param heard what a lieutenant has heard of the order */
+function glance(node: Generals, heard: string | undefined): NodeSummary {
+  const { decision, isCommander, order, round } = node
+  const period = { name: 'round', number: round }
+  const known = isCommander ? order : heard
+  const value = decision ?? known
+  return {
+    standing: isCommander ? 'leads' : decision === undefined ? 'follows' : 'decided',
+    role: isCommander ? 'commander' : 'lieutenant',
+    period,
+    ...(isCommander ? {} : { follows: commander }),
+    ...(value ? { value } : {}),
+    timer: 'round',
+  }
+}
+
+function message(given: unknown): MessageSummary {
+  const told = given as GeneralsMessage
+  const path = told.kind === 'oral' ? told.path : signers(told.chain)
+  // The last of the path is the one who speaks.
+  const [teller, ...before] = path.slice(0, -1).reverse()
+  const { order } = told
+  if (teller === undefined) return { sense: 'carries', period: 0, text: `orders to ${order}` }
+  const others = before.map((general) => `, who had it from ${general}`).join('')
+  const text =
+    told.kind === 'oral'
+      ? `says that ${teller} told it to ${order}${others}`
+      : `shows the order to ${order}, signed by ${path.join(', ')}`
+  return { sense: 'gives', period: path.length - 1, text }
+}
+
+/** Every path along which this lieutenant is told something (§3). */
+function oralHearsay(node: OralGenerals): HearsaySummary[] {
+  if (node.isCommander) return []
+  const { nodes, self } = node.host
+  const hearsay: HearsaySummary[] = []
+  const add = (path: RelayPath): void => {
+    hearsay.push({
+      path,
+      said: node.heard.get(pathNumber(path, nodes.length)),
+      taken: node.decision === undefined ? undefined : node.obtained(path),
+    })
+    if (path.length === node.lastRound) return
+    for (const next of nextHands(path, self, nodes.length)) add([...path, next])
+  }
+  add([commander])
+  return hearsay
+}
+
+/** The orders with the commander's signature that it has seen (§4). Who passed them on is not kept. */
+function signedHearsay({ decision, seen }: SignedGenerals): HearsaySummary[] {
+  return [...seen].map((said) => ({ path: [commander], said, taken: decision }))
+}

@@ -1,0 +1,81 @@
+import type {
+  Caption,
+  MessageSummary,
+  NodeId,
+  NodeSummary,
+  Presentation,
+  Situation,
+} from '../../../model/index.ts'
+import { capital, nodesText } from '../../../model/sentence-words.ts'
+import type { FailureDetector } from '../failure-detector.ts'
+
+export const detectorPresentation: Presentation<FailureDetector> = {
+  glance,
+  message,
+  tell: (nodes, situation) =>
+    tell(nodes, situation, 'Whoever is heard again is trusted again, and given more time.'),
+}
+
+/** The same for the perfect detector, which never takes a suspicion back. */
+export const perfectDetectorPresentation: Presentation<FailureDetector> = {
+  ...detectorPresentation,
+  tell: (nodes, situation) =>
+    tell(
+      nodes,
+      situation,
+      'This detector counts on a network that is never late, and takes nothing back.',
+    ),
+}
+
+function glance({ suspects }: FailureDetector): NodeSummary {
+  const named = [...suspects].sort((left, right) => left - right)
+  return named.length === 0
+    ? { standing: 'follows', role: 'trusts all' }
+    : { standing: 'stands', role: `suspects ${named.join(', ')}` }
+}
+
+function message(_message: unknown): MessageSummary {
+  return { sense: 'beat', text: 'is alive' }
+}
+
+function tell(
+  nodes: ReadonlyMap<NodeId, FailureDetector>,
+  { down, sides }: Situation,
+  ifWrong: string,
+): Caption {
+  if (nodes.size === 0)
+    return { title: 'Every process is down.', reason: 'Nobody is left to notice it.' }
+  const suspectedBy = (q: NodeId) =>
+    [...nodes.values()].filter(({ suspects }) => suspects.has(q)).length
+  const isWrong = [...nodes.keys()].some((q) => suspectedBy(q) > 0)
+  if (isWrong && sides.length > 1) {
+    return {
+      title: 'Each side takes the other for dead.',
+      reason:
+        'The network is cut, and silence does not tell a crashed process from one that cannot be heard.',
+    }
+  }
+  if (isWrong) {
+    return {
+      title: 'Some are suspected wrongly.',
+      reason: `Silence does not tell a slow process from a crashed one. ${ifWrong}`,
+    }
+  }
+  if (down.length === 0) {
+    return {
+      title: 'Nobody is suspected.',
+      reason: 'Every process says again and again that it is alive, and the others listen.',
+    }
+  }
+  const unknown = down.filter((q) => suspectedBy(q) < nodes.size)
+  const whose = capital(nodesText(unknown.length > 0 ? unknown : down, 'process', 'processes'))
+  return unknown.length > 0
+    ? {
+        title: `${whose} crashed, and not all know it yet.`,
+        reason: 'The others suspect it once it has been silent for longer than their time-out.',
+      }
+    : {
+        title: `${whose} crashed, and all know it.`,
+        reason: 'Whoever is up suspects it, and nobody else is suspected.',
+      }
+}

@@ -1,0 +1,125 @@
+import { type Caption, greatestOf, type NodeId, type Situation } from '../../../model/index.ts'
+import { capital, howMany, nodesText, reachedBy } from '../../../model/sentence-words.ts'
+import { hashName } from '../../../model/votes-summary.ts'
+import type { HotStuff } from '../hotstuff.ts'
+
+type Replica = readonly [id: NodeId, node: HotStuff]
+
+/**
+ * What is happening now, as somebody sees who watches all nodes, and knows which of them lie. Views pass
+ * quickly, so it speaks of one only where something went wrong in it.
+ */
+export function hotStuffCaption(
+  nodes: ReadonlyMap<NodeId, HotStuff>,
+  situation: Situation,
+): Caption {
+  const { liars, paused } = situation
+  const living = [...nodes].filter(([id]) => !liars.includes(id))
+  const [first] = living
+  if (first === undefined) {
+    return { title: 'No honest node is up.', reason: 'What was executed is safe on their disks.' }
+  }
+  const { quorum, host } = first[1]
+  const enough = `${howMany(quorum)} of ${howMany(host.nodes.length)}`
+  const able = living.filter(
+    ([id]) => !paused.includes(id) && reachedBy(id, situation).length >= quorum,
+  )
+  if (able.length === 0) {
+    return {
+      title: 'No quorum can meet.',
+      reason: `A block needs the votes of ${enough} nodes, and nobody reaches so many.`,
+    }
+  }
+  const view = greatestOf(able.map(([, node]) => node.curView))
+  const isGivenUp = able.some(([, node]) => node.curView === view && node.interrupted)
+  if (isGivenUp) return givenUp(view, able, enough, situation)
+  return twoBlocks(view, able, liars) ?? steady(able[0] as Replica, situation)
+}
+
+function givenUp(
+  view: number,
+  able: readonly Replica[],
+  enough: string,
+  { down, liars }: Situation,
+): Caption {
+  const [, any] = able[0] as Replica
+  const leader = any.leaderOf(view)
+  const next = any.leaderOf(view + 1)
+  const state = (id: NodeId) =>
+    down.includes(id) ? 'is down' : liars.includes(id) ? 'lies' : 'was too slow'
+  // The votes for a block go to the next leader alone.
+  const hasBlock = able.some(([, node]) => node.tree.has(view))
+  const why = hasBlock
+    ? `The votes for its block went to node ${next}, which ${state(next)}.`
+    : `Its leader, node ${leader}, ${state(leader)}.`
+  return {
+    title: `View ${view} came to nothing.`,
+    reason: `${why} Once ${enough} have given up on it, view ${view + 1} begins.`,
+  }
+}
+
+/** So many turns of a leader are looked back on. */
+const lastTurns = 8
+
+/** A leader that has proposed different blocks in one of its last turns. */
+function twoBlocks(
+  present: number,
+  able: readonly Replica[],
+  liars: readonly NodeId[],
+): Caption | undefined {
+  const [, any] = able[0] as Replica
+  for (
+    let view = present;
+    view > Math.max(0, present - lastTurns * any.host.nodes.length);
+    view -= 1
+  ) {
+    const leader = any.leaderOf(view)
+    if (!liars.includes(leader)) continue
+    const sides = new Map<string, NodeId[]>()
+    for (const [id, node] of able) {
+      const block = node.tree.get(view)
+      if (block === undefined) break
+      sides.set(hashName(block.id), [...(sides.get(hashName(block.id)) ?? []), id])
+    }
+    const [one, other] = [...sides.values()].sort((left, right) => right.length - left.length)
+    if (one === undefined || other === undefined) continue
+    if (one.length + other.length < able.length) continue
+    const canWin = [one, other].filter((side) => side.length + liars.length >= any.quorum).length
+    const votes = howMany(any.quorum)
+    const end = [
+      `Neither can gather ${votes} votes.`,
+      `Only one of them can gather ${votes} votes.`,
+      `With so many liars, both can gather ${votes} votes.`,
+    ][canWin]
+    return {
+      title: `Leader ${leader} has two faces.`,
+      reason: `In one view it has proposed different blocks to different nodes. ${end}`,
+    }
+  }
+  return undefined
+}
+
+function steady([id, any]: Replica, situation: Situation): Caption {
+  const { liars } = situation
+  const title = 'The nodes take turns to lead, a view each.'
+  const reached = reachedBy(id, situation)
+  const missing = any.host.nodes.filter((node) => !reached.includes(node) && !liars.includes(node))
+  if (missing.length > 0) {
+    return {
+      title,
+      reason: `The turn of ${nodesText(missing, 'node')} brings no block, and a block is final only with three in a row.`,
+    }
+  }
+  if (liars.length > 0) {
+    const lie = liars.length === 1 ? 'lies' : 'lie'
+    return {
+      title,
+      reason: `${capital(nodesText(liars))} ${lie}, and can waste ${liars.length === 1 ? 'its turn' : 'their turns'}, but make nothing final that others do not vote for.`,
+    }
+  }
+  return {
+    title,
+    reason:
+      'Each block carries the votes for the one before. With three such blocks in a row, the first is final.',
+  }
+}

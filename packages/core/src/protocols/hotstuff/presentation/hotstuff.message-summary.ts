@@ -1,0 +1,39 @@
+import { batchCell } from '../../../machines/command-cell.ts'
+import type { MessageSummary } from '../../../model/index.ts'
+import type { HotStuffMessage } from '../hotstuff.messages.ts'
+
+/** What a message of HotStuff means, and what it says in a line. */
+export function hotStuffMessageSummary(given: unknown): MessageSummary {
+  const message = given as HotStuffMessage
+  switch (message.kind) {
+    case 'generic': {
+      const { justify, requests, view } = message.block
+      const text = `proposes ${batchCell(requests)} in view ${view}, on the block of view ${justify.view}`
+      return { sense: 'carries', period: view, text }
+    }
+    case 'vote': {
+      const text = `votes for the block of view ${message.view}`
+      return { sense: 'gives', period: message.view, text }
+    }
+    case 'newView':
+      return { sense: 'asks', period: message.view, text: `gives up on view ${message.view}` }
+    case 'sync': {
+      const { view } = message.justify
+      return {
+        sense: 'answers',
+        period: view,
+        text: `knows the votes for the block of view ${view}`,
+      }
+    }
+    case 'fetch':
+      return { sense: 'asks', text: `asks for the block of view ${message.view}` }
+    case 'blocks':
+      return { sense: 'carries', text: 'sends blocks that were missed' }
+    case 'snapshot':
+      return { sense: 'carries', text: `sends the state after block ${message.checkpoint.height}` }
+    case 'checkpointVote':
+      return { sense: 'gives', text: `signs its state after block ${message.height}` }
+    case 'stable':
+      return { sense: 'carries', text: `proves the state after block ${message.height}` }
+  }
+}

@@ -1,0 +1,226 @@
+import { commandCell } from '../../../machines/command-cell.ts'
+import type {
+  Caption,
+  LogCell,
+  LogSummary,
+  MessageSummary,
+  NodeId,
+  NodeSummary,
+  Presentation,
+  Situation,
+} from '../../../model/index.ts'
+import { capital, howMany, nodesText, reachedBy } from '../../../model/sentence-words.ts'
+import type { MultiPaxos, MultiPaxosMessage } from '../multi-paxos.ts'
+
+export const multiPaxosPresentation: Presentation<MultiPaxos> = { glance, log, message, tell }
+
+function glance(node: MultiPaxos): NodeSummary {
+  switch (node.role) {
+    case 'leader':
+      return {
+        standing: 'leads',
+        role: 'leads',
+        period: { name: 'ballot', number: node.ballot },
+        tally: { what: 'answers', from: answering(node), needed: node.majority },
+        timer: 'heartbeat',
+      }
+    case 'candidate':
+      return {
+        standing: 'stands',
+        role: 'asks for promises',
+        period: { name: 'ballot', number: node.ballot },
+        tally: { what: 'promises', from: [...node.promisers], needed: node.majority },
+        timer: 'leader',
+      }
+    case 'replica':
+      return {
+        standing: 'follows',
+        role: node.leader === undefined ? 'waits' : 'follows',
+        period: { name: 'ballot', number: node.promised },
+        ...(node.leader === undefined ? {} : { follows: node.leader }),
+        timer: 'leader',
+      }
+  }
+}
+
+/** Who has answered one of a leader's last rounds of heartbeats. */
+function answering({ acknowledgedRound, round, host }: MultiPaxos): NodeId[] {
+  const lately = Math.max(1, round - 2)
+  return host.nodes.filter((id) => (acknowledgedRound[id] ?? 0) >= lately)
+}
+
+function log(node: MultiPaxos): LogSummary {
+  return {
+    firstIndex: node.discardedSlot + 1,
+    lastIndex: node.lastSlot,
+    committedIndex: node.executedSlot,
+    cell: (slot) => cell(node, slot),
+  }
+}
+
+function cell(node: MultiPaxos, slot: number): LogCell {
+  const pvalue = node.pvalueAt(slot)
+  if (pvalue === undefined) return { period: 0, text: 'gap' }
+  const { ballot, value } = pvalue
+  return { period: ballot, text: value.kind === 'noOp' ? 'no-op' : commandCell(value.body) }
+}
+
+function message(message: unknown): MessageSummary {
+  const told = message as MultiPaxosMessage
+  switch (told.kind) {
+    case 'prepare':
+      return {
+        sense: 'asks',
+        period: told.ballot,
+        text: `asks for a promise to accept nothing older than ballot ${told.ballot}`,
+      }
+    case 'promise': {
+      const count = told.pvalues.filter((pvalue) => pvalue !== undefined).length
+      const accepted =
+        count === 0 ? 'has accepted nothing new' : `tells ${slots(count)} it accepted`
+      return {
+        sense: 'gives',
+        period: told.ballot,
+        text: `promises ballot ${told.ballot}, and ${accepted}`,
+      }
+    }
+    case 'accept':
+      return told.pvalues.length === 0
+        ? { sense: 'beat', period: told.ballot, text: `still leads ballot ${told.ballot}` }
+        : {
+            sense: 'carries',
+            period: told.ballot,
+            text: `proposes ${range(told.slot, told.slot + told.pvalues.length - 1)} in ballot ${told.ballot}`,
+          }
+    case 'accepted':
+      return {
+        sense: 'answers',
+        period: told.ballot,
+        text: `has accepted all slots up to ${told.through}`,
+      }
+    case 'rejected':
+      return {
+        sense: 'answers',
+        period: told.promised,
+        text: `refuses ballot ${told.ballot}: it has promised ballot ${told.promised}`,
+      }
+    case 'lacking':
+      return {
+        sense: 'asks',
+        period: told.ballot,
+        text: `lacks ${range(told.slot, told.through)}`,
+      }
+    case 'snapshot':
+      return { sense: 'carries', text: `a piece of the snapshot up to slot ${told.slot}` }
+    case 'lackingSnapshot':
+      return { sense: 'asks', text: `asks for more of the snapshot up to slot ${told.slot}` }
+  }
+}
+
+function range(first: number, last: number): string {
+  return first === last ? `slot ${first}` : `slots ${first} to ${last}`
+}
+
+function slots(count: number): string {
+  return count === 1 ? 'one slot that' : `${howMany(count)} slots that`
+}
+
+function tell(nodes: ReadonlyMap<NodeId, MultiPaxos>, situation: Situation): Caption {
+  const living = [...nodes]
+  const [first] = living
+  if (first === undefined) {
+    return { title: 'Every node is down.', reason: 'What was chosen is safe on their disks.' }
+  }
+  const { majority, host } = first[1]
+  const members = host.nodes.length
+  const hasMajority = (id: NodeId) => reachedBy(id, situation).length >= majority
+  if (!living.some(([id]) => hasMajority(id))) return withoutMajority(members, majority, situation)
+
+  const byBallot = (role: MultiPaxos['role']) =>
+    living
+      .filter(([id, node]) => node.role === role && !situation.paused.includes(id))
+      .sort(([, left], [, right]) => right.ballot - left.ballot)
+  const leaders = byBallot('leader')
+  const leader = leaders.find(([id]) => hasMajority(id))
+  const stranded = leaders.find(([id]) => !hasMajority(id))
+  if (leader && stranded) {
+    return {
+      title: 'Two leaders, one majority.',
+      reason: `${capital(nodesText([leader[0]]))} leads ballot ${leader[1].ballot}. ${strandedText(stranded, members, situation)}`,
+    }
+  }
+  if (leader) return underLeader(leader, members, situation)
+  const candidates = byBallot('candidate').filter(([id]) => hasMajority(id))
+  if (candidates.length > 0) return election(candidates, majority)
+  if (stranded) {
+    return {
+      title: 'The leader has lost its majority.',
+      reason: `${strandedText(stranded, members, situation)} The others will soon miss it.`,
+    }
+  }
+  return {
+    title: 'Nobody leads.',
+    reason: 'The first node that hears no leader for long enough begins a ballot of its own.',
+  }
+}
+
+function strandedText(
+  [id, { ballot }]: [NodeId, MultiPaxos],
+  members: number,
+  situation: Situation,
+): string {
+  const reached = reachedBy(id, situation).length
+  return `Node ${id} still leads ballot ${ballot}, but reaches ${howMany(reached)} of ${howMany(members)}: nothing it proposes can be chosen.`
+}
+
+function withoutMajority(members: number, majority: number, { down }: Situation): Caption {
+  const up = members - down.length
+  const needs = `A value is chosen once ${howMany(majority)} of ${howMany(members)} nodes have accepted it`
+  return up < majority
+    ? {
+        title: 'Too many nodes are down.',
+        reason: `${needs}, and ${howMany(up)} ${up === 1 ? 'is' : 'are'} up.`,
+      }
+    : { title: 'No side has a majority.', reason: `${needs}, and nobody reaches so many.` }
+}
+
+function election([first, second]: [NodeId, MultiPaxos][], majority: number): Caption {
+  const [id, { ballot }] = first as [NodeId, MultiPaxos]
+  if (second !== undefined) {
+    return {
+      title: `${capital(nodesText([second[0], id].sort((a, b) => a - b)))} both ask to lead.`,
+      reason: `The higher ballot, ${ballot} of node ${id}, wins where both are heard.`,
+    }
+  }
+  return {
+    title: `Node ${id} asks to lead.`,
+    reason: `In ballot ${ballot} it needs the promises of ${howMany(majority)}, who also say what they have accepted.`,
+  }
+}
+
+function underLeader(
+  [id, leader]: [NodeId, MultiPaxos],
+  members: number,
+  situation: Situation,
+): Caption {
+  const title = `Node ${id} leads ballot ${leader.ballot}.`
+  if (!leader.hasRecovered()) {
+    return {
+      title,
+      reason:
+        'First it proposes again what earlier ballots may have chosen, so that nothing chosen is lost.',
+    }
+  }
+  const reached = reachedBy(id, situation)
+  const missing = leader.host.nodes.filter((node) => !reached.includes(node))
+  if (missing.length === 0) {
+    return {
+      title,
+      reason: `Each write needs one round trip: it is chosen once ${howMany(leader.majority)} of ${howMany(members)} have accepted it.`,
+    }
+  }
+  return {
+    title,
+    reason: `It goes on without ${nodesText(missing)}: ${howMany(leader.majority)} of ${howMany(members)} are enough.`,
+  }
+}

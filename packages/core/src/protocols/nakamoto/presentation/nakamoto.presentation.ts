@@ -1,0 +1,28 @@
+import type { ChainSummary, NodeSummary, Presentation } from '../../../model/index.ts'
+import { SecretBranch } from '../checks/attacks/secret-branch.ts'
+import type { Nakamoto } from '../nakamoto.ts'
+import { blockName } from './block-name.ts'
+import { nakamotoCaption } from './nakamoto.caption.ts'
+import { nakamotoMessageSummary } from './nakamoto.message-summary.ts'
+
+export const nakamotoPresentation: Presentation<Nakamoto> = {
+  glance,
+  message: nakamotoMessageSummary,
+  chain,
+  blockName,
+  tell: nakamotoCaption,
+}
+
+function glance(node: Nakamoto): NodeSummary {
+  const { tip } = node
+  const role = node.mines() ? 'mines' : 'relays'
+  const value = blockName(tip.id)
+  const period = { name: 'block', number: tip.height, hue: Number.parseInt(value, 16) }
+  return { standing: 'follows', role, period, value }
+}
+
+function chain(node: Nakamoto): ChainSummary {
+  const { tip } = node
+  if (!node.mines()) return { tip, minesOn: undefined }
+  return { tip, minesOn: node instanceof SecretBranch ? node.secretTip : tip }
+}

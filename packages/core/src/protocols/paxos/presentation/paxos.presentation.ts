@@ -1,0 +1,216 @@
+import { plainValueText } from '../../../checkers/value-text.ts'
+import type {
+  BallotSummary,
+  Caption,
+  MessageSummary,
+  NodeId,
+  NodeSummary,
+  Presentation,
+  Situation,
+} from '../../../model/index.ts'
+import { capital, howMany, nodesText, reachedBy } from '../../../model/sentence-words.ts'
+import type { Paxos, PaxosMessage } from '../paxos.ts'
+
+export const paxosPresentation: Presentation<Paxos> = { glance, message, ballot, tell }
+
+function glance(node: Paxos): NodeSummary {
+  const { accepted, ballot, decision, majority, promised, host } = node
+  if (decision !== undefined) {
+    return { standing: 'decided', role: 'has decided', value: plainValueText(decision) }
+  }
+  const period = { name: 'ballot', number: node.isProposing ? ballot : promised }
+  const value = accepted && { value: plainValueText(accepted.value) }
+  if (node.phase === 'prepare') {
+    const tally = { what: 'promises', from: [...node.promises.keys()], needed: majority }
+    return {
+      standing: 'stands',
+      role: 'asks for promises',
+      period,
+      tally,
+      ...value,
+      timer: 'ballot',
+    }
+  }
+  if (node.phase === 'accept') {
+    const from = host.nodes.filter((id) => node.acceptances.get(id)?.ballot === ballot)
+    const tally = { what: 'acceptances', from, needed: majority }
+    return { standing: 'leads', role: 'proposes', period, tally, ...value, timer: 'ballot' }
+  }
+  if (promised === 0) return { standing: 'follows', role: 'waits' }
+  const proposer = proposerOf(promised, node)
+  return {
+    standing: 'follows',
+    role: accepted?.ballot === promised ? 'has accepted' : 'has promised',
+    period,
+    ...(proposer === host.self ? {} : { follows: proposer }),
+    ...value,
+    timer: 'ballot',
+  }
+}
+
+function ballot(node: Paxos): BallotSummary {
+  const { accepted, majority, promised } = node
+  return {
+    promised,
+    accepted: accepted && { ballot: accepted.ballot, value: plainValueText(accepted.value) },
+    proposerOf: (number) => proposerOf(number, node),
+    needed: majority,
+  }
+}
+
+/** Each ballot has one proposer: see `nextBallot`. */
+function proposerOf(ballot: number, { host }: Paxos): NodeId {
+  return ballot % host.nodes.length
+}
+
+function message(message: unknown): MessageSummary {
+  const told = message as PaxosMessage
+  switch (told.kind) {
+    case 'prepare': {
+      const text = `asks for a promise to accept nothing older than ballot ${told.ballot}`
+      return { sense: 'asks', period: told.ballot, text }
+    }
+    case 'promise': {
+      const { accepted, ballot } = told
+      const before = accepted
+        ? `has accepted ${plainValueText(accepted.value)} in ballot ${accepted.ballot}`
+        : 'has accepted nothing yet'
+      return { sense: 'gives', period: ballot, text: `promises ballot ${ballot}, and ${before}` }
+    }
+    case 'accept': {
+      const { ballot, value } = told.proposal
+      const text = `asks to accept ${plainValueText(value)} in ballot ${ballot}`
+      return { sense: 'carries', period: ballot, text }
+    }
+    case 'accepted': {
+      const { ballot, value } = told.proposal
+      const text = `has accepted ${plainValueText(value)} in ballot ${ballot}`
+      return { sense: 'answers', period: ballot, text }
+    }
+    case 'rejected': {
+      const text = `refuses ballot ${told.ballot}: it has promised ballot ${told.promised}`
+      return { sense: 'answers', period: told.promised, text }
+    }
+    case 'enquiry':
+      return { sense: 'asks', text: 'asks what has been accepted' }
+    case 'decided':
+      return { sense: 'carries', text: `${plainValueText(told.value)} is decided` }
+  }
+}
+
+function tell(nodes: ReadonlyMap<NodeId, Paxos>, situation: Situation): Caption {
+  const living = [...nodes]
+  const [first] = living
+  if (first === undefined) {
+    return {
+      title: 'Every node is down.',
+      reason: 'What they promised and accepted is on their disks.',
+    }
+  }
+  const { majority, host } = first[1]
+  const decision = living.find(([, node]) => node.decision !== undefined)?.[1].decision
+  if (decision !== undefined) return afterDecision(plainValueText(decision), living, situation)
+
+  const members = howMany(host.nodes.length)
+  const chosen = living.find(
+    ([, { accepted }]) => accepted && acceptors(living, accepted.ballot) >= majority,
+  )
+  if (chosen?.[1].accepted) {
+    const { ballot, value } = chosen[1].accepted
+    return {
+      title: `Chosen, though nobody knows it yet: ${plainValueText(value)}.`,
+      reason: `A majority has accepted it in ballot ${ballot}: whatever happens now, no other value can win.`,
+    }
+  }
+  if (!living.some(([id]) => reachedBy(id, situation).length >= majority)) {
+    return {
+      title: 'Nobody reaches a majority.',
+      reason: `A ballot needs ${howMany(majority)} of ${members} nodes, so nothing can be chosen now.`,
+    }
+  }
+  const proposers = living.filter(([, node]) => node.phase !== 'idle')
+  const [proposer] = proposers
+  if (proposer === undefined) return idleCaption(living)
+  if (proposers.length > 1) return duelCaption(proposers)
+  const reached = reachedBy(proposer[0], situation).length
+  if (reached >= majority) return ballotCaption(proposer)
+  return {
+    title: `Node ${proposer[0]} asks in vain.`,
+    reason: `It reaches ${howMany(reached)} of ${members} nodes, and no ballot succeeds without ${howMany(majority)}.`,
+  }
+}
+
+/** How many of these nodes have accepted in a ballot, or know that it was enough. */
+function acceptors(living: readonly [NodeId, Paxos][], ballot: number): number {
+  return living.filter(([, { accepted }]) => accepted?.ballot === ballot).length
+}
+
+function afterDecision(
+  value: string,
+  living: readonly [NodeId, Paxos][],
+  situation: Situation,
+): Caption {
+  const title = `Decided: ${value}.`
+  const knowing = living.filter(([, node]) => node.decision !== undefined).map(([id]) => id)
+  if (knowing.length === living.length) {
+    const down =
+      situation.down.length === 0 ? 'Every node knows it' : 'Every node that is up knows it'
+    return { title, reason: `${down}, and it never changes again.` }
+  }
+  const cutOff = living
+    .map(([id]) => id)
+    .filter(
+      (id) =>
+        !knowing.includes(id) && !reachedBy(id, situation).some((other) => knowing.includes(other)),
+    )
+  return cutOff.length === 0
+    ? { title, reason: 'A majority has accepted it. The others are about to learn of it.' }
+    : {
+        title,
+        reason: `${capital(nodesText(cutOff))} cannot hear of it, and can choose nothing else.`,
+      }
+}
+
+function idleCaption(living: readonly [NodeId, Paxos][]): Caption {
+  return living.some(([, node]) => node.accepted !== undefined)
+    ? {
+        title: 'A ballot was left unfinished.',
+        reason:
+          'Its value may have been chosen. Whoever proposes next will hear of it, and must keep it.',
+      }
+    : { title: 'Nobody proposes anything.', reason: 'The nodes wait for a client with a value.' }
+}
+
+function duelCaption(proposers: readonly [NodeId, Paxos][]): Caption {
+  const who =
+    proposers.length === 2 ? capital(nodesText(proposers.map(([id]) => id))) : 'Several nodes'
+  return {
+    title: `${who} compete.`,
+    reason:
+      'Whoever promises a higher ballot refuses the lower ones, so they stop each other. Random waits let one through.',
+  }
+}
+
+function ballotCaption([id, { ballot, phase, accepted, ownValue }]: [NodeId, Paxos]): Caption {
+  if (phase === 'waiting') {
+    return {
+      title: `Node ${id} was outrun.`,
+      reason:
+        'A node has promised a higher ballot than its own. It waits for a random time, and tries again.',
+    }
+  }
+  if (phase === 'prepare') {
+    return {
+      title: `Node ${id} asks for promises.`,
+      reason: `Once a majority has promised ballot ${ballot}, no older ballot can win any more.`,
+    }
+  }
+  const value = accepted && plainValueText(accepted.value)
+  const isBound = ownValue !== undefined && value !== plainValueText(ownValue)
+  return {
+    title: `Node ${id} proposes ${value}.`,
+    reason: isBound
+      ? 'It is not its own value: another ballot may have chosen it, so it must be kept.'
+      : `A majority has promised ballot ${ballot}. Once a majority accepts the value too, it is chosen.`,
+  }
+}

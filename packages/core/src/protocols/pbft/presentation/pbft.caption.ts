@@ -1,0 +1,154 @@
+import type { Caption, NodeId, Situation } from '../../../model/index.ts'
+import { greatestOf } from '../../../model/index.ts'
+import { capital, howMany, nodesText, reachedBy } from '../../../model/sentence-words.ts'
+import { hashName } from '../../../model/votes-summary.ts'
+import type { Pbft } from '../pbft.ts'
+
+type Replica = readonly [id: NodeId, node: Pbft]
+
+/** What is happening now, as somebody sees who watches all replicas, and knows which of them lie. */
+export function pbftCaption(nodes: ReadonlyMap<NodeId, Pbft>, situation: Situation): Caption {
+  const living = [...nodes].filter(([id]) => !situation.liars.includes(id))
+  const [first] = living
+  if (first === undefined) {
+    return {
+      title: 'No honest replica is up.',
+      reason: 'What was executed is safe on their disks.',
+    }
+  }
+  const { quorum, host } = first[1]
+  const enough = `${howMany(quorum)} of ${howMany(host.nodes.length)}`
+  const able = living.filter(
+    ([id]) => !situation.paused.includes(id) && reachedBy(id, situation).length >= quorum,
+  )
+  if (able.length === 0) {
+    return {
+      title: 'No quorum can meet.',
+      reason: `Nothing is executed without the votes of ${enough} replicas, and nobody reaches so many.`,
+    }
+  }
+  const settled = able.filter(([, node]) => !node.changing)
+  const view = greatestOf(
+    settled.map(([, node]) => node.view),
+    -1,
+  )
+  const members = settled.filter(([, node]) => node.view === view)
+  const leaving = able.filter(([, node]) => node.changing && node.view > view)
+  if (leaving.length > 0) return viewChange(leaving, able, enough, situation)
+  const twoFaces = twoProposals(members, situation)
+  if (twoFaces) return twoFaces
+  const [, any] = members[0] as Replica
+  return inView(view, any, enough, situation)
+}
+
+function viewChange(
+  leaving: readonly Replica[],
+  able: readonly Replica[],
+  enough: string,
+  { liars, down }: Situation,
+): Caption {
+  const view = greatestOf(leaving.map(([, node]) => node.view))
+  const asking = leaving.filter(([, node]) => node.view === view)
+  const [, first] = asking[0] as Replica
+  const primary = first.primaryOf(view)
+  const before = first.primaryOf(view - 1)
+  if (asking.length + liars.length < first.quorum && asking.length < able.length) {
+    const blame = down.includes(before) ? 'is down' : 'took too long'
+    return {
+      title: `${capital(replicas(asking))} ${asking.length === 1 ? 'wants' : 'want'} another primary.`,
+      reason: `Replica ${before} ${blame}. View ${view} begins once ${enough} want it, for some may be wrong, or lie.`,
+    }
+  }
+  return {
+    title: `Replica ${primary} is to be the next primary.`,
+    reason: `It collects what ${enough} replicas have prepared, and proposes that again, so that nothing executed is lost.`,
+  }
+}
+
+/**
+ * The story of a primary that proposes different things under one number, to different replicas. It is told
+ * of the last number of which that is seen, for as long as the view lasts.
+ */
+function twoProposals(members: readonly Replica[], { liars }: Situation): Caption | undefined {
+  const [, any] = members[0] as Replica
+  if (!liars.includes(any.primaryOf(any.view))) return undefined
+  const first = greatestOf(members.map(([, node]) => node.lowWatermark)) + 1
+  for (let sequence = any.highest; sequence >= first; sequence -= 1) {
+    const [one, other] = sidesOf(members, sequence)
+    if (one === undefined || other === undefined) continue
+    const votes = howMany(any.quorum)
+    const canWin = [one, other].filter((side) => side.length + liars.length >= any.quorum).length
+    const end = [
+      `Neither can gather ${votes} votes.`,
+      `Only the first can gather ${votes} votes.`,
+      `With so many liars, both can gather ${votes} votes.`,
+    ][canWin]
+    return {
+      title: `Primary ${any.primaryOf(any.view)} has two faces.`,
+      reason: `Under one number it has proposed one thing to ${nodesText(one, 'replica')}, another to ${nodesText(other, 'replica')}. ${end}`,
+    }
+  }
+  return undefined
+}
+
+/** Who was proposed the same under a number, the most first; nobody while some were proposed nothing. */
+function sidesOf(members: readonly Replica[], sequence: number): NodeId[][] {
+  const sides = new Map<string, NodeId[]>()
+  for (const [id, node] of members) {
+    const proposal = node.log.get(sequence)?.prePrepare
+    if (proposal?.view !== node.view) return []
+    const value = hashName(proposal.digest)
+    sides.set(value, [...(sides.get(value) ?? []), id])
+  }
+  return [...sides.values()].sort((left, right) => right.length - left.length)
+}
+
+function inView(view: number, any: Pbft, enough: string, situation: Situation): Caption {
+  const { down, paused, liars } = situation
+  const primary = any.primaryOf(view)
+  const next = `the others will change to view ${view + 1}, with replica ${any.primaryOf(view + 1)}`
+  if (down.includes(primary) || paused.includes(primary)) {
+    return {
+      title: `The primary is ${down.includes(primary) ? 'down' : 'paused'}.`,
+      reason: `If a client's request waits for too long, ${next}.`,
+    }
+  }
+  const reached = reachedBy(primary, situation)
+  if (reached.length < any.quorum) {
+    return {
+      title: 'The primary is cut off.',
+      reason: `Replica ${primary} reaches ${howMany(reached.length)} of ${howMany(any.host.nodes.length)}. If a request waits for too long, ${next}.`,
+    }
+  }
+  if (liars.includes(primary)) {
+    return {
+      title: `The primary, replica ${primary}, is a liar.`,
+      reason: `It can hold up requests, but nothing is executed unless ${enough} replicas vote for the same.`,
+    }
+  }
+  const title = `Replica ${primary} is the primary of view ${view}.`
+  const missing = any.host.nodes.filter((id) => !reached.includes(id) && !liars.includes(id))
+  if (missing.length > 0) {
+    return {
+      title,
+      reason: `It goes on without ${nodesText(missing, 'replica')}: ${enough} votes are enough.`,
+    }
+  }
+  if (liars.length > 0) {
+    return {
+      title,
+      reason: `${capital(nodesText(liars, 'replica'))} ${liars.length === 1 ? 'lies' : 'lie'}, and cannot outvote the others: it takes ${enough}.`,
+    }
+  }
+  return {
+    title,
+    reason: `It gives requests their order. Each is executed after two rounds of votes, by ${enough} replicas.`,
+  }
+}
+
+function replicas(asking: readonly Replica[]): string {
+  return nodesText(
+    asking.map(([id]) => id),
+    'replica',
+  )
+}

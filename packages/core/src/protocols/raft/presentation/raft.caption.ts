@@ -1,0 +1,165 @@
+import type { Caption, NodeId, Situation } from '../../../model/index.ts'
+import { capital, howMany, listText, nodesText, reachedBy } from '../../../model/sentence-words.ts'
+import { isQuorum, majorityOf } from '../quorum.ts'
+import type { Raft } from '../raft.ts'
+
+type Server = readonly [id: NodeId, node: Raft]
+
+/**
+ * What is happening now, as somebody sees who watches all servers and the network. It says nothing that
+ * changes with each heartbeat or entry.
+ */
+export function raftCaption(nodes: ReadonlyMap<NodeId, Raft>, situation: Situation): Caption {
+  const told = tellHonest([...nodes], situation)
+  const { liars } = situation
+  if (liars.length === 0) return told
+  const who = `${capital(servers(liars))} ${liars.length === 1 ? 'does' : 'do'} not follow the protocol`
+  return { ...told, reason: `${told.reason} ${who}, and Raft has no defence against that.` }
+}
+
+function tellHonest(living: readonly Server[], situation: Situation): Caption {
+  if (living.length === 0)
+    return { title: 'Every server is down.', reason: 'What was committed is safe on their disks.' }
+  const awake = living.filter(([id]) => !situation.paused.includes(id))
+  const reachesQuorum = ([id, { configuration }]: Server) =>
+    !situation.paused.includes(id) && isQuorum(configuration, new Set(reachedBy(id, situation)))
+  const leaders = living
+    .filter(([, { role }]) => role === 'leader')
+    .sort(([, left], [, right]) => right.currentTerm - left.currentTerm)
+  const leader = leaders.find(reachesQuorum)
+  const other = leaders.find((server) => server !== leader)
+  if (leader) return other ? twoLeaders(leader, other, situation) : oneLeader(leader, situation)
+  const able = awake.filter(reachesQuorum)
+  const standing = election(able)
+  if (standing) {
+    return other
+      ? { ...standing, reason: `${standing.reason} ${stranded(other, situation)}` }
+      : standing
+  }
+  if (other) {
+    const next = able.length > 0 ? ' The others will soon miss it, and elect another.' : ''
+    const title = situation.paused.includes(other[0])
+      ? 'The leader is paused.'
+      : 'The leader has lost its majority.'
+    return { title, reason: `${stranded(other, situation)}${next}` }
+  }
+  return able.length > 0 ? nobodyLeads(able) : noMajority(living)
+}
+
+function twoLeaders(leader: Server, other: Server, situation: Situation): Caption {
+  const [id, { currentTerm, configuration }] = leader
+  if (currentTerm === other[1].currentTerm) {
+    return {
+      title: 'Two leaders in one term.',
+      reason: `Servers ${id} and ${other[0]} both lead term ${currentTerm}. Raft must never allow that.`,
+    }
+  }
+  const isCutOff = !isQuorum(configuration, new Set(reachedBy(other[0], situation)))
+  if (isCutOff || situation.paused.includes(other[0])) {
+    return {
+      title: 'Two leaders, one majority.',
+      reason: `Server ${id} commits in term ${currentTerm}. ${stranded(other, situation)}`,
+    }
+  }
+  // Each reaches the other, so the one of the lower term is about to hear of the higher.
+  const [newer, older] = currentTerm > other[1].currentTerm ? [leader, other] : [other, leader]
+  return {
+    title: 'Two leaders, for a moment.',
+    reason: `Server ${newer[0]} leads term ${newer[1].currentTerm}. Server ${older[0]} still leads term ${older[1].currentTerm}, until it hears of that: those who have will refuse what it sends.`,
+  }
+}
+
+/** About a leader that can commit nothing. */
+function stranded([id, node]: Server, situation: Situation): string {
+  const still = `Server ${id} still leads term ${node.currentTerm}`
+  if (situation.paused.includes(id)) return `${still}, as far as it knows: it is paused.`
+  const { voters } = node.configuration
+  const reached = reachedBy(id, situation).filter((other) => voters.includes(other))
+  return `${still}, but reaches ${howMany(reached.length)} of ${howMany(voters.length)}: nothing it writes can commit.`
+}
+
+function oneLeader([id, leader]: Server, situation: Situation): Caption {
+  const title = `Server ${id} leads term ${leader.currentTerm}.`
+  return { title, reason: change(leader) ?? underLeader(id, leader, situation) }
+}
+
+/** What a leader does beside its daily work. */
+function change(leader: Raft): string | undefined {
+  if (leader.transfer !== undefined)
+    return `It hands over to server ${leader.transfer.to}, and takes no more writes.`
+  if (leader.isJoint) {
+    const { oldVoters, voters } = leader.configuration
+    return `The members change from ${listText(oldVoters.map(String))} to ${listText(voters.map(String))}: until that is committed, both majorities must agree.`
+  }
+  if (leader.change !== undefined) return 'New members catch up with its log, before they may vote.'
+  return undefined
+}
+
+function underLeader(id: NodeId, leader: Raft, situation: Situation): string {
+  const { voters } = leader.configuration
+  if (voters.length === 1) return 'It is the only member: what it has on disk is committed.'
+  const enough =
+    voters.length === 2
+      ? 'both'
+      : `${howMany(majorityOf(voters.length))} of ${howMany(voters.length)}`
+  if (!leader.hasCommittedInTerm())
+    return `It begins with an entry of its own: once ${enough} have that, all before it is committed too.`
+  const reached = reachedBy(id, situation)
+  const missing = voters.filter((voter) => !reached.includes(voter))
+  return missing.length === 0
+    ? `A write is committed once ${enough} servers have it on disk.`
+    : `It goes on without ${servers(missing)}: ${enough} are enough.`
+}
+
+function election(able: readonly Server[]): Caption | undefined {
+  const candidates = able.filter(([, { role }]) => role === 'candidate')
+  const [first] = candidates
+  if (first && candidates.length > 1) {
+    return {
+      title: `${capital(servers(candidates.map(([id]) => id)))} compete.`,
+      reason: `Each needs ${votes(first)}. If they split, all wait for a random time and try again.`,
+    }
+  }
+  if (first) {
+    const [id, { currentTerm }] = first
+    const reason = `It needs ${votes(first)} to lead term ${currentTerm}.`
+    return { title: `Server ${id} asks for votes.`, reason }
+  }
+  const asking = able.filter(([, { role }]) => role === 'preCandidate')
+  if (asking.length === 0) return undefined
+  const alone = asking.length === 1
+  return {
+    title: `${capital(servers(asking.map(([id]) => id)))} ${alone ? 'hears' : 'hear'} no leader.`,
+    reason: `${alone ? 'It asks' : 'Each asks'} who would vote for it, and begins a new term only if a majority would.`,
+  }
+}
+
+function votes([, { configuration }]: Server): string {
+  const { voters } = configuration
+  if (voters.length === 1) return 'the only vote'
+  return `${howMany(majorityOf(voters.length))} of ${howMany(voters.length)} votes`
+}
+
+function nobodyLeads(able: readonly Server[]): Caption {
+  const isNew = able.every(([, { currentTerm }]) => currentTerm === 0)
+  return {
+    title: isNew ? 'Nobody leads yet.' : 'Nobody leads.',
+    reason:
+      'Each server waits for a random time. The first that hears no leader stands for election.',
+  }
+}
+
+function noMajority(living: readonly Server[]): Caption {
+  const [, { configuration }] = living[0] as Server
+  const { voters } = configuration
+  const needed = majorityOf(voters.length)
+  const up = living.filter(([id]) => voters.includes(id)).length
+  return {
+    title: up < needed ? 'Too many servers are down.' : 'No side has a majority.',
+    reason: `Without ${howMany(needed)} of ${howMany(voters.length)} that reach each other, nobody can be elected and nothing can commit.`,
+  }
+}
+
+function servers(ids: readonly NodeId[]): string {
+  return nodesText(ids, 'server')
+}

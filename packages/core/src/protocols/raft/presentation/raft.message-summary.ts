@@ -1,0 +1,62 @@
+import type { MessageSummary } from '../../../model/index.ts'
+import type { RaftMessage } from '../raft.messages.ts'
+
+/** What a message of Raft means, and what it says in a line. */
+export function raftMessageSummary(given: unknown): MessageSummary {
+  const message = given as RaftMessage
+  const period = message.term
+  switch (message.kind) {
+    case 'appendEntries': {
+      const { entries, prevLogIndex } = message
+      if (entries.length === 0) return { sense: 'beat', period, text: `still leads term ${period}` }
+      const first = prevLogIndex + 1
+      const last = prevLogIndex + entries.length
+      const text = first === last ? `sends entry ${first}` : `sends entries ${first} to ${last}`
+      return { sense: 'carries', period, text }
+    }
+    case 'appendEntriesAccepted':
+      return { sense: 'answers', period, text: `has the log up to entry ${message.matchIndex}` }
+    case 'appendEntriesRejected':
+      return { sense: 'answers', period, text: rejection(message) }
+    case 'requestPreVote':
+      return { sense: 'asks', period, text: `asks who would vote for it in term ${period + 1}` }
+    case 'requestPreVoteReply':
+      return message.granted
+        ? { sense: 'gives', period, text: 'would vote for it' }
+        : { sense: 'answers', period, text: 'would not vote for it' }
+    case 'requestVote':
+      return { sense: 'asks', period, text: `asks for a vote in term ${period}` }
+    case 'requestVoteReply':
+      return message.granted
+        ? { sense: 'gives', period, text: `votes for it in term ${period}` }
+        : { sense: 'answers', period, text: `does not vote for it in term ${period}` }
+    case 'installSnapshot': {
+      const text = `sends a piece of the snapshot up to entry ${message.lastIncludedIndex}`
+      return { sense: 'carries', period, text }
+    }
+    case 'installSnapshotReply':
+      return { sense: 'answers', period, text: `has ${message.received} bytes of the snapshot` }
+    case 'timeoutNow':
+      return { sense: 'asks', period, text: 'asks it to stand for election now' }
+    case 'readIndex':
+      return { sense: 'asks', period, text: 'asks how new a read must be' }
+    case 'readIndexReply':
+      return {
+        sense: 'answers',
+        period,
+        text: `says that a read must see all up to entry ${message.index}`,
+      }
+  }
+}
+
+function rejection({
+  term,
+  prevLogIndex,
+  conflictTerm,
+  conflictIndex,
+}: Extract<RaftMessage, { kind: 'appendEntriesRejected' }>): string {
+  if (prevLogIndex === 0) return `says that it is term ${term} by now`
+  return conflictTerm === 0
+    ? `says that its log ends before entry ${conflictIndex}`
+    : `says that its entry ${prevLogIndex} is of term ${conflictTerm}`
+}

@@ -1,0 +1,76 @@
+import { commandCell } from '../../../machines/command-cell.ts'
+import type {
+  LogCell,
+  LogSummary,
+  NodeId,
+  NodeSummary,
+  Presentation,
+} from '../../../model/index.ts'
+import { majorityOf } from '../quorum.ts'
+import type { Raft } from '../raft.ts'
+import { raftCaption } from './raft.caption.ts'
+import { raftMessageSummary } from './raft.message-summary.ts'
+
+export const raftPresentation: Presentation<Raft> = {
+  glance,
+  log,
+  message: raftMessageSummary,
+  tell: raftCaption,
+}
+
+function glance(node: Raft): NodeSummary {
+  const { currentTerm, leader, host, configuration } = node
+  const period = { name: 'term', number: currentTerm }
+  const needed = majorityOf(configuration.voters.length)
+  switch (node.role) {
+    case 'leader': {
+      // Until it has committed something, its votes are all that it knows of the others.
+      const tally = node.hasCommittedInTerm()
+        ? { what: 'answers', from: answering(node), needed }
+        : { what: 'votes', from: [...node.votes], needed }
+      return { standing: 'leads', role: 'leads', period, tally, timer: 'heartbeat' }
+    }
+    case 'candidate': {
+      const tally = { what: 'votes', from: [...node.votes], needed }
+      return { standing: 'stands', role: 'asks for votes', period, tally, timer: 'election' }
+    }
+    case 'preCandidate': {
+      const tally = { what: 'would vote for it', from: [...node.votes], needed }
+      return { standing: 'stands', role: 'asks if it could win', period, tally, timer: 'election' }
+    }
+    case 'follower': {
+      const known = leader === undefined ? {} : { follows: leader }
+      const learns = configuration.learners.includes(host.self)
+      const role = learns ? 'learns' : leader === undefined ? 'waits' : 'follows'
+      return { standing: 'follows', role, period, ...known, timer: 'election' }
+    }
+  }
+}
+
+/** Who has answered one of a leader's last rounds of heartbeats. */
+function answering({ acknowledgedRound, members, round }: Raft): NodeId[] {
+  const lately = Math.max(1, round - 2)
+  return members.filter((id) => (acknowledgedRound[id] ?? 0) >= lately)
+}
+
+function log(node: Raft): LogSummary {
+  return {
+    firstIndex: node.discardedIndex + 1,
+    lastIndex: node.lastIndex,
+    committedIndex: node.commitIndex,
+    cell: (index) => cell(node, index),
+  }
+}
+
+function cell(node: Raft, index: number): LogCell {
+  const { term, content } = node.entryAt(index)
+  switch (content.kind) {
+    case 'noOp':
+      return { period: term, text: 'no-op' }
+    case 'write':
+      return { period: term, text: commandCell(content.body) }
+    case 'configuration':
+    case 'addressBook':
+      return { period: term, text: 'members' }
+  }
+}

@@ -1,0 +1,173 @@
+import { type Caption, greatestOf, type NodeId, type Situation } from '../../../model/index.ts'
+import { capital, howMany, nodesText, reachedBy } from '../../../model/sentence-words.ts'
+import { hashName } from '../../../model/votes-summary.ts'
+import type { Tendermint } from '../tendermint.ts'
+
+type Validator = readonly [id: NodeId, node: Tendermint]
+
+/**
+ * What is happening now, as somebody sees who watches all validators, and knows which of them lie. While
+ * block follows block it says nothing that changes with each of them.
+ */
+export function tendermintCaption(
+  nodes: ReadonlyMap<NodeId, Tendermint>,
+  situation: Situation,
+): Caption {
+  const { liars, paused } = situation
+  const living = [...nodes].filter(([id]) => !liars.includes(id))
+  const [first] = living
+  if (first === undefined) {
+    return {
+      title: 'No honest validator is up.',
+      reason: 'What was decided is safe on their disks.',
+    }
+  }
+  const enough = enoughVotes(first[1])
+  const able = living.filter(
+    ([id, node]) => !paused.includes(id) && reachesQuorum(node, reachedBy(id, situation)),
+  )
+  if (able.length === 0) {
+    return {
+      title: 'No quorum can meet.',
+      reason: `A block needs the votes of ${enough}, and nobody reaches so many. The validators wait, and decide nothing wrong.`,
+    }
+  }
+  const height = greatestOf(able.map(([, node]) => node.height))
+  const there = able.filter(([, node]) => node.height === height && node.step !== 'newHeight')
+  const round = greatestOf(
+    there.map(([, node]) => node.round),
+    -1,
+  )
+  const present = there.filter(([, node]) => node.round === round)
+  const [active] = present
+  if (active === undefined) return steady(able, enough, situation)
+  const proposer = active[1].proposer(height, round)
+  const twoFaces = present.length === able.length && twoProposals(present, proposer, situation)
+  if (twoFaces) return twoFaces
+  return (
+    laterRound(there, round, proposer, enough, situation) ??
+    missingProposer(proposer, active[1], situation) ??
+    steady(able, enough, situation)
+  )
+}
+
+/** `three of four`, or where some have more power than others, `more than two thirds of the power`. */
+function enoughVotes({ host, quorum, totalPower }: Tendermint): string {
+  const members = host.nodes.length
+  return totalPower === members
+    ? `${howMany(quorum)} of ${howMany(members)}`
+    : 'more than two thirds of the voting power'
+}
+
+function reachesQuorum(node: Tendermint, reached: readonly NodeId[]): boolean {
+  return reached.reduce((power, id) => power + node.powerOf(id), 0) >= node.quorum
+}
+
+/** A proposer that shows one block to some, and another to others. */
+function twoProposals(
+  present: readonly Validator[],
+  proposer: NodeId,
+  { liars }: Situation,
+): Caption | undefined {
+  if (!liars.includes(proposer)) return undefined
+  const sides = new Map<string, NodeId[]>()
+  for (const [id, node] of present) {
+    const first = node.rounds.get(node.round)?.proposals[0]
+    if (first === undefined) return undefined
+    const value = hashName(first.id)
+    sides.set(value, [...(sides.get(value) ?? []), id])
+  }
+  const [one, other] = [...sides.values()].sort((left, right) => right.length - left.length)
+  const [, any] = present[0] as Validator
+  if (one === undefined || other === undefined) return undefined
+  const canWin = [one, other].filter((side) => reachesQuorum(any, [...side, ...liars])).length
+  const end = [
+    'Neither can gather a quorum.',
+    'Only the first can gather a quorum.',
+    'With so many liars, both can gather a quorum.',
+  ][canWin]
+  return {
+    title: `Proposer ${proposer} has two faces.`,
+    reason: `It showed one block to ${nodesText(one, 'validator')}, another to ${nodesText(other, 'validator')}. ${end}`,
+  }
+}
+
+function laterRound(
+  there: readonly Validator[],
+  round: number,
+  proposer: NodeId,
+  enough: string,
+  { down, liars }: Situation,
+): Caption | undefined {
+  if (round === 0) return undefined
+  const isLocked = there.some(([, node]) => {
+    const first = node.rounds.get(node.round)?.proposals[0]
+    const hasOldLock = node.lockedRound >= 0 && node.lockedRound < round
+    return hasOldLock || (first !== undefined && first.proposal.validRound >= 0)
+  })
+  if (isLocked) {
+    return {
+      title: 'A block is locked.',
+      reason: `In an earlier round ${enough} voted for it, so it may be decided. Whoever saw that votes for no other block, unless as many do.`,
+    }
+  }
+  const [, any] = there[0] as Validator
+  const before = any.proposer(any.height, round - 1)
+  const fault = down.includes(before) ? 'is down' : liars.includes(before) ? 'lies' : undefined
+  const why = fault
+    ? `Validator ${before}, whose turn it was, ${fault}`
+    : `The votes for the block of validator ${before} did not come together in time`
+  return {
+    title: 'Another round, another proposer.',
+    reason: `${why}. Now validator ${proposer} proposes.`,
+  }
+}
+
+function missingProposer(
+  proposer: NodeId,
+  any: Tendermint,
+  situation: Situation,
+): Caption | undefined {
+  const { down, paused } = situation
+  const state = down.includes(proposer)
+    ? 'down'
+    : paused.includes(proposer)
+      ? 'paused'
+      : reachesQuorum(any, reachedBy(proposer, situation))
+        ? undefined
+        : 'cut off'
+  return (
+    state && {
+      title: `The proposer is ${state}.`,
+      reason: `It is the turn of validator ${proposer}. When time is up the others vote for no block, and the next one proposes.`,
+    }
+  )
+}
+
+function steady(able: readonly Validator[], enough: string, situation: Situation): Caption {
+  const [, any] = able[0] as Validator
+  const { down, liars } = situation
+  const title = 'The validators decide block after block.'
+  if (liars.length > 0) {
+    // Two signed votes or proposals that contradict each other prove it to everybody.
+    const isCaught = liars.every((liar) => able.some(([, node]) => node.evidence.has(liar)))
+    const one = isCaught ? 'was caught lying' : 'lies'
+    const more = isCaught ? 'were caught lying' : 'lie'
+    return {
+      title,
+      reason: `${capital(nodesText(liars, 'validator'))} ${liars.length === 1 ? one : more}, and cannot outvote the others: a block needs ${enough}.`,
+    }
+  }
+  const [id = 0] = any.host.nodes.filter((node) => !down.includes(node))
+  const reached = reachedBy(id, situation)
+  const missing = any.host.nodes.filter((node) => !reached.includes(node))
+  return missing.length > 0 && reachesQuorum(any, reached)
+    ? {
+        title,
+        reason: `They go on without ${nodesText(missing, 'validator')}: the votes of ${enough} are enough.`,
+      }
+    : {
+        title,
+        reason: `They take turns to propose. A block is decided after two rounds of votes, each by ${enough}.`,
+      }
+}

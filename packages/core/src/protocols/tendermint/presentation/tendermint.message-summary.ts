@@ -1,0 +1,40 @@
+import { batchCell } from '../../../machines/command-cell.ts'
+import type { MessageSummary } from '../../../model/index.ts'
+import type { TendermintMessage } from '../tendermint.messages.ts'
+
+/** What a message of Tendermint means, and what it says in a line. */
+export function tendermintMessageSummary(given: unknown): MessageSummary {
+  const message = given as TendermintMessage
+  switch (message.kind) {
+    case 'proposal': {
+      const { height, round, value } = message.proposal
+      const text = `proposes ${batchCell(value.requests)} for height ${height}, round ${round}`
+      return { sense: 'carries', period: height + 1, text }
+    }
+    case 'vote': {
+      const { height, id, round, type } = message.vote
+      const what = id === undefined ? 'for no block' : 'for the block'
+      return {
+        sense: 'gives',
+        period: height + 1,
+        text: `${type}s ${what} in height ${height}, round ${round}`,
+      }
+    }
+    case 'status':
+      return { sense: 'beat', period: message.height + 1, text: `is at height ${message.height}` }
+    case 'votes':
+      return { sense: 'carries', text: 'passes on votes of others' }
+    case 'certificate': {
+      const { height, round, type } = message.certificate
+      return {
+        sense: 'carries',
+        period: height + 1,
+        text: `shows a quorum of ${type}s of round ${round}`,
+      }
+    }
+    case 'commits':
+      return { sense: 'carries', text: 'sends decided blocks, with their proof' }
+    case 'snapshot':
+      return { sense: 'carries', text: `sends the state before height ${message.snapshot.height}` }
+  }
+}

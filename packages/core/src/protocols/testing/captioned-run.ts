@@ -1,0 +1,106 @@
+import { Experiment, planOf, type Scenario } from '../../experiments/index.ts'
+import type {
+  AnyNodeClass,
+  Caption,
+  MessageSummary,
+  Micros,
+  NodeId,
+  NodeSummary,
+  Presentation,
+  Situation,
+} from '../../model/index.ts'
+
+/** A real run as its protocol's looks tell it, event by event. */
+export class CaptionedRun {
+  /** The sentences in their order, each with the time from which it was true. */
+  readonly sentences: (Caption & { readonly atMicros: Micros })[] = []
+  /** Of each kind of message that arrived, what the first one said. */
+  readonly messages: Map<string, MessageSummary> = new Map()
+  readonly experiment: Experiment
+  private readonly looks: Presentation
+
+  constructor(scenario: Scenario) {
+    const plan = planOf(scenario)
+    const { looks, node } = plan.protocol
+    if (looks === undefined) throw new RangeError(`${plan.protocol.name} has no looks`)
+    this.looks = looks
+    const kinds = node.schema.message.kinds
+    this.experiment = new Experiment(plan, {
+      recordCauses: true,
+      onContent: (_event, content) => {
+        const kind = (content as { readonly kind?: string }).kind ?? ''
+        if (!kinds.includes(kind) || this.messages.has(kind)) return
+        this.messages.set(kind, looks.message(content))
+      },
+    })
+    this.listen()
+  }
+
+  /** Goes on until a time, or else to the end of the run. */
+  until(durationMs = Number.POSITIVE_INFINITY): this {
+    const { experiment } = this
+    while (!experiment.isOver && experiment.world.nowMicros < durationMs * 1000) {
+      experiment.advance(1)
+      this.listen()
+    }
+    return this
+  }
+
+  private listen(): void {
+    const told = this.looks.tell(this.experiment.world.alive(), this.situation)
+    const last = this.sentences.at(-1)
+    if (told.title === last?.title && told.reason === last.reason) return
+    this.sentences.push({ atMicros: this.experiment.world.nowMicros, ...told })
+    this.lookAtAll()
+  }
+
+  /** Looks only read a node. @throws Error if one has changed what it looked at */
+  private lookAtAll(): void {
+    const { looks } = this
+    const nodes = this.experiment.world.alive()
+    for (const [id, node] of nodes) {
+      const { state } = node.constructor as AnyNodeClass
+      const hash = () => state.hash(0, node as unknown as Record<string, unknown>)
+      const before = hash()
+      looks.glance(node)
+      const log = looks.log?.(node)
+      for (let index = log?.firstIndex ?? 1; index <= (log?.lastIndex ?? 0); index += 1) {
+        log?.cell(index)
+      }
+      looks.votes?.(node)
+      looks.hearsay?.(node)
+      looks.chain?.(node)
+      looks.tell(nodes, this.situation)
+      if (hash() !== before) throw new Error(`the looks have changed node ${id}`)
+    }
+  }
+
+  /** What is true now, in one line. */
+  get now(): string {
+    const { title, reason } = this.sentences.at(-1) as Caption
+    return `${title} ${reason}`
+  }
+
+  get glances(): Map<NodeId, NodeSummary> {
+    const { world } = this.experiment
+    return new Map([...world.alive()].map(([id, node]) => [id, this.looks.glance(node)]))
+  }
+
+  private get situation(): Situation {
+    const { hosts, network, options } = this.experiment.world
+    const ids = hosts.map((host) => host.self)
+    const sides: NodeId[][] = []
+    for (const id of ids) {
+      const reached = ids.filter(
+        (other) => network.connected(id, other) && network.connected(other, id),
+      )
+      if (!sides.some((side) => side.join() === reached.join())) sides.push(reached)
+    }
+    return {
+      sides,
+      down: ids.filter((id) => hosts[id]?.node === undefined),
+      paused: ids.filter((id) => hosts[id]?.paused),
+      liars: [...options.byzantine.keys()],
+    }
+  }
+}

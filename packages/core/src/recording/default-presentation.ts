@@ -1,0 +1,17 @@
+import { viewText } from '../experiments/words/view-words.ts'
+import type { NodeSummary, Presentation, Protocol } from '../model/index.ts'
+import type { Type } from '../model/schema/type.ts'
+
+/** What a protocol looks like that does not say so itself: its roles, and its messages in full. */
+export function defaultPresentation(protocol: Protocol): Presentation {
+  const { leader, node } = protocol
+  const messages = node.schema.message as unknown as Type<unknown>
+  return {
+    glance: (node): NodeSummary => {
+      const role = protocol.roleOf(node)
+      return { standing: role === leader ? 'leads' : 'follows', role }
+    },
+    message: (message) => ({ sense: 'carries', text: viewText(messages.view(message)) }),
+    tell: (nodes) => ({ title: protocol.narrate(nodes), reason: '' }),
+  }
+}
