@@ -12,7 +12,7 @@ const leftOut: { readonly [file: string]: readonly string[] } = {
   'simulator/faults/chaos.ts': ['drawChaos'],
   'experiments/drawn-settings.ts': ['withDrawnSettings'],
   'experiments/sweep/fingerprint.ts': ['fingerprint'],
-  'protocols/raft/raft.variety.ts': ['raftVariety', 'raftTriggerVariety'],
+  'protocols/raft/raft.swarm.ts': ['raftSwarmSettings', 'raftTriggerSwarmSettings'],
   'simulator/faults/connection-reset.ts': ['resetConnections'],
   'simulator/faults/old-messages.ts': ['OldMessages'],
   'simulator/network/peer-graph.ts': ['peerGraph'],

@@ -2,7 +2,7 @@ import type { Protocol } from '../../model/index.ts'
 import { BenOr, type BenOrCommand } from './ben-or.ts'
 import { benOrCheckers, benOrInvariants, benOrTermination } from './checks/ben-or.invariants.ts'
 import { benOrMutants } from './checks/ben-or.mutants.ts'
-import { benOrVariety } from './checks/ben-or.variety.ts'
+import { benOrSwarmSettings } from './checks/ben-or.swarm.ts'
 import { benOrWorlds } from './checks/ben-or.worlds.ts'
 import { narrateBenOr } from './presentation/ben-or.narration.ts'
 import { benOrPresentation } from './presentation/ben-or.presentation.ts'
@@ -75,7 +75,7 @@ export const benOr: Protocol<BenOr> = {
       seeds: 100,
     },
   ],
-  variety: benOrVariety,
+  variety: benOrSwarmSettings,
   narrate: narrateBenOr,
   looks: benOrPresentation,
 }

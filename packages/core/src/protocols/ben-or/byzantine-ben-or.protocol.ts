@@ -2,7 +2,7 @@ import type { Protocol } from '../../model/index.ts'
 import { benOr } from './ben-or.protocol.ts'
 import { ByzantineBenOr } from './byzantine-ben-or.ts'
 import { benOrInvariants, byzantineBenOrCheckers } from './checks/ben-or.invariants.ts'
-import { byzantineBenOrVariety } from './checks/ben-or.variety.ts'
+import { byzantineBenOrSwarmSettings } from './checks/ben-or.swarm.ts'
 import { byzantineBenOrWorlds } from './checks/ben-or.worlds.ts'
 import { byzantineBenOrAttacks } from './checks/byzantine-ben-or.attacks.ts'
 import { byzantineBenOrMutants } from './checks/byzantine-ben-or.mutants.ts'
@@ -48,5 +48,5 @@ export const byzantineBenOr: Protocol<ByzantineBenOr> = {
       seeds: 1,
     },
   ],
-  variety: byzantineBenOrVariety,
+  variety: byzantineBenOrSwarmSettings,
 }

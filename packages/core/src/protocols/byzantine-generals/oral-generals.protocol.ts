@@ -1,7 +1,7 @@
 import type { Protocol } from '../../model/index.ts'
 import { commander, type GeneralsCommand, OralGenerals, orders } from './byzantine-generals.ts'
 import { generalsInvariants } from './checks/generals.invariants.ts'
-import { oralVariety } from './checks/generals.variety.ts'
+import { oralSwarmSettings } from './checks/generals.swarm.ts'
 import { oralWorlds } from './checks/generals.worlds.ts'
 import { generalsCheckers } from './checks/interactive-consistency.ts'
 import { oralAttacks } from './checks/oral-generals.attacks.ts'
@@ -102,7 +102,7 @@ export const byzantineGenerals: Protocol<OralGenerals> = {
       seeds: 10,
     },
   ],
-  variety: oralVariety,
+  variety: oralSwarmSettings,
   narrate: narrateGenerals,
   looks: oralPresentation,
 }

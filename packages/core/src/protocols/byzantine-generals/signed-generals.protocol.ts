@@ -1,7 +1,7 @@
 import type { Protocol } from '../../model/index.ts'
 import { commander, type GeneralsCommand, orders, SignedGenerals } from './byzantine-generals.ts'
 import { generalsInvariants } from './checks/generals.invariants.ts'
-import { signedVariety } from './checks/generals.variety.ts'
+import { signedSwarmSettings } from './checks/generals.swarm.ts'
 import { signedWorlds } from './checks/generals.worlds.ts'
 import { generalsCheckers } from './checks/interactive-consistency.ts'
 import { signedAttacks } from './checks/signed-generals.attacks.ts'
@@ -81,7 +81,7 @@ export const signedGenerals: Protocol<SignedGenerals> = {
       seeds: 10,
     },
   ],
-  variety: signedVariety,
+  variety: signedSwarmSettings,
   narrate: narrateGenerals,
   looks: signedPresentation,
 }

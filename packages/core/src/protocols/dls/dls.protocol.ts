@@ -2,7 +2,7 @@ import type { Protocol } from '../../model/index.ts'
 import { dlsAttacks } from './checks/dls.attacks.ts'
 import { dlsCheckers, dlsInvariants, dlsTermination } from './checks/dls.invariants.ts'
 import { dlsMutants } from './checks/dls.mutants.ts'
-import { dlsVariety } from './checks/dls.variety.ts'
+import { dlsSwarmSettings } from './checks/dls.swarm.ts'
 import { dlsWorlds } from './checks/dls.worlds.ts'
 import { defaultDlsParameters, dlsRecoveryMicros, largestDriftPpm } from './dls.parameters.ts'
 import { Dls, type DlsCommand } from './dls.ts'
@@ -70,7 +70,7 @@ export const dls: Protocol<Dls> = {
       seeds: 20,
     },
   ],
-  variety: dlsVariety,
+  variety: dlsSwarmSettings,
   narrate: narrateDls,
   looks: dlsPresentation,
 }

@@ -2,7 +2,7 @@ import type { Protocol } from '../../model/index.ts'
 import { EventualStrongAccuracy } from './checks/eventual-strong-accuracy.ts'
 import { detectorInvariants, suspectsTheCrashed } from './checks/failure-detector.invariants.ts'
 import { detectorMutants } from './checks/failure-detector.mutants.ts'
-import { detectorVariety } from './checks/failure-detector.variety.ts'
+import { detectorSwarmSettings } from './checks/failure-detector.swarm.ts'
 import { detectorWorlds } from './checks/failure-detector.worlds.ts'
 import { StrongCompleteness } from './checks/strong-completeness.ts'
 import { FailureDetector } from './failure-detector.ts'
@@ -65,7 +65,7 @@ export const failureDetector: Protocol<FailureDetector> = {
       seeds: 1,
     },
   ],
-  variety: detectorVariety,
+  variety: detectorSwarmSettings,
   narrate: narrateDetector,
   looks: detectorPresentation,
 }

@@ -3,7 +3,7 @@ import {
   perfectDetectorInvariants,
   suspectsTheCrashed,
 } from './checks/failure-detector.invariants.ts'
-import { perfectDetectorVariety } from './checks/failure-detector.variety.ts'
+import { perfectDetectorSwarmSettings } from './checks/failure-detector.swarm.ts'
 import { perfectDetectorWorlds } from './checks/failure-detector.worlds.ts'
 import { perfectDetectorMutants } from './checks/perfect-failure-detector.mutants.ts'
 import { StrongAccuracy } from './checks/strong-accuracy.ts'
@@ -90,7 +90,7 @@ export const perfectFailureDetector: Protocol<PerfectFailureDetector> = {
       seeds: 3,
     },
   ],
-  variety: perfectDetectorVariety,
+  variety: perfectDetectorSwarmSettings,
   narrate: narrateDetector,
   looks: perfectDetectorPresentation,
 }

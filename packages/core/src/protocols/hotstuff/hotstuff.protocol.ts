@@ -7,7 +7,7 @@ import {
   hotStuffProgress,
 } from './checks/hotstuff.invariants.ts'
 import { hotStuffMutants } from './checks/hotstuff.mutants.ts'
-import { hotStuffVariety } from './checks/hotstuff.variety.ts'
+import { hotStuffSwarmSettings } from './checks/hotstuff.swarm.ts'
 import { hotStuffWorlds } from './checks/hotstuff.worlds.ts'
 import type { HotStuffCommand } from './hotstuff.messages.ts'
 import { defaultHotStuffParameters } from './hotstuff.parameters.ts'
@@ -79,7 +79,7 @@ export const hotstuff: Protocol<HotStuff> = {
   mutants: hotStuffMutants,
   attacks: hotStuffAttacks,
   beyond: hotStuffBeyond,
-  variety: hotStuffVariety,
+  variety: hotStuffSwarmSettings,
   narrate: narrateHotStuff,
   looks: hotStuffPresentation,
 }

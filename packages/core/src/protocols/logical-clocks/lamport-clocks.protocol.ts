@@ -2,7 +2,7 @@ import type { Protocol } from '../../model/index.ts'
 import { lamportCheckers, lamportInvariants } from './checks/lamport-clocks.invariants.ts'
 import { lamportMutants } from './checks/lamport-clocks.mutants.ts'
 import { logicalClocksBeyond } from './checks/logical-clocks.beyond.ts'
-import { logicalClocksVariety } from './checks/logical-clocks.variety.ts'
+import { logicalClocksSwarmSettings } from './checks/logical-clocks.swarm.ts'
 import { clockWorlds } from './checks/logical-clocks.worlds.ts'
 import { LamportClocks } from './lamport-clocks.ts'
 import { narrateLamportClocks } from './presentation/lamport-clocks.narration.ts'
@@ -39,7 +39,7 @@ export const lamportClocks: Protocol<LamportClocks> = {
   mutants: lamportMutants,
   attacks: [],
   beyond: logicalClocksBeyond,
-  variety: logicalClocksVariety,
+  variety: logicalClocksSwarmSettings,
   narrate: narrateLamportClocks,
   looks: lamportPresentation,
 }

@@ -1,6 +1,6 @@
 import type { Protocol } from '../../model/index.ts'
 import { logicalClocksBeyond } from './checks/logical-clocks.beyond.ts'
-import { logicalClocksVariety } from './checks/logical-clocks.variety.ts'
+import { logicalClocksSwarmSettings } from './checks/logical-clocks.swarm.ts'
 import { clockWorlds } from './checks/logical-clocks.worlds.ts'
 import { vectorCheckers, vectorInvariants } from './checks/vector-clocks.invariants.ts'
 import { vectorMutants } from './checks/vector-clocks.mutants.ts'
@@ -39,7 +39,7 @@ export const vectorClocks: Protocol<VectorClocks> = {
   mutants: vectorMutants,
   attacks: [],
   beyond: logicalClocksBeyond,
-  variety: logicalClocksVariety,
+  variety: logicalClocksSwarmSettings,
   narrate: narrateVectorClocks,
   looks: vectorPresentation,
 }

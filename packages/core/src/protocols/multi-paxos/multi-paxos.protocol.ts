@@ -6,8 +6,11 @@ import {
   multiPaxosProgress,
 } from './checks/multi-paxos.invariants.ts'
 import { multiPaxosMutants } from './checks/multi-paxos.mutants.ts'
+import {
+  multiPaxosSwarmSettings,
+  multiPaxosTriggerSwarmSettings,
+} from './checks/multi-paxos.swarm.ts'
 import { multiPaxosTriggers } from './checks/multi-paxos.triggers.ts'
-import { multiPaxosTriggerVariety, multiPaxosVariety } from './checks/multi-paxos.variety.ts'
 import { multiPaxosWorlds } from './checks/multi-paxos.worlds.ts'
 import { checkMultiPaxosParameters, type multiPaxosParameters } from './multi-paxos.parameters.ts'
 import { MultiPaxos, type MultiPaxosCommand, type MultiPaxosRecord } from './multi-paxos.ts'
@@ -58,8 +61,8 @@ export const multiPaxos: Protocol<MultiPaxos> = {
   mutants: multiPaxosMutants,
   attacks: [],
   beyond: multiPaxosBeyond,
-  variety: multiPaxosVariety,
-  triggerVariety: multiPaxosTriggerVariety,
+  variety: multiPaxosSwarmSettings,
+  triggerVariety: multiPaxosTriggerSwarmSettings,
   narrate: narrateMultiPaxos,
   looks: multiPaxosPresentation,
 }

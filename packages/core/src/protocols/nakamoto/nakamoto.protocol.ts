@@ -4,7 +4,7 @@ import { nakamotoAttacks } from './checks/nakamoto.attacks.ts'
 import { nakamotoBeyond } from './checks/nakamoto.beyond.ts'
 import { nakamotoCheckers, nakamotoInvariants } from './checks/nakamoto.invariants.ts'
 import { nakamotoMutants } from './checks/nakamoto.mutants.ts'
-import { nakamotoVariety } from './checks/nakamoto.variety.ts'
+import { nakamotoSwarmSettings } from './checks/nakamoto.swarm.ts'
 import { nakamotoWorlds } from './checks/nakamoto.worlds.ts'
 import { RelayFastPath } from './fast-path/relay-fast-path.ts'
 import { longestOutageSpacings } from './longest-outage.ts'
@@ -73,7 +73,7 @@ export const nakamoto: Protocol<Nakamoto> = {
   mutants: nakamotoMutants,
   attacks: nakamotoAttacks,
   beyond: nakamotoBeyond,
-  variety: nakamotoVariety,
+  variety: nakamotoSwarmSettings,
   narrate: narrateNakamoto,
   looks: nakamotoPresentation,
 }

@@ -2,7 +2,7 @@ import type { Protocol } from '../../model/index.ts'
 import { paxosBeyond } from './checks/paxos.beyond.ts'
 import { paxosCheckers, paxosInvariants, paxosTermination } from './checks/paxos.invariants.ts'
 import { paxosMutants } from './checks/paxos.mutants.ts'
-import { paxosVariety } from './checks/paxos.variety.ts'
+import { paxosSwarmSettings } from './checks/paxos.swarm.ts'
 import { paxosWorlds } from './checks/paxos.worlds.ts'
 import { Paxos, type PaxosCommand } from './paxos.ts'
 import { narratePaxos } from './presentation/paxos.narration.ts'
@@ -43,7 +43,7 @@ export const paxos: Protocol<Paxos> = {
   mutants: paxosMutants,
   attacks: [],
   beyond: paxosBeyond,
-  variety: paxosVariety,
+  variety: paxosSwarmSettings,
   narrate: narratePaxos,
   looks: paxosPresentation,
 }

@@ -3,8 +3,8 @@ import { pbftAttacks } from './checks/pbft.attacks.ts'
 import { pbftBeyond } from './checks/pbft.beyond.ts'
 import { pbftCheckers, pbftInvariants, pbftProgress } from './checks/pbft.invariants.ts'
 import { pbftMutants } from './checks/pbft.mutants.ts'
+import { pbftSwarmSettings, pbftTriggerSwarmSettings } from './checks/pbft.swarm.ts'
 import { pbftTriggers } from './checks/pbft.triggers.ts'
-import { pbftTriggerVariety, pbftVariety } from './checks/pbft.variety.ts'
 import { pbftWorlds } from './checks/pbft.worlds.ts'
 import type { PbftCommand } from './pbft.messages.ts'
 import {
@@ -86,8 +86,8 @@ export const pbft: Protocol<Pbft> = {
   mutants: pbftMutants,
   attacks: pbftAttacks,
   beyond: pbftBeyond,
-  variety: pbftVariety,
-  triggerVariety: pbftTriggerVariety,
+  variety: pbftSwarmSettings,
+  triggerVariety: pbftTriggerSwarmSettings,
   narrate: narratePbft,
   looks: pbftPresentation,
 }

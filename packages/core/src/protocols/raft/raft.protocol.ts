@@ -3,8 +3,8 @@ import { raftBeyond } from './checks/raft.beyond.ts'
 import { raftCheckers } from './checks/raft.checkers.ts'
 import { raftInvariants, raftProgress } from './checks/raft.invariants.ts'
 import { raftMutants } from './checks/raft.mutants.ts'
+import { raftSwarmSettings, raftTriggerSwarmSettings } from './checks/raft.swarm.ts'
 import { raftTriggers } from './checks/raft.triggers.ts'
-import { raftTriggerVariety, raftVariety } from './checks/raft.variety.ts'
 import { raftWorlds } from './checks/raft.worlds.ts'
 import { narrateRaft } from './presentation/raft.narration.ts'
 import { raftPresentation } from './presentation/raft.presentation.ts'
@@ -89,8 +89,8 @@ export const raft: Protocol<Raft> = {
   mutants: raftMutants,
   attacks: [],
   beyond: raftBeyond,
-  variety: raftVariety,
-  triggerVariety: raftTriggerVariety,
+  variety: raftSwarmSettings,
+  triggerVariety: raftTriggerSwarmSettings,
   narrate: narrateRaft,
   looks: raftPresentation,
 }

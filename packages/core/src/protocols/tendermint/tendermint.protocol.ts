@@ -12,7 +12,7 @@ import {
   tendermintProgress,
 } from './checks/tendermint.invariants.ts'
 import { tendermintMutants } from './checks/tendermint.mutants.ts'
-import { tendermintVariety } from './checks/tendermint.variety.ts'
+import { tendermintSwarmSettings } from './checks/tendermint.swarm.ts'
 import { tendermintWorlds } from './checks/tendermint.worlds.ts'
 import { narrateTendermint } from './presentation/tendermint.narration.ts'
 import { tendermintPresentation } from './presentation/tendermint.presentation.ts'
@@ -91,7 +91,7 @@ export const tendermint: Protocol<Tendermint> = {
   mutants: tendermintMutants,
   attacks: tendermintAttacks,
   beyond: tendermintBeyond,
-  variety: tendermintVariety,
+  variety: tendermintSwarmSettings,
   narrate: narrateTendermint,
   looks: tendermintPresentation,
 }

@@ -6,7 +6,7 @@ import type { Random } from '../../../model/random.ts'
  * sees many rounds; snapshots come after few blocks in some runs. Six validators of which one has
  * two votes tolerate any one of them: two of seven votes.
  */
-export function tendermintVariety(
+export function tendermintSwarmSettings(
   draw: Random,
   settled?: SettledSettings,
 ): { readonly [setting: string]: unknown } {

@@ -6,7 +6,7 @@ import type { Random } from '../../../model/random.ts'
  * sees many leaders; snapshots come after few slots in some runs, and messages carry few slots in
  * some, because the interesting states lie where those meet.
  */
-export function multiPaxosVariety(
+export function multiPaxosSwarmSettings(
   draw: Random,
   settled?: SettledSettings,
 ): { readonly [setting: string]: unknown } {
@@ -37,7 +37,9 @@ export function multiPaxosVariety(
 }
 
 /** In a chaos run with triggered faults, snapshots are frequent and may take time to write. */
-export function multiPaxosTriggerVariety(draw: Random): { readonly [setting: string]: unknown } {
+export function multiPaxosTriggerSwarmSettings(draw: Random): {
+  readonly [setting: string]: unknown
+} {
   return {
     parameters: {
       snapshotSlots: draw.pick([1, 3, 10, 100]),

@@ -6,7 +6,7 @@ import type { Random } from '../../../model/random.ts'
  * within these: messages are slow or get lost from the start, ballots are short, and proposers
  * compete.
  */
-export function paxosVariety(
+export function paxosSwarmSettings(
   draw: Random,
   settled?: SettledSettings,
 ): { readonly [setting: string]: unknown } {

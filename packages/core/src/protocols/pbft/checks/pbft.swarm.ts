@@ -6,7 +6,7 @@ import type { Random } from '../../../model/random.ts'
  * sees many views; in some runs checkpoints come after few sequence numbers, and windows are narrow,
  * because the interesting states lie where those meet.
  */
-export function pbftVariety(
+export function pbftSwarmSettings(
   draw: Random,
   settled?: SettledSettings,
 ): { readonly [setting: string]: unknown } {
@@ -33,7 +33,7 @@ export function pbftVariety(
 }
 
 /** In a chaos run with triggered faults, checkpoints are frequent, so that view changes meet them. */
-export function pbftTriggerVariety(draw: Random): { readonly [setting: string]: unknown } {
+export function pbftTriggerSwarmSettings(draw: Random): { readonly [setting: string]: unknown } {
   const checkpointInterval = draw.pick([1, 2, 4, 16])
   return {
     // Clients without a pause fill the run with routine messages, and add no view changes.

@@ -1,7 +1,7 @@
 import type { Random } from '../../../model/random.ts'
 
 /** The settings of one chaos run: few and many processes, busy and idle ones, talkative and quiet. */
-export function logicalClocksVariety(draw: Random): { readonly [setting: string]: unknown } {
+export function logicalClocksSwarmSettings(draw: Random): { readonly [setting: string]: unknown } {
   return {
     nodes: draw.pick([2, 3, 3, 5, 7]),
     network: draw.pick(['lan', 'zones', 'wan']),

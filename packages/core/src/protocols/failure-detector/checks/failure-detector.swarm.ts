@@ -4,7 +4,7 @@ import type { Random } from '../../../model/random.ts'
  * The settings of one chaos run. First time-outs are too short in many runs, so that time-outs must
  * grow; after the faults, enough of the run is left to hold the detector to its promises.
  */
-export function detectorVariety(draw: Random): { readonly [setting: string]: unknown } {
+export function detectorSwarmSettings(draw: Random): { readonly [setting: string]: unknown } {
   return {
     nodes: draw.pick([2, 3, 4, 5, 7]),
     network: draw.pick(['lan', 'zones', 'wan']),
@@ -18,7 +18,9 @@ export function detectorVariety(draw: Random): { readonly [setting: string]: unk
 }
 
 /** The same where the network keeps its bound, from which the time-out comes. */
-export function perfectDetectorVariety(draw: Random): { readonly [setting: string]: unknown } {
+export function perfectDetectorSwarmSettings(draw: Random): {
+  readonly [setting: string]: unknown
+} {
   return {
     nodes: draw.pick([2, 3, 4, 5, 7]),
     network: draw.pick(['lan', 'zones', 'wan']),

@@ -20,7 +20,7 @@ const attacks = [
  * new money matures late and halves early. In some runs the last node attacks, with a tenth of the hash
  * power.
  */
-export function nakamotoVariety(
+export function nakamotoSwarmSettings(
   draw: Random,
   settled?: SettledSettings,
 ): { readonly [setting: string]: unknown } {

@@ -5,7 +5,7 @@ import type { Random } from '../../../model/random.ts'
  * The settings of one chaos run: mostly asynchronous. Even numbers of nodes
  * matter: with them more proposals arrive than a decision needs, and half of the nodes is no majority.
  */
-export function benOrVariety(
+export function benOrSwarmSettings(
   draw: Random,
   settled?: SettledSettings,
 ): { readonly [setting: string]: unknown } {
@@ -13,7 +13,7 @@ export function benOrVariety(
 }
 
 /** The same for the protocol that tolerates liars, of which there are at most one in five. */
-export function byzantineBenOrVariety(
+export function byzantineBenOrSwarmSettings(
   draw: Random,
   settled?: SettledSettings,
 ): { readonly [setting: string]: unknown } {

@@ -6,7 +6,7 @@ import type { Random } from '../../../model/random.ts'
  * sees many elections; snapshots come after few entries in some runs, and pipelines are narrow in
  * some, because the interesting states lie where those meet.
  */
-export function raftVariety(
+export function raftSwarmSettings(
   draw: Random,
   settled?: SettledSettings,
 ): { readonly [setting: string]: unknown } {
@@ -39,7 +39,7 @@ export function raftVariety(
  * and a snapshot may take time to write. Clusters of four are common, because only an even number of
  * voters can split into two halves.
  */
-export function raftTriggerVariety(draw: Random): { readonly [setting: string]: unknown } {
+export function raftTriggerSwarmSettings(draw: Random): { readonly [setting: string]: unknown } {
   return {
     nodes: draw.pick([3, 4, 4, 5]),
     membershipChanges: draw.bernoulli(0.65),

@@ -5,7 +5,7 @@ import type { Random } from '../../../model/random.ts'
  * The settings of one chaos run. In some, rounds are too short for the network at first, and grow; so
  * that phases go wrong in every way before one goes right.
  */
-export function dlsVariety(
+export function dlsSwarmSettings(
   draw: Random,
   settled?: SettledSettings,
 ): { readonly [setting: string]: unknown } {

@@ -5,7 +5,7 @@ import type { Random } from '../../../model/random.ts'
  * The settings of one chaos run. Views are short for the network in some runs, so that many are given
  * up; checkpoints come after few blocks in some, so that whoever was away needs a state transfer.
  */
-export function hotStuffVariety(
+export function hotStuffSwarmSettings(
   draw: Random,
   settled?: SettledSettings,
 ): { readonly [setting: string]: unknown } {

@@ -2,14 +2,14 @@ import type { SettledSettings } from '../../../model/protocol.ts'
 import type { Random } from '../../../model/random.ts'
 
 /** The settings of one chaos run: a few rounds on networks near and far, with the traitors at their most. */
-export function oralVariety(
+export function oralSwarmSettings(
   draw: Random,
   settled?: SettledSettings,
 ): { readonly [setting: string]: unknown } {
   return { nodes: draw.pick([4, 4, 5, 6, 7, 7, 8]), ...near(draw, settled) }
 }
 
-export function signedVariety(
+export function signedSwarmSettings(
   draw: Random,
   settled?: SettledSettings,
 ): { readonly [setting: string]: unknown } {
