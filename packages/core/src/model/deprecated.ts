@@ -27,6 +27,10 @@ export type {
   NodeSummary as Glance,
 } from './presentation.ts'
 export type {
+  /** @deprecated Use `BrokenAssumption`. */
+  BrokenAssumption as Beyond,
+} from './protocol.ts'
+export type {
   /** @deprecated Use `BallotSummary`. */
   BallotSummary as BallotGlance,
   /** @deprecated Use `VotesSummary`. */

@@ -54,7 +54,7 @@ export type {
 } from './presentation.ts'
 export type {
   Attack,
-  Beyond,
+  BrokenAssumption,
   ClientRule,
   ClockAssumption,
   ExecutedBatches,

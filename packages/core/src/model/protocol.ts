@@ -145,7 +145,7 @@ export interface Protocol<N extends AnyNode = AnyNode> {
    */
   readonly attacks: readonly Attack<N>[]
   /** One step outside what is promised, and what is lost there. Tested: each shows what it says. */
-  readonly beyond: readonly Beyond[]
+  readonly beyond: readonly BrokenAssumption[]
   /**
    * The settings of one chaos run, drawn: sizes, networks and parameters that bring out different
    * corners. They are scenario settings, and must stay within what the protocol assumes.
@@ -256,7 +256,7 @@ export interface ExecutedBatches {
 }
 
 /** A run one step outside of what is promised. */
-export interface Beyond {
+export interface BrokenAssumption {
   /** In a few words, as the title of a test: `n = 3f`, `messages later than Δ`. */
   readonly name: string
   /** What is taken away and what is lost for it, in one sentence. */

@@ -2,7 +2,7 @@ import { Experiment } from '../../experiments/experiment.ts'
 import { planOf } from '../../experiments/plan.ts'
 import type { RunReport } from '../../experiments/report.ts'
 import type { Scenario } from '../../experiments/scenario.ts'
-import type { Beyond, Protocol } from '../../model/index.ts'
+import type { BrokenAssumption, Protocol } from '../../model/index.ts'
 import { Random } from '../../model/random.ts'
 import type { ProtocolTest } from './protocol-conformance.ts'
 import { mustHold } from './trial.ts'
@@ -51,7 +51,7 @@ function holdsAtItsBound(protocol: Protocol, strategy: string, seeds: readonly n
   }
 }
 
-function breaksBeyond(protocol: Protocol, beyond: Beyond): void {
+function breaksBeyond(protocol: Protocol, beyond: BrokenAssumption): void {
   const settings = beyond.scenario as Partial<Scenario>
   mustHold(settings.expect !== undefined, 'it does not say what is to be seen')
   const seen = new Set<string>()

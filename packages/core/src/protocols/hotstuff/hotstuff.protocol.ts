@@ -1,6 +1,6 @@
 import type { Protocol } from '../../model/index.ts'
 import { hotStuffAttacks } from './checks/hotstuff.attacks.ts'
-import { hotStuffBeyond } from './checks/hotstuff.beyond.ts'
+import { hotStuffBrokenAssumptions } from './checks/hotstuff.broken-assumptions.ts'
 import {
   hotStuffCheckers,
   hotStuffInvariants,
@@ -78,7 +78,7 @@ export const hotstuff: Protocol<HotStuff> = {
   worlds: hotStuffWorlds,
   mutants: hotStuffMutants,
   attacks: hotStuffAttacks,
-  beyond: hotStuffBeyond,
+  beyond: hotStuffBrokenAssumptions,
   variety: hotStuffSwarmSettings,
   narrate: narrateHotStuff,
   looks: hotStuffPresentation,

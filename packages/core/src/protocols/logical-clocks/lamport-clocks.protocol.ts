@@ -1,7 +1,7 @@
 import type { Protocol } from '../../model/index.ts'
 import { lamportCheckers, lamportInvariants } from './checks/lamport-clocks.invariants.ts'
 import { lamportMutants } from './checks/lamport-clocks.mutants.ts'
-import { logicalClocksBeyond } from './checks/logical-clocks.beyond.ts'
+import { logicalClocksBrokenAssumptions } from './checks/logical-clocks.broken-assumptions.ts'
 import { logicalClocksSwarmSettings } from './checks/logical-clocks.swarm.ts'
 import { clockWorlds } from './checks/logical-clocks.worlds.ts'
 import { LamportClocks } from './lamport-clocks.ts'
@@ -38,7 +38,7 @@ export const lamportClocks: Protocol<LamportClocks> = {
   worlds: clockWorlds,
   mutants: lamportMutants,
   attacks: [],
-  beyond: logicalClocksBeyond,
+  beyond: logicalClocksBrokenAssumptions,
   variety: logicalClocksSwarmSettings,
   narrate: narrateLamportClocks,
   looks: lamportPresentation,

@@ -1,5 +1,5 @@
 import type { Protocol } from '../../model/index.ts'
-import { logicalClocksBeyond } from './checks/logical-clocks.beyond.ts'
+import { logicalClocksBrokenAssumptions } from './checks/logical-clocks.broken-assumptions.ts'
 import { logicalClocksSwarmSettings } from './checks/logical-clocks.swarm.ts'
 import { clockWorlds } from './checks/logical-clocks.worlds.ts'
 import { vectorCheckers, vectorInvariants } from './checks/vector-clocks.invariants.ts'
@@ -38,7 +38,7 @@ export const vectorClocks: Protocol<VectorClocks> = {
   worlds: clockWorlds,
   mutants: vectorMutants,
   attacks: [],
-  beyond: logicalClocksBeyond,
+  beyond: logicalClocksBrokenAssumptions,
   variety: logicalClocksSwarmSettings,
   narrate: narrateVectorClocks,
   looks: vectorPresentation,

@@ -1,5 +1,5 @@
 import type { ParameterValues, Protocol } from '../../model/index.ts'
-import { multiPaxosBeyond } from './checks/multi-paxos.beyond.ts'
+import { multiPaxosBrokenAssumptions } from './checks/multi-paxos.broken-assumptions.ts'
 import {
   multiPaxosCheckers,
   multiPaxosInvariants,
@@ -60,7 +60,7 @@ export const multiPaxos: Protocol<MultiPaxos> = {
   worlds: multiPaxosWorlds,
   mutants: multiPaxosMutants,
   attacks: [],
-  beyond: multiPaxosBeyond,
+  beyond: multiPaxosBrokenAssumptions,
   variety: multiPaxosSwarmSettings,
   triggerVariety: multiPaxosTriggerSwarmSettings,
   narrate: narrateMultiPaxos,

@@ -1,7 +1,7 @@
 import { workOf } from '../../bitcoin-rules/difficulty.ts'
 import { microsPerSecond, type Protocol } from '../../model/index.ts'
 import { nakamotoAttacks } from './checks/nakamoto.attacks.ts'
-import { nakamotoBeyond } from './checks/nakamoto.beyond.ts'
+import { nakamotoBrokenAssumptions } from './checks/nakamoto.broken-assumptions.ts'
 import { nakamotoCheckers, nakamotoInvariants } from './checks/nakamoto.invariants.ts'
 import { nakamotoMutants } from './checks/nakamoto.mutants.ts'
 import { nakamotoSwarmSettings } from './checks/nakamoto.swarm.ts'
@@ -72,7 +72,7 @@ export const nakamoto: Protocol<Nakamoto> = {
   worlds: nakamotoWorlds,
   mutants: nakamotoMutants,
   attacks: nakamotoAttacks,
-  beyond: nakamotoBeyond,
+  beyond: nakamotoBrokenAssumptions,
   variety: nakamotoSwarmSettings,
   narrate: narrateNakamoto,
   looks: nakamotoPresentation,

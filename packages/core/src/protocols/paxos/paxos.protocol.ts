@@ -1,5 +1,5 @@
 import type { Protocol } from '../../model/index.ts'
-import { paxosBeyond } from './checks/paxos.beyond.ts'
+import { paxosBrokenAssumptions } from './checks/paxos.broken-assumptions.ts'
 import { paxosCheckers, paxosInvariants, paxosTermination } from './checks/paxos.invariants.ts'
 import { paxosMutants } from './checks/paxos.mutants.ts'
 import { paxosSwarmSettings } from './checks/paxos.swarm.ts'
@@ -42,7 +42,7 @@ export const paxos: Protocol<Paxos> = {
   worlds: paxosWorlds,
   mutants: paxosMutants,
   attacks: [],
-  beyond: paxosBeyond,
+  beyond: paxosBrokenAssumptions,
   variety: paxosSwarmSettings,
   narrate: narratePaxos,
   looks: paxosPresentation,

@@ -1,6 +1,6 @@
 import type { ParameterValues, Protocol } from '../../model/index.ts'
 import { pbftAttacks } from './checks/pbft.attacks.ts'
-import { pbftBeyond } from './checks/pbft.beyond.ts'
+import { pbftBrokenAssumptions } from './checks/pbft.broken-assumptions.ts'
 import { pbftCheckers, pbftInvariants, pbftProgress } from './checks/pbft.invariants.ts'
 import { pbftMutants } from './checks/pbft.mutants.ts'
 import { pbftSwarmSettings, pbftTriggerSwarmSettings } from './checks/pbft.swarm.ts'
@@ -85,7 +85,7 @@ export const pbft: Protocol<Pbft> = {
   worlds: pbftWorlds,
   mutants: pbftMutants,
   attacks: pbftAttacks,
-  beyond: pbftBeyond,
+  beyond: pbftBrokenAssumptions,
   variety: pbftSwarmSettings,
   triggerVariety: pbftTriggerSwarmSettings,
   narrate: narratePbft,

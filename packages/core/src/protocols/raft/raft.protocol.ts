@@ -1,5 +1,5 @@
 import type { ParameterValues, Protocol } from '../../model/index.ts'
-import { raftBeyond } from './checks/raft.beyond.ts'
+import { raftBrokenAssumptions } from './checks/raft.broken-assumptions.ts'
 import { raftCheckers } from './checks/raft.checkers.ts'
 import { raftInvariants, raftProgress } from './checks/raft.invariants.ts'
 import { raftMutants } from './checks/raft.mutants.ts'
@@ -88,7 +88,7 @@ export const raft: Protocol<Raft> = {
   worlds: raftWorlds,
   mutants: raftMutants,
   attacks: [],
-  beyond: raftBeyond,
+  beyond: raftBrokenAssumptions,
   variety: raftSwarmSettings,
   triggerVariety: raftTriggerSwarmSettings,
   narrate: narrateRaft,

@@ -5,7 +5,7 @@ import {
   type Signature,
 } from '../../model/index.ts'
 import { tendermintAttacks } from './checks/tendermint.attacks.ts'
-import { tendermintBeyond } from './checks/tendermint.beyond.ts'
+import { tendermintBrokenAssumptions } from './checks/tendermint.broken-assumptions.ts'
 import {
   tendermintCheckers,
   tendermintInvariants,
@@ -90,7 +90,7 @@ export const tendermint: Protocol<Tendermint> = {
   worlds: tendermintWorlds,
   mutants: tendermintMutants,
   attacks: tendermintAttacks,
-  beyond: tendermintBeyond,
+  beyond: tendermintBrokenAssumptions,
   variety: tendermintSwarmSettings,
   narrate: narrateTendermint,
   looks: tendermintPresentation,

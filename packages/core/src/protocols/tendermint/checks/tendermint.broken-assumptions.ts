@@ -1,10 +1,10 @@
-import type { Beyond } from '../../../model/index.ts'
+import type { BrokenAssumption } from '../../../model/index.ts'
 
 /** One validator after the other loses power for a moment. */
 const powerCuts = Array.from({ length: 8 }, (_, i) => `crash:${i % 4}@${1_000 + 500 * i}ms+50ms`)
 
 /** What is lost one step outside of n > 3f by power, timeliness, and disks that keep what they acknowledge. */
-export const tendermintBeyond: readonly Beyond[] = [
+export const tendermintBrokenAssumptions: readonly BrokenAssumption[] = [
   {
     name: 'n = 3f',
     what: 'one of three validators shows a block to each of the others, and both decide',

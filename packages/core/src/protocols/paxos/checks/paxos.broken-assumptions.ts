@@ -1,7 +1,7 @@
-import type { Beyond } from '../../../model/index.ts'
+import type { BrokenAssumption } from '../../../model/index.ts'
 
 /** One step outside of what Paxos promises. */
-export const paxosBeyond: readonly Beyond[] = [
+export const paxosBrokenAssumptions: readonly BrokenAssumption[] = [
   {
     name: 'duelling proposers',
     what: 'Proposers that strike back at once outrun each other where all messages take equally long: no value is ever chosen, and no promise of safety breaks.',

@@ -1,7 +1,7 @@
-import type { Beyond } from '../../../model/index.ts'
+import type { BrokenAssumption } from '../../../model/index.ts'
 
 /** One step outside of what Multi-Paxos promises. */
-export const multiPaxosBeyond: readonly Beyond[] = [
+export const multiPaxosBrokenAssumptions: readonly BrokenAssumption[] = [
   {
     name: 'a majority down',
     what: 'Three of five nodes are down for good: nothing is lost, and nothing goes on.',

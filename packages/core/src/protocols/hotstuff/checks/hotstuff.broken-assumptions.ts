@@ -1,7 +1,7 @@
-import type { Beyond } from '../../../model/index.ts'
+import type { BrokenAssumption } from '../../../model/index.ts'
 
 /** What is lost one step outside of n > 3f, signatures and partial synchrony. */
-export const hotStuffBeyond: readonly Beyond[] = [
+export const hotStuffBrokenAssumptions: readonly BrokenAssumption[] = [
   {
     name: 'n = 3f',
     what: 'with one silent node of three no quorum can do without it: nothing is ever committed',

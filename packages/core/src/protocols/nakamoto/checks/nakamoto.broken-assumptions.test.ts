@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest'
 import { Experiment, planOf, type RunReport, type Scenario } from '../../../experiments/index.ts'
 import { nakamotoAttacks } from './nakamoto.attacks.ts'
-import { nakamotoBeyond } from './nakamoto.beyond.ts'
+import { nakamotoBrokenAssumptions } from './nakamoto.broken-assumptions.ts'
 
 function run(scenario: Partial<Scenario>, seed: number): RunReport {
   const experiment = new Experiment(planOf({ protocol: 'nakamoto', seed, ...scenario }))
@@ -10,7 +10,7 @@ function run(scenario: Partial<Scenario>, seed: number): RunReport {
 }
 
 describe('beyond the promise', () => {
-  test.each(nakamotoBeyond)('$name', ({ scenario, seeds }) => {
+  test.each(nakamotoBrokenAssumptions)('$name', ({ scenario, seeds }) => {
     const shown = Array.from({ length: seeds }, (_, i) => run(scenario, i + 1).asExpected)
     expect(shown).toContain(true)
   })

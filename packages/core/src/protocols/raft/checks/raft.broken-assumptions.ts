@@ -1,7 +1,7 @@
-import type { Beyond } from '../../../model/index.ts'
+import type { BrokenAssumption } from '../../../model/index.ts'
 
 /** One step outside of what Raft promises. */
-export const raftBeyond: readonly Beyond[] = [
+export const raftBrokenAssumptions: readonly BrokenAssumption[] = [
   {
     name: 'a majority down',
     what: 'Three of five servers are down for good: nothing is lost, and nothing goes on.',

@@ -1,7 +1,7 @@
-import type { Beyond } from '../../../model/index.ts'
+import type { BrokenAssumption } from '../../../model/index.ts'
 
 /** One step beyond what is promised. */
-export const pbftBeyond: readonly Beyond[] = [
+export const pbftBrokenAssumptions: readonly BrokenAssumption[] = [
   {
     name: 'n = 3f',
     what: 'With one liar among three, two quorums share only him: he gives a batch to each of the two others, and both prepare and commit their own.',

@@ -1,7 +1,7 @@
-import type { Beyond } from '../../../model/index.ts'
+import type { BrokenAssumption } from '../../../model/index.ts'
 
 /** One step outside of the model of both clocks: a crash undoes an event that others have heard of. */
-export const logicalClocksBeyond: readonly Beyond[] = [
+export const logicalClocksBrokenAssumptions: readonly BrokenAssumption[] = [
   {
     name: 'a disk that is lost',
     what: 'A process that comes back with an empty disk counts its events again, and others have heard of them.',

@@ -1,10 +1,10 @@
-import type { Beyond } from '../../../model/index.ts'
+import type { BrokenAssumption } from '../../../model/index.ts'
 
 /** Constant difficulty, and no block final: so that only the shares of the hash power tell. */
 const onlyShares = { chain: 1, targetSpacingSeconds: 10, confirmations: 10_000 } as const
 
 /** What is lost one step outside of the promise: an honest majority, and a network that is timely. */
-export const nakamotoBeyond: readonly Beyond[] = [
+export const nakamotoBrokenAssumptions: readonly BrokenAssumption[] = [
   {
     name: 'an attacker with most of the hash power',
     what: 'with 60% of the hash power every double spend succeeds, however many confirmations the merchant waits for',
