@@ -6,11 +6,11 @@ import {
 } from '@quorate/core/bitcoin-rules'
 import {
   hashType,
-  legacyDigest,
+  legacySighash,
   SharedHashes,
-  taprootDigest,
+  taprootSighash,
   taprootTweak,
-  witnessDigest,
+  witnessSighash,
 } from '@quorate/core/bitcoin-rules/script'
 import { toHex } from '@quorate/core/model'
 import { outputScript } from './output-scripts.ts'
@@ -107,13 +107,13 @@ export class Signer {
 
   #digest(index: number, { version, code }: SpendingTerms, type: number): Uint8Array | undefined {
     const spent = this.#spent[index] as TransactionOutput
-    if (version === 'legacy') return legacyDigest(this.#transaction, index, code, type)
+    if (version === 'legacy') return legacySighash(this.#transaction, index, code, type)
     if (version === 'witness')
-      return witnessDigest(this.#transaction, index, code, spent.value, type, this.#shared)
+      return witnessSighash(this.#transaction, index, code, spent.value, type, this.#shared)
     // A taproot signature covers the coins of all inputs.
     if (this.#spent.includes(undefined)) return undefined
     const byKey = { annex: undefined, leaf: undefined }
-    return taprootDigest(this.#transaction, index, spent, type, byKey, this.#shared)
+    return taprootSighash(this.#transaction, index, spent, type, byKey, this.#shared)
   }
 }
 

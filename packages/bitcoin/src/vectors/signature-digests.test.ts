@@ -2,9 +2,9 @@ import { decodeTransaction } from '@quorate/core/bitcoin-rules'
 import {
   hashOfBranch,
   hashOfLeaf,
-  legacyDigest,
+  legacySighash,
   SharedHashes,
-  taprootDigest,
+  taprootSighash,
   taprootTweak,
 } from '@quorate/core/bitcoin-rules/script'
 import { describe, expect, test } from 'vitest'
@@ -22,7 +22,7 @@ const digests = cases('sighash.json') as readonly DigestCase[] | undefined
 describe.skipIf(digests === undefined)(`Bitcoin Core's signature digests ${ifPresent}`, () => {
   test('those of before segregated witness are the same', () => {
     for (const [transaction, script, index, type, expected] of digests ?? []) {
-      const found = legacyDigest(decodeTransaction(bytes(transaction)), index, bytes(script), type)
+      const found = legacySighash(decodeTransaction(bytes(transaction)), index, bytes(script), type)
       expect(hex(found.toReversed())).toBe(expected)
     }
     expect(digests?.length).toBeGreaterThan(400)
@@ -76,7 +76,7 @@ describe.skipIf(taproot === undefined)(`the vectors of BIP341 ${ifPresent}`, () 
     for (const { given, intermediary } of vector.inputSpending) {
       const coin = spent[given.txinIndex] as (typeof spent)[number]
       const { txinIndex, hashType } = given
-      const digest = taprootDigest(transaction, txinIndex, coin, hashType, byKey, shared)
+      const digest = taprootSighash(transaction, txinIndex, coin, hashType, byKey, shared)
       expect(hex(digest)).toBe(intermediary.sigHash)
       const root = given.merkleRoot === null ? undefined : bytes(given.merkleRoot)
       const key = taprootPrivateKey(bytes(given.internalPrivkey), root)

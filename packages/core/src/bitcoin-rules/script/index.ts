@@ -3,7 +3,7 @@
 export { hashType } from './hash-type.ts'
 export { ripemd160 } from './hashes/ripemd160.ts'
 export { type Instruction, instructionAt, instructionsOf, isPushOnly } from './instructions.ts'
-export { legacyDigest } from './legacy-digest.ts'
+export { legacySighash } from './legacy-sighash.ts'
 export {
   isAnchor,
   isPayToScriptHash,
@@ -36,6 +36,6 @@ export {
   signatureCostOf,
 } from './signature-operations.ts'
 export { hashOfBranch, hashOfLeaf, taprootTweak, tapscriptLeaf } from './taproot.ts'
-export { type TaprootSpending, taprootDigest } from './taproot-digest.ts'
+export { type TaprootSpending, taprootSighash } from './taproot-sighash.ts'
 export type { ScriptFailure, VerifyScripts } from './verify-scripts.ts'
-export { witnessDigest } from './witness-digest.ts'
+export { witnessSighash } from './witness-sighash.ts'

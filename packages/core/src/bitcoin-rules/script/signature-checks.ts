@@ -1,6 +1,6 @@
 import type { Execution, SpendingInput } from './execution.ts'
 import { hashType } from './hash-type.ts'
-import { legacyDigest } from './legacy-digest.ts'
+import { legacySighash } from './legacy-sighash.ts'
 import { fail } from './script-fault.ts'
 import {
   checkKeyEncoding,
@@ -8,8 +8,8 @@ import {
   readPublicKey,
   readSignature,
 } from './signature-encoding.ts'
-import { type TaprootSpending, taprootDigest } from './taproot-digest.ts'
-import { witnessDigest } from './witness-digest.ts'
+import { type TaprootSpending, taprootSighash } from './taproot-sighash.ts'
+import { witnessSighash } from './witness-sighash.ts'
 
 /** A signature check in a tapscript takes as much of the budget as this many bytes of witness give. */
 const costOfCheck = 50
@@ -31,8 +31,8 @@ export function checkEcdsaSignature(
   if (scalars === undefined) return false
   const digest =
     version === 'witness'
-      ? witnessDigest(transaction, index, code, spentOutput.value, type, shared)
-      : legacyDigest(transaction, index, code, type)
+      ? witnessSighash(transaction, index, code, spentOutput.value, type, shared)
+      : legacySighash(transaction, index, code, type)
   return curve.verifyEcdsa(publicKey, digest, scalars)
 }
 
@@ -78,7 +78,7 @@ export function demandSchnorrSignature(
   if (signature.length !== 64 && signature.length !== 65) fail('SCHNORR_SIG_SIZE')
   const type = signature[64] ?? hashType.default
   if (signature.length === 65 && type === hashType.default) fail('SCHNORR_SIG_HASHTYPE')
-  const digest = taprootDigest(transaction, index, spentOutput, type, spending, shared)
+  const digest = taprootSighash(transaction, index, spentOutput, type, spending, shared)
   if (digest === undefined) fail('SCHNORR_SIG_HASHTYPE')
   if (!curve.verifySchnorr(key, digest, signature.subarray(0, 64))) fail('SCHNORR_SIG')
 }

@@ -24,7 +24,7 @@ const noScript = new Uint8Array(0)
  * The digest that signatures of before segregated witness sign: of a copy of the transaction in which
  * the input has the script being run as its unlocking script, and all that is not covered is blank.
  */
-export function legacyDigest(
+export function legacySighash(
   transaction: TransactionFields,
   index: number,
   scriptCode: Uint8Array,

@@ -10,7 +10,7 @@ const nothing = new Uint8Array(digestBytes)
  * The digest that signatures in a witness of version 0 sign (BIP143).
  * @param value what the coin being spent is worth, in satoshis
  */
-export function witnessDigest(
+export function witnessSighash(
   transaction: TransactionFields,
   index: number,
   scriptCode: Uint8Array,

@@ -23,7 +23,7 @@ const known: ReadonlySet<number> = new Set([0, 1, 2, 3, 0x81, 0x82, 0x83])
  * The digest that signatures for taproot sign, by key and by script (BIP341, BIP342); `undefined` if the
  * hash type is unknown, or asks for an output that is not there.
  */
-export function taprootDigest(
+export function taprootSighash(
   transaction: TransactionFields,
   index: number,
   spentOutput: TransactionOutput,
