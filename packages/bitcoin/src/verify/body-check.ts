@@ -7,8 +7,8 @@ import {
   checkScripts,
   checkSignatureCost,
   connectBlock,
+  consensusRules,
   decodeBlock,
-  law,
   medianTimePast,
   paymentsOf,
   type RuleViolation,
@@ -108,7 +108,7 @@ export function brokenRule(
   { rule, message, core }: RuleViolation,
   height: number | undefined,
 ): BrokenRule {
-  return { height, rule, states: law[rule].states, message, core }
+  return { height, rule, states: consensusRules[rule].states, message, core }
 }
 
 /** Bytes that are no block, or frames that lead to none. */

@@ -23,6 +23,7 @@ export {
   type Reconstruction,
   reconstruct,
 } from './compact-block.ts'
+export { type ConsensusRules, consensusRules, type RuleName } from './consensus-rules.ts'
 export {
   checkTargetRange,
   decodeCompact,
@@ -49,7 +50,6 @@ export {
 export { type HeaderHistory, type HeaderLink, LinkedHistory } from './header-history.ts'
 export { checkHeader, checkHeaderInContext } from './header-rules.ts'
 export { hashOf, type Identifier, identifierAt, nullIdentifier } from './identifier.ts'
-export { type Law, law, type RuleName } from './law.ts'
 export {
   type AcceptedTransaction,
   type AppliedTransaction,

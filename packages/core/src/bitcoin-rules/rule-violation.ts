@@ -1,4 +1,4 @@
-import { law, type RuleName } from './law.ts'
+import { consensusRules, type RuleName } from './consensus-rules.ts'
 
 /** A rule of consensus was broken. Rules return this, or `undefined` where they hold; they do not throw. */
 export interface RuleViolation {
@@ -17,9 +17,9 @@ export interface RuleViolation {
 export function violation(
   rule: RuleName,
   message: string,
-  core: string = law[rule].core,
+  core: string = consensusRules[rule].core,
 ): RuleViolation {
-  const { remembered } = law[rule]
+  const { remembered } = consensusRules[rule]
   return {
     kind: 'violation',
     rule,

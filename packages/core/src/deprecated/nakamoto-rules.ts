@@ -4,6 +4,14 @@ export {
   /** @deprecated Use `maxBlockWeight`. */
   maxBlockWeight as maximumBlockWeight,
 } from '../bitcoin-rules/block.ts'
+export type {
+  /** @deprecated Use `ConsensusRules`. */
+  ConsensusRules as Law,
+} from '../bitcoin-rules/consensus-rules.ts'
+export {
+  /** @deprecated Use `consensusRules`. */
+  consensusRules as law,
+} from '../bitcoin-rules/consensus-rules.ts'
 export * from '../bitcoin-rules/index.ts'
 export {
   /** @deprecated Use `maxLocator`. */

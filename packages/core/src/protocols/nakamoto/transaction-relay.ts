@@ -3,8 +3,8 @@
  * passes on only what may be in the next block.
  */
 
+import type { RuleName } from '../../bitcoin-rules/consensus-rules.ts'
 import type { Identifier } from '../../bitcoin-rules/identifier.ts'
-import type { RuleName } from '../../bitcoin-rules/law.ts'
 import { outpointOf, type Transaction } from '../../bitcoin-rules/transaction.ts'
 import type { NodeId } from '../../model/index.ts'
 import { poolGrew } from './mining.ts'

@@ -3,12 +3,12 @@ import type { Nakamoto } from '../nakamoto.ts'
 import { BlockWithholding } from './attacks/block-withholding.ts'
 import { DoubleSpend } from './attacks/double-spend.ts'
 import { Eclipse } from './attacks/eclipse.ts'
+import { InvalidBlocks } from './attacks/invalid-blocks.ts'
 import { MalleatedPayments } from './attacks/malleated-payments.ts'
 import { MutatedCopies } from './attacks/mutated-copies.ts'
 import { OptimalSelfishMining } from './attacks/optimal-selfish-mining.ts'
 import { SelfishMining } from './attacks/selfish-mining.ts'
 import { TimeWarp } from './attacks/time-warp.ts'
-import { UnlawfulBlocks } from './attacks/unlawful-blocks.ts'
 
 /**
  * The known attacks on mining. Each means something for a certain share of the hash power, so none is
@@ -66,7 +66,7 @@ export const nakamotoAttacks: readonly Attack<Nakamoto>[] = [
   {
     name: 'unlawful-blocks',
     what: 'makes blocks that break one rule, by as little as can be',
-    node: UnlawfulBlocks,
+    node: InvalidBlocks,
     inChaos: false,
   },
 ]

@@ -4,11 +4,11 @@ import { ScriptedNetwork } from '../../testing/scripted-network.ts'
 import { BlockWithholding } from './block-withholding.ts'
 import { DoubleSpend } from './double-spend.ts'
 import { Eclipse } from './eclipse.ts'
+import { InvalidBlocks } from './invalid-blocks.ts'
 import { MalleatedPayments } from './malleated-payments.ts'
 import { OptimalSelfishMining } from './optimal-selfish-mining.ts'
 import { SelfishMining } from './selfish-mining.ts'
 import { TimeWarp } from './time-warp.ts'
-import { UnlawfulBlocks } from './unlawful-blocks.ts'
 
 /** Node 0 attacks; the others, which are linked with it and each other, are honest. */
 function attackedBy(
@@ -278,12 +278,12 @@ describe('time warp', () => {
 test('unlawful blocks are refused, whatever they break, and their finder with them', () => {
   const offences = new Set<string | undefined>()
   for (let blocks = 1; blocks <= 40; blocks += 1) {
-    const network = attackedBy(UnlawfulBlocks)
+    const network = attackedBy(InvalidBlocks)
     mine(network, 0)
     expect(heights(network)).toEqual([1, 1, 1])
     mine(network, 1, blocks)
     const { tip } = network.node(1)
-    offences.add((network.node(0) as UnlawfulBlocks).offenceAfter(tip))
+    offences.add((network.node(0) as InvalidBlocks).offenceAfter(tip))
     network.now += 10_000_000
     network.mine(0)
     network.deliverAll()

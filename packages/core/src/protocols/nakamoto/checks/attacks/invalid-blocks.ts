@@ -43,7 +43,7 @@ function excessOf(offence: Offence, hasPayments: boolean): number {
  * keep that rule. Which rule it is follows from the block before. Correct nodes never listen to the
  * attacker again, so it mines like any other node until it has a coin to offend with.
  */
-export class UnlawfulBlocks extends Nakamoto {
+export class InvalidBlocks extends Nakamoto {
   offenceAfter({ header }: BlockEntry): Offence | undefined {
     if (this.ownCoins.size === 0) return undefined
     return offences[header.fingerprint % offences.length] as Offence
@@ -69,7 +69,7 @@ export class UnlawfulBlocks extends Nakamoto {
     const { tip } = this
     const offence = this.offenceAfter(tip)
     if (offence === undefined) return super.template()
-    const unlawful = this.unlawfulPayments(offence)
+    const unlawful = this.invalidPayments(offence)
     const excess = excessOf(offence, unlawful.length > 0)
     if (unlawful.length > 0) assemble(this, tip, unlawful, excess)
     else {
@@ -91,7 +91,7 @@ export class UnlawfulBlocks extends Nakamoto {
     return super.coinbase(isOther ? height + 1 : height, fees)
   }
 
-  unlawfulPayments(offence: Offence): Transaction[] {
+  invalidPayments(offence: Offence): Transaction[] {
     const { self } = this.host
     if (offence === 'a coin spent too early') {
       const height = this.tip.height + 1

@@ -3,12 +3,12 @@ import type { Block } from './block.ts'
 import { checkBlock, checkBlockInContext } from './block-rules.ts'
 import { mainnet, regtest, testnet4, withoutHashing } from './chain-parameters.ts'
 import type { Coins } from './coins.ts'
+import { consensusRules, type RuleName } from './consensus-rules.ts'
 import { encodeHeader } from './header.ts'
 import { verifyHeaderChain } from './header-chain.ts'
 import type { HeaderHistory } from './header-history.ts'
 import { checkHeader, checkHeaderInContext } from './header-rules.ts'
 import { nullIdentifier } from './identifier.ts'
-import { law, type RuleName } from './law.ts'
 import { checkTransaction, connectBlock, type LedgerContext } from './ledger.ts'
 import type { RuleViolation } from './rule-violation.ts'
 import { checkScripts } from './script-rules.ts'
@@ -233,20 +233,25 @@ const breaches: { readonly [rule in RuleName]: () => Broken } = {
 }
 
 describe('the law', () => {
-  test.each(Object.entries(law))('%s can be broken, and reports its own name', (name, rule) => {
-    const broken = breaches[name as RuleName]()
-    expect(broken?.rule).toBe(name)
-    expect(broken).toMatchObject({
-      kind: 'violation',
-      permanent: rule.remembered === 'for ever',
-      mutated: rule.remembered === 'never',
-    })
-    expect(broken?.message.length).toBeGreaterThan(20)
-    expect(broken?.message).not.toMatch(/\n|undefined|NaN|\[object/)
-  })
+  test.each(Object.entries(consensusRules))(
+    '%s can be broken, and reports its own name',
+    (name, rule) => {
+      const broken = breaches[name as RuleName]()
+      expect(broken?.rule).toBe(name)
+      expect(broken).toMatchObject({
+        kind: 'violation',
+        permanent: rule.remembered === 'for ever',
+        mutated: rule.remembered === 'never',
+      })
+      expect(broken?.message.length).toBeGreaterThan(20)
+      expect(broken?.message).not.toMatch(/\n|undefined|NaN|\[object/)
+    },
+  )
 
   test('only what the observer is too early for, or what does not fit its header, may yet be valid', () => {
-    const passing = Object.entries(law).filter(([, rule]) => rule.remembered !== 'for ever')
+    const passing = Object.entries(consensusRules).filter(
+      ([, rule]) => rule.remembered !== 'for ever',
+    )
     expect(Object.fromEntries(passing.map(([name, rule]) => [name, rule.remembered]))).toEqual({
       'future-time': 'until later',
       'merkle-root': 'never',

@@ -9,7 +9,7 @@
  *   good body (CVE-2012-2459). Drop the body, remember nothing of the id.
  * - `until later`: only the time of the observer is against it. Try again.
  */
-export interface Law {
+export interface ConsensusRules {
   readonly states: string
   readonly source: string
   readonly core: string
@@ -19,7 +19,7 @@ export interface Law {
 const forEver = 'for ever' as const
 
 /** Rules of a block's header. */
-const headerLaw = {
+const headerRules = {
   'target-range': {
     states: 'nBits encodes a target above zero and not above the limit of the chain',
     source: 'Bitcoin, section 4',
@@ -73,7 +73,7 @@ const headerLaw = {
 } as const
 
 /** Rules of a block's body. */
-const blockLaw = {
+const blockRules = {
   'merkle-root': {
     states: 'the header holds the merkle root of the transactions',
     source: 'Bitcoin, section 7',
@@ -157,7 +157,7 @@ const blockLaw = {
 } as const
 
 /** Rules of one transaction by itself. */
-const transactionLaw = {
+const transactionRules = {
   'inputs-present': {
     states: 'a transaction has an input',
     source: 'Bitcoin Core, CheckTransaction',
@@ -206,7 +206,7 @@ const transactionLaw = {
  * Rules of money: what a transaction may do to the coins. `for ever` holds for a block; a loose
  * transaction that breaks one of these may be valid after the next block.
  */
-const ledgerLaw = {
+const ledgerRules = {
   'coin-exists': {
     states: 'every input spends a coin that exists',
     source: 'Bitcoin, section 2',
@@ -270,14 +270,14 @@ const ledgerLaw = {
 } as const
 
 export type RuleName =
-  | keyof typeof headerLaw
-  | keyof typeof blockLaw
-  | keyof typeof transactionLaw
-  | keyof typeof ledgerLaw
+  | keyof typeof headerRules
+  | keyof typeof blockRules
+  | keyof typeof transactionRules
+  | keyof typeof ledgerRules
 
-export const law: { readonly [name in RuleName]: Law } = {
-  ...headerLaw,
-  ...blockLaw,
-  ...transactionLaw,
-  ...ledgerLaw,
+export const consensusRules: { readonly [name in RuleName]: ConsensusRules } = {
+  ...headerRules,
+  ...blockRules,
+  ...transactionRules,
+  ...ledgerRules,
 }
