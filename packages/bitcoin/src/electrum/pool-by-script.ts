@@ -1,5 +1,5 @@
 import type { Identifier } from '@quorate/core/bitcoin-rules'
-import type { PooledTransaction } from '@quorate/core/protocols/nakamoto'
+import type { MempoolEntry } from '@quorate/core/protocols/nakamoto'
 import type { RegtestNode } from '../node/regtest-node.ts'
 import { scriptHashOf } from '../node/script-hash.ts'
 
@@ -17,7 +17,7 @@ export class PoolByScript {
   }
 
   /** In the order in which they came. */
-  of(scriptHash: string): PooledTransaction[] {
+  of(scriptHash: string): MempoolEntry[] {
     this.#followPool()
     const { pool } = this.#node.machine
     return [...(this.#found.get(scriptHash) ?? [])].flatMap((id) => pool.get(id) ?? [])
@@ -29,7 +29,7 @@ export class PoolByScript {
     for (const [id, pooled] of pool) if (!this.#scripts.has(id)) this.#add(id, pooled)
   }
 
-  #add(id: Identifier, { transaction }: PooledTransaction): void {
+  #add(id: Identifier, { transaction }: MempoolEntry): void {
     const outputs = [...transaction.outputs, ...this.#node.spentBy(transaction)]
     const scripts = new Set(outputs.map(({ lockingScript }) => scriptHashOf(lockingScript)))
     this.#scripts.set(id, scripts)

@@ -4,7 +4,7 @@ import {
   Transaction,
   type TransactionOutput,
 } from '@quorate/core/bitcoin-rules'
-import { poolScriptFlags, scriptVerifier } from '@quorate/core/bitcoin-rules/script'
+import { mempoolScriptFlags, scriptVerifier } from '@quorate/core/bitcoin-rules/script'
 import { describe, expect, test } from 'vitest'
 import { curve } from './curve.ts'
 import { addressTypes, outputScript } from './output-scripts.ts'
@@ -91,7 +91,7 @@ describe('coins of every kind of address', () => {
       verify(
         signed(transaction, coins, () => ({ keys: [key] })),
         coins,
-        poolScriptFlags,
+        mempoolScriptFlags,
       ),
     ).toBeUndefined()
   })
@@ -106,7 +106,7 @@ describe('coins of every kind of address', () => {
             : key,
         ],
       })
-      expect(verify(signed(transaction, coins, keyOf), coins, poolScriptFlags)?.inputIndex).toBe(
+      expect(verify(signed(transaction, coins, keyOf), coins, mempoolScriptFlags)?.inputIndex).toBe(
         inputIndex,
       )
     },

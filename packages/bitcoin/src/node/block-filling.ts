@@ -1,6 +1,6 @@
 import { maxBlockWeight } from '@quorate/core/bitcoin-rules'
-import { poolScriptFlags, signatureCostOf } from '@quorate/core/bitcoin-rules/script'
-import { type Nakamoto, type PooledTransaction, spendable } from '@quorate/core/protocols/nakamoto'
+import { mempoolScriptFlags, signatureCostOf } from '@quorate/core/bitcoin-rules/script'
+import { type MempoolEntry, type Nakamoto, spendable } from '@quorate/core/protocols/nakamoto'
 import { ancestorsOf, feesOf, parentsFirst } from './pool-family.ts'
 
 /** What a block has left beside its header and its coinbase. */
@@ -10,7 +10,7 @@ const room = { weight: maxBlockWeight - 4_000, signatureCost: 80_000 - 400 } as 
  * The transactions for the next block, by fee rate. Each is rated together with its ancestors, so a child
  * can pay for its parent. A parent does not pay for its child.
  */
-export function bestPaying(node: Nakamoto): PooledTransaction[] {
+export function bestPaying(node: Nakamoto): MempoolEntry[] {
   const families = Array.from(node.pool.values(), (pooled) => {
     const members = [pooled, ...ancestorsOf(node, pooled)]
     return {
@@ -18,7 +18,7 @@ export function bestPaying(node: Nakamoto): PooledTransaction[] {
       rate: Math.min(pooled.fee / pooled.weight, feesOf(members) / weightOf(members)),
     }
   })
-  const chosen = new Set<PooledTransaction>()
+  const chosen = new Set<MempoolEntry>()
   let used = { weight: 0, signatureCost: 0 }
   for (const { members } of families.sort((one, other) => other.rate - one.rate)) {
     const added = members.filter((member) => !chosen.has(member))
@@ -31,11 +31,11 @@ export function bestPaying(node: Nakamoto): PooledTransaction[] {
   return [...chosen]
 }
 
-function weightOf(some: readonly PooledTransaction[]): number {
+function weightOf(some: readonly MempoolEntry[]): number {
   return some.reduce((sum, { weight }) => sum + weight, 0)
 }
 
-function costOf(node: Nakamoto, { transaction }: PooledTransaction): number {
+function costOf(node: Nakamoto, { transaction }: MempoolEntry): number {
   const coins = transaction.spends.flatMap((outpoint) => spendable(node, outpoint) ?? [])
-  return signatureCostOf(transaction, coins, poolScriptFlags)
+  return signatureCostOf(transaction, coins, mempoolScriptFlags)
 }

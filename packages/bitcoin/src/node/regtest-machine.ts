@@ -18,10 +18,10 @@ import {
   BlockEntry,
   type BlockOrder,
   ledgerContext,
+  type MempoolEntry,
+  type MempoolRejection,
   Nakamoto,
   offer,
-  type PooledTransaction,
-  type PoolRefusal,
 } from '@quorate/core/protocols/nakamoto'
 import { curve } from '../keys/curve.ts'
 import { refuseSpending } from '../policy/pool-policy.ts'
@@ -63,7 +63,7 @@ export class RegtestMachine extends Nakamoto {
     return false
   }
 
-  override acceptTransaction(transaction: Transaction): PoolRefusal | undefined {
+  override acceptTransaction(transaction: Transaction): MempoolRejection | undefined {
     const isNews = !this.pool.has(transaction.id)
     const refused = checkStandardTransaction(transaction) ?? super.acceptTransaction(transaction)
     if (refused === undefined && isNews) (this.host as MachineHost).pooled(transaction)
@@ -74,11 +74,11 @@ export class RegtestMachine extends Nakamoto {
     transaction: Transaction,
     coins: readonly Coin[],
     fee: number,
-  ): PoolRefusal | undefined {
+  ): MempoolRejection | undefined {
     return refuseSpending(transaction, coins, fee)
   }
 
-  override chooseTransactions(): PooledTransaction[] {
+  override chooseTransactions(): MempoolEntry[] {
     return bestPaying(this)
   }
 
@@ -89,14 +89,14 @@ export class RegtestMachine extends Nakamoto {
   }
 
   /** Takes a transaction from a client, and tells the peers of it. */
-  submitTransaction(transaction: Transaction): PoolRefusal | undefined {
+  submitTransaction(transaction: Transaction): MempoolRejection | undefined {
     const refused = this.acceptTransaction(transaction)
     if (refused === undefined) offer(this, [transaction.id], undefined)
     return refused
   }
 
   /** Whether the pool would take these transactions: the fee of each, or why not. It stays as it is. */
-  tryOut(transactions: readonly Transaction[]): (PoolRefusal | number)[] {
+  tryOut(transactions: readonly Transaction[]): (MempoolRejection | number)[] {
     const { pool, spenders, poolBytes } = this
     this.pool = new Map(pool)
     this.spenders = new Map(spenders)
@@ -105,7 +105,7 @@ export class RegtestMachine extends Nakamoto {
         (transaction) =>
           checkStandardTransaction(transaction) ??
           super.acceptTransaction(transaction) ??
-          (this.pool.get(transaction.id) as PooledTransaction).fee,
+          (this.pool.get(transaction.id) as MempoolEntry).fee,
       )
     } finally {
       this.pool = pool

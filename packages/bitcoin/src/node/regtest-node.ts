@@ -13,9 +13,9 @@ import {
   type BlockEntry,
   type BlockOrder,
   effectsOf,
+  type MempoolRejection,
   type NakamotoMessage,
   nakamotoParameters,
-  type PoolRefusal,
   spendable,
 } from '@quorate/core/protocols/nakamoto'
 import { History } from './history.ts'
@@ -197,7 +197,7 @@ export class RegtestNode {
   // What can be asked of it.
 
   /** @returns why it was refused, if it was */
-  submit(transaction: Transaction): PoolRefusal | undefined {
+  submit(transaction: Transaction): MempoolRejection | undefined {
     return this.host.step(() => this.machine.submitTransaction(transaction))
   }
 
@@ -205,7 +205,7 @@ export class RegtestNode {
    * Whether the pool would take these transactions, one after the other. It stays as it is.
    * @returns for each its fee in satoshis, or why it would be refused
    */
-  tryOut(transactions: readonly Transaction[]): (PoolRefusal | number)[] {
+  tryOut(transactions: readonly Transaction[]): (MempoolRejection | number)[] {
     return this.host.step(() => this.machine.tryOut(transactions))
   }
 

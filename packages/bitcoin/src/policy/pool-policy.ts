@@ -1,5 +1,5 @@
 import type { Transaction, TransactionOutput } from '@quorate/core/bitcoin-rules'
-import { poolScriptFlags, signatureCostOf } from '@quorate/core/bitcoin-rules/script'
+import { mempoolScriptFlags, signatureCostOf } from '@quorate/core/bitcoin-rules/script'
 import { isDust, refuseLowFee, virtualSize } from './fees.ts'
 import type { PolicyRefusal } from './refusal.ts'
 import { refusal } from './refusal.ts'
@@ -15,7 +15,7 @@ export function refuseSpending(
   coins: readonly TransactionOutput[],
   fee: number,
 ): PolicyRefusal | undefined {
-  const signatureCost = signatureCostOf(transaction, coins, poolScriptFlags)
+  const signatureCost = signatureCostOf(transaction, coins, mempoolScriptFlags)
   const nonstandard = checkStandardInputs(transaction, coins, signatureCost)
   if (nonstandard !== undefined) return nonstandard
   // Dust is for the next transaction to spend, in the same block: so no miner may want this one alone.

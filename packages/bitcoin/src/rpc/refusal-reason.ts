@@ -1,7 +1,7 @@
-import type { PoolRefusal } from '@quorate/core/protocols/nakamoto'
+import type { MempoolRejection } from '@quorate/core/protocols/nakamoto'
 
 /** Why the pool refused a transaction, in the words of Bitcoin Core. */
-export function reasonOf(refused: PoolRefusal): string {
+export function reasonOf(refused: MempoolRejection): string {
   if (refused.kind === 'violation') {
     // The pool has other words for some rules than a block has.
     if (refused.rule === 'lock-time') return 'non-final'

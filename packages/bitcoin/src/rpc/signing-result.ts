@@ -1,5 +1,5 @@
 import type { Transaction } from '@quorate/core/bitcoin-rules'
-import { poolScriptFlags, scriptErrors } from '@quorate/core/bitcoin-rules/script'
+import { mempoolScriptFlags, scriptErrors } from '@quorate/core/bitcoin-rules/script'
 import { toHex } from '@quorate/core/model'
 import type { SpentOutputs } from '../keys/signing.ts'
 import type { Psbt } from '../psbt/psbt.ts'
@@ -33,6 +33,6 @@ export function completed(psbt: Psbt): Transaction | undefined {
 function firstFailure(transaction: Transaction, spent: SpentOutputs) {
   if (!spent.every((coin) => coin !== undefined))
     return { index: spent.indexOf(undefined), reason: 'Input not found or already spent' }
-  const failure = verifyScripts(transaction, spent, poolScriptFlags)
+  const failure = verifyScripts(transaction, spent, mempoolScriptFlags)
   return failure && { index: failure.inputIndex, reason: scriptErrors[failure.reason] }
 }

@@ -5,7 +5,7 @@ import {
   type TransactionOutput,
 } from '@quorate/core/bitcoin-rules'
 import {
-  poolScriptFlags,
+  mempoolScriptFlags,
   type ScriptFlag,
   scriptVerifier,
 } from '@quorate/core/bitcoin-rules/script'
@@ -25,7 +25,7 @@ const verify = scriptVerifier({
     return answer
   },
 })
-const allFlags: ReadonlySet<ScriptFlag> = new Set([...poolScriptFlags, 'SIGPUSHONLY'])
+const allFlags: ReadonlySet<ScriptFlag> = new Set([...mempoolScriptFlags, 'SIGPUSHONLY'])
 
 /** [[[id, index, locking script, satoshis?]...], transaction, flags] */
 type Case = readonly [(readonly [string, number, string, number?])[], string, string]

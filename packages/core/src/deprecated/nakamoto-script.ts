@@ -5,6 +5,10 @@ export {
   legacySighash as legacyDigest,
 } from '../bitcoin-rules/script/legacy-sighash.ts'
 export {
+  /** @deprecated Use `mempoolScriptFlags`. */
+  mempoolScriptFlags as poolScriptFlags,
+} from '../bitcoin-rules/script/script-flags.ts'
+export {
   /** @deprecated Use `taprootSighash`. */
   taprootSighash as taprootDigest,
 } from '../bitcoin-rules/script/taproot-sighash.ts'

@@ -5,7 +5,7 @@ import {
   witnessCommitment,
   witnessRootOf,
 } from '@quorate/core/bitcoin-rules'
-import { poolScriptFlags, signatureCostOf } from '@quorate/core/bitcoin-rules/script'
+import { mempoolScriptFlags, signatureCostOf } from '@quorate/core/bitcoin-rules/script'
 import { toHex } from '@quorate/core/model'
 import { feesOf, parentsOf } from '../../node/pool-family.ts'
 import type { RegtestNode } from '../../node/regtest-node.ts'
@@ -56,7 +56,7 @@ function templateOf(node: RegtestNode): object {
         hash: transaction.witnessId,
         depends: parentsOf(machine, pooled).map((parent) => chosen.indexOf(parent) + 1),
         fee,
-        sigops: signatureCostOf(transaction, node.spentBy(transaction), poolScriptFlags),
+        sigops: signatureCostOf(transaction, node.spentBy(transaction), mempoolScriptFlags),
         weight,
       }
     }),

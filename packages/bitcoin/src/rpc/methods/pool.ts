@@ -1,5 +1,5 @@
 import type { Identifier } from '@quorate/core/bitcoin-rules'
-import type { PooledTransaction } from '@quorate/core/protocols/nakamoto'
+import type { MempoolEntry } from '@quorate/core/protocols/nakamoto'
 import {
   ancestorsOf,
   childrenOf,
@@ -66,22 +66,18 @@ export const poolMethods: Methods = {
   },
 }
 
-function relatives(
-  node: RegtestNode,
-  found: readonly PooledTransaction[],
-  verbose: boolean,
-): unknown {
+function relatives(node: RegtestNode, found: readonly MempoolEntry[], verbose: boolean): unknown {
   if (!verbose) return found.map(({ transaction }) => transaction.id)
   return Object.fromEntries(found.map((pooled) => [pooled.transaction.id, entryView(node, pooled)]))
 }
 
-function pooledNamed({ machine }: RegtestNode, id: Identifier): PooledTransaction {
+function pooledNamed({ machine }: RegtestNode, id: Identifier): MempoolEntry {
   const pooled = machine.pool.get(id)
   if (pooled === undefined) throw new RpcError('invalidAddressOrKey', 'Transaction not in mempool')
   return pooled
 }
 
-function entryView(node: RegtestNode, pooled: PooledTransaction): object {
+function entryView(node: RegtestNode, pooled: MempoolEntry): object {
   const { transaction, fee, weight } = pooled
   const seen = node.sightings.get(transaction.id)
   const ancestors = [pooled, ...ancestorsOf(node.machine, pooled)]
@@ -109,6 +105,6 @@ function entryView(node: RegtestNode, pooled: PooledTransaction): object {
   }
 }
 
-function sizeOf(pooled: readonly PooledTransaction[]): number {
+function sizeOf(pooled: readonly MempoolEntry[]): number {
   return pooled.reduce((sum, { transaction }) => sum + virtualSize(transaction), 0)
 }

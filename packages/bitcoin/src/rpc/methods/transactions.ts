@@ -1,7 +1,7 @@
 import { encodeTransaction, type Transaction } from '@quorate/core/bitcoin-rules'
 import { isUnspendable } from '@quorate/core/bitcoin-rules/script'
 import { toHex } from '@quorate/core/model'
-import type { PoolRefusal } from '@quorate/core/protocols/nakamoto'
+import type { MempoolRejection } from '@quorate/core/protocols/nakamoto'
 import type { RegtestNode } from '../../node/regtest-node.ts'
 import { virtualSize } from '../../policy/fees.ts'
 import { Amount, satoshisOf } from '../amount.ts'
@@ -101,7 +101,7 @@ export function sendTransaction(node: RegtestNode, transaction: Transaction): st
 
 const missingInputs = 'bad-txns-inputs-missingorspent'
 
-function reasons(refused: PoolRefusal): object {
+function reasons(refused: MempoolRejection): object {
   const reason = reasonOf(refused)
   return {
     'reject-reason': reason === missingInputs ? 'missing-inputs' : reason,

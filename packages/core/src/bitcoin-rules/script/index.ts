@@ -22,7 +22,7 @@ export { pushOf } from './pushes.ts'
 export { type ScriptError, scriptErrors } from './script-errors.ts'
 export {
   blockScriptFlags,
-  poolScriptFlags,
+  mempoolScriptFlags,
   type ScriptFlag,
   type ScriptFlags,
 } from './script-flags.ts'

@@ -43,7 +43,7 @@ const policyFlags = [
  * The rules that a transaction must keep to enter the pool (STANDARD_SCRIPT_VERIFY_FLAGS). SIGPUSHONLY
  * is not one of them: that unlocking scripts only push is asked of the transaction itself.
  */
-export const poolScriptFlags: ScriptFlags = new Set<ScriptFlag>(
+export const mempoolScriptFlags: ScriptFlags = new Set<ScriptFlag>(
   [...consensusFlags, ...policyFlags].filter((flag) => flag !== 'SIGPUSHONLY'),
 )
 

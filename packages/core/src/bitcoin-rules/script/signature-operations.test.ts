@@ -3,7 +3,7 @@ import { describe, expect, test } from 'vitest'
 import { fromHex } from '../../model/hex.ts'
 import { input } from '../testing/sample-blocks.ts'
 import { Transaction } from '../transaction.ts'
-import { poolScriptFlags } from './script-flags.ts'
+import { mempoolScriptFlags } from './script-flags.ts'
 import { countSignatureOperations, signatureCostOf } from './signature-operations.ts'
 
 const twoOfThree = `52${`21${'02'.repeat(33)}`.repeat(3)}53ae`
@@ -24,7 +24,7 @@ function cost(lockingScript: string, unlockingScript: string, witness: readonly 
   return signatureCostOf(
     transaction,
     [{ value: 1, lockingScript: fromHex(lockingScript) }],
-    poolScriptFlags,
+    mempoolScriptFlags,
   )
 }
 

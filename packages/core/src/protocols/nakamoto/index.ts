@@ -6,6 +6,8 @@ export { ledgerContext } from './block-effects.ts'
 export { BlockEntry, forkPoint } from './block-index.ts'
 export { acceptBlock } from './chain-selection.ts'
 export { effectsOf } from './coin-keeping.ts'
+export * from './deprecated.ts'
+export { type MempoolRejection, spendable } from './mempool.ts'
 export type { BlockOrder } from './mining.ts'
 export {
   type NakamotoCommand,
@@ -13,8 +15,7 @@ export {
   NakamotoRecord,
 } from './nakamoto.messages.ts'
 export { type NakamotoParameters, nakamotoParameters } from './nakamoto.parameters.ts'
-export type { PooledTransaction } from './nakamoto.state.ts'
+export type { MempoolEntry } from './nakamoto.state.ts'
 export { Nakamoto } from './nakamoto.ts'
 export { rosenfeldProbability } from './presentation/reversal-risk.ts'
-export { type PoolRefusal, spendable } from './transaction-pool.ts'
 export { offer } from './transaction-relay.ts'

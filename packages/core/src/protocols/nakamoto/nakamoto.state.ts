@@ -48,13 +48,13 @@ const HeadersRequest = struct({ peer: nodeId, deadline: int })
 const WantedTransaction = struct({ deadline: int, holders: list(nodeId) })
 
 /** A transaction in the memory pool. */
-export const PooledTransaction = struct({
+export const MempoolEntry = struct({
   transaction: transactionType,
   /** Satoshis. */
   fee: natural,
   weight: natural,
 })
-export type PooledTransaction = Infer<typeof PooledTransaction>
+export type MempoolEntry = Infer<typeof MempoolEntry>
 
 /** A client that waits for its transaction to be final. */
 const Waiting = struct({ client: natural, sequence: natural, transaction: identifier })
@@ -89,7 +89,7 @@ export const nakamotoState = {
   ownCoins: map(text, coinType),
 
   // Transactions that wait for a block.
-  pool: map(identifier, PooledTransaction),
+  pool: map(identifier, MempoolEntry),
   /** Who in the pool spends a coin. */
   spenders: map(text, identifier),
   poolBytes: natural,

@@ -9,7 +9,7 @@ import { checkTransaction } from '../../bitcoin-rules/ledger.ts'
 import { checkOwners, type VerifySignature } from '../../bitcoin-rules/ownership.ts'
 import { requiredBits } from '../../bitcoin-rules/retarget.ts'
 import type { RuleViolation } from '../../bitcoin-rules/rule-violation.ts'
-import { poolScriptFlags } from '../../bitcoin-rules/script/script-flags.ts'
+import { mempoolScriptFlags } from '../../bitcoin-rules/script/script-flags.ts'
 import { checkScripts } from '../../bitcoin-rules/script-rules.ts'
 import { subsidyAt } from '../../bitcoin-rules/subsidy.ts'
 import type { Outpoint, Transaction } from '../../bitcoin-rules/transaction.ts'
@@ -39,6 +39,18 @@ import {
 import { effectsOf, scriptFlagsOf } from './coin-keeping.ts'
 import { acceptHeader } from './header-tree.ts'
 import {
+  addToMempool,
+  ancestry,
+  evict,
+  isPooled,
+  type MempoolRejection,
+  maxAncestry,
+  paysMore,
+  removeFromMempool,
+  spendable,
+  updateMempool,
+} from './mempool.ts'
+import {
   assemble,
   type BlockOrder,
   coinbaseOf,
@@ -47,7 +59,7 @@ import {
   refreshCandidate,
 } from './mining.ts'
 import type { Message, NakamotoCommand, NakamotoMessage } from './nakamoto.messages.ts'
-import type { PooledTransaction } from './nakamoto.state.ts'
+import type { MempoolEntry } from './nakamoto.state.ts'
 import { nodeOfKey, ownerNode } from './node-owner.ts'
 import {
   armRequestTimer,
@@ -73,18 +85,6 @@ import {
   releaseOverdue,
   requestBlocks,
 } from './synchronisation.ts'
-import {
-  addToPool,
-  ancestry,
-  evict,
-  isPooled,
-  maxAncestry,
-  type PoolRefusal,
-  paysMore,
-  removeFromPool,
-  spendable,
-  updatePool,
-} from './transaction-pool.ts'
 import {
   expireTransactions,
   isProvable,
@@ -245,7 +245,7 @@ export class Nakamoto extends BlockStore {
    * Takes a transaction into the pool if it could be in the next block.
    * @returns why it was refused, if it was
    */
-  acceptTransaction(transaction: Transaction): PoolRefusal | undefined {
+  acceptTransaction(transaction: Transaction): MempoolRejection | undefined {
     if (isPooled(this, transaction)) return undefined
     const rivals = rivalsOf(this, transaction)
     const barred = refuseRivals(this, transaction, rivals)
@@ -272,7 +272,7 @@ export class Nakamoto extends BlockStore {
     const outbid = rivals.size > 0 ? refuseReplacement(this, pooled, rivals) : undefined
     if (outbid !== undefined) return outbid
     for (const id of rivals) evict(this, id)
-    addToPool(this, pooled)
+    addToMempool(this, pooled)
     if (this.pool.has(transaction.id)) return undefined
     return {
       kind: 'policy',
@@ -286,7 +286,7 @@ export class Nakamoto extends BlockStore {
     _transaction: Transaction,
     _coins: readonly Coin[],
     _fee: number,
-  ): PoolRefusal | undefined {
+  ): MempoolRejection | undefined {
     return undefined
   }
 
@@ -323,9 +323,9 @@ export class Nakamoto extends BlockStore {
   }
 
   /** Those that pay most a byte come first, but none before the transactions that it builds on. */
-  chooseTransactions(): PooledTransaction[] {
+  chooseTransactions(): MempoolEntry[] {
     const waiting = [...this.pool.values()].sort((left, right) => (paysMore(left, right) ? -1 : 1))
-    const chosen: PooledTransaction[] = []
+    const chosen: MempoolEntry[] = []
     const ids = new Set<Identifier>()
     let weight = reservedWeight
     let operations = 0
@@ -475,7 +475,7 @@ export class Nakamoto extends BlockStore {
   ): RuleViolation | undefined {
     const { verifyScripts } = this.chain
     if (verifyScripts !== undefined) {
-      const flags = block === undefined ? poolScriptFlags : scriptFlagsOf(this, block)
+      const flags = block === undefined ? mempoolScriptFlags : scriptFlagsOf(this, block)
       return checkScripts(transaction, coins, verifyScripts, flags)
     }
     const verify: VerifySignature = (key, digest, signature) => {
@@ -497,7 +497,7 @@ export class Nakamoto extends BlockStore {
 
   /** The active chain has a new end. `fork` is the last block that it has in common with the old one. */
   tipChanged(before: BlockEntry, after: BlockEntry, fork: BlockEntry): void {
-    updatePool(this, before, fork)
+    updateMempool(this, before, fork)
     updatePayments(this, before, fork)
     this.announce(after, fork)
     this.mineOn(after)
@@ -508,7 +508,7 @@ export class Nakamoto extends BlockStore {
   removeConfirmed({ transactions }: Block): void {
     for (let i = 1; i < transactions.length; i += 1) {
       const transaction = transactions[i] as Transaction
-      removeFromPool(this, transaction.id)
+      removeFromMempool(this, transaction.id)
       for (const outpoint of transaction.spends) {
         const rival = this.spenders.get(outpoint)
         if (rival !== undefined) evict(this, rival)

@@ -7,9 +7,9 @@
 import type { Identifier } from '../../bitcoin-rules/identifier.ts'
 import { violation } from '../../bitcoin-rules/rule-violation.ts'
 import type { Transaction } from '../../bitcoin-rules/transaction.ts'
-import type { PooledTransaction } from './nakamoto.state.ts'
+import { ancestry, type MempoolRejection } from './mempool.ts'
+import type { MempoolEntry } from './nakamoto.state.ts'
 import type { Nakamoto } from './nakamoto.ts'
-import { ancestry, type PoolRefusal } from './transaction-pool.ts'
 
 /** A transaction replaces at most so many, with those that build on them. */
 const maxReplaced = 100
@@ -31,7 +31,7 @@ export function refuseRivals(
   node: Nakamoto,
   { id, spends }: Transaction,
   rivals: ReadonlySet<Identifier>,
-): PoolRefusal | undefined {
+): MempoolRejection | undefined {
   if (rivals.size === 0) return undefined
   if (node.chain.verifyScripts === undefined) {
     const spent = spends.find((outpoint) => node.spenders.has(outpoint))
@@ -48,9 +48,9 @@ export function refuseRivals(
 /** Why a transaction may not take the place of its rivals; undefined if it may. */
 export function refuseReplacement(
   node: Nakamoto,
-  { transaction, fee, weight }: PooledTransaction,
+  { transaction, fee, weight }: MempoolEntry,
   rivals: ReadonlySet<Identifier>,
-): PoolRefusal | undefined {
+): MempoolRejection | undefined {
   const refuse = (core: string, why: string) =>
     ({
       kind: 'policy',
@@ -67,7 +67,7 @@ export function refuseReplacement(
   }
   const parents = new Set<Identifier>()
   for (const id of rivals) {
-    const rival = node.pool.get(id) as PooledTransaction
+    const rival = node.pool.get(id) as MempoolEntry
     if (fee * rival.weight <= rival.fee * weight) {
       return refuse('insufficient fee', `it pays no more a byte than ${id}`)
     }
@@ -96,11 +96,11 @@ export function refuseReplacement(
 }
 
 /** These transactions and all that build on them, each once. */
-function withDescendants(node: Nakamoto, ids: ReadonlySet<Identifier>): PooledTransaction[] {
+function withDescendants(node: Nakamoto, ids: ReadonlySet<Identifier>): MempoolEntry[] {
   const found = new Set(ids)
-  const pooled: PooledTransaction[] = []
+  const pooled: MempoolEntry[] = []
   for (const id of found) {
-    const one = node.pool.get(id) as PooledTransaction
+    const one = node.pool.get(id) as MempoolEntry
     pooled.push(one)
     for (const outpoint of one.transaction.creates) {
       const child = node.spenders.get(outpoint)

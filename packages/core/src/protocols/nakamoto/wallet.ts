@@ -18,10 +18,10 @@ import {
 import { DecodeError, encode, type NodeId, type RequestId } from '../../model/index.ts'
 import type { BlockEntry } from './block-index.ts'
 import { effectsOf } from './coin-keeping.ts'
+import { spendable, transactionsBetween } from './mempool.ts'
 import { Balance, type Command, Receipt } from './nakamoto.messages.ts'
 import type { Nakamoto } from './nakamoto.ts'
 import { lockToNode, ownerNode } from './node-owner.ts'
-import { spendable, transactionsBetween } from './transaction-pool.ts'
 import { offer, relayOwn } from './transaction-relay.ts'
 
 /** A payment spends at most so many coins. */

@@ -15,14 +15,14 @@ import {
 } from '../../bitcoin-rules/transaction.ts'
 import { ledgerContext } from './block-effects.ts'
 import type { BlockEntry } from './block-index.ts'
-import type { PooledTransaction } from './nakamoto.state.ts'
+import type { MempoolEntry } from './nakamoto.state.ts'
 import type { Nakamoto } from './nakamoto.ts'
 
 /** A transaction and those in the pool that it builds on are at most so many. */
 export const maxAncestry = 25
 
 /** Why a transaction did not enter the pool. One refused by `policy` breaks no rule. */
-export type PoolRefusal = RuleViolation | PolicyRefusal
+export type MempoolRejection = RuleViolation | PolicyRefusal
 
 interface PolicyRefusal {
   readonly kind: 'policy'
@@ -37,7 +37,7 @@ export function isPooled(node: Nakamoto, transaction: Transaction): boolean {
   return pooled?.transaction.witnessId === transaction.witnessId
 }
 
-export function addToPool(node: Nakamoto, pooled: PooledTransaction): void {
+export function addToMempool(node: Nakamoto, pooled: MempoolEntry): void {
   const { transaction } = pooled
   node.pool.set(transaction.id, pooled)
   node.poolBytes += transactionSize(transaction)
@@ -45,7 +45,7 @@ export function addToPool(node: Nakamoto, pooled: PooledTransaction): void {
   while (node.poolBytes > node.parameters.mempoolBytes) evict(node, leastPaying(node))
 }
 
-export function removeFromPool(node: Nakamoto, id: Identifier): void {
+export function removeFromMempool(node: Nakamoto, id: Identifier): void {
   const pooled = node.pool.get(id)
   if (pooled === undefined) return
   node.pool.delete(id)
@@ -63,13 +63,13 @@ export function evict(node: Nakamoto, id: Identifier): void {
       const spender = node.spenders.get(outpoint)
       if (spender !== undefined) doomed.push(spender)
     }
-    removeFromPool(node, next)
+    removeFromMempool(node, next)
   }
 }
 
 /** The transaction that a miner would take last. */
 function leastPaying(node: Nakamoto): Identifier {
-  let least: PooledTransaction | undefined
+  let least: MempoolEntry | undefined
   for (const pooled of node.pool.values()) {
     if (least === undefined || paysMore(least, pooled)) least = pooled
   }
@@ -108,7 +108,7 @@ export function ancestry(node: Nakamoto, transaction: Transaction): Set<Identifi
 // Following the chain.
 
 /** Brings the pool in line with a new tip. */
-export function updatePool(node: Nakamoto, before: BlockEntry, fork: BlockEntry): void {
+export function updateMempool(node: Nakamoto, before: BlockEntry, fork: BlockEntry): void {
   const disconnected = before === fork ? [] : transactionsBetween(node, fork, before)
   if (node.pool.size > 0) {
     for (let height = fork.height + 1; height < node.activeChain.length; height += 1) {
@@ -153,7 +153,7 @@ function evictImpossible(node: Nakamoto): void {
 }
 
 /** Does the first pay more a byte? In a tie the name decides. */
-export function paysMore(one: PooledTransaction, other: PooledTransaction): boolean {
+export function paysMore(one: MempoolEntry, other: MempoolEntry): boolean {
   const difference = one.fee / one.weight - other.fee / other.weight
   return difference === 0 ? one.transaction.id < other.transaction.id : difference > 0
 }
