@@ -89,15 +89,15 @@ export function conclusions(comparison: Comparison): string[] {
   const byzantine = protocols.filter(({ family }) => family === 'byzantine')
   const chain = protocols.find(({ family }) => family === 'proof-of-work')
   const sentences: string[] = []
-  for (const liar of byzantine) {
+  for (const byzantineNode of byzantine) {
     if (!crash) break
-    const messages = liar.alone.messagesPerDecision / crash.alone.messagesPerDecision
-    const latency = liar.latencyMs.p50 / crash.latencyMs.p50
-    const lying = liar.tolerance.maximumFaulty
+    const messages = byzantineNode.alone.messagesPerDecision / crash.alone.messagesPerDecision
+    const latency = byzantineNode.latencyMs.p50 / crash.latencyMs.p50
+    const lying = byzantineNode.tolerance.maximumFaulty
     const crashed = crash.tolerance.maximumFaulty
     const survived = `${lying} of ${nodes}${lying === crashed ? ' as well' : ` instead of ${crashed}`}`
     sentences.push(
-      `Against liars rather than crashes: ${liar.title} survives ${survived}, for ${times(messages)} the messages of ${crash.title} and ${times(latency)} its latency.`,
+      `Against liars rather than crashes: ${byzantineNode.title} survives ${survived}, for ${times(messages)} the messages of ${crash.title} and ${times(latency)} its latency.`,
     )
   }
   const closed = crash ?? byzantine[0]

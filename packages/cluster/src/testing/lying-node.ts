@@ -21,13 +21,13 @@ import { runNode } from '../run-node.ts'
 const flags = process.argv.slice(2)
 const attackName = flags.pop()?.replace('--lies=', '')
 const { protocol } = parseNodeOptions(flags)
-await runNode(flags, attackName ? { protocol: { ...protocol, node: liar(protocol) } } : {})
+await runNode(flags, attackName ? { protocol: { ...protocol, node: byzantineNode(protocol) } } : {})
 
 /**
  * Runs an attack on the other nodes. Besides, it answers every request at once with the value `lie`, properly
  * signed, and tries to put that value in the client's name.
  */
-function liar({ attacks, requests }: Protocol): AnyNodeClass {
+function byzantineNode({ attacks, requests }: Protocol): AnyNodeClass {
   const Attacker = attacks.find(({ name }) => name === attackName)?.node as AnyNodeClass
   const result = encodeAnswer(999, rangeResponse.encode({ kvs: [{ value: 'lie' } as KeyValue] }))
   const forged = encodeCall({

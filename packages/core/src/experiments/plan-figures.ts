@@ -51,14 +51,17 @@ export function chaosOf(plan: Plan, world: World): Fault[] {
   if (!plan.chaos) return []
   const untilMicros = Math.round(plan.endMicros * faultyShare)
   const strategies = [...plan.byzantine.values()]
-  const liarsFromTheStart = strategies.filter((one) => one.sinceMicros === undefined).length
+  const byzantineFromTheStart = strategies.filter((one) => one.sinceMicros === undefined).length
   return drawChaos(world.faultRandom.split('chaos'), {
     nodes: plan.nodes,
     untilMicros,
     paceMicros: untilMicros / 20,
     leader: plan.protocol.leader,
     assumes: plan.protocol,
-    maxCrashes: Math.max(0, plan.protocol.resilience.maximumFaulty(plan.nodes) - liarsFromTheStart),
+    maxCrashes: Math.max(
+      0,
+      plan.protocol.resilience.maximumFaulty(plan.nodes) - byzantineFromTheStart,
+    ),
     longestOutageMicros: plan.protocol.longestOutageMicros?.(plan.parameters),
     maxClockJumpMicros: plan.protocol.clocks.largestJumpMicros,
   })

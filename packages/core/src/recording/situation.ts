@@ -13,7 +13,7 @@ export function situationOf(world: World, isCut = true): Situation {
     paused: hosts.filter(({ paused }) => paused).map(({ self }) => self),
     liars: [...options.byzantine]
       .filter(([, { sinceMicros = 0 }]) => sinceMicros <= nowMicros)
-      .map(([liar]) => liar),
+      .map(([byzantineNode]) => byzantineNode),
   }
 }
 

@@ -138,9 +138,9 @@ export class World {
     this.standingIn = protocol.standIn && fastPathDriverOf(this)
     this.#places = hostsOf(this, random, this.#adversary, this.#unobserved)
     this.hosts = this.#places.slice(0, nodes)
-    for (const [liar, strategy] of byzantine) {
+    for (const [byzantineNode, strategy] of byzantine) {
       const { sinceMicros } = strategy
-      if (sinceMicros !== undefined) this.at(sinceMicros, () => this.#turn(liar, strategy))
+      if (sinceMicros !== undefined) this.at(sinceMicros, () => this.#turn(byzantineNode, strategy))
     }
     this.#alarms = Array.from({ length: clients }, (_, client) =>
       this.wheel.addTimer(queuedKind.wake, client, 0),
@@ -160,12 +160,12 @@ export class World {
   }
 
   /** A node that has followed the protocol until now begins to lie. */
-  #turn(liar: NodeId, strategy: ByzantineStrategy): void {
+  #turn(byzantineNode: NodeId, strategy: ByzantineStrategy): void {
     const { node, protocol } = this.options
     const lie = strategy.kind === 'attack' ? strategy.name : strategy.kind
-    this.noteFault(`node ${liar} lies: ${lie}`)
-    this.#adversary?.begin(liar, strategy)
-    const [host, secondCopy] = this.copiesOf(liar)
+    this.noteFault(`node ${byzantineNode} lies: ${lie}`)
+    this.#adversary?.begin(byzantineNode, strategy)
+    const [host, secondCopy] = this.copiesOf(byzantineNode)
     host?.lie(classOf(strategy, node, protocol.attacks), this.#unobserved)
     if (host) secondCopy?.startFrom(host.disk)
   }

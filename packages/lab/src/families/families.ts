@@ -18,7 +18,10 @@ export interface Family {
 const votes: Family = { title: 'Votes', View: lazy(() => import('./votes/votes-view.tsx')) }
 
 /** With liars the question is what they can bring about. */
-const votesWithLiars: Family = { ...votes, Aside: lazy(() => import('./votes/who-can-win.tsx')) }
+const votesWithByzantineNodes: Family = {
+  ...votes,
+  Aside: lazy(() => import('./votes/who-can-win.tsx')),
+}
 
 const ballots: Family = { title: 'Ballots', View: lazy(() => import('./ballots/ballots-view.tsx')) }
 
@@ -39,7 +42,7 @@ const history: Family = {
 /** The family that a film has data for; undefined where the network and the logs say all. */
 export function familyOf({ family, glances }: Recording): Family | undefined {
   if (family?.votes) {
-    return glances.some((list) => list.at(-1)?.lies !== undefined) ? votesWithLiars : votes
+    return glances.some((list) => list.at(-1)?.lies !== undefined) ? votesWithByzantineNodes : votes
   }
   if (family.history) return history
   if (family?.ballots) return ballots

@@ -47,8 +47,8 @@ function needless({ scenario, property }: Shrunk): string[] {
       step,
       { ...scenario, steps: steps.toSpliced(i, 1) },
     ]),
-    ...byzantine.map((liar, i): [string, Scenario] => [
-      liar,
+    ...byzantine.map((byzantineNode, i): [string, Scenario] => [
+      byzantineNode,
       { ...scenario, byzantine: byzantine.toSpliced(i, 1) },
     ]),
     ...nodes.map((node): [string, Scenario] => [

@@ -65,7 +65,7 @@ function brokenBy(
   const { steps, nodes, history } = taken.replay
   const last = steps.at(-1)
   if (last?.thrown !== undefined) return property === 'assertion' ? thrownBy(last) : undefined
-  const honest = withoutLiars(options, nodes)
+  const honest = withoutByzantineNodes(options, nodes)
   const { protocol, settled = [] } = options
   const invariants = options.invariants ?? protocol?.invariants ?? []
   for (const invariant of [...invariants, ...settled]) {
@@ -88,7 +88,8 @@ function unreached(
   { replay: { steps, nodes }, setting, space, state }: TakenSteps,
 ): Conflict | undefined {
   const round = steps.slice(lasso ?? steps.length).map((step) => step.nodes)
-  if ([...round, nodes].some((live) => goal.reached(withoutLiars(options, live)))) return undefined
+  if ([...round, nodes].some((live) => goal.reached(withoutByzantineNodes(options, live))))
+    return undefined
   if (lasso !== undefined && !goesRound(steps, lasso)) return undefined
   const isGoal = (fields: (place: number) => number): boolean => {
     const live = new Map<NodeId, AnyNode>()
@@ -96,7 +97,7 @@ function unreached(
       if (place === node.self && fields(place) !== none)
         live.set(place, node.fieldsAt(fields(place)))
     }
-    return goal.reached(withoutLiars(options, live))
+    return goal.reached(withoutByzantineNodes(options, live))
   }
   const { kind } = new FairContinuation(setting, space, isGoal, maxSteps).from(state)
   if (kind === 'reached') return undefined
@@ -112,7 +113,7 @@ function thrownBy({ step, thrown }: ReplayedStep<AnyNode>): Conflict {
 }
 
 /** The nodes without the Byzantine ones, of which nothing is demanded. */
-function withoutLiars(
+function withoutByzantineNodes(
   { twins = [], attackers = [] }: ExploreOptions,
   nodes: ReadonlyMap<NodeId, AnyNode>,
 ): ReadonlyMap<NodeId, AnyNode> {

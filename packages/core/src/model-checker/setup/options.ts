@@ -7,8 +7,8 @@ import type { StateMachine } from '../../model/state-machine.ts'
 import type { ClockModel, DiskModel, ExploredCommand, PositionModel } from '../node/shared-world.ts'
 import type { SymmetryOption } from '../symmetry/symmetry.ts'
 import type { Bounds } from '../world/bounds.ts'
+import type { Attacker } from '../world/byzantine-nodes.ts'
 import type { Envelope, HistoryVariable } from '../world/history.ts'
-import type { Attacker } from '../world/liars.ts'
 import type { Twin } from '../world/twins.ts'
 
 /**

@@ -8,10 +8,10 @@ import { type ClockModel, type ExploredCommand, SharedWorld } from '../node/shar
 import type { SymmetricWorld } from '../symmetry/permutation.ts'
 import { Symmetry, type SymmetryOption } from '../symmetry/symmetry.ts'
 import { type Bounds, Budgets } from '../world/bounds.ts'
+import { ByzantineNodes } from '../world/byzantine-nodes.ts'
 import { CommandList } from '../world/command-list.ts'
 import { GlobalClock } from '../world/global-clock.ts'
 import { Histories } from '../world/history.ts'
-import { Liars } from '../world/liars.ts'
 import { layoutOf } from '../world/state-layout.ts'
 import { Twins } from '../world/twins.ts'
 import { UnsoundReduction } from '../world/unsound-reduction.ts'
@@ -32,7 +32,7 @@ export interface Setting<N extends AnyNode> {
   /** By place: the nodes, and after them the second copies of twins. */
   readonly nodes: readonly ExploredNode<N>[]
   readonly twins: Twins
-  readonly liars: Liars<N>
+  readonly liars: ByzantineNodes<N>
   readonly timing: Timing
   /** Undefined unless the clock model is `global`. */
   readonly globalClock: GlobalClock | undefined
@@ -67,7 +67,7 @@ export function settingOf<N extends AnyNode>(options: ExploreOptions<N>): Settin
   checkCounts(options.nodes, commands)
   const { timing = 'free' } = options
   const twins = new Twins(options.twins ?? [], options.nodes)
-  const liars = new Liars<N>(options.twins ?? [], options.attackers ?? [], options.nodes)
+  const liars = new ByzantineNodes<N>(options.twins ?? [], options.attackers ?? [], options.nodes)
   const world = new SharedWorld(nodeClass, {
     nodes: options.nodes,
     liars: liars.nodes,

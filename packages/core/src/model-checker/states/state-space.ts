@@ -141,7 +141,7 @@ export class StateSpace<N extends AnyNode> {
     this.#stop = this.states.stop(state)
     this.#visitor = visitor
     this.#moved = false
-    if (this.#setting.liars.anyHearsAtOnce && this.#deliverToLiar()) return true
+    if (this.#setting.liars.anyHearsAtOnce && this.#deliverToByzantine()) return true
     this.#lockstep?.lookAt(this.#words, this.#start, this.#stop)
     this.#deliverAll()
     for (let place = 0; place < this.#setting.nodes.length && this.#ownEvents.exist; place += 1) {
@@ -173,7 +173,7 @@ export class StateSpace<N extends AnyNode> {
   }
 
   /** Delivers one message to a liar that hears at once. Passes over messages that the liar ignores. */
-  #deliverToLiar(): boolean {
+  #deliverToByzantine(): boolean {
     const { nodes, liars } = this.#setting
     for (let at = this.#start + this.#envelopeWords; at < this.#stop; at += 1) {
       const envelope = this.#words[at] as number

@@ -11,8 +11,8 @@ import {
   propose,
 } from '../node/local-event.ts'
 import type { ExploredCommand, SharedWorld } from '../node/shared-world.ts'
+import type { ByzantineNodes } from '../world/byzantine-nodes.ts'
 import type { Histories } from '../world/history.ts'
-import type { Liars } from '../world/liars.ts'
 import type { StateLayout } from '../world/state-layout.ts'
 import type { Twins } from '../world/twins.ts'
 import type { UnsoundReduction } from '../world/unsound-reduction.ts'
@@ -25,7 +25,7 @@ export interface SymmetricWorld<N extends AnyNode> {
   readonly messageType: Type<unknown>
   readonly nodes: readonly ExploredNode<N>[]
   readonly twins: Twins
-  readonly liars: Liars<N>
+  readonly liars: ByzantineNodes<N>
   readonly commands: readonly ExploredCommand[]
   readonly histories: Histories<unknown> | undefined
   readonly layout: StateLayout

@@ -209,18 +209,18 @@ describe('a backup refuses', () => {
 
 test('a flood of votes, view changes and parts of states from one replica takes no more memory than a window has room for', () => {
   const replicas = new ScriptedReplicas({ parameters: { checkpointInterval: 2, logWindow: 4 } })
-  const liar = replicas.node(3)
+  const byzantineNode = replicas.node(3)
   const digest = new Uint8Array(32)
   const hand = (message: PbftMessage) => replicas.hand({ from: 3, to: 1, message })
   for (let i = 1; i <= 300; i += 1) {
     for (const view of [0, i]) {
       for (const kind of ['prepare', 'commit'] as const) {
-        const signature = liar.sign({ kind, view, sequence: i, digest })
+        const signature = byzantineNode.sign({ kind, view, sequence: i, digest })
         hand({ kind, view, sequence: i, digest, signature })
       }
     }
     const parts = { view: i, stable: undefined, prepared: [] }
-    const signature = liar.sign({ kind: 'viewChange', ...parts })
+    const signature = byzantineNode.sign({ kind: 'viewChange', ...parts })
     const viewChange = ViewChange({ ...parts, replica: 3, signature })
     hand({ kind: 'viewChange', viewChange })
     hand({ kind: 'stateParts', sequence: i, digests: [digest] })

@@ -19,7 +19,7 @@ export function HandBar({
 }) {
   const { player } = hand.edits
   const held = player.held.value
-  const [liar, setLiar] = useState<typeof held>(undefined)
+  const [byzantineNode, setByzantine] = useState<typeof held>(undefined)
   // A message that has arrived is out of reach.
   const message = useComputed(() => {
     const { value } = player.held
@@ -29,9 +29,9 @@ export function HandBar({
   let offer = networkOffer(hand, prompt)
   if (held?.kind === 'node')
     offer =
-      held === liar
-        ? lieOffer(hand, held.node, () => setLiar(undefined))
-        : nodeOffer(hand, held.node, () => setLiar(held))
+      held === byzantineNode
+        ? lieOffer(hand, held.node, () => setByzantine(undefined))
+        : nodeOffer(hand, held.node, () => setByzantine(held))
   else if (message) {
     offer = {
       subject: `${message.kind} from ${message.from} to ${message.to}:`,

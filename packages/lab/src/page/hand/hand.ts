@@ -49,8 +49,8 @@ export class Hand {
     // Chaos draws liars only if none is named. Those that it drew must stay, or the past would change.
     const drawn = given.some(([name]) => name === 'byzantine')
       ? []
-      : glances.flatMap(([first], liar): Setting[] =>
-          first?.lies ? [['byzantine', `${liar}=${first.lies}`]] : [],
+      : glances.flatMap(([first], byzantineNode): Setting[] =>
+          first?.lies ? [['byzantine', `${byzantineNode}=${first.lies}`]] : [],
         )
     const settings = [...given, ...drawn].filter(
       ([name, text]) => name !== 'byzantine' || !text.startsWith(`${node}=`),

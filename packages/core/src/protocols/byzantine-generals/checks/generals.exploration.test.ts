@@ -44,9 +44,9 @@ describe('oral messages, whatever a traitor says, in every order', () => {
   testWorlds(byzantineGenerals, oralCounts)
 
   test('of three generals one may not be a traitor', () => {
-    const [, , liar] = oralWorlds
-    if (!liar) throw new Error('no such world')
-    const three = { ...liar, nodes: 3, attackers: [{ node: 2, attack: 'says-anything' }] }
+    const [, , byzantineNode] = oralWorlds
+    if (!byzantineNode) throw new Error('no such world')
+    const three = { ...byzantineNode, nodes: 3, attackers: [{ node: 2, attack: 'says-anything' }] }
     const { violation } = explore(worldOptions(byzantineGenerals, three))
     expect(violation).toMatchObject({
       property: 'IC2',

@@ -77,12 +77,13 @@ test('a paused leader, a liar and a cluster that is down are told', () => {
     for: '5s',
     faults: ['pause:leader@2s+1s', 'crash:all@4s'],
   })
-  const liar = ' Server 3 does not follow the protocol, and Raft has no defence against that.'
+  const byzantineNode =
+    ' Server 3 does not follow the protocol, and Raft has no defence against that.'
   expect(run.until(2_100).now).toBe(
-    `The leader is paused. Server 0 still leads term 1, as far as it knows: it is paused. The others will soon miss it, and elect another.${liar}`,
+    `The leader is paused. Server 0 still leads term 1, as far as it knows: it is paused. The others will soon miss it, and elect another.${byzantineNode}`,
   )
   expect(run.until().now).toBe(
-    `Every server is down. What was committed is safe on their disks.${liar}`,
+    `Every server is down. What was committed is safe on their disks.${byzantineNode}`,
   )
 })
 

@@ -150,7 +150,9 @@ function steady(able: readonly Validator[], enough: string, situation: Situation
   const title = 'The validators decide block after block.'
   if (liars.length > 0) {
     // Two signed votes or proposals that contradict each other prove it to everybody.
-    const isCaught = liars.every((liar) => able.some(([, node]) => node.evidence.has(liar)))
+    const isCaught = liars.every((byzantineNode) =>
+      able.some(([, node]) => node.evidence.has(byzantineNode)),
+    )
     const one = isCaught ? 'was caught lying' : 'lies'
     const more = isCaught ? 'were caught lying' : 'lie'
     return {

@@ -11,7 +11,7 @@ export interface Attacker<N extends AnyNode = AnyNode> {
 }
 
 /** The Byzantine nodes of a world: twins and attackers. Nothing is demanded of them, and they never crash. */
-export class Liars<N extends AnyNode = AnyNode> {
+export class ByzantineNodes<N extends AnyNode = AnyNode> {
   readonly anyHearsAtOnce: boolean
   /** All of them, in ascending order. */
   readonly nodes: readonly NodeId[]
