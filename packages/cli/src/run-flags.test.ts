@@ -104,8 +104,8 @@ test('the command that a report prints gives the same run, whatever the scenario
 })
 
 test('the command that a report prints gives the same run one step outside every protocol, too', () => {
-  const plans = catalogue.flatMap(({ name, beyond }) =>
-    beyond.map((step) => planOf({ ...step.scenario, protocol: name, seed: 3 })),
+  const plans = catalogue.flatMap(({ name, brokenAssumptions }) =>
+    brokenAssumptions.map((step) => planOf({ ...step.scenario, protocol: name, seed: 3 })),
   )
   const lines = plans.map((plan) => replayCommand(plan.scenario))
   for (const [i, words] of shellWords(lines).entries()) {

@@ -31,7 +31,7 @@ export interface SeedOptions {
 export async function seedDataDirectory(options: SeedOptions): Promise<void> {
   const { directory, protocol, self, nodes, cluster = '', snapshot } = options
   const records = protocol
-    .foundingRecords?.(
+    .bootstrapRecords?.(
       handleOf(1),
       Array.from({ length: nodes }, (_, node) => node),
     )

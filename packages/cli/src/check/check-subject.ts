@@ -147,7 +147,7 @@ function worldsOf(
   }
   // What the flags do not say is taken from the protocol's first world, its smallest.
   const [smallest] = own
-  const plain = { name: 'as asked', nodes: variant.protocol.usualNodes }
+  const plain = { name: 'as asked', nodes: variant.protocol.defaultNodes }
   return [
     smallest ? { ...smallest, name: 'as asked', ...(smallest.large && { large: false }) } : plain,
   ]

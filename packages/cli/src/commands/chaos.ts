@@ -13,7 +13,7 @@ import { checkHistoryFile, defaultCheck } from '../linearizable/check-history.ts
 import { jsonOf } from '../linearizable/linearizable-document.ts'
 import { collect, wholeNumber } from '../run-flags.ts'
 import { asTyped } from '../run-text.ts'
-import { checkNodeFlags, nodesFlag, servedVariant, usualNodes } from '../service/cluster-flags.ts'
+import { checkNodeFlags, defaultNodes, nodesFlag, servedVariant } from '../service/cluster-flags.ts'
 import { durationMs } from '../service/duration-flag.ts'
 import { demandEmptyFolder } from '../service/empty-folder.ts'
 import { columnsOf } from '../text-layout.ts'
@@ -76,7 +76,7 @@ Examples:
 function chaosOptions(name: string, flags: ChaosFlags, signal: AbortSignal): ChaosOptions {
   const variant = servedVariant(name)
   const { protocol } = variant
-  const nodes = flags.nodes ?? usualNodes(protocol)
+  const nodes = flags.nodes ?? defaultNodes(protocol)
   const nodeFlags = [...parametersOf(variant), ...(flags.param ?? [])].flatMap((text) => [
     '--param',
     text,

@@ -15,7 +15,7 @@ import {
   wrapped,
 } from '../text-layout.ts'
 
-type Protocol = (typeof catalogue)[number]
+type DefinedProtocol = (typeof catalogue)[number]
 
 export function addList(program: Command): void {
   program
@@ -71,7 +71,7 @@ function faultsText(columns: number): string {
   return `${[...wrapped(heading, columns), '', ...lines].join('\n')}\n`
 }
 
-function protocolNamed(name: string): Protocol {
+function protocolNamed(name: string): DefinedProtocol {
   const word = plainName(name)
   const protocol = knownProtocol(word)
   if (protocol) return protocol
@@ -80,7 +80,7 @@ function protocolNamed(name: string): Protocol {
   throw new UsageError(`unknown protocol '${name}': the protocols are ${names.join(', ')}${near}`)
 }
 
-function listDocument(protocols: readonly Protocol[]) {
+function listDocument(protocols: readonly DefinedProtocol[]) {
   return {
     schema: 'quorate.list/1',
     protocols: protocols.map((protocol) => ({
@@ -97,11 +97,15 @@ function listDocument(protocols: readonly Protocol[]) {
       finality: protocol.finality,
       roles: protocol.roles,
       paper: protocol.paper,
-      usualNodes: protocol.usualNodes,
+      usualNodes: protocol.defaultNodes,
       parameters: protocol.node.schema.parameters,
       triggers: triggersOf(protocol),
       attacks: protocol.attacks.map(({ name, what }) => ({ name, what })),
-      beyond: protocol.beyond.map(({ name, what, scenario }) => ({ name, what, scenario })),
+      beyond: protocol.brokenAssumptions.map(({ name, what, scenario }) => ({
+        name,
+        what,
+        scenario,
+      })),
       plantedBugs: protocol.mutants.map(({ name, bug, breaks }) => ({ name, bug, breaks })),
     })),
     networks: networkProfiles.map(({ name, summary }) => ({ name, summary })),
@@ -109,26 +113,30 @@ function listDocument(protocols: readonly Protocol[]) {
 }
 
 /** One protocol in full, or several as a table with a line for each. */
-function listText(protocols: readonly Protocol[], details: boolean, columns: number): string {
+function listText(
+  protocols: readonly DefinedProtocol[],
+  details: boolean,
+  columns: number,
+): string {
   const blocks = details
     ? protocols.map((protocol) => protocolLines(protocol, columns))
     : [...overview(columns), networks(columns), closing(columns)]
   return `${blocks.map((lines) => lines.join('\n')).join('\n\n')}\n`
 }
 
-function protocolLines(protocol: Protocol, columns: number): string[] {
+function protocolLines(protocol: DefinedProtocol, columns: number): string[] {
   return [
     ...promises(protocol, columns),
     ...parameters(protocol, columns),
     ...triggers(protocol, columns),
     ...attacks(protocol, columns),
-    ...beyond(protocol, columns),
+    ...brokenAssumptions(protocol, columns),
     ...plantedBugs(protocol, columns),
   ]
 }
 
 /** The families in the order of the catalogue: each trusts less than the one before it. */
-const families: { readonly [family in Protocol['family']]: string } = {
+const families: { readonly [family in DefinedProtocol['family']]: string } = {
   model: 'the model: what can be known without a common clock, and of who is silent',
   crash: 'crash faults: nodes stop, and none lies',
   byzantine: 'Byzantine faults: some nodes lie',
@@ -157,14 +165,14 @@ function closing(columns: number): string[] {
   return wrapped(more, columns)
 }
 
-const answers: { readonly [shape in Protocol['shape']]: string } = {
+const answers: { readonly [shape in DefinedProtocol['shape']]: string } = {
   decision: 'one decision, once',
   log: 'a log of commands, for ever',
   chain: 'a chain of blocks, whose last ones may be undone',
   none: 'no answer: it shows the model',
 }
 
-function promises(protocol: Protocol, columns: number): string[] {
+function promises(protocol: DefinedProtocol, columns: number): string[] {
   const { paper, mutants, name, summary } = protocol
   const row = (label: string, text: string) => labelled(`  ${label}`, 16, text, columns)
   const heading = labelled(name, name.length + 2, summary, columns)
@@ -185,7 +193,7 @@ function promises(protocol: Protocol, columns: number): string[] {
   ]
 }
 
-function parameters(protocol: Protocol, columns: number): string[] {
+function parameters(protocol: DefinedProtocol, columns: number): string[] {
   const declared = Object.entries(protocol.node.schema.parameters)
   if (declared.length === 0) return []
   const width = widest(declared.map(([name]) => name))
@@ -196,7 +204,7 @@ function parameters(protocol: Protocol, columns: number): string[] {
   return ['', '  parameters, set by --param NAME=VALUE [as usual]', ...rows]
 }
 
-function plantedBugs({ name, mutants }: Protocol, columns: number): string[] {
+function plantedBugs({ name, mutants }: DefinedProtocol, columns: number): string[] {
   if (mutants.length === 0) return []
   const width = widest(mutants.map((mutant) => mutant.name))
   const rows = mutants.map((mutant) =>
@@ -205,7 +213,7 @@ function plantedBugs({ name, mutants }: Protocol, columns: number): string[] {
   return ['', `  planted bugs, run as ${name}+NAME`, ...rows]
 }
 
-function triggers(protocol: Protocol, columns: number): string[] {
+function triggers(protocol: DefinedProtocol, columns: number): string[] {
   const all = triggersOf(protocol)
   const width = widest(all.map(({ name }) => name))
   const rows = all.map(({ name, what }) => labelled(`    ${name}`, width + 6, what, columns))
@@ -214,7 +222,7 @@ function triggers(protocol: Protocol, columns: number): string[] {
   return ['', ...wrapped(heading, columns), ...rows]
 }
 
-function attacks(protocol: Protocol, columns: number): string[] {
+function attacks(protocol: DefinedProtocol, columns: number): string[] {
   if (protocol.attacks.length === 0) return []
   const width = widest(protocol.attacks.map((attack) => attack.name))
   const rows = protocol.attacks.map((attack) =>
@@ -225,9 +233,9 @@ function attacks(protocol: Protocol, columns: number): string[] {
   return ['', ...wrapped(heading, columns), ...rows]
 }
 
-function beyond(protocol: Protocol, columns: number): string[] {
-  if (protocol.beyond.length === 0) return []
-  const rows = protocol.beyond.flatMap(({ name, what, scenario }) => [
+function brokenAssumptions(protocol: DefinedProtocol, columns: number): string[] {
+  if (protocol.brokenAssumptions.length === 0) return []
+  const rows = protocol.brokenAssumptions.flatMap(({ name, what, scenario }) => [
     `    ${name}`,
     labelled('', 6, what, columns),
     labelledCommand('', 6, replayCommand({ ...scenario, protocol: protocol.name }), columns),

@@ -6,7 +6,12 @@ import { exitCodes, UsageError } from '../exit-codes.ts'
 import { collect, wholeNumber } from '../run-flags.ts'
 import { asTyped } from '../run-text.ts'
 import { certificateFiles } from '../service/certificate-files.ts'
-import { checkNodeFlags, nodesFlag, servedProtocol, usualNodes } from '../service/cluster-flags.ts'
+import {
+  checkNodeFlags,
+  defaultNodes,
+  nodesFlag,
+  servedProtocol,
+} from '../service/cluster-flags.ts'
 import {
   type ClusterSettings,
   defaultFolder,
@@ -116,7 +121,7 @@ async function up(name: string | undefined, flags: UpFlags): Promise<void> {
 function settingsOf(name: string | undefined, flags: UpFlags): ClusterSettings {
   const saved = readClusterSettings(flags.data)
   const protocol = servedProtocol(name ?? saved?.protocol ?? 'raft')
-  const nodes = flags.nodes ?? saved?.nodes ?? usualNodes(protocol)
+  const nodes = flags.nodes ?? saved?.nodes ?? defaultNodes(protocol)
   if (saved && (saved.protocol !== protocol.name || saved.nodes !== nodes)) {
     throw new UsageError(
       `'${flags.data}' has the data of ${saved.protocol} with --nodes ${saved.nodes}: name another folder with --data`,

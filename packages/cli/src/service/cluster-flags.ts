@@ -12,7 +12,7 @@ export const nodesFlag = [
 ] as const
 
 /** The fewest nodes that survive one faulty node. */
-export function usualNodes({ family }: Protocol): number {
+export function defaultNodes({ family }: Protocol): number {
   return family === 'byzantine' ? 4 : 3
 }
 

@@ -3,7 +3,7 @@ import { closeSync, existsSync, openSync, readFileSync, readSync, statSync } fro
 import { basename, dirname, resolve } from 'node:path'
 import { getEnvironmentData, setEnvironmentData } from 'node:worker_threads'
 import { thrownText } from '@quorate/core/model'
-import { makeFileKnown, protocolFile } from '@quorate/core/user-protocols'
+import { protocolFile, registerProtocolFile } from '@quorate/core/user-protocols'
 import { oneLine, UsageError } from '../exit-codes.ts'
 import { importFile } from './import-file.ts'
 
@@ -65,7 +65,7 @@ async function loadProtocol(file: string): Promise<void> {
   if (!existsSync(file)) throw new UsageError(`there is no file ${file}`)
   const exported = await exportsOf(file)
   try {
-    makeFileKnown(file, exported)
+    registerProtocolFile(file, exported)
   } catch (error) {
     if (error instanceof RangeError) throw new UsageError(error.message)
     throw error

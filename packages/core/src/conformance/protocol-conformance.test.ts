@@ -241,7 +241,7 @@ describe('the suite sees a protocol that', () => {
         { resilience: { bound: 'n > f', maximumFaulty: (nodes) => nodes + 1 } },
         { resilience: { bound: 'n > f', maximumFaulty: (nodes) => 5 - nodes } },
         { resilience: { bound: 'n > f', maximumFaulty: () => 0 } },
-        { usualNodes: 0 },
+        { defaultNodes: 0 },
       ],
       'names its roles, the leader among them': [
         { leader: 'king' },

@@ -1,2 +1,16 @@
 /** `quorate/own-protocols`, the earlier name of `quorate/user-protocols`. */
+import { completeProtocol, type DefinedProtocol } from '../model/complete-protocol.ts'
+import { withCurrentMembers } from '../model/deprecated-members.ts'
+import type { AnyNode, Protocol } from '../model/index.ts'
+import { registerProtocol } from '../user-protocols/registry.ts'
+
 export * from '../user-protocols/index.ts'
+export {
+  /** @deprecated Use `registerProtocolFile`. */
+  registerProtocolFile as makeFileKnown,
+} from '../user-protocols/protocol-file.ts'
+
+/** @deprecated Use `defineProtocol`. */
+export function makeKnown<N extends AnyNode>(protocol: Protocol<N>): Protocol<N> {
+  return registerProtocol(completeProtocol(withCurrentMembers(protocol) as DefinedProtocol<N>))
+}

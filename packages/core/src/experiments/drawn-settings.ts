@@ -36,23 +36,23 @@ export function campaignScenario(
 ): Scenario {
   const { protocol, mutant } = variantNamed(variant)
   const { workload, ...sizes } = settled ?? {}
-  const plain: Partial<Scenario> = protocol.variety(new Random(seed).split('variety'), sizes)
+  const plain: Partial<Scenario> = protocol.swarmSettings(new Random(seed).split('variety'), sizes)
   const draw = new Random(seed).split('triggers')
   const isTriggered =
     seed >= firstTriggeredSeed &&
     toleratesTriggeredChaos(protocol) &&
     draw.bernoulli(triggeredShare)
-  const variety = isTriggered
+  const swarmSettings = isTriggered
     ? withTriggeredChaos(plain, protocol, workload?.split('+')[0], draw)
     : plain
   return {
-    ...variety,
+    ...swarmSettings,
     ...(mutant?.scenario as Partial<Scenario> | undefined),
     ...(workload && { workload }),
     protocol: variant,
     seed,
     chaos: true,
-    parameters: { ...variety.parameters, ...mutant?.parameters },
+    parameters: { ...swarmSettings.parameters, ...mutant?.parameters },
   }
 }
 

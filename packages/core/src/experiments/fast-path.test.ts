@@ -45,7 +45,7 @@ function differences(one: Experiment, other: Experiment): string[] {
 /** Runs a scenario with and without the stand-in, and compares the two at drawn events and at the end. */
 function compare(scenario: Scenario): void {
   const quick = new Experiment(planOf(scenario))
-  const plain = new Experiment(planOf(scenario), { standIn: false })
+  const plain = new Experiment(planOf(scenario), { fastPath: false })
   const random = new Random(scenario.seed ?? 0)
   for (let isOver = false; !isOver; ) {
     const events = 1 + random.below(2_000)
@@ -117,10 +117,10 @@ describe('a run is the same as if the class handled every message', () => {
   })
 
   test('in what diagrams are made from', () => {
-    const recorded = (standIn: boolean) => {
+    const recorded = (fastPath: boolean) => {
       const told: unknown[] = []
       const { world } = new Experiment(planOf(scenarioWith({ nodes: 6 })), {
-        standIn,
+        fastPath,
         recordTrace: true,
         recordCauses: true,
         onContent: (event, content) => told.push(event, content),
@@ -149,8 +149,8 @@ describe('a run is the same as if the class handled every message', () => {
   })
 
   test('for somebody who looks at a node in the middle of its step', () => {
-    const seen = (standIn: boolean) => {
-      const experiment = new Experiment(planOf(usual), { standIn })
+    const seen = (fastPath: boolean) => {
+      const experiment = new Experiment(planOf(usual), { fastPath })
       const { world } = experiment
       const tips: string[] = []
       world.onOutput = (id) => tips.push((world.hostOf(id).node as Nakamoto).activeTip)
@@ -161,9 +161,9 @@ describe('a run is the same as if the class handled every message', () => {
   })
 
   test('for somebody who keeps a node while the run goes on', () => {
-    const chain = (standIn: boolean) => {
+    const chain = (fastPath: boolean) => {
       const { world } = new Experiment(planOf(scenarioWith({ parameters: { miners: 15 } })), {
-        standIn,
+        fastPath,
       })
       const kept = world.hostOf(15).node as Nakamoto
       return [30, 60, 90].map((seconds) => {
@@ -201,7 +201,7 @@ describe('the class handles', () => {
   })
 
   test('every message where that is asked for', () => {
-    expect(shareOfClass('nakamoto', { standIn: false })).toBeGreaterThan(0.99)
+    expect(shareOfClass('nakamoto', { fastPath: false })).toBeGreaterThan(0.99)
   })
 
   test('every message where it has a planted bug', () => {

@@ -120,9 +120,9 @@ describe('what a protocol does not assume', () => {
       'no double spend among final payments',
       'chain quality',
     ]
-    for (const { lemmas = [], checkers, name, usualNodes } of catalogue) {
+    for (const { lemmas = [], checkers, name, defaultNodes } of catalogue) {
       const { parameters } = planOf({ protocol: name })
-      const nodes = Array.from({ length: usualNodes }, (_, node) => node)
+      const nodes = Array.from({ length: defaultNodes }, (_, node) => node)
       const own = checkers({ nodes, parameters, byzantine: new Set() })
       const safety = own.filter(({ kind }) => kind === 'safety').map(({ property }) => property)
       expect(safety.filter((property) => !promises.includes(property))).toEqual(

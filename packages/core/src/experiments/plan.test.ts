@@ -229,7 +229,12 @@ describe('a plan', () => {
   test('decides what a scenario leaves open, for each protocol', () => {
     for (const protocol of catalogue) {
       const plan = planOf({ protocol: protocol.name })
-      expect(plan).toMatchObject({ seed: 1, nodes: protocol.usualNodes, chaos: false, faults: [] })
+      expect(plan).toMatchObject({
+        seed: 1,
+        nodes: protocol.defaultNodes,
+        chaos: false,
+        faults: [],
+      })
       expect(plan.endMicros).toBeGreaterThan(0)
       expect(plan.hashShares).toHaveLength(plan.nodes)
     }

@@ -95,14 +95,14 @@ export function planOf(wanted: Scenario | OwnScenario): Plan {
   scenarioFrom(given)
   const { protocol, mutant, node } = within('', () => variantNamed(given.protocol))
   const scenario: Scenario = { ...(mutant?.scenario as Partial<Scenario> | undefined), ...given }
-  const nodes = scenario.nodes ?? protocol.usualNodes
+  const nodes = scenario.nodes ?? protocol.defaultNodes
   const chain = protocol.shape === 'chain'
   const network = within('', () => networkOf(scenario, protocol))
   const parameters = within('', () => {
     const given = { ...mutant?.parameters, ...scenario.parameters }
     const values = parameterValues(protocol.node.schema.parameters, {
       ...(chain ? blockParameters(network) : {}),
-      ...protocol.usualParameters?.(nodes, defaultDelayBound(network), given),
+      ...protocol.defaultParameters?.(nodes, defaultDelayBound(network), given),
       ...given,
     })
     protocol.checkParameters?.(values, nodes, scenario.allowExcessFaults ?? false)

@@ -22,13 +22,17 @@ export function toleratesTriggeredChaos(protocol: Protocol): boolean {
  * states than many that strike once, for the same reason as in swarm testing.
  */
 export function withTriggeredChaos(
-  variety: Partial<Scenario>,
+  swarmSettings: Partial<Scenario>,
   protocol: Protocol,
   workload: string | undefined,
   draw: Random,
 ): Partial<Scenario> {
-  const own: Partial<Scenario> = protocol.triggerVariety?.(draw.split('settings')) ?? {}
-  const settings = { ...variety, ...own, parameters: { ...variety.parameters, ...own.parameters } }
+  const own: Partial<Scenario> = protocol.triggerSwarmSettings?.(draw.split('settings')) ?? {}
+  const settings = {
+    ...swarmSettings,
+    ...own,
+    parameters: { ...swarmSettings.parameters, ...own.parameters },
+  }
   const rules = new Rules(protocol, settings, workload, draw)
   const hasChurn = rules.hasLeader && draw.bernoulli(0.35)
   if (hasChurn) rules.addLeaderChurn()

@@ -31,6 +31,8 @@ export interface ExperimentOptions {
   /** Verify after every step that durable fields equal the fold of the records. */
   readonly verifyFold?: boolean
   /** False: the protocol's class handles every message. The run is the same, but slower. */
+  readonly fastPath?: boolean
+  /** @deprecated Use `fastPath`. */
   readonly standIn?: boolean
   /** False: no message or state is checked for parts that its schema forgets. */
   readonly checksSchema?: boolean
@@ -71,7 +73,10 @@ export function worldOptionsOf(
     onTaken: options.onTaken,
     verifyFold: options.verifyFold ?? false,
     // A stand-in keeps messages where these two faults cannot reach them.
-    standIn: (options.standIn ?? true) && !hasFault(plan, 'reset') && !hasFault(plan, 'redeliver'),
+    fastPath:
+      (options.fastPath ?? options.standIn ?? true) &&
+      !hasFault(plan, 'reset') &&
+      !hasFault(plan, 'redeliver'),
     checksSchema: options.checksSchema ?? true,
     checksCalls: userProtocolNamed(plan.protocol.name) !== undefined,
   }

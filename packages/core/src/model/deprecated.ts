@@ -21,6 +21,7 @@ export type {
   Caption as Told,
   /** @deprecated Use `LogSummary`. */
   LogSummary as LogGlance,
+  Looks,
   /** @deprecated Use `MessageSummary`. */
   MessageSummary as MessageGlance,
   /** @deprecated Use `NodeSummary`. */

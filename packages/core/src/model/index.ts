@@ -8,6 +8,7 @@ export type {
 } from './check-world.ts'
 export type { Checker, CheckerContext, Invariant, Moment, Violation } from './checker.ts'
 export { clientSigner, signedRequest } from './client-signature.ts'
+export type { DefinedProtocol } from './complete-protocol.ts'
 export * from './deprecated.ts'
 export { dropFirst } from './drop-first.ts'
 export type { FastPath, FastPathHost } from './fast-path.ts'

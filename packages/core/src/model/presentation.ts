@@ -9,7 +9,7 @@ import type { BallotSummary, VotesSummary } from './votes-summary.ts'
  * not know by name.
  */
 export interface Presentation<N extends AnyNode = AnyNode> {
-  glance(node: N): NodeSummary
+  summary(node: N): NodeSummary
   /** Where the nodes keep a log. */
   log?(node: N): LogSummary
   /** Where quorums of votes decide, phase by phase: the decisions under way at this node, and the one before. */
@@ -24,6 +24,13 @@ export interface Presentation<N extends AnyNode = AnyNode> {
   blockName?(id: string): string
   message(message: unknown): MessageSummary
   /** What is happening now. */
+  caption(nodes: ReadonlyMap<NodeId, N>, situation: Situation): Caption
+}
+
+/** @deprecated Use `Presentation`, in which `glance` is `summary` and `tell` is `caption`. */
+export interface Looks<N extends AnyNode = AnyNode>
+  extends Omit<Presentation<N>, 'summary' | 'caption'> {
+  glance(node: N): NodeSummary
   tell(nodes: ReadonlyMap<NodeId, N>, situation: Situation): Caption
 }
 

@@ -6,7 +6,7 @@ import type { Signature } from './host.ts'
 import type { Micros, NodeId } from './identity.ts'
 import type { AnyNode, AnyNodeClass } from './machine.ts'
 import type { ParameterValues } from './parameters.ts'
-import type { Presentation } from './presentation.ts'
+import type { Looks, Presentation } from './presentation.ts'
 import type { Random } from './random.ts'
 import type { SnapshotHandle } from './snapshot-store.ts'
 import type { Trigger } from './trigger.ts'
@@ -39,11 +39,11 @@ export interface Protocol<N extends AnyNode = AnyNode> {
   readonly finality: 'immediate' | 'probabilistic'
   readonly roles: readonly string[]
   readonly paper: Paper
-  /** How many nodes a run has when nobody says. */
-  readonly usualNodes: number
+  /** The number of nodes in a run that does not set it. Default: 4 in the Byzantine family, otherwise 3. */
+  readonly defaultNodes?: number
   readonly node: AnyNodeClass<N>
   /** A fresh stand-in for the nodes of one run; undefined for a class that it does not agree with. */
-  standIn?(nodeClass: AnyNodeClass, host: FastPathHost): FastPath<N> | undefined
+  fastPath?(nodeClass: AnyNodeClass, host: FastPathHost): FastPath<N> | undefined
   /**
    * Checks that the parameters, each of which is in its range, fit each other and the number of
    * nodes.
@@ -76,13 +76,13 @@ export interface Protocol<N extends AnyNode = AnyNode> {
    * @param boundMicros Δ: no message between two nodes takes longer, where the network promises it
    * @param given the values that were asked for, which take precedence
    */
-  usualParameters?(
+  defaultParameters?(
     nodes: number,
     boundMicros: Micros,
     given: { readonly [name: string]: number },
   ): { readonly [name: string]: number }
   /** The records with which each node of a new cluster begins from a snapshot, where that is possible. */
-  foundingRecords?(snapshot: SnapshotHandle, nodes: readonly NodeId[]): unknown[]
+  bootstrapRecords?(snapshot: SnapshotHandle, nodes: readonly NodeId[]): unknown[]
   /** The hashes that a block at this difficulty takes on average, where the protocol mines. */
   expectedHashes?(nBits: number): number
   /** The hashes a second of all nodes together at which blocks come at the target spacing, to begin with. */
@@ -145,23 +145,42 @@ export interface Protocol<N extends AnyNode = AnyNode> {
    */
   readonly attacks: readonly Attack<N>[]
   /** One step outside what is promised, and what is lost there. Tested: each shows what it says. */
-  readonly beyond: readonly BrokenAssumption[]
+  readonly brokenAssumptions?: readonly BrokenAssumption[]
   /**
    * The settings of one chaos run, drawn: sizes, networks and parameters that bring out different
    * corners. They are scenario settings, and must stay within what the protocol assumes.
    * @param settled what is decided already. The rest must fit it, and is drawn as if this had been
    * drawn too
    */
-  variety(draw: Random, settled?: SettledSettings): { readonly [setting: string]: unknown }
+  swarmSettings?(draw: Random, settled?: SettledSettings): { readonly [setting: string]: unknown }
   /**
-   * Settings that replace those of `variety` in a chaos run with triggered faults, so that the
+   * Settings that replace those of `swarmSettings` in a chaos run with triggered faults, so that the
    * triggers fire often. They must suit every network and number of nodes.
    */
-  triggerVariety?(draw: Random): { readonly [setting: string]: unknown }
+  triggerSwarmSettings?(draw: Random): { readonly [setting: string]: unknown }
   /** What is happening now, in one plain sentence. */
   narrate(nodes: ReadonlyMap<NodeId, N>): string
   /** What it looks like: left out, it is drawn by its roles alone. */
-  readonly looks?: Presentation<N>
+  readonly presentation?: Presentation<N>
+
+  /** @deprecated Use `defaultNodes`. */
+  readonly usualNodes: number
+  /** @deprecated Use `defaultParameters`. */
+  usualParameters?(
+    nodes: number,
+    boundMicros: Micros,
+    given: { readonly [name: string]: number },
+  ): { readonly [name: string]: number }
+  /** @deprecated Use `bootstrapRecords`. */
+  foundingRecords?(snapshot: SnapshotHandle, nodes: readonly NodeId[]): unknown[]
+  /** @deprecated Use `fastPath`. */
+  standIn?(nodeClass: AnyNodeClass, host: FastPathHost): FastPath<N> | undefined
+  /** @deprecated Use `brokenAssumptions`. */
+  readonly beyond: readonly BrokenAssumption[]
+  /** @deprecated Use `swarmSettings`. */
+  variety(draw: Random, settled?: SettledSettings): { readonly [setting: string]: unknown }
+  /** @deprecated Use `presentation`. */
+  readonly looks?: Looks<N>
 }
 
 /** Who takes part in a protocol whose members can change. */
@@ -175,7 +194,7 @@ export interface Membership {
 /** The size and the network of a chaos run, where they are decided before the rest is drawn. */
 export interface SettledSettings {
   readonly nodes?: number
-  /** The name of a network that `variety` may draw itself. */
+  /** The name of a network that `swarmSettings` may draw itself. */
   readonly network?: string
 }
 

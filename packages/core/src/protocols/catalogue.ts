@@ -1,17 +1,17 @@
-import type { AnyNodeClass, Mutant, Protocol } from '../model/index.ts'
+import type { AnyNodeClass, DefinedProtocol, Mutant } from '../model/index.ts'
 import { didYouMean } from '../model/nearest-name.ts'
 import { userProtocolNamed } from '../user-protocols/registry.ts'
 import { everyProtocol } from './every-protocol.ts'
 import { partsOf, unknownProtocol } from './variant-name.ts'
 
 /** Every protocol there is. */
-export const catalogue: readonly Protocol[] = everyProtocol
+export const catalogue: readonly DefinedProtocol[] = everyProtocol
 
 /**
  * A protocol of the catalogue, or one that this program has defined.
  * @throws RangeError for a name that both have
  */
-export function protocolNamed(name: string): Protocol | undefined {
+export function protocolNamed(name: string): DefinedProtocol | undefined {
   const own = userProtocolNamed(name)
   const ours = catalogue.find((protocol) => protocol.name === name)
   if (own && ours) {
@@ -22,7 +22,7 @@ export function protocolNamed(name: string): Protocol | undefined {
 
 /** A protocol as a run names it: `raft`, or with a planted bug, `raft+vote-not-persisted`. */
 export interface Variant {
-  readonly protocol: Protocol
+  readonly protocol: DefinedProtocol
   readonly mutant: Mutant | undefined
   readonly node: AnyNodeClass
 }

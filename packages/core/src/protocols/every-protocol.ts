@@ -1,4 +1,4 @@
-import type { Protocol } from '../model/index.ts'
+import type { DefinedProtocol } from '../model/index.ts'
 import { benOr } from './ben-or/ben-or.protocol.ts'
 import { byzantineBenOr } from './ben-or/byzantine-ben-or.protocol.ts'
 import { byzantineGenerals } from './byzantine-generals/oral-generals.protocol.ts'
@@ -17,7 +17,7 @@ import { raft } from './raft/raft.protocol.ts'
 import { tendermint } from './tendermint/tendermint.protocol.ts'
 
 /** Every protocol there is: adding one adds its folder, its line here and its line in load-protocol.ts. */
-export const everyProtocol: readonly Protocol[] = [
+export const everyProtocol: readonly DefinedProtocol[] = [
   lamportClocks,
   vectorClocks,
   perfectFailureDetector,

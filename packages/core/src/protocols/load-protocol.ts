@@ -1,4 +1,4 @@
-import type { Protocol } from '../model/index.ts'
+import type { DefinedProtocol } from '../model/index.ts'
 import { partsOf, unknownProtocol } from './variant-name.ts'
 
 /** How each protocol is loaded without the others. */
@@ -48,9 +48,9 @@ export const protocolNames: readonly string[] = Object.keys(loaders)
  * @param name `raft`, or with a planted bug, `raft+vote-not-persisted`
  * @throws RangeError with one line that says which names there are
  */
-export function loadProtocol(name: string): Promise<Protocol> {
+export function loadProtocol(name: string): Promise<DefinedProtocol> {
   const { protocolName } = partsOf(name)
   const load = Object.hasOwn(loaders, protocolName) ? loaders[protocolName] : undefined
   if (!load) return Promise.reject(unknownProtocol(name, protocolNames))
-  return load() as Promise<Protocol>
+  return load() as Promise<DefinedProtocol>
 }

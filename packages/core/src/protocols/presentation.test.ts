@@ -6,7 +6,7 @@ import { CaptionedRun } from './testing/captioned-run.ts'
 /** So much fits beside a node, on a cell, in a line and in the sentence above the picture. */
 const most = { role: 24, message: 100, title: 70, reason: 260 }
 
-test.each(catalogue.filter(({ looks }) => looks !== undefined))(
+test.each(catalogue.filter(({ presentation }) => presentation !== undefined))(
   '$name says what fits the page, in whole sentences, whatever happens',
   ({ name }) => {
     const run = new CaptionedRun(campaignScenario(name, 1)).until(5_000)

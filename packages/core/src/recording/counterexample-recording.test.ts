@@ -15,8 +15,10 @@ test.for(catalogue.filter(({ worlds }) => worlds?.length))(
     const world = protocol.worlds?.[0] as CheckWorld
     const broken = { nodes: [], message: 'far enough' }
     // An invariant that fails after some states gives a path in any world.
-    let looks = 0
-    const invariants = [{ property: 'short', broken: () => (++looks > 3 ? broken : undefined) }]
+    let presentation = 0
+    const invariants = [
+      { property: 'short', broken: () => (++presentation > 3 ? broken : undefined) },
+    ]
     const steps = explore({ ...worldOptions(protocol, world), invariants }).violation?.path ?? []
     const found = {
       protocol: protocol.name,

@@ -75,15 +75,15 @@ export function recordCounterexample(
 
 /** A reference model is no protocol, and declares no looks. */
 const modelPresentation: Presentation = {
-  glance: () => ({ standing: 'follows', role: '' }),
+  summary: () => ({ standing: 'follows', role: '' }),
   message: () => ({ sense: 'carries', text: '' }),
-  tell: () => ({ title: '', reason: '' }),
+  caption: () => ({ title: '', reason: '' }),
 }
 
 type Nodes = ReadonlyMap<NodeId, AnyNode>
 
 class PathRecorder {
-  readonly #looks: Presentation
+  readonly #presentation: Presentation
   readonly #liars: readonly NodeId[]
   readonly #endMicros: Micros
   readonly #family: FamilyRecorder
@@ -101,7 +101,9 @@ class PathRecorder {
 
   constructor(options: ExploreOptions, opening: Nodes, endMicros: Micros) {
     const { protocol, nodes, twins = [], attackers = [] } = options
-    this.#looks = protocol ? (protocol.looks ?? defaultPresentation(protocol)) : modelPresentation
+    this.#presentation = protocol
+      ? (protocol.presentation ?? defaultPresentation(protocol))
+      : modelPresentation
     this.#liars = [...twins, ...attackers].map(({ node }) => node)
     this.#endMicros = endMicros
     this.#nodes = Array.from({ length: nodes }, () => ({
@@ -110,7 +112,10 @@ class PathRecorder {
       fields: new FieldChanges(),
     }))
     const hashShares = this.#nodes.map(() => 1 / nodes)
-    this.#family = new FamilyRecorder({ nodes, hashShares, byzantine: new Map() }, this.#looks)
+    this.#family = new FamilyRecorder(
+      { nodes, hashShares, byzantine: new Map() },
+      this.#presentation,
+    )
     this.#look(opening, 0)
     this.#steps.push({
       event: 0,
@@ -175,18 +180,18 @@ class PathRecorder {
     const all = [...this.#nodes.keys()]
     const down = all.filter((id) => !nodes.has(id))
     const situation = { sides: [all], down, paused: [], liars: this.#liars }
-    this.#told.push({ atMicros, ...this.#looks.tell(nodes, situation) })
+    this.#told.push({ atMicros, ...this.#presentation.caption(nodes, situation) })
     return this.#nodes.map(({ glances, log, fields }, id) => {
       const node = nodes.get(id)
       glances.push({
         atMicros,
         condition: node ? 'up' : 'down',
-        glance: node && this.#looks.glance(node),
+        glance: node && this.#presentation.summary(node),
         timer: undefined,
         lies: this.#liars.includes(id) ? 'lies' : undefined,
       })
       if (!node) return []
-      if (this.#looks.log) log.look(this.#looks.log(node), atMicros)
+      if (this.#presentation.log) log.look(this.#presentation.log(node), atMicros)
       this.#family.look(id, node, atMicros)
       return fields.since(node)
     })

@@ -7,11 +7,11 @@ export function defaultPresentation(protocol: Protocol): Presentation {
   const { leader, node } = protocol
   const messages = node.schema.message as unknown as Type<unknown>
   return {
-    glance: (node): NodeSummary => {
+    summary: (node): NodeSummary => {
       const role = protocol.roleOf(node)
       return { standing: role === leader ? 'leads' : 'follows', role }
     },
     message: (message) => ({ sense: 'carries', text: viewText(messages.view(message)) }),
-    tell: (nodes) => ({ title: protocol.narrate(nodes), reason: '' }),
+    caption: (nodes) => ({ title: protocol.narrate(nodes), reason: '' }),
   }
 }

@@ -7,19 +7,20 @@ import { VoteRecorder } from './vote-recorder.ts'
 
 /** Films what a protocol declares beside glances and logs: votes, ballots, hearsay, the tree of blocks. */
 export class FamilyRecorder {
-  readonly #looks: Presentation
+  readonly #presentation: Presentation
   readonly #votes: readonly VoteRecorder[] | undefined
   readonly #hearsay: readonly HearsayRecorder[] | undefined
   readonly #ballots: BallotRecorder | undefined
   readonly #chain: ChainRecorder | undefined
 
-  constructor(plan: Miners & { readonly nodes: number }, looks: Presentation) {
+  constructor(plan: Miners & { readonly nodes: number }, presentation: Presentation) {
     const nodes = Array.from({ length: plan.nodes })
-    this.#looks = looks
-    this.#votes = looks.votes && nodes.map(() => new VoteRecorder())
-    this.#hearsay = looks.hearsay && nodes.map(() => new HearsayRecorder())
-    this.#ballots = looks.ballot && new BallotRecorder()
-    this.#chain = looks.chain && new ChainRecorder(plan, looks.blockName ?? ((id) => id))
+    this.#presentation = presentation
+    this.#votes = presentation.votes && nodes.map(() => new VoteRecorder())
+    this.#hearsay = presentation.hearsay && nodes.map(() => new HearsayRecorder())
+    this.#ballots = presentation.ballot && new BallotRecorder()
+    this.#chain =
+      presentation.chain && new ChainRecorder(plan, presentation.blockName ?? ((id) => id))
   }
 
   /** Begins a window. */
@@ -31,7 +32,7 @@ export class FamilyRecorder {
 
   /** Notes what has changed of a node that is up. */
   look(id: NodeId, node: AnyNode, atMicros: Micros): void {
-    const { ballot, chain, hearsay, votes } = this.#looks
+    const { ballot, chain, hearsay, votes } = this.#presentation
     if (votes) this.#votes?.[id]?.look(votes(node), atMicros)
     if (hearsay) this.#hearsay?.[id]?.look(hearsay(node), atMicros)
     if (ballot) this.#ballots?.look(id, ballot(node), atMicros)

@@ -16,15 +16,15 @@ interface Open {
 export class MessageRecorder {
   filmed: RecordedMessage[] = []
   readonly #type: AnyNodeClass['schema']['message']
-  readonly #looks: Presentation
+  readonly #presentation: Presentation
   /** By receiver. */
   readonly #open = new Map<NodeId, Open[]>()
   /** A broadcast sends one object to all: it is looked at once. */
   #glanced: { readonly message: unknown; readonly glance: MessageSummary } | undefined
 
-  constructor({ schema }: AnyNodeClass, looks: Presentation) {
+  constructor({ schema }: AnyNodeClass, presentation: Presentation) {
     this.#type = schema.message
-    this.#looks = looks
+    this.#presentation = presentation
   }
 
   begin(): void {
@@ -123,7 +123,7 @@ export class MessageRecorder {
   #summaryOf(message: unknown): MessageSummary {
     const known = this.#glanced
     if (known && known.message === message) return known.glance
-    const glance = this.#looks.message(message)
+    const glance = this.#presentation.message(message)
     this.#glanced = { message, glance }
     return glance
   }

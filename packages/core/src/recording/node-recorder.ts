@@ -14,16 +14,16 @@ export class NodeRecorder {
   readonly log = new LogChanges()
   readonly #world: World
   readonly #host: SimulatedNode
-  readonly #looks: Presentation
+  readonly #presentation: Presentation
   readonly #fields = new FieldChanges()
   #last: Shown = { glance: undefined }
   /** The same as text, to compare the next one with. */
   #text = ''
 
-  constructor(world: World, id: NodeId, looks: Presentation) {
+  constructor(world: World, id: NodeId, presentation: Presentation) {
     this.#world = world
     this.#host = world.hostOf(id)
-    this.#looks = looks
+    this.#presentation = presentation
   }
 
   get id(): NodeId {
@@ -50,7 +50,7 @@ export class NodeRecorder {
     this.glances = []
     if (last) this.glances.push({ ...last, atMicros })
     const { node } = this.#host
-    this.log.begin(node && this.#looks.log?.(node), atMicros)
+    this.log.begin(node && this.#presentation.log?.(node), atMicros)
     this.look(atMicros)
   }
 
@@ -77,7 +77,7 @@ export class NodeRecorder {
       this.#fields.forget()
       return []
     }
-    const log = this.#looks.log?.(node)
+    const log = this.#presentation.log?.(node)
     if (log) this.log.look(log, atMicros)
     return this.#fields.since(node)
   }
@@ -92,7 +92,7 @@ export class NodeRecorder {
 
   /** What is shown of it. As long as that stays the same it is the same object, which takes no more memory. */
   #shown(): Shown {
-    const { glance: lookAt } = this.#looks
+    const { summary: lookAt } = this.#presentation
     const glance = this.#host.node && lookAt(this.#host.node)
     const [, second] = this.#world.copiesOf(this.id)
     const twin = second?.node && lookAt(second.node)

@@ -118,13 +118,13 @@ test('a node that begins to lie is shown as such from then on, both of its faces
 test('the changes of the logs give the logs', () => {
   const recorder = new Recorder(planOf(cutOff))
   while (!recorder.advance(100));
-  const { looks } = recorder.experiment.plan.protocol
+  const { presentation } = recorder.experiment.plan.protocol
   const nodes = recorder.experiment.world.alive()
   recorder.film().logs.forEach((changes, id) => {
     const texts: string[] = []
     for (const { keep, added } of changes)
       texts.splice(keep, texts.length, ...added.map(({ text }) => text))
-    const log = looks?.log?.(nodes.get(id) as never)
+    const log = presentation?.log?.(nodes.get(id) as never)
     const expected = Array.from({ length: log?.lastIndex ?? 0 }, (_, i) => log?.cell(i + 1).text)
     expect(texts).toEqual(expected)
     expect(changes.at(-1)?.committedIndex).toBe(log?.committedIndex)

@@ -33,7 +33,7 @@ type Step = Omit<RecordingStep, 'sent'> & { readonly sent: number[] }
  */
 export class Recorder {
   readonly experiment: Experiment
-  readonly #looks: Presentation
+  readonly #presentation: Presentation
   readonly #nodes: readonly NodeRecorder[]
   readonly #messages: MessageRecorder
   readonly #faults: FaultRecorder
@@ -63,9 +63,9 @@ export class Recorder {
 
   constructor(plan: Plan, options: RecorderOptions = {}) {
     this.#eventsInWindow = options.eventsInWindow ?? defaultEventsInWindow
-    this.#looks = plan.protocol.looks ?? defaultPresentation(plan.protocol)
-    this.#messages = new MessageRecorder(plan.node, this.#looks)
-    this.#family = new FamilyRecorder(plan, this.#looks)
+    this.#presentation = plan.protocol.presentation ?? defaultPresentation(plan.protocol)
+    this.#messages = new MessageRecorder(plan.node, this.#presentation)
+    this.#family = new FamilyRecorder(plan, this.#presentation)
     this.experiment = new Experiment(plan, {
       recordTrace: true,
       recordCauses: true,
@@ -82,7 +82,7 @@ export class Recorder {
       onOutput?.(node, output)
     }
     this.#nodes = world.hosts.map(({ self }) => {
-      return new NodeRecorder(world, self, this.#looks)
+      return new NodeRecorder(world, self, this.#presentation)
     })
     this.#faults = new FaultRecorder(world.hosts.map(({ self }) => self))
     this.#situation = situationOf(world, false)
@@ -261,7 +261,7 @@ export class Recorder {
     const { plan, world } = this.experiment
     const message =
       received === undefined
-        ? event.kind === 'deliver' && this.#looks.message(content).text
+        ? event.kind === 'deliver' && this.#presentation.message(content).text
         : this.#messages.filmed[received]?.glance.text
     return eventTitle(event, content, message || '', plan, world.options.clients)
   }
@@ -303,7 +303,7 @@ export class Recorder {
   }
 
   #tell(atMicros: Micros): void {
-    const told = this.#looks.tell(this.experiment.world.alive(), this.#situation)
+    const told = this.#presentation.caption(this.experiment.world.alive(), this.#situation)
     const last = this.#told.at(-1)
     if (last?.title === told.title && last.reason === told.reason) return
     // What happens at one time is told at once.

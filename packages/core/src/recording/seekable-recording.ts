@@ -70,7 +70,7 @@ export class SeekableRecording {
 
   /** Blocks and ballots are drawn with their whole past, so the camera must see all of it. */
   get showsWholePast(): boolean {
-    const { looks } = this.#plan.protocol
-    return Boolean(looks?.chain ?? looks?.ballot)
+    const { presentation } = this.#plan.protocol
+    return Boolean(presentation?.chain ?? presentation?.ballot)
   }
 }

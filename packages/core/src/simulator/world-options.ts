@@ -61,6 +61,8 @@ export interface WorldOptions {
   /** Verifies after every step that the durable fields equal the fold of the records. For tests: it doubles the cost of a record. */
   readonly verifyFold?: boolean
   /** False: the class handles every message, even if the protocol has a `FastPath`. The run is the same. */
+  readonly fastPath?: boolean
+  /** @deprecated Use `fastPath`. */
   readonly standIn?: boolean
   /** False: no message or state is checked for parts that its schema forgets. That is costly in short runs. */
   readonly checksSchema?: boolean

@@ -135,7 +135,7 @@ export class World {
     const expectedHashes = protocol.expectedHashes ?? (() => Number.POSITIVE_INFINITY)
     const lottery = new Lottery(random.split('lottery'), options.hashesPerSecond, expectedHashes)
     this.mining = new Mining(lottery, wheel)
-    this.standingIn = protocol.standIn && fastPathDriverOf(this)
+    this.standingIn = protocol.fastPath && fastPathDriverOf(this)
     this.#places = hostsOf(this, random, this.#adversary, this.#unobserved)
     this.hosts = this.#places.slice(0, nodes)
     for (const [byzantineNode, strategy] of byzantine) {

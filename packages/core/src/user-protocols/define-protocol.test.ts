@@ -53,12 +53,12 @@ describe('a program’s own protocol that declares no more than it must', () => 
   })
 
   test('may declare more, which replaces the defaults', () => {
-    const { title, usualNodes, requests } = defineProtocol({
+    const { title, defaultNodes, requests } = defineProtocol({
       ...declaration,
       title: 'First come',
-      usualNodes: 7,
+      defaultNodes: 7,
     })
-    expect({ title, usualNodes }).toEqual({ title: 'First come', usualNodes: 7 })
+    expect({ title, defaultNodes }).toEqual({ title: 'First come', defaultNodes: 7 })
     expect(Object.keys(requests)).toEqual(['propose'])
   })
 })

@@ -1,8 +1,11 @@
 import { ProposedValue } from '../checkers/proposed-value.ts'
+import { completeProtocol } from '../model/complete-protocol.ts'
+import { type DeprecatedMember, withCurrentMembers } from '../model/deprecated-members.ts'
 import {
   type AnyNode,
   type Checker,
   type CheckWorld,
+  type DefinedProtocol,
   encode,
   type ParameterDeclaration,
   type Protocol,
@@ -11,7 +14,7 @@ import {
 } from '../model/index.ts'
 import type { Random } from '../model/random.ts'
 import { guardedCallbacks } from './guarded-callbacks.ts'
-import { makeKnown } from './registry.ts'
+import { registerProtocol } from './registry.ts'
 
 /**
  * What a program declares of its own protocol: its name, what may be wrong with its nodes, what it
@@ -28,15 +31,19 @@ const shapes = ['decision', 'log', 'chain', 'none'] as const
  * @throws RangeError for what is missing or wrong, in one line
  */
 export function defineProtocol<N extends AnyNode>(
-  declaration: ProtocolDeclaration<N>,
-): Protocol<N> {
+  declared: ProtocolDeclaration<N>,
+): DefinedProtocol<N> {
+  const declaration = withCurrentMembers(declared)
   check(declaration)
   checkTriggers(declaration)
   const { name, family, shape, node } = declaration
   const requests = declaration.requests ?? requestsOf(declaration)
   const given = Object.entries(declaration).filter(([, member]) => member !== undefined)
-  const declared = Object.fromEntries(given) as typeof declaration
-  const defaults: Omit<Protocol<N>, 'name' | 'family' | 'shape' | 'node' | 'requests'> = {
+  const members = Object.fromEntries(given) as typeof declaration
+  const defaults: Omit<
+    DefinedProtocol<N>,
+    'name' | 'family' | 'shape' | 'node' | 'requests' | DeprecatedMember
+  > = {
     title: name,
     summary: 'A protocol of one’s own.',
     faults: faultsOf[family],
@@ -47,7 +54,7 @@ export function defineProtocol<N extends AnyNode>(
     finality: shape === 'chain' ? 'probabilistic' : 'immediate',
     roles: ['node'],
     paper: { authors: '', title: '', year: 0 },
-    usualNodes: family === 'byzantine' ? 4 : 3,
+    defaultNodes: family === 'byzantine' ? 4 : 3,
     clocks: { largestJumpMicros: 60_000_000, largestDriftPpm: 100_000 },
     roleOf: () => 'node',
     leader: undefined,
@@ -56,11 +63,13 @@ export function defineProtocol<N extends AnyNode>(
     worlds: worldsOf(requests, shape, node.schema.timers),
     mutants: [],
     attacks: [],
-    beyond: [],
-    variety,
+    brokenAssumptions: [],
+    swarmSettings,
     narrate: (nodes) => (nodes.size === 1 ? 'One node is up.' : `${nodes.size} nodes are up.`),
   }
-  return makeKnown({ ...defaults, ...declared, requests, ...guardedCallbacks(declaration) })
+  return registerProtocol(
+    completeProtocol({ ...defaults, ...members, requests, ...guardedCallbacks(declaration) }),
+  )
 }
 
 function check(declaration: Partial<ProtocolDeclaration>): void {
@@ -83,7 +92,15 @@ function check(declaration: Partial<ProtocolDeclaration>): void {
   )
   if (waits) throw wrong(`its method ${waits} must not be async: a step of a node cannot wait`)
   const notArray = (
-    ['invariants', 'worlds', 'mutants', 'attacks', 'roles', 'beyond', 'triggers'] as const
+    [
+      'invariants',
+      'worlds',
+      'mutants',
+      'attacks',
+      'roles',
+      'brokenAssumptions',
+      'triggers',
+    ] as const
   ).find((member) => declaration[member] !== undefined && !Array.isArray(declaration[member]))
   if (notArray) throw wrong(`${notArray} must be an array`)
   for (const variant of [...(declaration.mutants ?? []), ...(declaration.attacks ?? [])]) {
@@ -185,7 +202,7 @@ function worldsOf(
  * Few nodes, near and far. A protocol that decides within a few round trips must be hit within
  * them. So in half of the runs nodes crash early, for a moment.
  */
-function variety(draw: Random): { readonly [setting: string]: unknown } {
+function swarmSettings(draw: Random): { readonly [setting: string]: unknown } {
   const crashes = draw.bernoulli(0.5) ? 0 : 1 + draw.below(6)
   return {
     nodes: draw.pick([3, 4, 5, 5]),

@@ -22,9 +22,9 @@ type ResultCheck = (result: unknown) => void
 const resultTypes = {
   roleOf: 'string',
   narrate: 'string',
-  variety: 'object',
-  triggerVariety: 'object',
-  usualParameters: 'object',
+  swarmSettings: 'object',
+  triggerSwarmSettings: 'object',
+  defaultParameters: 'object',
   executedBatches: 'object',
   recoveryMicros: 'number',
 } as const

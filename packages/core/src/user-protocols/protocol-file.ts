@@ -1,5 +1,6 @@
+import { completeProtocol } from '../model/complete-protocol.ts'
 import { defineProtocol, type ProtocolDeclaration } from './define-protocol.ts'
-import { makeKnown } from './registry.ts'
+import { registerProtocol } from './registry.ts'
 
 /**
  * The file that a protocol's name stands for, without a planted bug: `./first-come.ts` of
@@ -13,14 +14,17 @@ export function protocolFile(name: string): string | undefined {
  * Makes the protocol that a file exports known under the name of the file.
  * @throws RangeError that names the file, if it exports none, or an incomplete one
  */
-export function makeFileKnown(file: string, exported: { readonly [name: string]: unknown }): void {
+export function registerProtocolFile(
+  file: string,
+  exported: { readonly [name: string]: unknown },
+): void {
   const protocol = declaredIn(exported)
   if (protocol === undefined) {
     const example = 'export default defineProtocol({ name, family, shape, node })'
     throw new RangeError(`${file} exports no protocol: write ${example}`)
   }
   try {
-    makeKnown({ ...defineProtocol(protocol), name: file })
+    registerProtocol(completeProtocol({ ...defineProtocol(protocol), name: file }))
   } catch (error) {
     if (error instanceof RangeError) throw new RangeError(`${file}: ${error.message}`)
     throw error

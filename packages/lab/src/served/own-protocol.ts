@@ -4,7 +4,7 @@ import { ScenarioError } from '@quorate/core/experiments'
 import * as machines from '@quorate/core/machines'
 import * as model from '@quorate/core/model'
 import * as protocols from '@quorate/core/protocols'
-import { makeFileKnown, protocolFile } from '@quorate/core/user-protocols'
+import { protocolFile, registerProtocolFile } from '@quorate/core/user-protocols'
 import { addProtocol } from '../worker/add-protocol.ts'
 import { type LibraryPart, ownProgramPath } from './served-files.ts'
 
@@ -37,7 +37,7 @@ export async function loadAnyProtocol(name: string): Promise<void> {
   // The worker is one folder below the page.
   const url = new URL(`../${ownProgramPath(file)}`, location.href)
   try {
-    makeFileKnown(file, await import(/* @vite-ignore */ url.href))
+    registerProtocolFile(file, await import(/* @vite-ignore */ url.href))
   } catch (error) {
     throw new ScenarioError(await reasonOf(error, url, file))
   }

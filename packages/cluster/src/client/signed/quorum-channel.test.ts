@@ -21,7 +21,7 @@ async function start(protocol: string, liars: readonly number[], attack = 'equiv
     protocol,
     nodes: 4,
     parameters: {
-      ...protocolNamed(protocol)?.usualParameters?.(4, 150_000, {}),
+      ...protocolNamed(protocol)?.defaultParameters?.(4, 150_000, {}),
       ...earlySnapshots[protocol],
     },
     program: new URL('../../testing/lying-node.ts', import.meta.url),

@@ -82,9 +82,9 @@ function propose(
 }
 
 function statusOf(protocol: Protocol, host: ProcessHost, members: Membership): Uint8Array {
-  const glance = protocol.looks?.glance(host.node)
-  const leader = protocol.roleOf(host.node) === protocol.leader ? host.self : glance?.follows
-  const raftTerm = glance?.period?.number ?? 0
+  const summary = protocol.presentation?.summary(host.node)
+  const leader = protocol.roleOf(host.node) === protocol.leader ? host.self : summary?.follows
+  const raftTerm = summary?.period?.number ?? 0
   const { revision } = host.application as EtcdStore
   const header = {
     clusterId: members.clusterId,

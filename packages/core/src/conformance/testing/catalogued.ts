@@ -1,10 +1,10 @@
 import { campaignScenario } from '../../experiments/campaign.ts'
 import { planOf } from '../../experiments/plan.ts'
-import type { Protocol } from '../../model/index.ts'
+import type { DefinedProtocol } from '../../model/index.ts'
 import type { ProtocolUnderTest } from './protocol-under-test.ts'
 
 /** A protocol of the catalogue, in the chaos runs of its campaign. */
-export function catalogued(protocol: Protocol): ProtocolUnderTest {
+export function catalogued(protocol: DefinedProtocol): ProtocolUnderTest {
   return {
     protocol,
     plan: (seed, passing) => planOf({ ...campaignScenario(protocol.name, seed), passing }),

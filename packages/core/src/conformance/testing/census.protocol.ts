@@ -1,13 +1,14 @@
 import { planOf } from '../../experiments/plan.ts'
+import { completeProtocol } from '../../model/complete-protocol.ts'
 import {
   type AnyNodeClass,
+  type DefinedProtocol,
   durable,
   type Infer,
   list,
   machine,
   microsPerMillisecond,
   natural,
-  type Protocol,
   parameterValues,
   perNode,
   text,
@@ -80,7 +81,7 @@ export class Census extends machine(censusSchema) {
   }
 }
 
-export const census: Protocol<Census> = {
+export const census = completeProtocol<Census>({
   name: 'census',
   title: 'Census',
   summary: 'Each node counts, and tells the others how far it has come.',
@@ -94,7 +95,7 @@ export const census: Protocol<Census> = {
   finality: 'immediate',
   roles: ['idle', 'counting'],
   paper: { authors: 'Nobody', title: 'Counting', year: 2025 },
-  usualNodes: 3,
+  defaultNodes: 3,
   node: Census,
   requests: {},
   clocks: { largestJumpMicros: 0, largestDriftPpm: 100 },
@@ -103,7 +104,7 @@ export const census: Protocol<Census> = {
   checkers: () => [],
   invariants: [],
   attacks: [],
-  beyond: [],
+  brokenAssumptions: [],
   mutants: [
     {
       name: 'counts-twice',
@@ -112,16 +113,16 @@ export const census: Protocol<Census> = {
       node: class extends Census {},
     },
   ],
-  variety: () => ({}),
+  swarmSettings: () => ({}),
   narrate: (nodes) => `${nodes.size} nodes are counting.`,
-}
+})
 
 /** The census, or something made of it, as the suite runs it: with chaos, and without clients. */
 export function censusUnderTest(
-  changes: Partial<Protocol> = {},
+  changes: Partial<DefinedProtocol> = {},
   node: AnyNodeClass = Census,
 ): ProtocolUnderTest {
-  const protocol = { ...census, node, ...changes } as Protocol
+  const protocol = { ...census, node, ...changes } as DefinedProtocol
   return {
     protocol,
     plan: (seed, passing) => ({

@@ -2,7 +2,7 @@ import { Experiment } from '../../experiments/experiment.ts'
 import { planOf } from '../../experiments/plan.ts'
 import type { RunReport } from '../../experiments/report.ts'
 import type { Scenario } from '../../experiments/scenario.ts'
-import type { BrokenAssumption, Protocol } from '../../model/index.ts'
+import type { BrokenAssumption, DefinedProtocol } from '../../model/index.ts'
 import { Random } from '../../model/random.ts'
 import type { ProtocolTest } from './protocol-conformance.ts'
 import { mustHold } from './trial.ts'
@@ -12,7 +12,10 @@ import { mustHold } from './trial.ts'
  * property holds, whatever the Byzantine nodes do. One step beyond its model, what it says is lost
  * is seen to be lost.
  */
-export function declaredModelTests(protocol: Protocol, seeds: readonly number[]): ProtocolTest[] {
+export function declaredModelTests(
+  protocol: DefinedProtocol,
+  seeds: readonly number[],
+): ProtocolTest[] {
   return [
     ...strategiesOf(protocol).map((strategy) => ({
       name: `holds with as many nodes ${strategy} as it tolerates`,
@@ -26,22 +29,26 @@ export function declaredModelTests(protocol: Protocol, seeds: readonly number[])
 }
 
 /** What a Byzantine node may do, in a protocol that tolerates some. */
-function strategiesOf({ family, attacks }: Protocol): string[] {
+function strategiesOf({ family, attacks }: DefinedProtocol): string[] {
   if (family !== 'byzantine') return []
   const general = ['silent', 'delayed', 'twins', 'corrupting:30%']
   return [...general, ...attacks.filter(({ inChaos }) => inChaos).map(({ name }) => name)]
 }
 
-function holdsAtItsBound(protocol: Protocol, strategy: string, seeds: readonly number[]): void {
+function holdsAtItsBound(
+  protocol: DefinedProtocol,
+  strategy: string,
+  seeds: readonly number[],
+): void {
   for (const seed of seeds) {
     const draw = new Random(seed).split('at the bound')
-    const variety = protocol.variety(draw) as Partial<Scenario>
-    const nodes = variety.nodes ?? protocol.usualNodes
+    const swarmSettings = protocol.swarmSettings(draw) as Partial<Scenario>
+    const nodes = swarmSettings.nodes ?? protocol.defaultNodes
     const order = Array.from({ length: nodes }, (_, node) => node)
     draw.shuffle(order)
     const faulty = order.slice(0, protocol.resilience.maximumFaulty(nodes))
     const report = runOf({
-      ...variety,
+      ...swarmSettings,
       protocol: protocol.name,
       seed,
       chaos: true,
@@ -51,7 +58,7 @@ function holdsAtItsBound(protocol: Protocol, strategy: string, seeds: readonly n
   }
 }
 
-function breaksBeyond(protocol: Protocol, beyond: BrokenAssumption): void {
+function breaksBeyond(protocol: DefinedProtocol, beyond: BrokenAssumption): void {
   const settings = beyond.scenario as Partial<Scenario>
   mustHold(settings.expect !== undefined, 'it does not say what is to be seen')
   const seen = new Set<string>()

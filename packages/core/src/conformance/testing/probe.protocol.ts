@@ -1,3 +1,4 @@
+import { completeProtocol } from '../../model/complete-protocol.ts'
 import { toHex } from '../../model/hex.ts'
 import {
   type AnyNodeClass,
@@ -415,7 +416,7 @@ export const everythingSeen: string = JSON.stringify(ProbeMessage.view(everythin
 
 /** The probe, or a class derived from it, as a protocol with all that hosts need. */
 export function probeProtocol(node: AnyNodeClass): Protocol {
-  return {
+  return completeProtocol({
     name: 'probe',
     title: 'Probe',
     summary: 'It does what it is told, and tells what happens to it.',
@@ -429,7 +430,7 @@ export function probeProtocol(node: AnyNodeClass): Protocol {
     finality: 'immediate',
     roles: ['probe'],
     paper: { authors: 'none', title: 'none', year: 2025 },
-    usualNodes: 3,
+    defaultNodes: 3,
     node,
     requests: {},
     expectedHashes: () => 2,
@@ -440,8 +441,8 @@ export function probeProtocol(node: AnyNodeClass): Protocol {
     invariants: [],
     mutants: [],
     attacks: [],
-    beyond: [],
-    variety: () => ({}),
+    brokenAssumptions: [],
+    swarmSettings: () => ({}),
     narrate: () => 'The probes wait to be told.',
-  }
+  })
 }

@@ -35,8 +35,8 @@ function describesItself({ protocol }: ProtocolUnderTest): void {
 }
 
 function saysWhatItTolerates({ protocol }: ProtocolUnderTest): void {
-  const { resilience, usualNodes } = protocol
-  mustHold(Number.isInteger(usualNodes) && usualNodes > 0, `usually ${usualNodes} nodes`)
+  const { resilience, defaultNodes } = protocol
+  mustHold(Number.isInteger(defaultNodes) && defaultNodes > 0, `usually ${defaultNodes} nodes`)
   let last = 0
   for (let nodes = 1; nodes <= 50; nodes += 1) {
     const faulty = resilience.maximumFaulty(nodes)
@@ -44,8 +44,8 @@ function saysWhatItTolerates({ protocol }: ProtocolUnderTest): void {
     mustHold(possible, `of ${nodes} nodes, ${faulty} may be faulty, of ${nodes - 1} it was ${last}`)
     last = faulty
   }
-  const usually = resilience.maximumFaulty(usualNodes)
-  mustHold(usually > 0, `with the usual ${usualNodes} nodes it tolerates no fault`)
+  const usually = resilience.maximumFaulty(defaultNodes)
+  mustHold(usually > 0, `with the usual ${defaultNodes} nodes it tolerates no fault`)
 }
 
 function namesRoles({ protocol }: ProtocolUnderTest): void {
@@ -168,12 +168,12 @@ function namesAttacks({ protocol }: ProtocolUnderTest): void {
 }
 
 function saysWhatIsBeyond({ protocol }: ProtocolUnderTest): void {
-  const { beyond } = protocol
+  const { brokenAssumptions } = protocol
   mustBeDistinct(
     'steps beyond',
-    beyond.map(({ name }) => name),
+    brokenAssumptions.map(({ name }) => name),
   )
-  for (const { name, what, scenario, seeds } of beyond) {
+  for (const { name, what, scenario, seeds } of brokenAssumptions) {
     mustBeLine('a step beyond', name)
     mustBeLine(`what is lost: ${name}`, what)
     mustHold(seeds > 0, `${name}: no seed shows it`)

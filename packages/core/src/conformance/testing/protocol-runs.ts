@@ -1,11 +1,11 @@
 import {
   type AnyNodeClass,
   type Checker,
+  type DefinedProtocol,
   decode,
   encode,
   type FieldObject,
   type Kinds,
-  type Protocol,
   Reader,
   type Type,
   type UnionType,
@@ -62,7 +62,7 @@ function recordsAndCrashes(under: ProtocolUnderTest, { seeds }: Effort): void {
     },
   }
   const { protocol } = under
-  const counted: Protocol = {
+  const counted: DefinedProtocol = {
     ...protocol,
     checkers: (context) => [...protocol.checkers(context), counter],
   }

@@ -3,11 +3,11 @@ import type { Plan } from '../../experiments/plan.ts'
 import {
   type AnyNode,
   type AnyNodeClass,
+  type DefinedProtocol,
   encode,
   finish,
   type Host,
   type NodeId,
-  type Protocol,
   type RequestId,
   type Type,
 } from '../../model/index.ts'
@@ -15,7 +15,7 @@ import type { Passing } from '../../simulator/transmission.ts'
 
 /** A protocol, and chaos runs of it. */
 export interface ProtocolUnderTest {
-  readonly protocol: Protocol
+  readonly protocol: DefinedProtocol
   /** A chaos run: the same for the same seed, however messages pass. */
   plan(seed: number, passing: Passing): Plan
 }

@@ -69,7 +69,7 @@ function decidedParameters(plan: Plan): { [name: string]: number } {
   const { parameters, node, protocol, scenario, mutant, network, nodes } = plan
   const declared = node.schema.parameters
   const decided = {
-    ...protocol.usualParameters?.(nodes, defaultDelayBound(network), scenario.parameters ?? {}),
+    ...protocol.defaultParameters?.(nodes, defaultDelayBound(network), scenario.parameters ?? {}),
     ...mutant?.parameters,
     ...scenario.parameters,
   }

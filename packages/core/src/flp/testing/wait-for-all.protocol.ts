@@ -1,9 +1,10 @@
+import { completeProtocol } from '../../model/complete-protocol.ts'
 import {
   bytes,
+  type DefinedProtocol,
   equalBytes,
   machine,
   type NodeId,
-  type Protocol,
   perNode,
   union,
 } from '../../model/index.ts'
@@ -46,12 +47,12 @@ class WaitForAll extends machine({
 }
 
 /** As a protocol that claims to tolerate a crash. */
-export const waitForAll: Protocol = {
-  ...(paxos as unknown as Protocol),
+export const waitForAll = completeProtocol({
+  ...(paxos as unknown as DefinedProtocol),
   name: 'wait-for-all',
   title: 'Waiting for all',
-  node: WaitForAll as unknown as Protocol['node'],
+  node: WaitForAll as unknown as DefinedProtocol['node'],
   requests: { propose: (value) => ({ kind: 'propose', value }) },
   invariants: [],
   mutants: [],
-}
+})

@@ -1,4 +1,4 @@
-import type { Protocol } from '../../model/index.ts'
+import { completeProtocol } from '../../model/complete-protocol.ts'
 import { BenOr, type BenOrCommand } from './ben-or.ts'
 import { benOrCheckers, benOrInvariants, benOrTermination } from './checks/ben-or.invariants.ts'
 import { benOrMutants } from './checks/ben-or.mutants.ts'
@@ -7,7 +7,7 @@ import { benOrWorlds } from './checks/ben-or.worlds.ts'
 import { narrateBenOr } from './presentation/ben-or.narration.ts'
 import { benOrPresentation } from './presentation/ben-or.presentation.ts'
 
-export const benOr: Protocol<BenOr> = {
+export const benOr = completeProtocol<BenOr>({
   name: 'ben-or',
   title: 'Ben-Or',
   summary: 'Agrees on a bit without any clock: whoever sees no majority tosses a coin.',
@@ -25,7 +25,7 @@ export const benOr: Protocol<BenOr> = {
     title: 'Another Advantage of Free Choice: Completely Asynchronous Agreement Protocols',
     year: 1983,
   },
-  usualNodes: 5,
+  defaultNodes: 5,
   node: BenOr,
   requests: { propose: (value): BenOrCommand => ({ kind: 'propose', value }) },
   proposedValues: ['0', '1'],
@@ -40,7 +40,7 @@ export const benOr: Protocol<BenOr> = {
   worlds: benOrWorlds,
   mutants: benOrMutants,
   attacks: [],
-  beyond: [
+  brokenAssumptions: [
     {
       name: 'n = 2f',
       what: 'half of the nodes crash: the others wait for one more, and never decide',
@@ -75,10 +75,10 @@ export const benOr: Protocol<BenOr> = {
       seeds: 100,
     },
   ],
-  variety: benOrSwarmSettings,
+  swarmSettings: benOrSwarmSettings,
   narrate: narrateBenOr,
-  looks: benOrPresentation,
-}
+  presentation: benOrPresentation,
+})
 
 function roleOf(node: BenOr): string {
   if (node.decided !== undefined) return 'decided'

@@ -1,4 +1,4 @@
-import type { Protocol } from '../../model/index.ts'
+import { completeProtocol } from '../../model/complete-protocol.ts'
 import { benOr } from './ben-or.protocol.ts'
 import { ByzantineBenOr } from './byzantine-ben-or.ts'
 import { benOrInvariants, byzantineBenOrCheckers } from './checks/ben-or.invariants.ts'
@@ -7,7 +7,7 @@ import { byzantineBenOrWorlds } from './checks/ben-or.worlds.ts'
 import { byzantineBenOrAttacks } from './checks/byzantine-ben-or.attacks.ts'
 import { byzantineBenOrMutants } from './checks/byzantine-ben-or.mutants.ts'
 
-export const byzantineBenOr: Protocol<ByzantineBenOr> = {
+export const byzantineBenOr = completeProtocol<ByzantineBenOr>({
   ...benOr,
   name: 'ben-or-byzantine',
   title: 'Ben-Or, Byzantine',
@@ -15,14 +15,14 @@ export const byzantineBenOr: Protocol<ByzantineBenOr> = {
   family: 'byzantine',
   faults: 'nodes do whatever they like; messages take as long as they like, but arrive',
   resilience: { bound: 'n > 5f', maximumFaulty: (nodes) => Math.floor((nodes - 1) / 5) },
-  usualNodes: 6,
+  defaultNodes: 6,
   node: ByzantineBenOr,
   checkers: byzantineBenOrCheckers,
   invariants: benOrInvariants,
   worlds: byzantineBenOrWorlds,
   mutants: byzantineBenOrMutants,
   attacks: byzantineBenOrAttacks,
-  beyond: [
+  brokenAssumptions: [
     {
       name: 'n = 5f',
       what: 'one liar among five, who tells half of them one thing and half another, divides them',
@@ -48,5 +48,5 @@ export const byzantineBenOr: Protocol<ByzantineBenOr> = {
       seeds: 1,
     },
   ],
-  variety: byzantineBenOrSwarmSettings,
-}
+  swarmSettings: byzantineBenOrSwarmSettings,
+})

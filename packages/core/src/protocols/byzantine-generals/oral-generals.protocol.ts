@@ -1,4 +1,4 @@
-import type { Protocol } from '../../model/index.ts'
+import { completeProtocol } from '../../model/complete-protocol.ts'
 import { commander, type GeneralsCommand, OralGenerals, orders } from './byzantine-generals.ts'
 import { generalsInvariants } from './checks/generals.invariants.ts'
 import { oralSwarmSettings } from './checks/generals.swarm.ts'
@@ -29,7 +29,7 @@ function lastRoundMessages(nodes: number, traitors: number): number {
 
 const resilience = { bound: 'n > 3m', maximumFaulty: maxTraitors }
 
-export const byzantineGenerals: Protocol<OralGenerals> = {
+export const byzantineGenerals = completeProtocol<OralGenerals>({
   name: 'byzantine-generals',
   title: 'Byzantine Generals',
   summary: 'A commander and lieutenants agree by word of mouth, though a third of them may lie.',
@@ -47,11 +47,11 @@ export const byzantineGenerals: Protocol<OralGenerals> = {
     title: 'The Byzantine Generals Problem',
     year: 1982,
   },
-  usualNodes: 7,
+  defaultNodes: 7,
   node: OralGenerals,
   requests: { propose: (value): GeneralsCommand => ({ kind: 'propose', value }) },
   proposedValues: orders,
-  usualParameters(nodes, boundMicros, given) {
+  defaultParameters(nodes, boundMicros, given) {
     const traitors = given.traitors ?? maxTraitors(nodes)
     const messages = lastRoundMessages(nodes, traitors)
     return { traitors, roundMs: roundFor(boundMicros, traitors, messages, perMessageMicros) }
@@ -67,7 +67,7 @@ export const byzantineGenerals: Protocol<OralGenerals> = {
   worlds: oralWorlds,
   mutants: oralMutants,
   attacks: oralAttacks,
-  beyond: [
+  brokenAssumptions: [
     {
       name: 'three generals, one traitor',
       what: 'with n = 3 and m = 1 a lieutenant cannot tell a lying commander from a lying lieutenant (figures 1 and 2)',
@@ -102,7 +102,7 @@ export const byzantineGenerals: Protocol<OralGenerals> = {
       seeds: 10,
     },
   ],
-  variety: oralSwarmSettings,
+  swarmSettings: oralSwarmSettings,
   narrate: narrateGenerals,
-  looks: oralPresentation,
-}
+  presentation: oralPresentation,
+})

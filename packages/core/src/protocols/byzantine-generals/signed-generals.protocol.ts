@@ -1,4 +1,4 @@
-import type { Protocol } from '../../model/index.ts'
+import { completeProtocol } from '../../model/complete-protocol.ts'
 import { commander, type GeneralsCommand, orders, SignedGenerals } from './byzantine-generals.ts'
 import { generalsInvariants } from './checks/generals.invariants.ts'
 import { signedSwarmSettings } from './checks/generals.swarm.ts'
@@ -20,7 +20,7 @@ function maxTraitors(nodes: number): number {
 
 const resilience = { bound: 'n > m + 1', maximumFaulty: maxTraitors }
 
-export const signedGenerals: Protocol<SignedGenerals> = {
+export const signedGenerals = completeProtocol<SignedGenerals>({
   name: 'signed-generals',
   title: 'Byzantine Generals with signed messages',
   summary: 'A commander and lieutenants agree in writing, however many of them are traitors.',
@@ -38,11 +38,11 @@ export const signedGenerals: Protocol<SignedGenerals> = {
     title: 'The Byzantine Generals Problem',
     year: 1982,
   },
-  usualNodes: 4,
+  defaultNodes: 4,
   node: SignedGenerals,
   requests: { propose: (value): GeneralsCommand => ({ kind: 'propose', value }) },
   proposedValues: orders,
-  usualParameters(nodes, boundMicros, given) {
+  defaultParameters(nodes, boundMicros, given) {
     const traitors = given.traitors ?? maxTraitors(nodes)
     // Everyone may send two orders, each under up to m + 1 names.
     const signatures = 2 * nodes * (traitors + 1)
@@ -59,7 +59,7 @@ export const signedGenerals: Protocol<SignedGenerals> = {
   worlds: signedWorlds,
   mutants: signedMutants,
   attacks: signedAttacks,
-  beyond: [
+  brokenAssumptions: [
     {
       name: 'more traitors than m',
       what: 'SM(1) against two traitors: they show a second order in the last round, to one lieutenant alone',
@@ -81,7 +81,7 @@ export const signedGenerals: Protocol<SignedGenerals> = {
       seeds: 10,
     },
   ],
-  variety: signedSwarmSettings,
+  swarmSettings: signedSwarmSettings,
   narrate: narrateGenerals,
-  looks: signedPresentation,
-}
+  presentation: signedPresentation,
+})

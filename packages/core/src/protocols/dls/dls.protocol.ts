@@ -1,4 +1,4 @@
-import type { Protocol } from '../../model/index.ts'
+import { completeProtocol } from '../../model/complete-protocol.ts'
 import { dlsAttacks } from './checks/dls.attacks.ts'
 import { dlsCheckers, dlsInvariants, dlsTermination } from './checks/dls.invariants.ts'
 import { dlsMutants } from './checks/dls.mutants.ts'
@@ -9,7 +9,7 @@ import { Dls, type DlsCommand } from './dls.ts'
 import { narrateDls } from './presentation/dls.narration.ts'
 import { dlsPresentation } from './presentation/dls.presentation.ts'
 
-export const dls: Protocol<Dls> = {
+export const dls = completeProtocol<Dls>({
   name: 'dls',
   title: 'DLS',
   summary: 'Coordinators in turn, locks with proofs: safe always, live once the network is timely.',
@@ -31,10 +31,10 @@ export const dls: Protocol<Dls> = {
     title: 'Consensus in the Presence of Partial Synchrony',
     year: 1988,
   },
-  usualNodes: 4,
+  defaultNodes: 4,
   node: Dls,
   requests: { propose: (value): DlsCommand => ({ kind: 'propose', value }) },
-  usualParameters: defaultDlsParameters,
+  defaultParameters: defaultDlsParameters,
   recoveryMicros: dlsRecoveryMicros,
   clocks: { largestJumpMicros: 3_600_000_000, largestDriftPpm },
   roleOf: (node) => (node.isCoordinator ? 'coordinator' : 'processor'),
@@ -46,7 +46,7 @@ export const dls: Protocol<Dls> = {
   worlds: dlsWorlds,
   mutants: dlsMutants,
   attacks: dlsAttacks,
-  beyond: [
+  brokenAssumptions: [
     {
       name: 'n = 3f',
       what: 'two liars among six, where t is 1: two say "decide v" to some and "decide w" to others, and are believed',
@@ -70,7 +70,7 @@ export const dls: Protocol<Dls> = {
       seeds: 20,
     },
   ],
-  variety: dlsSwarmSettings,
+  swarmSettings: dlsSwarmSettings,
   narrate: narrateDls,
-  looks: dlsPresentation,
-}
+  presentation: dlsPresentation,
+})

@@ -1,4 +1,4 @@
-import type { Protocol } from '../../model/index.ts'
+import { completeProtocol } from '../../model/complete-protocol.ts'
 import { EventualStrongAccuracy } from './checks/eventual-strong-accuracy.ts'
 import { detectorInvariants, suspectsTheCrashed } from './checks/failure-detector.invariants.ts'
 import { detectorMutants } from './checks/failure-detector.mutants.ts'
@@ -15,7 +15,7 @@ export const chandraToueg = {
   year: 1996,
 } as const
 
-export const failureDetector: Protocol<FailureDetector> = {
+export const failureDetector = completeProtocol<FailureDetector>({
   name: 'failure-detector',
   title: 'Failure detector ◊P',
   summary: 'Suspects the silent, is wrong at times, and in the end about nobody.',
@@ -29,7 +29,7 @@ export const failureDetector: Protocol<FailureDetector> = {
   finality: 'immediate',
   roles: ['trusting', 'suspecting'],
   paper: chandraToueg,
-  usualNodes: 5,
+  defaultNodes: 5,
   node: FailureDetector,
   requests: {},
   // No clock is read. Clocks only have to tick at a bounded rate.
@@ -42,7 +42,7 @@ export const failureDetector: Protocol<FailureDetector> = {
   worlds: detectorWorlds,
   mutants: detectorMutants,
   attacks: [],
-  beyond: [
+  brokenAssumptions: [
     {
       name: 'no bound on delays',
       what: 'In an asynchronous network a delay longer than any before comes ever again, and so do the mistakes.',
@@ -65,7 +65,7 @@ export const failureDetector: Protocol<FailureDetector> = {
       seeds: 1,
     },
   ],
-  variety: detectorSwarmSettings,
+  swarmSettings: detectorSwarmSettings,
   narrate: narrateDetector,
-  looks: detectorPresentation,
-}
+  presentation: detectorPresentation,
+})

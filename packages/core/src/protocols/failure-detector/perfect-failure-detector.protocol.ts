@@ -1,4 +1,4 @@
-import type { Protocol } from '../../model/index.ts'
+import { completeProtocol } from '../../model/complete-protocol.ts'
 import {
   perfectDetectorInvariants,
   suspectsTheCrashed,
@@ -14,7 +14,7 @@ import { certainTimeoutTicks, PerfectFailureDetector } from './perfect-failure-d
 import { narrateDetector } from './presentation/failure-detector.narration.ts'
 import { perfectDetectorPresentation } from './presentation/failure-detector.presentation.ts'
 
-export const perfectFailureDetector: Protocol<PerfectFailureDetector> = {
+export const perfectFailureDetector = completeProtocol<PerfectFailureDetector>({
   name: 'perfect-failure-detector',
   title: 'Failure detector P',
   summary:
@@ -29,9 +29,9 @@ export const perfectFailureDetector: Protocol<PerfectFailureDetector> = {
   finality: 'immediate',
   roles: ['trusting', 'suspecting'],
   paper: chandraToueg,
-  usualNodes: 5,
+  defaultNodes: 5,
   node: PerfectFailureDetector,
-  usualParameters: (_nodes, boundMicros) => ({
+  defaultParameters: (_nodes, boundMicros) => ({
     timeoutTicks: certainTimeoutTicks(
       detectorParameters.heartbeatTicks.initial,
       boundMicros,
@@ -56,7 +56,7 @@ export const perfectFailureDetector: Protocol<PerfectFailureDetector> = {
   worlds: perfectDetectorWorlds,
   mutants: perfectDetectorMutants,
   attacks: [],
-  beyond: [
+  brokenAssumptions: [
     {
       name: 'messages later than Δ',
       what: 'One delay beyond the bound, and who is late is taken for dead.',
@@ -90,7 +90,7 @@ export const perfectFailureDetector: Protocol<PerfectFailureDetector> = {
       seeds: 3,
     },
   ],
-  variety: perfectDetectorSwarmSettings,
+  swarmSettings: perfectDetectorSwarmSettings,
   narrate: narrateDetector,
-  looks: perfectDetectorPresentation,
-}
+  presentation: perfectDetectorPresentation,
+})

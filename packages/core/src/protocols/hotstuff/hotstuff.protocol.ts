@@ -1,4 +1,4 @@
-import type { Protocol } from '../../model/index.ts'
+import { completeProtocol } from '../../model/complete-protocol.ts'
 import { hotStuffAttacks } from './checks/hotstuff.attacks.ts'
 import { hotStuffBrokenAssumptions } from './checks/hotstuff.broken-assumptions.ts'
 import {
@@ -24,7 +24,7 @@ const execute = (body: Uint8Array, signature: Uint8Array = unsigned): HotStuffCo
   signature,
 })
 
-export const hotstuff: Protocol<HotStuff> = {
+export const hotstuff = completeProtocol<HotStuff>({
   name: 'hotstuff',
   title: 'HotStuff',
   summary:
@@ -44,8 +44,8 @@ export const hotstuff: Protocol<HotStuff> = {
     title: 'HotStuff: BFT Consensus with Linearity and Responsiveness',
     year: 2019,
   },
-  usualNodes: 4,
-  usualParameters: defaultHotStuffParameters,
+  defaultNodes: 4,
+  defaultParameters: defaultHotStuffParameters,
   node: HotStuff,
   requests: {
     write: execute,
@@ -78,8 +78,8 @@ export const hotstuff: Protocol<HotStuff> = {
   worlds: hotStuffWorlds,
   mutants: hotStuffMutants,
   attacks: hotStuffAttacks,
-  beyond: hotStuffBrokenAssumptions,
-  variety: hotStuffSwarmSettings,
+  brokenAssumptions: hotStuffBrokenAssumptions,
+  swarmSettings: hotStuffSwarmSettings,
   narrate: narrateHotStuff,
-  looks: hotStuffPresentation,
-}
+  presentation: hotStuffPresentation,
+})

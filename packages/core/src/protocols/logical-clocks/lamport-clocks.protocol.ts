@@ -1,4 +1,4 @@
-import type { Protocol } from '../../model/index.ts'
+import { completeProtocol } from '../../model/complete-protocol.ts'
 import { lamportCheckers, lamportInvariants } from './checks/lamport-clocks.invariants.ts'
 import { lamportMutants } from './checks/lamport-clocks.mutants.ts'
 import { logicalClocksBrokenAssumptions } from './checks/logical-clocks.broken-assumptions.ts'
@@ -8,7 +8,7 @@ import { LamportClocks } from './lamport-clocks.ts'
 import { narrateLamportClocks } from './presentation/lamport-clocks.narration.ts'
 import { lamportPresentation } from './presentation/logical-clocks.presentation.ts'
 
-export const lamportClocks: Protocol<LamportClocks> = {
+export const lamportClocks = completeProtocol<LamportClocks>({
   name: 'lamport-clocks',
   title: 'Lamport clocks',
   summary: 'Without a common clock, events are ordered by numbers that messages carry.',
@@ -26,7 +26,7 @@ export const lamportClocks: Protocol<LamportClocks> = {
     title: 'Time, Clocks, and the Ordering of Events in a Distributed System',
     year: 1978,
   },
-  usualNodes: 4,
+  defaultNodes: 4,
   node: LamportClocks,
   requests: {},
   clocks: { largestJumpMicros: 60_000_000, largestDriftPpm: 100_000 },
@@ -38,8 +38,8 @@ export const lamportClocks: Protocol<LamportClocks> = {
   worlds: clockWorlds,
   mutants: lamportMutants,
   attacks: [],
-  beyond: logicalClocksBrokenAssumptions,
-  variety: logicalClocksSwarmSettings,
+  brokenAssumptions: logicalClocksBrokenAssumptions,
+  swarmSettings: logicalClocksSwarmSettings,
   narrate: narrateLamportClocks,
-  looks: lamportPresentation,
-}
+  presentation: lamportPresentation,
+})

@@ -1,4 +1,4 @@
-import type { Protocol } from '../../model/index.ts'
+import { completeProtocol } from '../../model/complete-protocol.ts'
 import { logicalClocksBrokenAssumptions } from './checks/logical-clocks.broken-assumptions.ts'
 import { logicalClocksSwarmSettings } from './checks/logical-clocks.swarm.ts'
 import { clockWorlds } from './checks/logical-clocks.worlds.ts'
@@ -8,7 +8,7 @@ import { vectorPresentation } from './presentation/logical-clocks.presentation.t
 import { narrateVectorClocks } from './presentation/vector-clocks.narration.ts'
 import { VectorClocks } from './vector-clocks.ts'
 
-export const vectorClocks: Protocol<VectorClocks> = {
+export const vectorClocks = completeProtocol<VectorClocks>({
   name: 'vector-clocks',
   title: 'Vector clocks',
   summary: 'Stamps of one number a process, which tell ordered events from concurrent ones.',
@@ -26,7 +26,7 @@ export const vectorClocks: Protocol<VectorClocks> = {
     title: 'Virtual Time and Global States of Distributed Systems',
     year: 1989,
   },
-  usualNodes: 4,
+  defaultNodes: 4,
   node: VectorClocks,
   requests: {},
   clocks: { largestJumpMicros: 60_000_000, largestDriftPpm: 100_000 },
@@ -38,8 +38,8 @@ export const vectorClocks: Protocol<VectorClocks> = {
   worlds: clockWorlds,
   mutants: vectorMutants,
   attacks: [],
-  beyond: logicalClocksBrokenAssumptions,
-  variety: logicalClocksSwarmSettings,
+  brokenAssumptions: logicalClocksBrokenAssumptions,
+  swarmSettings: logicalClocksSwarmSettings,
   narrate: narrateVectorClocks,
-  looks: vectorPresentation,
-}
+  presentation: vectorPresentation,
+})

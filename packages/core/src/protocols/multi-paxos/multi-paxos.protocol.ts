@@ -1,4 +1,5 @@
-import type { ParameterValues, Protocol } from '../../model/index.ts'
+import { completeProtocol } from '../../model/complete-protocol.ts'
+import type { ParameterValues } from '../../model/index.ts'
 import { multiPaxosBrokenAssumptions } from './checks/multi-paxos.broken-assumptions.ts'
 import {
   multiPaxosCheckers,
@@ -18,7 +19,7 @@ import { narrateMultiPaxos } from './presentation/multi-paxos.narration.ts'
 import { multiPaxosPresentation } from './presentation/multi-paxos.presentation.ts'
 import { Snapshot } from './snapshots.ts'
 
-export const multiPaxos: Protocol<MultiPaxos> = {
+export const multiPaxos = completeProtocol<MultiPaxos>({
   name: 'multi-paxos',
   title: 'Multi-Paxos',
   summary:
@@ -37,7 +38,7 @@ export const multiPaxos: Protocol<MultiPaxos> = {
     title: 'Paxos Made Moderately Complex',
     year: 2015,
   },
-  usualNodes: 5,
+  defaultNodes: 5,
   node: MultiPaxos,
   checkParameters: (parameters) =>
     checkMultiPaxosParameters(parameters as ParameterValues<typeof multiPaxosParameters>),
@@ -45,7 +46,7 @@ export const multiPaxos: Protocol<MultiPaxos> = {
     write: (body): MultiPaxosCommand => ({ kind: 'write', body }),
     read: (body): MultiPaxosCommand => ({ kind: 'read', body }),
   },
-  foundingRecords: (content): MultiPaxosRecord[] => [
+  bootstrapRecords: (content): MultiPaxosRecord[] => [
     { kind: 'snapshot', snapshot: Snapshot({ slot: 1, content }), discardedSlot: 1 },
   ],
   // Clocks decide when timers fire, and nothing else.
@@ -60,9 +61,9 @@ export const multiPaxos: Protocol<MultiPaxos> = {
   worlds: multiPaxosWorlds,
   mutants: multiPaxosMutants,
   attacks: [],
-  beyond: multiPaxosBrokenAssumptions,
-  variety: multiPaxosSwarmSettings,
-  triggerVariety: multiPaxosTriggerSwarmSettings,
+  brokenAssumptions: multiPaxosBrokenAssumptions,
+  swarmSettings: multiPaxosSwarmSettings,
+  triggerSwarmSettings: multiPaxosTriggerSwarmSettings,
   narrate: narrateMultiPaxos,
-  looks: multiPaxosPresentation,
-}
+  presentation: multiPaxosPresentation,
+})

@@ -1,5 +1,6 @@
 import { workOf } from '../../bitcoin-rules/difficulty.ts'
-import { microsPerSecond, type Protocol } from '../../model/index.ts'
+import { completeProtocol } from '../../model/complete-protocol.ts'
+import { microsPerSecond } from '../../model/index.ts'
 import { nakamotoAttacks } from './checks/nakamoto.attacks.ts'
 import { nakamotoBrokenAssumptions } from './checks/nakamoto.broken-assumptions.ts'
 import { nakamotoCheckers, nakamotoInvariants } from './checks/nakamoto.invariants.ts'
@@ -30,7 +31,7 @@ function longestOutageMicros({ confirmations, targetSpacingSeconds }: NakamotoPa
   return Math.round(seconds * microsPerSecond)
 }
 
-export const nakamoto: Protocol<Nakamoto> = {
+export const nakamoto = completeProtocol<Nakamoto>({
   name: 'nakamoto',
   title: 'Nakamoto consensus',
   summary:
@@ -52,9 +53,9 @@ export const nakamoto: Protocol<Nakamoto> = {
     title: 'Bitcoin: A Peer-to-Peer Electronic Cash System',
     year: 2008,
   },
-  usualNodes: 8,
+  defaultNodes: 8,
   node: Nakamoto,
-  standIn: (nodeClass, host) => (nodeClass === Nakamoto ? new RelayFastPath(host) : undefined),
+  fastPath: (nodeClass, host) => (nodeClass === Nakamoto ? new RelayFastPath(host) : undefined),
   checkParameters: (parameters) => void chainOf(parameters as NakamotoParameters),
   requests: {
     pay: (to, amount, fee) => ({ kind: 'pay', to, amount, fee }),
@@ -72,8 +73,8 @@ export const nakamoto: Protocol<Nakamoto> = {
   worlds: nakamotoWorlds,
   mutants: nakamotoMutants,
   attacks: nakamotoAttacks,
-  beyond: nakamotoBrokenAssumptions,
-  variety: nakamotoSwarmSettings,
+  brokenAssumptions: nakamotoBrokenAssumptions,
+  swarmSettings: nakamotoSwarmSettings,
   narrate: narrateNakamoto,
-  looks: nakamotoPresentation,
-}
+  presentation: nakamotoPresentation,
+})

@@ -1,4 +1,4 @@
-import type { Protocol } from '../../model/index.ts'
+import { completeProtocol } from '../../model/complete-protocol.ts'
 import { paxosBrokenAssumptions } from './checks/paxos.broken-assumptions.ts'
 import { paxosCheckers, paxosInvariants, paxosTermination } from './checks/paxos.invariants.ts'
 import { paxosMutants } from './checks/paxos.mutants.ts'
@@ -8,7 +8,7 @@ import { Paxos, type PaxosCommand } from './paxos.ts'
 import { narratePaxos } from './presentation/paxos.narration.ts'
 import { paxosPresentation } from './presentation/paxos.presentation.ts'
 
-export const paxos: Protocol<Paxos> = {
+export const paxos = completeProtocol<Paxos>({
   name: 'paxos',
   title: 'Paxos',
   summary: 'One decision by two phases: a majority promises, then a majority accepts.',
@@ -22,7 +22,7 @@ export const paxos: Protocol<Paxos> = {
   finality: 'immediate',
   roles: ['proposer', 'acceptor', 'learner'],
   paper: { authors: 'Leslie Lamport', title: 'Paxos Made Simple', year: 2001 },
-  usualNodes: 5,
+  defaultNodes: 5,
   node: Paxos,
   requests: {
     propose: (value): PaxosCommand => ({ kind: 'propose', value }),
@@ -42,8 +42,8 @@ export const paxos: Protocol<Paxos> = {
   worlds: paxosWorlds,
   mutants: paxosMutants,
   attacks: [],
-  beyond: paxosBrokenAssumptions,
-  variety: paxosSwarmSettings,
+  brokenAssumptions: paxosBrokenAssumptions,
+  swarmSettings: paxosSwarmSettings,
   narrate: narratePaxos,
-  looks: paxosPresentation,
-}
+  presentation: paxosPresentation,
+})

@@ -1,4 +1,5 @@
-import type { ParameterValues, Protocol } from '../../model/index.ts'
+import { completeProtocol } from '../../model/complete-protocol.ts'
+import type { ParameterValues } from '../../model/index.ts'
 import { pbftAttacks } from './checks/pbft.attacks.ts'
 import { pbftBrokenAssumptions } from './checks/pbft.broken-assumptions.ts'
 import { pbftCheckers, pbftInvariants, pbftProgress } from './checks/pbft.invariants.ts'
@@ -24,7 +25,7 @@ function ordered(body: Uint8Array, signature: Uint8Array | undefined): PbftComma
   return { kind: 'request', body, signature: signature ?? unsigned }
 }
 
-export const pbft: Protocol<Pbft> = {
+export const pbft = completeProtocol<Pbft>({
   name: 'pbft',
   title: 'PBFT',
   summary:
@@ -44,9 +45,9 @@ export const pbft: Protocol<Pbft> = {
     title: 'Practical Byzantine Fault Tolerance',
     year: 1999,
   },
-  usualNodes: 4,
+  defaultNodes: 4,
   node: Pbft,
-  usualParameters: defaultPbftParameters,
+  defaultParameters: defaultPbftParameters,
   checkParameters: (parameters) =>
     checkPbftParameters(parameters as ParameterValues<typeof pbftParameters>),
   requests: {
@@ -85,9 +86,9 @@ export const pbft: Protocol<Pbft> = {
   worlds: pbftWorlds,
   mutants: pbftMutants,
   attacks: pbftAttacks,
-  beyond: pbftBrokenAssumptions,
-  variety: pbftSwarmSettings,
-  triggerVariety: pbftTriggerSwarmSettings,
+  brokenAssumptions: pbftBrokenAssumptions,
+  swarmSettings: pbftSwarmSettings,
+  triggerSwarmSettings: pbftTriggerSwarmSettings,
   narrate: narratePbft,
-  looks: pbftPresentation,
-}
+  presentation: pbftPresentation,
+})

@@ -1,4 +1,5 @@
-import type { ParameterValues, Protocol } from '../../model/index.ts'
+import { completeProtocol } from '../../model/complete-protocol.ts'
+import type { ParameterValues } from '../../model/index.ts'
 import { raftBrokenAssumptions } from './checks/raft.broken-assumptions.ts'
 import { raftCheckers } from './checks/raft.checkers.ts'
 import { raftInvariants, raftProgress } from './checks/raft.invariants.ts'
@@ -12,7 +13,7 @@ import { Configuration, type RaftCommand, type RaftRecord, Snapshot } from './ra
 import { checkRaftParameters, raftParameters } from './raft.parameters.ts'
 import { Raft } from './raft.ts'
 
-export const raft: Protocol<Raft> = {
+export const raft = completeProtocol<Raft>({
   name: 'raft',
   title: 'Raft',
   summary: 'A leader with a log that a majority copies; made to be understood.',
@@ -30,7 +31,7 @@ export const raft: Protocol<Raft> = {
     title: 'Consensus: Bridging Theory and Practice',
     year: 2014,
   },
-  usualNodes: 5,
+  defaultNodes: 5,
   node: Raft,
   checkParameters: (parameters) =>
     checkRaftParameters(parameters as ParameterValues<typeof raftParameters>),
@@ -44,7 +45,7 @@ export const raft: Protocol<Raft> = {
     configure: (voters, learners): RaftCommand => ({ kind: 'configure', voters, learners }),
     transfer: (to): RaftCommand => ({ kind: 'transfer', to }),
   },
-  foundingRecords(content, voters): RaftRecord[] {
+  bootstrapRecords(content, voters): RaftRecord[] {
     const configuration = Configuration({ voters, learners: [], oldVoters: [] })
     const snapshot = Snapshot({ index: 1, term: 1, configuration, content })
     return [
@@ -88,9 +89,9 @@ export const raft: Protocol<Raft> = {
   worlds: raftWorlds,
   mutants: raftMutants,
   attacks: [],
-  beyond: raftBrokenAssumptions,
-  variety: raftSwarmSettings,
-  triggerVariety: raftTriggerSwarmSettings,
+  brokenAssumptions: raftBrokenAssumptions,
+  swarmSettings: raftSwarmSettings,
+  triggerSwarmSettings: raftTriggerSwarmSettings,
   narrate: narrateRaft,
-  looks: raftPresentation,
-}
+  presentation: raftPresentation,
+})

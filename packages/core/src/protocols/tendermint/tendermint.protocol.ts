@@ -1,9 +1,5 @@
-import {
-  microsPerSecond,
-  type ParameterValues,
-  type Protocol,
-  type Signature,
-} from '../../model/index.ts'
+import { completeProtocol } from '../../model/complete-protocol.ts'
+import { microsPerSecond, type ParameterValues, type Signature } from '../../model/index.ts'
 import { tendermintAttacks } from './checks/tendermint.attacks.ts'
 import { tendermintBrokenAssumptions } from './checks/tendermint.broken-assumptions.ts'
 import {
@@ -33,7 +29,7 @@ const ask = (body: Uint8Array, signature = noSignature): TendermintCommand => ({
   signature,
 })
 
-export const tendermint: Protocol<Tendermint> = {
+export const tendermint = completeProtocol<Tendermint>({
   name: 'tendermint',
   title: 'Tendermint',
   summary:
@@ -58,9 +54,9 @@ export const tendermint: Protocol<Tendermint> = {
     title: 'The latest gossip on BFT consensus',
     year: 2018,
   },
-  usualNodes: 4,
+  defaultNodes: 4,
   node: Tendermint,
-  usualParameters: defaultTendermintParameters,
+  defaultParameters: defaultTendermintParameters,
   checkParameters: (parameters) =>
     checkTendermintParameters(parameters as ParameterValues<typeof tendermintParameters>),
   requests: {
@@ -90,8 +86,8 @@ export const tendermint: Protocol<Tendermint> = {
   worlds: tendermintWorlds,
   mutants: tendermintMutants,
   attacks: tendermintAttacks,
-  beyond: tendermintBrokenAssumptions,
-  variety: tendermintSwarmSettings,
+  brokenAssumptions: tendermintBrokenAssumptions,
+  swarmSettings: tendermintSwarmSettings,
   narrate: narrateTendermint,
-  looks: tendermintPresentation,
-}
+  presentation: tendermintPresentation,
+})

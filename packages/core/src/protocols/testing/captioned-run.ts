@@ -17,20 +17,20 @@ export class CaptionedRun {
   /** Of each kind of message that arrived, what the first one said. */
   readonly messages: Map<string, MessageSummary> = new Map()
   readonly experiment: Experiment
-  private readonly looks: Presentation
+  private readonly presentation: Presentation
 
   constructor(scenario: Scenario) {
     const plan = planOf(scenario)
-    const { looks, node } = plan.protocol
-    if (looks === undefined) throw new RangeError(`${plan.protocol.name} has no looks`)
-    this.looks = looks
+    const { presentation, node } = plan.protocol
+    if (presentation === undefined) throw new RangeError(`${plan.protocol.name} has no looks`)
+    this.presentation = presentation
     const kinds = node.schema.message.kinds
     this.experiment = new Experiment(plan, {
       recordCauses: true,
       onContent: (_event, content) => {
         const kind = (content as { readonly kind?: string }).kind ?? ''
         if (!kinds.includes(kind) || this.messages.has(kind)) return
-        this.messages.set(kind, looks.message(content))
+        this.messages.set(kind, presentation.message(content))
       },
     })
     this.listen()
@@ -47,7 +47,7 @@ export class CaptionedRun {
   }
 
   private listen(): void {
-    const told = this.looks.tell(this.experiment.world.alive(), this.situation)
+    const told = this.presentation.caption(this.experiment.world.alive(), this.situation)
     const last = this.sentences.at(-1)
     if (told.title === last?.title && told.reason === last.reason) return
     this.sentences.push({ atMicros: this.experiment.world.nowMicros, ...told })
@@ -56,21 +56,21 @@ export class CaptionedRun {
 
   /** Looks only read a node. @throws Error if one has changed what it looked at */
   private lookAtAll(): void {
-    const { looks } = this
+    const { presentation } = this
     const nodes = this.experiment.world.alive()
     for (const [id, node] of nodes) {
       const { state } = node.constructor as AnyNodeClass
       const hash = () => state.hash(0, node as unknown as Record<string, unknown>)
       const before = hash()
-      looks.glance(node)
-      const log = looks.log?.(node)
+      presentation.summary(node)
+      const log = presentation.log?.(node)
       for (let index = log?.firstIndex ?? 1; index <= (log?.lastIndex ?? 0); index += 1) {
         log?.cell(index)
       }
-      looks.votes?.(node)
-      looks.hearsay?.(node)
-      looks.chain?.(node)
-      looks.tell(nodes, this.situation)
+      presentation.votes?.(node)
+      presentation.hearsay?.(node)
+      presentation.chain?.(node)
+      presentation.caption(nodes, this.situation)
       if (hash() !== before) throw new Error(`the looks have changed node ${id}`)
     }
   }
@@ -83,7 +83,7 @@ export class CaptionedRun {
 
   get glances(): Map<NodeId, NodeSummary> {
     const { world } = this.experiment
-    return new Map([...world.alive()].map(([id, node]) => [id, this.looks.glance(node)]))
+    return new Map([...world.alive()].map(([id, node]) => [id, this.presentation.summary(node)]))
   }
 
   private get situation(): Situation {

@@ -7,7 +7,7 @@ import { type HostParts, HostRows } from './host-rows.ts'
 
 /** A protocol's stand-in at work in one world. Nobody outside sees a node or a host that is out of date. */
 export class FastPathDriver {
-  readonly standIn: FastPath<AnyNode>
+  readonly fastPath: FastPath<AnyNode>
   readonly wave: FastPathQueue
   readonly #world: World
   readonly #rows: HostRows
@@ -16,8 +16,8 @@ export class FastPathDriver {
   /** The nodes that somebody has looked at, and so may have kept. */
   readonly #seen = new Set<NodeId>()
 
-  constructor(world: World, standIn: FastPath<AnyNode>, wave: FastPathQueue, rows: HostRows) {
-    this.standIn = standIn
+  constructor(world: World, fastPath: FastPath<AnyNode>, wave: FastPathQueue, rows: HostRows) {
+    this.fastPath = fastPath
     this.wave = wave
     this.#world = world
     this.#rows = rows
@@ -34,7 +34,8 @@ export class FastPathDriver {
       return world.hostAt(place).arriveParcel(from, parcel)
     }
     world.noteDelivery(place, from, parcel)
-    if (!this.standIn.takesAsOldNews(place, link, message)) this.receive(place, from, link, message)
+    if (!this.fastPath.takesAsOldNews(place, link, message))
+      this.receive(place, from, link, message)
   }
 
   standsInFor(place: number): boolean {
@@ -43,7 +44,7 @@ export class FastPathDriver {
 
   /** A node that is stood in for gets news. */
   receive(to: NodeId, from: NodeId, link: number, message: unknown): void {
-    const handling = this.standIn.receive(to, from, link, message)
+    const handling = this.fastPath.receive(to, from, link, message)
     if (handling === 'done') return
     // Somebody may have looked at the node in the middle of its step.
     if (handling === 'recorded' && this.standsInFor(to)) this.#rows.startSync(to)
@@ -52,7 +53,7 @@ export class FastPathDriver {
 
   /** Returns whether the stand-in has handled a timer. */
   timeout(place: number, timer: number): boolean {
-    return this.standsInFor(place) && this.standIn.timeout(place, timer)
+    return this.standsInFor(place) && this.fastPath.timeout(place, timer)
   }
 
   /** A sync has ended. */
@@ -65,7 +66,7 @@ export class FastPathDriver {
     const parts = this.#taken[place]
     if (parts === undefined) return
     this.#taken[place] = undefined
-    this.#rows.writeBack(place, parts, this.standIn.handBack(place))
+    this.#rows.writeBack(place, parts, this.fastPath.handBack(place))
   }
 
   /** Somebody is about to look at a node, its clock or its disk. */
@@ -83,7 +84,7 @@ export class FastPathDriver {
     const parts = this.#world.options.byzantine.has(id)
       ? undefined
       : this.#world.hostAt(id).partsIfFree()
-    if (!parts || !HostRows.canHold(parts) || !this.standIn.takeOver(parts.node, message))
+    if (!parts || !HostRows.canHold(parts) || !this.fastPath.takeOver(parts.node, message))
       return false
     this.#rows.read(id, parts)
     this.#taken[id] = parts
@@ -98,13 +99,14 @@ export class FastPathDriver {
 export function fastPathDriverOf(world: World): FastPathDriver | undefined {
   const { options } = world
   const { protocol, checkers, costs } = options
-  if (options.standIn === false || options.schedule || options.recordSendings) return undefined
+  if ((options.fastPath ?? options.standIn) === false || options.schedule || options.recordSendings)
+    return undefined
   if (options.verifyFold || checkers.some(({ stepped, written }) => stepped ?? written))
     return undefined
   if (options.passing !== 'reference' || Object.values(costs).some((cost) => cost > 0))
     return undefined
   const wave = new FastPathQueue(world)
   const rows = new HostRows(world, wave)
-  const standIn = protocol.standIn?.(options.node, rows)
-  return standIn && new FastPathDriver(world, standIn, wave, rows)
+  const fastPath = protocol.fastPath?.(options.node, rows)
+  return fastPath && new FastPathDriver(world, fastPath, wave, rows)
 }

@@ -94,7 +94,7 @@ export class FastPathQueue {
   readonly run = (standingIn: FastPathDriver, limitMicros: Micros, lastEvent: number): void => {
     const world = this.world
     const { wheel, trace } = world
-    const { standIn } = standingIn
+    const { fastPath } = standingIn
     const rows = this.rows
     if (rows.size > 0) wheel.lookAhead()
     while (rows.size > 0 && trace.length < lastEvent && !world.stopped) {
@@ -127,7 +127,7 @@ export class FastPathQueue {
           kind,
           hash,
         )
-        if (!standIn.takesAsOldNews(node, b, message)) standingIn.receive(node, a, b, message)
+        if (!fastPath.takesAsOldNews(node, b, message)) standingIn.receive(node, a, b, message)
       }
       world.endEvent()
     }

@@ -12,9 +12,9 @@ import { howMany } from '../../../model/sentence-words.ts'
 import { type BenOr, type BenOrMessage, bits, countOf, type Tally } from '../ben-or.ts'
 
 /** For both protocols of the paper: they differ in how many messages are enough. */
-export const benOrPresentation: Presentation<BenOr> = { glance, message, votes, tell }
+export const benOrPresentation: Presentation<BenOr> = { summary, message, votes, caption }
 
-function glance(node: BenOr): NodeSummary {
+function summary(node: BenOr): NodeSummary {
   const { decided, phase, proposed, round, value } = node
   if (round === 0) return { standing: 'follows', role: 'waits' }
   const period = { name: 'round', number: round }
@@ -91,7 +91,7 @@ function saidIn(tally: Tally | undefined): string[] {
   return [...said, ...new Array<string>(tally.senders.size - said.length).fill('?')]
 }
 
-function tell(nodes: ReadonlyMap<NodeId, BenOr>, { liars }: Situation): Caption {
+function caption(nodes: ReadonlyMap<NodeId, BenOr>, { liars }: Situation): Caption {
   const honest = [...nodes].filter(([id]) => !liars.includes(id)).map(([, node]) => node)
   const [first] = honest
   if (first === undefined)

@@ -18,21 +18,21 @@ import {
 import { generalsCaption } from './generals.caption.ts'
 
 export const oralPresentation: Presentation<OralGenerals> = {
-  glance: (node) => glance(node, node.heard.get(pathNumber([commander], 0))),
+  summary: (node) => summary(node, node.heard.get(pathNumber([commander], 0))),
   message,
   hearsay: oralHearsay,
-  tell: generalsCaption,
+  caption: generalsCaption,
 }
 
 export const signedPresentation: Presentation<SignedGenerals> = {
-  glance: (node) => glance(node, [...node.seen].join(' and ')),
+  summary: (node) => summary(node, [...node.seen].join(' and ')),
   message,
   hearsay: signedHearsay,
-  tell: generalsCaption,
+  caption: generalsCaption,
 }
 
 /** @param heard what a lieutenant has heard of the order */
-function glance(node: Generals, heard: string | undefined): NodeSummary {
+function summary(node: Generals, heard: string | undefined): NodeSummary {
   const { decision, isCommander, order, round } = node
   const period = { name: 'round', number: round }
   const known = isCommander ? order : heard

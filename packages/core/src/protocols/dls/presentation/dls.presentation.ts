@@ -10,9 +10,9 @@ import type { AcceptableList, Dls, DlsMessage } from '../dls.ts'
 import { stepOf } from '../phase.ts'
 import { dlsCaption } from './dls.caption.ts'
 
-export const dlsPresentation: Presentation<Dls> = { glance, message, votes, tell: dlsCaption }
+export const dlsPresentation: Presentation<Dls> = { summary, message, votes, caption: dlsCaption }
 
-function glance(node: Dls): NodeSummary {
+function summary(node: Dls): NodeSummary {
   const { coordinator, decision, initial, isCoordinator, locks, phase, proposal, round } = node
   if (decision !== undefined) {
     return { standing: 'decided', role: 'has decided', value: plainValueText(decision) }

@@ -10,24 +10,24 @@ import { capital, nodesText } from '../../../model/sentence-words.ts'
 import type { FailureDetector } from '../failure-detector.ts'
 
 export const detectorPresentation: Presentation<FailureDetector> = {
-  glance,
+  summary,
   message,
-  tell: (nodes, situation) =>
-    tell(nodes, situation, 'Whoever is heard again is trusted again, and given more time.'),
+  caption: (nodes, situation) =>
+    caption(nodes, situation, 'Whoever is heard again is trusted again, and given more time.'),
 }
 
 /** The same for the perfect detector, which never takes a suspicion back. */
 export const perfectDetectorPresentation: Presentation<FailureDetector> = {
   ...detectorPresentation,
-  tell: (nodes, situation) =>
-    tell(
+  caption: (nodes, situation) =>
+    caption(
       nodes,
       situation,
       'This detector counts on a network that is never late, and takes nothing back.',
     ),
 }
 
-function glance({ suspects }: FailureDetector): NodeSummary {
+function summary({ suspects }: FailureDetector): NodeSummary {
   const named = [...suspects].sort((left, right) => left - right)
   return named.length === 0
     ? { standing: 'follows', role: 'trusts all' }
@@ -38,7 +38,7 @@ function message(_message: unknown): MessageSummary {
   return { sense: 'beat', text: 'is alive' }
 }
 
-function tell(
+function caption(
   nodes: ReadonlyMap<NodeId, FailureDetector>,
   { down, sides }: Situation,
   ifWrong: string,

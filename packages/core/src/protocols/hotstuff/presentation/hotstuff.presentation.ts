@@ -7,14 +7,14 @@ import { hotStuffMessageSummary } from './hotstuff.message-summary.ts'
 import { hotStuffVotes } from './hotstuff.votes-summary.ts'
 
 export const hotStuffPresentation: Presentation<HotStuff> = {
-  glance,
+  summary,
   log,
   message: hotStuffMessageSummary,
   votes: hotStuffVotes,
-  tell: hotStuffCaption,
+  caption: hotStuffCaption,
 }
 
-function glance(node: HotStuff): NodeSummary {
+function summary(node: HotStuff): NodeSummary {
   const { curView, quorum } = node
   const { nodes, self } = node.host
   const period = { name: 'view', number: curView }

@@ -3,13 +3,13 @@ import type { LamportClocks, LamportMessage } from '../lamport-clocks.ts'
 import type { VectorClocks, VectorMessage } from '../vector-clocks.ts'
 
 export const lamportPresentation: Presentation<LamportClocks> = {
-  glance: ({ clock }) => ({ standing: 'follows', role: 'clock', value: String(clock) }),
+  summary: ({ clock }) => ({ standing: 'follows', role: 'clock', value: String(clock) }),
   message: (message) => ({
     sense: 'carries',
     text: `was sent at ${(message as LamportMessage).stamp} by the clock of its sender`,
   }),
-  tell: (nodes, situation) =>
-    tell(nodes, situation, {
+  caption: (nodes, situation) =>
+    caption(nodes, situation, {
       title: 'Each process counts its events.',
       reason:
         'A message carries the count of its sending, and its receiver counts on from the higher one. So an effect always has a higher stamp than its cause.',
@@ -17,13 +17,13 @@ export const lamportPresentation: Presentation<LamportClocks> = {
 }
 
 export const vectorPresentation: Presentation<VectorClocks> = {
-  glance: ({ now }) => ({ standing: 'follows', role: 'vector', value: now.join(' ') }),
+  summary: ({ now }) => ({ standing: 'follows', role: 'vector', value: now.join(' ') }),
   message: (message) => ({
     sense: 'carries',
     text: `has seen ${(message as VectorMessage).stamp.join(' ')} events of the processes`,
   }),
-  tell: (nodes, situation) =>
-    tell(nodes, situation, {
+  caption: (nodes, situation) =>
+    caption(nodes, situation, {
       title: 'Each process counts the events of all.',
       reason:
         'A message carries all counts of its sender. Of two stamps one is less only if its event may have caused the other.',
@@ -31,7 +31,11 @@ export const vectorPresentation: Presentation<VectorClocks> = {
 }
 
 /** @param whole what there is to tell while all hear each other */
-function tell(nodes: ReadonlyMap<NodeId, AnyNode>, { sides }: Situation, whole: Caption): Caption {
+function caption(
+  nodes: ReadonlyMap<NodeId, AnyNode>,
+  { sides }: Situation,
+  whole: Caption,
+): Caption {
   if (nodes.size === 0) return { title: 'Every process is down.', reason: 'So nothing happens.' }
   if (sides.length === 1) return whole
   return {

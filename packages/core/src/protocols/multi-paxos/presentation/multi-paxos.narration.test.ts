@@ -5,17 +5,17 @@ import { narrateMultiPaxos } from './multi-paxos.narration.ts'
 test('what is happening is told in one sentence', () => {
   const world = new MultiPaxosScript()
   const told: string[] = []
-  const tell = () => told.push(narrateMultiPaxos(world.living))
-  tell()
+  const caption = () => told.push(narrateMultiPaxos(world.living))
+  caption()
   world.timeout(0, 'leader')
-  tell()
+  caption()
   world.deliver()
-  tell()
+  caption()
   world.write(0, 'a', 1, 1)
-  tell()
+  caption()
   world.deliver()
   world.read(0, 9, 1)
-  tell()
+  caption()
   world.deliver(({ message }) => message.kind === 'accept')
   world.drop()
   world.write(0, 'b', 1, 2)
@@ -26,11 +26,11 @@ test('what is happening is told in one sentence', () => {
   world.timeout(1, 'leader')
   world.timeout(2, 'leader')
   world.deliver(({ message }) => message.kind === 'prepare' || message.kind === 'promise')
-  tell()
+  caption()
   world.deliver()
-  tell()
+  caption()
   for (const id of [1, 2]) world.crash(id)
-  tell()
+  caption()
   expect(told).toMatchInlineSnapshot(`
     [
       "Nobody leads: the nodes wait for a leader timeout.",

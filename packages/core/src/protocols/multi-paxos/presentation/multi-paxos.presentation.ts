@@ -12,9 +12,9 @@ import type {
 import { capital, howMany, nodesText, reachedBy } from '../../../model/sentence-words.ts'
 import type { MultiPaxos, MultiPaxosMessage } from '../multi-paxos.ts'
 
-export const multiPaxosPresentation: Presentation<MultiPaxos> = { glance, log, message, tell }
+export const multiPaxosPresentation: Presentation<MultiPaxos> = { summary, log, message, caption }
 
-function glance(node: MultiPaxos): NodeSummary {
+function summary(node: MultiPaxos): NodeSummary {
   switch (node.role) {
     case 'leader':
       return {
@@ -125,7 +125,7 @@ function slots(count: number): string {
   return count === 1 ? 'one slot that' : `${howMany(count)} slots that`
 }
 
-function tell(nodes: ReadonlyMap<NodeId, MultiPaxos>, situation: Situation): Caption {
+function caption(nodes: ReadonlyMap<NodeId, MultiPaxos>, situation: Situation): Caption {
   const living = [...nodes]
   const [first] = living
   if (first === undefined) {

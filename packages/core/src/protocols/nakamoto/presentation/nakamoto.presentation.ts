@@ -6,14 +6,14 @@ import { nakamotoCaption } from './nakamoto.caption.ts'
 import { nakamotoMessageSummary } from './nakamoto.message-summary.ts'
 
 export const nakamotoPresentation: Presentation<Nakamoto> = {
-  glance,
+  summary,
   message: nakamotoMessageSummary,
   chain,
   blockName,
-  tell: nakamotoCaption,
+  caption: nakamotoCaption,
 }
 
-function glance(node: Nakamoto): NodeSummary {
+function summary(node: Nakamoto): NodeSummary {
   const { tip } = node
   const role = node.mines() ? 'mines' : 'relays'
   const value = blockName(tip.id)

@@ -7,27 +7,27 @@ import { narratePaxos } from './paxos.narration.ts'
 test('what is happening is told in one sentence, from the first ballot to the decision', () => {
   const world = new Script<Paxos, PaxosMessage>({ node: paxos.node, nodes: 3 })
   const told: string[] = []
-  const tell = () => told.push(narratePaxos(world.living))
+  const caption = () => told.push(narratePaxos(world.living))
   const propose = (node: number) =>
     world.propose(node, { kind: 'propose', value: Uint8Array.of(node) }, node)
-  tell()
+  caption()
   propose(0)
-  tell()
+  caption()
   world.deliver(({ message }) => message.kind === 'prepare' || message.kind === 'promise')
-  tell()
+  caption()
   propose(1)
-  tell()
+  caption()
   world.deliver(({ to, message }) => to === 0 && message.kind === 'prepare')
   world.node(1).phase = 'waiting'
-  tell()
+  caption()
   world.node(1).phase = 'prepare'
   world.deliver(({ to }) => to === 1)
   world.deliver(({ to }) => to === 2)
-  tell()
+  caption()
   world.deliver()
-  tell()
+  caption()
   for (const id of [0, 1, 2]) world.crash(id)
-  tell()
+  caption()
   expect(told).toMatchInlineSnapshot(`
     [
       "Nobody proposes anything.",

@@ -11,9 +11,9 @@ import type {
 import { capital, howMany, nodesText, reachedBy } from '../../../model/sentence-words.ts'
 import type { Paxos, PaxosMessage } from '../paxos.ts'
 
-export const paxosPresentation: Presentation<Paxos> = { glance, message, ballot, tell }
+export const paxosPresentation: Presentation<Paxos> = { summary, message, ballot, caption }
 
-function glance(node: Paxos): NodeSummary {
+function summary(node: Paxos): NodeSummary {
   const { accepted, ballot, decision, majority, promised, host } = node
   if (decision !== undefined) {
     return { standing: 'decided', role: 'has decided', value: plainValueText(decision) }
@@ -98,7 +98,7 @@ function message(message: unknown): MessageSummary {
   }
 }
 
-function tell(nodes: ReadonlyMap<NodeId, Paxos>, situation: Situation): Caption {
+function caption(nodes: ReadonlyMap<NodeId, Paxos>, situation: Situation): Caption {
   const living = [...nodes]
   const [first] = living
   if (first === undefined) {

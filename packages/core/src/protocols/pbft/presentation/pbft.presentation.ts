@@ -7,14 +7,14 @@ import { pbftMessageSummary } from './pbft.message-summary.ts'
 import { pbftVotes, votesOn } from './pbft.votes-summary.ts'
 
 export const pbftPresentation: Presentation<Pbft> = {
-  glance,
+  summary,
   log,
   message: pbftMessageSummary,
   votes: pbftVotes,
-  tell: pbftCaption,
+  caption: pbftCaption,
 }
 
-function glance(node: Pbft): NodeSummary {
+function summary(node: Pbft): NodeSummary {
   const { view, quorum } = node
   const timer = 'viewChange'
   const period = { name: 'view', number: view, hue: view + 1 }

@@ -8,8 +8,8 @@ import type { Pbft } from '../pbft.ts'
 export function pbftVotes(node: Pbft): VotesSummary[] {
   const votes: VotesSummary[] = []
   for (let sequence = Math.max(1, node.executed); sequence <= node.highest; sequence += 1) {
-    const glance = votesOn(node, sequence)
-    if (glance) votes.push(glance)
+    const summary = votesOn(node, sequence)
+    if (summary) votes.push(summary)
   }
   return votes
 }

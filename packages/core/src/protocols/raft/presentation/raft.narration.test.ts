@@ -11,22 +11,22 @@ test('the story of a cluster is told in one sentence at a time', () => {
     parameters: { initialVoters: 3, snapshotEntries: 3, trailingEntries: 0 },
   })
   const story: string[] = []
-  const tell = () => story.push(raft.narrate(cluster.living))
-  tell()
+  const caption = () => story.push(raft.narrate(cluster.living))
+  caption()
   cluster.timeout(0, 'election')
-  tell()
+  caption()
   cluster.deliverAll(isPreVote)
-  tell()
+  caption()
   cluster.deliverAll(({ message }) => message.kind !== 'appendEntries')
-  tell()
+  caption()
   cluster.deliverAll()
-  tell()
+  caption()
   cluster.write(0, 'a', 1, 1)
   cluster.write(0, 'b', 1, 2)
-  tell()
+  caption()
   cluster.deliverAll()
   cluster.read(0, 2, 1)
-  tell()
+  caption()
   cluster.deliverAll()
   cluster.propose(
     0,
@@ -34,17 +34,17 @@ test('the story of a cluster is told in one sentence at a time', () => {
     { client: 5, sequence: 1 },
   )
   cluster.deliverAll(among([0, 1, 2]))
-  tell()
+  caption()
   cluster.drop()
   cluster.timeout(0, 'heartbeat')
   cluster.deliverUntil(() => cluster.node(0).flows[3]?.state === 'snapshot')
   cluster.deliverUntil(() => cluster.node(0).isJoint)
-  tell()
+  caption()
   cluster.deliverAll()
   cluster.propose(0, { kind: 'transfer', to: 3 }, { client: 5, sequence: 2 })
-  tell()
+  caption()
   for (const id of cluster.nodes) cluster.crash(id)
-  tell()
+  caption()
   expect(story).toEqual([
     'Nobody leads yet: every server waits for its election timeout.',
     'Server 0 hears no leader and asks whether an election could be won.',

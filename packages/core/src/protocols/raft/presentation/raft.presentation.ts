@@ -12,13 +12,13 @@ import { raftCaption } from './raft.caption.ts'
 import { raftMessageSummary } from './raft.message-summary.ts'
 
 export const raftPresentation: Presentation<Raft> = {
-  glance,
+  summary,
   log,
   message: raftMessageSummary,
-  tell: raftCaption,
+  caption: raftCaption,
 }
 
-function glance(node: Raft): NodeSummary {
+function summary(node: Raft): NodeSummary {
   const { currentTerm, leader, host, configuration } = node
   const period = { name: 'term', number: currentTerm }
   const needed = majorityOf(configuration.voters.length)

@@ -7,14 +7,14 @@ import { tendermintMessageSummary } from './tendermint.message-summary.ts'
 import { tendermintVotes, voters } from './tendermint.votes-summary.ts'
 
 export const tendermintPresentation: Presentation<Tendermint> = {
-  glance,
+  summary,
   log,
   message: tendermintMessageSummary,
   votes: tendermintVotes,
-  tell: tendermintCaption,
+  caption: tendermintCaption,
 }
 
-function glance(node: Tendermint): NodeSummary {
+function summary(node: Tendermint): NodeSummary {
   const { height, lockedRound, round, step } = node
   const period = { name: 'height', number: height, hue: height + 1 }
   const proposer = node.proposer(height, round)

@@ -12,13 +12,13 @@ const declaration = {
   node: FirstCome,
 } satisfies ProtocolDeclaration<FirstCome>
 
-const looks: Presentation<FirstCome> = {
-  glance: ({ chosen }) => ({
+const presentation: Presentation<FirstCome> = {
+  summary: ({ chosen }) => ({
     standing: chosen ? 'decided' : 'follows',
     role: chosen ? 'knows it' : 'asks',
   }),
   message: () => ({ sense: 'asks', text: 'asks node 0' }),
-  tell: () => ({ title: 'Node 0 chooses.', reason: 'All others ask it.' }),
+  caption: () => ({ title: 'Node 0 chooses.', reason: 'All others ask it.' }),
 }
 
 function filmed(protocol: ProtocolDeclaration<FirstCome>) {
@@ -28,7 +28,7 @@ function filmed(protocol: ProtocolDeclaration<FirstCome>) {
 }
 
 test('a protocol of one’s own is drawn as it says', () => {
-  const film = filmed({ ...declaration, looks })
+  const film = filmed({ ...declaration, presentation })
   expect(film.glances[1]?.at(-1)?.glance).toEqual({ standing: 'decided', role: 'knows it' })
   expect(film.told).toEqual([
     { atMicros: 0, title: 'Node 0 chooses.', reason: 'All others ask it.' },
