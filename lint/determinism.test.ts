@@ -49,7 +49,7 @@ plant(
   restrictedImport,
 )
 
-const upwards = 'floors(only-from-below)'
+const upwards = 'layers(only-from-below)'
 plant(
   inProtocol,
   'a protocol may not import a host',

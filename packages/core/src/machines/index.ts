@@ -1,11 +1,9 @@
-// oxlint-disable-next-line floors/only-from-below -- The one exception: this package path exports the ledger, which is built of Nakamoto's rules.
 export { UtxoLedger } from '../bitcoin-rules/utxo-ledger.ts'
 export {
   LedgerAnswer,
   LedgerCommand,
   LedgerQuestion,
   LedgerResult,
-  // oxlint-disable-next-line floors/only-from-below -- As above.
 } from '../bitcoin-rules/utxo-ledger-command.ts'
 export { splitInlineSnapshot } from './inline-snapshots.ts'
 export {
