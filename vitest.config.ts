@@ -14,7 +14,7 @@ const slowFiles = [
   'scripts/{install,mutation/mutation,api/snapshot}',
   'packages/lab/src/page',
   'packages/bitcoin/src/{wire/bcoin,model-checker/explorer}',
-  'packages/cli/src/{commands/*,sweep/bullmq/*,service/*-page*,library-pages,printed-commands,main}',
+  'packages/cli/src/{commands/*,sweep/bullmq/*,service/*-page*,docs-tests/{library-pages,printed-commands},main}',
   'packages/cli/src/{check/depth-first-threads,counterexample/replay-counterexample}',
   'packages/cluster/src/{supervisor.*,etcd/differential}',
   'packages/core/src/{conformance/protocols,experiments/campaign,model-checker/models/reference-models}',

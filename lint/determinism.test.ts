@@ -59,19 +59,19 @@ plant(
 plant(
   inProtocol,
   'nor a type of one',
-  "export type { Bounds } from '../../explorer/index.ts'",
+  "export type { Bounds } from '../../model-checker/index.ts'",
   upwards,
 )
 plant(
   inProtocol,
   'nor name such a type in place',
-  "export type Bounds = import('../../explorer/index.ts').Bounds",
+  "export type Bounds = import('../../model-checker/index.ts').Bounds",
   upwards,
 )
 plant(inCore, 'a host may not import a protocol', "import '../protocols/index.ts'", upwards)
 plant(
   'packages/core/src/attic',
-  'a new folder needs a floor',
+  'a new folder needs a layer',
   "export * from '../model/hex.ts'",
   upwards,
 )

@@ -1,5 +1,5 @@
 import { wholeNumberIn } from '@quorate/core/settings'
-import { UsageError } from '../exit-codes.ts'
+import { UsageError } from '../process/exit-codes.ts'
 
 /** Reads a whole number from 0 on. The reader in `run-flags.ts` would load the whole simulator. */
 export function numberFlag(flag: string, most: number): (text: string) => number {

@@ -1,8 +1,8 @@
 import { existsSync, readFileSync } from 'node:fs'
 import { basename, dirname, join } from 'node:path'
 import { type ChainData, chainDataOf, NoChainError, withoutMask } from '@quorate/bitcoin/verify'
-import { UsageError } from '../exit-codes.ts'
 import { plainReason } from '../input/text-file.ts'
+import { UsageError } from '../process/exit-codes.ts'
 
 /**
  * The headers or blocks of a file. Bitcoin Core masks its own files: the key is in `xor.dat` beside them.

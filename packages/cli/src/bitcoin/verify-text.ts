@@ -2,8 +2,8 @@ import { styleText } from 'node:util'
 import type { BrokenRule, ChainReport } from '@quorate/bitcoin/verify'
 import { satoshisPerCoin } from '@quorate/core/bitcoin-rules'
 import { counted, rounded, whole } from '@quorate/core/experiments'
-import { labelled } from '../text-layout.ts'
-import { styledAs } from '../verdict-style.ts'
+import { labelled } from '../output/text-layout.ts'
+import { styledAs } from '../output/verdict-style.ts'
 import type { Verified } from './verify.ts'
 
 const labelWidth = 12

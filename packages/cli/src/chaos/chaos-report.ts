@@ -1,8 +1,8 @@
 import type { HistoryReport } from '../linearizable/history-report.ts'
 import { linearizableDocument } from '../linearizable/linearizable-document.ts'
 import { linearizableText } from '../linearizable/linearizable-text.ts'
-import { labelled } from '../text-layout.ts'
-import { styledAs, verdictWords } from '../verdict-style.ts'
+import { labelled } from '../output/text-layout.ts'
+import { styledAs, verdictWords } from '../output/verdict-style.ts'
 import type { ChaosOptions, ChaosResult } from './chaos-run.ts'
 import type { RequestCounts } from './workload.ts'
 

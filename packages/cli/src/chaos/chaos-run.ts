@@ -1,7 +1,7 @@
 import { closeSync, openSync } from 'node:fs'
 import { NodeStartError } from '@quorate/cluster'
 import { Random } from '@quorate/core/model'
-import { sleepUnlessAborted } from '../until-interrupted.ts'
+import { sleepUnlessAborted } from '../process/until-interrupted.ts'
 import { ChaosCluster, type ChaosClusterOptions } from './chaos-cluster.ts'
 import { type FaultKind, faults, type Round } from './faults.ts'
 import { habits, outcomeOf, type RequestCounts, Workload } from './workload.ts'

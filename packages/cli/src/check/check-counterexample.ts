@@ -7,7 +7,7 @@ import {
   replayCounterexample,
 } from '@quorate/core/model-checker'
 import { DiagramFiles, type DiagramFlags } from '../counterexample/diagram-files.ts'
-import { OutputFile } from '../output-file.ts'
+import { OutputFile } from '../output/output-file.ts'
 import { version } from '../version.ts'
 import type { CheckReport } from './check-report.ts'
 

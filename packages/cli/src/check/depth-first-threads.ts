@@ -10,7 +10,7 @@ import {
   type Tally,
   tallied,
 } from '@quorate/core/model-checker'
-import { threadArguments } from '../thread-arguments.ts'
+import { threadArguments } from '../process/thread-arguments.ts'
 import type { ThreadTask } from './depth-first-thread.ts'
 import { limited, type SearchLimits } from './search-limits.ts'
 import { type InSlices, SharedWork } from './shared-work.ts'

@@ -6,8 +6,8 @@ import type {
   LivenessResult,
   SearchProgress,
 } from '@quorate/core/model-checker'
-import { ProgressLine } from '../progress-line.ts'
-import { type Ended, inSlices } from '../until-interrupted.ts'
+import { ProgressLine } from '../output/progress-line.ts'
+import { type Ended, inSlices } from '../process/until-interrupted.ts'
 
 /** A search through the states of a world, in slices. */
 export interface Search {

@@ -1,8 +1,8 @@
 import { availableParallelism } from 'node:os'
 import { byteCount } from '@quorate/core/experiments'
 import type { Command } from 'commander'
-import { UsageError } from '../exit-codes.ts'
-import { wholeNumber } from '../run-flags.ts'
+import { UsageError } from '../process/exit-codes.ts'
+import { wholeNumber } from '../run/run-flags.ts'
 
 const searchNames = ['breadth-first', 'depth-first', 'bitstate', 'guided'] as const
 type SearchName = (typeof searchNames)[number]

@@ -10,7 +10,7 @@ import {
   type LivenessResult,
   sampleWorld,
 } from '@quorate/core/model-checker'
-import { type Ended, untilInterrupted } from '../until-interrupted.ts'
+import { type Ended, untilInterrupted } from '../process/until-interrupted.ts'
 import { asUsage, type CheckedWorld } from './check-subject.ts'
 import { exploreInThreads } from './depth-first-threads.ts'
 import { ProgressReport, runLiveness, runSearch, type Search } from './run-search.ts'

@@ -1,7 +1,7 @@
 import type { Client } from '@quorate/cluster'
 import type { Command } from 'commander'
-import { OutputFile } from '../output-file.ts'
-import { ProgressLine } from '../progress-line.ts'
+import { OutputFile } from '../output/output-file.ts'
+import { ProgressLine } from '../output/progress-line.ts'
 import { backupOf } from '../service/backup-file.ts'
 import {
   addConnectionFlags,

@@ -10,12 +10,12 @@ import { compareAll } from '../comparison/compare-all.ts'
 import { comparisonCsv } from '../comparison/comparison-csv.ts'
 import { comparisonPage } from '../comparison/comparison-page.ts'
 import { comparisonText } from '../comparison/comparison-text.ts'
-import { csvOption } from '../csv.ts'
-import { exitCodes, UsageError } from '../exit-codes.ts'
-import { OutputFile } from '../output-file.ts'
-import { wholeNumber } from '../run-flags.ts'
-import { asTyped } from '../run-text.ts'
-import { columnsOf } from '../text-layout.ts'
+import { csvOption } from '../output/csv.ts'
+import { OutputFile } from '../output/output-file.ts'
+import { columnsOf } from '../output/text-layout.ts'
+import { exitCodes, UsageError } from '../process/exit-codes.ts'
+import { wholeNumber } from '../run/run-flags.ts'
+import { asTyped } from '../run/run-text.ts'
 
 interface CompareFlags {
   readonly nodes?: number

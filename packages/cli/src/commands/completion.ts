@@ -1,8 +1,8 @@
 import { catalogue } from '@quorate/core/protocols'
 import { Command } from 'commander'
 import { commands } from '../commands.ts'
-import { type Completion, type Shell, scripts } from '../completion-scripts.ts'
-import { exitCodes, UsageError } from '../exit-codes.ts'
+import { type Completion, type Shell, scripts } from '../completion/completion-scripts.ts'
+import { exitCodes, UsageError } from '../process/exit-codes.ts'
 
 export function addCompletion(program: Command): void {
   program

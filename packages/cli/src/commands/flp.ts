@@ -1,9 +1,9 @@
 import { FlpDemonstration, flpSettings } from '@quorate/core/flp'
 import type { Command } from 'commander'
-import { exitCodes, UsageError } from '../exit-codes.ts'
-import { flpText } from '../flp-text.ts'
-import { wholeNumber } from '../run-flags.ts'
-import { inSlices } from '../until-interrupted.ts'
+import { flpText } from '../flp/flp-text.ts'
+import { exitCodes, UsageError } from '../process/exit-codes.ts'
+import { inSlices } from '../process/until-interrupted.ts'
+import { wholeNumber } from '../run/run-flags.ts'
 
 /** The flags of `quorate run flp`. */
 export interface FlpFlags {

@@ -3,15 +3,15 @@ import { once } from 'node:events'
 import type { Client, Entry } from '@quorate/cluster'
 import { visibleLines } from '@quorate/core/settings'
 import type { Command } from 'commander'
-import { oneLine, UsageError } from '../exit-codes.ts'
-import { wholeNumber } from '../run-flags.ts'
+import { oneLine, UsageError } from '../process/exit-codes.ts'
+import { untilInterrupted } from '../process/until-interrupted.ts'
+import { wholeNumber } from '../run/run-flags.ts'
 import {
   addConnectionFlags,
   type ConnectionFlags,
   print,
   withClient,
 } from '../service/connection.ts'
-import { untilInterrupted } from '../until-interrupted.ts'
 
 interface KeyFlags extends ConnectionFlags {
   readonly prefix?: boolean

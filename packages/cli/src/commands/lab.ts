@@ -1,9 +1,9 @@
 import type { Command } from 'commander'
-import { exitCodes, UsageError } from '../exit-codes.ts'
 import { subjectAddress } from '../lab/lab-address.ts'
 import type { ServedFiles } from '../lab/lab-server.ts'
 import { showLab } from '../lab/show-lab.ts'
-import { addScenarioFlags, givenWords, type RunFlags, wholeNumber } from '../run-flags.ts'
+import { exitCodes, UsageError } from '../process/exit-codes.ts'
+import { addScenarioFlags, givenWords, type RunFlags, wholeNumber } from '../run/run-flags.ts'
 
 interface LabFlags extends RunFlags {
   readonly port?: number

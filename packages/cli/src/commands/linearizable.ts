@@ -8,7 +8,6 @@ import {
 import { shellWord } from '@quorate/core/experiments'
 import { greatestOf } from '@quorate/core/model'
 import type { Command } from 'commander'
-import { exitCodes, oneLine, UsageError } from '../exit-codes.ts'
 import { type Found, openFlag, showFound } from '../lab/found.ts'
 import { type CheckOptions, checkHistoryFile } from '../linearizable/check-history.ts'
 import type { HistoryReport } from '../linearizable/history-report.ts'
@@ -20,8 +19,9 @@ import {
 import { linearizablePage } from '../linearizable/linearizable-page.ts'
 import { linearizableText, overviewLine } from '../linearizable/linearizable-text.ts'
 import { existingModel } from '../linearizable/own-model.ts'
-import { OutputFile } from '../output-file.ts'
-import { columnsOf } from '../text-layout.ts'
+import { OutputFile } from '../output/output-file.ts'
+import { columnsOf } from '../output/text-layout.ts'
+import { exitCodes, oneLine, UsageError } from '../process/exit-codes.ts'
 
 interface LinearizableFlags {
   readonly model?: string

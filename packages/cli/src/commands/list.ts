@@ -5,7 +5,6 @@ import { catalogue, protocolNamed as knownProtocol } from '@quorate/core/protoco
 import { didYouMean, plainName } from '@quorate/core/settings'
 import { faultKinds, networkProfiles } from '@quorate/core/simulator'
 import type { Command } from 'commander'
-import { exitCodes, UsageError } from '../exit-codes.ts'
 import {
   columnsOf,
   labelled,
@@ -13,7 +12,8 @@ import {
   noBreakSpace,
   shortened,
   wrapped,
-} from '../text-layout.ts'
+} from '../output/text-layout.ts'
+import { exitCodes, UsageError } from '../process/exit-codes.ts'
 
 type DefinedProtocol = (typeof catalogue)[number]
 

@@ -1,13 +1,13 @@
 import type { Client } from '@quorate/cluster'
 import { Argument, type Command } from 'commander'
-import { UsageError } from '../exit-codes.ts'
+import { inColumns } from '../output/text-layout.ts'
+import { UsageError } from '../process/exit-codes.ts'
 import {
   addConnectionFlags,
   type ConnectionFlags,
   print,
   withClient,
 } from '../service/connection.ts'
-import { inColumns } from '../text-layout.ts'
 
 const changes = {
   // A learner does not count for the majority, so a mistyped address does no harm.

@@ -8,14 +8,6 @@ import {
 import { greatestOf } from '@quorate/core/model'
 import { looksLikeCounterexample } from '@quorate/core/model-checker'
 import type { Command } from 'commander'
-import {
-  concurrencyOf,
-  concurrencyText,
-  orderOf,
-  orderText,
-  pastOf,
-  pastText,
-} from '../causality.ts'
 import { showCounterexample } from '../counterexample/replay-counterexample.ts'
 import {
   shownEvents,
@@ -23,15 +15,23 @@ import {
   type TraceDiagramFlags,
   wantsDiagram,
 } from '../counterexample/trace-diagram.ts'
-import { writeEvents, writeEventsAsJson } from '../event-text.ts'
-import { exitCodeOf, exitCodes, UsageError } from '../exit-codes.ts'
 import { plainReason } from '../input/text-file.ts'
-import { momentOf, momentText } from '../moment.ts'
-import { partUpTo, replayed, wholeOf } from '../recorded-run.ts'
-import { runText } from '../run-text.ts'
-import { toVerdict } from '../run-to-end.ts'
-import { columnsOf } from '../text-layout.ts'
-import { openSource } from '../trace-input.ts'
+import { columnsOf } from '../output/text-layout.ts'
+import { exitCodeOf, exitCodes, UsageError } from '../process/exit-codes.ts'
+import {
+  concurrencyOf,
+  concurrencyText,
+  orderOf,
+  orderText,
+  pastOf,
+  pastText,
+} from '../run/causality.ts'
+import { writeEvents, writeEventsAsJson } from '../run/event-text.ts'
+import { momentOf, momentText } from '../run/moment.ts'
+import { partUpTo, replayed, wholeOf } from '../run/recorded-run.ts'
+import { runText } from '../run/run-text.ts'
+import { toVerdict } from '../run/run-to-end.ts'
+import { openSource } from '../run/trace-input.ts'
 
 interface ReplayFlags extends TraceDiagramFlags {
   readonly to?: string

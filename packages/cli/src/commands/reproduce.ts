@@ -1,13 +1,13 @@
 import { type Effort, type Reproduction, reproductions } from '@quorate/core/experiments'
 import type { Command } from 'commander'
-import { csvOption } from '../csv.ts'
-import { exitCodes, UsageError } from '../exit-codes.ts'
-import { OutputFile } from '../output-file.ts'
+import { csvOption } from '../output/csv.ts'
+import { OutputFile } from '../output/output-file.ts'
+import { columnsOf } from '../output/text-layout.ts'
+import { exitCodes, UsageError } from '../process/exit-codes.ts'
 import { reproduceAll } from '../reproduction/reproduce-all.ts'
 import { reproductionCsv } from '../reproduction/reproduction-csv.ts'
 import { reproductionPage } from '../reproduction/reproduction-page.ts'
 import { type Reproduced, reproductionText } from '../reproduction/reproduction-text.ts'
-import { columnsOf } from '../text-layout.ts'
 
 interface ReproduceFlags {
   readonly quick?: boolean

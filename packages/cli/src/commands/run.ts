@@ -8,24 +8,24 @@ import {
   traceFilePieces,
 } from '@quorate/core/experiments'
 import type { Command } from 'commander'
-import { againCommand } from '../again-command.ts'
 import { diagramText } from '../counterexample/counterexample-text.ts'
-import { drawnText } from '../drawn-text.ts'
-import { exitCodeOf, exitCodes, UsageError } from '../exit-codes.ts'
 import { type Found, openFlag, showFound } from '../lab/found.ts'
-import { OutputFile } from '../output-file.ts'
+import { OutputFile } from '../output/output-file.ts'
+import { exitCodeOf, exitCodes, UsageError } from '../process/exit-codes.ts'
+import { againCommand } from '../run/again-command.ts'
+import { drawnText } from '../run/drawn-text.ts'
 import {
   addScenarioFlags,
   drawnAround,
   givenScenario,
   isName,
   type RunFlags,
-} from '../run-flags.ts'
-import { runText } from '../run-text.ts'
-import { runToVerdict } from '../run-to-end.ts'
-import { scenarioBytes } from '../scenario-file.ts'
-import { shrinkToEnd } from '../shrink-to-end.ts'
-import { shrunkText } from '../shrunk-text.ts'
+} from '../run/run-flags.ts'
+import { runText } from '../run/run-text.ts'
+import { runToVerdict } from '../run/run-to-end.ts'
+import { scenarioBytes } from '../run/scenario-file.ts'
+import { shrinkToEnd } from '../run/shrink-to-end.ts'
+import { shrunkText } from '../run/shrunk-text.ts'
 import { addFlpFlags, type FlpFlags, flp, refuseFlpFlags } from './flp.ts'
 
 export function addRun(program: Command): void {

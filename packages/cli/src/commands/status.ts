@@ -1,12 +1,12 @@
 import { type Client, type EndpointStatus, RefusedError } from '@quorate/cluster'
 import type { Command } from 'commander'
+import { inColumns } from '../output/text-layout.ts'
 import {
   addConnectionFlags,
   type ConnectionFlags,
   print,
   withClient,
 } from '../service/connection.ts'
-import { inColumns } from '../text-layout.ts'
 
 interface StatusFlags extends ConnectionFlags {
   readonly leader?: boolean

@@ -2,9 +2,10 @@ import { resolve } from 'node:path'
 import { Supervisor } from '@quorate/cluster'
 import { shellWord } from '@quorate/core/experiments'
 import type { Command } from 'commander'
-import { exitCodes, UsageError } from '../exit-codes.ts'
-import { collect, wholeNumber } from '../run-flags.ts'
-import { asTyped } from '../run-text.ts'
+import { exitCodes, UsageError } from '../process/exit-codes.ts'
+import { untilInterrupted } from '../process/until-interrupted.ts'
+import { collect, wholeNumber } from '../run/run-flags.ts'
+import { asTyped } from '../run/run-text.ts'
 import { certificateFiles } from '../service/certificate-files.ts'
 import {
   checkNodeFlags,
@@ -25,7 +26,6 @@ import { openFolder } from '../service/empty-folder.ts'
 import { insecureFlag, refuseExposure } from '../service/exposure.ts'
 import { asOwnerOf, keepRunning, restartSeconds } from '../service/local-cluster.ts'
 import { portsOf } from '../service/ports.ts'
-import { untilInterrupted } from '../until-interrupted.ts'
 
 interface UpFlags {
   readonly nodes?: number

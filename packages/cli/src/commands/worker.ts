@@ -1,10 +1,10 @@
 import { availableParallelism } from 'node:os'
 import { whole } from '@quorate/core/experiments'
 import type { Command } from 'commander'
-import { exitCodes, UsageError } from '../exit-codes.ts'
+import { ProgressLine } from '../output/progress-line.ts'
+import { exitCodes, UsageError } from '../process/exit-codes.ts'
 import { programName } from '../program.ts'
-import { ProgressLine } from '../progress-line.ts'
-import { wholeNumber } from '../run-flags.ts'
+import { wholeNumber } from '../run/run-flags.ts'
 
 interface WorkerFlags {
   readonly redis: string

@@ -1,5 +1,5 @@
 import type { Compared, Comparison, ComparisonSettings } from '@quorate/core/experiments'
-import { inThreads } from '../in-threads.ts'
+import { inThreads } from '../process/in-threads.ts'
 
 /** One protocol's column; the columns are computed in parallel. */
 export interface ColumnTask {

@@ -1,5 +1,5 @@
 import type { Comparison } from '@quorate/core/experiments'
-import { csvText } from '../csv.ts'
+import { csvText } from '../output/csv.ts'
 
 /** A row for each protocol. The name of a column says the unit of its times. */
 export function comparisonCsv({ nodes, network, seed, protocols }: Comparison): string {

@@ -2,7 +2,7 @@ import { styleText } from 'node:util'
 import type { Comparison } from '@quorate/core/experiments'
 import { wallTime } from '@quorate/core/experiments'
 import { greatestOf } from '@quorate/core/model'
-import { wrapped } from '../text-layout.ts'
+import { wrapped } from '../output/text-layout.ts'
 import { comparisonRows, conclusions, type Row } from './comparison-rows.ts'
 
 const nameWidth = 14

@@ -1,5 +1,5 @@
 import { compared } from '@quorate/core/experiments'
-import { answerTasks } from '../in-threads.ts'
+import { answerTasks } from '../process/in-threads.ts'
 import { loadInheritedProtocols } from '../user-files/user-protocol.ts'
 import type { ColumnTask } from './compare-all.ts'
 

@@ -2,8 +2,8 @@ import { styleText } from 'node:util'
 import { type MessageDiagram, textDiagram } from '@quorate/core/diagram'
 import { counted } from '@quorate/core/experiments'
 import type { Counterexample, CounterexampleReplay } from '@quorate/core/model-checker'
-import { columnsOf, wrapped } from '../text-layout.ts'
-import { styledAs, verdictWords } from '../verdict-style.ts'
+import { columnsOf, wrapped } from '../output/text-layout.ts'
+import { styledAs, verdictWords } from '../output/verdict-style.ts'
 
 /**
  * The width of a drawing that goes into a file: a file has no width of its own, and a drawing needs

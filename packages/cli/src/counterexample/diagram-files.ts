@@ -1,5 +1,5 @@
 import { type MessageDiagram, svgDiagram } from '@quorate/core/diagram'
-import { OutputFile } from '../output-file.ts'
+import { OutputFile } from '../output/output-file.ts'
 import { type DiagramPage, diagramPage } from '../pictures/diagram-page.ts'
 
 /** The files that a diagram is written to, besides the terminal. */

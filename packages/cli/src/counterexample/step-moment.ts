@@ -5,8 +5,8 @@ import {
   type CounterexampleReplay,
   describeStep,
 } from '@quorate/core/model-checker'
-import { type NodeMoment, nodeLines } from '../moment.ts'
-import { columnsOf, wrapped } from '../text-layout.ts'
+import { columnsOf, wrapped } from '../output/text-layout.ts'
+import { type NodeMoment, nodeLines } from '../run/moment.ts'
 
 /**
  * Every node after a step of a counterexample, as data: what `quorate replay --to --json` prints for a

@@ -8,9 +8,9 @@ import {
   WatchedRun,
 } from '@quorate/core/diagram'
 import { planOf, type RecordedRun, type RunReport, whole } from '@quorate/core/experiments'
-import { exitCodeOf, exitCodes, UsageError } from '../exit-codes.ts'
-import { compared, partUpTo, replayed, wholeOf } from '../recorded-run.ts'
-import { runToEnd, toVerdict } from '../run-to-end.ts'
+import { exitCodeOf, exitCodes, UsageError } from '../process/exit-codes.ts'
+import { compared, partUpTo, replayed, wholeOf } from '../run/recorded-run.ts'
+import { runToEnd, toVerdict } from '../run/run-to-end.ts'
 import { diagramText } from './counterexample-text.ts'
 import { type DiagramFlags, writeDiagram } from './diagram-files.ts'
 

@@ -1,5 +1,5 @@
-import { asTyped } from '../run-text.ts'
-import { maxCommand } from '../shrunk-text.ts'
+import { asTyped } from '../run/run-text.ts'
+import { maxCommand } from '../run/shrunk-text.ts'
 import type { ServedFiles } from './lab-server.ts'
 
 /** What a command found, which the lab can show. */

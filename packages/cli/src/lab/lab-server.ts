@@ -1,7 +1,7 @@
 import { createServer, type IncomingMessage, type ServerResponse } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import { extname } from 'node:path'
-import { UsageError } from '../exit-codes.ts'
+import { UsageError } from '../process/exit-codes.ts'
 
 /**
  * What is served, by its path: `assets/page.js`. Nothing else can be asked for. What may change is read

@@ -10,7 +10,7 @@ import {
   readHistory,
   sequentialModel,
 } from '@quorate/core/checkers'
-import { UsageError } from '../exit-codes.ts'
+import { UsageError } from '../process/exit-codes.ts'
 import { type NumberedPart, type NumberedVerdict, numbered } from './numbered-verdict.ts'
 import { type OwnModel, ownModel } from './own-model.ts'
 

@@ -1,5 +1,5 @@
 import type { Effort, Reproduction, Row } from '@quorate/core/experiments'
-import { inThreads } from '../in-threads.ts'
+import { inThreads } from '../process/in-threads.ts'
 import type { Reproduced } from './reproduction-text.ts'
 
 /** A published result to measure. Threads look it up by its name. */

@@ -1,4 +1,4 @@
-import { csvText } from '../csv.ts'
+import { csvText } from '../output/csv.ts'
 import type { Reproduced } from './reproduction-text.ts'
 
 /** A row for each figure; `theirs` is empty if nothing was published. */

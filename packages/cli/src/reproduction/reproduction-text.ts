@@ -1,8 +1,8 @@
 import { styleText } from 'node:util'
 import { type Reproduction, type Row, wallTime, whole } from '@quorate/core/experiments'
 import { greatestOf } from '@quorate/core/model'
+import { labelled, wrapped } from '../output/text-layout.ts'
 import { shortNumber } from '../pictures/number-text.ts'
-import { labelled, wrapped } from '../text-layout.ts'
 
 /** A published result, and what was measured for it. */
 export interface Reproduced {

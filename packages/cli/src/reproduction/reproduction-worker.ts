@@ -1,5 +1,5 @@
 import { type Reproduction, reproductions } from '@quorate/core/experiments'
-import { answerTasks } from '../in-threads.ts'
+import { answerTasks } from '../process/in-threads.ts'
 import type { ReproductionTask } from './reproduce-all.ts'
 
 answerTasks(({ name, effort }: ReproductionTask, progress) => {

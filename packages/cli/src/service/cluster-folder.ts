@@ -1,8 +1,8 @@
 import { existsSync, renameSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { UsageError } from '../exit-codes.ts'
 import { firstLine, plainReason, readText } from '../input/text-file.ts'
-import { wholeNumber } from '../run-flags.ts'
+import { UsageError } from '../process/exit-codes.ts'
+import { wholeNumber } from '../run/run-flags.ts'
 
 /** What `quorate up` remembers of a cluster, so that it starts the same way again and clients find it. */
 export interface ClusterSettings {

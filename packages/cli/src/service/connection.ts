@@ -8,9 +8,9 @@ import {
   UnknownOutcomeError,
 } from '@quorate/cluster'
 import { type Command, Option } from 'commander'
-import { exitCodes, oneLine, UsageError } from '../exit-codes.ts'
 import { firstLine, readText } from '../input/text-file.ts'
-import { wholeNumber } from '../run-flags.ts'
+import { exitCodes, oneLine, UsageError } from '../process/exit-codes.ts'
+import { wholeNumber } from '../run/run-flags.ts'
 import { certificateFiles } from './certificate-files.ts'
 import { servedProtocol } from './cluster-flags.ts'
 import {

@@ -1,6 +1,6 @@
 import { parseDuration } from '@quorate/core/simulator'
-import { UsageError } from '../exit-codes.ts'
-import { usable } from '../run-flags.ts'
+import { UsageError } from '../process/exit-codes.ts'
+import { usable } from '../run/run-flags.ts'
 
 /** Reads a flag such as `--timeout 5s`, for commander. */
 export function durationMs(flag: string, maxMinutes: number): (text: string) => number {

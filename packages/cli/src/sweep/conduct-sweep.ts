@@ -1,5 +1,5 @@
 import { counted, rounded, type SweepPlan, whole } from '@quorate/core/experiments'
-import { ProgressLine } from '../progress-line.ts'
+import { ProgressLine } from '../output/progress-line.ts'
 import type { Engine } from './engine.ts'
 import type { SweepResults } from './sweep-results.ts'
 

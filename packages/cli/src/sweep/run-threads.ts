@@ -1,7 +1,7 @@
 import { extname } from 'node:path'
 import { Worker } from 'node:worker_threads'
-import { type Deferred, deferred } from '../deferred.ts'
-import { threadArguments } from '../thread-arguments.ts'
+import { type Deferred, deferred } from '../process/deferred.ts'
+import { threadArguments } from '../process/thread-arguments.ts'
 import { crashOf, outOfMemory, type Result, type Task } from './task.ts'
 
 interface Thread {

@@ -1,5 +1,5 @@
 import { type Estimate, fieldName, type SweepReport, valueText } from '@quorate/core/experiments'
-import { type Cell, csvText } from '../csv.ts'
+import { type Cell, csvText } from '../output/csv.ts'
 import { columnsOfSweep } from './sweep-columns.ts'
 
 type Cells = { readonly [column: string]: Cell }

@@ -6,9 +6,9 @@ import {
   type SettingField,
   settings,
 } from '@quorate/core/settings'
-import { UsageError } from '../exit-codes.ts'
-import { givenScenario, isName, networkOf, type RunFlags } from '../run-flags.ts'
-import { looksLikeFile, readDataFile } from '../scenario-file.ts'
+import { UsageError } from '../process/exit-codes.ts'
+import { givenScenario, isName, networkOf, type RunFlags } from '../run/run-flags.ts'
+import { looksLikeFile, readDataFile } from '../run/scenario-file.ts'
 
 /** The flags that say what is swept. */
 export interface SweepFlags extends RunFlags {

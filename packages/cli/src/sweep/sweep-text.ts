@@ -10,11 +10,11 @@ import {
   whole,
 } from '@quorate/core/experiments'
 import { greatestOf } from '@quorate/core/model'
-import { drawnRanges } from '../drawn-text.ts'
-import { asTyped } from '../run-text.ts'
-import { maxCommand } from '../shrunk-text.ts'
-import { labelled, labelledCommand, wrapped } from '../text-layout.ts'
-import { styledAs, verdictWords } from '../verdict-style.ts'
+import { labelled, labelledCommand, wrapped } from '../output/text-layout.ts'
+import { styledAs, verdictWords } from '../output/verdict-style.ts'
+import { drawnRanges } from '../run/drawn-text.ts'
+import { asTyped } from '../run/run-text.ts'
+import { maxCommand } from '../run/shrunk-text.ts'
 import { columnsOfSweep, figureText, intervalsText, shareText } from './sweep-columns.ts'
 import { outOfMemory } from './task.ts'
 

@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs'
 import { type ConnectOptions, createReplica, freePorts, Supervisor } from '@quorate/cluster'
 import { expect, onTestFinished, test } from 'vitest'
-import { quorateJson, temporaryFolder } from './testing/command.ts'
+import { quorateJson, temporaryFolder } from '../testing/command.ts'
 
 const timeoutMs = 90_000
 

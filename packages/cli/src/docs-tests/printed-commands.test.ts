@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { brokenCommands } from './testing/page-commands.ts'
+import { brokenCommands } from '../testing/page-commands.ts'
 
 /** A hundred commands one after the other: on a busy machine that takes its time. */
 const patienceMs = 900_000

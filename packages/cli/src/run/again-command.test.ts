@@ -3,9 +3,9 @@ import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { planOf, replayCommand, type Scenario } from '@quorate/core/experiments'
 import { expect, test } from 'vitest'
+import { temporaryFolder } from '../testing/command.ts'
 import { againCommand } from './again-command.ts'
 import { givenScenario, type RunFlags } from './run-flags.ts'
-import { temporaryFolder } from './testing/command.ts'
 
 const network = {
   regions: ['a', 'b'],

@@ -1,8 +1,8 @@
 import { truncateSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
+import { temporaryFolder } from '../testing/command.ts'
 import { readNetworkFile, readScenarioFile } from './scenario-file.ts'
-import { temporaryFolder } from './testing/command.ts'
 
 const text = 'title: Zürich fällt aus\nprotocol: raft\nnodes: 3\nfaults:\n  - crash:leader@5s+3s\n'
 const scenario = {

@@ -1,7 +1,7 @@
 import { availableParallelism } from 'node:os'
 import { extname } from 'node:path'
 import { parentPort, Worker } from 'node:worker_threads'
-import { ProgressLine } from './progress-line.ts'
+import { ProgressLine } from '../output/progress-line.ts'
 import { threadArguments } from './thread-arguments.ts'
 
 /** Work for a thread. The live line shows its name. */

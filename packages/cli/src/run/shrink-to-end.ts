@@ -1,7 +1,7 @@
 import { type Scenario, Shrinking, type Shrunk, sizeText, whole } from '@quorate/core/experiments'
 import { protocolErrorText } from '@quorate/core/model'
-import { oneLine } from './exit-codes.ts'
-import { inSlices } from './until-interrupted.ts'
+import { oneLine } from '../process/exit-codes.ts'
+import { inSlices } from '../process/until-interrupted.ts'
 
 /** Events between two looks at the clock, the terminal and the signals. */
 const eventsPerSlice = 20_000

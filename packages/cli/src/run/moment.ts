@@ -1,7 +1,7 @@
 import type { Experiment } from '@quorate/core/experiments'
 import { whole } from '@quorate/core/experiments'
 import { greatestOf } from '@quorate/core/model'
-import { wrapped } from './text-layout.ts'
+import { wrapped } from '../output/text-layout.ts'
 
 /** Every node at one moment of a run, as data: what `quorate replay --to --json` prints. */
 export interface MomentDocument {

@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises'
-import { ProgressLine } from './progress-line.ts'
+import { ProgressLine } from '../output/progress-line.ts'
 
 /**
  * Signals that ask a command to end and to report what is known so far. A second signal ends the

@@ -1,6 +1,6 @@
 import { replayCommand, type Shrunk, sizeText, whole } from '@quorate/core/experiments'
+import { columnsOf, labelled, labelledCommand } from '../output/text-layout.ts'
 import { asTyped } from './run-text.ts'
-import { columnsOf, labelled, labelledCommand } from './text-layout.ts'
 
 const labelWidth = 15
 /** A longer command is not shown: the text then advises to keep the scenario in a file. */

@@ -1,8 +1,8 @@
 import { readdirSync, statSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
+import { temporaryFolder } from '../testing/command.ts'
 import { OutputFile } from './output-file.ts'
-import { temporaryFolder } from './testing/command.ts'
 
 test('nothing is on disk until it is written, and then only the file, with its mode', () => {
   const folder = temporaryFolder()

@@ -1,7 +1,7 @@
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
-import { start, temporaryFolder } from './testing/command.ts'
+import { start, temporaryFolder } from '../testing/command.ts'
 
 const attack = '\x1b[31mred\x1b]0;title\x07\x9b2J\u202e'
 

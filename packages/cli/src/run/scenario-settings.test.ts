@@ -10,9 +10,9 @@ import {
   type Setting,
   scenarioOf as scenarioAt,
   settingsOf,
-} from '../../lab/src/scenario-address.ts'
+} from '../../../lab/src/scenario-address.ts'
+import { temporaryFolder } from '../testing/command.ts'
 import { addScenarioFlags, type RunFlags, scenarioOf } from './run-flags.ts'
-import { temporaryFolder } from './testing/command.ts'
 
 /** A value of every setting, with the protocol that it needs. */
 const examples: { readonly [field in SettingField]: Partial<Scenario> } = {

@@ -2,9 +2,9 @@ import { styleText } from 'node:util'
 import type { ChainReport, Experiment, PropertyReport, RunReport } from '@quorate/core/experiments'
 import { byteCount, counted, rounded, timeSpan, wallTime, whole } from '@quorate/core/experiments'
 import { addAll } from '@quorate/core/model'
-import { histogramLines } from './histogram.ts'
-import { columnsOf, labelled, labelledCommand, wrapped } from './text-layout.ts'
-import { styledAs, verdictWords } from './verdict-style.ts'
+import { histogramLines } from '../output/histogram.ts'
+import { columnsOf, labelled, labelledCommand, wrapped } from '../output/text-layout.ts'
+import { styledAs, verdictWords } from '../output/verdict-style.ts'
 
 const labelWidth = 15
 

@@ -9,7 +9,7 @@ import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest'
 
 /** The programs that the pages of the library print, run in a project that has the bundle installed. */
 
-const root = new URL('../../../', import.meta.url)
+const root = new URL('../../../../', import.meta.url)
 const project = mkdtempSync(join(tmpdir(), 'quorate-pages-'))
 const patience = { timeout: 120_000 }
 const programs = ['client', 'replicas', 'byzantine'].flatMap((page) => {

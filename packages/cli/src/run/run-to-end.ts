@@ -1,6 +1,6 @@
 import { type Experiment, rounded, whole } from '@quorate/core/experiments'
-import { HeapWatch } from './heap-watch.ts'
-import { type Ended, inSlices } from './until-interrupted.ts'
+import { HeapWatch } from '../process/heap-watch.ts'
+import { type Ended, inSlices } from '../process/until-interrupted.ts'
 
 /** Events between two looks at the clock, the terminal and the signals. */
 const eventsPerSlice = 20_000
