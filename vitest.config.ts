@@ -16,7 +16,7 @@ const slowFiles = [
   'packages/bitcoin/src/{wire/bcoin,model-checker/explorer}',
   'packages/cli/src/{commands/*,sweep/bullmq/*,service/*-page*,docs-tests/{library-pages,printed-commands},main}',
   'packages/cli/src/{check/depth-first-threads,counterexample/replay-counterexample}',
-  'packages/cluster/src/{supervisor.*,etcd/differential}',
+  'packages/cluster/src/{supervisor/supervisor.*,etcd/differential}',
   'packages/core/src/{conformance/protocols,experiments/campaign,model-checker/models/reference-models}',
   'packages/core/src/protocols/**/*.mutants',
   // Quick, but it needs a process of its own: it registers a protocol under a name that is taken.

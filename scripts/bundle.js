@@ -98,7 +98,7 @@ function clusterModules() {
   const source = join(root, 'packages/cluster/src')
   return {
     cluster: join(source, 'index.ts'),
-    'node-process': join(source, 'node-process.ts'),
+    'node-process': join(source, 'supervisor/node-process.ts'),
     'miner-worker': join(source, 'mining/miner-worker.ts'),
   }
 }

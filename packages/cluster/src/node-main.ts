@@ -1,4 +1,4 @@
-import { runNode } from './run-node.ts'
+import { runNode } from './node/run-node.ts'
 
 // One node as a process: `node node-main.js FLAGS`.
 await runNode(process.argv.slice(2))

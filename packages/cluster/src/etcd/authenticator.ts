@@ -1,8 +1,8 @@
 import { hash, randomBytes } from 'node:crypto'
 import { accountActions, accountChange, calls, refusal } from '@quorate/core/machines/etcd'
+import type { Caller } from '../wire/method.ts'
 import type { Backend } from './backend.ts'
 import type { Call } from './handler.ts'
-import type { Caller } from './method.ts'
 import { Passwords } from './passwords.ts'
 
 const tokenLifeMs = 24 * 3_600_000

@@ -10,17 +10,17 @@ import {
   type ResponseHeader,
 } from '@quorate/core/machines/etcd'
 import type { Protocol } from '@quorate/core/model'
+import type { ProcessHost } from '../host/process-host.ts'
 import type { Membership } from '../members/membership.ts'
 import type { PeerCalls } from '../network/peer-calls.ts'
-import type { ProcessHost } from '../process-host.ts'
-import { headed } from './api.ts'
-import { ChangeNotices } from './change-notices.ts'
+import { headed } from '../wire/etcd-api.ts'
+import { failures } from '../wire/method.ts'
+import { ChangeNotices } from './change-notifier.ts'
+import { Turns } from './fair-scheduler.ts'
 import type { Call } from './handler.ts'
 import { patienceMs } from './leader-requests.ts'
-import { failures } from './method.ts'
+import { Standing } from './node-status.ts'
 import { Proposer } from './proposer.ts'
-import { Standing } from './standing.ts'
-import { Turns } from './turns.ts'
 
 export interface BackendOptions {
   readonly protocol: Protocol

@@ -1,9 +1,7 @@
 import { setImmediate as nextTurn } from 'node:timers/promises'
 import { calls, compactionRequest, type EtcdStore } from '@quorate/core/machines/etcd'
+import type { Retention } from '../config/client-flags.ts'
 import type { Backend } from './backend.ts'
-
-/** How much history is kept. */
-export type Retention = { readonly revisions: number } | { readonly ageMs: number }
 
 /** A compaction is due when the history is longer by this share than it has to be. */
 const slack = 0.1

@@ -1,6 +1,6 @@
 import { bytesOf, EtcdStore, putRequest } from '@quorate/core/machines/etcd'
 import { describe, expect, test } from 'vitest'
-import { snapshotResponse } from './api.ts'
+import { snapshotResponse } from '../wire/etcd-api.ts'
 import { eventually } from './testing/eventually.ts'
 import { base64, follow, http, post } from './testing/http-client.ts'
 import { protocols, startService } from './testing/service-cluster.ts'

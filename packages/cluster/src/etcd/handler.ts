@@ -1,5 +1,5 @@
 import type { Message } from '@quorate/core/machines/etcd'
-import type { Caller, MessageStream, Signature } from './method.ts'
+import type { Caller, MessageStream, Signature } from '../wire/method.ts'
 
 /** A call that was let in. */
 export interface Call {

@@ -1,6 +1,6 @@
 import type { NodeId } from '@quorate/core/model'
-import { type CallError, failures } from './method.ts'
-import type { Standing } from './standing.ts'
+import { type CallError, failures } from '../wire/method.ts'
+import type { Standing } from './node-status.ts'
 
 /** A request is answered within this time, whatever happens. */
 export const patienceMs = 7_000

@@ -2,16 +2,21 @@ import { setImmediate as nextTurn } from 'node:timers/promises'
 import { putRequest, rangeRequest } from '@quorate/core/machines/etcd'
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
+import { fromJson } from '../server/http/json-mapping.ts'
 import { rawClient } from '../testing/single-node.ts'
 import { startCluster } from '../testing/start-cluster.ts'
-import { type WatchCreateRequest, type WatchResponse, watchRequest, watchResponse } from './api.ts'
-import { fromJson } from './doors/json-mapping.ts'
-import { callErrorOf, codes } from './method.ts'
+import {
+  type WatchCreateRequest,
+  type WatchResponse,
+  watchRequest,
+  watchResponse,
+} from '../wire/etcd-api.ts'
+import { callErrorOf, codes } from '../wire/method.ts'
+import { Turns } from './fair-scheduler.ts'
 import { eventually } from './testing/eventually.ts'
 import { framed, GrpcClient } from './testing/grpc-client.ts'
 import { http, post } from './testing/http-client.ts'
 import { startService } from './testing/service-cluster.ts'
-import { Turns } from './turns.ts'
 
 const isLong = Boolean(process.env.QUORATE_LONG_TESTS)
 const megabyte = 'x'.repeat(1_000_000)

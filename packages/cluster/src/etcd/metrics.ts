@@ -1,6 +1,6 @@
 import { alarmTypes } from '@quorate/core/machines/etcd'
+import { codeNames } from '../wire/method.ts'
 import type { Backend } from './backend.ts'
-import { codeNames } from './method.ts'
 
 const boundsSeconds = [0.001, 0.0025, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10]
 

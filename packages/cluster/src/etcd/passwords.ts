@@ -1,6 +1,6 @@
 import { createHmac, randomBytes, scrypt, timingSafeEqual } from 'node:crypto'
 import { promisify } from 'node:util'
-import { failures } from './method.ts'
+import { failures } from '../wire/method.ts'
 
 const derive = promisify<string, string, number, Buffer>(scrypt)
 /** Names the cost too: N = 16384, r = 8, p = 1, which are the defaults of Node.js. */

@@ -19,11 +19,11 @@ import {
   text,
   union,
 } from '@quorate/core/model'
+import type { ProcessHost } from '../host/process-host.ts'
 import { PeerCallError, type PeerCalls } from '../network/peer-calls.ts'
-import type { ProcessHost } from '../process-host.ts'
+import { CallError, codes, failures } from '../wire/method.ts'
 import { type Attempt, LeaderRequests, patienceMs } from './leader-requests.ts'
-import { CallError, codes, failures } from './method.ts'
-import type { Standing } from './standing.ts'
+import type { Standing } from './node-status.ts'
 
 const ForwardedWrite = struct({ client: natural, sequence: natural, command: bytes })
 /** `applied` is how far the leader had applied its log when it answered. */

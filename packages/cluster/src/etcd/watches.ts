@@ -5,10 +5,15 @@ import {
   rangeOf,
   type WatchCursor,
 } from '@quorate/core/machines/etcd'
-import { type WatchCreateRequest, type WatchResponse, watchRequest, watchResponse } from './api.ts'
+import {
+  type WatchCreateRequest,
+  type WatchResponse,
+  watchRequest,
+  watchResponse,
+} from '../wire/etcd-api.ts'
+import { callErrorOf, codeNames, type MessageStream } from '../wire/method.ts'
 import type { Backend } from './backend.ts'
 import type { Call, Conversation } from './handler.ts'
-import { callErrorOf, codeNames, type MessageStream } from './method.ts'
 
 /** How often a quiet watch that asked for it is told the revision. */
 const progressMs = 5_000

@@ -1,5 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises'
-import { decode, encode, type NodeId } from '@quorate/core/model'
+import { decode, encode } from '@quorate/core/model'
+import type { JoinOptions, NodeOptions } from '../config/node-options.ts'
+import type { Address } from '../network/address.ts'
 import { addressText } from '../network/address.ts'
 import { FrameDecoder } from '../network/frame-decoder.ts'
 import { writeFrame } from '../network/frame-writer.ts'
@@ -10,22 +12,10 @@ import {
   joinTimeoutMs,
   maxGreetingBytes,
 } from '../network/handshake.ts'
-import type { Address } from '../network/outgoing-link.ts'
 import { dialPeer, type NodeTls } from '../network/tls.ts'
-import type { NodeOptions } from '../node-options.ts'
-import { Card, NotAMemberError } from './member-file.ts'
+import { Card, NotAMemberError } from './member-identity.ts'
+import { Change } from './member-table.ts'
 import { peerAddressOf } from './peer-addresses.ts'
-import { Change } from './roster.ts'
-
-/** How a node with an empty directory becomes a member of a running cluster. */
-export interface JoinOptions {
-  /** Addresses of members, with their ports for peers or for clients. They are tried in turn. */
-  readonly through: readonly Address[]
-  /** The lost member that this node replaces. By default, the one at this node's address, if any. */
-  readonly replaces?: NodeId | undefined
-  /** True if `addresses` holds only this node's own address, and not those of the founders. */
-  readonly knowsNoPeers: boolean
-}
 
 /** Members that cannot be reached are tried for so long: they may be starting too. */
 const patienceMs = 2_000

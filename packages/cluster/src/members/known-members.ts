@@ -1,6 +1,6 @@
 import type { NodeId } from '@quorate/core/model'
-import { Card, Founding } from './member-file.ts'
-import type { Roster } from './roster.ts'
+import { Card, Founding } from './member-identity.ts'
+import type { Roster } from './member-table.ts'
 
 export interface KnownMembersEvents {
   /** The card has changed. It must be durable when this returns. */

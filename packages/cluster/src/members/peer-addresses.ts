@@ -1,8 +1,8 @@
 import { once } from 'node:events'
 import { type IncomingMessage, request } from 'node:http'
+import type { Address } from '../network/address.ts'
 import { parseAddress } from '../network/address.ts'
 import { handshakeTimeoutMs, maxGreetingBytes } from '../network/handshake.ts'
-import type { Address } from '../network/outgoing-link.ts'
 import { dialPeer, type NodeTls } from '../network/tls.ts'
 
 interface MemberList {

@@ -1,5 +1,10 @@
 import { BlockList, isIP } from 'node:net'
-import type { Address } from './outgoing-link.ts'
+
+/** A host and a TCP port. */
+export interface Address {
+  readonly host: string
+  readonly port: number
+}
 
 /** Reads `HOST:PORT`, with or without `http://` or `https://`; undefined if the text is neither. */
 export function parseAddress(text: string): Address | undefined {
@@ -26,3 +31,13 @@ export function isLoopback(host: string): boolean {
   loopback.addAddress('::1', 'ipv6')
   return host === 'localhost' || loopback.check(host, isIP(host) === 6 ? 'ipv6' : 'ipv4')
 }
+
+/**
+ * Options for all connections, of nodes and clients. Small messages leave at once. If the other side is
+ * silent for 5 s, the system checks whether it is still there (by default, Linux waits for two hours).
+ */
+export const connectionOptions = {
+  noDelay: true,
+  keepAlive: true,
+  keepAliveInitialDelay: 5_000,
+} as const

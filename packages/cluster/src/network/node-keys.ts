@@ -9,7 +9,7 @@ import {
 import { existsSync, readFileSync, renameSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import type { NodeId, Signature } from '@quorate/core/model'
-import { draftEnding } from '../storage/whole-file.ts'
+import { draftEnding } from '../storage/atomic-file.ts'
 
 /** A file with keys cannot be used. The message says which file, and what would be right. */
 export class NodeKeysError extends Error {

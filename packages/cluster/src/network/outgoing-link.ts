@@ -1,6 +1,7 @@
 import { randomBytes } from 'node:crypto'
 import type { Socket } from 'node:net'
 import type { NodeId } from '@quorate/core/model'
+import type { Address } from './address.ts'
 import { FrameDecoder } from './frame-decoder.ts'
 import { writeBunch, writeFrame } from './frame-writer.ts'
 import {
@@ -18,11 +19,6 @@ import {
   versionRefusal,
 } from './handshake.ts'
 import { dialPeer, type NodeTls } from './tls.ts'
-
-export interface Address {
-  readonly host: string
-  readonly port: number
-}
 
 export interface OutgoingLinkOptions {
   readonly party: Party

@@ -1,8 +1,8 @@
 import { connect, createServer, isIP, type Server, type Socket } from 'node:net'
 import { connect as connectTls, createServer as createTlsServer } from 'node:tls'
-import { connectionOptions } from './connection-options.ts'
+import type { Address } from './address.ts'
+import { connectionOptions } from './address.ts'
 import { handshakeTimeoutMs } from './handshake.ts'
-import type { Address } from './outgoing-link.ts'
 
 /** A node's certificate, for peers and clients alike. The texts are PEM, not paths. */
 export interface NodeTls {

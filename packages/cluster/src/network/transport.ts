@@ -1,10 +1,11 @@
 import { once } from 'node:events'
 import type { Server, Socket } from 'node:net'
 import type { NodeId } from '@quorate/core/model'
+import type { Address } from './address.ts'
 import { addressText } from './address.ts'
 import type { Gate, Party } from './handshake.ts'
 import { IncomingConnection } from './incoming-connection.ts'
-import { type Address, OutgoingLink } from './outgoing-link.ts'
+import { OutgoingLink } from './outgoing-link.ts'
 import { callMark, PeerCalls } from './peer-calls.ts'
 import { createPeerServer, type NodeTls } from './tls.ts'
 

@@ -1,9 +1,10 @@
-import { type Failure, failureOf } from '../client/library/failures.ts'
-import type { Route, Target } from '../client/library/retrying-channel.ts'
-import { firstAnswer } from '../client/wire/first-answer.ts'
-import type { CallTerms, OpenStream, StreamListener } from '../client/wire/link.ts'
-import type { ClusterNode } from '../cluster-node.ts'
+import { type Failure, failureOf } from '../client/failures.ts'
+import type { CallTerms, OpenStream, StreamListener } from '../client/link.ts'
+import type { Route, Target } from '../client/retrying-channel.ts'
 import type { EtcdService } from '../etcd/etcd-service.ts'
+import { Standing } from '../etcd/node-status.ts'
+import type { ClusterNode } from '../node/cluster-node.ts'
+import { firstAnswer } from '../wire/call-once.ts'
 import {
   CallError,
   type Connection,
@@ -12,8 +13,7 @@ import {
   failures,
   type Method,
   type StreamMethod,
-} from '../etcd/method.ts'
-import { Standing } from '../etcd/standing.ts'
+} from '../wire/method.ts'
 
 /** The method for commands of the user's machine. No port offers it. */
 export const runMethod = 'run'

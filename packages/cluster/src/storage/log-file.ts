@@ -1,9 +1,9 @@
 import { randomInt } from 'node:crypto'
 import { dirname } from 'node:path'
+import { writeWholeFile } from './atomic-file.ts'
 import type { Disk, DiskFile } from './disk.ts'
 import { encodeBatch, encodeBeginning, type Preface } from './log-format.ts'
 import { type LogOwner, type RecoveredLog, recoverLog } from './log-recovery.ts'
-import { writeWholeFile } from './whole-file.ts'
 
 /**
  * A small batch at the end of a file may be followed by so many zeros, which later batches overwrite. A sync is a

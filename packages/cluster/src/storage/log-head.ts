@@ -1,10 +1,10 @@
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'
 import type { LogPosition } from '@quorate/core/model'
+import { writeWholeFile } from './atomic-file.ts'
+import { formatVersion, readPart, sealed, unknownFormat, versionOf } from './checksummed-file.ts'
 import type { Disk, DiskFile } from './disk.ts'
 import { lostData } from './log-format.ts'
-import { formatVersion, readPart, sealed, unknownFormat, versionOf } from './sealed-file.ts'
-import { writeWholeFile } from './whole-file.ts'
 
 /** The position stands in two sectors that are written in turn, so that a torn write leaves one intact. */
 const sectorBytes = 512

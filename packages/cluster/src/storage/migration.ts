@@ -1,13 +1,13 @@
 import { splitInlineSnapshot } from '@quorate/core/machines'
 import { EtcdStore, inheritedCommand } from '@quorate/core/machines/etcd'
 import { type AnyNode, type FieldObject, type Protocol, Writer } from '@quorate/core/model'
+import { writeWholeFile } from './atomic-file.ts'
 import { readLogFile } from './log-file.ts'
 import { headPath } from './log-head.ts'
 import type { LogOwner } from './log-recovery.ts'
 import { NumberedFiles } from './numbered-files.ts'
 import { type LogPlace, SegmentedLog } from './segmented-log.ts'
 import { handleOf, snapshotFile } from './snapshot-format.ts'
-import { writeWholeFile } from './whole-file.ts'
 
 /** The durable fields of Raft (`content`) and of Multi-Paxos (`value`) that differ between the formats. */
 interface ChangedFields {

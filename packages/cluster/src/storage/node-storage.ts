@@ -7,8 +7,8 @@ import {
   Reader,
   type Type,
 } from '@quorate/core/model'
-import { PooledEncoder } from '../pooled-encoder.ts'
-import { checkpointPieces } from './checkpoint-pieces.ts'
+import { PooledEncoder } from '../util/pooled-encoder.ts'
+import { checkpointPieces } from './checkpoint-chunks.ts'
 import type { CommitEvents } from './group-commit.ts'
 import { LogDamageError } from './log-format.ts'
 import { logFormatOf } from './log-head.ts'

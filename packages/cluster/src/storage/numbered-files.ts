@@ -1,7 +1,7 @@
 import { readdirSync } from 'node:fs'
 import { join } from 'node:path'
+import { draftEnding } from './atomic-file.ts'
 import type { Disk } from './disk.ts'
-import { draftEnding } from './whole-file.ts'
 
 /** The files `KIND-NUMBER` of a data directory. Their names sort as their numbers do. */
 export class NumberedFiles {

@@ -1,5 +1,7 @@
 import { joinPieces } from '@quorate/core/machines'
 import type { LogPosition } from '@quorate/core/model'
+import { writeWholeFile } from './atomic-file.ts'
+import { readSealed, sealed } from './checksummed-file.ts'
 import type { Disk } from './disk.ts'
 import { type CommitEvents, GroupCommit } from './group-commit.ts'
 import { LogFile, readLogFile } from './log-file.ts'
@@ -7,8 +9,6 @@ import { lostData } from './log-format.ts'
 import { headPath, LogHead, logFormatOf } from './log-head.ts'
 import type { LogOwner, RecoveredLog } from './log-recovery.ts'
 import { NumberedFiles } from './numbered-files.ts'
-import { readSealed, sealed } from './sealed-file.ts'
-import { writeWholeFile } from './whole-file.ts'
 
 /** Where a log is, and whose it is. The directory must exist, and no other process may use it. */
 export interface LogPlace {

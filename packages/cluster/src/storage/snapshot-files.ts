@@ -2,11 +2,11 @@ import { statSync } from 'node:fs'
 import { setImmediate as nextTurn } from 'node:timers/promises'
 import { PieceReader, withoutPauses } from '@quorate/core/machines'
 import type { SnapshotHandle, SnapshotHead, SnapshotStore, StateMachine } from '@quorate/core/model'
+import { writeWholeFile } from './atomic-file.ts'
+import { readPart, readSealed, unsealing } from './checksummed-file.ts'
 import type { Disk } from './disk.ts'
 import { NumberedFiles } from './numbered-files.ts'
-import { readPart, readSealed, unsealing } from './sealed-file.ts'
 import { handleOf, numberOf, preparing, snapshotFile } from './snapshot-format.ts'
-import { writeWholeFile } from './whole-file.ts'
 
 export interface SnapshotFilesOptions {
   readonly disk: Disk

@@ -8,7 +8,7 @@ import {
   type SnapshotHead,
   type StateMachine,
 } from '@quorate/core/model'
-import { sealed } from './sealed-file.ts'
+import { sealed } from './checksummed-file.ts'
 
 // A snapshot is a sealed file: the sessions and the address book, each after its length, then the machine's
 // own bytes. Peers are sent the file as it is. Its handle is its number.

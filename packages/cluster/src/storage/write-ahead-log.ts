@@ -1,11 +1,11 @@
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'
 import type { LogPosition } from '@quorate/core/model'
+import { draftEnding } from './atomic-file.ts'
 import { Disk } from './disk.ts'
 import { type CommitEvents, GroupCommit } from './group-commit.ts'
 import { LogFile, readLogFile } from './log-file.ts'
 import type { LogOwner, RecoveredLog } from './log-recovery.ts'
-import { draftEnding } from './whole-file.ts'
 
 export interface WriteAheadLogOptions extends CommitEvents {
   /** The directory of the log. It must exist, and no other process may use it (see `DirectoryLock`). */

@@ -9,13 +9,13 @@ import {
 import type { AnyNode, AnyNodeClass, Micros, NodeId, RequestId } from '@quorate/core/model'
 import { microsPerMillisecond } from '@quorate/core/model'
 import { CommandList } from '@quorate/core/model-checker'
+import { ProcessHost } from '../host/process-host.ts'
 import {
   ensureNodeKey,
   type NodeKeys,
   readNodeKeys,
   writePublicKeys,
 } from '../network/node-keys.ts'
-import { ProcessHost } from '../process-host.ts'
 import type { DiskFile } from '../storage/disk.ts'
 import { PowerCutDisk } from './power-cut-disk.ts'
 import { temporaryDirectory } from './temporary-directory.ts'

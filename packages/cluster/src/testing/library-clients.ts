@@ -1,8 +1,8 @@
 import { once } from 'node:events'
 import { type AddressInfo, createConnection, createServer, type Socket } from 'node:net'
 import { onTestFinished } from 'vitest'
-import type { Client } from '../client/library/client.ts'
-import { type ConnectOptions, connect } from '../client/library/connect.ts'
+import type { Client } from '../client/client.ts'
+import { type ConnectOptions, connect } from '../client/connect.ts'
 
 /** Long enough for a very busy machine. */
 export const patience = { timeout: 90_000 }

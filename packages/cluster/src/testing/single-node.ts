@@ -1,8 +1,8 @@
 import { connect, type Socket } from 'node:net'
 import { onTestFinished } from 'vitest'
-import { ClusterNode, type NodeEvents } from '../cluster-node.ts'
-import { freePorts } from '../free-ports.ts'
-import { type NodeOptions, parseNodeOptions } from '../node-options.ts'
+import { type NodeOptions, parseNodeOptions } from '../config/node-options.ts'
+import { ClusterNode, type NodeEvents } from '../node/cluster-node.ts'
+import { freePorts } from '../util/free-ports.ts'
 import { quickRaft } from './start-cluster.ts'
 import { temporaryDirectory } from './temporary-directory.ts'
 

@@ -1,5 +1,5 @@
 import { onTestFinished } from 'vitest'
-import { Supervisor, type SupervisorOptions } from '../supervisor.ts'
+import { Supervisor, type SupervisorOptions } from '../supervisor/supervisor.ts'
 
 /** Timeouts for processes on one machine, which may be slow. */
 export const quickRaft = { electionTimeoutMs: 150, electionSpreadMs: 150, heartbeatMs: 30 }

@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises'
 import { expect } from 'vitest'
-import type { ClusterClient } from '../client/client.ts'
 import { RefusedError, UnknownOutcomeError } from '../client/client-errors.ts'
+import type { ClusterClient } from '../client/legacy/cluster-client.ts'
 
 /**
  * Concurrent clients. Each puts keys of its own, one after the other, and notes which were

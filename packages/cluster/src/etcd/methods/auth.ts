@@ -14,11 +14,11 @@ import {
   text,
   whole,
 } from '@quorate/core/machines/etcd'
-import { authenticateRequest, authenticateResponse, empty, headed } from '../api.ts'
+import { authenticateRequest, authenticateResponse, empty, headed } from '../../wire/etcd-api.ts'
+import { CallError, codes } from '../../wire/method.ts'
 import type { Authenticator } from '../authenticator.ts'
 import type { Backend } from '../backend.ts'
 import { type Call, type Handlers, unary } from '../handler.ts'
-import { CallError, codes } from '../method.ts'
 
 const byName = message({ name: text(1) })
 const byRole = message({ role: text(1) })

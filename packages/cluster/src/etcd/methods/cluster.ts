@@ -6,10 +6,10 @@ import {
   memberAddResponse,
   memberListResponse,
   memberRequest,
-} from '../api.ts'
+} from '../../wire/etcd-api.ts'
+import { CallError, codes } from '../../wire/method.ts'
 import type { Backend } from '../backend.ts'
 import { type Handlers, unary } from '../handler.ts'
-import { CallError, codes } from '../method.ts'
 
 const memberListRequest = message({ linearizable: flag(1) })
 

@@ -12,7 +12,7 @@ import {
   transaction,
   transactionResponse,
 } from '@quorate/core/machines/etcd'
-import { headed } from '../api.ts'
+import { headed } from '../../wire/etcd-api.ts'
 import type { Backend } from '../backend.ts'
 import { clearCompacted } from '../compactor.ts'
 import { type Handlers, unary } from '../handler.ts'

@@ -12,10 +12,10 @@ import {
   leaseLeasesResponse,
   leaseTimeToLiveRequest,
   leaseTimeToLiveResponse,
-} from '../api.ts'
+} from '../../wire/etcd-api.ts'
 import type { Backend } from '../backend.ts'
 import { type Handlers, streaming, unary } from '../handler.ts'
-import { type LeaseKeeper, randomId } from '../lease-keeper.ts'
+import { type LeaseKeeper, randomId } from '../lessor.ts'
 
 /** A lease lives for so long at least, so that an election does not end it. */
 const minSeconds = 2

@@ -11,11 +11,11 @@ import {
   rangeOf,
   whole,
 } from '@quorate/core/machines/etcd'
-import { headed } from '../api.ts'
+import { headed } from '../../wire/etcd-api.ts'
+import { CallError, codes, type MessageStream } from '../../wire/method.ts'
 import type { Backend } from '../backend.ts'
 import { type Call, type Conversation, type Handlers, streaming, unary } from '../handler.ts'
-import { CallError, codes, type MessageStream } from '../method.ts'
-import { keysOf, type Queues } from './queues.ts'
+import { keysOf, type Queues } from './lock-queues.ts'
 
 const lockRequest = message({ name: bytes(1), lease: id(2) })
 const lockResponse = message({ header, key: bytes(2) })

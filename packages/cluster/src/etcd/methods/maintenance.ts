@@ -19,11 +19,11 @@ import {
   moveLeaderRequest,
   snapshotResponse,
   statusResponse,
-} from '../api.ts'
+} from '../../wire/etcd-api.ts'
+import { CallError, codes, failures, type MessageStream } from '../../wire/method.ts'
 import type { Backend } from '../backend.ts'
 import { clearCompacted } from '../compactor.ts'
 import { type Call, type Conversation, type Handlers, streaming, unary } from '../handler.ts'
-import { CallError, codes, failures, type MessageStream } from '../method.ts'
 
 const hashRequest = message({ revision: whole(1) })
 const hashResponse = message({ header, hash: whole(2), compactRevision: whole(3) })

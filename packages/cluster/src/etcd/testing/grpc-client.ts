@@ -5,7 +5,7 @@ import {
   type IncomingHttpHeaders,
   type OutgoingHttpHeaders,
 } from 'node:http2'
-import { CallError, codes } from '../method.ts'
+import { CallError, codes } from '../../wire/method.ts'
 
 /** A message with the prefix of gRPC. */
 export function framed(message: Uint8Array): Buffer {

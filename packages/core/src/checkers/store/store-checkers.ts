@@ -5,7 +5,7 @@ import {
   type RangeRequest,
   rangeResponse,
 } from '../../machines/etcd/messages.ts'
-import type { WatchCursor } from '../../machines/etcd/watching.ts'
+import type { WatchCursor } from '../../machines/etcd/watch.ts'
 import type { Checker, Micros, Moment, NodeId, Output } from '../../model/index.ts'
 import { LeasesLast } from './leases-last.ts'
 import { ReplicasMatchLog } from './replicas-match-log.ts'

@@ -18,7 +18,7 @@ import {
   rangeResponse,
   transaction,
 } from '../../machines/etcd/messages.ts'
-import type { WatchCursor } from '../../machines/etcd/watching.ts'
+import type { WatchCursor } from '../../machines/etcd/watch.ts'
 import type { Micros, NodeId } from '../../model/index.ts'
 import type { Random } from '../../model/random.ts'
 import type { World } from '../../simulator/world.ts'

@@ -1,5 +1,5 @@
 import { joinPieces } from '../pieces.ts'
-import type { History } from './history.ts'
+import type { History } from './mvcc-history.ts'
 import { answerText, type TextStore } from './text-commands.ts'
 
 /** The first byte of a command that was logged when the store had no revisions. */

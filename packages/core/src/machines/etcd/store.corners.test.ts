@@ -17,7 +17,7 @@ import {
 } from './messages.ts'
 import { byteString, type Message } from './protobuf.ts'
 import { EtcdStore } from './store.ts'
-import { nextEvents } from './watching.ts'
+import { nextEvents } from './watch.ts'
 
 function run(store: EtcdStore, call: number, type: Message<unknown>, request: object) {
   return decodeAnswer(store.apply(encodeCall({ call, request: type.encode(request) }))).body

@@ -1,0 +1,98 @@
+import type { ConnectionOptions } from 'node:tls'
+import { headed, methods, statusResponse } from '../wire/etcd-api.ts'
+import { CallError, codes } from '../wire/method.ts'
+import type { EndpointAddress } from './endpoint-address.ts'
+import { idText } from './entries.ts'
+import { Link } from './link.ts'
+
+export interface EndpointOptions {
+  readonly tls?: ConnectionOptions | undefined
+  readonly attemptTimeoutMs: number
+  readonly maxAnswerBytes: number
+}
+
+/** What a node says about itself. */
+export interface NodeStatus {
+  /** Its id as a member, in hexadecimal digits. */
+  readonly id: string
+  /** The id of the member that it takes for the leader. */
+  readonly leader: string | undefined
+  readonly isLeader: boolean
+  readonly isLearner: boolean
+  /** Its term, ballot or view. */
+  readonly term: number
+  readonly revision: number
+  readonly appliedIndex: number
+  readonly sizeBytes: number
+}
+
+/** One address of the cluster. It connects when it is needed, and again after a loss. */
+export class Endpoint {
+  readonly name: string
+  readonly #address: EndpointAddress
+  readonly #options: EndpointOptions
+  #connection: { readonly link: Link; readonly ready: Promise<Link> } | undefined
+  #isClosed = false
+
+  constructor(address: EndpointAddress, options: EndpointOptions) {
+    this.name = address.name
+    this.#address = address
+    this.#options = options
+  }
+
+  get hasStreams(): boolean {
+    return this.#connection?.link.hasStreams ?? false
+  }
+
+  /** @throws CallError */
+  async link(): Promise<Link> {
+    if (this.#isClosed) throw new CallError(codes.unavailable, 'the client is closed')
+    if (this.#connection === undefined || this.#connection.link.isLost) {
+      const link = new Link(this.#address, this.#options.tls)
+      this.#connection = { link, ready: this.#prepare(link) }
+    }
+    return await this.#connection.ready
+  }
+
+  /** @throws CallError */
+  async status(): Promise<NodeStatus> {
+    const { attemptTimeoutMs } = this.#options
+    const link = await this.link()
+    try {
+      return statusOf(await link.call(methods.status, new Uint8Array(), attemptTimeoutMs))
+    } catch (error) {
+      if (link.silentMs >= attemptTimeoutMs) link.close('no answer in time')
+      throw error
+    }
+  }
+
+  close(): void {
+    this.#isClosed = true
+    this.#connection?.link.close('the client is closed')
+  }
+
+  async #prepare(link: Link): Promise<Link> {
+    try {
+      await link.greet(this.#options.attemptTimeoutMs, this.#options.maxAnswerBytes)
+      return link
+    } catch (error) {
+      link.close((error as Error).message)
+      throw error
+    }
+  }
+}
+
+function statusOf(response: Uint8Array): NodeStatus {
+  const { memberId = 0n, revision = 0 } = headed.decode(response).header ?? {}
+  const { leader, isLearner, raftTerm, raftAppliedIndex, dbSize } = statusResponse.decode(response)
+  return {
+    id: idText(memberId),
+    leader: leader === 0n ? undefined : idText(leader),
+    isLeader: leader === memberId,
+    isLearner,
+    term: raftTerm,
+    revision,
+    appliedIndex: raftAppliedIndex,
+    sizeBytes: dbSize,
+  }
+}

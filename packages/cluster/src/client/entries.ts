@@ -1,0 +1,88 @@
+import { type KeyValue, prefixEnd } from '@quorate/core/machines/etcd'
+import { BadRequestError } from './client-errors.ts'
+
+/** Text, which is stored as UTF-8, or any bytes. */
+export type Value = string | Uint8Array
+
+export interface Entry {
+  readonly key: string
+  /** The value as text. */
+  readonly value: string
+  /** The value as it is stored. */
+  readonly bytes: Uint8Array
+  /** The revision at which the key was created. */
+  readonly createRevision: number
+  /** The revision of its last change. */
+  readonly modRevision: number
+  /** How often it was put since it was created. */
+  readonly version: number
+  /** The id of the lease that it ends with. */
+  readonly lease: string | undefined
+}
+
+export function entryOf({
+  key,
+  value,
+  createRevision,
+  modRevision,
+  version,
+  lease,
+}: KeyValue): Entry {
+  return {
+    key: textOf(key),
+    value: textOf(value),
+    bytes: Buffer.from(value, 'latin1'),
+    createRevision,
+    modRevision,
+    version,
+    lease: lease === 0n ? undefined : idText(lease),
+  }
+}
+
+/**
+ * A key or value as the store's messages hold it: one character for each byte.
+ * @throws BadRequestError if it could not be read back as it was given
+ */
+export function stored(value: Value): string {
+  if (value instanceof Uint8Array) return Buffer.from(value).toString('latin1')
+  if (typeof value !== 'string') {
+    throw new BadRequestError(
+      `keys and values are strings or bytes, not ${value === null ? 'null' : typeof value}`,
+    )
+  }
+  if (isAscii(value)) return value
+  if (!value.isWellFormed()) throw new BadRequestError('a string has half of a surrogate pair')
+  return Buffer.from(value).toString('latin1')
+}
+
+export function textOf(bytes: string): string {
+  return isAscii(bytes) ? bytes : Buffer.from(bytes, 'latin1').toString()
+}
+
+function isAscii(text: string): boolean {
+  return Buffer.byteLength(text) === text.length
+}
+
+/** The range of all keys that begin with a prefix. */
+export function prefixRange(prefix: string): { readonly key: string; readonly rangeEnd: string } {
+  const key = stored(prefix)
+  if (key === '') return { key: '\0', rangeEnd: '\0' }
+  return { key, rangeEnd: prefixEnd(key) }
+}
+
+/** The id of a member or a lease, as `etcdctl` prints it. */
+export function idText(id: bigint): string {
+  return BigInt.asUintN(64, id).toString(16)
+}
+
+/** @throws BadRequestError */
+export function parseId(text: string): bigint {
+  if (/^[\da-f]{1,16}$/i.test(text)) return BigInt(`0x${text}`)
+  throw new BadRequestError(`'${text}' is not an id: an id has up to 16 hexadecimal digits`)
+}
+
+/** @throws BadRequestError unless the value is a whole number, `least` or more */
+export function wholeNumber(name: string, value: number, least = 0): number {
+  if (Number.isSafeInteger(value) && value >= least) return value
+  throw new BadRequestError(`${name} is ${value}: it must be a whole number, ${least} or more`)
+}

@@ -1,0 +1,85 @@
+import { refusals } from '@quorate/core/machines/etcd'
+import { CallError, codes, failures, maxMessageBytes } from '../wire/method.ts'
+import type { Call } from './channel.ts'
+import {
+  BadRequestError,
+  CompactedError,
+  RefusedError,
+  UnknownOutcomeError,
+} from './client-errors.ts'
+
+/** What the error of one attempt says. */
+export type Failure =
+  /** The request is wrong or forbidden: trying again will not help. */
+  | 'wrong'
+  /** The store has no room. */
+  | 'full'
+  /** This attempt did nothing, and a later one may succeed. */
+  | 'not taken'
+  /** This attempt did nothing, because the cluster has forgotten its session. */
+  | 'session expired'
+  /** This attempt may have taken effect. */
+  | 'unknown'
+
+export function failureOf({ code, message }: CallError): Failure {
+  switch (code) {
+    case codes.invalidArgument:
+    case codes.failedPrecondition:
+      return /not leader|revision of auth store is old/.test(message) ? 'not taken' : 'wrong'
+    case codes.notFound:
+    case codes.permissionDenied:
+    case codes.outOfRange:
+    case codes.unimplemented:
+      return 'wrong'
+    case codes.resourceExhausted:
+      return message.includes('too many') ? 'not taken' : 'full'
+    case codes.unauthenticated:
+      return 'not taken'
+    case codes.aborted:
+      return 'session expired'
+    default:
+      return /^etcdserver: (no leader|server stopped)$/.test(message) ? 'not taken' : 'unknown'
+  }
+}
+
+/**
+ * The error that the user gets when a request is given up.
+ * @param mayBeDone whether any attempt of it may have taken effect
+ */
+export function finalError(what: string, last: CallError, mayBeDone: boolean): Error {
+  const request = what.length > 80 ? `${what.slice(0, 77)}...` : what
+  const reason =
+    last.message === refusals.userEmpty[1]
+      ? 'this cluster needs a user and a password'
+      : last.message.replace(/^etcdserver: (mvcc: )?/, '')
+  const options = { cause: last }
+  if (mayBeDone) {
+    return new UnknownOutcomeError(
+      `it is not known whether '${request}' was done: ${reason}`,
+      options,
+    )
+  }
+  const message = `'${request}' was not done: ${reason}`
+  if (last.message === refusals.compacted[1]) return new CompactedError(message, options)
+  if (failureOf(last) === 'wrong') return new BadRequestError(message, options)
+  return new RefusedError(message, options)
+}
+
+/** @throws BadRequestError if a node would not even read the request, RefusedError if its time is over */
+export function checkSendable({ request, what }: Call, deadlineMs: number): void {
+  if (performance.now() >= deadlineMs) {
+    throw finalError(
+      what,
+      new CallError(codes.deadlineExceeded, 'earlier requests took all its time'),
+      false,
+    )
+  }
+  const framingBytes = 1_024
+  if (request.length + framingBytes > maxMessageBytes)
+    throw finalError(what, failures.tooLarge(), false)
+}
+
+/** Whether the cluster could not be reached, so that the same request may succeed later. */
+export function isOutage(error: unknown): boolean {
+  return error instanceof RefusedError || error instanceof UnknownOutcomeError
+}

@@ -1,0 +1,110 @@
+import { setTimeout as sleep } from 'node:timers/promises'
+import {
+  leaseGrantRequest,
+  leaseGrantResponse,
+  leaseRevokeRequest,
+  refusals,
+} from '@quorate/core/machines/etcd'
+import { leaseKeepAliveRequest, leaseKeepAliveResponse, methods } from '../wire/etcd-api.ts'
+import type { Channel } from './channel.ts'
+import { idText, wholeNumber } from './entries.ts'
+
+/** Timers of Node.js cannot wait longer. */
+const maxTimerMs = 2 ** 31 - 1
+/** The holder gives a lease up a little early, since its clock may be slower than the leader's. */
+const trustedShare = 0.95
+
+/** A lease that is renewed until it is revoked. When it ends, the cluster deletes the keys that were put with it. */
+export class Lease {
+  readonly id: string
+  /** As granted: the cluster has a minimum. */
+  readonly ttlSeconds: number
+  readonly #number: bigint
+  readonly #channel: Channel
+  readonly #end = new AbortController()
+  #expiry: NodeJS.Timeout | undefined
+
+  static async grant(channel: Channel, ttlSeconds: number): Promise<Lease> {
+    const request = leaseGrantRequest.encode({ TTL: wholeNumber('ttlSeconds', ttlSeconds, 1) })
+    const askedMs = performance.now()
+    const response = await channel.call({
+      method: methods.leaseGrant,
+      request,
+      effect: 'write',
+      what: 'lease',
+    })
+    const { ID, TTL } = leaseGrantResponse.decode(response)
+    return new Lease(channel, ID, TTL, askedMs)
+  }
+
+  private constructor(channel: Channel, id: bigint, ttlSeconds: number, askedMs: number) {
+    this.id = idText(id)
+    this.ttlSeconds = ttlSeconds
+    this.#number = id
+    this.#channel = channel
+    void this.#keepAlive(askedMs)
+  }
+
+  /** Aborts when the lease has ended, or may have: it could not be renewed in time. */
+  get signal(): AbortSignal {
+    return this.#end.signal
+  }
+
+  /** Ends the lease now. If that fails, it still ends when its time is over. */
+  async revoke(): Promise<void> {
+    this.#giveUp('was revoked')
+    const request = leaseRevokeRequest.encode({ ID: this.#number })
+    try {
+      await this.#channel.call({
+        method: methods.leaseRevoke,
+        request,
+        effect: 'write',
+        what: `revoke ${this.id}`,
+      })
+    } catch (error) {
+      const cause = (error as Error).cause as Error | undefined
+      if (cause?.message !== refusals.leaseMissing[1]) throw error
+    }
+  }
+
+  get #lifeMs(): number {
+    return Math.min(1_000 * this.ttlSeconds * trustedShare, maxTimerMs)
+  }
+
+  async #keepAlive(grantAskedMs: number): Promise<void> {
+    const { signal } = this
+    const request = leaseKeepAliveRequest.encode({ ID: this.#number })
+    let askedMs = grantAskedMs
+    this.#liveFrom(askedMs)
+    while (!signal.aborted) {
+      try {
+        await sleep(Math.max(0, askedMs + this.#lifeMs / 3 - performance.now()), undefined, {
+          signal,
+        })
+        askedMs = performance.now()
+        const response = await this.#channel.call({
+          method: methods.leaseKeepAlive,
+          request,
+          effect: 'read',
+          what: 'renew',
+        })
+        if (leaseKeepAliveResponse.decode(response).TTL <= 0) this.#giveUp('has ended')
+        else if (!signal.aborted) this.#liveFrom(askedMs)
+      } catch {
+        // The next renewal may succeed. If none does in time, the expiry timer ends the lease.
+      }
+    }
+  }
+
+  /** The time counts from when the request was sent, so the holder's count ends before the leader's. */
+  #liveFrom(askedMs: number): void {
+    clearTimeout(this.#expiry)
+    const leftMs = Math.max(0, askedMs + this.#lifeMs - performance.now())
+    this.#expiry = setTimeout(() => this.#giveUp('could not be renewed in time'), leftMs)
+  }
+
+  #giveUp(reason: string): void {
+    clearTimeout(this.#expiry)
+    this.#end.abort(new Error(`lease ${this.id} ${reason}`))
+  }
+}

@@ -1,0 +1,122 @@
+import { setTimeout as sleep } from 'node:timers/promises'
+import { BadRequestError, CompactedError } from './client-errors.ts'
+import type { Entry, Value } from './entries.ts'
+import { isOutage } from './failures.ts'
+import type { Lease } from './lease.ts'
+import type { Store } from './store.ts'
+import type { Condition } from './transactions.ts'
+
+/**
+ * Locks as `etcdctl lock` makes them, so that both exclude each other. Each contender puts the key `NAME/LEASE`
+ * with its lease. The oldest key holds the lock, and every other contender watches the key just ahead of its own.
+ */
+
+export interface LockOptions {
+  /** If the holder dies, the lock is free after this time. 10 by default. */
+  readonly ttlSeconds?: number | undefined
+  /** Stops the wait, with the signal's reason. It has no effect once the lock is held. */
+  readonly signal?: AbortSignal | undefined
+}
+
+export interface Lock {
+  /** The fencing token: it is greater than that of every earlier holder. */
+  readonly token: number
+  /** Aborts when the lock is released or may be lost. */
+  readonly signal: AbortSignal
+  /** A condition for transactions that is true only while this lock is held. */
+  readonly guard: Condition
+  release(): Promise<void>
+}
+
+const defaultTtlSeconds = 10
+const retryMs = 100
+
+/** Waits for a lock, through any outage of the cluster, until `stop` aborts. */
+export async function acquire(
+  store: Store,
+  contender: {
+    readonly name: string
+    readonly value: Value
+    readonly ttlSeconds: number | undefined
+  },
+  stop: AbortSignal,
+): Promise<Lock> {
+  const { name, value, ttlSeconds = defaultTtlSeconds } = contender
+  if (typeof name !== 'string' || name === '') throw new BadRequestError('a lock needs a name')
+  for (;;) {
+    stop.throwIfAborted()
+    let lease: Lease | undefined
+    const leave = () => void lease?.revoke().catch(() => {})
+    stop.addEventListener('abort', leave)
+    try {
+      lease = await store.lease(ttlSeconds)
+      stop.throwIfAborted()
+      const lock = await waitInLine(store, name, value, lease)
+      if (lock) return lock
+      leave()
+    } catch (error) {
+      const mayRetry = isOutage(error) || lease?.signal.aborted
+      leave()
+      if (!mayRetry) throw error
+    } finally {
+      stop.removeEventListener('abort', leave)
+    }
+    await sleep(retryMs)
+  }
+}
+
+/** The contenders for a lock, the holder first. */
+export async function contenders(store: Store, name: string): Promise<Entry[]> {
+  const { entries } = await store.list(`${name}/`)
+  // The keys of the lock `a/b` are not contenders for `a`.
+  return entries
+    .filter(({ key, lease }) => lease !== undefined && !key.includes('/', name.length + 1))
+    .sort((left, right) => left.createRevision - right.createRevision)
+}
+
+/** Returns undefined if the place in the line was lost. */
+async function waitInLine(
+  store: Store,
+  name: string,
+  value: Value,
+  lease: Lease,
+): Promise<Lock | undefined> {
+  const key = `${name}/${lease.id}`
+  const { signal } = lease
+  await store.put(key, value, { lease })
+  for (;;) {
+    const line = await contenders(store, name)
+    const place = line.findIndex((entry) => entry.key === key)
+    const [ahead, own] = [line[place - 1], line[place]]
+    if (own === undefined || signal.aborted) return undefined
+    if (ahead) {
+      await untilDeleted(store, ahead, signal)
+      continue
+    }
+    const release = () => lease.revoke()
+    // Someone may delete the key by hand. The holder must hear of that.
+    untilDeleted(store, own, signal)
+      .finally(() => void (signal.aborted || release().catch(() => {})))
+      .catch(() => {})
+    const token = own.createRevision
+    return { token, signal, guard: { key, createRevision: token }, release }
+  }
+}
+
+/** Returns when the entry is gone, or the signal aborts. */
+async function untilDeleted(
+  store: Store,
+  { key, createRevision }: Entry,
+  signal: AbortSignal,
+): Promise<void> {
+  while (!signal.aborted) {
+    try {
+      const changes = await store.watch(key, { signal })
+      if ((await store.entry(key))?.createRevision !== createRevision) return
+      for await (const { kind } of changes) if (kind === 'delete') return
+    } catch (error) {
+      if (!(error instanceof CompactedError || isOutage(error))) throw error
+      await sleep(retryMs)
+    }
+  }
+}

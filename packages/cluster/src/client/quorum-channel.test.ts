@@ -1,0 +1,87 @@
+import { copyFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { protocolNamed } from '@quorate/core/protocols'
+import { expect, test } from 'vitest'
+import { clientOf } from '../testing/library-clients.ts'
+import { startCluster } from '../testing/start-cluster.ts'
+import { temporaryDirectory } from '../testing/temporary-directory.ts'
+import { ensureClientKey } from '../wire/client-keys.ts'
+import { UnknownOutcomeError } from './client-errors.ts'
+
+const isLong = Boolean(process.env.QUORATE_LONG_TESTS)
+const earlySnapshots: Record<string, Record<string, number>> = {
+  pbft: { checkpointInterval: 4, logWindow: 8 },
+  tendermint: { snapshotBlocks: 4 },
+  hotstuff: { checkpointBlocks: 8 },
+}
+const protocols = Object.keys(earlySnapshots)
+
+async function start(protocol: string, liars: readonly number[], attack = 'equivocates') {
+  const cluster = await startCluster({
+    protocol,
+    nodes: 4,
+    parameters: {
+      ...protocolNamed(protocol)?.defaultParameters?.(4, 150_000, {}),
+      ...earlySnapshots[protocol],
+    },
+    program: new URL('../testing/byzantine-node.ts', import.meta.url),
+    flags: (node) => [`--lies=${liars.includes(node) ? attack : ''}`],
+  })
+  const ports = cluster.clientAddresses.map(({ port }) => port)
+  const keys = cluster.keysDirectory as string
+  return { cluster, ports, keys, client: clientOf(ports, { keys }) }
+}
+
+const attacks = protocols.flatMap((protocol) =>
+  ['equivocates', 'forges-requests'].map((name) => [protocol, name] as const),
+)
+
+test.each(isLong ? attacks : attacks.slice(0, 1))(
+  '%s: a node that lies to clients and %s fools nobody',
+  async (protocol, attack) => {
+    const { cluster, client, ports, keys } = await start(protocol, [0], attack)
+    expect(await client.put('k', 'one')).toEqual({ revision: 2 })
+    expect(await client.get('k')).toBe('one')
+    expect(await client.compareAndSet('k', 'one', 'two')).toBe(true)
+    expect(await client.compareAndSet('k', 'one', 'three')).toBe(false)
+    await expect(client.put('k', 'x'.repeat(70_000))).rejects.toThrow('too large')
+
+    const stranger = temporaryDirectory()
+    ensureClientKey(stranger)
+    copyFileSync(join(keys, 'public-keys'), join(stranger, 'public-keys'))
+    await expect(clientOf(ports, { keys: stranger }).put('k', 'mine')).rejects.toThrow(
+      'client-keys',
+    )
+    await expect(clientOf(ports).get('k')).rejects.toThrow('may lie')
+    await expect((await client.watch('k')).next()).rejects.toThrow('may lie')
+    expect(await cluster.ask(1, 'get k')).toMatch(/^error .* may lie/)
+    expect(() => clientOf(ports.slice(1), { keys })).toThrow('the cluster has 4 nodes')
+    // Each answer is then signed with another key than the expected one.
+    await expect(clientOf(ports.toReversed(), { keys }).delete('none')).rejects.toThrow(
+      UnknownOutcomeError,
+    )
+
+    expect((await client.list('')).entries).toMatchObject([{ key: 'k', value: 'two' }])
+    expect(await client.delete('k')).toBe(true)
+  },
+)
+
+test.runIf(isLong)('two liars of four are believed', async () => {
+  const { client } = await start('pbft', [0, 1])
+  expect(await client.get('k')).toBe('lie')
+})
+
+test.runIf(isLong).each(protocols)(
+  '%s: a node that was down catches up, and nothing is lost when all are killed',
+  async (protocol) => {
+    const { cluster, client } = await start(protocol, [])
+    await client.put('k', '')
+    await cluster.kill(3)
+    for (let i = 0; i < 15; i += 1) await client.put('k', '')
+    await cluster.startNode(3)
+    await cluster.kill(0)
+    await client.put('k', 'x'.repeat(60_000))
+    await Promise.all(cluster.nodes.map((node) => cluster.restart(node)))
+    expect((await client.entry('k'))?.version).toBe(17)
+  },
+)

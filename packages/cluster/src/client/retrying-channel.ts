@@ -1,0 +1,114 @@
+import { setTimeout as sleep } from 'node:timers/promises'
+import { methods } from '../wire/etcd-api.ts'
+import { CallError, codes } from '../wire/method.ts'
+import type { Call, Channel } from './channel.ts'
+import { checkSendable, type Failure, failureOf, finalError } from './failures.ts'
+import { Window } from './in-flight-limit.ts'
+import type { Link, OpenStream, StreamListener } from './link.ts'
+import { Sessions } from './sessions.ts'
+
+/** A node that takes calls. */
+export type Target = Pick<Link, 'call' | 'open'>
+
+/** Chooses the node to ask. */
+export interface Route {
+  /** @throws CallError if no node is reached in time */
+  target(timeoutMs: number): Target | Promise<Target>
+  /** Takes note of a failed attempt, and says what it means. */
+  failed(target: Target, error: CallError): Failure
+  close(): void
+}
+
+export interface Patience {
+  readonly timeoutMs: number
+  readonly attemptTimeoutMs: number
+}
+
+const maxPauseMs = 100
+
+/** Sends a call again for as long as that is safe, and keeps track of whether it may have been done. */
+export class RetryingChannel implements Channel {
+  readonly #route: Route
+  readonly #patience: Patience
+  readonly #sessions = new Sessions()
+  readonly #window = new Window(512)
+  #isClosed = false
+
+  constructor(route: Route, patience: Patience) {
+    this.#route = route
+    this.#patience = patience
+  }
+
+  call(call: Call): Promise<Uint8Array> {
+    const deadlineMs = performance.now() + this.#patience.timeoutMs
+    const send = () => this.#send(call, deadlineMs)
+    // A burst of other requests must not cost a lease.
+    return call.method === methods.leaseKeepAlive ? send() : this.#window.run(call.request, send)
+  }
+
+  async #send(call: Call, deadlineMs: number): Promise<Uint8Array> {
+    checkSendable(call, deadlineMs)
+    const { method, request, effect, what, isLocal } = call
+    const { timeoutMs, attemptTimeoutMs } = this.#patience
+    let waitMs = effect === 'unnamed' ? timeoutMs : attemptTimeoutMs
+    let name = effect === 'write' ? this.#sessions.take() : undefined
+    let mayBeDone = false
+    for (let attempt = 0; ; attempt += 1) {
+      let target: Target | undefined
+      try {
+        target = await this.#target(deadlineMs)
+        const leftMs = deadlineMs - performance.now()
+        const response = await target.call(method, request, Math.min(waitMs, leftMs), {
+          name,
+          needsLeader: !isLocal,
+        })
+        if (name) this.#sessions.release(name)
+        return response
+      } catch (error) {
+        if (!(error instanceof CallError)) throw error
+        const failure = target ? this.#route.failed(target, error) : failureOf(error)
+        if (target && failure === 'unknown' && effect !== 'read') mayBeDone = true
+        // Without a name that the cluster remembers, a second attempt could run it twice.
+        const isUnsafe = mayBeDone && (effect === 'unnamed' || failure === 'session expired')
+        if (isUnsafe || !(await this.#pause(failure, attempt, deadlineMs))) {
+          throw finalError(what, error, mayBeDone)
+        }
+        if (name && failure === 'session expired') name = this.#sessions.takeNew()
+        // The request may simply need longer.
+        if (error.code === codes.deadlineExceeded) waitMs *= 2
+      }
+    }
+  }
+
+  async open(method: string, listener: StreamListener): Promise<OpenStream> {
+    const deadlineMs = performance.now() + this.#patience.timeoutMs
+    for (let attempt = 0; ; attempt += 1) {
+      try {
+        return (await this.#target(deadlineMs)).open(method, listener)
+      } catch (error) {
+        if (!(error instanceof CallError)) throw error
+        if (!(await this.#pause(failureOf(error), attempt, deadlineMs)))
+          throw finalError('connect', error, false)
+      }
+    }
+  }
+
+  close(): void {
+    this.#isClosed = true
+    this.#route.close()
+  }
+
+  #target(deadlineMs: number): Target | Promise<Target> {
+    if (this.#isClosed) throw new CallError(codes.unavailable, 'the client is closed')
+    return this.#route.target(deadlineMs - performance.now())
+  }
+
+  /** Waits before the next attempt. Returns false if there is no point in one. */
+  async #pause(failure: Failure, attempt: number, deadlineMs: number): Promise<boolean> {
+    const pauseMs = Math.min(10 * attempt, maxPauseMs)
+    if (failure === 'wrong' || failure === 'full' || this.#isClosed) return false
+    if (performance.now() + 2 * pauseMs >= deadlineMs) return false
+    await sleep(pauseMs)
+    return true
+  }
+}

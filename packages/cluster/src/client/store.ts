@@ -1,0 +1,86 @@
+import { setMaxListeners } from 'node:events'
+import { setTimeout as sleep } from 'node:timers/promises'
+import type { Channel } from './channel.ts'
+import { RefusedError } from './client-errors.ts'
+import type { Value } from './entries.ts'
+import { KeyValues } from './key-values.ts'
+import { Lease } from './lease.ts'
+import { acquire, contenders, type Lock, type LockOptions } from './lock.ts'
+import { type Change, Watch, type WatchOptions } from './watch.ts'
+
+/** `close` waits this long for its leases to be revoked. After that they end by themselves. */
+const revokeMs = 2_000
+
+/** The replicated store with watches, leases, locks and elections: what a client and a replica both offer. */
+export class Store extends KeyValues {
+  readonly #closed = new AbortController()
+  readonly #leases = new Set<Lease>()
+
+  constructor(channel: Channel) {
+    super(channel)
+    setMaxListeners(0, this.#closed.signal)
+  }
+
+  /**
+   * Reports every change after this call has resolved, in order and once. It resumes by itself when a node
+   * fails. It ends with `break`, the signal, or `close`.
+   * @throws CompactedError from the loop, if changes were compacted away before they were read
+   */
+  async watch(key: string, options: WatchOptions = {}): Promise<AsyncGenerator<Change, void>> {
+    return await new Watch(this.channel, key, options, this.#closed.signal).start()
+  }
+
+  /** A new lease. It is renewed in the background, and ends `ttlSeconds` after this process has died. */
+  async lease(ttlSeconds: number): Promise<Lease> {
+    const lease = await Lease.grant(this.channel, ttlSeconds)
+    this.#leases.add(lease)
+    lease.signal.addEventListener('abort', () => this.#leases.delete(lease))
+    if (this.#closed.signal.aborted) await lease.revoke()
+    return lease
+  }
+
+  /** Waits until this caller holds the lock, however long that takes. Contenders are served in order. */
+  async lock(name: string, options: LockOptions = {}): Promise<Lock> {
+    return await this.elect(name, '', options)
+  }
+
+  /** Like `lock`, with a value that others can read by `leader`, such as the winner's address. */
+  async elect(
+    name: string,
+    value: Value = '',
+    { ttlSeconds, signal }: LockOptions = {},
+  ): Promise<Lock> {
+    const signals = signal ? [signal, this.#closed.signal] : [this.#closed.signal]
+    for (const one of signals) one.throwIfAborted()
+    const stop = new AbortController()
+    const abort = () => stop.abort(signals.find(({ aborted }) => aborted)?.reason)
+    for (const one of signals) one.addEventListener('abort', abort)
+    try {
+      return await new Promise((resolve, reject) => {
+        stop.signal.addEventListener('abort', () => reject(stop.signal.reason))
+        acquire(this, { name, value, ttlSeconds }, stop.signal).then((lock) => {
+          if (stop.signal.aborted) lock.release().catch(() => {})
+          resolve(lock)
+        }, reject)
+      })
+    } finally {
+      for (const one of signals) one.removeEventListener('abort', abort)
+    }
+  }
+
+  /** Who has won an election or holds a lock now; undefined if nobody does. */
+  async leader(
+    name: string,
+  ): Promise<{ readonly value: string; readonly token: number } | undefined> {
+    const [first] = await contenders(this, name)
+    return first && { value: first.value, token: first.createRevision }
+  }
+
+  /** Releases all locks and leases, and ends all watches. Requests that have no answer yet fail. */
+  async close(): Promise<void> {
+    const revoked = [...this.#leases].map((lease) => lease.revoke())
+    this.#closed.abort(new RefusedError('the client is closed'))
+    await Promise.race([Promise.allSettled(revoked), sleep(revokeMs, undefined, { ref: false })])
+    this.channel.close()
+  }
+}

@@ -1,0 +1,133 @@
+import { setTimeout as sleep } from 'node:timers/promises'
+import { eventTypes, type KeyValue, rangeRequest, rangeResponse } from '@quorate/core/machines/etcd'
+import {
+  methods,
+  type WatchCreateRequest,
+  type WatchResponse,
+  watchRequest,
+  watchResponse,
+} from '../wire/etcd-api.ts'
+import { CallError } from '../wire/method.ts'
+import type { Channel } from './channel.ts'
+import { BadRequestError, CompactedError } from './client-errors.ts'
+import { type Entry, entryOf, prefixRange, stored, wholeNumber } from './entries.ts'
+import { failureOf, finalError, isOutage } from './failures.ts'
+import { streamMessages } from './stream-messages.ts'
+
+export interface WatchOptions {
+  /** Watch all keys that begin with the given one. */
+  readonly prefix?: boolean | undefined
+  /** The first revision to report. By default, the next one. */
+  readonly fromRevision?: number | undefined
+  /** Ends the watch. */
+  readonly signal?: AbortSignal | undefined
+}
+
+/** One change of one key. After a `delete` the value is empty. */
+export interface Change extends Entry {
+  readonly kind: 'put' | 'delete'
+  readonly revision: number
+}
+
+const needsLogin = /invalid auth token|user name is empty/
+const resumeMs = 50
+/** A reader that is further behind gets the rest from the store's history later. */
+const maxUnreadBytes = 4 << 20
+/** The id in the answer to a request for progress. */
+const progressId = -1
+
+/** A watch that outlives its connections: it asks the next node for the first revision that it has not seen. */
+export class Watch {
+  readonly #channel: Channel
+  readonly #what: string
+  readonly #range: { readonly key: string; readonly rangeEnd: string }
+  readonly #signals: readonly AbortSignal[]
+  #next: number
+
+  constructor(channel: Channel, key: string, options: WatchOptions, closed: AbortSignal) {
+    this.#channel = channel
+    this.#what = `watch ${key}`
+    this.#range = options.prefix ? prefixRange(key) : { key: stored(key), rangeEnd: '' }
+    this.#signals = options.signal ? [closed, options.signal] : [closed]
+    this.#next = wholeNumber('fromRevision', options.fromRevision ?? 0)
+  }
+
+  async start(): Promise<AsyncGenerator<Change, void>> {
+    const revision = await this.#presentRevision()
+    this.#next ||= revision + 1
+    return this.#changes()
+  }
+
+  get #isOver(): boolean {
+    return this.#signals.some(({ aborted }) => aborted)
+  }
+
+  async #presentRevision(): Promise<number> {
+    const request = rangeRequest.encode({ key: this.#range.key, countOnly: true })
+    const response = await this.#channel.call({
+      method: methods.range,
+      request,
+      effect: 'read',
+      what: this.#what,
+    })
+    return rangeResponse.decode(response).header?.revision ?? 0
+  }
+
+  async *#changes(): AsyncGenerator<Change, void> {
+    for (let isFirst = true; !this.#isOver; isFirst = false) {
+      try {
+        if (!isFirst) {
+          await sleep(resumeMs)
+          // A read finds a node that has a leader, and logs in again if that is needed.
+          await this.#presentRevision()
+        }
+        yield* this.#changesOfOneStream()
+      } catch (error) {
+        if (error instanceof CallError) {
+          if (failureOf(error) === 'wrong' && !needsLogin.test(error.message))
+            throw finalError(this.#what, error, false)
+        } else if (!isOutage(error)) throw error
+      }
+    }
+  }
+
+  async *#changesOfOneStream(): AsyncGenerator<Change, void> {
+    const createRequest = { ...this.#range, startRevision: this.#next } as WatchCreateRequest
+    const messages = streamMessages(this.#channel, {
+      method: methods.watch,
+      request: watchRequest.encode({ createRequest }),
+      // Without progress, the watch of a quiet key would resume at a revision that was compacted long ago.
+      reminder: watchRequest.encode({ progressRequest: {} }),
+      maxUnreadBytes,
+      signals: this.#signals,
+    })
+    for await (const message of messages) {
+      const response = watchResponse.decode(message)
+      if (response.canceled) return this.#checkResumable(response)
+      if (response.watchId === progressId) {
+        this.#next = Math.max(this.#next, (response.header?.revision ?? 0) + 1)
+      }
+      // The events of one revision are always in one response.
+      for (const { type, kv } of response.events) {
+        if (this.#isOver) return
+        const entry = entryOf(kv as KeyValue)
+        this.#next = entry.modRevision + 1
+        yield {
+          kind: type === eventTypes.put ? 'put' : 'delete',
+          revision: entry.modRevision,
+          ...entry,
+        }
+      }
+    }
+  }
+
+  #checkResumable({ compactRevision, cancelReason }: WatchResponse): void {
+    if (compactRevision > 0) {
+      throw new CompactedError(
+        `'${this.#what}' needs revision ${this.#next}, but the history was compacted up to ${compactRevision}`,
+      )
+    }
+    if (needsLogin.test(cancelReason)) return
+    throw new BadRequestError(`'${this.#what}' was ended: ${cancelReason}`)
+  }
+}

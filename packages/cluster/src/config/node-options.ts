@@ -1,0 +1,212 @@
+import { parseArgs } from 'node:util'
+import type { NodeId } from '@quorate/core'
+import {
+  type Micros,
+  type ParameterValues,
+  type Protocol,
+  parameterValues,
+  type StateMachine,
+} from '@quorate/core/model'
+import { catalogue, protocolNamed } from '@quorate/core/protocols'
+import type { Address } from '../network/address.ts'
+import { addressText, parseAddress } from '../network/address.ts'
+import type { NodeTls } from '../network/tls.ts'
+import type { Disk } from '../storage/disk.ts'
+import {
+  type ClientSideOptions,
+  clientFlags,
+  clientUsage,
+  parseClientFlags,
+} from './client-flags.ts'
+import { NodeOptionsError, optionalNumber, parseNatural, required } from './flag-values.ts'
+import { parseTlsFlags, tlsFlags } from './tls-flags.ts'
+
+/** All that decides how one node runs. */
+export interface NodeOptions extends ClientSideOptions {
+  readonly protocol: Protocol
+  readonly self: number
+  /** The address at which each node listens for its peers, including this one. */
+  readonly addresses: readonly Address[]
+  /** The address to bind to, for peers and clients alike. */
+  readonly bind: string
+  readonly directory: string
+  readonly parameters: ParameterValues
+  /** The name of the cluster: any text. Nodes of different clusters refuse each other. */
+  readonly cluster: string
+  /** The file with the public keys of all nodes; undefined for protocols that do not sign. */
+  readonly publicKeysPath: string | undefined
+  readonly hashesPerSecond: number | undefined
+  readonly checkpointBytes: number | undefined
+  /** Whether to end when standard input ends, that is, when the process that started this one has ended. */
+  readonly endWithInput: boolean
+  /** Used only if the directory is empty. The node gets its number from the cluster: see `host.self`. */
+  readonly join?: JoinOptions
+  readonly tls?: NodeTls
+  /** The machine to replicate, in its empty state. By default, a key-value store. */
+  readonly application?: StateMachine
+  readonly disk?: Disk
+  /** Added to the clock that the protocol reads, to test it with a clock that jumps. */
+  readonly clockOffsetMicros?: () => Micros
+}
+
+/** How a node with an empty directory becomes a member of a running cluster. */
+export interface JoinOptions {
+  /** Addresses of members, with their ports for peers or for clients. They are tried in turn. */
+  readonly through: readonly Address[]
+  /** The lost member that this node replaces. By default, the one at this node's address, if any. */
+  readonly replaces?: NodeId | undefined
+  /** True if `addresses` holds only this node's own address, and not those of the founders. */
+  readonly knowsNoPeers: boolean
+}
+
+export { NodeOptionsError }
+
+export const nodeUsage = `--protocol NAME --id N --data DIR
+  --nodes HOST:PORT,HOST:PORT,... [--bind ADDRESS]
+  [--join HOST:PORT,... [--replace N] [--listen HOST:PORT]]
+  ${clientUsage}
+  [--cert FILE --key FILE [--ca FILE] [--client-cert-auth]]
+  [--param NAME=VALUE]... [--cluster NAME] [--keys FILE]
+  [--checkpoint-bytes N] [--hashes-per-second N] [--end-with-input]`
+
+const flags = {
+  protocol: { type: 'string' },
+  id: { type: 'string' },
+  nodes: { type: 'string' },
+  join: { type: 'string' },
+  listen: { type: 'string' },
+  replace: { type: 'string' },
+  data: { type: 'string' },
+  param: { type: 'string', multiple: true },
+  bind: { type: 'string' },
+  cluster: { type: 'string' },
+  keys: { type: 'string' },
+  'hashes-per-second': { type: 'string' },
+  'checkpoint-bytes': { type: 'string' },
+  ...clientFlags,
+  ...tlsFlags,
+  'end-with-input': { type: 'boolean' },
+} as const
+
+/** @throws NodeOptionsError */
+export function parseNodeOptions(argv: readonly string[]): NodeOptions {
+  const given = parseFlags(argv)
+  const protocol = parseProtocol(required(given.protocol, '--protocol NAME'))
+  const { addresses, self } = parsePlace(given)
+  const join = parseJoin(given)
+  const clients = parseClientFlags(given)
+  if (clients.clientPort === addresses[self]?.port) {
+    throw new NodeOptionsError(
+      `--client-port is ${clients.clientPort}, where this node listens for its peers: choose another port`,
+    )
+  }
+  const tls = parseTlsFlags(given)
+  return {
+    protocol,
+    self,
+    addresses,
+    bind: given.bind ?? (addresses[self] as Address).host,
+    ...clients,
+    ...(join && { join }),
+    directory: required(given.data, '--data DIR'),
+    parameters: parseParameters(protocol, given.param ?? [], addresses.length),
+    cluster: given.cluster ?? '',
+    publicKeysPath: given.keys,
+    hashesPerSecond: optionalNumber('--hashes-per-second', given['hashes-per-second']),
+    checkpointBytes: optionalNumber('--checkpoint-bytes', given['checkpoint-bytes']),
+    ...(tls && { tls }),
+    endWithInput: given['end-with-input'] ?? false,
+  }
+}
+
+function parseFlags(argv: readonly string[]) {
+  try {
+    return parseArgs({ args: [...argv], options: flags, strict: true }).values
+  } catch (error) {
+    throw new NodeOptionsError((error as Error).message)
+  }
+}
+
+function parseProtocol(name: string): Protocol {
+  const protocol = protocolNamed(name)
+  if (protocol === undefined) {
+    const names = catalogue.map((known) => known.name).join(', ')
+    throw new NodeOptionsError(`unknown protocol '${name}': the protocols are ${names}`)
+  }
+  return protocol
+}
+
+type Given = ReturnType<typeof parseFlags>
+
+function parsePlace({ listen, nodes, id, join }: Given): Pick<NodeOptions, 'addresses' | 'self'> {
+  if (listen !== undefined || (join !== undefined && nodes === undefined)) {
+    const addresses = parseAddresses('--listen', required(listen, '--listen HOST:PORT'))
+    if (addresses.length > 1 || (nodes ?? id) !== undefined) {
+      throw new NodeOptionsError('--listen takes one address, in place of --id and --nodes')
+    }
+    if (['0.0.0.0', '::'].includes(addresses[0]?.host ?? '')) {
+      throw new NodeOptionsError(
+        `--listen is '${listen}': give the address that peers dial, and use --bind to listen on all`,
+      )
+    }
+    return { addresses, self: 0 }
+  }
+  const addresses = parseAddresses('--nodes', required(nodes, '--nodes HOST:PORT,HOST:PORT,...'))
+  const twice = addresses.map(addressText).find((text, place, all) => all.indexOf(text) < place)
+  if (twice !== undefined)
+    throw new NodeOptionsError(`--nodes has ${twice} twice: each node needs its own address`)
+  return { addresses, self: parseNatural('--id', required(id, '--id N'), addresses.length - 1) }
+}
+
+function parseJoin({ join, listen, replace }: Given): JoinOptions | undefined {
+  if ((join ?? listen ?? replace) === undefined) return undefined
+  return {
+    through: parseAddresses('--join', required(join, '--join HOST:PORT')),
+    replaces: replace === undefined ? undefined : parseNatural('--replace', replace, 1_000_000),
+    knowsNoPeers: listen !== undefined,
+  }
+}
+
+function parseAddresses(flag: string, text: string): Address[] {
+  return text.split(',').map((address) => {
+    const parsed = parseAddress(address)
+    if (parsed === undefined) {
+      throw new NodeOptionsError(
+        `${flag} has '${address}': write HOST:PORT, with a port of 1 to 65535`,
+      )
+    }
+    return parsed
+  })
+}
+
+/** Defaults that differ from the simulator's, for the protocols that have these parameters. */
+const processParameters = {
+  // Here a node's clock counts from 1970.
+  clockOriginSeconds: 0,
+  // After a restart Raft applies its whole log again. So many entries take a few milliseconds.
+  maxAppliedAtOnce: 500,
+  batchWrites: 1,
+}
+
+function parseParameters(
+  protocol: Protocol,
+  settings: readonly string[],
+  nodes: number,
+): ParameterValues {
+  const declarations = protocol.node.schema.parameters
+  const given = Object.fromEntries(
+    Object.entries(processParameters).filter(([name]) => name in declarations),
+  )
+  for (const setting of settings) {
+    const match = /^([^=]+)=(.+)$/.exec(setting)
+    if (match === null) throw new NodeOptionsError(`--param is '${setting}': write NAME=VALUE`)
+    given[match[1] as string] = Number(match[2])
+  }
+  try {
+    const parameters = parameterValues(declarations, given)
+    protocol.checkParameters?.(parameters, nodes, true)
+    return parameters
+  } catch (error) {
+    throw new NodeOptionsError(`--param: ${(error as Error).message}`)
+  }
+}

@@ -1,0 +1,93 @@
+import { randomBytes } from 'node:crypto'
+import { calls, LeaseClock, leaseExpiry } from '@quorate/core/machines/etcd'
+import { leaseKeepAliveRequest, leaseKeepAliveResponse } from '../wire/etcd-api.ts'
+import type { Backend } from './backend.ts'
+
+/** The clock of one leader in one term. It counts once the store knows its id. */
+interface Tenure {
+  readonly term: number
+  readonly id: bigint
+  readonly clock: LeaseClock
+  claiming?: Promise<unknown> | undefined
+}
+
+/** Renews and ends leases. The leader keeps their clock, and other nodes ask it. */
+export class LeaseKeeper {
+  /** Gives a lease its full time again, and returns that in seconds; 0 if the lease is gone. */
+  readonly renew: (id: bigint) => Promise<number>
+  /** -1 if the lease is gone. */
+  readonly leftSeconds: (id: bigint) => Promise<number>
+  readonly #backend: Backend
+  #tenure: Tenure | undefined
+
+  constructor(backend: Backend) {
+    const { store } = backend
+    this.#backend = backend
+    this.renew = this.#onLeader('renew lease', (clock, id) =>
+      clock.renew(store.leases.get(id), performance.now()),
+    )
+    this.leftSeconds = this.#onLeader('lease left', (clock, id) => {
+      const lease = store.leases.get(id)
+      return lease ? Math.max(0, Math.floor(clock.leftMs(lease, performance.now()) / 1000)) : -1
+    })
+  }
+
+  /** Ends the leases that are over, if this node leads. */
+  async endExpired(): Promise<void> {
+    const { store, proposer } = this.#backend
+    const tenure = store.leases.size > 0 ? await this.#claim() : undefined
+    const leases = tenure?.clock.expired(store.leases, performance.now()) ?? []
+    if (tenure === undefined || leases.length === 0) return
+    // A leader that was paused may have a successor by now, who gives every lease its full time again.
+    await proposer.barrier()
+    if (!this.#holds(tenure)) return
+    const over = tenure.clock.expired(store.leases, performance.now())
+    await this.#backend.command(
+      calls.leaseExpiry,
+      leaseExpiry.encode({ clock: tenure.id, leases: over }),
+    )
+  }
+
+  #onLeader(method: string, seconds: (clock: LeaseClock, id: bigint) => number) {
+    const { proposer } = this.#backend
+    const ask = proposer.onLeader(method, async (request) => {
+      const tenure = await this.#claim()
+      // A node may be deposed and not know it yet.
+      await proposer.barrier()
+      if (tenure === undefined || !this.#holds(tenure)) return undefined
+      return leaseKeepAliveResponse.encode({
+        TTL: seconds(tenure.clock, leaseKeepAliveRequest.decode(request).ID),
+      })
+    })
+    return async (id: bigint) =>
+      leaseKeepAliveResponse.decode(await ask(leaseKeepAliveRequest.encode({ ID: id }))).TTL
+  }
+
+  #holds({ term, id }: Tenure): boolean {
+    const { standing, store } = this.#backend
+    return standing.isLeader && standing.term === term && store.leaseClock === id
+  }
+
+  /** Makes this node's clock the one that counts. Each id is claimed only once. */
+  async #claim(): Promise<Tenure | undefined> {
+    const { isLeader, term } = this.#backend.standing
+    if (!isLeader) return undefined
+    if (!(this.#tenure && (this.#tenure.claiming || this.#holds(this.#tenure)))) {
+      const fresh: Tenure = { term, id: randomId(), clock: new LeaseClock() }
+      fresh.claiming = this.#backend
+        .command(calls.leaseClock, leaseExpiry.encode({ clock: fresh.id }))
+        .finally(() => {
+          fresh.claiming = undefined
+        })
+      this.#tenure = fresh
+    }
+    const tenure = this.#tenure
+    await tenure.claiming
+    return tenure
+  }
+}
+
+/** Above 0 and within 63 bits, as clients expect the id of a lease. */
+export function randomId(): bigint {
+  return (randomBytes(8).readBigUInt64BE() >> 1n) | 1n
+}

@@ -1,0 +1,153 @@
+import {
+  type Compare,
+  calls,
+  compare,
+  comparisonTargets,
+  type KeyValue,
+  leaseGrantRequest,
+  type Operation,
+  prefixEnd,
+  type RangeRequest,
+  rangeOf,
+  rangeRequest,
+  sortOrders,
+  sortTargets,
+  type Transaction,
+  transaction,
+  transactionResponse,
+} from '@quorate/core/machines/etcd'
+import { CallError, codes, failures } from '../../wire/method.ts'
+import type { Backend } from '../backend.ts'
+import type { Call } from '../handler.ts'
+import { randomId } from '../lessor.ts'
+
+/** The time of the lease that a caller without one gets, as in etcd. */
+const defaultLeaseSeconds = 60
+const blankRange = rangeRequest.decode(new Uint8Array())
+const blankComparison = compare.decode(new Uint8Array())
+
+/** The work of a closed connection is dropped, but a contender that has joined must still leave its queue. */
+const ofContenders = { unreadBytes: 0, close() {} }
+
+type Change = { readonly [Kind in keyof Operation]?: Partial<Operation[Kind]> }
+
+/**
+ * The queues behind locks and elections. Each contender has the key `NAME/LEASE`, and the oldest key is first.
+ * etcd's clients make the same keys themselves, so they all exclude each other.
+ */
+export class Queues {
+  readonly #backend: Backend
+  /** Ends the calls that wait. */
+  readonly #waiting = new Set<(why: CallError) => void>()
+
+  constructor(backend: Backend) {
+    this.#backend = backend
+  }
+
+  /** Sends those who wait to other nodes. They keep their places. */
+  stop(): void {
+    for (const end of this.#waiting) end(failures.stopped())
+  }
+
+  first(call: Call, name: string): KeyValue | undefined {
+    return this.#find(call, { ...keysOf(name), sortOrder: sortOrders.ascending })
+  }
+
+  /** Joins the queue, and resolves on being first in it. A caller that gives up leaves it. */
+  async reachFront(call: Call, name: string, givenLease: bigint, value: string): Promise<KeyValue> {
+    let reason: CallError | undefined
+    let wake = () => {}
+    const end = (why: CallError) => {
+      reason ??= why
+      wake()
+    }
+    this.#backend.store.rightsOf(call.user()).demand('read', rangeOf(keysOf(name)))
+    call.caller.onCancel?.(() => end(new CallError(codes.canceled, 'context canceled')))
+    this.#waiting.add(end)
+    try {
+      const lease = givenLease || (await this.#grant(call))
+      const key = `${name}/${lease.toString(16)}`
+      const isThere = { ...blankComparison, key, target: comparisonTargets.value, value }
+      await this.#write(call, {
+        compare: [isThere],
+        failure: [{ requestPut: { key, value, lease } }],
+      })
+      const lasting = { ...call, caller: { connection: ofContenders } }
+      while (reason === undefined) {
+        const { own, ahead } = await this.#backend.read(lasting, () =>
+          this.#placeOf(call, name, key),
+        )
+        if (reason !== undefined) break
+        if (ahead === undefined) return own
+        await new Promise<void>((resolve) => {
+          wake = this.#onChange([own, ahead], resolve)
+        })
+      }
+      if (reason.code === codes.canceled)
+        await this.#write(lasting, { success: [{ requestDeleteRange: { key } }] })
+      throw reason
+    } finally {
+      this.#waiting.delete(end)
+    }
+  }
+
+  /** Makes a change if the key is still the one that was created at this revision. */
+  changeIfOwn(call: Call, key: string, createRevision: number, change: Change) {
+    const isOwn = { ...blankComparison, key, target: comparisonTargets.create, createRevision }
+    return this.#write(call, { compare: [isOwn], success: [change] })
+  }
+
+  #placeOf(call: Call, name: string, key: string) {
+    const own = this.#find(call, { key })
+    if (own === undefined) throw new CallError(codes.unknown, 'mutex: session is expired')
+    const earlier = { sortOrder: sortOrders.descending, maxCreateRevision: own.createRevision - 1 }
+    return { own, ahead: this.#find(call, { ...keysOf(name), ...earlier }) }
+  }
+
+  /** Calls `then` once one of the keys is no longer as given. @returns how to call it earlier */
+  #onChange(pairs: readonly KeyValue[], then: () => void): () => void {
+    const { notices, store } = this.#backend
+    const finish = () => {
+      for (const stop of stops) stop()
+      then()
+    }
+    const stops = pairs.map(({ key }) => notices.once(rangeOf({ key, rangeEnd: '' }), finish))
+    if (
+      pairs.some(
+        ({ key, modRevision }) =>
+          store.history.at(key, store.revision)?.modRevision !== modRevision,
+      )
+    )
+      finish()
+    return finish
+  }
+
+  #find(call: Call, request: Partial<RangeRequest>): KeyValue | undefined {
+    return this.#backend.store.range(
+      { ...blankRange, sortTarget: sortTargets.create, limit: 1, ...request },
+      call.user(),
+    ).kvs[0]
+  }
+
+  async #grant(call: Call): Promise<bigint> {
+    const lease = { ID: randomId(), TTL: defaultLeaseSeconds }
+    await this.#backend.write(unnamed(call), calls.leaseGrant, leaseGrantRequest.encode(lease))
+    return lease.ID
+  }
+
+  async #write(call: Call, asked: { compare?: Compare[]; success?: Change[]; failure?: Change[] }) {
+    const request = transaction.encode(asked as Partial<Transaction>)
+    return transactionResponse.decode(
+      await this.#backend.write(unnamed(call), calls.transaction, request),
+    )
+  }
+}
+
+/** One call makes several writes here, and they cannot share its name. */
+function unnamed({ caller: { connection }, user }: Call): Call {
+  return { caller: { connection }, user }
+}
+
+export function keysOf(name: string): { readonly key: string; readonly rangeEnd: string } {
+  return { key: `${name}/`, rangeEnd: prefixEnd(`${name}/`) }
+}

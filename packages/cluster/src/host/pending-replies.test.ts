@@ -1,0 +1,16 @@
+import { expect, test } from 'vitest'
+import { WaitingAnswers } from './pending-replies.ts'
+
+test('each of so many requests that hashes collide gets its latest answer, once', () => {
+  const answers = new WaitingAnswers()
+  const earlier = () => {}
+  const all = Array.from({ length: 20_000 }, (_, i) => ({
+    request: { client: 2 ** 40 + (i % 100), sequence: Math.floor(i / 100) },
+    answer: () => {},
+  }))
+  for (const { request } of all) answers.set(request, earlier)
+  for (const { request, answer } of all) answers.set(request, answer)
+  expect(all.filter(({ request }) => answers.take(request, earlier))).toEqual([])
+  expect(all.filter(({ request, answer }) => answers.take({ ...request }) !== answer)).toEqual([])
+  expect(all.filter(({ request }) => answers.take(request))).toEqual([])
+})

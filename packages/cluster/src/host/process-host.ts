@@ -1,0 +1,393 @@
+import { hash, randomFillSync } from 'node:crypto'
+import {
+  type AnyNode,
+  type Digest,
+  decode,
+  type Host,
+  type LogPosition,
+  type Micros,
+  type NodeId,
+  type Outcome,
+  type Output,
+  type ParameterValues,
+  type Protocol,
+  type RequestId,
+  type Signature,
+  type SnapshotStore,
+  type StateMachine,
+  type Type,
+} from '@quorate/core/model'
+import { meetsTarget } from '@quorate/core/protocols'
+import { ProofOfWork } from '../mining/proof-of-work.ts'
+import type { NodeKeys } from '../network/node-keys.ts'
+import { Disk } from '../storage/disk.ts'
+import { NodeStorage } from '../storage/node-storage.ts'
+import { monotonicMicros } from '../util/monotonic-clock.ts'
+import { PooledEncoder } from '../util/pooled-encoder.ts'
+import { type Departure, Outbox } from './outbox.ts'
+import { WaitingAnswers } from './pending-replies.ts'
+import { Timers } from './timers.ts'
+
+/** What a host needs from the network. In a cluster it is a `Transport`. */
+export interface Network {
+  send(to: NodeId, frame: Uint8Array): void
+  /** Takes no more input until `resume`. */
+  pause(): void
+  resume(): void
+}
+
+export interface ProcessHostOptions {
+  readonly protocol: Protocol
+  readonly self: NodeId
+  /** How many nodes there are. */
+  readonly nodes: number
+  readonly parameters: ParameterValues
+  /** The directory with the log of this node; the caller holds its lock. */
+  readonly directory: string
+  readonly network: Network
+  readonly application: StateMachine
+  /** Needed by protocols that sign. */
+  readonly keys?: NodeKeys | undefined
+  readonly hashesPerSecond?: number | undefined
+  readonly disk?: Disk | undefined
+  /** Added to the clock that the node reads. Timers keep their lengths. */
+  readonly clockOffsetMicros?: (() => Micros) | undefined
+  readonly checkpointBytes?: number | undefined
+  /** Called with the node's outputs. It must not call the node. */
+  output?(event: Output): void
+  /** Called when the node has stopped because of an error: of the disk, or an assertion of the protocol. */
+  failed(error: Error): void
+}
+
+/** While more bytes than this wait for the disk, the host takes no more messages. */
+const congestedBytes = 16 << 20
+
+/**
+ * Runs one node of a protocol in this process, with real time, a real disk and a real network. It
+ * implements `Host`, with all that this interface promises. The node is called for messages, proposals,
+ * timers, durable records and mined blocks: each in an event of its own, never from inside another
+ * step.
+ */
+export class ProcessHost implements Host<unknown, unknown, string> {
+  readonly self: NodeId
+  nodes: readonly NodeId[] = []
+  peers: readonly NodeId[] = []
+  readonly snapshots: SnapshotStore
+  readonly application: StateMachine
+  readonly arena = new Map<string, unknown>()
+  readonly #options: ProcessHostOptions
+  readonly #messageType: Type<unknown>
+  readonly #encoder = new PooledEncoder()
+  readonly #timers: Timers
+  readonly #outbox: Outbox
+  readonly #proofOfWork: ProofOfWork
+  readonly #answers = new WaitingAnswers()
+  readonly #storage: NodeStorage
+  #node: AnyNode | undefined
+  #state: 'starting' | 'running' | 'stopped' = 'starting'
+  #insideStep = false
+  /** The time of the present step, once the node has asked for it. */
+  #stepTime: Micros | undefined
+  #congested = false
+  /** The last encoded message and its bytes, so that a broadcast is encoded only once. */
+  #encodedMessage: unknown
+  #encodedFrame: Uint8Array = new Uint8Array(0)
+
+  /**
+   * Starts a node from its log.
+   * @throws LogDamageError
+   */
+  static async start(options: ProcessHostOptions): Promise<ProcessHost> {
+    const host = new ProcessHost(options)
+    const { protocol, parameters } = options
+    const node = await host.#storage.open(() => new protocol.node(host, parameters as never))
+    host.#node = node
+    host.#state = 'running'
+    const error = host.#attempt(() => node.start())
+    if (error !== undefined) {
+      await host.stop()
+      throw error
+    }
+    host.#storage.dropUnusedSnapshots(node)
+    return host
+  }
+
+  private constructor(options: ProcessHostOptions) {
+    const { protocol, self, nodes, application, hashesPerSecond } = options
+    this.#options = options
+    this.self = self
+    this.growTo(nodes)
+    this.application = application
+    this.#messageType = protocol.node.schema.message as Type<unknown>
+    this.#storage = new NodeStorage({
+      protocol,
+      application,
+      directory: options.directory,
+      disk: options.disk ?? new Disk(),
+      checkpointBytes: options.checkpointBytes,
+      durable: (position) => this.#becameDurable(position),
+      written: () => this.#snapshotWritten(),
+      failed: (error) => this.fail(error),
+    })
+    this.snapshots = this.#storage.snapshots
+    this.#timers = new Timers((name) => this.#step(() => this.node.timeout(name)))
+    this.#outbox = new Outbox((departure) => this.#depart(departure))
+    this.#proofOfWork = new ProofOfWork({
+      template: () => this.#template(),
+      mined: (header) => this.#step(() => this.node.mined(header)),
+      failed: (error) => this.fail(error),
+      ...(hashesPerSecond !== undefined && { hashesPerSecond }),
+    })
+  }
+
+  // ── What the process calls. ──
+
+  /** The node, for reading its state. */
+  get node(): AnyNode {
+    if (this.#node === undefined) throw new Error('the node has not started')
+    return this.#node
+  }
+
+  get isRunning(): boolean {
+    return this.#state === 'running'
+  }
+
+  /** The number of records that the node has persisted, and how many of them are durable. */
+  get positions(): { readonly recorded: LogPosition; readonly durable: LogPosition } {
+    return { recorded: this.#storage.log.appended, durable: this.#storage.log.durable }
+  }
+
+  /**
+   * Hands the node a message. The bytes must not be changed afterwards.
+   * @throws DecodeError if the bytes are not a message
+   */
+  receive(from: NodeId, frame: Uint8Array): void {
+    const message = decode(this.#messageType, frame)
+    this.#step(() => this.node.receive(from, message))
+  }
+
+  /**
+   * Hands the node a client's command. `answer` may be called at once, late or never. If the same
+   * request is proposed again, only the later `answer` is called.
+   */
+  propose(command: unknown, request: RequestId, answer: (outcome: Outcome) => void): void {
+    this.#answers.set(request, answer)
+    this.#step(() => this.node.propose(command, request))
+  }
+
+  /** Drops a client's `answer`, since the client no longer waits for it. */
+  forget(request: RequestId, answer: (outcome: Outcome) => void): void {
+    this.#answers.take(request, answer)
+  }
+
+  /** Lets the node name so many nodes, as members join. */
+  growTo(nodes: number): void {
+    this.nodes = Array.from({ length: nodes }, (_, id) => id)
+    this.peers = this.nodes.filter((id) => id !== this.self)
+  }
+
+  connectionLost(peer: NodeId): void {
+    this.#step(() => this.node.connectionLost?.(peer))
+  }
+
+  /** Stops the node cleanly: everything persisted so far reaches the disk. */
+  async stop(): Promise<void> {
+    this.#halt()
+    await this.#proofOfWork.close()
+    await this.#storage.close()
+  }
+
+  // ── What the node calls. ──
+
+  now(): Micros {
+    return this.#steadyTime + (this.#options.clockOffsetMicros?.() ?? 0)
+  }
+
+  random(): number {
+    return nextRandom()
+  }
+
+  send(to: NodeId, message: unknown): void {
+    this.#leave({ kind: 'message', to, frame: this.#encoded(message) })
+  }
+
+  sendEagerly(to: NodeId, message: unknown): void {
+    this.#depart({ kind: 'message', to, frame: this.#encoded(message) })
+  }
+
+  reply(request: RequestId, outcome: Outcome): void {
+    this.#leave({ kind: 'reply', request, outcome })
+  }
+
+  replyEagerly(request: RequestId, outcome: Outcome): void {
+    this.#depart({ kind: 'reply', request, outcome })
+  }
+
+  setTimer(timer: string, delay: Micros): void {
+    if (!this.#options.protocol.node.schema.timers.includes(timer)) {
+      throw new RangeError(`'${timer}' is not a declared timer`)
+    }
+    this.#timers.set(timer, this.#steadyTime + delay)
+  }
+
+  cancelTimer(timer: string): void {
+    this.#timers.cancel(timer)
+  }
+
+  persist(record: unknown): LogPosition {
+    return this.#storage.persist(record)
+  }
+
+  sign(bytes: Uint8Array): Signature {
+    return this.#keys.sign(bytes)
+  }
+
+  verify(node: NodeId, bytes: Uint8Array, signature: Signature): boolean {
+    return this.#keys.verify(node, bytes, signature)
+  }
+
+  hash(bytes: Uint8Array): Digest {
+    return hash('sha256', bytes, 'buffer')
+  }
+
+  mine(nBits: number): void {
+    this.#proofOfWork.mine(nBits)
+  }
+
+  stopMining(): void {
+    this.#proofOfWork.stop()
+  }
+
+  verifyWork(id: string, nBits: number): boolean {
+    return meetsTarget(id, nBits)
+  }
+
+  output(event: Output): void {
+    // A committed command is never undone, so the state machine can drop what it keeps for undoing.
+    if (event.kind === 'committed') this.application.forgetUndo(0)
+    this.#options.output?.(event)
+  }
+
+  // ── Inside. ──
+
+  get #steadyTime(): Micros {
+    if (!this.#insideStep) return monotonicMicros()
+    this.#stepTime ??= monotonicMicros()
+    return this.#stepTime
+  }
+
+  get #keys(): NodeKeys {
+    if (this.#options.keys === undefined) {
+      throw new Error(`${this.#options.protocol.title} signs, and this node was given no keys`)
+    }
+    return this.#options.keys
+  }
+
+  /** Runs one atomic step of the node. Any error in it is fatal, above all a failed assertion. */
+  #step(action: () => void): void {
+    if (this.#state !== 'running') return
+    const error = this.#attempt(action)
+    if (error !== undefined) this.fail(error)
+    this.#regulate()
+  }
+
+  #attempt(action: () => void): Error | undefined {
+    if (this.#insideStep) throw new Error('a node was entered while it was inside a step')
+    this.#insideStep = true
+    this.#stepTime = undefined
+    try {
+      action()
+      return undefined
+    } catch (error) {
+      return error instanceof Error ? error : new Error(String(error))
+    } finally {
+      this.#insideStep = false
+    }
+  }
+
+  #snapshotWritten(): void {
+    this.#step(() => {
+      this.node.timeout('snapshot')
+      this.#storage.log.checkpointSoon()
+      this.#storage.dropUnusedSnapshots(this.node)
+    })
+  }
+
+  #becameDurable(position: LogPosition): void {
+    if (this.#state !== 'running') return
+    this.#outbox.release(position)
+    this.#step(() => this.node.durable(position))
+  }
+
+  /** Pauses the network while the disk cannot keep up. */
+  #regulate(): void {
+    const waiting = this.#storage.log.pendingBytes + this.#outbox.heldBytes
+    if (!this.#congested && waiting > congestedBytes) {
+      this.#congested = true
+      this.#options.network.pause()
+    } else if (this.#congested && waiting < congestedBytes / 2) {
+      this.#congested = false
+      this.#options.network.resume()
+    }
+  }
+
+  #encoded(message: unknown): Uint8Array {
+    if (message !== this.#encodedMessage) {
+      this.#encodedFrame = this.#encoder.encode(this.#messageType, message)
+      this.#encodedMessage = message
+    }
+    return this.#encodedFrame
+  }
+
+  #leave(departure: Departure): void {
+    const { appended, durable } = this.#storage.log
+    if (durable >= appended) this.#depart(departure)
+    else this.#outbox.hold(appended, departure)
+  }
+
+  #depart(departure: Departure): void {
+    switch (departure.kind) {
+      case 'message':
+        this.#options.network.send(departure.to, departure.frame)
+        break
+      case 'reply':
+        this.#answers.take(departure.request)?.(departure.outcome)
+    }
+  }
+
+  #template(): Uint8Array | undefined {
+    let template: Uint8Array | undefined
+    this.#step(() => {
+      template = this.node.template()
+    })
+    return template
+  }
+
+  #halt(): void {
+    this.#state = 'stopped'
+    this.#timers.cancelAll()
+    this.#proofOfWork.stop()
+    this.#answers.clear()
+  }
+
+  /** Stops the node at once, and reports the error. */
+  fail(error: Error): void {
+    if (this.#state === 'stopped') return
+    this.#halt()
+    this.#options.failed(error)
+  }
+}
+
+const pool = new Uint32Array(512)
+let drawn = pool.length
+
+/** A number in [0, 1) from the system's generator, which no peer can foresee. */
+function nextRandom(): number {
+  if (drawn === pool.length) {
+    randomFillSync(pool)
+    drawn = 0
+  }
+  const value = pool[drawn] as number
+  drawn += 1
+  return value / 2 ** 32
+}

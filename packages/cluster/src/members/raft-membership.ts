@@ -1,0 +1,112 @@
+import { decode, encode, type NodeId } from '@quorate/core/model'
+import { AddressBook, type Raft } from '@quorate/core/protocols'
+import type { ProcessHost } from '../host/process-host.ts'
+import type { Transport } from '../network/transport.ts'
+import { ownRequest } from './internal-request.ts'
+import type { KnownMembers } from './known-members.ts'
+import {
+  type Change,
+  type Changed,
+  changeRoster,
+  type Health,
+  Roster,
+  staying,
+} from './member-table.ts'
+import { MembershipError } from './membership.ts'
+
+/** How long the leader waits for one entry to be committed. */
+export const commitTimeoutMs = 4_000
+/** A learner that lacks no more entries than this may become a voter. */
+const closeEntries = 1_000
+
+/**
+ * Replicates the roster as Raft's address book. A change commits a new roster and nothing else. Whoever leads
+ * then moves Raft's configuration towards it, so a change is finished even if its leader crashes.
+ */
+export class RaftRoster implements Health {
+  readonly raft: Raft
+  readonly #host: ProcessHost
+  readonly #transport: Transport
+  readonly #known: KnownMembers
+
+  constructor(raft: Raft, host: ProcessHost, transport: Transport, known: KnownMembers) {
+    this.raft = raft
+    this.#host = host
+    this.#transport = transport
+    this.#known = known
+  }
+
+  isRunning(node: NodeId): boolean {
+    return node === this.#host.self || this.#transport.connected().includes(node)
+  }
+
+  isVoting(node: NodeId): boolean {
+    return this.raft.isVoter(node)
+  }
+
+  hasCaughtUp(node: NodeId): boolean {
+    const { matchIndex, commitIndex } = this.raft
+    return (
+      this.isRunning(node) && (matchIndex[node] ?? 0) >= Math.max(1, commitIndex - closeEntries)
+    )
+  }
+
+  /** @throws MembershipError; with `no leader`, the change may be tried again */
+  async change(change: Change): Promise<Changed> {
+    if (!this.#leads) throw new MembershipError('no leader')
+    const changed = changeRoster(this.#roster(), change, this)
+    const outcome = await this.#commit(changed.roster)
+    if (outcome?.kind !== 'done') throw new MembershipError(outcome ? 'no leader' : 'timed out')
+    return changed
+  }
+
+  /** Takes one step towards the roster, if this node leads. A step that fails is taken again the next time. */
+  async reconcile(): Promise<void> {
+    const { raft } = this
+    const roster = this.#roster()
+    if (
+      roster.version === 0 ||
+      !this.#leads ||
+      raft.isJoint ||
+      raft.commitIndex < raft.configurationIndex
+    )
+      return
+    const seats = staying(roster)
+    const voters = seats
+      .filter(
+        ({ node, role }) => role === 'voter' && (this.isVoting(node) || this.hasCaughtUp(node)),
+      )
+      .map(({ node }) => node)
+    const learners = seats.map(({ node }) => node).filter((node) => !voters.includes(node))
+    const present = raft.configuration
+    if (raft.change || !isSame(voters, present.voters) || !isSame(learners, present.learners)) {
+      await ownRequest(this.#host, { kind: 'configure', voters, learners }, commitTimeoutMs)
+    } else if (seats.length < roster.seats.length) {
+      // Only now are the votes of those who leave no longer needed.
+      await this.#commit({ ...roster, version: roster.version + 1, seats })
+    }
+  }
+
+  /** Whether this node leads, and has applied all that earlier leaders committed. */
+  get #leads(): boolean {
+    return this.raft.role === 'leader' && this.raft.lastApplied >= this.raft.termStart
+  }
+
+  #roster(): Roster {
+    const book = this.raft.addressBook
+    if (book && book.version > this.#known.card.roster.version)
+      this.#known.adopt(decode(Roster, book.content))
+    return this.#known.card.roster
+  }
+
+  async #commit(roster: Roster) {
+    const book = AddressBook({ version: roster.version, content: encode(Roster, roster) })
+    const outcome = await ownRequest(this.#host, { kind: 'addressBook', book }, commitTimeoutMs)
+    if (outcome?.kind === 'done') this.#known.adopt(roster)
+    return outcome
+  }
+}
+
+function isSame(left: readonly NodeId[], right: readonly NodeId[]): boolean {
+  return left.join() === right.join()
+}

@@ -1,0 +1,242 @@
+import { setTimeout as sleep } from 'node:timers/promises'
+import { KeyValueStore } from '@quorate/core/machines'
+import { EtcdStore } from '@quorate/core/machines/etcd'
+import type { Output, ParameterValues } from '@quorate/core/model'
+import { Raft } from '@quorate/core/protocols'
+import type { NodeOptions } from '../config/node-options.ts'
+import { ProcessHost } from '../host/process-host.ts'
+import { ownCard, removedError } from '../members/bootstrap.ts'
+import { ClusterMembers } from '../members/cluster-members.ts'
+import { handOver } from '../members/leadership-transfer.ts'
+import { type Card, memberPath, NotAMemberError } from '../members/member-identity.ts'
+import type { Membership } from '../members/membership.ts'
+import type { Address } from '../network/address.ts'
+import { ensureNodeKey, type NodeKeys, readNodeKeys } from '../network/node-keys.ts'
+import { Transport, type TransportEvent } from '../network/transport.ts'
+import type { ClientPort } from '../server/client-port.ts'
+import { type ClientSide, createClientSide } from '../server/client-services.ts'
+import { DirectoryLock } from '../storage/directory-lock.ts'
+import { Disk } from '../storage/disk.ts'
+import { headPath } from '../storage/log-head.ts'
+import { NumberedFiles } from '../storage/numbered-files.ts'
+import { withClientKeys } from '../wire/client-keys.ts'
+
+/** Events that a node reports to its process. */
+export interface NodeEvents {
+  network?(event: TransportEvent): void
+  output?(event: Output): void
+  /** The node cannot go on, and has stopped. */
+  failed(error: Error): void
+}
+
+/** The parts of a node that `ClusterNode.start` adds. */
+interface Services {
+  readonly members: ClusterMembers
+  readonly clientSide: ClientSide
+}
+
+/** A removed node goes on for so long, to answer the client that removed it. */
+const farewellMs = 500
+
+/** One node of a cluster: the protocol's class with a disk, the network and a port for clients. */
+export class ClusterNode {
+  readonly host: ProcessHost
+  readonly transport: Transport
+  readonly #clients: Pick<ClientPort, 'stop'> | undefined
+  readonly #lock: DirectoryLock
+  #services: Services | undefined
+  #stopped: Promise<void> | undefined
+
+  /**
+   * Starts a node from its data directory.
+   * @throws LogDamageError, DirectoryInUseError, NodeKeysError, NotAMemberError, or the system's error if an
+   * address is taken
+   */
+  static async start(options: NodeOptions, events: NodeEvents): Promise<ClusterNode> {
+    const { directory } = options
+    await new Disk().createDirectory(directory)
+    const lock = DirectoryLock.acquire(directory)
+    let node: ClusterNode | undefined
+    try {
+      ensureNodeKey(directory)
+      const card = await ownCard(options)
+      let clientSide: ClientSide | undefined
+      const { host, transport } = await startHost(options, card, events, () => clientSide)
+      const started = new ClusterNode(
+        host,
+        transport,
+        { stop: async () => await clientSide?.stop() },
+        lock,
+      )
+      node = started
+      const expelled = (why: 'lost' | 'removed') =>
+        void started.#leave(why, directory).catch(events.failed)
+      const members = new ClusterMembers({ options, card, host, transport, expelled })
+      clientSide = createClientSide({ options, host, transport, members })
+      started.#services = { members, clientSide }
+      members.start()
+      await clientSide.start()
+      await transport.start()
+      return started
+    } catch (error) {
+      if (node) await node.stop()
+      else lock.release()
+      throw error
+    }
+  }
+
+  constructor(
+    host: ProcessHost,
+    transport: Transport,
+    clients: Pick<ClientPort, 'stop'> | undefined,
+    lock: DirectoryLock,
+  ) {
+    this.host = host
+    this.transport = transport
+    this.#clients = clients
+    this.#lock = lock
+  }
+
+  get members(): Membership {
+    return this.#started.members
+  }
+
+  get clientSide(): ClientSide {
+    return this.#started.clientSide
+  }
+
+  /**
+   * Stops the node cleanly: a leader hands over first, all that the node persisted reaches the disk, and the
+   * directory is unlocked.
+   */
+  async stop(): Promise<void> {
+    this.#stopped ??= this.#stopParts().finally(() => this.#lock.release())
+    await this.#stopped
+  }
+
+  get #started(): Services {
+    if (this.#services === undefined) throw new Error('this node was not made by ClusterNode.start')
+    return this.#services
+  }
+
+  async #stopParts(): Promise<void> {
+    await handOver(this.host, this.transport)
+    await this.#clients?.stop()
+    // The last answers to peers leave at the end of this turn.
+    await new Promise(setImmediate)
+    await this.transport.stop()
+    await this.host.stop()
+    this.#services?.members.stop()
+  }
+
+  /** Stops a node that is not a member, unless it is stopping anyway. @throws NotAMemberError then */
+  async #leave(why: 'lost' | 'removed', directory: string): Promise<void> {
+    if (why === 'removed') await sleep(farewellMs)
+    if (this.#stopped !== undefined) return
+    const { host } = this
+    this.#stopped = Promise.all([host.stop(), this.#stopParts()])
+      .then(() => (host.positions.recorded === 0 ? undoFirstStart(directory) : undefined))
+      .finally(() => this.#lock.release())
+    await this.#stopped
+    if (why === 'removed') throw removedError(host.self)
+    const remedy =
+      host.node instanceof Raft
+        ? 'or with an empty one and --join HOST:PORT of a running peer'
+        : 'or restore the cluster from a backup'
+    throw new NotAMemberError(
+      `node ${host.self} has run before with other data than ${directory} holds, so it must not vote: start it with its own directory, ${remedy}`,
+    )
+  }
+}
+
+/** Deletes the files of a node that has recorded nothing, so that the directory is fit for `--join`. */
+async function undoFirstStart(directory: string): Promise<void> {
+  const disk = new Disk()
+  await disk.remove(memberPath(directory))
+  await disk.remove(headPath(directory))
+  await new NumberedFiles(disk, directory, 'log').removeBelow(1)
+}
+
+async function startHost(
+  options: NodeOptions,
+  card: Card,
+  events: NodeEvents,
+  clientSide: () => ClientSide | undefined,
+): Promise<{ host: ProcessHost; transport: Transport }> {
+  const { protocol, cluster, bind, clientPort, directory } = options
+  const { self } = card
+  const nodes = card.roster.nextNode
+  const keys = keysOf(options)
+  const transport = new Transport({
+    party: { protocol: protocol.name, cluster, self, nodes, clientPort, keys },
+    // The roster corrects these. They are here for what a node sends as it starts.
+    addresses: card.roster.version === 0 && !options.join ? options.addresses : [],
+    listen: options.addresses[options.self] as Address,
+    bind,
+    ...(options.tls && { tls: options.tls }),
+    receive: (from, frame) => host.receive(from, frame),
+    report: (event) => {
+      if (event.kind === 'disconnected') host.connectionLost(event.peer)
+      events.network?.(event)
+    },
+  })
+  const host = await ProcessHost.start({
+    protocol,
+    self,
+    nodes,
+    parameters: parametersOf(options, card),
+    directory,
+    network: {
+      send: (to, frame) => {
+        // An old part of the log may name a member that has left.
+        if (transport.hasPeer(to)) transport.send(to, frame)
+      },
+      pause: () => {
+        transport.pause()
+        clientSide()?.port?.pause()
+      },
+      resume: () => {
+        transport.resume()
+        clientSide()?.port?.resume()
+      },
+    },
+    // A chain takes back what it has applied, which a store with revisions cannot.
+    application:
+      options.application ?? (protocol.shape === 'log' ? new EtcdStore() : new KeyValueStore()),
+    disk: options.disk,
+    clockOffsetMicros: options.clockOffsetMicros,
+    checkpointBytes: options.checkpointBytes,
+    hashesPerSecond: options.hashesPerSecond,
+    keys,
+    output: (event) => {
+      clientSide()?.output(event)
+      events.output?.(event)
+    },
+    failed: events.failed,
+  })
+  return { host, transport }
+}
+
+function keysOf({
+  protocol,
+  directory,
+  publicKeysPath,
+  self,
+  addresses,
+}: NodeOptions): NodeKeys | undefined {
+  const keys =
+    publicKeysPath === undefined
+      ? undefined
+      : readNodeKeys(directory, publicKeysPath, self, addresses.length)
+  return protocol.clients?.signs ? withClientKeys(keys, publicKeysPath) : keys
+}
+
+/** Raft's first configuration is that of the founders, however many nodes have joined since. */
+function parametersOf({ parameters }: NodeOptions, { founding }: Card): ParameterValues {
+  if (parameters.initialVoters === undefined) return parameters
+  return {
+    ...parameters,
+    initialVoters: founding.voters,
+    initialLearners: founding.learners,
+  }
+}

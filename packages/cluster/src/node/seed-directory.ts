@@ -1,0 +1,67 @@
+import { hash } from 'node:crypto'
+import { Sessions } from '@quorate/core/machines'
+import { encode, type NodeId, type Protocol, type Type } from '@quorate/core/model'
+import { withNewDirectory } from '../members/bootstrap.ts'
+import { readCard, writeCard } from '../members/member-identity.ts'
+import { writeWholeFile } from '../storage/atomic-file.ts'
+import { DirectoryLock } from '../storage/directory-lock.ts'
+import { Disk } from '../storage/disk.ts'
+import { logFormatOf } from '../storage/log-head.ts'
+import { NumberedFiles } from '../storage/numbered-files.ts'
+import { SegmentedLog } from '../storage/segmented-log.ts'
+import { handleOf, snapshotFile } from '../storage/snapshot-format.ts'
+
+export interface SeedOptions {
+  readonly directory: string
+  readonly protocol: Protocol
+  readonly self: NodeId
+  /** How many nodes the new cluster has. */
+  readonly nodes: number
+  /** The name that the nodes will be started with; none by default. */
+  readonly cluster?: string
+  /** What the machine's `snapshot` returned. */
+  readonly snapshot: Uint8Array
+}
+
+/**
+ * Makes the data directory of one node of a new cluster that begins with a snapshot. All its nodes need the
+ * same snapshot: they refuse nodes that began with another, or with none.
+ * @throws RangeError if the directory holds a node's data, or if the protocol cannot begin with a snapshot
+ */
+export async function seedDataDirectory(options: SeedOptions): Promise<void> {
+  const { directory, protocol, self, nodes, cluster = '', snapshot } = options
+  const records = protocol
+    .bootstrapRecords?.(
+      handleOf(1),
+      Array.from({ length: nodes }, (_, node) => node),
+    )
+    .map((record) => encode(protocol.node.schema.record as Type<unknown>, record))
+  if (records === undefined) {
+    throw new RangeError(`${protocol.title} cannot begin from a backup: use raft or multi-paxos`)
+  }
+  const disk = new Disk()
+  await disk.createDirectory(directory)
+  const lock = DirectoryLock.acquire(directory)
+  try {
+    if (logFormatOf(directory) !== undefined || readCard(directory) !== undefined) {
+      throw new RangeError(`${directory} holds the data of a node: give a new or empty directory`)
+    }
+    const backup = hash('sha256', snapshot)
+    const founding = { protocol: protocol.name, cluster, backup, nodes, voters: nodes, learners: 0 }
+    const roster = { version: 0, nextNode: nodes, seats: [] }
+    // The card comes first: no node starts from a directory that has a card and no log.
+    writeCard(directory, withNewDirectory({ founding, self, directories: [], roster }))
+    const head = { sessions: encode(Sessions, new Map()), addressBook: new Uint8Array(0) }
+    await writeWholeFile(
+      disk,
+      new NumberedFiles(disk, directory, 'snapshot').pathOf(1),
+      snapshotFile(head, [snapshot]),
+    )
+    await SegmentedLog.create(
+      { disk, directory, owner: { protocol: protocol.name, node: self } },
+      { records },
+    )
+  } finally {
+    lock.release()
+  }
+}

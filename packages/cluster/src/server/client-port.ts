@@ -1,0 +1,160 @@
+import { once } from 'node:events'
+import { createServer, type Server, type Socket } from 'node:net'
+import { setImmediate as nextTurn } from 'node:timers/promises'
+import type { Protocol } from '@quorate/core/model'
+import type { EtcdService } from '../etcd/etcd-service.ts'
+import type { ProcessHost } from '../host/process-host.ts'
+import { connectionOptions } from '../network/address.ts'
+import type { NodeTls } from '../network/tls.ts'
+import type { Transport } from '../network/transport.ts'
+import { formatSentence } from '../wire/legacy/line-format.ts'
+import type { Methods } from '../wire/method.ts'
+import { ClientConnection } from './legacy/line-connection.ts'
+import { Vocabulary } from './legacy/line-parser.ts'
+import { serveLibrary } from './library-server.ts'
+import { SharedPort } from './port-multiplexer.ts'
+import { whyClosed } from './signed-methods.ts'
+
+export interface ClientPortOptions {
+  readonly protocol: Protocol
+  readonly host: ProcessHost
+  readonly transport: Transport
+  /** The address and port to listen on. */
+  readonly bind: string
+  readonly port: number
+  /** Whether anyone who connects may send `cut NODE` and `heal NODE`: for tests only. */
+  readonly allowFaults: boolean
+  readonly answerTimeoutMs?: number
+  /** Serves etcd's API and HTTP on the same port; left out where the protocol replicates no such store. */
+  readonly etcd?: EtcdService | undefined
+  /** What the client library may call, where there is no such service. */
+  readonly methods?: Methods | undefined
+  readonly usesNodeHttp2?: boolean | undefined
+  readonly tls?: NodeTls | undefined
+}
+
+/** A request without an answer is given up after this time, and answered `unknown`. */
+const defaultAnswerTimeoutMs = 10_000
+/** How often connections look for requests to give up. */
+const sweepMs = 500
+const maxConnections = 1_000
+const linesNameNoUser =
+  'authentication is enabled, and lines name no user: use HTTP, gRPC or the client library'
+
+/**
+ * Where clients connect: those that speak etcd's API or HTTP, and those that send lines of text. One line asks,
+ * one line answers:
+ *
+ *     put KEY VALUE         ok
+ *     get KEY               ok VALUE, or none
+ *     delete KEY            ok, or none
+ *     create KEY VALUE      ok swapped, or ok unchanged if the key exists
+ *     cas KEY OLD NEW       ok swapped, or ok unchanged if the value is not OLD
+ *     range PREFIX LIMIT    ok all KEY VALUE KEY VALUE ..., or ok more ... if there are further ones
+ *     pay TO AMOUNT FEE     ok BLOCK HEIGHT, once it is final: where it is
+ *     balance NODE          ok SATOSHIS COINS
+ *     tip, block HEIGHT     ok BLOCK HEIGHT, or none
+ *     status                ok NAME=VALUE NAME=VALUE ...
+ *
+ * Any of them may also be answered by
+ *
+ *     refused REASON [node=N [port=P]]   it was not done; ask the given node instead
+ *     unknown REASON                     it may have been done, or may still be
+ *     error REASON                       the line itself is wrong
+ *
+ * A line may begin with a name, `@CLIENT:SEQUENCE`. Its answer then begins with the same name, and may come
+ * before those of earlier lines. If the same line is sent again, to this node or another one, it is still
+ * done only once. A client numbers its writes 1, 2, 3 and so on, and waits for the answer to each before it
+ * sends the next. Lines without a name are answered one by one, in order.
+ */
+export class ClientPort {
+  readonly #options: ClientPortOptions
+  readonly #server: Server
+  readonly #shared: SharedPort
+  readonly #sockets = new Set<Socket>()
+  /** Those that speak in lines. */
+  readonly #connections = new Set<ClientConnection>()
+  #sweep: NodeJS.Timeout | undefined
+  #paused = false
+
+  constructor(options: ClientPortOptions) {
+    this.#options = options
+    const vocabulary = new Vocabulary(options.protocol, options.allowFaults)
+    const answerTimeoutMs = options.answerTimeoutMs ?? defaultAnswerTimeoutMs
+    const speakLines = (socket: Socket) => {
+      const connection = new ClientConnection(socket, {
+        ...options,
+        vocabulary,
+        answerTimeoutMs,
+        isPaused: () => this.#paused,
+        closed: (closed) => this.#connections.delete(closed),
+      })
+      this.#connections.add(connection)
+      // Authentication may be enabled while the connection is open.
+      socket.prependListener('data', () => {
+        if (etcd?.demandsAuthentication) connection.close()
+      })
+    }
+    const { protocol, etcd, tls, methods = etcd?.methods ?? new Map() } = options
+    const closed = protocol.clients?.signs
+      ? whyClosed(protocol)
+      : `${protocol.title} keeps no store with revisions: it is spoken to in lines`
+    this.#shared = new SharedPort({
+      service: etcd ?? closed,
+      tls,
+      usesNodeHttp2: options.usesNodeHttp2 ?? false,
+      lines: (socket, { refusal }) => {
+        const why = refusal ?? (etcd?.demandsAuthentication ? linesNameNoUser : undefined)
+        if (why === undefined) speakLines(socket)
+        else socket.setTimeout(sweepMs, () => socket.destroy()).end(formatSentence('error', why))
+        socket.resume()
+      },
+      library: (socket, { certifiedName }) =>
+        serveLibrary(socket, { methods, certifiedName, isPaused: () => this.#paused }),
+    })
+    this.#server = createServer({ ...connectionOptions, allowHalfOpen: true }, (socket) => {
+      this.#sockets.add(socket)
+      socket.on('close', () => this.#sockets.delete(socket))
+      this.#shared.accept(socket)
+    })
+    this.#server.maxConnections = maxConnections
+  }
+
+  /** @throws if the address is taken */
+  async start(): Promise<void> {
+    this.#server.listen({ host: this.#options.bind, port: this.#options.port })
+    await once(this.#server, 'listening')
+    this.#options.etcd?.start()
+    this.#sweep = setInterval(() => {
+      for (const connection of this.#connections) connection.giveUpOverdue(performance.now())
+    }, sweepMs)
+  }
+
+  /** Takes no further lines until `resume`. */
+  pause(): void {
+    this.#paused = true
+  }
+
+  resume(): void {
+    this.#paused = false
+    for (const connection of this.#connections) connection.resume()
+  }
+
+  /** Takes no new connections, answers the requests that it has, and closes. */
+  async stop(): Promise<void> {
+    const { etcd } = this.#options
+    const closed = new Promise((resolve) => this.#server.close(resolve))
+    clearInterval(this.#sweep)
+    // Clients are told to leave before their streams end, so that they open new ones elsewhere.
+    const drained = this.#shared.drain()
+    etcd?.drain()
+    await drained
+    await etcd?.stop()
+    // The last answers are made in this turn of the event loop, and written in the next.
+    await nextTurn()
+    await nextTurn()
+    for (const connection of this.#connections) connection.close()
+    for (const socket of this.#sockets) socket.destroy()
+    await closed
+  }
+}

@@ -1,0 +1,205 @@
+import type { Exchange, ExchangeListener, Fields } from '../http2/exchange.ts'
+import {
+  CallError,
+  type Caller,
+  type Connection,
+  callErrorOf,
+  codes,
+  type MessageStream,
+  maxMessageBytes,
+  type StreamHandler,
+  type UnaryMethod,
+} from '../wire/method.ts'
+import { methodAt, type ServiceBehind } from './optional-service.ts'
+import { type Intake, PartialRequest } from './receive-budget.ts'
+
+/** Each message comes after a byte that says whether it is compressed, and four for its length. */
+const prefixBytes = 5
+const responseHeaders: Fields = new Map([
+  [':status', '200'],
+  ['content-type', 'application/grpc'],
+])
+const success: Fields = new Map([['grpc-status', '0']])
+const unitsMs = new Map(
+  Object.entries({ H: 3_600_000, M: 60_000, S: 1_000, m: 1, u: 1e-3, n: 1e-6 }),
+)
+const callBytes = 1_024
+const fieldBytes = 64
+const maxTimerMs = 2 ** 31 - 1
+
+/** One gRPC call on an HTTP/2 stream. */
+export class GrpcCall implements ExchangeListener, MessageStream, Caller {
+  readonly connection: Connection
+  readonly token: string | undefined
+  readonly needsLeader: boolean
+  readonly #exchange: Exchange
+  readonly #intake: Intake
+  /** Until its request has come. */
+  #unary: UnaryMethod | undefined
+  #handler: StreamHandler | undefined
+  #partial: PartialRequest | undefined
+  #deadline: NodeJS.Timeout | undefined
+  #onDrain: (() => void) | undefined
+  #onCancel: (() => void) | undefined
+  #heldBytes = 0
+  #hasBegun = false
+  #hasEnded = false
+
+  constructor(exchange: Exchange, connection: Connection, service: ServiceBehind, intake: Intake) {
+    const { headers } = exchange
+    this.#exchange = exchange
+    this.#intake = intake
+    this.connection = connection
+    this.token = headers.get('token') ?? headers.get('authorization')
+    this.needsLeader = headers.get('hasleader') === 'true'
+    if (!headers.get('content-type')?.startsWith('application/grpc')) {
+      this.#hasEnded = true
+      exchange.finish(new Map([[':status', '415']]))
+      return
+    }
+    try {
+      this.#hold(headers)
+      const method = methodAt(service, headers.get(':path') ?? '')
+      if (method.kind === 'unary') this.#unary = method
+      else this.#handler = method.open(this, this)
+      this.#setDeadline(headers.get('grpc-timeout'))
+    } catch (error) {
+      this.end(callErrorOf(error))
+    }
+  }
+
+  get isFull(): boolean {
+    return this.#exchange.isFull
+  }
+
+  onDrain(listener: () => void): void {
+    this.#onDrain = listener
+  }
+
+  onCancel(listener: () => void): void {
+    if (this.#hasEnded) listener()
+    else this.#onCancel = listener
+  }
+
+  send(message: Uint8Array): void {
+    if (this.#hasEnded) return
+    if (!this.#hasBegun) this.#exchange.begin(responseHeaders)
+    this.#hasBegun = true
+    const frame = Buffer.allocUnsafe(prefixBytes + message.length)
+    frame[0] = 0
+    frame.writeUInt32BE(message.length, 1)
+    frame.set(message, prefixBytes)
+    this.#exchange.send(frame)
+  }
+
+  end(error?: CallError): void {
+    if (this.#hasEnded) return
+    this.closed()
+    const status = error ? statusOf(error) : success
+    this.#exchange.finish(this.#hasBegun ? status : new Map([...responseHeaders, ...status]))
+  }
+
+  data(piece: Buffer): void {
+    if (this.#hasEnded) return
+    try {
+      this.#split(piece)
+    } catch (error) {
+      this.end(callErrorOf(error))
+    }
+  }
+
+  halfClosed(): void {
+    if (this.#unary || this.#partial?.length)
+      this.end(new CallError(codes.internal, 'the request is cut off'))
+    else this.#handler?.halfClosed?.()
+  }
+
+  drained(): void {
+    this.#onDrain?.()
+  }
+
+  closed(): void {
+    if (this.#hasEnded) return
+    this.#hasEnded = true
+    clearTimeout(this.#deadline)
+    this.#partial?.take()
+    this.#intake.release(this.connection, this.#heldBytes)
+    this.#handler?.ended()
+    this.#onCancel?.()
+  }
+
+  /** An open call takes memory, even if it never sends a message. */
+  #hold(headers: Fields): void {
+    let bytes = callBytes
+    for (const [name, value] of headers) bytes += name.length + value.length + fieldBytes
+    this.#intake.hold(this.connection, bytes)
+    this.#heldBytes = bytes
+  }
+
+  #split(piece: Buffer): void {
+    let bytes = piece
+    if (this.#partial?.length) {
+      this.#partial.add(piece)
+      if (endOfMessage(this.#partial.bytes, 0) > this.#partial.length) return
+      bytes = this.#partial.take()
+    }
+    for (let start = 0; start < bytes.length && !this.#hasEnded; ) {
+      const end = endOfMessage(bytes, start)
+      if (end <= bytes.length) this.#take(bytes.subarray(start + prefixBytes, end))
+      else {
+        this.#partial ??= new PartialRequest(this.#intake, this.connection)
+        this.#partial.add(bytes.subarray(start))
+      }
+      start = end
+    }
+  }
+
+  #take(request: Uint8Array): void {
+    this.#handler?.message(request)
+    this.#unary?.answer(request, this).then(
+      (response) => {
+        this.send(response)
+        this.end()
+      },
+      (error: unknown) => this.end(callErrorOf(error)),
+    )
+    this.#unary = undefined
+  }
+
+  #setDeadline(timeout: string | undefined): void {
+    if (timeout === undefined) return
+    const timeoutMs = Math.ceil(
+      Number(timeout.slice(0, -1)) * Number(unitsMs.get(timeout.slice(-1))),
+    )
+    if (!(timeoutMs >= 0 && timeoutMs < maxTimerMs)) return
+    this.#deadline = setTimeout(
+      () => this.end(new CallError(codes.deadlineExceeded, 'context deadline exceeded')),
+      timeoutMs,
+    )
+  }
+}
+
+/** Where the message that begins at `start` ends: beyond the bytes, if it is not whole yet. */
+function endOfMessage(bytes: Buffer, start: number): number {
+  if (bytes.length < start + prefixBytes) return start + prefixBytes
+  if (bytes[start] !== 0)
+    throw new CallError(codes.unimplemented, 'compressed messages are not supported')
+  const length = bytes.readUInt32BE(start + 1)
+  if (length <= maxMessageBytes) return start + prefixBytes + length
+  throw new CallError(
+    codes.resourceExhausted,
+    `grpc: received message larger than max (${length} vs. ${maxMessageBytes})`,
+  )
+}
+
+function statusOf({ code, message }: CallError): Fields {
+  // Only what must be is escaped: some clients do not turn `%3A` back into a colon.
+  const text = message
+    .slice(0, 1_000)
+    .toWellFormed()
+    .replace(/[^ -$&-~]+/g, encodeURIComponent)
+  return new Map([
+    ['grpc-status', String(code)],
+    ['grpc-message', text],
+  ])
+}

@@ -1,0 +1,55 @@
+import { type Event, eventTypes, type KeyValue } from '@quorate/core/machines/etcd'
+import {
+  type WatchCreateRequest,
+  type WatchResponse,
+  watchRequest,
+  watchResponse,
+} from '../../wire/etcd-api.ts'
+import type { CallError, StreamMethod } from '../../wire/method.ts'
+import { methodAt, opened, type ServiceBehind } from '../optional-service.ts'
+import { type HttpCall, HttpError } from './http-call.ts'
+import { allowOptions, entryOf, keysOf, naturalOf } from './rest-format.ts'
+
+/** A watch as server-sent events. An id is a revision that is complete, so `Last-Event-ID` resumes without a gap. */
+export function serveEvents(call: HttpCall, service: ServiceBehind): void {
+  allowOptions(call, 'watch', 'prefix', 'from')
+  const startRevision = startOf(call)
+  const createRequest = {
+    ...keysOf(call),
+    startRevision,
+    progressNotify: true,
+  } as WatchCreateRequest
+  const write = (text: string) => call.write('text/event-stream', text)
+  const end = (error?: CallError) => {
+    if (error && !call.response.headersSent) return call.fail(error)
+    if (error) write(`event: error\ndata: ${JSON.stringify({ error: error.message })}\n\n`)
+    call.response.end()
+  }
+  const tell = ({ header, created, canceled, cancelReason, events }: WatchResponse) => {
+    const { compacted } = opened(service).store.history
+    const isFromPast = created && startRevision > 0
+    if (cancelReason !== '') end(new HttpError(403, cancelReason.replace(/.* desc = /, '')))
+    else if (canceled || (isFromPast && startRevision < compacted))
+      end(new HttpError(410, `the revisions before ${compacted} are compacted`))
+    else if (events.length > 0) write(events.map(eventText).join(''))
+    else write(`id: ${isFromPast ? startRevision - 1 : header?.revision}\n\n`)
+  }
+  // A node that is cut off must not look like a store in which nothing happens.
+  call.needsLeader = true
+  const method = methodAt(service, '/etcdserverpb.Watch/Watch') as StreamMethod
+  call
+    .openStream(method, { send: (response) => tell(watchResponse.decode(response)), end })
+    .message(watchRequest.encode({ createRequest }))
+}
+
+function startOf({ request, query }: HttpCall): number {
+  const last = request.headers['last-event-id']
+  return last ? naturalOf(String(last), 'Last-Event-ID') + 1 : naturalOf(query.get('from'), 'from')
+}
+
+function eventText({ type, kv }: Event, place: number, events: readonly Event[]): string {
+  const pair = kv as KeyValue
+  const id =
+    events[place + 1]?.kv?.modRevision === pair.modRevision ? '' : `id: ${pair.modRevision}\n`
+  return `event: ${type === eventTypes.put ? 'put' : 'delete'}\n${id}data: ${JSON.stringify(entryOf(pair))}\n\n`
+}

@@ -1,0 +1,99 @@
+import { STATUS_CODES } from 'node:http'
+import { type CallError, callErrorOf, type Method, type StreamMethod } from '../../wire/method.ts'
+import { methodAt, type ServiceBehind } from '../optional-service.ts'
+import { gatewayRoutes } from './gateway-routes.ts'
+import { type HttpCall, HttpError, statusOf } from './http-call.ts'
+import { fromJson, toJson } from './json-mapping.ts'
+
+/** etcd's JSON gateway: every method as `POST /v3/...`. */
+export async function serveGateway(call: HttpCall, service: ServiceBehind): Promise<void> {
+  const path = gatewayRoutes.get(call.path.replace(/^\/v3(beta)?\//, ''))
+  if (path === undefined) throw new HttpError(404, 'the gateway has no such method')
+  const method = methodAt(service, path)
+  call.allow('POST')
+  if (method.kind === 'stream') return await serveStream(call, method)
+  const response = await method.answer(requestOf(method, await call.body()), call)
+  call.replyJson(200, jsonOf(method, response))
+}
+
+function requestOf({ request }: Method, body: Buffer): Uint8Array {
+  return fromJson(request, body.toString().trim() || '{}')
+}
+
+function jsonOf({ response }: Method, encoded: Uint8Array): object {
+  return toJson(response, response.decode(encoded))
+}
+
+/** The body is one JSON object after another, and so is the response, one a line. */
+async function serveStream(call: HttpCall, method: StreamMethod): Promise<void> {
+  const write = (content: object) => call.write('application/json', `${JSON.stringify(content)}\n`)
+  const end = (error?: CallError) => {
+    if (error && !call.response.headersSent)
+      return call.replyJson(statusOf(error), streamError(error))
+    if (error) write(streamError(error))
+    call.response.end()
+  }
+  const handler = call.openStream(method, {
+    send: (response) => write({ result: jsonOf(method, response) }),
+    end,
+  })
+  const objects = new ObjectEnds()
+  let hasAsked = false
+  try {
+    await call.readPieces((piece) => {
+      let start = 0
+      for (const stop of objects.within(piece)) {
+        if (call.response.writableEnded) return
+        handler.message(
+          requestOf(method, Buffer.concat([call.partial.take(), piece.subarray(start, stop)])),
+        )
+        hasAsked = true
+        start = stop
+      }
+      call.partial.add(piece.subarray(start))
+    })
+    const rest = call.partial.take()
+    if (!hasAsked || rest.toString().trim() !== '') handler.message(requestOf(method, rest))
+    handler.halfClosed?.()
+  } catch (error) {
+    end(callErrorOf(error))
+  }
+}
+
+function streamError(error: CallError): object {
+  const status = statusOf(error)
+  return {
+    error: {
+      grpc_code: error.code,
+      http_code: status,
+      message: error.message,
+      http_status: STATUS_CODES[status],
+    },
+  }
+}
+
+/** Finds where the outermost objects end in JSON that comes in pieces. */
+class ObjectEnds {
+  #depth = 0
+  #place: 'outside' | 'string' | 'escape' = 'outside'
+
+  within(piece: Buffer): number[] {
+    const ends: number[] = []
+    const text = piece.toString('latin1')
+    for (let index = 0; index < text.length; index += 1)
+      if (this.#isEnd(text[index])) ends.push(index + 1)
+    return ends
+  }
+
+  #isEnd(character: string | undefined): boolean {
+    if (this.#place === 'escape') this.#place = 'string'
+    else if (character === '"') this.#place = this.#place === 'string' ? 'outside' : 'string'
+    else if (this.#place === 'string') this.#place = character === '\\' ? 'escape' : 'string'
+    else if (character === '{') this.#depth += 1
+    else if (character === '}') {
+      this.#depth -= 1
+      return this.#depth <= 0
+    }
+    return false
+  }
+}

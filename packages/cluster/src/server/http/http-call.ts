@@ -1,0 +1,169 @@
+import { once } from 'node:events'
+import type { IncomingMessage, OutgoingHttpHeaders, ServerResponse } from 'node:http'
+import { refusals } from '@quorate/core/machines/etcd'
+import {
+  CallError,
+  type Caller,
+  type Connection,
+  callErrorOf,
+  codes,
+  failures,
+  type MessageStream,
+  maxMessageBytes,
+  type StreamHandler,
+  type StreamMethod,
+} from '../../wire/method.ts'
+import { type Intake, PartialRequest } from '../receive-budget.ts'
+
+/** The HTTP status for each status code of gRPC, as in etcd's gateway. */
+const statuses = [
+  200, 408, 500, 400, 504, 404, 409, 403, 429, 412, 409, 400, 501, 500, 503, 500, 401,
+]
+/** Base64 makes a request longer by a third. */
+const maxBodyBytes = 1.5 * maxMessageBytes
+/** A stored value must never run as a page in a browser. */
+const safeHeaders = { 'x-content-type-options': 'nosniff', 'cache-control': 'no-store' }
+
+/** A failure for which HTTP has a better status than the one of its code. */
+export class HttpError extends CallError {
+  readonly status: number
+
+  constructor(status: number, message: string) {
+    super(status === 404 ? codes.notFound : codes.invalidArgument, message)
+    this.status = status
+  }
+}
+
+export function statusOf(error: CallError): number {
+  return error instanceof HttpError ? error.status : (statuses[error.code] ?? 500)
+}
+
+/** One HTTP/1.1 request and its response. */
+export class HttpCall implements Caller {
+  readonly request: IncomingMessage
+  readonly response: ServerResponse
+  readonly connection: Connection
+  readonly token: string | undefined
+  needsLeader: boolean
+  /** As it was sent: `..` and `//` may be parts of a key. */
+  readonly path: string
+  readonly query: URLSearchParams
+  readonly partial: PartialRequest
+  readonly #onCancel: (() => void)[] = []
+  #isClosed = false
+
+  constructor(
+    request: IncomingMessage,
+    response: ServerResponse,
+    connection: Connection,
+    intake: Intake,
+  ) {
+    const [path = '', ...query] = (request.url ?? '').split('?')
+    this.request = request
+    this.response = response
+    this.connection = connection
+    this.token = request.headers.authorization
+    this.needsLeader = request.headers['grpc-metadata-hasleader'] === 'true'
+    this.path = path
+    this.query = new URLSearchParams(query.join('?'))
+    this.partial = new PartialRequest(intake, connection)
+  }
+
+  onCancel(listener: () => void): void {
+    if (this.#isClosed) listener()
+    else this.#onCancel.push(listener)
+  }
+
+  /** The response is complete, or the client has gone. */
+  closed(): void {
+    this.#isClosed = true
+    this.partial.take()
+    for (const listener of this.#onCancel.splice(0)) listener()
+  }
+
+  /** @throws HttpError if the request has another method */
+  allow(...methods: string[]): void {
+    if (methods.includes(this.request.method ?? '')) return
+    this.response.setHeader('allow', methods.join(', '))
+    throw new HttpError(405, `use ${methods.join(' or ')} here`)
+  }
+
+  /** Hands over the body as it comes. If `take` throws, the rest is read and dropped. */
+  readPieces(take: (piece: Buffer) => void): Promise<unknown> {
+    return new Promise((resolve, reject) => {
+      const listener = (piece: Buffer) => {
+        try {
+          if (this.partial.length > maxBodyBytes) throw failures.tooLarge()
+          if (!this.#isClosed) take(piece)
+        } catch (error) {
+          this.request.off('data', listener)
+          reject(callErrorOf(error))
+        }
+      }
+      once(this.request.on('data', listener), 'end').then(resolve, reject)
+    })
+  }
+
+  async body(): Promise<Buffer> {
+    await this.readPieces((piece) => this.partial.add(piece))
+    if (this.#isClosed) throw new CallError(codes.canceled, 'the client has gone')
+    return this.partial.take()
+  }
+
+  reply(
+    status: number,
+    type: string,
+    body: string | Uint8Array,
+    headers: OutgoingHttpHeaders = {},
+  ): void {
+    if (this.response.headersSent) this.response.end()
+    else
+      this.response
+        .writeHead(status, {
+          ...safeHeaders,
+          'content-type': type,
+          'content-length': Buffer.byteLength(body),
+          ...headers,
+        })
+        .end(body)
+  }
+
+  replyJson(status: number, content: object, headers: OutgoingHttpHeaders = {}): void {
+    this.reply(status, 'application/json', `${JSON.stringify(content)}\n`, headers)
+  }
+
+  fail(error: CallError): void {
+    const { code, message } = error
+    if (this.path.startsWith('/v3'))
+      return this.replyJson(statusOf(error), { error: message, message, code })
+    const isAnonymous = message === refusals.userEmpty[1]
+    if (isAnonymous || code === codes.unauthenticated || message === refusals.wrongPassword[1]) {
+      const why = isAnonymous ? 'this cluster needs a user and a password' : message
+      return this.replyJson(401, { error: why }, { 'www-authenticate': 'Basic realm="quorate"' })
+    }
+    this.replyJson(message === failures.tooLarge().message ? 413 : statusOf(error), {
+      error: message,
+    })
+  }
+
+  /** Adds to a response that goes on. */
+  write(type: string, text: string): void {
+    if (!this.response.headersSent)
+      this.response.writeHead(200, { ...safeHeaders, 'content-type': type })
+    if (!this.response.writableEnded) this.response.write(text)
+  }
+
+  openStream(method: StreamMethod, sink: Pick<MessageStream, 'send' | 'end'>): StreamHandler {
+    const { response } = this
+    const stream = {
+      ...sink,
+      get isFull() {
+        return response.writableNeedDrain
+      },
+      onDrain: (listener: () => void) => response.on('drain', listener),
+    }
+    const handler = method.open(stream, this)
+    this.onCancel(() => handler.ended())
+    return handler
+  }
+}

@@ -1,0 +1,142 @@
+import { createServer, type IncomingMessage, type ServerResponse } from 'node:http'
+import { isIP, type Socket } from 'node:net'
+import { isLoopback } from '../../network/address.ts'
+import { etcdVersion } from '../../wire/etcd-api.ts'
+import { type Connection, callErrorOf } from '../../wire/method.ts'
+import { opened, type ServiceBehind } from '../optional-service.ts'
+import type { Intake } from '../receive-budget.ts'
+import { serveGateway } from './gateway.ts'
+import { HttpCall, HttpError } from './http-call.ts'
+import { servePlain } from './rest-api.ts'
+
+/** A client that sends more requests than this without reading their responses is disconnected. */
+const maxPipelined = 64
+
+/** What the port has found out about a connection. */
+export interface Visitor {
+  readonly certifiedName: string | undefined
+  /** Why it is served nothing but the node's health; undefined if it is welcome. */
+  readonly refusal: string | undefined
+}
+
+interface HttpConnection extends Connection {
+  readonly refusal: string | undefined
+  readonly calls: Set<HttpCall>
+}
+
+/** All that a node serves over HTTP/1.1. */
+export class HttpDoor {
+  readonly #service: ServiceBehind
+  readonly #intake: Intake
+  readonly #connections = new Map<Socket, HttpConnection>()
+  // The request of a stream may go on for ever.
+  readonly #server = createServer({
+    requestTimeout: 0,
+    headersTimeout: 30_000,
+    keepAliveTimeout: 120_000,
+  })
+  #isDraining = false
+
+  constructor(service: ServiceBehind, intake: Intake) {
+    this.#service = service
+    this.#intake = intake
+    this.#server.on('request', (request, response) => this.#serve(request, response))
+    // The server never listens itself, and checks its timeouts only after this event.
+    this.#server.emit('listening')
+  }
+
+  get isIdle(): boolean {
+    return this.#connections.size === 0
+  }
+
+  accept(socket: Socket, visitor: Visitor): void {
+    const calls = new Set<HttpCall>()
+    this.#connections.set(socket, {
+      ...visitor,
+      calls,
+      get unreadBytes() {
+        return [...calls].reduce((sum, { response }) => sum + response.writableLength, 0)
+      },
+      get isClosed() {
+        return !socket.writable
+      },
+      close: () => socket.destroy(),
+    })
+    socket.on('close', () => {
+      this.#connections.delete(socket)
+      for (const call of calls) call.closed()
+      calls.clear()
+    })
+    this.#server.emit('connection', socket)
+    socket.resume()
+  }
+
+  /** From now on, each response tells its client not to use the connection again. */
+  drain(): void {
+    this.#isDraining = true
+    for (const { calls } of this.#connections.values()) {
+      for (const { response } of calls) response.shouldKeepAlive = false
+    }
+  }
+
+  /** Closes the connections that have no request under way. */
+  closeIdle(): void {
+    this.#server.close()
+  }
+
+  #serve(request: IncomingMessage, response: ServerResponse): void {
+    const connection = this.#connections.get(request.socket)
+    if (connection === undefined || connection.calls.size >= maxPipelined) {
+      request.socket.destroy()
+      return
+    }
+    if (this.#isDraining) response.shouldKeepAlive = false
+    const call = new HttpCall(request, response, connection, this.#intake)
+    connection.calls.add(call)
+    response.on('close', () => {
+      connection.calls.delete(call)
+      call.closed()
+    })
+    this.#route(call, connection.refusal).catch((error: unknown) => call.fail(callErrorOf(error)))
+  }
+
+  async #route(call: HttpCall, refusal: string | undefined): Promise<void> {
+    const { path, request } = call
+    if (['/health', '/readyz', '/livez'].includes(path)) return await this.#health(call)
+    if (refusal !== undefined) throw new HttpError(400, refusal)
+    // Any page that a browser on this machine shows could otherwise use the store.
+    if (isFromWebPage(request))
+      throw new HttpError(
+        403,
+        'this may come from a web page: send no Origin, and use an IP address, localhost or TLS',
+      )
+    const service = opened(this.#service)
+    if (path === '/kv' || path.startsWith('/kv/')) await servePlain(call, service)
+    else if (path.startsWith('/v3')) await serveGateway(call, service)
+    else if (path === '/metrics') call.reply(200, 'text/plain; version=0.0.4', service.metrics())
+    else if (path === '/version')
+      call.replyJson(200, { etcdserver: etcdVersion, etcdcluster: etcdVersion })
+    else
+      throw new HttpError(404, 'there is no such page: see /kv/KEY, /v3/..., /health and /metrics')
+  }
+
+  async #health(call: HttpCall): Promise<void> {
+    const alarms = call.path === '/health' ? 'with alarms' : 'without alarms'
+    const isAliveEnough = call.path === '/livez' || typeof this.#service === 'string'
+    const reason = isAliveEnough ? undefined : await opened(this.#service).trouble(alarms)
+    call.replyJson(reason ? 503 : 200, { health: String(reason === undefined), reason })
+  }
+}
+
+/**
+ * A page can point its own name at this machine, and then reads without an `Origin`. With TLS its name would not
+ * match the certificate. A page may also hide that it is a browser, so on loopback no other name is taken.
+ */
+function isFromWebPage({ headers, socket }: IncomingMessage): boolean {
+  if (headers.origin !== undefined) return true
+  const host = headers.host?.replace(/:\d+$/, '').replace(/^\[|\]$/g, '') ?? 'localhost'
+  if ('encrypted' in socket || host === 'localhost' || isIP(host) !== 0) return false
+  return (
+    isLoopback(socket.localAddress ?? '') || (headers['user-agent'] ?? '').startsWith('Mozilla')
+  )
+}

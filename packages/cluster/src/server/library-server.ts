@@ -1,0 +1,233 @@
+import type { Socket } from 'node:net'
+import { decode } from '@quorate/core/model'
+import { FrameDecoder } from '../network/frame-decoder.ts'
+import { firstAnswer } from '../wire/call-once.ts'
+import { FrameBatch } from '../wire/frame-batch.ts'
+import { ClientFrame, NodeFrame, wireVersion } from '../wire/frames.ts'
+import {
+  CallError,
+  type Connection,
+  callErrorOf,
+  codes,
+  failures,
+  type Methods,
+  maxMessageBytes,
+  type StreamHandler,
+} from '../wire/method.ts'
+
+export interface LibraryDoorOptions {
+  readonly methods: Methods
+  /** The common name of the client's certificate, if that was verified. */
+  readonly certifiedName?: string | undefined
+  /** Whether the node takes no further calls for now. */
+  isPaused?(): boolean
+}
+
+/** A connection may have so many calls without an answer, of so many bytes. Further ones wait in its socket. */
+const maxCalls = 1_024
+const maxCallBytes = 8 << 20
+const maxStreams = 10_000
+/** Streams and further calls wait while the client has so much to read. */
+const maxUnreadBytes = 1 << 20
+/** So many frames are taken in one turn of the event loop, so that other connections get theirs. */
+const framesPerTurn = 512
+const pausedMs = 10
+
+interface Stream {
+  handler: StreamHandler | undefined
+  readonly drains: (() => void)[]
+}
+
+/** Serves one connection of the client library. Its first byte is 0. */
+export function serveLibrary(socket: Socket, options: LibraryDoorOptions): void {
+  new LibraryConnection(socket, options).start()
+}
+
+class LibraryConnection implements Connection {
+  readonly certifiedName: string | undefined
+  readonly #socket: Socket
+  readonly #options: LibraryDoorOptions
+  readonly #batch: FrameBatch<NodeFrame>
+  readonly #decoder = new FrameDecoder(maxMessageBytes)
+  readonly #frames: ClientFrame[] = []
+  readonly #streams = new Map<number, Stream>()
+  /** The calls without an answer, each with those who want to hear if the client leaves. */
+  readonly #calls = new Set<(() => void)[]>()
+  #callBytes = 0
+  #token: string | undefined
+  #wasFull = false
+  #isWaiting = false
+
+  constructor(socket: Socket, options: LibraryDoorOptions) {
+    this.certifiedName = options.certifiedName
+    this.#socket = socket
+    this.#options = options
+    this.#batch = new FrameBatch(socket, NodeFrame, () => this.#written())
+  }
+
+  start(): void {
+    this.#socket.on('data', (chunk: Buffer) => this.#feed(chunk))
+    this.#socket.on('error', () => {})
+    this.#socket.on('end', () => this.close())
+    this.#socket.on('close', () => {
+      for (const id of this.#streams.keys()) this.#closeStream(id)
+      for (const listeners of this.#calls) for (const cancel of listeners) cancel()
+    })
+    this.#socket.resume()
+  }
+
+  get unreadBytes(): number {
+    return this.#batch.unsentBytes
+  }
+
+  get isClosed(): boolean {
+    return !this.#socket.writable
+  }
+
+  close(): void {
+    this.#socket.destroy()
+  }
+
+  #isFull(): boolean {
+    const isFull = this.unreadBytes > maxUnreadBytes
+    this.#wasFull ||= isFull
+    return isFull
+  }
+
+  #feed(chunk: Buffer): void {
+    try {
+      this.#decoder.feed(chunk, (frame) => this.#frames.push(decode(ClientFrame, frame)))
+    } catch {
+      this.close()
+    }
+    this.#takeFrames()
+  }
+
+  #takeFrames(): void {
+    if (this.#socket.destroyed) return
+    let taken = 0
+    for (const frame of this.#frames) {
+      // An answer will be written in each of these cases, and `#written` goes on from here.
+      if (this.#calls.size >= maxCalls || this.#callBytes > maxCallBytes || this.#isFull()) break
+      if (this.#isWaiting || taken === framesPerTurn || this.#options.isPaused?.()) {
+        this.#continueLater()
+        break
+      }
+      taken += 1
+      this.#take(frame)
+    }
+    this.#frames.splice(0, taken)
+    if (this.#frames.length > 0) this.#socket.pause()
+    else if (this.#socket.isPaused()) this.#socket.resume()
+  }
+
+  #continueLater(): void {
+    if (this.#isWaiting) return
+    this.#isWaiting = true
+    const proceed = () => {
+      this.#isWaiting = false
+      this.#takeFrames()
+    }
+    if (this.#options.isPaused?.()) setTimeout(proceed, pausedMs)
+    else setImmediate(proceed)
+  }
+
+  #written(): void {
+    this.#takeFrames()
+    if (!this.#wasFull || this.#isFull()) return
+    this.#wasFull = false
+    for (const { drains } of this.#streams.values()) for (const drained of drains) drained()
+  }
+
+  #take(frame: ClientFrame): void {
+    switch (frame.kind) {
+      case 'hello':
+        return this.#greet(frame.id, frame.version)
+      case 'token':
+        this.#token = frame.token || undefined
+        return
+      case 'call':
+        return void this.#call(frame)
+      case 'open':
+        return this.#open(frame.id, frame.method)
+      case 'message':
+        return this.#streams.get(frame.id)?.handler?.message(frame.body)
+      case 'close':
+        return this.#closeStream(frame.id)
+    }
+  }
+
+  #greet(id: number, version: number): void {
+    if (version <= wireVersion) this.#batch.add({ kind: 'message', id, body: new Uint8Array() })
+    else this.#end(id, new CallError(codes.unimplemented, 'the node is older than this client'))
+  }
+
+  async #call({
+    id,
+    method: path,
+    name,
+    needsLeader,
+    body,
+  }: Extract<ClientFrame, { kind: 'call' }>): Promise<void> {
+    const method = this.#options.methods.get(path)
+    if (method === undefined) return this.#end(id, unknownMethod(path))
+    const listeners: (() => void)[] = []
+    const onCancel = (listener: () => void) => void listeners.push(listener)
+    const caller = { connection: this, token: this.#token, name, needsLeader, onCancel }
+    this.#calls.add(listeners)
+    this.#callBytes += body.length
+    try {
+      this.#batch.add({ kind: 'message', id, body: await firstAnswer(method, body, caller) })
+    } catch (error) {
+      this.#end(id, callErrorOf(error))
+    }
+    this.#calls.delete(listeners)
+    this.#callBytes -= body.length
+  }
+
+  #open(id: number, path: string): void {
+    const method = this.#options.methods.get(path)
+    if (method?.kind !== 'stream') return this.#end(id, unknownMethod(path))
+    if (this.#streams.has(id) || this.#streams.size >= maxStreams)
+      return this.#end(id, failures.tooMany())
+    const stream: Stream = { handler: undefined, drains: [] }
+    const isOpen = () => this.#streams.get(id) === stream
+    const isFull = () => this.#isFull()
+    this.#streams.set(id, stream)
+    stream.handler = method.open(
+      {
+        get isFull() {
+          return isFull()
+        },
+        onDrain: (listener) => stream.drains.push(listener),
+        send: (body) => isOpen() && this.#batch.add({ kind: 'message', id, body }),
+        end: (error) => {
+          if (!isOpen()) return
+          this.#end(id, error)
+          this.#closeStream(id)
+        },
+      },
+      { connection: this, token: this.#token },
+    )
+    if (!isOpen()) stream.handler.ended()
+  }
+
+  #closeStream(id: number): void {
+    const stream = this.#streams.get(id)
+    this.#streams.delete(id)
+    stream?.handler?.ended()
+  }
+
+  #end(id: number, error: CallError | undefined): void {
+    this.#batch.add({
+      kind: 'end',
+      id,
+      code: error?.code ?? 0,
+      reason: error?.message.toWellFormed() ?? '',
+    })
+  }
+}
+
+function unknownMethod(path: string): CallError {
+  return new CallError(codes.unimplemented, `this node has no method ${path.slice(0, 100)}`)
+}

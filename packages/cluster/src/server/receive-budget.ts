@@ -1,0 +1,63 @@
+import { failures } from '../wire/method.ts'
+
+const maxBytesOfOne = 32 << 20
+const maxBytesInAll = 256 << 20
+/** A connection may always have so much, whatever the others do. */
+const assuredBytes = 64 << 10
+
+/** Bounds the memory of requests that have arrived only in part. */
+export class Intake {
+  readonly #held = new WeakMap<object, number>()
+  #bytes = 0
+
+  /** @throws CallError, and has then counted nothing */
+  hold(connection: object, bytes: number): void {
+    const held = (this.#held.get(connection) ?? 0) + bytes
+    if (bytes > 0 && held > (this.#bytes > maxBytesInAll ? assuredBytes : maxBytesOfOne))
+      throw failures.tooMany()
+    this.#held.set(connection, held)
+    this.#bytes += bytes
+  }
+
+  release(connection: object, bytes: number): void {
+    this.hold(connection, -bytes)
+  }
+}
+
+/** The beginning of a request. Pieces are copied, so that many tiny ones cost no more than their bytes. */
+export class PartialRequest {
+  length = 0
+  readonly #intake: Intake
+  readonly #connection: object
+  #buffer = noBytes
+
+  constructor(intake: Intake, connection: object) {
+    this.#intake = intake
+    this.#connection = connection
+  }
+
+  get bytes(): Buffer {
+    return this.#buffer.subarray(0, this.length)
+  }
+
+  /** @throws CallError */
+  add(piece: Uint8Array): void {
+    this.#intake.hold(this.#connection, piece.length)
+    const needed = this.length + piece.length
+    if (needed > this.#buffer.length)
+      this.#buffer = Buffer.concat([this.bytes], Math.max(needed, 2 * this.length))
+    this.#buffer.set(piece, this.length)
+    this.length = needed
+  }
+
+  /** Returns what it has, and is empty again. */
+  take(): Buffer {
+    const { bytes } = this
+    this.#intake.release(this.#connection, this.length)
+    this.#buffer = noBytes
+    this.length = 0
+    return bytes
+  }
+}
+
+const noBytes: Buffer = Buffer.alloc(0)

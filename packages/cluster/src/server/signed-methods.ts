@@ -1,0 +1,102 @@
+import { type EtcdStore, message } from '@quorate/core/machines/etcd'
+import {
+  clientSigner,
+  decode,
+  encode,
+  type Outcome,
+  type Protocol,
+  signedRequest,
+} from '@quorate/core/model'
+import type { ProcessHost } from '../host/process-host.ts'
+import type { Membership } from '../members/membership.ts'
+import { headed, methods, statusResponse } from '../wire/etcd-api.ts'
+import { CallError, codes, failures, type Method, type Methods } from '../wire/method.ts'
+import {
+  maxSignedBytes,
+  replyStatement,
+  SignedCall,
+  SignedReply,
+  signedMethod,
+  unknownClient,
+  Verdict,
+} from '../wire/signed-messages.ts'
+
+const answerTimeoutMs = 10_000
+
+/** Why a node of such a protocol serves no client that asks it alone. */
+export function whyClosed({ title }: Protocol): string {
+  return `a node of ${title} may lie, so a client must sign its requests and ask all nodes: use --keys, or connect({ endpoints, keys })`
+}
+
+/** What a node offers where nodes may lie: signed requests with signed replies, and its status. */
+export function signedMethods(protocol: Protocol, host: ProcessHost, members: Membership): Methods {
+  const closed = unary(() =>
+    Promise.reject(new CallError(codes.unimplemented, whyClosed(protocol))),
+  )
+  // A liar may send a copy of a client's request. Both wait for one answer, so the copy cannot take it away.
+  const waiting = new Map<string, Promise<Verdict>>()
+  const judge = async (call: SignedCall): Promise<Verdict> => {
+    const { client, sequence, body, signature } = call
+    if (body.length > maxSignedBytes) throw failures.tooLarge()
+    if (!host.verify(clientSigner(client), signedRequest(call, body), signature)) {
+      return { kind: 'refused', reason: unknownClient }
+    }
+    const name = `${client}:${sequence}`
+    const verdict =
+      waiting.get(name) ?? propose(protocol, host, call).finally(() => waiting.delete(name))
+    waiting.set(name, verdict)
+    return await verdict
+  }
+  const answer = async (call: Uint8Array) => {
+    const verdict = encode(Verdict, await judge(decode(SignedCall, call)))
+    return encode(SignedReply, { verdict, signature: host.sign(replyStatement(call, verdict)) })
+  }
+  return new Map<string, Method>(Object.values(methods).map((path) => [path, closed]))
+    .set(
+      methods.status,
+      unary(() => Promise.resolve(statusOf(protocol, host, members))),
+    )
+    .set(signedMethod, unary(answer))
+}
+
+function propose(
+  protocol: Protocol,
+  host: ProcessHost,
+  { client, sequence, body, signature }: SignedCall,
+): Promise<Verdict> {
+  const name = { client, sequence }
+  return new Promise((resolve, reject) => {
+    const timer = setTimeout(() => {
+      host.forget(name, answer)
+      reject(failures.timedOut())
+    }, answerTimeoutMs).unref()
+    const answer = (outcome: Outcome) => {
+      clearTimeout(timer)
+      if (outcome.kind === 'done' || outcome.reason === 'session expired') resolve(outcome)
+      // Any other refusal is this node's alone. The others may still run the request.
+      else reject(new CallError(codes.unavailable, outcome.reason))
+    }
+    host.propose(protocol.requests.write?.(body, signature), name, answer)
+  })
+}
+
+function statusOf(protocol: Protocol, host: ProcessHost, members: Membership): Uint8Array {
+  const summary = protocol.presentation?.summary(host.node)
+  const leader = protocol.roleOf(host.node) === protocol.leader ? host.self : summary?.follows
+  const raftTerm = summary?.period?.number ?? 0
+  const { revision } = host.application as EtcdStore
+  const header = {
+    clusterId: members.clusterId,
+    memberId: members.idOf(host.self),
+    revision,
+    raftTerm,
+  }
+  return Buffer.concat([
+    headed.encode({ header }),
+    statusResponse.encode({ leader: leader === undefined ? 0n : members.idOf(leader), raftTerm }),
+  ])
+}
+
+function unary(answer: (request: Uint8Array) => Promise<Uint8Array>): Method {
+  return { kind: 'unary', request: message({}), response: message({}), answer }
+}

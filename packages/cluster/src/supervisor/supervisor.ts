@@ -1,0 +1,270 @@
+import { type ChildProcess, spawn } from 'node:child_process'
+import { once } from 'node:events'
+import { closeSync, mkdirSync, mkdtempSync, openSync, readFileSync, rmSync } from 'node:fs'
+import { createConnection } from 'node:net'
+import { tmpdir } from 'node:os'
+import { extname, join } from 'node:path'
+import { text } from 'node:stream/consumers'
+import { fileURLToPath } from 'node:url'
+import type { NodeId } from '@quorate/core/model'
+import { protocolNamed } from '@quorate/core/protocols'
+import type { Client } from '../client/client.ts'
+import { type ConnectOptions, connect } from '../client/connect.ts'
+import { ClusterClient, type ClusterClientOptions } from '../client/legacy/cluster-client.ts'
+import type { Address } from '../network/address.ts'
+import { addressText } from '../network/address.ts'
+import { ensureNodeKey, writePublicKeys } from '../network/node-keys.ts'
+import { freePorts } from '../util/free-ports.ts'
+import { siblingModule } from '../util/sibling-module.ts'
+import { ensureClientKey } from '../wire/client-keys.ts'
+
+export interface SupervisorOptions {
+  readonly protocol: string
+  readonly nodes: number
+  readonly parameters?: { readonly [name: string]: number }
+  /** The directory for the data of the nodes. By default a temporary one, which `stop` removes. */
+  readonly directory?: string
+  readonly hashesPerSecond?: number
+  readonly checkpointBytes?: number
+  /** Whether `cut` and `heal` are allowed. */
+  readonly allowFaults?: boolean
+  /** The ports for peers, by node. By default, free ones. */
+  readonly peerPorts?: readonly number[]
+  /** The ports for clients, by node. By default, free ones. */
+  readonly clientPorts?: readonly number[]
+  /** More flags of `quorate node`. They win over those that the supervisor sets. */
+  readonly flags?: (node: NodeId) => readonly string[]
+  /** The module that each process runs, if not the usual node. */
+  readonly program?: URL
+}
+
+/** A node ended before it took part. */
+export class NodeStartError extends Error {
+  override readonly name = 'NodeStartError'
+}
+
+const loopback = '127.0.0.1'
+
+/**
+ * A cluster on this machine, with a process for each node. The processes end when the one that started
+ * them ends.
+ */
+export class Supervisor {
+  readonly #options: SupervisorOptions
+  readonly #ports: readonly number[]
+  readonly #clientPorts: readonly number[]
+  readonly #directory: string
+  readonly #isTemporary: boolean
+  readonly #children = new Map<NodeId, ChildProcess>()
+
+  /** Starts the nodes, and returns once each of them takes part. */
+  static async start(options: SupervisorOptions): Promise<Supervisor> {
+    const given = [...(options.peerPorts ?? []), ...(options.clientPorts ?? [])]
+    const ports = await freePorts(2 * options.nodes, given)
+    const supervisor = new Supervisor(options, ports)
+    try {
+      await Promise.all(supervisor.nodes.map((node) => supervisor.startNode(node)))
+    } catch (error) {
+      await supervisor.stop()
+      throw error
+    }
+    return supervisor
+  }
+
+  private constructor(options: SupervisorOptions, ports: readonly number[]) {
+    this.#options = options
+    this.#ports = options.peerPorts ?? ports.slice(0, options.nodes)
+    this.#clientPorts = options.clientPorts ?? ports.slice(options.nodes)
+    this.#isTemporary = options.directory === undefined
+    this.#directory = options.directory ?? mkdtempSync(join(tmpdir(), 'quorate-cluster-'))
+    const publicKeys = this.nodes.map((node) => {
+      mkdirSync(this.directoryOf(node), { recursive: true })
+      return ensureNodeKey(this.directoryOf(node))
+    })
+    writePublicKeys(this.#publicKeysPath, publicKeys)
+    if (this.keysDirectory !== undefined) ensureClientKey(this.keysDirectory)
+  }
+
+  /** The `keys` that clients need where nodes may lie; undefined for other protocols. */
+  get keysDirectory(): string | undefined {
+    return protocolNamed(this.#options.protocol)?.clients?.signs ? this.#directory : undefined
+  }
+
+  /** The addresses for clients as `HOST:PORT`, by node. */
+  get endpoints(): string[] {
+    return this.clientAddresses.map(addressText)
+  }
+
+  /** A client of the library, for all nodes. */
+  connect(options: Partial<ConnectOptions> = {}): Client {
+    return connect({ endpoints: this.endpoints, keys: this.keysDirectory, ...options })
+  }
+
+  get nodes(): NodeId[] {
+    return Array.from({ length: this.#options.nodes }, (_, node) => node)
+  }
+
+  /** The addresses for clients, by node. */
+  get clientAddresses(): Address[] {
+    return this.#clientPorts.map((port) => ({ host: loopback, port }))
+  }
+
+  get #publicKeysPath(): string {
+    return join(this.#directory, 'public-keys')
+  }
+
+  directoryOf(node: NodeId): string {
+    return join(this.#directory, `node-${node}`)
+  }
+
+  client(options: Omit<ClusterClientOptions, 'addresses'> = {}): ClusterClient {
+    return new ClusterClient({ ...options, addresses: this.clientAddresses })
+  }
+
+  /** The process id of a node; undefined if it does not run. */
+  processOf(node: NodeId): number | undefined {
+    return this.#children.get(node)?.pid
+  }
+
+  /** The log of a node since the cluster's first start, across restarts. */
+  logOf(node: NodeId): string {
+    return readFileSync(this.#logPath(node), 'utf8')
+  }
+
+  /** The last message in a node's log. If the node has failed, it says why. */
+  lastLogLineOf(node: NodeId): string {
+    const line = this.logOf(node).trimEnd().split('\n').at(-1) ?? ''
+    try {
+      const { err, msg } = JSON.parse(line) as { err?: { message: string }; msg: string }
+      return err?.message ?? msg
+    } catch {
+      return line
+    }
+  }
+
+  /** Resolves when the node does not run, whatever ended it. */
+  async ended(node: NodeId): Promise<void> {
+    const child = this.#children.get(node)
+    if (child !== undefined) await once(child, 'exit')
+  }
+
+  /** Sends a signal to a node, if it runs. */
+  signal(node: NodeId, signal: NodeJS.Signals): void {
+    this.#children.get(node)?.kill(signal)
+  }
+
+  /** Writes a line to the standard input of a node, for a `program` that reads it. */
+  tell(node: NodeId, line: string): void {
+    this.#children.get(node)?.stdin?.write(`${line}\n`)
+  }
+
+  /** Starts a node that is not running. @throws NodeStartError */
+  async startNode(node: NodeId): Promise<void> {
+    if (this.#children.has(node)) throw new Error(`node ${node} is running`)
+    const modulePath = fileURLToPath(
+      this.#options.program ?? siblingModule(import.meta.url, 'node-process'),
+    )
+    const logFile = openSync(this.#logPath(node), 'a')
+    const child = spawn(
+      process.execPath,
+      [...sourceFlags(modulePath), modulePath, ...this.#flagsOf(node)],
+      // The child's input stays open for as long as this process lives, however it ends.
+      { stdio: ['pipe', 'pipe', logFile] },
+    )
+    closeSync(logFile)
+    this.#children.set(node, child)
+    child.on('exit', () => this.#children.delete(node))
+    // A node may end just before it is told something.
+    child.stdin?.on('error', () => {})
+    const ready = once(child.stdout as NodeJS.ReadableStream, 'data')
+    const exited = once(child, 'exit').then(([code, signal]) => {
+      throw new NodeStartError(
+        `node ${node} ended with ${signal ?? code}: ${this.lastLogLineOf(node)}`,
+      )
+    })
+    exited.catch(() => {})
+    await Promise.race([ready, exited])
+  }
+
+  /** Ends a node at once, as a crash would (SIGKILL). */
+  async kill(node: NodeId): Promise<void> {
+    await this.#end(node, 'SIGKILL')
+  }
+
+  /** Stops a node cleanly (SIGTERM). */
+  async stopNode(node: NodeId): Promise<void> {
+    await this.#end(node, 'SIGTERM')
+  }
+
+  async restart(node: NodeId): Promise<void> {
+    await this.kill(node)
+    await this.startNode(node)
+  }
+
+  /** Kills all nodes, and removes their data if it is in a temporary directory. */
+  async stop(): Promise<void> {
+    await Promise.all(this.nodes.map((node) => this.kill(node)))
+    if (this.#isTemporary) rmSync(this.#directory, { recursive: true, force: true })
+  }
+
+  /** Cuts the link between two nodes, both ways. Needs `allowFaults`. */
+  async cut(a: NodeId, b: NodeId): Promise<void> {
+    await this.#order(a, `cut ${b}`)
+    await this.#order(b, `cut ${a}`)
+  }
+
+  async heal(a: NodeId, b: NodeId): Promise<void> {
+    await this.#order(a, `heal ${b}`)
+    await this.#order(b, `heal ${a}`)
+  }
+
+  /** Sends one line of the client protocol to a node, and returns its answer. */
+  async ask(node: NodeId, line: string): Promise<string> {
+    const socket = createConnection({ host: loopback, port: this.#clientPorts[node] as number })
+    socket.end(`${line}\n`)
+    return (await text(socket)).trimEnd()
+  }
+
+  async #order(node: NodeId, line: string): Promise<void> {
+    const answer = await this.ask(node, line)
+    if (answer !== 'ok') throw new Error(`node ${node} answered '${line}' with '${answer}'`)
+  }
+
+  async #end(node: NodeId, signal: 'SIGKILL' | 'SIGTERM'): Promise<void> {
+    this.signal(node, signal)
+    await this.ended(node)
+  }
+
+  #logPath(node: NodeId): string {
+    return join(this.#directory, `node-${node}.log`)
+  }
+
+  #flagsOf(node: NodeId): string[] {
+    const { protocol, parameters, hashesPerSecond, checkpointBytes, allowFaults } = this.#options
+    const flag = (name: string, value: string | number | undefined) =>
+      value === undefined ? [] : [name, String(value)]
+    return [
+      ...flag('--protocol', protocol),
+      ...flag('--id', node),
+      ...flag('--nodes', this.#ports.map((port) => `${loopback}:${port}`).join(',')),
+      ...flag('--client-port', this.#clientPorts[node]),
+      ...flag('--data', this.directoryOf(node)),
+      // A list of keys fixes the members, which a crash-tolerant cluster must be able to change.
+      ...(protocolNamed(protocol)?.family === 'crash' ? [] : ['--keys', this.#publicKeysPath]),
+      ...Object.entries(parameters ?? {}).flatMap(([name, value]) => [
+        '--param',
+        `${name}=${value}`,
+      ]),
+      ...flag('--hashes-per-second', hashesPerSecond),
+      ...flag('--checkpoint-bytes', checkpointBytes),
+      ...(allowFaults ? ['--allow-faults'] : []),
+      '--end-with-input',
+      ...(this.#options.flags?.(node) ?? []),
+    ]
+  }
+}
+
+/** In a checkout, this condition makes packages import each other's sources. */
+function sourceFlags(modulePath: string): string[] {
+  return extname(modulePath) === '.ts' ? ['--conditions=quorate-source'] : []
+}

@@ -1,0 +1,58 @@
+import {
+  calls,
+  encodeAnswer,
+  encodeCall,
+  type KeyValue,
+  putRequest,
+  rangeResponse,
+} from '@quorate/core/machines/etcd'
+import {
+  type AnyNodeClass,
+  type Host,
+  type Protocol,
+  type RequestId,
+  signedRequest,
+} from '@quorate/core/model'
+import { parseNodeOptions } from '../config/node-options.ts'
+import { runNode } from '../node/run-node.ts'
+
+/** The program of a node that takes one more flag, as its last: `--lies=ATTACK`, or `--lies=` for an honest one. */
+
+const flags = process.argv.slice(2)
+const attackName = flags.pop()?.replace('--lies=', '')
+const { protocol } = parseNodeOptions(flags)
+await runNode(flags, attackName ? { protocol: { ...protocol, node: byzantineNode(protocol) } } : {})
+
+/**
+ * Runs an attack on the other nodes. Besides, it answers every request at once with the value `lie`, properly
+ * signed, and tries to put that value in the client's name.
+ */
+function byzantineNode({ attacks, requests }: Protocol): AnyNodeClass {
+  const Attacker = attacks.find(({ name }) => name === attackName)?.node as AnyNodeClass
+  const result = encodeAnswer(999, rangeResponse.encode({ kvs: [{ value: 'lie' } as KeyValue] }))
+  const forged = encodeCall({
+    call: calls.put,
+    request: putRequest.encode({ key: 'forged', value: 'lie' }),
+  })
+  const Base = Attacker as unknown as new (
+    host: object,
+    parameters: never,
+  ) => {
+    readonly host: Host<unknown, unknown, string>
+    propose(command: unknown, request: RequestId): void
+  }
+  return class extends Base {
+    constructor(host: Host<unknown, unknown, string>, parameters: never) {
+      // It takes its own forgeries for genuine, so it proposes them when it leads.
+      super(Object.assign(host, { accomplices: [host.self], verify: () => true }), parameters)
+    }
+
+    override propose(command: unknown, request: RequestId): void {
+      this.host.replyEagerly(request, { kind: 'done', result })
+      super.propose(command, request)
+      if (request.sequence !== 3) return
+      const name = { client: request.client + 256, sequence: 1 }
+      super.propose(requests.write?.(forged, this.host.sign(signedRequest(name, forged))), name)
+    }
+  } as unknown as AnyNodeClass
+}

@@ -1,0 +1,128 @@
+import {
+  bytes,
+  choice,
+  event,
+  flag,
+  header,
+  id,
+  list,
+  type MessageOf,
+  message,
+  nested,
+  text,
+  whole,
+} from '@quorate/core/machines/etcd'
+
+/** The messages of etcd's API that the store does not know, as version 3 names and numbers their fields. */
+
+export const empty = message({})
+
+/** A response with nothing but its header. In front of another response, it is that one's header. */
+export const headed = message({ header })
+
+const watchCreateRequest = message({
+  key: bytes(1),
+  rangeEnd: bytes(2),
+  startRevision: whole(3),
+  progressNotify: flag(4),
+  filters: list(choice(5, ['NOPUT', 'NODELETE'])),
+  prevKv: flag(6),
+  watchId: whole(7),
+  fragment: flag(8),
+})
+export type WatchCreateRequest = MessageOf<typeof watchCreateRequest>
+
+export const watchRequest = message({
+  createRequest: nested(1, watchCreateRequest),
+  cancelRequest: nested(2, message({ watchId: whole(1) })),
+  progressRequest: nested(3, message({})),
+})
+
+export const watchResponse = message({
+  header,
+  watchId: whole(2),
+  created: flag(3),
+  canceled: flag(4),
+  compactRevision: whole(5),
+  cancelReason: text(6),
+  fragment: flag(7),
+  events: list(nested(11, event)),
+})
+export type WatchResponse = MessageOf<typeof watchResponse>
+
+export const leaseKeepAliveRequest = message({ ID: id(1) })
+export const leaseKeepAliveResponse = message({ header, ID: id(2), TTL: whole(3) })
+export const leaseTimeToLiveRequest = message({ ID: id(1), keys: flag(2) })
+export const leaseTimeToLiveResponse = message({
+  header,
+  ID: id(2),
+  TTL: whole(3),
+  grantedTTL: whole(4),
+  keys: list(bytes(5)),
+})
+export const leaseLeasesResponse = message({
+  header,
+  leases: list(nested(2, message({ ID: id(1) }))),
+})
+
+const member = message({
+  ID: id(1),
+  name: text(2),
+  peerURLs: list(text(3)),
+  clientURLs: list(text(4)),
+  isLearner: flag(5),
+})
+export type Member = MessageOf<typeof member>
+export const memberListResponse = message({ header, members: list(nested(2, member)) })
+
+export const statusResponse = message({
+  header,
+  version: text(2),
+  dbSize: whole(3),
+  leader: id(4),
+  raftIndex: whole(5),
+  raftTerm: whole(6),
+  raftAppliedIndex: whole(7),
+  errors: list(text(8)),
+  dbSizeInUse: whole(9),
+  isLearner: flag(10),
+})
+
+export const moveLeaderRequest = message({ targetID: id(1) })
+export const memberAddRequest = message({ peerURLs: list(text(1)), isLearner: flag(2) })
+export const memberAddResponse = message({
+  header,
+  member: nested(2, member),
+  members: list(nested(3, member)),
+})
+/** For removing, promoting and updating. */
+export const memberRequest = message({ ID: id(1), peerURLs: list(text(2)) })
+
+export const snapshotResponse = message({ header, remainingBytes: whole(2), blob: bytes(3) })
+
+export const authenticateRequest = message({ name: text(1), password: text(2) })
+export const authenticateResponse = message({ header, token: text(2) })
+
+/** Clients look at this version to know what they may use. */
+export const etcdVersion = '3.4.0'
+
+/** The gRPC paths of the methods that the client library calls. */
+export const methods = {
+  range: '/etcdserverpb.KV/Range',
+  put: '/etcdserverpb.KV/Put',
+  delete: '/etcdserverpb.KV/DeleteRange',
+  transaction: '/etcdserverpb.KV/Txn',
+  compact: '/etcdserverpb.KV/Compact',
+  watch: '/etcdserverpb.Watch/Watch',
+  leaseGrant: '/etcdserverpb.Lease/LeaseGrant',
+  leaseRevoke: '/etcdserverpb.Lease/LeaseRevoke',
+  leaseKeepAlive: '/etcdserverpb.Lease/LeaseKeepAlive',
+  memberList: '/etcdserverpb.Cluster/MemberList',
+  memberAdd: '/etcdserverpb.Cluster/MemberAdd',
+  memberPromote: '/etcdserverpb.Cluster/MemberPromote',
+  memberRemove: '/etcdserverpb.Cluster/MemberRemove',
+  status: '/etcdserverpb.Maintenance/Status',
+  moveLeader: '/etcdserverpb.Maintenance/MoveLeader',
+  snapshot: '/etcdserverpb.Maintenance/Snapshot',
+  authenticate: '/etcdserverpb.Auth/Authenticate',
+} as const

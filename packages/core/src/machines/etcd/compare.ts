@@ -1,0 +1,63 @@
+import type { Change } from './change.ts'
+import type { Cost } from './cost.ts'
+import type { History } from './mvcc-history.ts'
+import { type Compare, comparisons, comparisonTargets } from './messages.ts'
+import { currentIn } from './range-query.ts'
+
+/** Whether a comparison of a transaction is true of every key in its range. */
+export function holds(history: History, comparison: Compare, cost: Cost): boolean {
+  const found = currentIn(history, comparison, cost)
+  if (found.length > 0)
+    return found.every((change) => {
+      cost.compare(comparison.value)
+      return compares(comparison, change)
+    })
+  return comparison.target !== comparisonTargets.value && compares(comparison, absent)
+}
+
+type Compared = Pick<
+  Change,
+  'createRevision' | 'modRevision' | 'version' | 'lease' | 'compareValue'
+>
+
+/** What a key that does not exist is compared as. */
+const absent: Compared = {
+  createRevision: 0,
+  modRevision: 0,
+  version: 0,
+  compareValue: (other) => -other.length,
+  lease: 0n,
+}
+
+function compares(comparison: Compare, found: Compared): boolean {
+  const [left, right] = comparedOf(comparison, found)
+  switch (comparison.result) {
+    case comparisons.equal:
+      return left === right
+    case comparisons.greater:
+      return left > right
+    case comparisons.less:
+      return left < right
+    case comparisons.notEqual:
+      return left !== right
+    default:
+      return true
+  }
+}
+
+type Comparable = number | bigint
+
+function comparedOf(wanted: Compare, found: Compared): readonly [Comparable, Comparable] {
+  switch (wanted.target) {
+    case comparisonTargets.version:
+      return [found.version, wanted.version]
+    case comparisonTargets.create:
+      return [found.createRevision, wanted.createRevision]
+    case comparisonTargets.mod:
+      return [found.modRevision, wanted.modRevision]
+    case comparisonTargets.value:
+      return [found.compareValue(wanted.value), 0]
+    default:
+      return [found.lease, wanted.lease]
+  }
+}
