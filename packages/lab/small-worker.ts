@@ -48,7 +48,6 @@ const leftOut: { readonly [file: string]: readonly string[] } = {
   // What only planted bugs, the explorer and the command line read.
   'protocols/raft/checks/raft.broken-assumptions.ts': ['raftBrokenAssumptions'],
   'protocols/raft/checks/raft.invariants.ts': ['raftInvariants', 'raftProgress'],
-  'protocols/raft/presentation/raft.narration.ts': ['narrateRaft'],
   'protocols/raft/checks/raft.mutants.ts': ['raftMutants'],
   'protocols/raft/checks/raft.worlds.ts': ['raftWorlds'],
 }

@@ -31,14 +31,15 @@ export function stepMoment(
 ): StepMoment {
   const after = steps[to - 1]
   const live: ReadonlyMap<NodeId, AnyNode> = after?.nodes ?? opening
-  const { protocol } = options
+  const { protocol, twins = [], attackers = [] } = options
+  const byzantine = [...twins, ...attackers].map(({ node }) => node)
   const nodeClass = options.nodeClass ?? protocol?.node
   return {
     schema: 'quorate.step/1',
     step: to,
     of: found.steps.length,
     what: after ? describeStep(after.step) : '',
-    now: protocol?.narrate(live) ?? '',
+    now: protocol?.narrate(live, { byzantine }) ?? '',
     nodes: Array.from({ length: options.nodes }, (_, node): NodeMoment => {
       const up = live.get(node)
       if (!up || !nodeClass) return { node, role: 'down' }

@@ -1,6 +1,7 @@
 import type { Experiment } from '@quorate/core/experiments'
 import { whole } from '@quorate/core/experiments'
 import { greatestOf } from '@quorate/core/model'
+import { faultStateOf } from '@quorate/core/recording'
 import { wrapped } from '../output/text-layout.ts'
 
 /** Every node at one moment of a run, as data: what `quorate replay --to --json` prints. */
@@ -28,7 +29,7 @@ export function momentOf({ world, plan }: Experiment): MomentDocument {
     schema: 'quorate.moment/1',
     event: world.trace.length,
     virtualSeconds: world.nowMicros / 1_000_000,
-    now: plan.protocol.narrate(alive),
+    now: plan.protocol.narrate(alive, faultStateOf(world)),
     nodes: world.hosts.map(({ self }) => {
       const node = alive.get(self)
       if (!node) return { node: self, role: 'down' }

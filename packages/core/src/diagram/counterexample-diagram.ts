@@ -12,6 +12,7 @@ export function diagramOfCounterexample(
   to: number = all.length,
 ): MessageDiagram {
   const { protocol, nodes, twins = [], attackers = [], opening } = options
+  const byzantine = [...twins, ...attackers].map(({ node }) => node)
   const whole = to >= all.length
   const violation = whole && broken
   return diagramOfPath({
@@ -25,6 +26,6 @@ export function diagramOfCounterexample(
       ? { violation: { nodes: broken.nodes, text: `${property}: ${broken.message}` } }
       : {}),
     ...(lasso === undefined ? {} : { lasso }),
-    ...(protocol ? { narrate: (live) => protocol.narrate(live) } : {}),
+    ...(protocol ? { narrate: (live) => protocol.narrate(live, { byzantine }) } : {}),
   })
 }

@@ -1,18 +1,37 @@
 import { addDeprecatedMembers, type DeprecatedMember } from './deprecated-members.ts'
+import type { NodeId } from './identity.ts'
 import type { AnyNode } from './machine.ts'
+import type { FaultState, Presentation } from './presentation.ts'
 import type { Protocol } from './protocol.ts'
 
 type Defaulted = 'defaultNodes' | 'brokenAssumptions' | 'swarmSettings'
 
-/** A protocol as `defineProtocol` and the catalogue return it: every member that has a default is there. */
+/** A protocol as `defineProtocol` and the catalogue return it: every member that has a default is present. */
 export type DefinedProtocol<N extends AnyNode = AnyNode> = Protocol<N> &
   Required<Pick<Protocol<N>, Defaulted>>
 
-/** Makes a protocol of its members. Users call `defineProtocol`, which also validates them and fills in defaults. */
+/** Adds the derived members to a protocol. Users call `defineProtocol`, which also validates it and fills in defaults. */
 export function completeProtocol<N extends AnyNode>(
-  members: Omit<DefinedProtocol<N>, DeprecatedMember>,
+  members: Omit<DefinedProtocol<N>, DeprecatedMember | 'narrate'> &
+    Partial<Pick<Protocol<N>, 'narrate'>>,
 ): DefinedProtocol<N> {
-  const protocol = { ...members } as DefinedProtocol<N>
+  const narrate = members.narrate ?? narrationOf(members.presentation)
+  const protocol = { ...members, narrate } as DefinedProtocol<N>
   addDeprecatedMembers(protocol)
   return protocol
+}
+
+function narrationOf<N extends AnyNode>(presentation?: Presentation<N>): Protocol<N>['narrate'] {
+  return (nodes, faults) => {
+    if (presentation?.caption)
+      return presentation.caption(nodes, { ...visibleFaults(nodes), ...faults }).title
+    return nodes.size === 1 ? 'One node is up.' : `${nodes.size} nodes are up.`
+  }
+}
+
+/** The live nodes reveal only which nodes are down, so this assumes that there is no other fault. */
+function visibleFaults(live: ReadonlyMap<NodeId, AnyNode>): FaultState {
+  const [first] = live.values()
+  const all = first?.host.nodes ?? []
+  return { sides: [all], down: all.filter((id) => !live.has(id)), paused: [], byzantine: [] }
 }

@@ -1,5 +1,26 @@
 /** Translates between a protocol's members and the names that they had in earlier releases. */
-import type { Looks, Presentation } from './presentation.ts'
+import type { NodeId } from './identity.ts'
+import type { AnyNode } from './machine.ts'
+import type {
+  Caption,
+  FaultState,
+  NodeSummary,
+  Presentation,
+  RelayedOrderSummary,
+} from './presentation.ts'
+
+/** @deprecated Use `Presentation`: `glance` is `summary`, `hearsay` is `relayedOrders`, `tell` is `caption`. */
+export interface Looks<N extends AnyNode = AnyNode>
+  extends Omit<Presentation<N>, 'summary' | 'relayedOrders' | 'caption'> {
+  glance(node: N): NodeSummary
+  hearsay?(node: N): readonly RelayedOrderSummary[]
+  tell(nodes: ReadonlyMap<NodeId, N>, situation: Situation): Caption
+}
+
+/** @deprecated Use `FaultState`, in which `liars` is `byzantine`. */
+export interface Situation extends Omit<FaultState, 'byzantine'> {
+  readonly liars: readonly NodeId[]
+}
 
 const currentNames = {
   usualNodes: 'defaultNodes',
@@ -44,11 +65,17 @@ export function addDeprecatedMembers(protocol: { readonly presentation?: Present
 }
 
 function presentationOf(looks: Looks): Presentation {
-  return Object.assign(Object.create(looks), { summary: looks.glance, caption: looks.tell })
+  const caption: Presentation['caption'] = (nodes, { byzantine, ...faults }) =>
+    looks.tell(nodes, { ...faults, liars: byzantine })
+  const members = { summary: looks.glance, relayedOrders: looks.hearsay, caption }
+  return Object.assign(Object.create(looks), members)
 }
 
 function looksOf(presentation: Presentation): Looks {
-  const { summary, caption, ...others } = presentation
-  const aliases = { ...others, glance: summary, tell: caption }
+  const { summary, relayedOrders, caption: _, ...others } = presentation
+  const tell: Looks['tell'] = (nodes, { liars, ...faults }) =>
+    presentation.caption(nodes, { ...faults, byzantine: liars })
+  const hearsay = relayedOrders && { hearsay: relayedOrders }
+  const aliases = { ...others, ...hearsay, glance: summary, tell }
   return Object.assign(Object.create(presentation), aliases)
 }

@@ -1,4 +1,3 @@
-export type { BlockSummary, ChainSummary } from './chain-summary.ts'
 export type {
   CheckWorld,
   OpeningEvent,
@@ -13,7 +12,6 @@ export * from './deprecated.ts'
 export { dropFirst } from './drop-first.ts'
 export type { FastPath, FastPathHost } from './fast-path.ts'
 export type { Goal } from './goal.ts'
-export type { HearsaySummary } from './hearsay-summary.ts'
 export { fromHex, toHex } from './hex.ts'
 export type { AttackerHost, Digest, Host, Signature } from './host.ts'
 export {
@@ -43,15 +41,22 @@ export {
   parameterValues,
 } from './parameters.ts'
 export type {
+  BallotSummary,
+  BlockSummary,
   Caption,
+  ChainSummary,
+  FaultState,
   LogCell,
   LogSummary,
   MessageSummary,
   NodeSummary,
   Period,
   Presentation,
-  Situation,
+  RelayedOrderSummary,
   Tally,
+  ValueMeaning,
+  VotesSummary,
+  VotingPhase,
 } from './presentation.ts'
 export type {
   Attack,
@@ -76,4 +81,3 @@ export type { SnapshotHandle, SnapshotHead, SnapshotStore } from './snapshot-sto
 export type { StateMachine } from './state-machine.ts'
 export { successionDelay } from './succession.ts'
 export type { Trigger } from './trigger.ts'
-export type { BallotSummary, ValueMeaning, VotesSummary, VotingPhase } from './votes-summary.ts'

@@ -1,62 +1,75 @@
-import type { ChainSummary } from './chain-summary.ts'
-import type { HearsaySummary } from './hearsay-summary.ts'
+/** How a protocol describes its nodes and messages to the lab and to other viewers. */
 import type { NodeId } from './identity.ts'
 import type { AnyNode } from './machine.ts'
-import type { BallotSummary, VotesSummary } from './votes-summary.ts'
 
-/**
- * What a protocol looks like, for everything that draws it. With it, a page shows a protocol that it does
- * not know by name.
- */
+/** Summarises a protocol's state as plain data, so that a viewer can draw a protocol that it does not know. */
 export interface Presentation<N extends AnyNode = AnyNode> {
   summary(node: N): NodeSummary
-  /** Where the nodes keep a log. */
+  /** For protocols with a replicated log. */
   log?(node: N): LogSummary
-  /** Where quorums of votes decide, phase by phase: the decisions under way at this node, and the one before. */
+  /** For protocols that vote in phases: the decisions in progress at this node, and the previous one. */
   votes?(node: N): readonly VotesSummary[]
-  /** Where ballots compete for one value. */
+  /** For protocols in which ballots compete to choose one value. */
   ballot?(node: N): BallotSummary
-  /** Where nodes tell each other what others have said: each path after the one that it goes on from. */
-  hearsay?(node: N): readonly HearsaySummary[]
-  /** Where blocks make a tree. */
+  /** For protocols in which nodes relay each other's orders. Each path must come after its prefix. */
+  relayedOrders?(node: N): readonly RelayedOrderSummary[]
+  /** For protocols that build a tree of blocks. */
   chain?(node: N): ChainSummary
-  /** How a block is called: `4e77`. */
+  /** A short name for a block, such as `4e77`. */
   blockName?(id: string): string
   message(message: unknown): MessageSummary
-  /** What is happening now. */
-  caption(nodes: ReadonlyMap<NodeId, N>, situation: Situation): Caption
+  /**
+   * Describes what is happening now.
+   * @param nodes the nodes that are up
+   */
+  caption(nodes: ReadonlyMap<NodeId, N>, faults: FaultState): Caption
 }
 
-/** @deprecated Use `Presentation`, in which `glance` is `summary` and `tell` is `caption`. */
-export interface Looks<N extends AnyNode = AnyNode>
-  extends Omit<Presentation<N>, 'summary' | 'caption'> {
-  glance(node: N): NodeSummary
-  tell(nodes: ReadonlyMap<NodeId, N>, situation: Situation): Caption
+/** What is happening now. */
+export interface Caption {
+  /** One short sentence that makes sense alone. The lab shows it in bold, and the command line prints it. */
+  readonly title: string
+  /** One or two sentences that explain the title. */
+  readonly reason: string
 }
 
+/** The faults that are in effect. An observer knows them, but the nodes do not. */
+export interface FaultState {
+  /** The groups of nodes that can reach each other. There is one group unless the network is partitioned. */
+  readonly sides: readonly (readonly NodeId[])[]
+  readonly down: readonly NodeId[]
+  readonly paused: readonly NodeId[]
+  readonly byzantine: readonly NodeId[]
+}
+
+/** What a viewer needs to draw a message. */
 export interface MessageSummary {
-  /** It `asks` for a vote or a promise, `gives` it, `carries` entries or a proposal, `answers`, or is a mere `beat`. */
+  /**
+   * How it is drawn. A message `asks` for a vote or a promise, `gives` one, `carries` entries or a
+   * proposal, `answers` a request, or is a heartbeat (`beat`).
+   */
   readonly sense: 'asks' | 'gives' | 'carries' | 'answers' | 'beat'
-  /** The number of the period that it belongs to; where the period has a hue, that. */
+  /** The number of the period that it belongs to, or that period's `hue` if it has one. */
   readonly period?: number
-  /** What it says, in a line. */
+  /** Its content in one line, with the sender as the implied subject: `votes for it in term 2`. */
   readonly text: string
 }
 
-/** What one node looks like at a glance: enough to draw it, whatever its protocol. */
+/** What a viewer needs to draw a node. */
 export interface NodeSummary {
-  /** How it is drawn. `leads` is filled, `follows` is an outline, `stands` for office is dashed. */
+  /** How it is drawn: a leader (`leads`) is filled, a follower is outlined, and a candidate (`stands`) is dashed. */
   readonly standing: 'leads' | 'follows' | 'stands' | 'decided'
-  /** Its role in a word or two, as it stands beside the node: `leads`, `asks for votes`. */
+  /** The label beside the node: `leads`, `asks for votes`. */
   readonly role: string
   /** The period that it is in. Equal numbers have equal colours. */
   readonly period?: Period
+  /** The node that it considers the leader. */
   readonly follows?: NodeId
-  /** Who has agreed to what it asks for. */
+  /** The votes that it has collected. */
   readonly tally?: Tally
   /** The value that it holds or has decided, as short text. */
   readonly value?: string
-  /** The timer, as declared, by which it acts if nothing comes before: `election`. Drawn as an arc around it. */
+  /** The name of the timer that it is waiting on, such as `election`. It is drawn as an arc around the node. */
   readonly timer?: string
 }
 
@@ -65,51 +78,106 @@ export interface Period {
   readonly name: string
   readonly number: number
   /**
-   * What its colour follows from, from 1 on, where that is not the number: two blocks may have one height, and
-   * the first view may be 0.
+   * A number from 1 up that selects the colour, if `number` cannot: two blocks may have the same height,
+   * and the first view may be 0.
    */
   readonly hue?: number
 }
 
+/** A node's progress towards a quorum. */
 export interface Tally {
-  /** What they agree to: `votes`, `prepares for 7`. */
+  /** What is counted: `votes`, `prepares for 7`. */
   readonly what: string
   readonly from: readonly NodeId[]
   readonly needed: number
 }
 
-/** An entry of a replicated log, as a cell of a table. */
+/** A log entry, as a cell of a table. */
 export interface LogCell {
-  /** The number of the period in which it was made. */
+  /** The number of the period in which it was created. */
   readonly period: number
-  /** As of a period. */
+  /** See `Period.hue`. */
   readonly hue?: number
   /** At most eight characters, such as `k2=5`. */
   readonly text: string
 }
 
-/** The log of one node at a glance. */
+/** The log of one node. */
 export interface LogSummary {
-  /** The index of the first entry that is kept: those before it are in a snapshot. */
+  /** The index of the first entry that is kept. Earlier entries are in a snapshot. */
   readonly firstIndex: number
   readonly lastIndex: number
   readonly committedIndex: number
-  /** One entry, from `firstIndex` to `lastIndex`. */
+  /** The entry at an index from `firstIndex` to `lastIndex`. */
   cell(index: number): LogCell
 }
 
-/** What the nodes cannot know, and who watches them can. */
-export interface Situation {
-  /** The groups of nodes that reach each other. One group: the network is whole. */
-  readonly sides: readonly (readonly NodeId[])[]
-  readonly down: readonly NodeId[]
-  readonly paused: readonly NodeId[]
-  /** The nodes that do not follow the protocol. */
-  readonly liars: readonly NodeId[]
+/** The votes that one node has received on one decision, phase by phase. */
+export interface VotesSummary {
+  /** Identifies the decision: a sequence number, a height or a round. */
+  readonly subject: Period
+  /** The view or round in which these votes were cast. */
+  readonly period: Period
+  /** A phase that is omitted keeps the value that the node last reported for it in this period. */
+  readonly phases: readonly VotingPhase[]
+  /** What the values stand for, as far as this node knows. */
+  readonly meanings: readonly ValueMeaning[]
+  /** The node's lock, if it holds one: `locked on 3f9a since round 2`. */
+  readonly lock?: string
 }
 
-/** What is happening now: what stands in bold, and the sentence or two that explain it. */
-export interface Caption {
-  readonly title: string
-  readonly reason: string
+/** One phase of voting. */
+export interface VotingPhase {
+  /** The paper's name for it: `prepare`. */
+  readonly name: string
+  /** The senders in this phase: all nodes, or only the proposer. Empty if the node counts votes anonymously. */
+  readonly speakers: readonly NodeId[]
+  /** The value that each of `speakers` voted for; undefined if its vote has not arrived. */
+  readonly said: readonly (string | undefined)[]
+  readonly needed: number
+  /** The state that the node reached with a quorum, such as `prepared`. Undefined until then. */
+  readonly outcome: string | undefined
+}
+
+/** Maps a value as it appears in votes, typically a hash prefix, to a few characters that describe it. */
+export interface ValueMeaning {
+  readonly value: string
+  readonly text: string
+}
+
+/** What one acceptor has promised and accepted. */
+export interface BallotSummary {
+  /** The highest ballot that it has promised, or 0. */
+  readonly promised: number
+  readonly accepted: { readonly ballot: number; readonly value: string } | undefined
+  /** The node that owns a ballot number. */
+  proposerOf(ballot: number): NodeId
+  /** How many acceptances choose a value. */
+  readonly needed: number
+}
+
+/** The order that a node received along one relay path. */
+export interface RelayedOrderSummary {
+  /** Starts with the original sender: [0, 3] is the order that 3 claims to have received from 0. */
+  readonly path: readonly NodeId[]
+  /** Undefined if nothing has arrived. */
+  readonly said: string | undefined
+  /** The order that the node concludes the last node of the path sent. Undefined until it decides. */
+  readonly taken: string | undefined
+}
+
+/** A block and, through its parents, the branch that ends in it. */
+export interface BlockSummary {
+  readonly id: string
+  readonly height: number
+  /** Undefined for the genesis block. */
+  readonly parent: BlockSummary | undefined
+}
+
+/** One node's position in the tree of blocks. */
+export interface ChainSummary {
+  /** The tip of the chain that it has published. */
+  readonly tip: BlockSummary
+  /** The block that it is extending. This differs from `tip` if it mines in secret. */
+  readonly minesOn: BlockSummary | undefined
 }

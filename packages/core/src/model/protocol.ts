@@ -1,12 +1,13 @@
 import type { CheckWorld } from './check-world.ts'
 import type { Checker, CheckerContext, Invariant } from './checker.ts'
+import type { Looks } from './deprecated-members.ts'
 import type { FastPath, FastPathHost } from './fast-path.ts'
 import type { Goal } from './goal.ts'
 import type { Signature } from './host.ts'
 import type { Micros, NodeId } from './identity.ts'
 import type { AnyNode, AnyNodeClass } from './machine.ts'
 import type { ParameterValues } from './parameters.ts'
-import type { Looks, Presentation } from './presentation.ts'
+import type { FaultState, Presentation } from './presentation.ts'
 import type { Random } from './random.ts'
 import type { SnapshotHandle } from './snapshot-store.ts'
 import type { Trigger } from './trigger.ts'
@@ -158,8 +159,12 @@ export interface Protocol<N extends AnyNode = AnyNode> {
    * triggers fire often. They must suit every network and number of nodes.
    */
   triggerSwarmSettings?(draw: Random): { readonly [setting: string]: unknown }
-  /** What is happening now, in one plain sentence. */
-  narrate(nodes: ReadonlyMap<NodeId, N>): string
+  /**
+   * What is happening now, in one sentence (default: the title of the presentation's caption).
+   * @param nodes the nodes that are up
+   * @param faults the faults that the caller knows about
+   */
+  narrate(nodes: ReadonlyMap<NodeId, N>, faults?: Partial<FaultState>): string
   /** What it looks like: left out, it is drawn by its roles alone. */
   readonly presentation?: Presentation<N>
 

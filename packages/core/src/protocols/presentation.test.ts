@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { campaignScenario } from '../experiments/index.ts'
+import { campaignScenario, Experiment, planOf } from '../experiments/index.ts'
 import { catalogue } from './catalogue.ts'
 import { CaptionedRun } from './testing/captioned-run.ts'
 
@@ -27,3 +27,16 @@ test.each(catalogue.filter(({ presentation }) => presentation !== undefined))(
     }
   },
 )
+
+test('the narration is the title of the caption, for the faults that are known', () => {
+  const { world, plan } = new Experiment(planOf({ protocol: 'raft', nodes: 3, seed: 1 }))
+  world.advance(2_000_000)
+  const { protocol } = plan
+  const live = world.alive()
+  const leader = [...live].filter(([, node]) => protocol.roleOf(node) === 'leader')
+  const lost = 'The leader has lost its majority.'
+  expect(protocol.narrate(live)).toMatch(/^Server \d leads term \d+\.$/)
+  expect(protocol.narrate(live, { sides: [[0], [1], [2]] })).toBe(lost)
+  expect(protocol.narrate(new Map(leader))).toBe(lost)
+  expect(protocol.narrate(new Map())).toBe('Every server is down.')
+})

@@ -84,7 +84,7 @@ type Nodes = ReadonlyMap<NodeId, AnyNode>
 
 class PathRecorder {
   readonly #presentation: Presentation
-  readonly #liars: readonly NodeId[]
+  readonly #byzantine: readonly NodeId[]
   readonly #endMicros: Micros
   readonly #family: FamilyRecorder
   readonly #nodes: readonly {
@@ -104,7 +104,7 @@ class PathRecorder {
     this.#presentation = protocol
       ? (protocol.presentation ?? defaultPresentation(protocol))
       : modelPresentation
-    this.#liars = [...twins, ...attackers].map(({ node }) => node)
+    this.#byzantine = [...twins, ...attackers].map(({ node }) => node)
     this.#endMicros = endMicros
     this.#nodes = Array.from({ length: nodes }, () => ({
       glances: [],
@@ -179,8 +179,8 @@ class PathRecorder {
   #look(nodes: Nodes, atMicros: Micros): RecordedChange[][] {
     const all = [...this.#nodes.keys()]
     const down = all.filter((id) => !nodes.has(id))
-    const situation = { sides: [all], down, paused: [], liars: this.#liars }
-    this.#told.push({ atMicros, ...this.#presentation.caption(nodes, situation) })
+    const faultState = { sides: [all], down, paused: [], byzantine: this.#byzantine }
+    this.#told.push({ atMicros, ...this.#presentation.caption(nodes, faultState) })
     return this.#nodes.map(({ glances, log, fields }, id) => {
       const node = nodes.get(id)
       glances.push({
@@ -188,7 +188,7 @@ class PathRecorder {
         condition: node ? 'up' : 'down',
         glance: node && this.#presentation.summary(node),
         timer: undefined,
-        lies: this.#liars.includes(id) ? 'lies' : undefined,
+        lies: this.#byzantine.includes(id) ? 'lies' : undefined,
       })
       if (!node) return []
       if (this.#presentation.log) log.look(this.#presentation.log(node), atMicros)

@@ -17,7 +17,7 @@ export class FamilyRecorder {
     const nodes = Array.from({ length: plan.nodes })
     this.#presentation = presentation
     this.#votes = presentation.votes && nodes.map(() => new VoteRecorder())
-    this.#hearsay = presentation.hearsay && nodes.map(() => new HearsayRecorder())
+    this.#hearsay = presentation.relayedOrders && nodes.map(() => new HearsayRecorder())
     this.#ballots = presentation.ballot && new BallotRecorder()
     this.#chain =
       presentation.chain && new ChainRecorder(plan, presentation.blockName ?? ((id) => id))
@@ -32,9 +32,9 @@ export class FamilyRecorder {
 
   /** Notes what has changed of a node that is up. */
   look(id: NodeId, node: AnyNode, atMicros: Micros): void {
-    const { ballot, chain, hearsay, votes } = this.#presentation
+    const { ballot, chain, relayedOrders, votes } = this.#presentation
     if (votes) this.#votes?.[id]?.look(votes(node), atMicros)
-    if (hearsay) this.#hearsay?.[id]?.look(hearsay(node), atMicros)
+    if (relayedOrders) this.#hearsay?.[id]?.look(relayedOrders(node), atMicros)
     if (ballot) this.#ballots?.look(id, ballot(node), atMicros)
     if (chain) this.#chain?.look(id, chain(node), atMicros)
   }

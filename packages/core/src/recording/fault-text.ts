@@ -1,5 +1,5 @@
+import { listText } from '../model/caption-text.ts'
 import type { NodeId } from '../model/index.ts'
-import { listText } from '../model/sentence-words.ts'
 import type { Strike } from '../simulator/faults/fault-driver.ts'
 import { formatDuration, formatShare } from '../simulator/faults/units.ts'
 import type { MessageName } from '../simulator/in-flight/message-name.ts'

@@ -1,6 +1,7 @@
 export { recordCounterexample } from './counterexample-recording.ts'
 export { emptyRecording } from './empty-recording.ts'
 export type * from './family-recording.ts'
+export { faultStateOf } from './fault-state.ts'
 export { type CheckedHistory, recordHistory } from './history-recording.ts'
 export { type Outline, outlineOf, type Reign } from './outline.ts'
 export { Recorder, type RecorderOptions } from './recorder.ts'

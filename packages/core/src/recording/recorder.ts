@@ -1,15 +1,15 @@
 import { Experiment, type Plan } from '../experiments/index.ts'
-import type { Caption, Micros, NodeId, Output, Presentation, Situation } from '../model/index.ts'
+import type { Caption, FaultState, Micros, NodeId, Output, Presentation } from '../model/index.ts'
 import { noEvent, type Taken } from '../simulator/causes.ts'
 import type { TraceEvent } from '../simulator/trace.ts'
 import { defaultPresentation } from './default-presentation.ts'
 import { FamilyRecorder } from './family-recorder.ts'
 import { FaultRecorder } from './fault-recorder.ts'
+import { faultStateOf } from './fault-state.ts'
 import { MessageRecorder } from './message-recorder.ts'
 import { NodeRecorder } from './node-recorder.ts'
 import { recordedProtocol } from './recorded-protocol.ts'
 import type { RecordedMark, Recording, RecordingStep } from './recording.ts'
-import { situationOf } from './situation.ts'
 import { entries, eventTitle, hueOf, outputTitle, turnOf } from './step-words.ts'
 import { Support } from './support.ts'
 import { verdictsAtEnd, verdictsSoFar } from './verdicts.ts'
@@ -39,7 +39,7 @@ export class Recorder {
   readonly #faults: FaultRecorder
   readonly #family: FamilyRecorder
   readonly #support = new Support()
-  #situation: Situation
+  #faultState: FaultState
 
   // What the world has told since the last look.
   readonly #contents = new Map<number, unknown>()
@@ -85,7 +85,7 @@ export class Recorder {
       return new NodeRecorder(world, self, this.#presentation)
     })
     this.#faults = new FaultRecorder(world.hosts.map(({ self }) => self))
-    this.#situation = situationOf(world, false)
+    this.#faultState = faultStateOf(world, false)
     this.#begin(0)
     this.#look()
   }
@@ -126,7 +126,7 @@ export class Recorder {
     this.#messages.forgetArrived(world.nowMicros)
     for (const taken of this.#taken.splice(0))
       if (taken.arrivesMicros >= world.nowMicros) this.#messages.take(taken)
-    this.#situation = situationOf(world, this.#faults.isCut(world.nowMicros))
+    this.#faultState = faultStateOf(world, this.#faults.isCut(world.nowMicros))
     this.#begin(world.nowMicros)
   }
 
@@ -212,7 +212,7 @@ export class Recorder {
     const { nowMicros } = world
     for (const strike of this.#faults.note(faults.strikes)) this.#messages.reached(strike)
     if ([...this.#contents.values()].includes('heal for good')) this.#faults.endAll(nowMicros)
-    this.#situation = situationOf(world, this.#faults.isCut(nowMicros))
+    this.#faultState = faultStateOf(world, this.#faults.isCut(nowMicros))
     for (const node of this.#nodes) node.look(nowMicros)
   }
 
@@ -303,7 +303,7 @@ export class Recorder {
   }
 
   #tell(atMicros: Micros): void {
-    const told = this.#presentation.caption(this.experiment.world.alive(), this.#situation)
+    const told = this.#presentation.caption(this.experiment.world.alive(), this.#faultState)
     const last = this.#told.at(-1)
     if (last?.title === told.title && last.reason === told.reason) return
     // What happens at one time is told at once.

@@ -42,7 +42,7 @@ export function defineProtocol<N extends AnyNode>(
   const members = Object.fromEntries(given) as typeof declaration
   const defaults: Omit<
     DefinedProtocol<N>,
-    'name' | 'family' | 'shape' | 'node' | 'requests' | DeprecatedMember
+    'name' | 'family' | 'shape' | 'node' | 'requests' | 'narrate' | DeprecatedMember
   > = {
     title: name,
     summary: 'A protocol of one’s own.',
@@ -65,7 +65,6 @@ export function defineProtocol<N extends AnyNode>(
     attacks: [],
     brokenAssumptions: [],
     swarmSettings,
-    narrate: (nodes) => (nodes.size === 1 ? 'One node is up.' : `${nodes.size} nodes are up.`),
   }
   return registerProtocol(
     completeProtocol({ ...defaults, ...members, requests, ...guardedCallbacks(declaration) }),

@@ -6,13 +6,14 @@ import { raft } from '../protocols/raft/raft.protocol.ts'
 import { defineProtocol } from './define-protocol.ts'
 import { FirstCome } from './testing/first-come.ts'
 
-const situation = { sides: [[0]], down: [], paused: [], liars: [] }
+const faults = { sides: [[0]], down: [], paused: [] }
 
 test('a protocol may be declared with the member names of 0.2.0', () => {
   const looks: Looks<FirstCome> = {
     glance: () => ({ standing: 'follows', role: 'waits' }),
     message: () => ({ sense: 'asks', text: 'asks' }),
-    tell: () => ({ title: 'All wait.', reason: '' }),
+    hearsay: () => [],
+    tell: (_, { liars }) => ({ title: `Liars: ${liars.length}.`, reason: '' }),
   }
   const protocol = defineProtocol({
     name: 'old-members',
@@ -25,8 +26,10 @@ test('a protocol may be declared with the member names of 0.2.0', () => {
   })
   expect(planOf({ protocol }).nodes).toBe(6)
   expect(campaignScenario('old-members', 1).nodes).toBe(2)
-  expect(protocol.presentation?.caption(new Map(), situation).title).toBe('All wait.')
-  expect(protocol.looks?.tell(new Map(), situation).title).toBe('All wait.')
+  expect(protocol.narrate(new Map(), { byzantine: [0] })).toBe('Liars: 1.')
+  expect(protocol.looks?.tell(new Map(), { ...faults, liars: [0] }).title).toBe('Liars: 1.')
+  expect(protocol.presentation?.relayedOrders).toBe(looks.hearsay)
+  expect(protocol.looks?.hearsay).toBe(looks.hearsay)
 })
 
 test("the catalogue's protocols still have those members", () => {

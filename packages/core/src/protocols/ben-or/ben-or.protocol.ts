@@ -4,7 +4,6 @@ import { benOrCheckers, benOrInvariants, benOrTermination } from './checks/ben-o
 import { benOrMutants } from './checks/ben-or.mutants.ts'
 import { benOrSwarmSettings } from './checks/ben-or.swarm.ts'
 import { benOrWorlds } from './checks/ben-or.worlds.ts'
-import { narrateBenOr } from './presentation/ben-or.narration.ts'
 import { benOrPresentation } from './presentation/ben-or.presentation.ts'
 
 export const benOr = completeProtocol<BenOr>({
@@ -76,7 +75,6 @@ export const benOr = completeProtocol<BenOr>({
     },
   ],
   swarmSettings: benOrSwarmSettings,
-  narrate: narrateBenOr,
   presentation: benOrPresentation,
 })
 

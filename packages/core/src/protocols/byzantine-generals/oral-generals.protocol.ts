@@ -7,7 +7,6 @@ import { generalsCheckers } from './checks/interactive-consistency.ts'
 import { oralAttacks } from './checks/oral-generals.attacks.ts'
 import { oralMutants } from './checks/oral-generals.mutants.ts'
 import { checkTraitors, excessOf, largestDriftPpm, roundFor } from './generals.parameters.ts'
-import { narrateGenerals } from './presentation/generals.narration.ts'
 import { oralPresentation } from './presentation/generals.presentation.ts'
 
 /** What it costs a general to handle one message, at most. */
@@ -103,6 +102,5 @@ export const byzantineGenerals = completeProtocol<OralGenerals>({
     },
   ],
   swarmSettings: oralSwarmSettings,
-  narrate: narrateGenerals,
   presentation: oralPresentation,
 })

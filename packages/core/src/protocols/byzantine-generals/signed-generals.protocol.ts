@@ -7,7 +7,6 @@ import { generalsCheckers } from './checks/interactive-consistency.ts'
 import { signedAttacks } from './checks/signed-generals.attacks.ts'
 import { signedMutants } from './checks/signed-generals.mutants.ts'
 import { checkTraitors, excessOf, largestDriftPpm, roundFor } from './generals.parameters.ts'
-import { narrateGenerals } from './presentation/generals.narration.ts'
 import { signedPresentation } from './presentation/generals.presentation.ts'
 
 /** What it costs a lieutenant to verify one signature, at most. */
@@ -82,6 +81,5 @@ export const signedGenerals = completeProtocol<SignedGenerals>({
     },
   ],
   swarmSettings: signedSwarmSettings,
-  narrate: narrateGenerals,
   presentation: signedPresentation,
 })

@@ -6,7 +6,6 @@ import { dlsSwarmSettings } from './checks/dls.swarm.ts'
 import { dlsWorlds } from './checks/dls.worlds.ts'
 import { defaultDlsParameters, dlsRecoveryMicros, largestDriftPpm } from './dls.parameters.ts'
 import { Dls, type DlsCommand } from './dls.ts'
-import { narrateDls } from './presentation/dls.narration.ts'
 import { dlsPresentation } from './presentation/dls.presentation.ts'
 
 export const dls = completeProtocol<Dls>({
@@ -71,6 +70,5 @@ export const dls = completeProtocol<Dls>({
     },
   ],
   swarmSettings: dlsSwarmSettings,
-  narrate: narrateDls,
   presentation: dlsPresentation,
 })

@@ -6,7 +6,6 @@ import { detectorSwarmSettings } from './checks/failure-detector.swarm.ts'
 import { detectorWorlds } from './checks/failure-detector.worlds.ts'
 import { StrongCompleteness } from './checks/strong-completeness.ts'
 import { FailureDetector } from './failure-detector.ts'
-import { narrateDetector } from './presentation/failure-detector.narration.ts'
 import { detectorPresentation } from './presentation/failure-detector.presentation.ts'
 
 export const chandraToueg = {
@@ -66,6 +65,5 @@ export const failureDetector = completeProtocol<FailureDetector>({
     },
   ],
   swarmSettings: detectorSwarmSettings,
-  narrate: narrateDetector,
   presentation: detectorPresentation,
 })

@@ -158,21 +158,3 @@ test('who suspects itself is found in any moment', () => {
   nodes.get(1)?.suspects.add(1)
   expect(invariant?.broken(nodes)).toEqual({ nodes: [1], message: 'node 1 suspects itself' })
 })
-
-test('what happens is told in one sentence', () => {
-  const at = (faults: readonly string[], seconds: number) => {
-    const experiment = new Experiment(planOf({ protocol: 'failure-detector', faults }))
-    experiment.world.advance(seconds * 1_000_000)
-    return failureDetector.narrate(nodesOf(experiment))
-  }
-  expect(at([], 1)).toBe('Nobody is suspected.')
-  expect(at(['crash:1@1s'], 2)).toBe('Process 1 crashed, and all that are up know it.')
-  expect(at(['crash:1@1s', 'crash:2@1s'], 2)).toBe(
-    'Processes 1 and 2 crashed, and all that are up know it.',
-  )
-  expect(at(['crash:1@1s', 'pause:2@1s'], 2)).toMatch(
-    /^Process 2 is suspected by some, and is up: /,
-  )
-  expect(at(['isolate:0@1s'], 2)).toMatch(/^Processes 0, 1, 2, 3 and 4 are suspected by some, /)
-  expect(failureDetector.narrate(new Map())).toBe('Every process is down.')
-})

@@ -11,7 +11,6 @@ import { StrongCompleteness } from './checks/strong-completeness.ts'
 import { chandraToueg } from './failure-detector.protocol.ts'
 import { type DetectorParameters, detectorParameters, tickMicros } from './failure-detector.ts'
 import { certainTimeoutTicks, PerfectFailureDetector } from './perfect-failure-detector.ts'
-import { narrateDetector } from './presentation/failure-detector.narration.ts'
 import { perfectDetectorPresentation } from './presentation/failure-detector.presentation.ts'
 
 export const perfectFailureDetector = completeProtocol<PerfectFailureDetector>({
@@ -91,6 +90,5 @@ export const perfectFailureDetector = completeProtocol<PerfectFailureDetector>({
     },
   ],
   swarmSettings: perfectDetectorSwarmSettings,
-  narrate: narrateDetector,
   presentation: perfectDetectorPresentation,
 })

@@ -12,7 +12,6 @@ import { hotStuffWorlds } from './checks/hotstuff.worlds.ts'
 import type { HotStuffCommand } from './hotstuff.messages.ts'
 import { defaultHotStuffParameters } from './hotstuff.parameters.ts'
 import { HotStuff } from './hotstuff.ts'
-import { narrateHotStuff } from './presentation/hotstuff.narration.ts'
 import { hotStuffPresentation } from './presentation/hotstuff.presentation.ts'
 import { maximumFaulty } from './quorum.ts'
 
@@ -80,6 +79,5 @@ export const hotstuff = completeProtocol<HotStuff>({
   attacks: hotStuffAttacks,
   brokenAssumptions: hotStuffBrokenAssumptions,
   swarmSettings: hotStuffSwarmSettings,
-  narrate: narrateHotStuff,
   presentation: hotStuffPresentation,
 })

@@ -5,7 +5,6 @@ import { logicalClocksBrokenAssumptions } from './checks/logical-clocks.broken-a
 import { logicalClocksSwarmSettings } from './checks/logical-clocks.swarm.ts'
 import { clockWorlds } from './checks/logical-clocks.worlds.ts'
 import { LamportClocks } from './lamport-clocks.ts'
-import { narrateLamportClocks } from './presentation/lamport-clocks.narration.ts'
 import { lamportPresentation } from './presentation/logical-clocks.presentation.ts'
 
 export const lamportClocks = completeProtocol<LamportClocks>({
@@ -40,6 +39,5 @@ export const lamportClocks = completeProtocol<LamportClocks>({
   attacks: [],
   brokenAssumptions: logicalClocksBrokenAssumptions,
   swarmSettings: logicalClocksSwarmSettings,
-  narrate: narrateLamportClocks,
   presentation: lamportPresentation,
 })

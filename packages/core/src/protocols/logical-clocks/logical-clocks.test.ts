@@ -107,37 +107,3 @@ test.each(
   const broken = found?.properties.filter(({ held }) => !held).map(({ name }) => name) ?? []
   expect(broken.some((name) => breaks.includes(name))).toBe(true)
 })
-
-describe('what is told', () => {
-  const alone = { protocol: 'lamport-clocks', nodes: 1, for: '1s' } as const
-
-  function told(scenario: Scenario, events: number): string {
-    const experiment = new Experiment(planOf(scenario))
-    experiment.advance(events)
-    return experiment.plan.protocol.narrate(experiment.world.alive())
-  }
-
-  test('of Lamport clocks is who is ahead', () => {
-    expect(told({ protocol: 'lamport-clocks' }, 0)).toBe(
-      'No event has happened yet: every clock stands at 0.',
-    )
-    expect(told(alone, 200)).toMatch(/^Process 0 is alone, and its clock stands at \d+\.$/)
-    expect(told({ protocol: 'lamport-clocks' }, 200)).toMatch(
-      /^The clock of process \d stands at \d+, and that of process \d is \d+ behind: /,
-    )
-    expect(lamportClocks.narrate(new Map())).toBe('Every process is down.')
-  })
-
-  test('of vector clocks is how much of what arrived was concurrent', () => {
-    expect(told({ protocol: 'vector-clocks' }, 0)).toBe(
-      'No event has happened yet: every vector is zero.',
-    )
-    expect(told({ ...alone, protocol: 'vector-clocks' }, 200)).toMatch(
-      /^The processes have had \d+ events, and no message has arrived: /,
-    )
-    expect(told({ protocol: 'vector-clocks' }, 400)).toMatch(
-      /^The processes have had \d+ events, and of \d+ messages that arrived, \d+ told of something concurrent /,
-    )
-    expect(vectorClocks.narrate(new Map())).toBe('Every process is down.')
-  })
-})

@@ -5,7 +5,6 @@ import { clockWorlds } from './checks/logical-clocks.worlds.ts'
 import { vectorCheckers, vectorInvariants } from './checks/vector-clocks.invariants.ts'
 import { vectorMutants } from './checks/vector-clocks.mutants.ts'
 import { vectorPresentation } from './presentation/logical-clocks.presentation.ts'
-import { narrateVectorClocks } from './presentation/vector-clocks.narration.ts'
 import { VectorClocks } from './vector-clocks.ts'
 
 export const vectorClocks = completeProtocol<VectorClocks>({
@@ -40,6 +39,5 @@ export const vectorClocks = completeProtocol<VectorClocks>({
   attacks: [],
   brokenAssumptions: logicalClocksBrokenAssumptions,
   swarmSettings: logicalClocksSwarmSettings,
-  narrate: narrateVectorClocks,
   presentation: vectorPresentation,
 })

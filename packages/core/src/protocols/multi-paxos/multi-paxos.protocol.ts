@@ -15,7 +15,6 @@ import { multiPaxosTriggers } from './checks/multi-paxos.triggers.ts'
 import { multiPaxosWorlds } from './checks/multi-paxos.worlds.ts'
 import { checkMultiPaxosParameters, type multiPaxosParameters } from './multi-paxos.parameters.ts'
 import { MultiPaxos, type MultiPaxosCommand, type MultiPaxosRecord } from './multi-paxos.ts'
-import { narrateMultiPaxos } from './presentation/multi-paxos.narration.ts'
 import { multiPaxosPresentation } from './presentation/multi-paxos.presentation.ts'
 import { Snapshot } from './snapshots.ts'
 
@@ -64,6 +63,5 @@ export const multiPaxos = completeProtocol<MultiPaxos>({
   brokenAssumptions: multiPaxosBrokenAssumptions,
   swarmSettings: multiPaxosSwarmSettings,
   triggerSwarmSettings: multiPaxosTriggerSwarmSettings,
-  narrate: narrateMultiPaxos,
   presentation: multiPaxosPresentation,
 })

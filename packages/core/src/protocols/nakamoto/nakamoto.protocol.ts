@@ -11,7 +11,6 @@ import { RelayFastPath } from './fast-path/relay-fast-path.ts'
 import { longestOutageSpacings } from './longest-outage.ts'
 import { chainOf, type NakamotoParameters } from './nakamoto.parameters.ts'
 import { Nakamoto } from './nakamoto.ts'
-import { narrateNakamoto } from './presentation/nakamoto.narration.ts'
 import { nakamotoPresentation } from './presentation/nakamoto.presentation.ts'
 
 /** The hashes that a block at difficulty `nBits` takes on average. */
@@ -75,6 +74,5 @@ export const nakamoto = completeProtocol<Nakamoto>({
   attacks: nakamotoAttacks,
   brokenAssumptions: nakamotoBrokenAssumptions,
   swarmSettings: nakamotoSwarmSettings,
-  narrate: narrateNakamoto,
   presentation: nakamotoPresentation,
 })

@@ -150,29 +150,4 @@ describe('the declaration', () => {
     expect(make({ chain: 1.5 })).toThrow('parameter chain is 1.5: it must be a whole number')
     expect(make({ targetSpacingSeconds: 1.5 })).toThrow(/whole number of seconds/)
   })
-
-  test('it says what happens', () => {
-    const network = new ScriptedNetwork({ nodes: 4 })
-    const said = () =>
-      nakamoto.narrate(
-        new Map(network.hosts.flatMap(({ self, node }) => (node ? [[self, node]] : []))),
-      )
-    expect(said()).toBe('The chain has only its first block yet: the miners search.')
-    network.mineChain(0, 3)
-    expect(said()).toBe(
-      'All 4 nodes agree on the chain up to block 3; the miners search for the next.',
-    )
-    network.now += 10_000_000
-    network.mine(0)
-    expect(said()).toBe('Block 4 is on its way: 1 of 4 nodes have it.')
-    network.mine(1)
-    expect(said()).toMatch(
-      /^The chain forks after block 3, node [01] is on a branch of one block, node [01] is on one of one block: equal work, so the next block decides\.$/,
-    )
-    network.mine(2)
-    network.mine(2)
-    expect(said()).toMatch(/^The chain forks after block 3, node 2 is on a branch of 2 blocks, /)
-    for (const id of [0, 1, 2, 3]) network.crash(id)
-    expect(said()).toBe('Every node is down.')
-  })
 })

@@ -5,7 +5,6 @@ import { paxosMutants } from './checks/paxos.mutants.ts'
 import { paxosSwarmSettings } from './checks/paxos.swarm.ts'
 import { paxosWorlds } from './checks/paxos.worlds.ts'
 import { Paxos, type PaxosCommand } from './paxos.ts'
-import { narratePaxos } from './presentation/paxos.narration.ts'
 import { paxosPresentation } from './presentation/paxos.presentation.ts'
 
 export const paxos = completeProtocol<Paxos>({
@@ -44,6 +43,5 @@ export const paxos = completeProtocol<Paxos>({
   attacks: [],
   brokenAssumptions: paxosBrokenAssumptions,
   swarmSettings: paxosSwarmSettings,
-  narrate: narratePaxos,
   presentation: paxosPresentation,
 })

@@ -14,7 +14,6 @@ import {
   type pbftParameters,
 } from './pbft.parameters.ts'
 import { Pbft } from './pbft.ts'
-import { narratePbft } from './presentation/pbft.narration.ts'
 import { pbftPresentation } from './presentation/pbft.presentation.ts'
 import { maximumFaulty } from './quorum.ts'
 
@@ -89,6 +88,5 @@ export const pbft = completeProtocol<Pbft>({
   brokenAssumptions: pbftBrokenAssumptions,
   swarmSettings: pbftSwarmSettings,
   triggerSwarmSettings: pbftTriggerSwarmSettings,
-  narrate: narratePbft,
   presentation: pbftPresentation,
 })

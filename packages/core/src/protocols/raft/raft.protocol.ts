@@ -7,7 +7,6 @@ import { raftMutants } from './checks/raft.mutants.ts'
 import { raftSwarmSettings, raftTriggerSwarmSettings } from './checks/raft.swarm.ts'
 import { raftTriggers } from './checks/raft.triggers.ts'
 import { raftWorlds } from './checks/raft.worlds.ts'
-import { narrateRaft } from './presentation/raft.narration.ts'
 import { raftPresentation } from './presentation/raft.presentation.ts'
 import { Configuration, type RaftCommand, type RaftRecord, Snapshot } from './raft.messages.ts'
 import { checkRaftParameters, raftParameters } from './raft.parameters.ts'
@@ -92,6 +91,5 @@ export const raft = completeProtocol<Raft>({
   brokenAssumptions: raftBrokenAssumptions,
   swarmSettings: raftSwarmSettings,
   triggerSwarmSettings: raftTriggerSwarmSettings,
-  narrate: narrateRaft,
   presentation: raftPresentation,
 })

@@ -10,7 +10,6 @@ import {
 import { tendermintMutants } from './checks/tendermint.mutants.ts'
 import { tendermintSwarmSettings } from './checks/tendermint.swarm.ts'
 import { tendermintWorlds } from './checks/tendermint.worlds.ts'
-import { narrateTendermint } from './presentation/tendermint.narration.ts'
 import { tendermintPresentation } from './presentation/tendermint.presentation.ts'
 import type { TendermintCommand } from './tendermint.messages.ts'
 import {
@@ -88,6 +87,5 @@ export const tendermint = completeProtocol<Tendermint>({
   attacks: tendermintAttacks,
   brokenAssumptions: tendermintBrokenAssumptions,
   swarmSettings: tendermintSwarmSettings,
-  narrate: narrateTendermint,
   presentation: tendermintPresentation,
 })

@@ -2,12 +2,12 @@ import { Experiment, planOf, type Scenario } from '../../experiments/index.ts'
 import type {
   AnyNodeClass,
   Caption,
+  FaultState,
   MessageSummary,
   Micros,
   NodeId,
   NodeSummary,
   Presentation,
-  Situation,
 } from '../../model/index.ts'
 
 /** A real run as its protocol's looks tell it, event by event. */
@@ -47,7 +47,7 @@ export class CaptionedRun {
   }
 
   private listen(): void {
-    const told = this.presentation.caption(this.experiment.world.alive(), this.situation)
+    const told = this.presentation.caption(this.experiment.world.alive(), this.faultState)
     const last = this.sentences.at(-1)
     if (told.title === last?.title && told.reason === last.reason) return
     this.sentences.push({ atMicros: this.experiment.world.nowMicros, ...told })
@@ -68,9 +68,9 @@ export class CaptionedRun {
         log?.cell(index)
       }
       presentation.votes?.(node)
-      presentation.hearsay?.(node)
+      presentation.relayedOrders?.(node)
       presentation.chain?.(node)
-      presentation.caption(nodes, this.situation)
+      presentation.caption(nodes, this.faultState)
       if (hash() !== before) throw new Error(`the looks have changed node ${id}`)
     }
   }
@@ -86,7 +86,7 @@ export class CaptionedRun {
     return new Map([...world.alive()].map(([id, node]) => [id, this.presentation.summary(node)]))
   }
 
-  private get situation(): Situation {
+  private get faultState(): FaultState {
     const { hosts, network, options } = this.experiment.world
     const ids = hosts.map((host) => host.self)
     const sides: NodeId[][] = []
@@ -100,7 +100,7 @@ export class CaptionedRun {
       sides,
       down: ids.filter((id) => hosts[id]?.node === undefined),
       paused: ids.filter((id) => hosts[id]?.paused),
-      liars: [...options.byzantine.keys()],
+      byzantine: [...options.byzantine.keys()],
     }
   }
 }

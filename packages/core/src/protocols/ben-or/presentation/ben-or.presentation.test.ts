@@ -45,7 +45,7 @@ test('a run tells that too few nodes are left', () => {
   )
 })
 
-test('the Byzantine protocol looks alike, and its liars do not count', () => {
+test('the Byzantine protocol looks alike, and its byzantine do not count', () => {
   const run = new CaptionedRun({ protocol: 'ben-or-byzantine', seed: 1, byzantine: ['5=balances'] })
   expect(storyOf(run)).toMatchInlineSnapshot(`
     [

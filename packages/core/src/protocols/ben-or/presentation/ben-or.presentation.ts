@@ -1,14 +1,14 @@
+import { howMany } from '../../../model/caption-text.ts'
 import {
   type Caption,
+  type FaultState,
   greatestOf,
   type MessageSummary,
   type NodeId,
   type NodeSummary,
   type Presentation,
-  type Situation,
   type VotesSummary,
 } from '../../../model/index.ts'
-import { howMany } from '../../../model/sentence-words.ts'
 import { type BenOr, type BenOrMessage, bits, countOf, type Tally } from '../ben-or.ts'
 
 /** For both protocols of the paper: they differ in how many messages are enough. */
@@ -91,8 +91,8 @@ function saidIn(tally: Tally | undefined): string[] {
   return [...said, ...new Array<string>(tally.senders.size - said.length).fill('?')]
 }
 
-function caption(nodes: ReadonlyMap<NodeId, BenOr>, { liars }: Situation): Caption {
-  const honest = [...nodes].filter(([id]) => !liars.includes(id)).map(([, node]) => node)
+function caption(nodes: ReadonlyMap<NodeId, BenOr>, { byzantine }: FaultState): Caption {
+  const honest = [...nodes].filter(([id]) => !byzantine.includes(id)).map(([, node]) => node)
   const [first] = honest
   if (first === undefined)
     return { title: 'No honest node is up.', reason: 'None of them comes back.' }

@@ -1,5 +1,5 @@
-import type { Caption, NodeId, Situation } from '../../../model/index.ts'
-import { capital, howMany, nodesText } from '../../../model/sentence-words.ts'
+import { capital, howMany, nodesText } from '../../../model/caption-text.ts'
+import type { Caption, FaultState, NodeId } from '../../../model/index.ts'
 import { commander, type Generals } from '../byzantine-generals.ts'
 
 type Lieutenant = readonly [id: NodeId, node: Generals]
@@ -7,16 +7,16 @@ type Lieutenant = readonly [id: NodeId, node: Generals]
 /** What is happening now, as somebody sees who knows the traitors. */
 export function generalsCaption(
   nodes: ReadonlyMap<NodeId, Generals>,
-  { liars }: Situation,
+  { byzantine }: FaultState,
 ): Caption {
-  const loyal = [...nodes].filter(([id]) => id !== commander && !liars.includes(id))
+  const loyal = [...nodes].filter(([id]) => id !== commander && !byzantine.includes(id))
   const [first] = loyal
   if (first === undefined)
     return { title: 'No loyal lieutenant is left.', reason: 'So nothing is asked of anybody.' }
-  const traitor = liars.includes(commander)
+  const traitor = byzantine.includes(commander)
   const order = nodes.get(commander)?.order
   if (loyal.every(([, { decision }]) => decision !== undefined)) {
-    return decided(loyal, traitor ? undefined : (order ?? 'retreat'), liars)
+    return decided(loyal, traitor ? undefined : (order ?? 'retreat'), byzantine)
   }
   const { lastRound } = first[1]
   const round = Math.min(first[1].round, lastRound)
@@ -41,7 +41,7 @@ export function generalsCaption(
         : 'It goes to every lieutenant. None of them can know yet whether all were told the same.',
     }
   }
-  const whose = liars.filter((id) => id !== commander)
+  const whose = byzantine.filter((id) => id !== commander)
   const lies =
     whose.length === 0
       ? ''
@@ -56,16 +56,16 @@ export function generalsCaption(
 function decided(
   loyal: readonly Lieutenant[],
   order: string | undefined,
-  liars: readonly NodeId[],
+  byzantine: readonly NodeId[],
 ): Caption {
   const choosing = (what: string) =>
     loyal.filter(([, { decision }]) => decision === what).map(([id]) => id)
   const [attacking, retreating] = [choosing('attack'), choosing('retreat')]
-  const traitors = `${howMany(liars.length)} ${liars.length === 1 ? 'traitor' : 'traitors'}`
+  const traitors = `${howMany(byzantine.length)} ${byzantine.length === 1 ? 'traitor' : 'traitors'}`
   if (attacking.length > 0 && retreating.length > 0) {
     return {
       title: 'The loyal lieutenants disagree.',
-      reason: `${verb(attacking, 'attack')}, ${verb(retreating, 'retreat')}: ${liars.length === 0 ? 'not all messages came in time' : `${traitors} were too many`}.`,
+      reason: `${verb(attacking, 'attack')}, ${verb(retreating, 'retreat')}: ${byzantine.length === 0 ? 'not all messages came in time' : `${traitors} were too many`}.`,
     }
   }
   const what = attacking.length > 0 ? 'attack' : 'retreat'
@@ -85,7 +85,7 @@ function decided(
   return {
     title,
     reason:
-      liars.length === 0
+      byzantine.length === 0
         ? 'It is what the commander ordered.'
         : `It is what the commander ordered, whatever ${traitors} said.`,
   }

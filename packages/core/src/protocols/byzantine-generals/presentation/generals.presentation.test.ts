@@ -30,7 +30,7 @@ test('a lieutenant shows who told it what, and what it makes of that', () => {
     byzantine: ['3=relays-opposite'],
   }).until()
   const node = run.experiment.world.alive().get(1) as OralGenerals
-  expect(oralPresentation.hearsay?.(node)).toMatchInlineSnapshot(`
+  expect(oralPresentation.relayedOrders?.(node)).toMatchInlineSnapshot(`
     [
       {
         "path": [

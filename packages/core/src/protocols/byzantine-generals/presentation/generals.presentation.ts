@@ -1,8 +1,8 @@
 import type {
-  HearsaySummary,
   MessageSummary,
   NodeSummary,
   Presentation,
+  RelayedOrderSummary,
 } from '../../../model/index.ts'
 import {
   commander,
@@ -20,14 +20,14 @@ import { generalsCaption } from './generals.caption.ts'
 export const oralPresentation: Presentation<OralGenerals> = {
   summary: (node) => summary(node, node.heard.get(pathNumber([commander], 0))),
   message,
-  hearsay: oralHearsay,
+  relayedOrders: oralHearsay,
   caption: generalsCaption,
 }
 
 export const signedPresentation: Presentation<SignedGenerals> = {
   summary: (node) => summary(node, [...node.seen].join(' and ')),
   message,
-  hearsay: signedHearsay,
+  relayedOrders: signedHearsay,
   caption: generalsCaption,
 }
 
@@ -63,10 +63,10 @@ function message(given: unknown): MessageSummary {
 }
 
 /** Every path along which this lieutenant is told something (§3). */
-function oralHearsay(node: OralGenerals): HearsaySummary[] {
+function oralHearsay(node: OralGenerals): RelayedOrderSummary[] {
   if (node.isCommander) return []
   const { nodes, self } = node.host
-  const hearsay: HearsaySummary[] = []
+  const hearsay: RelayedOrderSummary[] = []
   const add = (path: RelayPath): void => {
     hearsay.push({
       path,
@@ -81,6 +81,6 @@ function oralHearsay(node: OralGenerals): HearsaySummary[] {
 }
 
 /** The orders with the commander's signature that it has seen (§4). Who passed them on is not kept. */
-function signedHearsay({ decision, seen }: SignedGenerals): HearsaySummary[] {
+function signedHearsay({ decision, seen }: SignedGenerals): RelayedOrderSummary[] {
   return [...seen].map((said) => ({ path: [commander], said, taken: decision }))
 }

@@ -1,13 +1,13 @@
 import { plainValueText } from '../../../checkers/value-text.ts'
-import { type Caption, greatestOf, type NodeId, type Situation } from '../../../model/index.ts'
-import { howMany, reachedBy } from '../../../model/sentence-words.ts'
+import { howMany, reachedBy } from '../../../model/caption-text.ts'
+import { type Caption, type FaultState, greatestOf, type NodeId } from '../../../model/index.ts'
 import type { Dls } from '../dls.ts'
 import { coordinatorOf, phaseOf, stepOf } from '../phase.ts'
 
 /** What is happening now, as somebody sees who watches all processors, and knows which of them lie. */
-export function dlsCaption(nodes: ReadonlyMap<NodeId, Dls>, situation: Situation): Caption {
-  const { liars } = situation
-  const honest = [...nodes].filter(([id]) => !liars.includes(id))
+export function dlsCaption(nodes: ReadonlyMap<NodeId, Dls>, faults: FaultState): Caption {
+  const { byzantine } = faults
+  const honest = [...nodes].filter(([id]) => !byzantine.includes(id))
   const [first] = honest
   if (first === undefined) {
     return { title: 'No honest processor is up.', reason: 'Their locks are safe on their disks.' }
@@ -24,7 +24,7 @@ export function dlsCaption(nodes: ReadonlyMap<NodeId, Dls>, situation: Situation
   const [, any] = first
   const members = any.host.nodes.length
   const enough = `${howMany(any.listsNeeded)} of ${howMany(members)}`
-  if (!honest.some(([id]) => reachedBy(id, situation).length >= any.listsNeeded)) {
+  if (!honest.some(([id]) => reachedBy(id, faults).length >= any.listsNeeded)) {
     return {
       title: 'Too few processors reach each other.',
       reason: `A value needs ${enough} who could accept it, so nothing is decided now, and nothing wrong.`,
@@ -34,14 +34,14 @@ export function dlsCaption(nodes: ReadonlyMap<NodeId, Dls>, situation: Situation
   if (round === 0) {
     return { title: 'Nobody has a value yet.', reason: 'The processors wait for their clients.' }
   }
-  return phaseCaption(round, nodes, enough, situation)
+  return phaseCaption(round, nodes, enough, faults)
 }
 
 function phaseCaption(
   round: number,
   nodes: ReadonlyMap<NodeId, Dls>,
   enough: string,
-  { down, liars, paused }: Situation,
+  { down, byzantine, paused }: FaultState,
 ): Caption {
   const [any] = nodes.values()
   const phase = phaseOf(round)
@@ -51,7 +51,7 @@ function phaseCaption(
     ? 'is down'
     : paused.includes(coordinator)
       ? 'is paused'
-      : liars.includes(coordinator)
+      : byzantine.includes(coordinator)
         ? 'is a liar'
         : undefined
   if (fault) {

@@ -1,28 +1,28 @@
+import { capital, nodesText } from '../../../model/caption-text.ts'
 import type {
   Caption,
+  FaultState,
   MessageSummary,
   NodeId,
   NodeSummary,
   Presentation,
-  Situation,
 } from '../../../model/index.ts'
-import { capital, nodesText } from '../../../model/sentence-words.ts'
 import type { FailureDetector } from '../failure-detector.ts'
 
 export const detectorPresentation: Presentation<FailureDetector> = {
   summary,
   message,
-  caption: (nodes, situation) =>
-    caption(nodes, situation, 'Whoever is heard again is trusted again, and given more time.'),
+  caption: (nodes, faults) =>
+    caption(nodes, faults, 'Whoever is heard again is trusted again, and given more time.'),
 }
 
 /** The same for the perfect detector, which never takes a suspicion back. */
 export const perfectDetectorPresentation: Presentation<FailureDetector> = {
   ...detectorPresentation,
-  caption: (nodes, situation) =>
+  caption: (nodes, faults) =>
     caption(
       nodes,
-      situation,
+      faults,
       'This detector counts on a network that is never late, and takes nothing back.',
     ),
 }
@@ -40,7 +40,7 @@ function message(_message: unknown): MessageSummary {
 
 function caption(
   nodes: ReadonlyMap<NodeId, FailureDetector>,
-  { down, sides }: Situation,
+  { down, sides }: FaultState,
   ifWrong: string,
 ): Caption {
   if (nodes.size === 0)

@@ -1,6 +1,5 @@
-import { type Caption, greatestOf, type NodeId, type Situation } from '../../../model/index.ts'
-import { capital, howMany, nodesText, reachedBy } from '../../../model/sentence-words.ts'
-import { hashName } from '../../../model/votes-summary.ts'
+import { capital, hashName, howMany, nodesText, reachedBy } from '../../../model/caption-text.ts'
+import { type Caption, type FaultState, greatestOf, type NodeId } from '../../../model/index.ts'
 import type { HotStuff } from '../hotstuff.ts'
 
 type Replica = readonly [id: NodeId, node: HotStuff]
@@ -9,12 +8,9 @@ type Replica = readonly [id: NodeId, node: HotStuff]
  * What is happening now, as somebody sees who watches all nodes, and knows which of them lie. Views pass
  * quickly, so it speaks of one only where something went wrong in it.
  */
-export function hotStuffCaption(
-  nodes: ReadonlyMap<NodeId, HotStuff>,
-  situation: Situation,
-): Caption {
-  const { liars, paused } = situation
-  const living = [...nodes].filter(([id]) => !liars.includes(id))
+export function hotStuffCaption(nodes: ReadonlyMap<NodeId, HotStuff>, faults: FaultState): Caption {
+  const { byzantine, paused } = faults
+  const living = [...nodes].filter(([id]) => !byzantine.includes(id))
   const [first] = living
   if (first === undefined) {
     return { title: 'No honest node is up.', reason: 'What was executed is safe on their disks.' }
@@ -22,7 +18,7 @@ export function hotStuffCaption(
   const { quorum, host } = first[1]
   const enough = `${howMany(quorum)} of ${howMany(host.nodes.length)}`
   const able = living.filter(
-    ([id]) => !paused.includes(id) && reachedBy(id, situation).length >= quorum,
+    ([id]) => !paused.includes(id) && reachedBy(id, faults).length >= quorum,
   )
   if (able.length === 0) {
     return {
@@ -32,21 +28,21 @@ export function hotStuffCaption(
   }
   const view = greatestOf(able.map(([, node]) => node.curView))
   const isGivenUp = able.some(([, node]) => node.curView === view && node.interrupted)
-  if (isGivenUp) return givenUp(view, able, enough, situation)
-  return twoBlocks(view, able, liars) ?? steady(able[0] as Replica, situation)
+  if (isGivenUp) return givenUp(view, able, enough, faults)
+  return twoBlocks(view, able, byzantine) ?? steady(able[0] as Replica, faults)
 }
 
 function givenUp(
   view: number,
   able: readonly Replica[],
   enough: string,
-  { down, liars }: Situation,
+  { down, byzantine }: FaultState,
 ): Caption {
   const [, any] = able[0] as Replica
   const leader = any.leaderOf(view)
   const next = any.leaderOf(view + 1)
   const state = (id: NodeId) =>
-    down.includes(id) ? 'is down' : liars.includes(id) ? 'lies' : 'was too slow'
+    down.includes(id) ? 'is down' : byzantine.includes(id) ? 'lies' : 'was too slow'
   // The votes for a block go to the next leader alone.
   const hasBlock = able.some(([, node]) => node.tree.has(view))
   const why = hasBlock
@@ -65,7 +61,7 @@ const lastTurns = 8
 function twoBlocks(
   present: number,
   able: readonly Replica[],
-  liars: readonly NodeId[],
+  byzantine: readonly NodeId[],
 ): Caption | undefined {
   const [, any] = able[0] as Replica
   for (
@@ -74,7 +70,7 @@ function twoBlocks(
     view -= 1
   ) {
     const leader = any.leaderOf(view)
-    if (!liars.includes(leader)) continue
+    if (!byzantine.includes(leader)) continue
     const sides = new Map<string, NodeId[]>()
     for (const [id, node] of able) {
       const block = node.tree.get(view)
@@ -84,12 +80,14 @@ function twoBlocks(
     const [one, other] = [...sides.values()].sort((left, right) => right.length - left.length)
     if (one === undefined || other === undefined) continue
     if (one.length + other.length < able.length) continue
-    const canWin = [one, other].filter((side) => side.length + liars.length >= any.quorum).length
+    const canWin = [one, other].filter(
+      (side) => side.length + byzantine.length >= any.quorum,
+    ).length
     const votes = howMany(any.quorum)
     const end = [
       `Neither can gather ${votes} votes.`,
       `Only one of them can gather ${votes} votes.`,
-      `With so many liars, both can gather ${votes} votes.`,
+      `With so many Byzantine nodes, both can gather ${votes} votes.`,
     ][canWin]
     return {
       title: `Leader ${leader} has two faces.`,
@@ -99,22 +97,24 @@ function twoBlocks(
   return undefined
 }
 
-function steady([id, any]: Replica, situation: Situation): Caption {
-  const { liars } = situation
+function steady([id, any]: Replica, faults: FaultState): Caption {
+  const { byzantine } = faults
   const title = 'The nodes take turns to lead, a view each.'
-  const reached = reachedBy(id, situation)
-  const missing = any.host.nodes.filter((node) => !reached.includes(node) && !liars.includes(node))
+  const reached = reachedBy(id, faults)
+  const missing = any.host.nodes.filter(
+    (node) => !reached.includes(node) && !byzantine.includes(node),
+  )
   if (missing.length > 0) {
     return {
       title,
       reason: `The turn of ${nodesText(missing, 'node')} brings no block, and a block is final only with three in a row.`,
     }
   }
-  if (liars.length > 0) {
-    const lie = liars.length === 1 ? 'lies' : 'lie'
+  if (byzantine.length > 0) {
+    const lie = byzantine.length === 1 ? 'lies' : 'lie'
     return {
       title,
-      reason: `${capital(nodesText(liars))} ${lie}, and can waste ${liars.length === 1 ? 'its turn' : 'their turns'}, but make nothing final that others do not vote for.`,
+      reason: `${capital(nodesText(byzantine))} ${lie}, and can waste ${byzantine.length === 1 ? 'its turn' : 'their turns'}, but make nothing final that others do not vote for.`,
     }
   }
   return {

@@ -1,6 +1,6 @@
 import { batchCell } from '../../../machines/command-cell.ts'
+import { hashName } from '../../../model/caption-text.ts'
 import { equalBytes, type NodeId, type VotesSummary } from '../../../model/index.ts'
-import { hashName } from '../../../model/votes-summary.ts'
 import type { Block } from '../hotstuff.messages.ts'
 import type { HotStuff } from '../hotstuff.ts'
 

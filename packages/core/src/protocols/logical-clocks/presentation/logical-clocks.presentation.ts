@@ -1,4 +1,4 @@
-import type { AnyNode, Caption, NodeId, Presentation, Situation } from '../../../model/index.ts'
+import type { AnyNode, Caption, FaultState, NodeId, Presentation } from '../../../model/index.ts'
 import type { LamportClocks, LamportMessage } from '../lamport-clocks.ts'
 import type { VectorClocks, VectorMessage } from '../vector-clocks.ts'
 
@@ -8,8 +8,8 @@ export const lamportPresentation: Presentation<LamportClocks> = {
     sense: 'carries',
     text: `was sent at ${(message as LamportMessage).stamp} by the clock of its sender`,
   }),
-  caption: (nodes, situation) =>
-    caption(nodes, situation, {
+  caption: (nodes, faults) =>
+    caption(nodes, faults, {
       title: 'Each process counts its events.',
       reason:
         'A message carries the count of its sending, and its receiver counts on from the higher one. So an effect always has a higher stamp than its cause.',
@@ -22,8 +22,8 @@ export const vectorPresentation: Presentation<VectorClocks> = {
     sense: 'carries',
     text: `has seen ${(message as VectorMessage).stamp.join(' ')} events of the processes`,
   }),
-  caption: (nodes, situation) =>
-    caption(nodes, situation, {
+  caption: (nodes, faults) =>
+    caption(nodes, faults, {
       title: 'Each process counts the events of all.',
       reason:
         'A message carries all counts of its sender. Of two stamps one is less only if its event may have caused the other.',
@@ -33,7 +33,7 @@ export const vectorPresentation: Presentation<VectorClocks> = {
 /** @param whole what there is to tell while all hear each other */
 function caption(
   nodes: ReadonlyMap<NodeId, AnyNode>,
-  { sides }: Situation,
+  { sides }: FaultState,
   whole: Caption,
 ): Caption {
   if (nodes.size === 0) return { title: 'Every process is down.', reason: 'So nothing happens.' }

@@ -1,15 +1,15 @@
 import { commandCell } from '../../../machines/command-cell.ts'
+import { capital, howMany, nodesText, reachedBy } from '../../../model/caption-text.ts'
 import type {
   Caption,
+  FaultState,
   LogCell,
   LogSummary,
   MessageSummary,
   NodeId,
   NodeSummary,
   Presentation,
-  Situation,
 } from '../../../model/index.ts'
-import { capital, howMany, nodesText, reachedBy } from '../../../model/sentence-words.ts'
 import type { MultiPaxos, MultiPaxosMessage } from '../multi-paxos.ts'
 
 export const multiPaxosPresentation: Presentation<MultiPaxos> = { summary, log, message, caption }
@@ -125,7 +125,7 @@ function slots(count: number): string {
   return count === 1 ? 'one slot that' : `${howMany(count)} slots that`
 }
 
-function caption(nodes: ReadonlyMap<NodeId, MultiPaxos>, situation: Situation): Caption {
+function caption(nodes: ReadonlyMap<NodeId, MultiPaxos>, faults: FaultState): Caption {
   const living = [...nodes]
   const [first] = living
   if (first === undefined) {
@@ -133,12 +133,12 @@ function caption(nodes: ReadonlyMap<NodeId, MultiPaxos>, situation: Situation): 
   }
   const { majority, host } = first[1]
   const members = host.nodes.length
-  const hasMajority = (id: NodeId) => reachedBy(id, situation).length >= majority
-  if (!living.some(([id]) => hasMajority(id))) return withoutMajority(members, majority, situation)
+  const hasMajority = (id: NodeId) => reachedBy(id, faults).length >= majority
+  if (!living.some(([id]) => hasMajority(id))) return withoutMajority(members, majority, faults)
 
   const byBallot = (role: MultiPaxos['role']) =>
     living
-      .filter(([id, node]) => node.role === role && !situation.paused.includes(id))
+      .filter(([id, node]) => node.role === role && !faults.paused.includes(id))
       .sort(([, left], [, right]) => right.ballot - left.ballot)
   const leaders = byBallot('leader')
   const leader = leaders.find(([id]) => hasMajority(id))
@@ -146,16 +146,16 @@ function caption(nodes: ReadonlyMap<NodeId, MultiPaxos>, situation: Situation): 
   if (leader && stranded) {
     return {
       title: 'Two leaders, one majority.',
-      reason: `${capital(nodesText([leader[0]]))} leads ballot ${leader[1].ballot}. ${strandedText(stranded, members, situation)}`,
+      reason: `${capital(nodesText([leader[0]]))} leads ballot ${leader[1].ballot}. ${strandedText(stranded, members, faults)}`,
     }
   }
-  if (leader) return underLeader(leader, members, situation)
+  if (leader) return underLeader(leader, members, faults)
   const candidates = byBallot('candidate').filter(([id]) => hasMajority(id))
   if (candidates.length > 0) return election(candidates, majority)
   if (stranded) {
     return {
       title: 'The leader has lost its majority.',
-      reason: `${strandedText(stranded, members, situation)} The others will soon miss it.`,
+      reason: `${strandedText(stranded, members, faults)} The others will soon miss it.`,
     }
   }
   return {
@@ -167,13 +167,13 @@ function caption(nodes: ReadonlyMap<NodeId, MultiPaxos>, situation: Situation): 
 function strandedText(
   [id, { ballot }]: [NodeId, MultiPaxos],
   members: number,
-  situation: Situation,
+  faults: FaultState,
 ): string {
-  const reached = reachedBy(id, situation).length
+  const reached = reachedBy(id, faults).length
   return `Node ${id} still leads ballot ${ballot}, but reaches ${howMany(reached)} of ${howMany(members)}: nothing it proposes can be chosen.`
 }
 
-function withoutMajority(members: number, majority: number, { down }: Situation): Caption {
+function withoutMajority(members: number, majority: number, { down }: FaultState): Caption {
   const up = members - down.length
   const needs = `A value is chosen once ${howMany(majority)} of ${howMany(members)} nodes have accepted it`
   return up < majority
@@ -201,7 +201,7 @@ function election([first, second]: [NodeId, MultiPaxos][], majority: number): Ca
 function underLeader(
   [id, leader]: [NodeId, MultiPaxos],
   members: number,
-  situation: Situation,
+  faults: FaultState,
 ): Caption {
   const title = `Node ${id} leads ballot ${leader.ballot}.`
   if (!leader.hasRecovered()) {
@@ -211,7 +211,7 @@ function underLeader(
         'First it proposes again what earlier ballots may have chosen, so that nothing chosen is lost.',
     }
   }
-  const reached = reachedBy(id, situation)
+  const reached = reachedBy(id, faults)
   const missing = leader.host.nodes.filter((node) => !reached.includes(node))
   if (missing.length === 0) {
     return {

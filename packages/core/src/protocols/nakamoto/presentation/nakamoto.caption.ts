@@ -1,5 +1,5 @@
-import type { Caption, NodeId, Situation } from '../../../model/index.ts'
-import { capital, howMany } from '../../../model/sentence-words.ts'
+import { capital, howMany } from '../../../model/caption-text.ts'
+import type { Caption, FaultState, NodeId } from '../../../model/index.ts'
 import { type BlockEntry, forkPoint } from '../block-index.ts'
 import { SecretBranch } from '../checks/attacks/secret-branch.ts'
 import type { Nakamoto } from '../nakamoto.ts'
@@ -8,22 +8,19 @@ import type { Nakamoto } from '../nakamoto.ts'
  * What is happening now, as somebody sees who watches all nodes, and knows which of them attack. It does
  * not count the nodes that a block has reached: that changes with every step.
  */
-export function nakamotoCaption(
-  nodes: ReadonlyMap<NodeId, Nakamoto>,
-  situation: Situation,
-): Caption {
-  const honest = [...nodes].filter(([id]) => !situation.liars.includes(id))
+export function nakamotoCaption(nodes: ReadonlyMap<NodeId, Nakamoto>, faults: FaultState): Caption {
+  const honest = [...nodes].filter(([id]) => !faults.byzantine.includes(id))
   const [first] = honest
   if (first === undefined) {
     return { title: 'No honest node is up.', reason: 'Their blocks are safe on their disks.' }
   }
   const tips = [...new Set(honest.map(([, node]) => node.tip))].sort(byWork)
-  const told = tellChain(tips, first[1], situation)
+  const told = tellChain(tips, first[1], faults)
   const secret = secretChain(nodes, tips[0] as BlockEntry)
   return secret === undefined ? told : { ...told, reason: `${told.reason} ${secret}` }
 }
 
-function tellChain(tips: readonly BlockEntry[], any: Nakamoto, { sides }: Situation): Caption {
+function tellChain(tips: readonly BlockEntry[], any: Nakamoto, { sides }: FaultState): Caption {
   const [best, ...others] = tips as [BlockEntry, ...BlockEntry[]]
   const { height } = best
   const rival = others.find((tip) => !best.descendsFrom(tip))

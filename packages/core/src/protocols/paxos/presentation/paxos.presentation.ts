@@ -1,14 +1,14 @@
 import { plainValueText } from '../../../checkers/value-text.ts'
+import { capital, howMany, nodesText, reachedBy } from '../../../model/caption-text.ts'
 import type {
   BallotSummary,
   Caption,
+  FaultState,
   MessageSummary,
   NodeId,
   NodeSummary,
   Presentation,
-  Situation,
 } from '../../../model/index.ts'
-import { capital, howMany, nodesText, reachedBy } from '../../../model/sentence-words.ts'
 import type { Paxos, PaxosMessage } from '../paxos.ts'
 
 export const paxosPresentation: Presentation<Paxos> = { summary, message, ballot, caption }
@@ -98,7 +98,7 @@ function message(message: unknown): MessageSummary {
   }
 }
 
-function caption(nodes: ReadonlyMap<NodeId, Paxos>, situation: Situation): Caption {
+function caption(nodes: ReadonlyMap<NodeId, Paxos>, faults: FaultState): Caption {
   const living = [...nodes]
   const [first] = living
   if (first === undefined) {
@@ -109,7 +109,7 @@ function caption(nodes: ReadonlyMap<NodeId, Paxos>, situation: Situation): Capti
   }
   const { majority, host } = first[1]
   const decision = living.find(([, node]) => node.decision !== undefined)?.[1].decision
-  if (decision !== undefined) return afterDecision(plainValueText(decision), living, situation)
+  if (decision !== undefined) return afterDecision(plainValueText(decision), living, faults)
 
   const members = howMany(host.nodes.length)
   const chosen = living.find(
@@ -122,7 +122,7 @@ function caption(nodes: ReadonlyMap<NodeId, Paxos>, situation: Situation): Capti
       reason: `A majority has accepted it in ballot ${ballot}: whatever happens now, no other value can win.`,
     }
   }
-  if (!living.some(([id]) => reachedBy(id, situation).length >= majority)) {
+  if (!living.some(([id]) => reachedBy(id, faults).length >= majority)) {
     return {
       title: 'Nobody reaches a majority.',
       reason: `A ballot needs ${howMany(majority)} of ${members} nodes, so nothing can be chosen now.`,
@@ -132,7 +132,7 @@ function caption(nodes: ReadonlyMap<NodeId, Paxos>, situation: Situation): Capti
   const [proposer] = proposers
   if (proposer === undefined) return idleCaption(living)
   if (proposers.length > 1) return duelCaption(proposers)
-  const reached = reachedBy(proposer[0], situation).length
+  const reached = reachedBy(proposer[0], faults).length
   if (reached >= majority) return ballotCaption(proposer)
   return {
     title: `Node ${proposer[0]} asks in vain.`,
@@ -148,20 +148,19 @@ function acceptors(living: readonly [NodeId, Paxos][], ballot: number): number {
 function afterDecision(
   value: string,
   living: readonly [NodeId, Paxos][],
-  situation: Situation,
+  faults: FaultState,
 ): Caption {
   const title = `Decided: ${value}.`
   const knowing = living.filter(([, node]) => node.decision !== undefined).map(([id]) => id)
   if (knowing.length === living.length) {
-    const down =
-      situation.down.length === 0 ? 'Every node knows it' : 'Every node that is up knows it'
+    const down = faults.down.length === 0 ? 'Every node knows it' : 'Every node that is up knows it'
     return { title, reason: `${down}, and it never changes again.` }
   }
   const cutOff = living
     .map(([id]) => id)
     .filter(
       (id) =>
-        !knowing.includes(id) && !reachedBy(id, situation).some((other) => knowing.includes(other)),
+        !knowing.includes(id) && !reachedBy(id, faults).some((other) => knowing.includes(other)),
     )
   return cutOff.length === 0
     ? { title, reason: 'A majority has accepted it. The others are about to learn of it.' }
@@ -201,14 +200,14 @@ function ballotCaption([id, { ballot, phase, accepted, ownValue }]: [NodeId, Pax
   }
   if (phase === 'prepare') {
     return {
-      title: `Node ${id} asks for promises.`,
+      title: `Node ${id} asks for promises in ballot ${ballot}.`,
       reason: `Once a majority has promised ballot ${ballot}, no older ballot can win any more.`,
     }
   }
   const value = accepted && plainValueText(accepted.value)
   const isBound = ownValue !== undefined && value !== plainValueText(ownValue)
   return {
-    title: `Node ${id} proposes ${value}.`,
+    title: `Node ${id} proposes ${value} in ballot ${ballot}.`,
     reason: isBound
       ? 'It is not its own value: another ballot may have chosen it, so it must be kept.'
       : `A majority has promised ballot ${ballot}. Once a majority accepts the value too, it is chosen.`,

@@ -1,14 +1,13 @@
-import type { Caption, NodeId, Situation } from '../../../model/index.ts'
+import { capital, hashName, howMany, nodesText, reachedBy } from '../../../model/caption-text.ts'
+import type { Caption, FaultState, NodeId } from '../../../model/index.ts'
 import { greatestOf } from '../../../model/index.ts'
-import { capital, howMany, nodesText, reachedBy } from '../../../model/sentence-words.ts'
-import { hashName } from '../../../model/votes-summary.ts'
 import type { Pbft } from '../pbft.ts'
 
 type Replica = readonly [id: NodeId, node: Pbft]
 
 /** What is happening now, as somebody sees who watches all replicas, and knows which of them lie. */
-export function pbftCaption(nodes: ReadonlyMap<NodeId, Pbft>, situation: Situation): Caption {
-  const living = [...nodes].filter(([id]) => !situation.liars.includes(id))
+export function pbftCaption(nodes: ReadonlyMap<NodeId, Pbft>, faults: FaultState): Caption {
+  const living = [...nodes].filter(([id]) => !faults.byzantine.includes(id))
   const [first] = living
   if (first === undefined) {
     return {
@@ -19,7 +18,7 @@ export function pbftCaption(nodes: ReadonlyMap<NodeId, Pbft>, situation: Situati
   const { quorum, host } = first[1]
   const enough = `${howMany(quorum)} of ${howMany(host.nodes.length)}`
   const able = living.filter(
-    ([id]) => !situation.paused.includes(id) && reachedBy(id, situation).length >= quorum,
+    ([id]) => !faults.paused.includes(id) && reachedBy(id, faults).length >= quorum,
   )
   if (able.length === 0) {
     return {
@@ -34,25 +33,25 @@ export function pbftCaption(nodes: ReadonlyMap<NodeId, Pbft>, situation: Situati
   )
   const members = settled.filter(([, node]) => node.view === view)
   const leaving = able.filter(([, node]) => node.changing && node.view > view)
-  if (leaving.length > 0) return viewChange(leaving, able, enough, situation)
-  const twoFaces = twoProposals(members, situation)
+  if (leaving.length > 0) return viewChange(leaving, able, enough, faults)
+  const twoFaces = twoProposals(members, faults)
   if (twoFaces) return twoFaces
   const [, any] = members[0] as Replica
-  return inView(view, any, enough, situation)
+  return inView(view, any, enough, faults)
 }
 
 function viewChange(
   leaving: readonly Replica[],
   able: readonly Replica[],
   enough: string,
-  { liars, down }: Situation,
+  { byzantine, down }: FaultState,
 ): Caption {
   const view = greatestOf(leaving.map(([, node]) => node.view))
   const asking = leaving.filter(([, node]) => node.view === view)
   const [, first] = asking[0] as Replica
   const primary = first.primaryOf(view)
   const before = first.primaryOf(view - 1)
-  if (asking.length + liars.length < first.quorum && asking.length < able.length) {
+  if (asking.length + byzantine.length < first.quorum && asking.length < able.length) {
     const blame = down.includes(before) ? 'is down' : 'took too long'
     return {
       title: `${capital(replicas(asking))} ${asking.length === 1 ? 'wants' : 'want'} another primary.`,
@@ -69,19 +68,21 @@ function viewChange(
  * The story of a primary that proposes different things under one number, to different replicas. It is told
  * of the last number of which that is seen, for as long as the view lasts.
  */
-function twoProposals(members: readonly Replica[], { liars }: Situation): Caption | undefined {
+function twoProposals(members: readonly Replica[], { byzantine }: FaultState): Caption | undefined {
   const [, any] = members[0] as Replica
-  if (!liars.includes(any.primaryOf(any.view))) return undefined
+  if (!byzantine.includes(any.primaryOf(any.view))) return undefined
   const first = greatestOf(members.map(([, node]) => node.lowWatermark)) + 1
   for (let sequence = any.highest; sequence >= first; sequence -= 1) {
     const [one, other] = sidesOf(members, sequence)
     if (one === undefined || other === undefined) continue
     const votes = howMany(any.quorum)
-    const canWin = [one, other].filter((side) => side.length + liars.length >= any.quorum).length
+    const canWin = [one, other].filter(
+      (side) => side.length + byzantine.length >= any.quorum,
+    ).length
     const end = [
       `Neither can gather ${votes} votes.`,
       `Only the first can gather ${votes} votes.`,
-      `With so many liars, both can gather ${votes} votes.`,
+      `With so many Byzantine nodes, both can gather ${votes} votes.`,
     ][canWin]
     return {
       title: `Primary ${any.primaryOf(any.view)} has two faces.`,
@@ -103,8 +104,8 @@ function sidesOf(members: readonly Replica[], sequence: number): NodeId[][] {
   return [...sides.values()].sort((left, right) => right.length - left.length)
 }
 
-function inView(view: number, any: Pbft, enough: string, situation: Situation): Caption {
-  const { down, paused, liars } = situation
+function inView(view: number, any: Pbft, enough: string, faults: FaultState): Caption {
+  const { down, paused, byzantine } = faults
   const primary = any.primaryOf(view)
   const next = `the others will change to view ${view + 1}, with replica ${any.primaryOf(view + 1)}`
   if (down.includes(primary) || paused.includes(primary)) {
@@ -113,31 +114,31 @@ function inView(view: number, any: Pbft, enough: string, situation: Situation): 
       reason: `If a client's request waits for too long, ${next}.`,
     }
   }
-  const reached = reachedBy(primary, situation)
+  const reached = reachedBy(primary, faults)
   if (reached.length < any.quorum) {
     return {
       title: 'The primary is cut off.',
       reason: `Replica ${primary} reaches ${howMany(reached.length)} of ${howMany(any.host.nodes.length)}. If a request waits for too long, ${next}.`,
     }
   }
-  if (liars.includes(primary)) {
+  if (byzantine.includes(primary)) {
     return {
       title: `The primary, replica ${primary}, is a liar.`,
       reason: `It can hold up requests, but nothing is executed unless ${enough} replicas vote for the same.`,
     }
   }
   const title = `Replica ${primary} is the primary of view ${view}.`
-  const missing = any.host.nodes.filter((id) => !reached.includes(id) && !liars.includes(id))
+  const missing = any.host.nodes.filter((id) => !reached.includes(id) && !byzantine.includes(id))
   if (missing.length > 0) {
     return {
       title,
       reason: `It goes on without ${nodesText(missing, 'replica')}: ${enough} votes are enough.`,
     }
   }
-  if (liars.length > 0) {
+  if (byzantine.length > 0) {
     return {
       title,
-      reason: `${capital(nodesText(liars, 'replica'))} ${liars.length === 1 ? 'lies' : 'lie'}, and cannot outvote the others: it takes ${enough}.`,
+      reason: `${capital(nodesText(byzantine, 'replica'))} ${byzantine.length === 1 ? 'lies' : 'lie'}, and cannot outvote the others: it takes ${enough}.`,
     }
   }
   return {

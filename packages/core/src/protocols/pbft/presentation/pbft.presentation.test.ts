@@ -27,10 +27,12 @@ test('a run tells of a primary with two faces, and of the view change that ends 
   `)
 })
 
-test('with more liars than it bears, a run tells that both faces can win', () => {
+test('with more byzantine than it bears, a run tells that both faces can win', () => {
   const byzantine = ['0=equivocates', '1=equivocates']
   const run = new CaptionedRun({ ...scenario, for: '1s', byzantine, allowExcessFaults: true })
-  expect(storyOf(run).at(-1)).toMatch(/With so many liars, both can gather three votes\.$/)
+  expect(storyOf(run).at(-1)).toMatch(
+    /With so many Byzantine nodes, both can gather three votes\.$/,
+  )
 })
 
 test('each replica shows the votes that it has heard, phase by phase', () => {

@@ -1,6 +1,6 @@
 import { batchCell } from '../../../machines/command-cell.ts'
+import { hashName } from '../../../model/caption-text.ts'
 import type { LogCell, LogSummary, NodeSummary, Presentation } from '../../../model/index.ts'
-import { hashName } from '../../../model/votes-summary.ts'
 import type { Pbft } from '../pbft.ts'
 import { pbftCaption } from './pbft.caption.ts'
 import { pbftMessageSummary } from './pbft.message-summary.ts'

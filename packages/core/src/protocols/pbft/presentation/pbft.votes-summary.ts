@@ -1,6 +1,6 @@
 import { batchCell } from '../../../machines/command-cell.ts'
+import { hashName } from '../../../model/caption-text.ts'
 import type { VotesSummary } from '../../../model/index.ts'
-import { hashName } from '../../../model/votes-summary.ts'
 import type { Ballot } from '../pbft.state.ts'
 import type { Pbft } from '../pbft.ts'
 

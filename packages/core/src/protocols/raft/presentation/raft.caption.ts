@@ -1,5 +1,5 @@
-import type { Caption, NodeId, Situation } from '../../../model/index.ts'
-import { capital, howMany, listText, nodesText, reachedBy } from '../../../model/sentence-words.ts'
+import { capital, howMany, listText, nodesText, reachedBy } from '../../../model/caption-text.ts'
+import type { Caption, FaultState, NodeId } from '../../../model/index.ts'
 import { isQuorum, majorityOf } from '../quorum.ts'
 import type { Raft } from '../raft.ts'
 
@@ -9,44 +9,44 @@ type Server = readonly [id: NodeId, node: Raft]
  * What is happening now, as somebody sees who watches all servers and the network. It says nothing that
  * changes with each heartbeat or entry.
  */
-export function raftCaption(nodes: ReadonlyMap<NodeId, Raft>, situation: Situation): Caption {
-  const told = tellHonest([...nodes], situation)
-  const { liars } = situation
-  if (liars.length === 0) return told
-  const who = `${capital(servers(liars))} ${liars.length === 1 ? 'does' : 'do'} not follow the protocol`
+export function raftCaption(nodes: ReadonlyMap<NodeId, Raft>, faults: FaultState): Caption {
+  const told = tellHonest([...nodes], faults)
+  const { byzantine } = faults
+  if (byzantine.length === 0) return told
+  const who = `${capital(servers(byzantine))} ${byzantine.length === 1 ? 'does' : 'do'} not follow the protocol`
   return { ...told, reason: `${told.reason} ${who}, and Raft has no defence against that.` }
 }
 
-function tellHonest(living: readonly Server[], situation: Situation): Caption {
+function tellHonest(living: readonly Server[], faults: FaultState): Caption {
   if (living.length === 0)
     return { title: 'Every server is down.', reason: 'What was committed is safe on their disks.' }
-  const awake = living.filter(([id]) => !situation.paused.includes(id))
+  const awake = living.filter(([id]) => !faults.paused.includes(id))
   const reachesQuorum = ([id, { configuration }]: Server) =>
-    !situation.paused.includes(id) && isQuorum(configuration, new Set(reachedBy(id, situation)))
+    !faults.paused.includes(id) && isQuorum(configuration, new Set(reachedBy(id, faults)))
   const leaders = living
     .filter(([, { role }]) => role === 'leader')
     .sort(([, left], [, right]) => right.currentTerm - left.currentTerm)
   const leader = leaders.find(reachesQuorum)
   const other = leaders.find((server) => server !== leader)
-  if (leader) return other ? twoLeaders(leader, other, situation) : oneLeader(leader, situation)
+  if (leader) return other ? twoLeaders(leader, other, faults) : oneLeader(leader, faults)
   const able = awake.filter(reachesQuorum)
   const standing = election(able)
   if (standing) {
     return other
-      ? { ...standing, reason: `${standing.reason} ${stranded(other, situation)}` }
+      ? { ...standing, reason: `${standing.reason} ${stranded(other, faults)}` }
       : standing
   }
   if (other) {
     const next = able.length > 0 ? ' The others will soon miss it, and elect another.' : ''
-    const title = situation.paused.includes(other[0])
+    const title = faults.paused.includes(other[0])
       ? 'The leader is paused.'
       : 'The leader has lost its majority.'
-    return { title, reason: `${stranded(other, situation)}${next}` }
+    return { title, reason: `${stranded(other, faults)}${next}` }
   }
   return able.length > 0 ? nobodyLeads(able) : noMajority(living)
 }
 
-function twoLeaders(leader: Server, other: Server, situation: Situation): Caption {
+function twoLeaders(leader: Server, other: Server, faults: FaultState): Caption {
   const [id, { currentTerm, configuration }] = leader
   if (currentTerm === other[1].currentTerm) {
     return {
@@ -54,11 +54,11 @@ function twoLeaders(leader: Server, other: Server, situation: Situation): Captio
       reason: `Servers ${id} and ${other[0]} both lead term ${currentTerm}. Raft must never allow that.`,
     }
   }
-  const isCutOff = !isQuorum(configuration, new Set(reachedBy(other[0], situation)))
-  if (isCutOff || situation.paused.includes(other[0])) {
+  const isCutOff = !isQuorum(configuration, new Set(reachedBy(other[0], faults)))
+  if (isCutOff || faults.paused.includes(other[0])) {
     return {
       title: 'Two leaders, one majority.',
-      reason: `Server ${id} commits in term ${currentTerm}. ${stranded(other, situation)}`,
+      reason: `Server ${id} commits in term ${currentTerm}. ${stranded(other, faults)}`,
     }
   }
   // Each reaches the other, so the one of the lower term is about to hear of the higher.
@@ -70,17 +70,17 @@ function twoLeaders(leader: Server, other: Server, situation: Situation): Captio
 }
 
 /** About a leader that can commit nothing. */
-function stranded([id, node]: Server, situation: Situation): string {
+function stranded([id, node]: Server, faults: FaultState): string {
   const still = `Server ${id} still leads term ${node.currentTerm}`
-  if (situation.paused.includes(id)) return `${still}, as far as it knows: it is paused.`
+  if (faults.paused.includes(id)) return `${still}, as far as it knows: it is paused.`
   const { voters } = node.configuration
-  const reached = reachedBy(id, situation).filter((other) => voters.includes(other))
+  const reached = reachedBy(id, faults).filter((other) => voters.includes(other))
   return `${still}, but reaches ${howMany(reached.length)} of ${howMany(voters.length)}: nothing it writes can commit.`
 }
 
-function oneLeader([id, leader]: Server, situation: Situation): Caption {
+function oneLeader([id, leader]: Server, faults: FaultState): Caption {
   const title = `Server ${id} leads term ${leader.currentTerm}.`
-  return { title, reason: change(leader) ?? underLeader(id, leader, situation) }
+  return { title, reason: change(leader) ?? underLeader(id, leader, faults) }
 }
 
 /** What a leader does beside its daily work. */
@@ -95,7 +95,7 @@ function change(leader: Raft): string | undefined {
   return undefined
 }
 
-function underLeader(id: NodeId, leader: Raft, situation: Situation): string {
+function underLeader(id: NodeId, leader: Raft, faults: FaultState): string {
   const { voters } = leader.configuration
   if (voters.length === 1) return 'It is the only member: what it has on disk is committed.'
   const enough =
@@ -104,7 +104,7 @@ function underLeader(id: NodeId, leader: Raft, situation: Situation): string {
       : `${howMany(majorityOf(voters.length))} of ${howMany(voters.length)}`
   if (!leader.hasCommittedInTerm())
     return `It begins with an entry of its own: once ${enough} have that, all before it is committed too.`
-  const reached = reachedBy(id, situation)
+  const reached = reachedBy(id, faults)
   const missing = voters.filter((voter) => !reached.includes(voter))
   return missing.length === 0
     ? `A write is committed once ${enough} servers have it on disk.`
@@ -116,7 +116,7 @@ function election(able: readonly Server[]): Caption | undefined {
   const [first] = candidates
   if (first && candidates.length > 1) {
     return {
-      title: `${capital(servers(candidates.map(([id]) => id)))} compete.`,
+      title: `${capital(servers(candidates.map(([id]) => id)))} compete for votes.`,
       reason: `Each needs ${votes(first)}. If they split, all wait for a random time and try again.`,
     }
   }

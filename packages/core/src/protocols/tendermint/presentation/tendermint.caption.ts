@@ -1,6 +1,5 @@
-import { type Caption, greatestOf, type NodeId, type Situation } from '../../../model/index.ts'
-import { capital, howMany, nodesText, reachedBy } from '../../../model/sentence-words.ts'
-import { hashName } from '../../../model/votes-summary.ts'
+import { capital, hashName, howMany, nodesText, reachedBy } from '../../../model/caption-text.ts'
+import { type Caption, type FaultState, greatestOf, type NodeId } from '../../../model/index.ts'
 import type { Tendermint } from '../tendermint.ts'
 
 type Validator = readonly [id: NodeId, node: Tendermint]
@@ -11,10 +10,10 @@ type Validator = readonly [id: NodeId, node: Tendermint]
  */
 export function tendermintCaption(
   nodes: ReadonlyMap<NodeId, Tendermint>,
-  situation: Situation,
+  faults: FaultState,
 ): Caption {
-  const { liars, paused } = situation
-  const living = [...nodes].filter(([id]) => !liars.includes(id))
+  const { byzantine, paused } = faults
+  const living = [...nodes].filter(([id]) => !byzantine.includes(id))
   const [first] = living
   if (first === undefined) {
     return {
@@ -24,7 +23,7 @@ export function tendermintCaption(
   }
   const enough = enoughVotes(first[1])
   const able = living.filter(
-    ([id, node]) => !paused.includes(id) && reachesQuorum(node, reachedBy(id, situation)),
+    ([id, node]) => !paused.includes(id) && reachesQuorum(node, reachedBy(id, faults)),
   )
   if (able.length === 0) {
     return {
@@ -40,14 +39,14 @@ export function tendermintCaption(
   )
   const present = there.filter(([, node]) => node.round === round)
   const [active] = present
-  if (active === undefined) return steady(able, enough, situation)
+  if (active === undefined) return steady(able, enough, faults)
   const proposer = active[1].proposer(height, round)
-  const twoFaces = present.length === able.length && twoProposals(present, proposer, situation)
+  const twoFaces = present.length === able.length && twoProposals(present, proposer, faults)
   if (twoFaces) return twoFaces
   return (
-    laterRound(there, round, proposer, enough, situation) ??
-    missingProposer(proposer, active[1], situation) ??
-    steady(able, enough, situation)
+    laterRound(there, round, proposer, enough, faults) ??
+    missingProposer(proposer, active[1], faults) ??
+    steady(able, enough, faults)
   )
 }
 
@@ -67,9 +66,9 @@ function reachesQuorum(node: Tendermint, reached: readonly NodeId[]): boolean {
 function twoProposals(
   present: readonly Validator[],
   proposer: NodeId,
-  { liars }: Situation,
+  { byzantine }: FaultState,
 ): Caption | undefined {
-  if (!liars.includes(proposer)) return undefined
+  if (!byzantine.includes(proposer)) return undefined
   const sides = new Map<string, NodeId[]>()
   for (const [id, node] of present) {
     const first = node.rounds.get(node.round)?.proposals[0]
@@ -80,11 +79,11 @@ function twoProposals(
   const [one, other] = [...sides.values()].sort((left, right) => right.length - left.length)
   const [, any] = present[0] as Validator
   if (one === undefined || other === undefined) return undefined
-  const canWin = [one, other].filter((side) => reachesQuorum(any, [...side, ...liars])).length
+  const canWin = [one, other].filter((side) => reachesQuorum(any, [...side, ...byzantine])).length
   const end = [
     'Neither can gather a quorum.',
     'Only the first can gather a quorum.',
-    'With so many liars, both can gather a quorum.',
+    'With so many Byzantine nodes, both can gather a quorum.',
   ][canWin]
   return {
     title: `Proposer ${proposer} has two faces.`,
@@ -97,7 +96,7 @@ function laterRound(
   round: number,
   proposer: NodeId,
   enough: string,
-  { down, liars }: Situation,
+  { down, byzantine }: FaultState,
 ): Caption | undefined {
   if (round === 0) return undefined
   const isLocked = there.some(([, node]) => {
@@ -113,7 +112,7 @@ function laterRound(
   }
   const [, any] = there[0] as Validator
   const before = any.proposer(any.height, round - 1)
-  const fault = down.includes(before) ? 'is down' : liars.includes(before) ? 'lies' : undefined
+  const fault = down.includes(before) ? 'is down' : byzantine.includes(before) ? 'lies' : undefined
   const why = fault
     ? `Validator ${before}, whose turn it was, ${fault}`
     : `The votes for the block of validator ${before} did not come together in time`
@@ -126,14 +125,14 @@ function laterRound(
 function missingProposer(
   proposer: NodeId,
   any: Tendermint,
-  situation: Situation,
+  faults: FaultState,
 ): Caption | undefined {
-  const { down, paused } = situation
+  const { down, paused } = faults
   const state = down.includes(proposer)
     ? 'down'
     : paused.includes(proposer)
       ? 'paused'
-      : reachesQuorum(any, reachedBy(proposer, situation))
+      : reachesQuorum(any, reachedBy(proposer, faults))
         ? undefined
         : 'cut off'
   return (
@@ -144,24 +143,24 @@ function missingProposer(
   )
 }
 
-function steady(able: readonly Validator[], enough: string, situation: Situation): Caption {
+function steady(able: readonly Validator[], enough: string, faults: FaultState): Caption {
   const [, any] = able[0] as Validator
-  const { down, liars } = situation
+  const { down, byzantine } = faults
   const title = 'The validators decide block after block.'
-  if (liars.length > 0) {
+  if (byzantine.length > 0) {
     // Two signed votes or proposals that contradict each other prove it to everybody.
-    const isCaught = liars.every((byzantineNode) =>
+    const isCaught = byzantine.every((byzantineNode) =>
       able.some(([, node]) => node.evidence.has(byzantineNode)),
     )
     const one = isCaught ? 'was caught lying' : 'lies'
     const more = isCaught ? 'were caught lying' : 'lie'
     return {
       title,
-      reason: `${capital(nodesText(liars, 'validator'))} ${liars.length === 1 ? one : more}, and cannot outvote the others: a block needs ${enough}.`,
+      reason: `${capital(nodesText(byzantine, 'validator'))} ${byzantine.length === 1 ? one : more}, and cannot outvote the others: a block needs ${enough}.`,
     }
   }
   const [id = 0] = any.host.nodes.filter((node) => !down.includes(node))
-  const reached = reachedBy(id, situation)
+  const reached = reachedBy(id, faults)
   const missing = any.host.nodes.filter((node) => !reached.includes(node))
   return missing.length > 0 && reachesQuorum(any, reached)
     ? {

@@ -1,6 +1,6 @@
 import { batchCell } from '../../../machines/command-cell.ts'
+import { hashName } from '../../../model/caption-text.ts'
 import type { NodeId, ValueMeaning, VotesSummary } from '../../../model/index.ts'
-import { hashName } from '../../../model/votes-summary.ts'
 import { Round, type VoteSet } from '../tendermint.state.ts'
 import type { Tendermint } from '../tendermint.ts'
 

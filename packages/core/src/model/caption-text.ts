@@ -1,5 +1,5 @@
 import type { NodeId } from './identity.ts'
-import type { Situation } from './presentation.ts'
+import type { FaultState } from './presentation.ts'
 
 /** What the sentences of all protocols are made of, so that they read alike. */
 
@@ -41,10 +41,15 @@ export function capital(text: string): string {
 }
 
 /** The nodes that a node can talk with now, itself among them: those of its side that are up and run. */
-export function reachedBy(node: NodeId, { sides, down, paused }: Situation): NodeId[] {
+export function reachedBy(node: NodeId, { sides, down, paused }: FaultState): NodeId[] {
   const reached = new Set([node])
   for (const side of sides) if (side.includes(node)) for (const other of side) reached.add(other)
   return [...reached]
     .filter((other) => !down.includes(other) && !paused.includes(other))
     .sort((left, right) => left - right)
+}
+
+/** A short name for a value that votes identify by its hash: the first three bytes, in hex. */
+export function hashName(hash: Uint8Array): string {
+  return Array.from(hash.subarray(0, 3), (byte) => byte.toString(16).padStart(2, '0')).join('')
 }

@@ -1,17 +1,17 @@
-import type { NodeId, Situation } from '../model/index.ts'
+import type { NodeId, FaultState } from '../model/index.ts'
 import type { World } from '../simulator/world.ts'
 
 /**
  * What the nodes of a world cannot know of it, and who watches can.
  * @param isCut whether any link may be cut: to look for sides takes long where there are many nodes
  */
-export function situationOf(world: World, isCut = true): Situation {
+export function faultStateOf(world: World, isCut = true): FaultState {
   const { hosts, options, nowMicros } = world
   return {
     sides: isCut ? sidesOf(world) : [hosts.map(({ self }) => self)],
     down: hosts.filter(({ node }) => node === undefined).map(({ self }) => self),
     paused: hosts.filter(({ paused }) => paused).map(({ self }) => self),
-    liars: [...options.byzantine]
+    byzantine: [...options.byzantine]
       .filter(([, { sinceMicros = 0 }]) => sinceMicros <= nowMicros)
       .map(([byzantineNode]) => byzantineNode),
   }

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { capital, howMany, listText, nodesText, reachedBy } from './sentence-words.ts'
+import { capital, howMany, listText, nodesText, reachedBy } from './caption-text.ts'
 
 test('counts are words, so that they are not taken for names of nodes', () => {
   expect([0, 1, 12, 13].map(howMany)).toEqual(['none', 'one', 'twelve', '13'])
@@ -13,7 +13,7 @@ test('nodes are listed as people list them', () => {
 })
 
 test('a node reaches those of its sides that are up and run', () => {
-  const whole = { sides: [[0, 1, 2, 3, 4]], down: [1], paused: [3], liars: [] }
+  const whole = { sides: [[0, 1, 2, 3, 4]], down: [1], paused: [3], byzantine: [] }
   expect(reachedBy(0, whole)).toEqual([0, 2, 4])
   const bridged = {
     ...whole,
