@@ -1,6 +1,13 @@
 import { secp256k1 } from '@noble/curves/secp256k1.js'
 import { fromHex, toHex } from '@quorate/core/model'
-import { ExtendedKey, fingerprintOf, hardened } from '../keys/extended-key.ts'
+import type { HDKey } from '@scure/bip32'
+import {
+  decodeExtendedKey,
+  derive,
+  fingerprintOf,
+  hardened,
+  publicKeyOf,
+} from '../keys/extended-key.ts'
 import { decodePrivateKey } from '../keys/private-key.ts'
 
 /** A descriptor cannot be used. The message never repeats a key. */
@@ -72,15 +79,15 @@ function extendedKeys(text: string): KeyExpression {
       "this is a key of Bitcoin's main network, where coins are worth money: only test networks are served here",
     )
   }
-  const root = ExtendedKey.fromText(written)
+  const root = decodeExtendedKey(written)
   if (root === undefined) throw new DescriptorError('the extended key is not valid')
   const isRanged = /^\*['h]?$/.test(steps.at(-1) ?? '')
   const first = steps.at(-1) === '*' ? 0 : hardened
   const fixed = pathOf(isRanged ? steps.slice(0, -1) : steps)
-  const isPrivate = root.privateKey !== undefined
-  let parent: ExtendedKey | undefined
+  const isPrivate = root.privateKey !== null
+  let parent: HDKey | undefined
   return {
-    publicText: [root.publicText, ...steps].join('/'),
+    publicText: [root.publicExtendedKey, ...steps].join('/'),
     isRanged,
     isPrivate,
     at: (index) => {
@@ -89,9 +96,14 @@ function extendedKeys(text: string): KeyExpression {
       if (!isPrivate && path.some((step) => step >= hardened)) {
         throw new DescriptorError('Cannot derive script without private keys')
       }
-      parent ??= root.at(fixed)
-      const { publicKey, privateKey } = parent.at(last)
-      return { publicKey, privateKey, fingerprint: fingerprintOf(root.publicKey), path }
+      parent ??= derive(root, fixed)
+      const key = derive(parent, last)
+      return {
+        publicKey: publicKeyOf(key),
+        privateKey: key.privateKey ?? undefined,
+        fingerprint: fingerprintOf(publicKeyOf(root)),
+        path,
+      }
     },
   }
 }

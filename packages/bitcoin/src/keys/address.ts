@@ -6,9 +6,14 @@ import {
   publicKeyHashOf,
   witnessProgramOf,
 } from '@quorate/core/bitcoin-rules/script'
+import { type Bech32Decoded, bech32, bech32m } from '@scure/base'
 import { decodeBase58Check, encodeBase58Check } from './base58.ts'
-import { type Bech32Text, decodeBech32, encodeBech32, fromFiveBits, toFiveBits } from './bech32.ts'
 import { mainnetPrefixes, prefixes, type TestNetwork, witnessPrefixes } from './test-network.ts'
+
+const codecs = { bech32, bech32m }
+type Variant = keyof typeof codecs
+/** The limit of BIP173. */
+const maxBech32Length = 90
 
 /** A text is no address of the network. The message says why, in one line. */
 export class AddressError extends Error {
@@ -25,11 +30,11 @@ export function addressOf(lockingScript: Uint8Array, network: TestNetwork): stri
   }
   const witness = witnessProgramOf(lockingScript)
   if (witness === undefined || !isKnownLength(witness.version, witness.program)) return undefined
-  return encodeBech32({
-    variant: witness.version === 0 ? 'bech32' : 'bech32m',
-    prefix: witnessPrefixes[network],
-    values: [witness.version, ...toFiveBits(witness.program)],
-  })
+  const codec = codecs[variantOf(witness.version)]
+  return codec.encode(witnessPrefixes[network], [
+    witness.version,
+    ...codec.toWords(witness.program),
+  ])
 }
 
 /**
@@ -37,8 +42,10 @@ export function addressOf(lockingScript: Uint8Array, network: TestNetwork): stri
  * @throws AddressError if it is none of this network
  */
 export function scriptOfAddress(address: string, network: TestNetwork): Uint8Array {
-  const bech32 = decodeBech32(address)
-  if (bech32 !== undefined) return scriptOfBech32(bech32, network)
+  for (const variant of ['bech32', 'bech32m'] as const) {
+    const decoded = codecs[variant].decodeUnsafe(address, maxBech32Length)
+    if (decoded) return scriptOfBech32(variant, decoded, network)
+  }
   const payload = decodeBase58Check(address)
   if (payload === undefined) {
     throw new AddressError('the address is mistyped: its checksum is wrong')
@@ -53,24 +60,33 @@ export function scriptOfAddress(address: string, network: TestNetwork): Uint8Arr
   throw new AddressError('this is no address of a test network of Bitcoin')
 }
 
-function scriptOfBech32({ variant, prefix, values }: Bech32Text, network: TestNetwork): Uint8Array {
+function scriptOfBech32(
+  variant: Variant,
+  { prefix, words }: Bech32Decoded,
+  network: TestNetwork,
+): Uint8Array {
   if (prefix === mainnetPrefixes.witness) refuseMainnet()
   const expected = witnessPrefixes[network]
   if (prefix !== expected) {
     throw new AddressError(`addresses of ${network} begin with ${expected}1, not with ${prefix}1`)
   }
-  const [version, ...rest] = values
+  const [version, ...rest] = words
   if (version === undefined || version > 16) throw new AddressError('the address has no version')
-  if (variant !== (version === 0 ? 'bech32' : 'bech32m')) {
+  if (variant !== variantOf(version)) {
     throw new AddressError(
       `the checksum is that of ${variant}, which version ${version} does not use`,
     )
   }
-  const program = fromFiveBits(rest)
-  if (program === undefined || !isKnownLength(version, program)) {
+  const program = bech32.fromWordsUnsafe(rest)
+  if (!program || !isKnownLength(version, program)) {
     throw new AddressError('the address has a wrong length')
   }
   return payToWitnessProgram({ version, program })
+}
+
+/** Witness version 0 uses bech32 (BIP173), and later versions use bech32m (BIP350). */
+function variantOf(version: number): Variant {
+  return version === 0 ? 'bech32' : 'bech32m'
 }
 
 /** Version 0 has programs of two lengths (BIP141); others may have 2 to 40 bytes. */

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
 import { decodeBase58Check } from './base58.ts'
-import { ExtendedKey, hardened } from './extended-key.ts'
+import { derive, hardened, masterKeyOf } from './extended-key.ts'
 
 // The first two test vectors of BIP32.
 const first = '000102030405060708090a0b0c0d0e0f'
@@ -48,8 +48,8 @@ test.each([
     .split('/')
     .slice(1)
     .map((step) => Number.parseInt(step, 10) + (step.endsWith("'") ? hardened : 0))
-  const { privateKey, chainCode } = ExtendedKey.fromSeed(Buffer.from(seed, 'hex')).at(indexes)
+  const { privateKey, chainCode } = derive(masterKeyOf(Buffer.from(seed, 'hex')), indexes)
   const payload = Buffer.from(decodeBase58Check(expected) ?? [])
-  expect(Buffer.from(chainCode)).toEqual(payload.subarray(13, 45))
+  expect(Buffer.from(chainCode ?? [])).toEqual(payload.subarray(13, 45))
   expect(Buffer.from(privateKey ?? [])).toEqual(payload.subarray(46))
 })

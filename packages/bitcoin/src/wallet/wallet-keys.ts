@@ -7,7 +7,14 @@ import {
   isRanged,
   scriptsOf,
 } from '../descriptors/descriptor.ts'
-import { ExtendedKey, fingerprintOf, hardened, pathText } from '../keys/extended-key.ts'
+import {
+  derive,
+  fingerprintOf,
+  hardened,
+  masterKeyOf,
+  pathText,
+  publicKeyOf,
+} from '../keys/extended-key.ts'
 import { type AddressType, addressTypes } from '../keys/output-scripts.ts'
 import { scriptHashOf } from '../node/script-hash.ts'
 import { RpcError } from '../rpc/rpc-error.ts'
@@ -161,13 +168,13 @@ export class WalletKeys {
     if (active !== undefined) return active
     if (this.#sort !== 'seeded')
       throw new RpcError('walletError', 'Error: This wallet has no available keys')
-    const master = ExtendedKey.fromSeed(this.#seed)
+    const master = masterKeyOf(this.#seed)
     const { purpose, form } = accounts[type]
     const path = [purpose + hardened, testCoins + hardened, hardened]
-    const origin = `[${toHex(fingerprintOf(master.publicKey))}${pathText(path)}]`
+    const origin = `[${toHex(fingerprintOf(publicKeyOf(master)))}${pathText(path)}]`
     const text = form.replace(
       'KEY',
-      `${origin}${master.at(path).privateText}/${Number(isChange)}/*`,
+      `${origin}${derive(master, path).privateExtendedKey}/${Number(isChange)}/*`,
     )
     return this.#import({ text, range: [0, 0], next: 0, isChange, isActive: true })
   }
