@@ -1,139 +1,174 @@
 import type { Command } from 'commander'
 
 interface CommandEntry {
-  /** As the command itself describes it. */
+  /** The heading under which `quorate --help` lists the command. */
+  readonly group: string
   readonly description: string
   /** Whether an argument may name a protocol in a file, which is then run as code. */
   readonly loadsProtocols?: true
   readonly load: () => Promise<(program: Command) => void>
 }
 
+const learn = 'Learn:'
+const test = 'Simulate and check:'
+const operate = 'Run a replicated key-value store:'
+const use = 'Use a running store:'
+const other = 'Other commands:'
+
 /** The commands. Each is loaded only when it is called, since it imports most of the program. */
 export const commands: { readonly [name: string]: CommandEntry } = {
   list: {
-    description: 'the catalogue: what each protocol promises, and what can go wrong',
+    group: learn,
+    description: 'list the protocols, their guarantees and the available faults',
     loadsProtocols: true,
     load: async () => (await import('./commands/list.ts')).addList,
   },
-  run: {
-    description: 'one simulated run: verdict and figures',
-    loadsProtocols: true,
-    load: async () => (await import('./commands/run.ts')).addRun,
-  },
   lab: {
-    description: 'the lab: watch protocols in the browser, and break them by hand',
+    group: learn,
+    description: 'watch a protocol in the browser and inject faults by hand',
     loadsProtocols: true,
     load: async () => (await import('./commands/lab.ts')).addLab,
   },
   compare: {
-    description: 'the same world for several protocols, one table',
+    group: learn,
+    description: 'compare protocols on the same network and workload',
     loadsProtocols: true,
     load: async () => (await import('./commands/compare.ts')).addCompare,
   },
+  reproduce: {
+    group: learn,
+    description: 'reproduce published results and compare the figures',
+    load: async () => (await import('./commands/reproduce.ts')).addReproduce,
+  },
+  run: {
+    group: test,
+    description: 'run one deterministic simulation and check its properties',
+    loadsProtocols: true,
+    load: async () => (await import('./commands/run.ts')).addRun,
+  },
   sweep: {
-    description: 'many seeds and parameters: statistics, plots, failing seeds shrunk',
+    group: test,
+    description: 'simulate many seeds and settings, and shrink the failures',
     loadsProtocols: true,
     load: async () => (await import('./commands/sweep.ts')).addSweep,
   },
-  reproduce: {
-    description: 'published results, measured anew: theirs, ours, the tolerance',
-    load: async () => (await import('./commands/reproduce.ts')).addReproduce,
-  },
   check: {
+    group: test,
     description: 'model-check a protocol: explore every interleaving of a small configuration',
     loadsProtocols: true,
     load: async () => (await import('./commands/check.ts')).addCheck,
   },
-  linearizable: {
-    description: 'is a recorded history linearizable: as if every operation took one instant',
-    load: async () => (await import('./commands/linearizable.ts')).addLinearizable,
-  },
   replay: {
-    description:
-      'a recorded run again, compared event for event with the recording; or a counterexample',
+    group: test,
+    description: 'replay or inspect a recorded trace or a counterexample',
     loadsProtocols: true,
     load: async () => (await import('./commands/replay.ts')).addReplay,
   },
+  linearizable: {
+    group: test,
+    description: 'check a recorded history for linearizability',
+    load: async () => (await import('./commands/linearizable.ts')).addLinearizable,
+  },
   new: {
-    description: 'writes the start of a protocol of your own into this folder',
+    group: test,
+    description: 'create a starter file for your own protocol',
     load: async () => (await import('./commands/new.ts')).addNew,
   },
-  up: {
-    description: 'a replicated key-value store on this machine, a process for each node',
-    load: async () => (await import('./commands/up.ts')).addUp,
-  },
-  down: {
-    description: 'stops what quorate up has started; the data stay',
-    load: async () => (await import('./commands/down.ts')).addDown,
-  },
-  node: {
-    description: 'one node of a replicated service, with its data on disk',
-    load: async () => (await import('./commands/node.ts')).addNode,
-  },
-  get: {
-    description: 'reads a key of a running store',
-    load: async () => (await import('./commands/key-values.ts')).addGet,
-  },
-  put: {
-    description: 'writes a key of a running store',
-    load: async () => (await import('./commands/key-values.ts')).addPut,
-  },
-  delete: {
-    description: 'deletes a key of a running store',
-    load: async () => (await import('./commands/key-values.ts')).addDelete,
-  },
-  watch: {
-    description: 'prints each change of a key, until Ctrl-C',
-    load: async () => (await import('./commands/key-values.ts')).addWatch,
-  },
-  status: {
-    description: 'who leads a running store, and how far each node is',
-    load: async () => (await import('./commands/status.ts')).addStatus,
-  },
-  members: {
-    description: 'lists or changes the members of a running store',
-    load: async () => (await import('./commands/members.ts')).addMembers,
-  },
-  backup: {
-    description: 'saves a running store into one file',
-    load: async () => (await import('./commands/backup.ts')).addBackup,
-  },
-  restore: {
-    description: 'makes the data of a new cluster from a backup',
-    load: async () => (await import('./commands/restore.ts')).addRestore,
-  },
-  chaos: {
-    description: 'real processes under kills, cuts and disk faults: is anything lost?',
-    load: async () => (await import('./commands/chaos.ts')).addChaos,
-  },
-  certificates: {
-    description: 'makes TLS certificates for a development cluster',
-    load: async () => (await import('./commands/certificates.ts')).addCertificates,
-  },
-  bitcoin: {
-    description: 'a Bitcoin test network; and real headers and blocks, verified',
-    load: async () => (await import('./commands/bitcoin.ts')).addBitcoin,
-  },
   worker: {
-    description: 'does runs for quorate sweep --engine bullmq, on this machine or any other',
+    group: test,
+    description: 'run simulations for a distributed sweep',
     loadsProtocols: true,
     load: async () => (await import('./commands/worker.ts')).addWorker,
   },
+  up: {
+    group: operate,
+    description: 'start a local cluster, with one process per node',
+    load: async () => (await import('./commands/up.ts')).addUp,
+  },
+  down: {
+    group: operate,
+    description: 'stop a local cluster and keep its data',
+    load: async () => (await import('./commands/down.ts')).addDown,
+  },
+  node: {
+    group: operate,
+    description: 'run one node of a cluster',
+    load: async () => (await import('./commands/node.ts')).addNode,
+  },
+  status: {
+    group: operate,
+    description: "show the leader and each node's progress",
+    load: async () => (await import('./commands/status.ts')).addStatus,
+  },
+  members: {
+    group: operate,
+    description: 'list or change the members of a cluster',
+    load: async () => (await import('./commands/members.ts')).addMembers,
+  },
+  backup: {
+    group: operate,
+    description: 'save a running store to a file',
+    load: async () => (await import('./commands/backup.ts')).addBackup,
+  },
+  restore: {
+    group: operate,
+    description: "create a new cluster's data from a backup",
+    load: async () => (await import('./commands/restore.ts')).addRestore,
+  },
+  certificates: {
+    group: operate,
+    description: 'generate TLS certificates for a development cluster',
+    load: async () => (await import('./commands/certificates.ts')).addCertificates,
+  },
+  chaos: {
+    group: operate,
+    description: 'inject crashes, partitions and disk faults into real processes',
+    load: async () => (await import('./commands/chaos.ts')).addChaos,
+  },
+  get: {
+    group: use,
+    description: 'read a key',
+    load: async () => (await import('./commands/key-values.ts')).addGet,
+  },
+  put: {
+    group: use,
+    description: 'write a key',
+    load: async () => (await import('./commands/key-values.ts')).addPut,
+  },
+  delete: {
+    group: use,
+    description: 'delete a key',
+    load: async () => (await import('./commands/key-values.ts')).addDelete,
+  },
+  watch: {
+    group: use,
+    description: 'print each change to a key until Ctrl-C',
+    load: async () => (await import('./commands/key-values.ts')).addWatch,
+  },
+  bitcoin: {
+    group: other,
+    description: 'run a Bitcoin regtest node, or verify real headers and blocks',
+    load: async () => (await import('./commands/bitcoin.ts')).addBitcoin,
+  },
   completion: {
-    description:
-      'prints the script that completes commands with the Tab key, for bash, zsh or fish',
+    group: other,
+    description: 'print a tab completion script for bash, zsh or fish',
     load: async () => (await import('./commands/completion.ts')).addCompletion,
   },
 }
 
 /**
- * Adds all commands. Only the one that is called, or that help is asked for, gets its arguments and
- * flags.
+ * Adds all commands to the program.
+ * @param shouldLoad whether a command gets its arguments, flags and action, or only its line in the help
  */
-export async function addCommands(program: Command, words: readonly string[]): Promise<void> {
-  const called = words.find((word) => !word.startsWith('-') && word !== 'help')
-  for (const [name, { description, load }] of Object.entries(commands)) {
-    if (name === called) (await load())(program)
-    else program.command(name).description(description)
+export async function addCommands(
+  program: Command,
+  shouldLoad: (name: string) => boolean,
+): Promise<void> {
+  for (const [name, { group, description, load }] of Object.entries(commands)) {
+    if (shouldLoad(name)) (await load())(program)
+    else program.command(name)
+    program.commands.at(-1)?.description(description).helpGroup(group)
   }
+  program.commandsGroup(other).helpCommand('help [command]', 'show the help for a command')
 }

@@ -2,7 +2,6 @@ import { spawnSync } from 'node:child_process'
 import { existsSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
-import { Command } from 'commander'
 import { describe, expect, test } from 'vitest'
 import { commands } from './commands.ts'
 import { quorate, temporaryFolder } from './testing/command.ts'
@@ -24,14 +23,10 @@ describe('quorate', () => {
     }
   })
 
-  test('describes each command as the command does itself', async () => {
-    for (const [name, { description, load }] of Object.entries(commands)) {
-      const program = new Command()
-      ;(await load())(program)
-      expect(program.commands.map((command) => [command.name(), command.description()])).toEqual([
-        [name, description],
-      ])
-    }
+  test('groups its commands by task', async () => {
+    const { stdout } = await quorate('--help')
+    expect(stdout).toMatch(/\nUse a running store:\n {2}get +read a key\n/)
+    expect(stdout).not.toContain('\nCommands:')
   })
 
   test('loads for its help nothing of what the commands need', () => {

@@ -6,7 +6,7 @@ import { exitCodes, oneLine } from './process/exit-codes.ts'
 import { version } from './version.ts'
 
 const program = new Command('quorate')
-  .description('Distributed consensus that you can run, break, check and deploy.')
+  .description('Learn, simulate, model-check and deploy distributed consensus protocols.')
   .version(version)
   .exitOverride()
   // explain() prints the error, in one line.
@@ -14,8 +14,8 @@ const program = new Command('quorate')
   .addHelpText(
     'after',
     `
-Results go to stdout, progress to stderr; NO_COLOR is heeded.
-Exit codes: 0 held, 1 violated, 2 wrong use or bad input, 3 inconclusive,
+Results go to stdout and progress to stderr. Set NO_COLOR to turn colour off.
+Exit codes: 0 held, 1 violated, 2 usage error or bad input, 3 inconclusive,
 70 internal error, 130 interrupted.
 
 Examples:
@@ -43,7 +43,7 @@ program.hook('preAction', async (_program, command) => {
 
 showTextAlone(process.stdout)
 showTextAlone(process.stderr)
-// It is no error if the reader has seen enough (quorate list | head).
+// A closed pipe is not an error (quorate list | head).
 process.stdout.on('error', (error: NodeJS.ErrnoException) => {
   process.exit(
     error.code === 'EPIPE'
@@ -55,10 +55,10 @@ process.stdout.on('error', (error: NodeJS.ErrnoException) => {
 process.stderr.on('error', () => {})
 
 /**
- * Errors whose message tells the user what to correct. They are known by name, so that their classes
+ * Errors whose message tells the user what to correct. They are matched by name, so that their classes
  * need not be loaded.
  */
-const refusals = [
+const userErrors = [
   'UsageError',
   'ScenarioError',
   'UnsoundProtocol',
@@ -75,7 +75,8 @@ const refusals = [
 let isExiting = false
 
 try {
-  await addCommands(program, process.argv.slice(2))
+  const called = process.argv.slice(2).find((word) => !word.startsWith('-') && word !== 'help')
+  await addCommands(program, (name) => name === called)
   // Without arguments, print the help.
   if (process.argv.length <= 2) program.outputHelp()
   else await program.parseAsync()
@@ -99,7 +100,7 @@ async function explain(error: unknown): Promise<number> {
       .replaceAll('\n', ' ')
     return wrongUse(`${what}; see quorate --help`)
   }
-  if (error instanceof Error && refusals.includes(error.name)) return wrongUse(error.message)
+  if (error instanceof Error && userErrors.includes(error.name)) return wrongUse(error.message)
   const { protocolErrorText } = await import('@quorate/core/model')
   const inProtocol = protocolErrorText(error)
   if (inProtocol !== undefined) return wrongUse(inProtocol)

@@ -38,23 +38,23 @@ export function addSearchFlags(command: Command): Command {
   return command
     .option(
       '--search <kind>',
-      'breadth-first (shortest counterexamples), depth-first (in threads), bitstate, guided',
+      'breadth-first (finds shortest counterexamples), depth-first (parallel), bitstate or guided (default: breadth-first)',
     )
     .option(
       '--threads <n>',
-      'how many threads a depth-first search has [one a processor]',
+      'threads for a depth-first search (default: one per core)',
       wholeNumber('threads', 1, 64),
     )
-    .option('--memory <size>', 'the limit for the states seen, such as 512MB')
-    .option('--seed <s>', 'the seed of guided walks', wholeNumber('seed'))
-    .option('--steps <n>', 'how many steps the guided walks take in all', wholeNumber('steps', 1))
+    .option('--memory <size>', 'max memory for visited states, such as 512MB')
+    .option('--seed <s>', 'random seed for guided walks', wholeNumber('seed'))
+    .option('--steps <n>', 'total number of steps in guided walks', wholeNumber('steps', 1))
     .option(
       '--symmetry [nodes]',
-      'count states as one that differ only in which node is which; or only in which of these nodes',
+      'symmetry reduction: treat all nodes, or these nodes, as interchangeable',
     )
     .option(
       '--reduction <kind>',
-      'partial-order: for little memory, fewer states in up to twice the time',
+      'partial-order: visit fewer states to save memory, in up to twice the time',
     )
 }
 

@@ -31,40 +31,51 @@ export interface WorldFlags {
 
 export function addWorldFlags(command: Command): Command {
   return command
-    .option('--nodes <n>', 'how many nodes', wholeNumber('nodes', 1, 64))
-    .option('--param <name=value>', 'a parameter; may be repeated', collect)
+    .option('--nodes <n>', 'number of nodes', wholeNumber('nodes', 1, 64))
+    .option('--param <name=value>', 'set a protocol parameter (repeatable)', collect)
+    .option('--write <value[@node]>', 'add a client that writes this value (repeatable)', collect)
     .option(
-      '--write <value[@node]>',
-      'a client writes once, at any moment; may be repeated',
+      '--propose <value[@node]>',
+      'add a client that proposes this value (repeatable)',
       collect,
     )
-    .option('--propose <value[@node]>', 'a client proposes once; may be repeated', collect)
     .option(
       '--read <node>',
-      'a client reads once at this node, or at any; may be repeated',
+      'add a client that reads at this node, or at "any" (repeatable)',
       collect,
     )
     .option(
       '--command <yaml[@node]>',
-      "any command of the protocol, such as '{kind: transfer}@0'; may be repeated",
+      "add any command of the protocol, such as '{kind: transfer}@0' (repeatable)",
       collect,
     )
-    .option('--timeouts <n>', 'how many in all, or such as election=2,heartbeat=1')
-    .option('--crashes <n>', 'how many, each followed by a restart at any moment')
-    .option('--losses <n>', 'how many messages may be lost')
-    .option('--duplications <n>', 'how many may arrive twice', wholeNumber('duplications'))
-    .option('--blocks <n>', 'how many may be mined', wholeNumber('blocks'))
-    .option('--at-most <field=n>', 'how far a field of a node may go; may be repeated', collect)
-    .option('--twin <node:others>', 'a Byzantine node as two copies, such as 3:1,2', collect)
+    .option('--timeouts <n>', 'max timeouts, in total or per timer: election=2,heartbeat=1')
+    .option('--crashes <n>', 'max crashes; a crashed node may restart at any moment')
+    .option('--losses <n>', 'max lost messages')
+    .option('--duplications <n>', 'max duplicated messages', wholeNumber('duplications'))
+    .option('--blocks <n>', 'max mined blocks', wholeNumber('blocks'))
+    .option(
+      '--at-most <field=n>',
+      'upper bound on a state field, such as currentTerm=2 (repeatable)',
+      collect,
+    )
+    .option(
+      '--twin <node:others>',
+      'make a node equivocate as two twins, such as 3:1,2 (repeatable)',
+      collect,
+    )
     .option(
       '--disk <model>',
       'instant, or asynchronous: a crash may come before a write is durable',
     )
-    .option('--ignored <how>', 'messages that change nothing are kept in flight, or consumed')
-    .option('--draws <values>', 'what a random draw may give, such as 0.25,0.75')
-    .option('--property <name>', 'look for a way to break this one; may be repeated', collect)
-    .option('--depth <n>', 'events in a row', wholeNumber('depth'))
-    .option('--states <n>', 'unique states, at most', wholeNumber('states', 1))
+    .option(
+      '--ignored <how>',
+      'whether messages that change nothing are kept in flight or consumed',
+    )
+    .option('--draws <values>', 'possible results of host.random(), such as 0.25,0.75')
+    .option('--property <name>', 'check only this property (repeatable)', collect)
+    .option('--depth <n>', 'max search depth, in events', wholeNumber('depth'))
+    .option('--states <n>', 'max unique states', wholeNumber('states', 1))
 }
 
 /** The flags that change the world itself, and not only how far it is explored. */

@@ -13,8 +13,7 @@ import {
 export function addBackup(program: Command): void {
   const command = program
     .command('backup')
-    .description('saves a running store into one file')
-    .argument('<file>')
+    .argument('<file>', 'the backup file to write')
     .action((path: string, flags: ConnectionFlags) =>
       withClient(flags, (client) => backup(client, path, flags)),
     )
@@ -22,7 +21,7 @@ export function addBackup(program: Command): void {
 }
 
 async function backup(client: Client, path: string, flags: ConnectionFlags): Promise<boolean> {
-  // Only its owner may read it: it has all values, and the hashes of passwords.
+  // Only its owner may read it: it contains all values and the password hashes.
   const file = new OutputFile(path, 0o600)
   const progress = new ProgressLine()
   const pieces: Uint8Array[] = []

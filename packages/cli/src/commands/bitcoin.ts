@@ -3,17 +3,13 @@ import { addRegtest } from '../bitcoin/regtest-command.ts'
 import { addVerify } from '../bitcoin/verify-command.ts'
 
 export function addBitcoin(program: Command): void {
-  const bitcoin = program
-    .command('bitcoin')
-    .description('a Bitcoin test network; and real headers and blocks, verified')
-    .addHelpText(
-      'after',
-      `
-Without a command it is a node of Bitcoin's test network regtest, for tests of
-wallets and libraries. It speaks Bitcoin Core's JSON-RPC, the Electrum protocol
-and Bitcoin's wire, and has wallets, a faucet, blocks on demand and a block
-explorer. Its coins are worth nothing. It listens on 127.0.0.1 alone,
-until Ctrl-C.
+  const bitcoin = program.command('bitcoin').addHelpText(
+    'after',
+    `
+Without a subcommand, this runs a regtest node for testing wallets and
+libraries. It speaks Bitcoin Core's JSON-RPC, the Electrum protocol and the P2P
+protocol, and has wallets, a faucet, mining on demand and a block explorer. Its
+coins have no value. It listens only on 127.0.0.1, and runs until Ctrl-C.
 
 Examples:
   quorate bitcoin
@@ -22,7 +18,7 @@ Examples:
   quorate bitcoin --port 0 --connect 127.0.0.1:18444 --json
   quorate bitcoin verify headers.bin --from 822528
   quorate bitcoin verify --help`,
-    )
+  )
   addRegtest(bitcoin)
   addVerify(bitcoin)
 }

@@ -17,15 +17,14 @@ interface CertificatesFlags {
 export function addCertificates(program: Command): void {
   program
     .command('certificates')
-    .description('makes TLS certificates for a development cluster')
     .argument('<folder>', 'a new or empty folder')
-    .option('--host <name>', 'another name or IP address of a node; may be repeated', collect)
-    .option('--days <n>', 'how long they are valid', wholeNumber('days', 1, 3650), 365)
-    .option('--json', 'print one JSON document')
+    .option('--host <name>', 'add a host name or IP address of a node (repeatable)', collect)
+    .option('--days <n>', 'validity in days', wholeNumber('days', 1, 3650), 365)
+    .option('--json', 'print the result as JSON')
     .addHelpText(
       'after',
       `
-The nodes' certificate always holds for localhost, 127.0.0.1 and ::1.
+The nodes' certificate is always valid for localhost, 127.0.0.1 and ::1.
 
 Examples:
   quorate certificates tls

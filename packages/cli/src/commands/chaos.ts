@@ -39,25 +39,36 @@ const frequentSnapshots = { snapshotEntries: 200, trailingEntries: 50, snapshotS
 export function addChaos(program: Command): void {
   program
     .command('chaos')
-    .description('real processes under kills, cuts and disk faults: is anything lost?')
-    .argument('[protocol]', 'a protocol that keeps a log, perhaps with a planted bug', 'raft')
+    .argument('[protocol]', 'a log protocol, optionally with a planted bug', 'raft')
     .option(...nodesFlag)
     .option(
       '--for <time>',
-      `how long, at most ${maxMinutes}min [60s]`,
+      `duration, up to ${maxMinutes}min (default: 60s)`,
       durationMs('for', maxMinutes),
     )
-    .option('--rounds <n>', 'end after so many rounds of faults', wholeNumber('rounds', 1, 10_000))
-    .option('--faults <kinds>', `some of ${faultKinds.join(', ')} [all]`, kindsIn)
-    .option('--seed <n>', 'draws the faults and the requests', wholeNumber('seed'), 1)
-    .option('--data <folder>', 'a new or empty folder for data, logs and history [a temporary one]')
-    .option('--param <name=value>', 'a parameter of the protocol; may be repeated', collect)
-    .option('--json', 'print one JSON document')
+    .option(
+      '--rounds <n>',
+      'stop after this many rounds of faults',
+      wholeNumber('rounds', 1, 10_000),
+    )
+    .option(
+      '--faults <kinds>',
+      `faults to inject: ${faultKinds.join(', ')} (default: all)`,
+      kindsIn,
+    )
+    .option('--seed <n>', 'random seed for faults and requests', wholeNumber('seed'), 1)
+    .option(
+      '--data <folder>',
+      'a new or empty folder for data, logs and history (default: a temporary one)',
+    )
+    .option('--param <name=value>', 'set a protocol parameter (repeatable)', collect)
+    .option('--json', 'print the result as JSON')
     .addHelpText(
       'after',
       `
-It starts a cluster of its own and touches no other. The timing is real, so two
-runs with one seed differ. A temporary folder is kept unless all held.
+This starts its own cluster and touches no other. It runs in real time, so two
+runs with the same seed differ. The temporary folder is deleted only if every
+property held.
 
 Examples:
   quorate chaos --for 60s

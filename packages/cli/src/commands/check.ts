@@ -50,34 +50,37 @@ interface CheckFlags extends WorldFlags, SearchFlags {
 export function addCheck(program: Command): void {
   const command = program
     .command('check')
-    .description('model-check a protocol: explore every interleaving of a small configuration')
-    .argument('[protocol]', 'a protocol of the catalogue, or one with a planted bug')
-    .option('--model <name>', 'a model with a published number of states, such as paxos-register')
-    .option('--world <name|number|file>', 'one of the worlds of the protocol, or a file')
-    .option('--worlds', 'list the worlds of the protocol')
+    .argument('[protocol]', 'a protocol name or file, optionally with +PLANTED-BUG')
+    .option(
+      '--model <name>',
+      'check a reference model with a published state count, such as paxos-register',
+    )
+    .option('--world <name|number|file>', 'check only this world of the protocol, or a world file')
+    .option('--worlds', 'list the default worlds of the protocol')
     .option('--liveness', 'also check that each fair run reaches the goal, from every state')
-    .option('--trace <file>', 'write the steps of a violation, for quorate replay')
-    .option('--svg <file>', 'write the steps of a violation as a picture')
-    .option('--html <file>', 'write them as a page')
+    .option('--trace <file>', 'save the counterexample for quorate replay')
+    .option('--svg <file>', 'draw the counterexample as an SVG diagram')
+    .option('--html <file>', 'write the counterexample as an HTML page')
   addSearchFlags(addWorldFlags(command))
     .option(...openFlag)
-    .option('--json', 'print one JSON document')
+    .option('--json', 'print the result as JSON')
     .addHelpText(
       'after',
       `
-Each protocol comes with small worlds, which are explored one after the other.
-Flags such as --nodes describe a world of your own. Within its bounds, every
-order of deliveries, timeouts, crashes, restarts, losses and duplications is
-tried. Worlds marked as large are only sampled by random walks, unless --world
-names them. The verdict "held" lists what its worlds left out.
+A world is a small configuration: nodes, requests and bounds on faults. Each
+protocol has default worlds, and flags such as --nodes describe your own. The
+model checker tries every interleaving of deliveries, timeouts, crashes,
+restarts, losses and duplications within the bounds. Worlds marked as large are
+only sampled by random walks, unless --world names them. The verdict "held"
+lists what its worlds left out.
 
 --liveness checks that the protocol's goal (a decision, progress) is reached
-from every state, and says which fairness this assumes. A run that never reaches
-it is shown as steps to a state, and steps that lead from there back to it.
+from every state, and says which fairness this assumes. A counterexample is a
+lasso: a path to a state, and a cycle from there that never reaches the goal.
 
-Exit codes: 0 held, 1 violated, 2 wrong use or bad input, 3 inconclusive (a
-limit was reached, or the search proves nothing), 130 interrupted by Ctrl-C:
-what is known so far is printed all the same.
+Exit codes: 0 held, 1 violated, 2 usage error or bad input, 3 inconclusive (a
+limit was reached, or the search was not exhaustive), 130 interrupted by Ctrl-C
+(partial results are still printed).
 
 Examples:
   quorate check raft
@@ -113,7 +116,9 @@ async function check(name: string | undefined, flags: CheckFlags): Promise<numbe
     )
     if (found) files.write(report, found)
     else if (files.areWanted) {
-      process.stderr.write('quorate: nothing is violated, so there are no steps to write\n')
+      process.stderr.write(
+        'quorate: nothing was violated, so there is no counterexample to write\n',
+      )
     }
     if (!interrupted) await showFound(found && shownSteps(found, report.subject, flags), flags)
     return interrupted ? exitCodes.interrupted : exitCodes[report.verdict]
@@ -140,7 +145,7 @@ function checkGoals(subject: CheckSubject, { name, symmetry, reduction }: Search
   const plain = name === 'breadth-first' && symmetry === 'none' && reduction === 'none'
   if (plain || !subject.worlds.some(({ goal, asked }) => goal && asked)) return
   throw new UsageError(
-    '--liveness looks at the whole graph: leave out --search, --symmetry and --reduction',
+    '--liveness needs the whole state graph: leave out --search, --symmetry and --reduction',
   )
 }
 
@@ -203,14 +208,14 @@ async function explored(
 function worldFor({ name, reduction }: SearchChoice, world: CheckedWorld): CheckedWorld {
   // Walks that the user asked for take the place of the default sample.
   if (name === 'guided') return { ...world, sampled: false }
-  return reduction === 'none' || world.sampled ? world : withoutMoments(world)
+  return reduction === 'none' || world.sampled ? world : withoutStateProperties(world)
 }
 
 /**
  * Partial-order reduction skips some states, so properties of states are dropped. Properties of outputs
  * and replies remain.
  */
-function withoutMoments({ expectedStates: _, ...world }: CheckedWorld): CheckedWorld {
+function withoutStateProperties({ expectedStates: _, ...world }: CheckedWorld): CheckedWorld {
   const { history } = world.options
   const kept = history && { history: { ...history, settled: [] } }
   return {

@@ -32,33 +32,35 @@ interface CompareFlags {
 export function addCompare(program: Command): void {
   program
     .command('compare')
-    .description('the same world for several protocols, one table')
-    .argument('[protocols...]', 'protocols with a log or a chain: raft pbft hotstuff nakamoto')
+    .argument('[protocols...]', 'log or chain protocols (default: raft pbft hotstuff nakamoto)')
     .option(
       '--nodes <n>',
-      `how many nodes each has [${defaultComparison.nodes}]`,
+      `number of nodes (default: ${defaultComparison.nodes})`,
       wholeNumber('nodes', 1, 1_000),
     )
-    .option('--network <name>', `lan, zones, wan or bitcoin [${defaultComparison.network}]`)
-    .option('--seed <s>', 'what everything random comes from [1]', wholeNumber('seed'))
+    .option(
+      '--network <name>',
+      `lan, zones, wan or bitcoin (default: ${defaultComparison.network})`,
+    )
+    .option('--seed <s>', 'random seed (default: 1)', wholeNumber('seed'))
     .option(
       '--clients <list>',
-      `points of the curve of throughput [${defaultComparison.clients.join(',')}]`,
+      `client counts at which to measure throughput (default: ${defaultComparison.clients.join(',')})`,
       clientsOf,
     )
     .option(
       '--risk <share>',
-      'a chain is final once it is undone with at most this probability [0.1%]',
+      'a block counts as final once a reorg is at most this likely (default: 0.1%)',
       shareOf('risk', 1),
     )
     .option(
       '--attacker <share>',
-      'by an attacker with this share of the hash power [10%]',
+      'share of the hash power that the attacker in --risk has (default: 10%)',
       shareOf('attacker', 0.5),
     )
-    .option('--html <file>', 'also write a page with plots')
+    .option('--html <file>', 'also write an HTML report with plots')
     .addOption(csvOption())
-    .option('--json', 'print one JSON document')
+    .option('--json', 'print the result as JSON')
     .addHelpText(
       'after',
       `

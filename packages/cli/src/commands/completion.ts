@@ -1,15 +1,12 @@
 import { catalogue } from '@quorate/core/protocols'
 import { Command } from 'commander'
-import { commands } from '../commands.ts'
+import { addCommands } from '../commands.ts'
 import { type Completion, type Shell, scripts } from '../completion/completion-scripts.ts'
 import { exitCodes, UsageError } from '../process/exit-codes.ts'
 
 export function addCompletion(program: Command): void {
   program
     .command('completion')
-    .description(
-      'prints the script that completes commands with the Tab key, for bash, zsh or fish',
-    )
     .argument('<shell>', 'bash, zsh or fish')
     .addHelpText(
       'after',
@@ -31,7 +28,7 @@ Examples:
 
 async function completion(): Promise<Completion> {
   const program = new Command()
-  for (const { load } of Object.values(commands)) (await load())(program)
+  await addCommands(program, () => true)
   return {
     commands: program.commands.map((command) => ({
       name: command.name(),

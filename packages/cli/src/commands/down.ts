@@ -5,12 +5,11 @@ import { stopOwnerOf } from '../service/local-cluster.ts'
 export function addDown(program: Command): void {
   program
     .command('down')
-    .description('stops what quorate up has started; the data stay')
-    .option('--data <folder>', 'the folder of the cluster', defaultFolder)
+    .option('--data <folder>', 'data folder of the cluster', defaultFolder)
     .addHelpText('after', '\nExamples:\n  quorate down\n  quorate down --data signed')
     .action(async ({ data }: { readonly data: string }) => {
       const { protocol } = existingClusterSettings(data)
       const state = (await stopOwnerOf(data)) ? 'has stopped' : 'was not running'
-      process.stdout.write(`${protocol} ${state}; its data are in ${data}\n`)
+      process.stdout.write(`${protocol} ${state}; its data is in ${data}\n`)
     })
 }

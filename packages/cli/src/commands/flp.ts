@@ -14,15 +14,15 @@ export interface FlpFlags {
   readonly json?: boolean
 }
 
-const ownFlags = ['protocol', 'steps', 'nodes', 'seed', 'json']
+const flpFlagNames = ['protocol', 'steps', 'nodes', 'seed', 'json']
 
 /** Adds the flags that only `run flp` has. */
 export function addFlpFlags(command: Command): Command {
   return command
-    .option('--protocol <name>', 'with flp: the protocol to keep from deciding; paxos if left out')
+    .option('--protocol <name>', 'with flp: the protocol to keep from deciding (default: paxos)')
     .option(
       '--steps <n>',
-      'with flp: for how many steps at least; 200 if left out',
+      'with flp: the minimum number of steps (default: 200)',
       wholeNumber('steps'),
     )
 }
@@ -39,13 +39,13 @@ export function refuseFlpFlags(flags: FlpFlags): void {
 export async function flp(flags: FlpFlags): Promise<number> {
   const other = Object.entries(flags).find(
     // Without --no-shrink, commander sets `shrink` to true.
-    ([flag, value]) => !ownFlags.includes(flag) && !(flag === 'shrink' && value === true),
+    ([flag, value]) => !flpFlagNames.includes(flag) && !(flag === 'shrink' && value === true),
   )
   if (other) {
     const name = other[0] === 'shrink' ? 'noShrink' : other[0]
     const typed = name.replace(/[A-Z]/g, (letter) => `-${letter.toLowerCase()}`)
     throw new UsageError(
-      `--${typed} means nothing to flp: it takes --protocol, --nodes, --steps, --seed and --json`,
+      `--${typed} does not apply to flp, which takes --protocol, --nodes, --steps, --seed and --json`,
     )
   }
   const { protocol = 'paxos', nodes, steps, seed } = flags

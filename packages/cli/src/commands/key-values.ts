@@ -19,18 +19,17 @@ interface KeyFlags extends ConnectionFlags {
   readonly stale?: boolean
 }
 
-const prefixFlag = ['--prefix', 'all keys that begin with it'] as const
+const prefixFlag = ['--prefix', 'treat the key as a prefix'] as const
 const maxValueBytes = 1.5 * 2 ** 20
 const entriesPerPage = 1_000
 
 export function addGet(program: Command): void {
   const command = program
     .command('get')
-    .description('reads a key of a running store')
-    .argument('<key>')
+    .argument('<key>', 'the key')
     .option(...prefixFlag)
-    .option('--revision <n>', 'as it was at this revision', wholeNumber('revision', 1))
-    .option('--stale', "from one node's own copy, which works without a majority")
+    .option('--revision <n>', 'read at this revision', wholeNumber('revision', 1))
+    .option('--stale', "read one node's local copy, which works without a quorum")
     .action((key: string, flags: KeyFlags) =>
       withClient(flags, (client) => (flags.prefix ? list : get)(client, key, flags)),
     )
@@ -40,9 +39,8 @@ export function addGet(program: Command): void {
 export function addPut(program: Command): void {
   const command = program
     .command('put')
-    .description('writes a key of a running store')
-    .argument('<key>')
-    .argument('[value]', 'read from standard input if left out')
+    .argument('<key>', 'the key')
+    .argument('[value]', 'the value (default: standard input)')
     .action((key: string, value: string | undefined, flags: KeyFlags) =>
       withClient(flags, async (client) => {
         const { revision } = await client.put(key, value ?? (await standardInput()))
@@ -56,8 +54,7 @@ export function addPut(program: Command): void {
 export function addDelete(program: Command): void {
   const command = program
     .command('delete')
-    .description('deletes a key of a running store')
-    .argument('<key>')
+    .argument('<key>', 'the key')
     .option(...prefixFlag)
     .action((key: string, flags: KeyFlags) =>
       withClient(flags, async (client) => {
@@ -72,10 +69,9 @@ export function addDelete(program: Command): void {
 export function addWatch(program: Command): void {
   const command = program
     .command('watch')
-    .description('prints each change of a key, until Ctrl-C')
-    .argument('<key>')
+    .argument('<key>', 'the key')
     .option(...prefixFlag)
-    .option('--revision <n>', 'begin at this revision', wholeNumber('revision', 1))
+    .option('--revision <n>', 'start at this revision', wholeNumber('revision', 1))
     .action((key: string, flags: KeyFlags) =>
       withClient(flags, (client) => watch(client, key, flags)),
     )

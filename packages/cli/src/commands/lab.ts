@@ -14,19 +14,22 @@ interface LabFlags extends RunFlags {
 export function addLab(program: Command): void {
   const command = program
     .command('lab')
-    .description('the lab: watch protocols in the browser, and break them by hand')
     .argument(
       '[protocol|file]',
       'what to show: a protocol, a scenario, a recorded run, a counterexample or a history',
     )
-    .option('--port <n>', 'where it is served [one that is free]', wholeNumber('port', 1, 65_535))
+    .option(
+      '--port <n>',
+      'port to serve on (default: any free port)',
+      wholeNumber('port', 1, 65_535),
+    )
     .option('--no-open', 'only print the address')
   addScenarioFlags(command)
     .addHelpText(
       'after',
       `
-The flags of a scenario are those of quorate run. The lab is served to this
-machine alone, until Ctrl-C.
+The scenario flags are the same as for quorate run. The lab is served only to
+this machine, until Ctrl-C.
 
 Examples:
   quorate lab

@@ -41,55 +41,55 @@ interface LinearizableFlags {
 export function addLinearizable(program: Command): void {
   program
     .command('linearizable')
-    .description('is a recorded history linearizable: as if every operation took one instant')
-    .argument('<files...>', 'histories; - is the standard input')
-    .option(
-      '--model <model>',
-      'register, kv, or a module with a model of your own; guessed if left out',
-    )
-    .option('--format <format>', `${historyFormats.join(', ')}; guessed if left out`, format)
+    .argument('<files...>', 'history files, or - for standard input')
+    .option('--model <model>', 'register, kv, or a module with a custom model (default: detected)')
+    .option('--format <format>', `${historyFormats.join(', ')} (default: detected)`, format)
     .option(
       '--initial <value>',
-      'what a register or key holds at first, as EDN: 0, nil, \'""\'',
+      'initial value of a register or key, as EDN: 0, nil, \'""\'',
       datum,
     )
     .option(
       '--failed-cas <meaning>',
-      'what a cas tells that failed without an error: differs (it found another value) or nothing [differs, unless reads or writes fail so too]',
+      'meaning of a CAS that failed without an error: differs (it saw another value) or nothing (default: differs, unless reads or writes fail this way too)',
       failedCas,
     )
     .option(
       '--nil-reads <meaning>',
-      'what a read of nil tells: value (there was none), or unknown (it tells nothing, as in Knossos) [value]',
+      'meaning of a read that returned nil: value (the key was empty) or unknown (as in Knossos) (default: value)',
       nilReads,
     )
     .option(
       '--ignore-field <name>',
-      'a field that has no effect on the verdict, and should not be refused; may be repeated',
+      'accept an unknown field that has no effect on the verdict (repeatable)',
       (name: string, earlier: readonly string[] | undefined) => [...(earlier ?? []), name],
     )
-    .option('--limit-states <n>', 'states searched in each part of a history', limit('states'))
+    .option(
+      '--limit-states <n>',
+      'max states to search in each partition of a history',
+      limit('states'),
+    )
     .option(
       '--limit-memory <size>',
-      'memory for the command, such as 512MB or 4GB; if left out, 1 GB for the search, without the history',
+      'max memory, such as 512MB or 4GB (default: 1 GB for the search, plus the history)',
       bytes,
     )
-    .option('--limit-seconds <n>', 'time for each file', limit('seconds'), 300)
-    .option('--html <file>', 'also write a page with a picture, of one history')
+    .option('--limit-seconds <n>', 'max seconds per file', limit('seconds'), 300)
+    .option('--html <file>', 'also draw the history on an HTML page (one file only)')
     .option(...openFlag)
-    .option('--json', 'print one JSON document')
+    .option('--json', 'print the result as JSON')
     .addHelpText(
       'after',
       `
-Formats: the log of a Jepsen test; its history.edn; JSON, with porcupine's
+It reads Jepsen logs, Jepsen's history.edn, and JSON, including porcupine's
 operations as Go writes them:
   {"process":0,"type":"invoke","f":"write","value":3}
   {"process":0,"f":"cas","value":[3,4],"call":10,"return":25}
   {"ClientId":0,"Input":{"Op":"get","Key":"a"},"Call":1,"Output":"x","Return":2}
 
-Exit codes: 0 linearizable, 1 not, 2 no history, 3 inconclusive: a limit was
-reached. Of several files: 2 if one of them is no history, otherwise 1, 3, 0
-in this order.
+Exit codes: 0 linearizable, 1 not linearizable, 2 not a valid history,
+3 inconclusive (a limit was reached). With several files the worst code wins,
+in the order 2, 1, 3, 0.
 
 Examples:
   quorate linearizable history.edn
@@ -125,10 +125,14 @@ function checkOptions(flags: LinearizableFlags): CheckOptions {
   const { model, initial, nilReads } = flags
   const isBuiltIn = model === undefined || model === 'register' || model === 'kv'
   if (!isBuiltIn && initial !== undefined) {
-    throw new UsageError('--initial is for register and kv; a model of your own has its own')
+    throw new UsageError(
+      '--initial is for register and kv; a custom model has its own initial state',
+    )
   }
   if (!isBuiltIn && nilReads !== undefined) {
-    throw new UsageError('--nil-reads is for register and kv; a model of your own decides itself')
+    throw new UsageError(
+      '--nil-reads is for register and kv; a custom model interprets reads itself',
+    )
   }
   if (!isBuiltIn && flags.ignoreField !== undefined) {
     throw new UsageError(

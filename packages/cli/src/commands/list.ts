@@ -1,6 +1,6 @@
 import { styleText } from 'node:util'
 import { replayCommand, shellWord, triggersOf, whole } from '@quorate/core/experiments'
-import { greatestOf } from '@quorate/core/model'
+import { type DefinedProtocol, greatestOf } from '@quorate/core/model'
 import { catalogue, protocolNamed as knownProtocol } from '@quorate/core/protocols'
 import { didYouMean, plainName } from '@quorate/core/settings'
 import { faultKinds, networkProfiles } from '@quorate/core/simulator'
@@ -15,17 +15,14 @@ import {
 } from '../output/text-layout.ts'
 import { exitCodes, UsageError } from '../process/exit-codes.ts'
 
-type DefinedProtocol = (typeof catalogue)[number]
-
 export function addList(program: Command): void {
   program
     .command('list')
-    .description('the catalogue: what each protocol promises, and what can go wrong')
     .argument(
       '[protocol|faults]',
-      'one protocol, with its parameters, attacks and planted bugs; or faults, with an example of each',
+      'a protocol, to show its parameters, attacks and planted bugs; or faults, to list the kinds of fault',
     )
-    .option('--json', 'print one JSON document')
+    .option('--json', 'print the result as JSON')
     .addHelpText(
       'after',
       '\nExamples:\n  quorate list\n  quorate list raft\n  quorate list faults\n  quorate list --json',
@@ -55,7 +52,7 @@ function text(name: string | undefined, columns: number): string {
   )
 }
 
-const faultDocument = Object.entries(faultKinds).map(([kind, said]) => ({ kind, ...said }))
+const faultDocument = Object.entries(faultKinds).map(([kind, about]) => ({ kind, ...about }))
 
 /** Every kind of fault: what it does, and an example. */
 function faultsText(columns: number): string {
@@ -67,7 +64,7 @@ function faultsText(columns: number): string {
     ].join('\n'),
   )
   const heading =
-    'A fault is a kind, its target, @ when, + for how long. A target is node numbers (0,2), a role such as leader, quorum, minority, all or random. When is a time, or a trigger that quorate list PROTOCOL names; the target it is the node that fired the trigger.'
+    'A fault is written KIND:TARGET@WHEN+DURATION. TARGET is a list of nodes (0,2), a role such as leader, or one of quorum, minority, all and random. WHEN is a time or a trigger (see quorate list PROTOCOL); the target "it" is the node that fired the trigger.'
   return `${[...wrapped(heading, columns), '', ...lines].join('\n')}\n`
 }
 
@@ -97,6 +94,7 @@ function listDocument(protocols: readonly DefinedProtocol[]) {
       finality: protocol.finality,
       roles: protocol.roles,
       paper: protocol.paper,
+      // oxlint-disable-next-line vocabulary/no-retired-words -- a JSON key
       usualNodes: protocol.defaultNodes,
       parameters: protocol.node.schema.parameters,
       triggers: triggersOf(protocol),
@@ -126,7 +124,7 @@ function listText(
 
 function protocolLines(protocol: DefinedProtocol, columns: number): string[] {
   return [
-    ...promises(protocol, columns),
+    ...guarantees(protocol, columns),
     ...parameters(protocol, columns),
     ...triggers(protocol, columns),
     ...attacks(protocol, columns),
@@ -135,18 +133,18 @@ function protocolLines(protocol: DefinedProtocol, columns: number): string[] {
   ]
 }
 
-/** The families in the order of the catalogue: each trusts less than the one before it. */
+/** The families in the order of the catalogue: each assumes less than the previous one. */
 const families: { readonly [family in DefinedProtocol['family']]: string } = {
-  model: 'the model: what can be known without a common clock, and of who is silent',
-  crash: 'crash faults: nodes stop, and none lies',
-  byzantine: 'Byzantine faults: some nodes lie',
-  'proof-of-work': 'proof of work: anyone may join, and nobody knows who is there',
+  model: 'the system model: logical clocks and failure detectors',
+  crash: 'crash faults: nodes may stop, but follow the protocol',
+  byzantine: 'Byzantine faults: some nodes may behave arbitrarily',
+  'proof-of-work': 'proof of work: anyone may join, and the membership is unknown',
 }
 
 /** A heading for each family, and under it a line for each protocol. */
 function overview(columns: number): string[][] {
   const width = widest(catalogue.map(({ name }) => name))
-  const heads = `${catalogue.length} protocols, from clocks to consensus that is open to anyone. (n > 2f: of n nodes, f may be faulty.)`
+  const heads = `${catalogue.length} protocols, from logical clocks to permissionless consensus. In n > 2f, f of the n nodes may be faulty.`
   const blocks = Object.entries(families).map(([family, heading]) => {
     const members = catalogue.filter((protocol) => protocol.family === family)
     const bounds = widest(members.map(({ resilience }) => resilience.bound))
@@ -161,18 +159,18 @@ function overview(columns: number): string[][] {
 
 function closing(columns: number): string[] {
   const more =
-    'quorate list PROTOCOL shows all that one promises, its paper, parameters, attacks and planted bugs; quorate list faults what can go wrong.'
+    'For a protocol’s guarantees, paper, parameters, attacks and planted bugs, run quorate list PROTOCOL. For the kinds of fault, run quorate list faults.'
   return wrapped(more, columns)
 }
 
 const answers: { readonly [shape in DefinedProtocol['shape']]: string } = {
-  decision: 'one decision, once',
-  log: 'a log of commands, for ever',
-  chain: 'a chain of blocks, whose last ones may be undone',
-  none: 'no answer: it shows the model',
+  decision: 'a single decision',
+  log: 'a replicated log of commands',
+  chain: 'a chain of blocks, whose most recent blocks may be reorganised',
+  none: 'no decision: it illustrates the system model',
 }
 
-function promises(protocol: DefinedProtocol, columns: number): string[] {
+function guarantees(protocol: DefinedProtocol, columns: number): string[] {
   const { paper, mutants, name, summary } = protocol
   const row = (label: string, text: string) => labelled(`  ${label}`, 16, text, columns)
   const heading = labelled(name, name.length + 2, summary, columns)
@@ -198,10 +196,10 @@ function parameters(protocol: DefinedProtocol, columns: number): string[] {
   if (declared.length === 0) return []
   const width = widest(declared.map(([name]) => name))
   const rows = declared.map(([name, { what, initial, unit }]) => {
-    const usual = `[${whole(initial)} ${unit}]`.replaceAll(' ', noBreakSpace)
-    return labelled(`    ${name}`, width + 6, `${what} ${usual}`, columns)
+    const initialText = `[${whole(initial)} ${unit}]`.replaceAll(' ', noBreakSpace)
+    return labelled(`    ${name}`, width + 6, `${what} ${initialText}`, columns)
   })
-  return ['', '  parameters, set by --param NAME=VALUE [as usual]', ...rows]
+  return ['', '  parameters, set by --param NAME=VALUE [default]', ...rows]
 }
 
 function plantedBugs({ name, mutants }: DefinedProtocol, columns: number): string[] {
@@ -218,7 +216,7 @@ function triggers(protocol: DefinedProtocol, columns: number): string[] {
   const width = widest(all.map(({ name }) => name))
   const rows = all.map(({ name, what }) => labelled(`    ${name}`, width + 6, what, columns))
   const heading =
-    '  triggers, used as --fault crash:it@NAME+1s, as are received-KIND and wrote-KIND for each kind of message and record'
+    '  triggers, used as --fault crash:it@NAME+1s; there are also received-KIND and wrote-KIND for each kind of message and record'
   return ['', ...wrapped(heading, columns), ...rows]
 }
 
@@ -229,7 +227,7 @@ function attacks(protocol: DefinedProtocol, columns: number): string[] {
     labelled(`    ${attack.name}`, width + 6, attack.what, columns),
   )
   const heading =
-    '  attacks, run as --byzantine NODE=NAME, as are silent, delayed, twins and corrupting'
+    '  attacks, run as --byzantine NODE=NAME; every protocol also has silent, delayed, twins and corrupting'
   return ['', ...wrapped(heading, columns), ...rows]
 }
 
@@ -240,7 +238,7 @@ function brokenAssumptions(protocol: DefinedProtocol, columns: number): string[]
     labelled('', 6, what, columns),
     labelledCommand('', 6, replayCommand({ ...scenario, protocol: protocol.name }), columns),
   ])
-  return ['', '  one step outside what it promises; not every seed shows it', ...rows]
+  return ['', '  what is lost when an assumption is broken (not every seed shows it)', ...rows]
 }
 
 function networks(columns: number): string[] {

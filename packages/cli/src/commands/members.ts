@@ -10,7 +10,7 @@ import {
 } from '../service/connection.ts'
 
 const changes = {
-  // A learner does not count for the majority, so a mistyped address does no harm.
+  // A learner does not count towards a quorum, so a mistyped address does no harm.
   add: (client, address) =>
     client.addMember(address.includes('://') ? address : `http://${address}`, { learner: true }),
   promote: async (client, member) => await client.promoteMember(await idOf(client, member)),
@@ -23,13 +23,12 @@ type Action = 'list' | keyof typeof changes
 export function addMembers(program: Command): void {
   const command = program
     .command('members')
-    .description('lists or changes the members of a running store')
     .addArgument(
-      new Argument('[action]', 'add makes a learner')
+      new Argument('[action]', 'what to do; add creates a learner, and lead transfers leadership')
         .choices(['list', ...Object.keys(changes)])
         .default('list'),
     )
-    .argument('[member]', 'its name or id; for add, its address for peers')
+    .argument('[member]', 'member name or id; for add, its peer address')
     .action((action: Action, member: string | undefined, flags: ConnectionFlags) =>
       withClient(flags, async (client) => {
         if (action !== 'list') {

@@ -5,12 +5,11 @@ import { exitCodes, UsageError } from '../process/exit-codes.ts'
 export function addNew(program: Command): void {
   program
     .command('new')
-    .description('writes the start of a protocol of your own into this folder')
-    .argument('<name>', 'of the protocol, such as my-protocol')
+    .argument('<name>', 'name of the protocol, such as my-protocol')
     .addHelpText(
       'after',
       `
-The file has a whole protocol, in which the nodes agree on one value as long as
+The file contains a complete protocol: the nodes agree on one value, as long as
 node 0 does not crash. Change it, and let Quorate try to break it.
 
 Example:
@@ -19,11 +18,11 @@ Example:
     )
     .action((name: string) => {
       const path = writeProtocol(name)
-      process.stdout.write(`${path} is there. Every order of events in small worlds:
+      process.stdout.write(`Created ${path}. To model-check it:
 
   npx quorate check ./${path}
 
-Many runs with crashes, lost messages and cut networks:
+To simulate it many times with crashes, message loss and partitions:
 
   npx quorate sweep ./${path} --chaos
 `)
@@ -33,7 +32,7 @@ Many runs with crashes, lost messages and cut networks:
 
 function writeProtocol(name: string): string {
   if (!/^[a-z][a-z0-9]*(-[a-z0-9]+)*$/.test(name)) {
-    const rule = 'small letters, digits and hyphens, such as my-protocol'
+    const rule = 'only lowercase letters, digits and hyphens, such as my-protocol'
     throw new UsageError(`the name is '${name}': it must have ${rule}`)
   }
   const path = `${name}.ts`

@@ -6,7 +6,6 @@ import { insecureFlag, refuseExposure } from '../service/exposure.ts'
 export function addNode(program: Command): void {
   program
     .command('node')
-    .description('one node of a replicated service, with its data on disk')
     .usage(nodeUsage)
     .argument('[flags...]')
     .option(...insecureFlag)
@@ -14,9 +13,9 @@ export function addNode(program: Command): void {
     .addHelpText(
       'after',
       `
-It says 'ready' once it takes part, and logs to stderr. The client port speaks
-etcd's API, HTTP and lines of text. SIGTERM hands the leadership over and stops
-the node. An address that other machines can reach needs TLS and
+The node prints 'ready' once it has started, and logs to stderr. Its client port
+speaks etcd's API, HTTP and a line protocol. On SIGTERM it transfers leadership
+and stops. An address that other machines can reach needs TLS and
 authentication, or --insecure.
 
 A new member starts with --join, and may give --listen in place of --id and

@@ -43,16 +43,10 @@ interface ReplayFlags extends TraceDiagramFlags {
 export function addReplay(program: Command): void {
   program
     .command('replay')
-    .description(
-      'a recorded run again, compared event for event with the recording; or a counterexample',
-    )
-    .argument('<file>', 'what quorate run --trace or quorate check --trace wrote')
-    .option(
-      '--to <event>',
-      'show every node after so many events of a run, or after this step of a counterexample',
-    )
-    .option('--events <from-to>', 'list the recorded events of a range, such as 0-40')
-    .option('--past <event>', 'list what may have caused an event: its causal past')
+    .argument('<file>', 'a file written by quorate run --trace or quorate check --trace')
+    .option('--to <event>', 'show the state of every node after this many events or steps')
+    .option('--events <from-to>', 'list the recorded events in a range, such as 0-40')
+    .option('--past <event>', 'list the causal past of an event')
     .option(
       '--order <a,b>',
       'say whether one event happened before, after or concurrently with another',
@@ -61,15 +55,18 @@ export function addReplay(program: Command): void {
       '--concurrency',
       'count the pairs of steps that are ordered, and those that are concurrent',
     )
-    .option('--diagram [from-to]', 'draw who told whom: these events, or what led to the violation')
-    .option('--svg <file>', 'the diagram as a picture')
-    .option('--html <file>', 'the diagram on a page of its own, with every step in words')
-    .option('--ascii', 'draw with plain characters')
-    .option('--json', 'print one JSON document')
+    .option(
+      '--diagram [from-to]',
+      'draw a message diagram of these events (default: those that led to the violation)',
+    )
+    .option('--svg <file>', 'write the diagram as SVG')
+    .option('--html <file>', 'write the diagram as an HTML page, with a description of each step')
+    .option('--ascii', 'draw with ASCII characters only')
+    .option('--json', 'print the result as JSON')
     .addHelpText(
       'after',
       `
-A counterexample is always drawn: each step in words, and the broken property.
+A counterexample is always drawn, with each step and the violated property.
 
 Exit codes for a recorded run: those of quorate run, and 1 if the replay differs
 from the recording. For a counterexample: 1 if it breaks its property again, and
@@ -112,9 +109,9 @@ function textOf(source: TraceSource): string {
 }
 
 function counterexample(path: string, text: string, flags: ReplayFlags): number {
-  for (const wish of ['events', 'past', 'order', 'concurrency'] as const) {
-    if (flags[wish] !== undefined)
-      throw new UsageError(`--${wish}: a counterexample has steps, and no events: give it a trace`)
+  for (const mode of ['events', 'past', 'order', 'concurrency'] as const) {
+    if (flags[mode] !== undefined)
+      throw new UsageError(`--${mode}: a counterexample has steps, and no events: give it a trace`)
   }
   if (typeof flags.diagram === 'string')
     throw new UsageError(
@@ -132,17 +129,17 @@ function traceIn(source: TraceSource, path: string): RecordedRun {
 }
 
 async function replay(recorded: RecordedRun, flags: ReplayFlags): Promise<number> {
-  const wishes = (['to', 'events', 'past', 'order', 'concurrency', 'diagram'] as const).filter(
-    (wish) => flags[wish] !== undefined,
+  const modes = (['to', 'events', 'past', 'order', 'concurrency', 'diagram'] as const).filter(
+    (mode) => flags[mode] !== undefined,
   )
-  if (wishes.length > 1)
-    throw new UsageError(`${wishes.map((wish) => `--${wish}`).join(' and ')}: give one of them`)
-  if (wantsDiagram(flags) && wishes.every((wish) => wish === 'past' || wish === 'diagram'))
+  if (modes.length > 1)
+    throw new UsageError(`${modes.map((mode) => `--${mode}`).join(' and ')}: give one of them`)
+  if (wantsDiagram(flags) && modes.every((mode) => mode === 'past' || mode === 'diagram'))
     return diagram(recorded, flags)
   if (flags.svg !== undefined || flags.html !== undefined)
-    throw new UsageError(`--${wishes[0]} has no diagram: leave out --svg and --html`)
+    throw new UsageError(`--${modes[0]} has no diagram: leave out --svg and --html`)
   if (flags.events !== undefined) return listEvents(recorded, flags.events, flags.json ?? false)
-  if (wishes.some((wish) => wish !== 'to')) return causality(recorded, flags)
+  if (modes.some((mode) => mode !== 'to')) return causality(recorded, flags)
   return flags.to === undefined ? again(recorded, flags) : moment(recorded, flags.to, flags)
 }
 

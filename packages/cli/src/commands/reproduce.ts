@@ -19,19 +19,18 @@ interface ReproduceFlags {
 export function addReproduce(program: Command): void {
   program
     .command('reproduce')
-    .description('published results, measured anew: theirs, ours, the tolerance')
     .argument(
       '[results...]',
-      `which; all if left out: ${reproductions.map(({ name }) => name).join(', ')}`,
+      `results to reproduce (default: all): ${reproductions.map(({ name }) => name).join(', ')}`,
     )
-    .option('--quick', 'a first look, with fewer runs')
-    .option('--html <file>', 'also write a page with plots')
+    .option('--quick', 'use fewer runs, for a first look')
+    .option('--html <file>', 'also write an HTML report with plots')
     .addOption(csvOption())
-    .option('--json', 'print one JSON document')
+    .option('--json', 'print the result as JSON')
     .addHelpText(
       'after',
       `
-Exit codes: 0 all figures agree, or differ for a known reason, 1 some differ.
+Exit codes: 0 if all figures agree or differ for a known reason, otherwise 1.
 
 Examples:
   quorate reproduce --quick

@@ -24,13 +24,16 @@ interface RestoreFlags {
 export function addRestore(program: Command): void {
   program
     .command('restore')
-    .description('makes the data of a new cluster from a backup')
-    .argument('<file>', 'written by quorate backup')
+    .argument('<file>', 'a file written by quorate backup')
     .option('--data <folder>', 'a new or empty folder', defaultFolder)
     .option('--protocol <name>', 'raft or multi-paxos', 'raft')
-    .option('--nodes <n>', 'how many nodes the new cluster has', wholeNumber('nodes', 1, 9), 3)
-    .option('--id <n>', 'only the directory of this member, for quorate node', wholeNumber('id'))
-    .option('--json', 'print one JSON document')
+    .option('--nodes <n>', 'number of nodes in the new cluster', wholeNumber('nodes', 1, 9), 3)
+    .option(
+      '--id <n>',
+      'restore only the data directory of this member, for quorate node',
+      wholeNumber('id'),
+    )
+    .option('--json', 'print the result as JSON')
     .addHelpText(
       'after',
       `

@@ -31,33 +31,32 @@ import { addFlpFlags, type FlpFlags, flp, refuseFlpFlags } from './flp.ts'
 export function addRun(program: Command): void {
   const command = program
     .command('run')
-    .description('one simulated run: verdict and figures')
     .argument(
       '<protocol|scenario>',
-      'a protocol of the catalogue, a scenario (a YAML or JSON file), or flp',
+      'a protocol name or file, a scenario file (YAML or JSON), or flp',
     )
   addFlpFlags(addScenarioFlags(command))
-    .option('--trace <file>', 'record every event, for quorate replay')
-    .option('--shrunk <file>', 'write what a violated run is reduced to, as a scenario')
-    .option('--no-shrink', 'leave a violated run as it is')
+    .option('--trace <file>', 'record every event for quorate replay')
+    .option('--shrunk <file>', 'save the shrunk failing run as a scenario file')
+    .option('--no-shrink', 'do not shrink a failing run')
     .option(...openFlag)
-    .option('--json', 'print one JSON document')
+    .option('--json', 'print the result as JSON')
     .addHelpText(
       'after',
       `
-Faults are written as a kind, a target, @ when, + for how long:
+Faults are written KIND:TARGET@WHEN+DURATION (see quorate list faults):
   crash:leader@5s+3s  partition:0,1|2,3,4@10s+5s  loss:5%@0s  pause:2@1s+500ms
   clock:1:+2s@5s  slow:leader:10x@5s+5s  disk-lies:all@0s  heal@20s
 
-In chaos the seed draws the faults, and the settings of a protocol that no flag
-gives. A scenario says everything itself.
+With --chaos, the seed chooses the faults, and any settings that no flag gives.
+A scenario file keeps its own settings.
 
-A violated run is reduced until every node, fault, command and delivery that
-is left matters. Where the scenario expects the violation, that takes --shrunk.
+A failing run is shrunk until every remaining node, fault, command and delivery
+matters. If the scenario expects the violation, it is shrunk only with --shrunk.
 
-Exit codes: 0 held, 1 violated, 2 wrong use or bad input, 3 inconclusive,
-130 interrupted by Ctrl-C: what is known so far is printed all the same.
-If the scenario expects a verdict: 0 if the run gives that one, else 1.
+Exit codes: 0 held, 1 violated, 2 usage error or bad input, 3 inconclusive,
+130 interrupted by Ctrl-C (partial results are still printed).
+If the scenario expects a verdict: 0 if the run gives that verdict, else 1.
 
 Examples:
   quorate run raft --nodes 5 --network wan --chaos --seed 7
@@ -100,7 +99,7 @@ async function run(
     const { shrunk, interrupted: shrinkInterrupted } =
       !interrupted && isToBeShrunk(report, flags) ? await shrinkToEnd(scenario) : nothingToShrink
     if (flags.json) process.stdout.write(`${JSON.stringify({ ...report, shrunk }, null, 2)}\n`)
-    else if (shrunk) process.stdout.write(shrunkText(shrunk, flags.shrunk) + shrunkStory(shrunk))
+    else if (shrunk) process.stdout.write(shrunkText(shrunk, flags.shrunk) + shrunkDiagram(shrunk))
     if (!flags.json && report.asExpected === false)
       process.stderr.write(`quorate: ${unexpected(scenario)}\n`)
     if (shrunk && flags.shrunk !== undefined)
@@ -124,10 +123,10 @@ function foundRun(replay: string, scenario: Scenario, isDrawn: boolean): Found {
   }
 }
 
-/** A reduced run is drawn if it has at most so many events: more are hard to follow. */
+/** A shrunk run is drawn if it has at most this many events: more are hard to follow. */
 const maxEventsDrawn = 80
 
-function shrunkStory({ scenario, to }: Shrunk): string {
+function shrunkDiagram({ scenario, to }: Shrunk): string {
   if (to.events > maxEventsDrawn) return ''
   return `\n${diagramText(diagramOfRun(new Experiment(planOf(scenario)).complete()))}`
 }
@@ -142,7 +141,7 @@ interface ShrinkFlags {
 const nothingToShrink = { shrunk: undefined, interrupted: false } as const
 
 /**
- * A scenario that expects its violation is often reduced already, so it is only reduced if --shrunk
+ * A scenario that expects its violation is often shrunk already, so it is only shrunk if --shrunk
  * asks for it.
  */
 function isToBeShrunk({ verdict, asExpected }: RunReport, flags: ShrinkFlags): boolean {

@@ -15,7 +15,6 @@ interface StatusFlags extends ConnectionFlags {
 export function addStatus(program: Command): void {
   const command = program
     .command('status')
-    .description('who leads a running store, and how far each node is')
     .option('--leader', "print only the leader's name")
     .action((flags: StatusFlags) =>
       withClient(flags, (client) => (flags.leader ? leader : status)(client, flags)),

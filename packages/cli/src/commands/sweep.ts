@@ -31,29 +31,35 @@ interface Flags extends SweepFlags {
 export function addSweep(program: Command): void {
   const command = program
     .command('sweep')
-    .description('many seeds and parameters: statistics, plots, failing seeds shrunk')
     .argument(
       '<scenario>',
-      'a protocol, a scenario (a YAML or JSON file), or a sweep (a file with scenario, vary and seeds)',
+      'a protocol, a scenario file (YAML or JSON), or a sweep file (with scenario, vary and seeds)',
     )
-    .option('--seeds <first-last>', 'the seeds that every point gets [1-100]')
+    .option(
+      '--seeds <first-last>',
+      'seeds to run for each combination of settings (default: 1-100)',
+    )
     .option('--runs <n>', 'the same as --seeds 1-n', wholeNumber('runs', 1))
     .option(
       '--vary <field=values>',
-      'such as nodes=3,5,7 or param.heartbeatMs=20,50; may be repeated, for every combination',
+      'values to try, such as nodes=3,5,7 or param.heartbeatMs=20,50 (repeatable: every combination is run)',
       collect,
     )
-    .option(
-      '--results <file>',
-      'the file that results are appended to; if it has results already, the sweep continues from them',
-    )
-    .option('--html <file>', 'also write a page with plots')
-    .option('--open', 'show the first failure in the lab, in the browser')
-    .option('--json', 'print one JSON document')
+    .option('--results <file>', 'append results to this file, and resume from those already in it')
+    .option('--html <file>', 'also write an HTML report with plots')
+    .option('--open', 'open the first failure in the lab')
+    .option('--json', 'print the result as JSON')
     .addOption(csvOption())
-    .option('--engine <name>', 'threads, or bullmq for workers on any machine [threads]')
-    .option('--redis <url>', 'the Redis or Valkey of --engine bullmq: redis://127.0.0.1:6379')
-    .option('--threads <n>', 'how many [one a processor]', wholeNumber('threads', 1, 1_024))
+    .option('--engine <name>', 'threads, or bullmq for workers on any machine (default: threads)')
+    .option(
+      '--redis <url>',
+      'Redis or Valkey server for --engine bullmq, such as redis://127.0.0.1:6379',
+    )
+    .option(
+      '--threads <n>',
+      'number of threads (default: one per core)',
+      wholeNumber('threads', 1, 1_024),
+    )
   addScenarioFlags(command)
   // `sweepOf` refuses --seed, and names the flags to use instead.
   command.options.find(({ long }) => long === '--seed')?.hideHelp()
@@ -61,17 +67,18 @@ export function addSweep(program: Command): void {
     .addHelpText(
       'after',
       `
-Results are appended to a file as they come. After an interruption, also by
-kill -9 or a power cut, the same command goes on where it was; once the code has
-changed, it begins anew. With --chaos each seed of a protocol also draws the
-settings that no flag gives.
-Lists are separated by commas, or by semicolons where values have commas:
+Results are appended to a file as they arrive. After an interruption, even by
+kill -9 or a power failure, the same command resumes. If the code has changed,
+it starts over. With --chaos, each seed also chooses any settings that no flag
+gives.
+
+Separate values with commas, or with semicolons if they contain commas:
   --vary 'fault=none;crash:leader@5s+3s;partition:0,1|2@5s+5s'
 
-Exit codes: 0 every run held, 1 some run was violated, 2 wrong use, bad input
-or an error in your protocol, 3 some run was inconclusive, 70 the program itself
-failed at some run, 130 interrupted by Ctrl-C: what is known so far is printed
-all the same.
+Exit codes: 0 every run held, 1 some run was violated, 2 usage error, bad
+input or an error in your protocol, 3 some run was inconclusive, 70 internal
+error in some run, 130 interrupted by Ctrl-C (partial results are still
+printed).
 
 Examples:
   quorate sweep raft --chaos --runs 1000
@@ -96,20 +103,20 @@ async function sweep(subject: string, flags: Flags): Promise<number> {
     const file = new ResultsFile(path, plan, program)
     const results = new SweepResults(plan, file)
     if (!results.complete) file.begin()
-    say(
+    inform(
       results.done === 0
         ? `Results are kept in ${path}`
         : `${path} has ${results.done} of ${plan.runs} runs`,
     )
     if (file.others > 0)
-      say(`Not counted, because other code made them: ${counted(file.others, 'result')}`)
+      inform(`Not counted, because other code made them: ${counted(file.others, 'result')}`)
     const interrupted = await untilDone(plan, results, flags, program)
     file.close()
     const report = results.report()
     process.stdout.write(resultOf(report, flags))
     page?.write(Buffer.from(sweepPage(report)))
-    if (page) say(`The page is in ${flags.html}`)
-    if (interrupted) say('Interrupted: the same command goes on where this one ended')
+    if (page) inform(`The page is in ${flags.html}`)
+    if (interrupted) inform('Interrupted: the same command goes on where this one ended')
     else await showFound(firstFailure(plan, report), flags)
     return interrupted ? exitCodes.interrupted : exitCodeOf(report)
   } finally {
@@ -189,6 +196,6 @@ function exitCodeOf({ crashed, failed, verdicts, sweep }: SweepReport): number {
   return open ? exitCodes.inconclusive : exitCodes.held
 }
 
-function say(sentence: string): void {
+function inform(sentence: string): void {
   process.stderr.write(`${sentence}\n`)
 }

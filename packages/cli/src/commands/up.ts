@@ -46,29 +46,39 @@ interface UpFlags {
 export function addUp(program: Command): void {
   program
     .command('up')
-    .description('a replicated key-value store on this machine, a process for each node')
-    .argument('[protocol]', 'raft, multi-paxos, pbft, tendermint or hotstuff [raft]')
+    .argument('[protocol]', 'raft, multi-paxos, pbft, tendermint or hotstuff (default: raft)')
     .option(...nodesFlag)
-    .option('--data <folder>', 'where the nodes keep their data and logs', defaultFolder)
+    .option('--data <folder>', 'folder for the data and logs of the nodes', defaultFolder)
     .option(
       '--port <n>',
-      'clients connect to N, N + 1, ... [QUORATE_PORT, or 2379]',
+      'client port of the first node; the others follow (default: QUORATE_PORT, or 2379)',
       wholeNumber('port', 1, highestPort),
     )
-    .option('--param <name=value>', 'a parameter of the protocol; may be repeated', collect)
-    .option('--certificates <folder>', 'use TLS, with the files of quorate certificates')
-    .option('--client-cert-auth', 'clients must show a certificate')
-    .option('--root-password-file <file>', 'clients must log in; root has this password')
-    .option('--bind <address>', '0.0.0.0 or :: lets other machines in', '127.0.0.1')
+    .option('--param <name=value>', 'set a protocol parameter (repeatable)', collect)
+    .option('--certificates <folder>', 'use TLS, with the files from quorate certificates')
+    .option('--client-cert-auth', 'require client certificates')
+    .option(
+      '--root-password-file <file>',
+      'require authentication, with the root password in this file',
+    )
+    .option(
+      '--bind <address>',
+      'address to listen on; 0.0.0.0 or :: accepts other machines',
+      '127.0.0.1',
+    )
     .option(...insecureFlag)
     .option('--detach', 'run in the background, and return once the nodes are ready')
-    .option('--no-restart', `do not start a node again ${restartSeconds} s after it ends`)
-    .option('--json', 'print the addresses as one JSON document')
+    .option(
+      '--no-restart',
+      `do not restart a node that exits (default: restart after ${restartSeconds} s)`,
+    )
+    .option('--json', 'print the addresses as JSON')
     .addHelpText(
       'after',
       `
-It runs until Ctrl-C or quorate down. The folder remembers protocol, nodes,
-ports, parameters and security, so --data alone starts the same cluster again.
+The cluster runs until Ctrl-C or quorate down. Its folder stores the protocol,
+nodes, ports, parameters and security settings, so --data is enough to start
+the same cluster again.
 
 Examples:
   quorate up --detach
@@ -117,7 +127,7 @@ async function up(name: string | undefined, flags: UpFlags): Promise<void> {
   })
 }
 
-/** The flags, then what the folder remembers, then the defaults. */
+/** Flags take precedence over the settings stored in the folder, and those over the defaults. */
 function settingsOf(name: string | undefined, flags: UpFlags): ClusterSettings {
   const saved = readClusterSettings(flags.data)
   const protocol = servedProtocol(name ?? saved?.protocol ?? 'raft')

@@ -15,28 +15,30 @@ interface WorkerFlags {
 export function addWorker(program: Command): void {
   program
     .command('worker')
-    .description('does runs for quorate sweep --engine bullmq, on this machine or any other')
-    .requiredOption('--redis <url>', 'the Redis or Valkey that the sweep uses')
-    .option('--threads <n>', 'how many [one a processor]', wholeNumber('threads', 1, 1_024))
+    .requiredOption('--redis <url>', 'the Redis or Valkey server that the sweep uses')
+    .option(
+      '--threads <n>',
+      'number of threads (default: one per core)',
+      wholeNumber('threads', 1, 1_024),
+    )
     .option(
       '--sweep <hash>',
-      'serve only the sweep with this hash, or with a hash that begins like this [any sweep]',
+      'serve only the sweep with this hash or hash prefix (default: any sweep)',
     )
     // The program loads it before this command begins.
     .option(
       '--protocol <file>',
-      'a protocol of your own, by the path that the sweep has: ./mine.ts',
+      'load your own protocol, by the same path as in the sweep, such as ./mine.ts',
     )
     .addHelpText(
       'after',
       `
-Serves until Ctrl-C or SIGTERM. It then gives unfinished runs back and ends; a
-second signal ends it at once. However it ends, no run is lost or counted twice:
-another worker does what was unfinished, some seconds later if this one could
-not give it back. A worker only serves sweeps that run the same code as itself.
+On Ctrl-C or SIGTERM, the worker returns its unfinished runs to the queue and
+exits; a second signal ends it at once. No run is ever lost or counted twice: if
+a worker dies, another one takes over its runs after a few seconds. A worker
+only serves sweeps that run the same code as it does.
 
-The server must not be open to strangers: give it a password or a private
-network.
+Protect the Redis server with a password or a private network.
 
 Examples:
   quorate worker --redis redis://127.0.0.1:6379

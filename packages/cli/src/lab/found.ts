@@ -17,7 +17,7 @@ export interface FoundFlags {
 }
 
 /** The flag that `showFound` heeds, for commander. */
-export const openFlag = ['--open', 'show it in the lab, in the browser'] as const
+export const openFlag = ['--open', 'open the result in the lab'] as const
 
 /**
  * With `--open`, shows it in the lab until Ctrl-C. Else names the command that does, on stderr; not where

@@ -70,7 +70,7 @@ const scenario: fc.Arbitrary<Scenario> = fc
       reads: fc.double({ min: 0, max: 1, noNaN: true }),
       parameters: fc.record({ heartbeatMs: fc.double({ min: 1, max: 60_000, noNaN: true }) }),
       passing: fc.constantFrom('reference', 'frozen', 'encoded'),
-      disk: fc.oneof(fc.constantFrom('usual', 'none'), time),
+      disk: fc.oneof(fc.constantFrom('default', 'none'), time),
       membershipChanges: fc.boolean(),
       interventions: fc.array(fc.record({ event: fc.nat(), fault }), { maxLength: 2 }),
     },

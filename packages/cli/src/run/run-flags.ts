@@ -63,7 +63,7 @@ export function addScenarioFlags(command: Command): Command {
   for (const { field, name } of flagged) {
     const { kind, value, what }: Setting = settings[field]
     const flag = value === undefined ? `--${name}` : `--${name} ${value}`
-    if (isRepeatable(field)) command.option(flag, `${what}; may be repeated`, collect)
+    if (isRepeatable(field)) command.option(flag, `${what} (repeatable)`, collect)
     else if (kind === 'whole' || kind === 'decimal')
       command.option(flag, what, (text) => read(field, text, name) as number)
     else command.option(flag, what)

@@ -161,7 +161,7 @@ describe('an impossible scenario is refused in one line', () => {
     [raft({ thinkTime: 'long' }), "thinkTime: 'long' is not a time"],
     [
       raft({ disk: 'slow' }),
-      "disk: 'slow' is no disk: write usual, none, or the time of a sync such as 2ms",
+      "disk: 'slow' is not a disk model: write default, none, or the duration of an fsync such as 2ms",
     ],
     [raft({ disk: '2' }), "disk: '2' is not a time"],
     [nakamoto({ rate: 5 }), "rate: 'none' has no rate: leave it out"],

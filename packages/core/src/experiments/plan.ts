@@ -133,7 +133,7 @@ export function planOf(wanted: Scenario | OwnScenario): Plan {
     ...within('variedRequests: ', () => variedRequestsOf(scenario, workload)),
     parameters,
     passing: (scenario.passing ?? 'reference') as Passing,
-    disk: within('disk: ', () => diskOf(scenario.disk ?? 'usual')),
+    disk: within('disk: ', () => diskOf(scenario.disk ?? 'default')),
     // A miner's work is hashing, which is simulated as a lottery. All other costs are in the
     // network's figures.
     costs: chain ? noCosts : defaultCosts,
@@ -271,11 +271,12 @@ function synchronyOf(text: string | undefined, protocol: Protocol): Synchrony {
 }
 
 function diskOf(text: string): DiskModel {
-  if (text === 'usual') return defaultDisk
+  // oxlint-disable-next-line vocabulary/no-retired-words -- scenario files of 0.2.0 have this value
+  if (text === 'default' || text === 'usual') return defaultDisk
   if (text === 'none') return instantDisk
   if (!/^\d/.test(text))
     throw new RangeError(
-      `'${text}' is no disk: write usual, none, or the time of a sync such as 2ms`,
+      `'${text}' is not a disk model: write default, none, or the duration of an fsync such as 2ms`,
     )
   return { ...defaultDisk, syncMicros: parseDuration(text) }
 }

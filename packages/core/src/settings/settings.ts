@@ -1,89 +1,88 @@
 import type { JsonShape } from '../model/json-shape.ts'
 import { storeBugs } from './store-bugs.ts'
 
-/** What a setting holds. How each is written as text is in `setting-text.ts`. */
+/** The type of a setting's value. `setting-text.ts` parses and formats each. */
 type Content =
-  /** A word of ours, a number with its unit: neither capitals nor spaces make a difference. */
+  /** A keyword, or a number with its unit. Case and spaces are ignored. */
   | { readonly kind: 'text' }
-  /** For people, and kept as it is. */
+  /** Free text, kept verbatim. */
   | { readonly kind: 'note' }
   | { readonly kind: 'choice'; readonly choices: readonly string[] }
-  /** A whole number, from `least` to `most`. */
+  /** An integer from `least` to `most`. */
   | { readonly kind: 'whole'; readonly least: number; readonly most?: number }
   | { readonly kind: 'decimal'; readonly least: number; readonly most: number }
   | { readonly kind: 'switch' }
-  /** Any number of such texts: each is given by itself. A file may have other things among them. */
+  /** A list of texts, one per flag. In a file, `items` may allow other values too. */
   | {
       readonly kind: 'texts'
       readonly items?: JsonShape
       /** Spaces and capitals are kept, because they are part of keys and values. */
       readonly verbatim?: boolean
     }
-  /** A number for each node, none below zero. */
+  /** A number for each node, none negative. */
   | { readonly kind: 'shares' }
   /** Numbers by name. */
   | { readonly kind: 'parameters' }
-  /** The name of a protocol, which may be a program's own. */
+  /** The name of a protocol, which may be a user's. */
   | { readonly kind: 'protocol' }
   /** The name of a network, or a network as data. */
   | { readonly kind: 'network' }
-  /** What only a file can say. */
+  /** Structured data, which only a file can give. */
   | { readonly kind: 'data'; readonly shape: JsonShape }
 
 /** A setting of a scenario. */
 export type Setting = Content & {
-  /** For people: it is the help of the flag, and the schema's description. */
+  /** The help text of the flag, and the description in the JSON Schema. */
   readonly what: string
   /** Its name as a flag and in a page's address. A setting without one can only be set in files. */
   readonly name?: string
-  /** What the help calls its value. */
+  /** The placeholder for its value in the help. */
   readonly value?: string
 }
 
 /**
- * Every setting of a scenario, by its name there, in the order in which a person reads them. This
- * table makes the flags of the command, the page's address and form, the JSON Schema of scenario
- * files, and the command that repeats a run.
+ * Every setting of a scenario, by its key, in display order. The command's flags, the lab's address and
+ * form, the JSON Schema of scenario files and the replay command are all generated from this table.
  */
 export const settings = {
   protocol: {
     kind: 'protocol',
     name: 'protocol',
-    what: 'a protocol, or a planted bug of it: raft, raft+vote-not-persisted',
+    what: 'a protocol, optionally with a planted bug: raft, raft+vote-not-persisted',
   },
-  title: { kind: 'note', what: 'one line for people' },
+  title: { kind: 'note', what: 'a one-line description' },
   nodes: {
     kind: 'whole',
     name: 'nodes',
     value: '<n>',
     least: 1,
     most: 10_000,
-    what: 'how many nodes',
+    what: 'number of nodes (default: depends on the protocol)',
   },
   seed: {
     kind: 'whole',
     name: 'seed',
     value: '<s>',
     least: 0,
-    what: 'what everything random comes from; 1 if left out',
+    what: 'random seed (default: 1)',
   },
   network: {
     kind: 'network',
     name: 'network',
     value: '<name|file>',
-    what: 'lan, zones, wan or bitcoin, or a network of one’s own: regions and roundTripMs',
+    what: 'lan, zones, wan, bitcoin, or a file with regions and roundTripMs (default: lan; bitcoin for chains)',
   },
   synchrony: {
     kind: 'text',
     name: 'synchrony',
     value: '<model>',
-    what: 'sync, partial:GST (such as partial:5s) or async; left out, the network as measured',
+    what: 'sync, partial:GST (such as partial:5s) or async (default: the measured latencies)',
   },
   faults: {
     kind: 'texts',
     name: 'fault',
     value: '<spec>',
-    what: 'what strikes, when and for how long: crash:leader@5s+3s, loss:5%@0s; at a trigger: crash:it@elected+1s',
+    what: 'a fault to inject, such as crash:leader@5s+3s, loss:5%@0s or crash:it@elected+1s',
   },
   requests: {
     kind: 'texts',
@@ -95,13 +94,13 @@ export const settings = {
   chaos: {
     kind: 'switch',
     name: 'chaos',
-    what: 'draw faults from the seed, then heal and demand progress',
+    what: 'inject random faults, then heal them and check liveness',
   },
   byzantine: {
     kind: 'texts',
     name: 'byzantine',
     value: '<node=strategy>',
-    what: 'who does not follow the protocol: 3=silent, 2=delayed:500ms, 0=twins, 1=corrupting:10%, or an attack of the protocol’s own; from a time on: 0=twins@5s',
+    what: 'make a node Byzantine: 3=silent, 2=delayed:500ms, 0=twins, 1=corrupting:10%, or one of the protocol’s attacks; 0=twins@5s starts later',
   },
   allowExcessFaults: {
     kind: 'switch',
@@ -112,14 +111,14 @@ export const settings = {
     kind: 'text',
     name: 'for',
     value: '<time>',
-    what: 'how long, in virtual time, with its unit: 60s',
+    what: 'duration in virtual time, such as 60s',
   },
   until: {
     kind: 'whole',
     name: 'until',
     value: '<n>',
     least: 1,
-    what: 'end after so many decisions: commands of a log, blocks of a chain',
+    what: 'stop after this many decisions: log commands or blocks',
   },
   workload: {
     kind: 'choice',
@@ -133,7 +132,7 @@ export const settings = {
       'store',
       ...storeBugs.map((bug) => `store+${bug}`),
     ],
-    what: 'what clients ask for: key-value, store, proposals, payments or none',
+    what: 'client workload: key-value, store, proposals, payments or none',
   },
   clients: {
     kind: 'whole',
@@ -141,13 +140,13 @@ export const settings = {
     value: '<n>',
     least: 0,
     most: 10_000,
-    what: 'how many clients',
+    what: 'number of clients',
   },
   thinkTime: {
     kind: 'text',
     name: 'think-time',
     value: '<time>',
-    what: 'between an answer and a client’s next request, with its unit: 20ms',
+    what: 'delay between a reply and the client’s next request, such as 20ms',
   },
   rate: {
     kind: 'decimal',
@@ -155,7 +154,7 @@ export const settings = {
     value: '<n>',
     least: 0.001,
     most: 1_000_000,
-    what: 'an open loop: operations a second of all clients together, whether or not earlier ones were answered',
+    what: 'open-loop load: total operations per second, sent without waiting for replies',
   },
   reads: {
     kind: 'decimal',
@@ -163,48 +162,48 @@ export const settings = {
     value: '<share>',
     least: 0,
     most: 1,
-    what: 'the share of the operations that only read; half if left out',
+    what: 'share of operations that are reads (default: 0.5)',
   },
   variedRequests: {
     kind: 'switch',
     name: 'varied-requests',
-    what: 'clients send each read to a random node, and the clients of the store use its whole API',
+    what: 'send each read to a random node, and use the whole API of the store',
   },
   parameters: {
     kind: 'parameters',
     name: 'param',
     value: '<name=value>',
-    what: 'the protocol’s own numbers, by name: quorate list PROTOCOL has them',
+    what: 'a protocol parameter; see quorate list PROTOCOL',
   },
   passing: {
     kind: 'choice',
     name: 'passing',
     value: '<how>',
     choices: ['reference', 'frozen', 'encoded'],
-    what: 'how messages pass inside the simulator: reference, frozen or encoded; all give the same run',
+    what: 'how the simulator passes messages: reference, frozen or encoded; the run is the same (default: reference)',
   },
   disk: {
     kind: 'text',
     name: 'disk',
     value: '<model>',
-    what: 'usual, none, or the time of one sync: 2ms',
+    what: 'default, none, or the duration of one fsync, such as 2ms',
   },
   hashPower: {
     kind: 'shares',
     name: 'hash-power',
     value: '<shares>',
-    what: 'the hash power of each node, as shares: 3,1,1',
+    what: 'relative hash power of each node, such as 3,1,1',
   },
   membershipChanges: {
     kind: 'switch',
     name: 'membership-changes',
-    what: 'change the members, and hand over the leadership, while the run goes on',
+    what: 'change the membership and transfer leadership during the run',
   },
   interventions: {
     kind: 'texts',
     name: 'intervene',
     value: '<spec>',
-    what: 'a fault by hand, which leaves all before it as it was, in chaos too: crash:4@3.79s; a file may also say after how many events it strikes',
+    what: 'a manual fault that does not change anything before it, even with chaos, such as crash:4@3.79s; a file may also give an event number',
     items: {
       type: ['string', 'object'],
       required: ['event', 'fault'],
@@ -217,12 +216,12 @@ export const settings = {
   },
   steps: {
     kind: 'data',
-    what: 'all that happens besides the faults: ask:0.1>2:put k1 v1@12ms+1ms, deliver:1>0:requestVote@152ms+1ms, answer:2>0@14ms+1ms, timeout:1:election@150ms',
+    what: 'every event of the run apart from its faults: ask:0.1>2:put k1 v1@12ms+1ms, deliver:1>0:requestVote@152ms+1ms, answer:2>0@14ms+1ms, timeout:1:election@150ms',
     shape: { type: 'array', items: { type: 'string' } },
   },
   expect: {
     kind: 'data',
-    what: 'what the run should show, and of which property',
+    what: 'the expected verdict, and the property that it is about',
     shape: {
       type: 'object',
       required: ['verdict'],
@@ -233,13 +232,13 @@ export const settings = {
       },
     },
   },
-  $schema: { kind: 'note', what: 'where this schema is, for editors' },
+  $schema: { kind: 'note', what: 'the location of this schema, for editors' },
 } as const satisfies { readonly [field: string]: Setting }
 
 /** The name of a setting in a scenario. */
 export type SettingField = keyof typeof settings
 
-/** All of them, in their order. */
+/** The keys of all settings, in display order. */
 export const settingFields = Object.keys(settings) as SettingField[]
 
 /** The setting that a flag or a part of an address names. */

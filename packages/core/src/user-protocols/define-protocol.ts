@@ -207,7 +207,7 @@ function swarmSettings(draw: Random): { readonly [setting: string]: unknown } {
     nodes: draw.pick([3, 4, 5, 5]),
     network: draw.pick(['lan', 'zones', 'wan']),
     for: '10s',
-    disk: draw.pick(['usual', 'usual', '20ms']),
+    disk: draw.pick(['default', 'default', '20ms']),
     faults: Array.from(
       { length: crashes },
       () => `crash:random@${draw.below(1_000)}ms+${draw.pick([1, 20, 200])}ms`,

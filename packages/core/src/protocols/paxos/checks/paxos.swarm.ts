@@ -17,7 +17,7 @@ export function paxosSwarmSettings(
     network,
     for: '6s',
     clients: draw.pick([2, nodes, nodes]),
-    disk: draw.pick(['usual', 'usual', '20ms', '100ms']),
+    disk: draw.pick(['default', 'default', '20ms', '100ms']),
     faults: [
       ...(draw.bernoulli(0.5) ? [`loss:${draw.pick([10, 30, 50])}%@0s+2s`] : []),
       ...(draw.bernoulli(0.5) ? [`delay:${draw.pick([20, 200])}ms@0s+2s`] : []),
