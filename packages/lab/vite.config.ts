@@ -1,7 +1,6 @@
 import { execFileSync } from 'node:child_process'
 import { fileURLToPath } from 'node:url'
 import { defaultClientConditions, defineConfig, type Plugin } from 'vite'
-import { smallWorker } from './small-worker.ts'
 
 /** Packages import each other's TypeScript sources; see CONTRIBUTING.md, "No build step". */
 const sources = 'quorate-source'
@@ -41,15 +40,9 @@ export default defineConfig({
   plugins: [pageData],
   // Paths relative to the page, so that it can be served from any folder.
   base: './',
-  resolve: {
-    conditions: [sources, ...defaultClientConditions],
-    alias: {
-      // The page loads protocols one by one.
-      './every-protocol.ts': beside('src/worker/loaded-protocols.ts'),
-      './compiled-fields.ts': beside('src/worker/no-compiled-fields.ts'),
-    },
-  },
-  worker: { format: 'es', plugins: () => [smallWorker()], rolldownOptions },
+  // `quorate-lab` selects the browser's variants of two modules: see `imports` in the core's package.json.
+  resolve: { conditions: ['quorate-lab', sources, ...defaultClientConditions] },
+  worker: { format: 'es', rolldownOptions },
   build: {
     reportCompressedSize: false,
     outDir: 'dist/app',

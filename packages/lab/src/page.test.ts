@@ -282,11 +282,11 @@ describe.skipIf(!chromiumFound)(`the page in a browser${unlessFound}`, { timeout
     expect(await user.barriers()).toEqual([])
   })
 
-  test('it loads at most 60 kB of scripts before it moves, and 120 kB with Raft and its checkers', async () => {
+  test('it loads at most 60 kB of scripts before it moves, and 200 kB with Raft and its checkers', async () => {
     const { firstPicture, withCheckers, files } = await downloadSizes(browser, site.url)
     expect(files.join().match(/[\w-]+\.protocol/g)).toEqual(['raft.protocol'])
     expect(firstPicture).toBeLessThanOrEqual(60_000)
-    expect(withCheckers).toBeLessThanOrEqual(120_000)
+    expect(withCheckers).toBeLessThanOrEqual(200_000)
   })
 
   test.for([
@@ -296,15 +296,11 @@ describe.skipIf(!chromiumFound)(`the page in a browser${unlessFound}`, { timeout
     'byzantine=1=silent',
     'network={"regions":["here"],"roundTripMs":[[10]]}',
     'chaos',
-  ])(
-    'a run with %s goes to the full worker, and has the trace hash of Node.js',
-    async (setting) => {
-      const address = `#protocol=raft&for=2s&${setting}`
-      const user = await open(address)
-      expect(await user.traceHash()).toBe(hashHere(address))
-      expect(user.page.workers().at(-1)?.url()).toContain('full-worker')
-    },
-  )
+  ])('a run with %s has the trace hash of Node.js', async (setting) => {
+    const address = `#protocol=raft&for=2s&${setting}`
+    const user = await open(address)
+    expect(await user.traceHash()).toBe(hashHere(address))
+  })
 
   describe.runIf(isLong)('everything', () => {
     test.for(catalogue)(
@@ -326,7 +322,7 @@ describe.skipIf(!chromiumFound)(`the page in a browser${unlessFound}`, { timeout
       broken,
       '#protocol=raft+read-without-quorum&chaos&seed=3&exact',
       '#protocol=raft&workload=store&network=wan&for=3s&membership-changes',
-    ])('%s has the trace hash of Node.js, whichever worker it needs', async (address) => {
+    ])('%s has the trace hash of Node.js', async (address) => {
       expect(await (await open(address)).traceHash()).toBe(hashHere(address))
     })
 

@@ -39,7 +39,6 @@ export function scenarioOf(settings: readonly Setting[]): Scenario {
   const exact = textOf(settings, 'exact')
   if (exact === undefined) {
     const given = scenarioFrom(scenario)
-    // The small worker cannot draw settings.
     return given.chaos ? withDrawnSettings(given) : given
   }
   for (const [field, value] of Object.entries(unsaidIn(exact))) {

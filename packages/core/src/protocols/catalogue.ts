@@ -1,7 +1,7 @@
+import { everyProtocol } from '#every-protocol'
 import type { AnyNodeClass, DefinedProtocol, Mutant } from '../model/index.ts'
 import { didYouMean } from '../model/nearest-name.ts'
 import { userProtocolNamed } from '../user-protocols/registry.ts'
-import { everyProtocol } from './every-protocol.ts'
 import { partsOf, unknownProtocol } from './variant-name.ts'
 
 /** Every protocol there is. */

@@ -17,7 +17,7 @@ import { raft } from './raft/raft.protocol.ts'
 import { tendermint } from './tendermint/tendermint.protocol.ts'
 
 /** Every protocol there is: adding one adds its folder, its line here and its line in load-protocol.ts. */
-export const everyProtocol: readonly DefinedProtocol[] = [
+export const everyProtocol: DefinedProtocol[] = [
   lamportClocks,
   vectorClocks,
   perfectFailureDetector,

@@ -1,3 +1,4 @@
+import { everyProtocol } from '#every-protocol'
 import type { DefinedProtocol } from '../model/index.ts'
 import { partsOf, unknownProtocol } from './variant-name.ts'
 
@@ -48,9 +49,12 @@ export const protocolNames: readonly string[] = Object.keys(loaders)
  * @param name `raft`, or with a planted bug, `raft+vote-not-persisted`
  * @throws RangeError with one line that says which names there are
  */
-export function loadProtocol(name: string): Promise<DefinedProtocol> {
+export async function loadProtocol(name: string): Promise<DefinedProtocol> {
   const { protocolName } = partsOf(name)
   const load = Object.hasOwn(loaders, protocolName) ? loaders[protocolName] : undefined
-  if (!load) return Promise.reject(unknownProtocol(name, protocolNames))
-  return load() as Promise<DefinedProtocol>
+  if (!load) throw unknownProtocol(name, protocolNames)
+  const protocol = (await load()) as DefinedProtocol
+  // In the lab, the catalogue holds only the protocols that have been loaded.
+  if (!everyProtocol.includes(protocol)) everyProtocol.push(protocol)
+  return protocol
 }

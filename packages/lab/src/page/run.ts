@@ -3,7 +3,6 @@ import type { Micros } from '@quorate/core/model'
 import type { Outcome, RecordedVerdict, Recording } from '@quorate/core/recording'
 import { type PackedFilm, unpacked } from '../packed-film.ts'
 import type { Setting } from '../setting-texts.ts'
-import { leftOutText } from '../worker/left-out.ts'
 import type { FilmAnswer, FilmRequest } from '../worker/messages.ts'
 import { hasMoment } from './film-at.ts'
 import { Player } from './player.ts'
@@ -27,7 +26,6 @@ export class Run {
 
   private readonly maxBytes: number
   private worker: Worker | undefined
-  private isWorkerFull = false
   private number = 0
   private settings: readonly Setting[] = []
   private windows: PackedFilm[] = []
@@ -86,7 +84,7 @@ export class Run {
   private ask(): void {
     const { number: run, settings, maxBytes } = this
     if (!this.worker) {
-      this.worker = startWorker(this.isWorkerFull, (message) => this.refuse(message))
+      this.worker = startWorker((message) => this.refuse(message))
       this.worker.onmessage = ({ data }) => batch(() => this.hear(data))
     }
     this.isBusy.value = true
@@ -153,12 +151,6 @@ export class Run {
   }
 
   private refuse(message: string): void {
-    if (message === leftOutText) {
-      this.worker?.terminate()
-      this.worker = undefined
-      this.isWorkerFull = true
-      return this.ask()
-    }
     this.isBusy.value = false
     this.refusal.value = message
   }

@@ -3,10 +3,8 @@ import type { Tasks } from '../worker/tasks.ts'
 export type TaskInput<Task extends keyof Tasks> = Parameters<Tasks[Task]>[0]
 export type TaskResult<Task extends keyof Tasks> = Awaited<ReturnType<Tasks[Task]>>
 
-export function startWorker(isFull: boolean, onError: (message: string) => void): Worker {
-  const worker = isFull
-    ? new Worker(new URL('../worker/full-worker.ts', import.meta.url), { type: 'module' })
-    : new Worker(new URL('../worker/worker.ts', import.meta.url), { type: 'module' })
+export function startWorker(onError: (message: string) => void): Worker {
+  const worker = new Worker(new URL('../worker/worker.ts', import.meta.url), { type: 'module' })
   worker.onerror = ({ message }) => onError(message || 'the simulator could not be loaded')
   return worker
 }
@@ -19,7 +17,7 @@ export function doTask<Task extends keyof Tasks>(
 ): Promise<TaskResult<Task>> {
   return new Promise((resolve, reject) => {
     if (signal.aborted) return
-    const worker = startWorker(true, (message) => reject(new Error(message)))
+    const worker = startWorker((message) => reject(new Error(message)))
     signal.addEventListener('abort', () => worker.terminate())
     worker.onmessage = ({ data }) => {
       worker.terminate()

@@ -3,6 +3,7 @@ import { errorText } from '../error-text.ts'
 import { scenarioOf } from '../scenario-address.ts'
 import { textOf } from '../setting-texts.ts'
 import { Filming } from './filming.ts'
+import { loadAnyProtocol } from './load-any-protocol.ts'
 import type { FilmAnswer, FilmNews, FilmRequest } from './messages.ts'
 
 /**
@@ -10,17 +11,11 @@ import type { FilmAnswer, FilmNews, FilmRequest } from './messages.ts'
  * trace hash as on the command line.
  */
 export class FilmService {
-  private readonly load: (protocol: string) => Promise<void>
   /** Only the latest request matters. */
   private request: FilmRequest | undefined
   private run = 0
   private filming: Filming | undefined
   private isWorking = false
-
-  /** @param load makes a protocol known by its name */
-  constructor(load: (protocol: string) => Promise<void>) {
-    this.load = load
-  }
 
   async take(request: FilmRequest): Promise<void> {
     this.request = request
@@ -44,7 +39,7 @@ export class FilmService {
     if (run !== this.run || !this.filming) {
       this.run = run
       const protocol = textOf(settings, 'protocol')
-      if (protocol !== undefined) await this.load(protocol)
+      if (protocol !== undefined) await loadAnyProtocol(protocol)
       this.filming = new Filming(planOf(scenarioOf(settings)), maxBytes, (news) => this.tell(news))
     }
     this.filming.wantedMicros = atMicros

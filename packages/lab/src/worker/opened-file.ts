@@ -16,8 +16,8 @@ import {
 } from '@quorate/core/model-checker'
 import { type Recording, recordCounterexample, recordHistory } from '@quorate/core/recording'
 import { exactSettings } from '../scenario-settings.ts'
-import { loadAnyProtocol } from '../served/own-protocol.ts'
 import type { Setting } from '../setting-texts.ts'
+import { loadAnyProtocol } from './load-any-protocol.ts'
 
 /** A trace and a scenario are runs, which can be changed. A counterexample and a history can only be watched. */
 export type Opened = { readonly settings: readonly Setting[] } | { readonly film: Recording }

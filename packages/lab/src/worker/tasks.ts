@@ -2,8 +2,8 @@ import { type Scenario, Shrinking, sizeText } from '@quorate/core/experiments'
 import { checked } from '../learn/checked.ts'
 import type { Check } from '../learn/lesson.ts'
 import { exactSettings } from '../scenario-settings.ts'
-import { loadAnyProtocol } from '../served/own-protocol.ts'
 import { settingsOf, textOf } from '../setting-texts.ts'
+import { loadAnyProtocol } from './load-any-protocol.ts'
 import { openedFile } from './opened-file.ts'
 
 /** Work with one result. Each task gets a worker of its own, which the page ends if it stops waiting. */

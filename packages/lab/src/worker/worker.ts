@@ -1,13 +1,24 @@
-import { protocolFile } from '@quorate/core/user-protocols'
-import { addProtocol } from './add-protocol.ts'
+/**
+ * The entry point of the lab's web worker. It starts with the simulator alone, and imports protocols and
+ * tasks on demand.
+ */
+import { errorText } from '../error-text.ts'
 import { FilmService } from './film-service.ts'
-import { leftOutText } from './left-out.ts'
 import type { FilmRequest } from './messages.ts'
+import type { TaskRequest } from './tasks.ts'
 
-/** The worker that every visitor loads. It films runs and has nothing else, to stay small. */
-const service = new FilmService((name) => {
-  const hasPlantedBug = name.includes('+')
-  if (hasPlantedBug || protocolFile(name) !== undefined) throw new Error(leftOutText)
-  return addProtocol(name)
+const service = new FilmService()
+
+self.addEventListener('message', ({ data }: MessageEvent<FilmRequest | TaskRequest>) => {
+  if ('task' in data) void runTask(data)
+  else void service.take(data)
 })
-self.addEventListener('message', ({ data }: MessageEvent<FilmRequest>) => void service.take(data))
+
+async function runTask({ task, input }: TaskRequest): Promise<void> {
+  try {
+    const { tasks } = await import('./tasks.ts')
+    self.postMessage({ result: await tasks[task](input as never) })
+  } catch (error) {
+    self.postMessage({ error: errorText(error) })
+  }
+}

@@ -1,4 +1,5 @@
-import { compiledFields, type FieldCode } from './compiled-fields.ts'
+import { compiledFields } from '#compiled-fields'
+import type { FieldCode } from './compiled-fields.ts'
 import { FieldLoops } from './field-loops.ts'
 import type { Reader } from './reader.ts'
 import { type Renaming, unchanged } from './rename.ts'

@@ -4,9 +4,8 @@ import { ScenarioError } from '@quorate/core/experiments'
 import * as machines from '@quorate/core/machines'
 import * as model from '@quorate/core/model'
 import * as protocols from '@quorate/core/protocols'
-import { protocolFile, registerProtocolFile } from '@quorate/core/user-protocols'
-import { addProtocol } from '../worker/add-protocol.ts'
-import { type LibraryPart, ownProgramPath } from './served-files.ts'
+import { registerProtocolFile } from '@quorate/core/user-protocols'
+import { type LibraryPart, ownProgramPath } from '../served/served-files.ts'
 
 /**
  * The parts of the library that protocols in files import. They get those that this worker runs with:
@@ -23,16 +22,13 @@ const library: { readonly [part in LibraryPart]: object } = {
 const loaded = new Set<string>()
 
 /**
- * In the worker: makes the protocol known that this name stands for. It may be in a file that `quorate lab`
- * serves.
- * @throws ScenarioError with one line, if there is no such file, or it defines no protocol
+ * Imports a user's protocol from a file that `quorate lab` serves, and registers it under the file's name.
+ * @throws ScenarioError if there is no such file, or if it defines no protocol
  */
-export async function loadAnyProtocol(name: string): Promise<void> {
-  const file = protocolFile(name)
-  if (file === undefined) return await addProtocol(name)
+export async function loadUserProtocol(file: string): Promise<void> {
   if (loaded.has(file)) return
   // It may build on any protocol of the catalogue.
-  for (const known of protocols.protocolNames) await addProtocol(known)
+  for (const known of protocols.protocolNames) await protocols.loadProtocol(known)
   Object.assign(globalThis, { quorateLibrary: (part: LibraryPart) => library[part] })
   // The worker is one folder below the page.
   const url = new URL(`../${ownProgramPath(file)}`, location.href)

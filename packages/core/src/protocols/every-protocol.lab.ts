@@ -1,0 +1,7 @@
+import type { DefinedProtocol } from '../model/index.ts'
+
+/**
+ * `#every-protocol` under the `quorate-lab` condition (see package.json). The list starts empty and
+ * `loadProtocol` adds to it, so that a browser downloads only the protocols that it runs.
+ */
+export const everyProtocol: DefinedProtocol[] = []
