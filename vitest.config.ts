@@ -11,7 +11,7 @@ export const testFiles = ['packages/*/{src,bin}/**/*.test.ts', '{bench,scripts,l
 
 /** Files that start many processes, a browser or a server, or that go through every protocol. */
 const slowFiles = [
-  'scripts/{install,mutation/mutation,api/snapshot}',
+  'scripts/{install,mutation/mutation,api/snapshot,reference/reference}',
   'packages/lab/src/page',
   'packages/bitcoin/src/{wire/bcoin,model-checker/explorer}',
   'packages/cli/src/{commands/*,sweep/bullmq/*,service/*-page*,docs-tests/{library-pages,printed-commands},main}',

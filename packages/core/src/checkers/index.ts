@@ -1,4 +1,30 @@
-/** The checkers of a run, and of histories that others recorded. */
-export * from './history.ts'
-export * from './history-words.ts'
-export * from './linearizability/index.ts'
+/**
+ * The linearizability checker, its models, and the readers of recorded histories.
+ * @module quorate/checkers
+ */
+
+export { type History, HistoryError, HistoryRecorder, type Operation } from './history.ts'
+export * from './internal.ts'
+export {
+  checkLinearizability,
+  type HistoryFormat,
+  impossible,
+  type KeyValueAction,
+  type KeyValueOutcome,
+  keyValueModel,
+  type LinearizabilityLimits,
+  type LinearizabilityVerdict,
+  type ModelDefinition,
+  type ModelledHistory,
+  objectHistory,
+  type RecordedHistory,
+  type RegisterCommand,
+  type RegisterResult,
+  readHistory,
+  registerModel,
+  type SequentialModel,
+  type ShortestViolation,
+  type Specification,
+  sequentialModel,
+  shortestViolation,
+} from './linearizability/index.ts'

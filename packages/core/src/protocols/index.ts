@@ -1,6 +1,8 @@
-export { meetsTarget, targetText } from '../bitcoin-rules/difficulty.ts'
+/**
+ * The catalogue of built-in protocols.
+ * @module quorate/protocols
+ */
+
 export { catalogue, protocolNamed, type Variant, variantNamed } from './catalogue.ts'
+export * from './internal.ts'
 export { loadProtocol, protocolNames } from './load-protocol.ts'
-export { Balance, Receipt } from './nakamoto/nakamoto.messages.ts'
-export { AddressBook } from './raft/raft.messages.ts'
-export { Raft } from './raft/raft.ts'

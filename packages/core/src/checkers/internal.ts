@@ -1,0 +1,8 @@
+/**
+ * Exports for Quorate's own packages. They stay importable, but are not documented.
+ * @internal
+ */
+
+export * from './history.ts'
+export * from './history-words.ts'
+export * from './linearizability/index.ts'

@@ -1,0 +1,43 @@
+/**
+ * Exports for Quorate's own packages. They stay importable, but are not documented.
+ * @internal
+ */
+
+export { looksLikeCounterexample } from './counterexample/counterexample.ts'
+export {
+  type CounterexampleReplay,
+  type ExploredSubject,
+  optionsOfSubject,
+} from './counterexample/counterexample-replay.ts'
+export type { Certainty } from './fingerprints/certainty.ts'
+export { FingerprintTable } from './fingerprints/fingerprint-table.ts'
+export type { Visited } from './fingerprints/seen-states.ts'
+export { fairness, type Lasso, LivenessCheck } from './liveness/liveness.ts'
+export {
+  type ModelParameter,
+  type ReferenceModel,
+  referenceModels,
+} from './models/reference-models.ts'
+export type { ClockModel, DiskModel, ExploredCommand, PositionModel } from './node/shared-world.ts'
+export { type BitstateMemory, bitstate } from './search/bitstate.ts'
+export { type Tally, tallied } from './search/combined-result.ts'
+export { DepthFirst, type SharedSearch } from './search/depth-first.ts'
+export type { SearchProgress } from './search/exploration.ts'
+export { Guided, type GuidedWalks, sampleWorld } from './search/guided.ts'
+export type {
+  IgnoredMessages,
+  NetworkModel,
+  Opening,
+  Reduction,
+  Sometimes,
+  Timing,
+  WorldView,
+} from './setup/options.ts'
+export { worldFrom } from './setup/world-shape.ts'
+export type { SymmetryOption } from './symmetry/symmetry.ts'
+export type { Attacker } from './world/byzantine-nodes.ts'
+export { CommandList } from './world/command-list.ts'
+export type { HistoryVariable, Observation } from './world/history.ts'
+export type { EnvelopeView, StepEffects } from './world/step.ts'
+export type { Hearing, Twin } from './world/twins.ts'
+export { UnsoundReduction } from './world/unsound-reduction.ts'

@@ -1,0 +1,9 @@
+/**
+ * Exports for Quorate's own packages. They stay importable, but are not documented.
+ * @internal
+ */
+
+export { meetsTarget, targetText } from '../bitcoin-rules/difficulty.ts'
+export { Balance, Receipt } from './nakamoto/nakamoto.messages.ts'
+export { AddressBook } from './raft/raft.messages.ts'
+export { Raft } from './raft/raft.ts'

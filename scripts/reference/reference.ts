@@ -1,0 +1,10 @@
+import { join } from 'node:path'
+import { apiPages } from './api-reference.ts'
+import { commandPage } from './command-reference.ts'
+
+export const referenceFolder = join(import.meta.dirname, '../../docs/reference')
+
+/** Every page of docs/reference as the sources give it, by file name. */
+export async function referencePages(): Promise<Map<string, string>> {
+  return new Map([...(await apiPages()), ['commands.md', await commandPage()]])
+}
