@@ -1,6 +1,7 @@
 /**
  * Makes `packages/cli/bundle`: the command, its threads, the library and the lab, with all that they
- * import, for Node.js 20.19 and later. It is plain JavaScript, since npm may run it with any version of Node.js.
+ * import, for Node.js 20.19 and later. It also writes the licences of what it took in to THIRD-PARTY-NOTICES.
+ * It is plain JavaScript, since npm may run it with any version of Node.js.
  *
  *   node scripts/bundle.js            makes it
  *   node scripts/bundle.js --prepare  makes it, unless npm is only installing a checkout
@@ -17,6 +18,7 @@ import {
 } from 'node:fs'
 import { basename, dirname, join } from 'node:path'
 import { fileURLToPath, pathToFileURL } from 'node:url'
+import { thirdPartyNotices } from './third-party-notices.js'
 
 const root = realpathSync(dirname(dirname(fileURLToPath(import.meta.url))))
 const core = join(root, 'packages/core')
@@ -40,7 +42,7 @@ async function bundle() {
   // Imported only here, since npm also runs this script before anything is installed.
   const { build } = await import('rolldown')
   rmSync(target, { recursive: true, force: true })
-  await build({
+  const { output } = await build({
     input: {
       ...commandModules(),
       ...libraryModules(),
@@ -65,7 +67,9 @@ async function bundle() {
   writeFileSync(join(target, 'code-hash'), sourcesHash(pathToFileURL(`${core}/`)))
   if (forTests) return
   declareTypes()
-  buildLab()
+  const chunks = [...output, ...(await buildLab())]
+  const modules = chunks.flatMap((chunk) => chunk.moduleIds ?? [])
+  writeFileSync(join(root, 'THIRD-PARTY-NOTICES'), thirdPartyNotices(modules))
 }
 
 /** The command, and the programs of its threads and processes, each under its own name. */
@@ -103,21 +107,25 @@ function clusterModules() {
   }
 }
 
-/** The page that `quorate lab` serves. */
-function buildLab() {
-  const words = ['build', join(root, 'packages/lab'), '--outDir', join(target, 'lab')]
-  runTool('vite/bin/vite.js', [...words, '--logLevel', 'error'])
-}
-
-/** Runs a program of `node_modules`. */
-function runTool(path, words) {
-  const program = join(root, 'node_modules', path)
-  const { status } = spawnSync(process.execPath, [program, ...words], { stdio: 'inherit' })
-  if (status !== 0) throw new Error(`${path} failed`)
+/** Builds the page that `quorate lab` serves, and returns its chunks. */
+async function buildLab() {
+  const { build } = await import('vite')
+  const { output } = await build({
+    root: join(root, 'packages/lab'),
+    build: { outDir: join(target, 'lab') },
+    logLevel: 'error',
+  })
+  return output
 }
 
 function declareTypes() {
-  runTool('typescript/bin/tsc', ['-p', join(cli, 'tsconfig.library.json')])
+  const tsc = [
+    join(root, 'node_modules/typescript/bin/tsc'),
+    '-p',
+    join(cli, 'tsconfig.library.json'),
+  ]
+  const { status } = spawnSync(process.execPath, tsc, { stdio: 'inherit' })
+  if (status !== 0) throw new Error('tsc failed')
   // These packages import others by names that only a checkout has.
   for (const folder of ['cluster', 'bitcoin']) {
     const types = join(target, 'types', folder)

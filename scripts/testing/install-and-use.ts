@@ -65,6 +65,10 @@ export async function installAndUse(wanted: string): Promise<void> {
     `${traceHash} held\nhello\n3\n`,
   )
 
+  const notices = readFileSync(join(project, 'node_modules/quorate/THIRD-PARTY-NOTICES'), 'utf8')
+  for (const name of ['commander', 'bullmq', 'preact', '@noble/curves'])
+    expect(notices).toMatch(new RegExp(`^${name} [\\d.]+ \\(MIT\\)\\n\\n.*licen[cs]e`, 'im'))
+
   await useLab(project)
 
   const tsc = join(root, 'node_modules/typescript/bin/tsc')

@@ -1,6 +1,6 @@
 /** What the node says of itself, to peers and to clients. */
 export const identity = {
-  agent: '/Quorate:0.1.0/',
+  agent: '/Quorate:0.3.0/',
   /** The version of Bitcoin Core whose answers and policy the node follows. */
   coreVersion: 300_000,
   protocolVersion: 70_016,
