@@ -30,14 +30,14 @@ interface Waiting {
 /** How often overdue calls are looked for. One timer for all costs less than one for each. */
 const sweepMs = 25
 const hint = ' (is this a client port of Quorate, and do the TLS settings match?)'
-const maxGreetingBytes = 1_024
+const maxHandshakeBytes = 1_024
 
 /** One connection of the library to one node. It keeps the process alive only while something waits on it. */
 export class Link {
   readonly #name: string
   readonly #socket: Socket
   readonly #batch: FrameBatch<ClientFrame>
-  readonly #decoder = new FrameDecoder(maxGreetingBytes)
+  readonly #decoder = new FrameDecoder(maxHandshakeBytes)
   readonly #calls = new Map<number, Waiting>()
   readonly #streams = new Map<number, StreamListener>()
   #lastId = 0
@@ -66,7 +66,7 @@ export class Link {
 
   /** Whether the node has not answered the greeting yet. */
   get #isNew(): boolean {
-    return this.#decoder.maxBytes === maxGreetingBytes
+    return this.#decoder.maxBytes === maxHandshakeBytes
   }
 
   get isLost(): boolean {

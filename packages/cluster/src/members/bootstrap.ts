@@ -4,52 +4,52 @@ import type { NodeOptions } from '../config/node-options.ts'
 import { addressText } from '../network/address.ts'
 import { lostData } from '../storage/log-format.ts'
 import { headPath, logFormatOf } from '../storage/log-head.ts'
-import { askToJoin } from './join.ts'
-import { type Card, type Founding, NotAMemberError, readCard } from './member-identity.ts'
-import type { Roster } from './member-table.ts'
+import { requestJoin } from './join.ts'
+import { type MemberIdentity, type InitialCluster, NotAMemberError, readIdentity } from './member-identity.ts'
+import type { MemberTable } from './member-table.ts'
 
 /**
  * Finds out which member a starting node is: from its directory, else by joining, else from its flags.
  * @throws NotAMemberError or LogDamageError
  */
-export async function ownCard(options: NodeOptions): Promise<Card> {
+export async function loadIdentity(options: NodeOptions): Promise<MemberIdentity> {
   const { directory, join, protocol } = options
   // A node of a chain promises nothing, so it may lose its data or get other peers.
-  const saved = protocol.shape === 'chain' ? undefined : readCard(directory)
+  const saved = protocol.shape === 'chain' ? undefined : readIdentity(directory)
   const hasLog = logFormatOf(directory) !== undefined
   if (saved !== undefined) {
     if (!hasLog) throw lostData(`${headPath(directory)} is missing`)
-    const card =
-      isUnbound(saved) && join === undefined ? { ...saved, founding: foundingOf(options) } : saved
-    checkFlags(card, options)
-    const followsFlags = saved.roster.version === 0 && !join?.knowsNoPeers
-    return followsFlags ? { ...card, roster: foundingRoster(options, card.founding) } : card
+    const identity =
+      isUncommitted(saved) && join === undefined ? { ...saved, initialCluster: initialClusterOf(options) } : saved
+    checkFlags(identity, options)
+    const followsFlags = saved.table.version === 0 && !join?.knowsNoPeers
+    return followsFlags ? { ...identity, table: initialTable(options, identity.initialCluster) } : identity
   }
   if (join === undefined) {
-    const founding = foundingOf(options)
+    const initialCluster = initialClusterOf(options)
     return withNewDirectory({
-      founding,
+      initialCluster,
       self: options.self,
       directories: [],
-      roster: foundingRoster(options, founding),
+      table: initialTable(options, initialCluster),
     })
   }
   if (hasLog) throw new NotAMemberError(`${directory} holds a log: --join needs an empty directory`)
-  return withNewDirectory(await askToJoin(options, join))
+  return withNewDirectory(await requestJoin(options, join))
 }
 
 /** A founder that needs peers and has met none has decided nothing, so mistyped flags can still be mended. */
-function isUnbound({ founding, directories, roster }: Card): boolean {
+function isUncommitted({ initialCluster, directories, table }: MemberIdentity): boolean {
   return (
-    founding.voters > 1 &&
-    founding.backup === '' &&
-    roster.version === 0 &&
+    initialCluster.voters > 1 &&
+    initialCluster.backup === '' &&
+    table.version === 0 &&
     directories.length === 1
   )
 }
 
-export function withNewDirectory(card: Card): Card {
-  return { ...card, directories: [...card.directories, { node: card.self, id: randomUUID() }] }
+export function withNewDirectory(identity: MemberIdentity): MemberIdentity {
+  return { ...identity, directories: [...identity.directories, { node: identity.self, id: randomUUID() }] }
 }
 
 export function removedError(node: NodeId): NotAMemberError {
@@ -58,7 +58,7 @@ export function removedError(node: NodeId): NotAMemberError {
   )
 }
 
-function foundingOf({ protocol, cluster, addresses, parameters }: NodeOptions): Founding {
+function initialClusterOf({ protocol, cluster, addresses, parameters }: NodeOptions): InitialCluster {
   const nodes = addresses.length
   const voters = parameters.initialVoters || nodes
   return {
@@ -71,36 +71,36 @@ function foundingOf({ protocol, cluster, addresses, parameters }: NodeOptions): 
   }
 }
 
-function foundingRoster({ addresses }: NodeOptions, { voters }: Founding): Roster {
-  const seats = addresses.map(addressText).map((address, node) => {
+function initialTable({ addresses }: NodeOptions, { voters }: InitialCluster): MemberTable {
+  const entries = addresses.map(addressText).map((address, node) => {
     return {
       node,
       address,
       firstAddress: address,
       role: node < voters ? 'voter' : 'learner',
-      isTaken: true,
+      hasJoined: true,
     } as const
   })
-  return { version: 0, nextNode: seats.length, seats }
+  return { version: 0, nextNode: entries.length, entries }
 }
 
-function checkFlags({ founding, self, roster }: Card, options: NodeOptions): void {
+function checkFlags({ initialCluster, self, table }: MemberIdentity, options: NodeOptions): void {
   const check = (flag: string, what: string, saved: string | number, given: string | number) => {
     if (saved === given) return
     throw new NotAMemberError(
       `${options.directory} belongs to ${what} ${saved}, but ${flag} says ${given}: give each node a data directory of its own`,
     )
   }
-  check('--protocol', 'a node of', founding.protocol, options.protocol.name)
-  check('--cluster', 'the cluster', `'${founding.cluster}'`, `'${options.cluster}'`)
-  if (roster.version > 0 && !roster.seats.some(({ node }) => node === self))
+  check('--protocol', 'a node of', initialCluster.protocol, options.protocol.name)
+  check('--cluster', 'the cluster', `'${initialCluster.cluster}'`, `'${options.cluster}'`)
+  if (table.version > 0 && !table.entries.some(({ node }) => node === self))
     throw removedError(self)
   // A node that replaced a founder may keep the founder's flags.
-  if (options.join?.knowsNoPeers || self >= founding.nodes) return
+  if (options.join?.knowsNoPeers || self >= initialCluster.nodes) return
   check('--id', 'node', self, options.self)
-  if (roster.version === 0 && founding.nodes !== options.addresses.length) {
+  if (table.version === 0 && initialCluster.nodes !== options.addresses.length) {
     throw new NotAMemberError(
-      `${options.directory} belongs to a cluster of ${founding.nodes}, but --nodes lists ${options.addresses.length}: keep the list, and start further nodes with --join`,
+      `${options.directory} belongs to a cluster of ${initialCluster.nodes}, but --nodes lists ${options.addresses.length}: keep the list, and start further nodes with --join`,
     )
   }
 }

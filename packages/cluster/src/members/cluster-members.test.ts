@@ -2,7 +2,7 @@ import { rmSync } from 'node:fs'
 import { DecodeError } from '@quorate/core/model'
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
-import type { Gate } from '../network/handshake.ts'
+import type { PeerAuthorizer } from '../network/handshake.ts'
 import { LocalNodes, patiently } from '../testing/local-nodes.ts'
 import { until } from '../testing/raw-peer.ts'
 
@@ -179,14 +179,14 @@ test('--join takes the client port of a member too', async () => {
 
 test('random bytes are neither a card nor a request to join', async () => {
   const nodes = await LocalNodes.prepare()
-  const gate = (await nodes.start(0)).transport.gate as Gate
-  const card = gate.card()
+  const gate = (await nodes.start(0)).transport.gate as PeerAuthorizer
+  const identity = gate.identity()
   await fc.assert(
-    fc.asyncProperty(fc.uint8Array(), fc.nat(card.length - 20), async (bytes, kept) => {
-      const garbled = Buffer.concat([card.subarray(0, kept), bytes, Uint8Array.of(0xff)])
+    fc.asyncProperty(fc.uint8Array(), fc.nat(identity.length - 20), async (bytes, kept) => {
+      const garbled = Buffer.concat([identity.subarray(0, kept), bytes, Uint8Array.of(0xff)])
       expect(() => gate.refusalOf(1, garbled, true)).toThrow(DecodeError)
       await expect(gate.join(bytes)).rejects.toThrow()
     }),
   )
-  expect(gate.card()).toEqual(card)
+  expect(gate.identity()).toEqual(identity)
 })

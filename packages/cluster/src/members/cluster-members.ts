@@ -6,50 +6,50 @@ import type { NodeOptions } from '../config/node-options.ts'
 import type { ProcessHost } from '../host/process-host.ts'
 import type { Address } from '../network/address.ts'
 import { addressText, parseAddress, urlOf } from '../network/address.ts'
-import type { Gate } from '../network/handshake.ts'
+import type { PeerAuthorizer } from '../network/handshake.ts'
 import { PeerCallError } from '../network/peer-calls.ts'
 import type { Transport } from '../network/transport.ts'
 import { KnownMembers, type KnownMembersEvents } from './known-members.ts'
-import { Card, Founding, writeCard } from './member-identity.ts'
-import { Change, Roster, type Seat, staying } from './member-table.ts'
+import { MemberIdentity, InitialCluster, writeIdentity } from './member-identity.ts'
+import { Change, MemberTable, type MemberEntry, activeEntries } from './member-table.ts'
 import { type Member, type Membership, MembershipError, membershipReasons } from './membership.ts'
-import { commitTimeoutMs, RaftRoster } from './raft-membership.ts'
+import { commitTimeoutMs, RaftMembership } from './raft-membership.ts'
 
 const Answer = union({
-  done: { node: nodeId, roster: Roster },
+  done: { node: nodeId, table: MemberTable },
   refused: { reason: oneOf(...membershipReasons) },
 })
 
 /** How long a change waits for a leader, and then for its effect. */
-const patienceMs = 5_000
+const changeTimeoutMs = 5_000
 const pauseMs = 50
 
 export interface ClusterMembersParts extends Pick<KnownMembersEvents, 'expelled'> {
   readonly options: NodeOptions
-  readonly card: Card
+  readonly identity: MemberIdentity
   readonly host: ProcessHost
   readonly transport: Transport
 }
 
 /** Keeps a node's peers equal to the roster, and brings changes of the roster to the leader. */
-export class ClusterMembers implements Membership, Gate {
+export class ClusterMembers implements Membership, PeerAuthorizer {
   readonly clusterId: bigint
   readonly #parts: ClusterMembersParts
   readonly #known: KnownMembers
   /** Undefined where the members are fixed. */
-  readonly #replicated: RaftRoster | undefined
+  readonly #replicated: RaftMembership | undefined
   readonly #ids: bigint[] = []
   #isStopped = false
 
   constructor(parts: ClusterMembersParts) {
-    const { options, card, host, transport, expelled } = parts
+    const { options, identity, host, transport, evicted } = parts
     this.#parts = parts
-    this.clusterId = idFrom(encode(Founding, card.founding))
-    this.#known = new KnownMembers(card, { changed: (next) => this.#changed(next), expelled })
+    this.clusterId = idFrom(encode(InitialCluster, identity.initialCluster))
+    this.#known = new KnownMembers(identity, { changed: (next) => this.#changed(next), evicted })
     if (host.node instanceof Raft && options.publicKeysPath === undefined) {
-      this.#replicated = new RaftRoster(host.node, host, transport, this.#known)
+      this.#replicated = new RaftMembership(host.node, host, transport, this.#known)
     }
-    this.#connect(card)
+    this.#connect(identity)
     // Where nodes may lie, none is believed about the others.
     if (options.protocol.family !== 'crash') return
     transport.gate = this
@@ -61,7 +61,7 @@ export class ClusterMembers implements Membership, Gate {
   }
 
   start(): void {
-    writeCard(this.#parts.options.directory, this.#known.card)
+    writeIdentity(this.#parts.options.directory, this.#known.identity)
     this.#reconcileUntilStopped().catch((error: Error) => this.#parts.host.fail(error))
   }
 
@@ -77,7 +77,7 @@ export class ClusterMembers implements Membership, Gate {
   }
 
   list(): Member[] {
-    return staying(this.#known.card.roster).map((seat) => this.#memberOf(seat))
+    return activeEntries(this.#known.identity.table).map((entry) => this.#memberOf(entry))
   }
 
   async add(peerUrl: string, role: 'voter' | 'learner'): Promise<Member> {
@@ -92,7 +92,7 @@ export class ClusterMembers implements Membership, Gate {
 
   async remove(id: bigint): Promise<void> {
     const node = await this.#change({ kind: 'remove', node: this.#memberWith(id).node })
-    await until(() => this.#known.card.roster.seats.every((seat) => seat.node !== node))
+    await until(() => this.#known.identity.table.entries.every((entry) => entry.node !== node))
   }
 
   async update(id: bigint, peerUrl: string): Promise<void> {
@@ -105,19 +105,19 @@ export class ClusterMembers implements Membership, Gate {
 
   // ── Gate. ──
 
-  card(): Uint8Array {
-    return encode(Card, this.#known.card)
+  identity(): Uint8Array {
+    return encode(MemberIdentity, this.#known.identity)
   }
 
-  refusalOf(peer: NodeId, card: Uint8Array, wasDialled: boolean): string | undefined {
-    return this.#known.meet(peer, decode(Card, card), wasDialled)
+  refusalOf(peer: NodeId, identity: Uint8Array, isOutgoing: boolean): string | undefined {
+    return this.#known.checkPeer(peer, decode(MemberIdentity, identity), isOutgoing)
   }
 
   async join(request: Uint8Array): Promise<Uint8Array> {
     const change = decode(Change, request)
     if (change.kind !== 'join') throw new Error('a newcomer can only ask to join')
     const self = await this.#change({ ...change, address: checkedAddress(change.address) })
-    return encode(Card, { ...this.#known.card, self })
+    return encode(MemberIdentity, { ...this.#known.identity, self })
   }
 
   // ── Inside. ──
@@ -128,52 +128,52 @@ export class ClusterMembers implements Membership, Gate {
     return member
   }
 
-  #memberOf(seat: Seat): Member {
+  #memberOf(entry: MemberEntry): Member {
     const { options, host, transport } = this.#parts
-    const { node, isTaken, role } = seat
-    const address = this.#addressOf(seat)
+    const { node, hasJoined, role } = entry
+    const address = this.#addressOf(entry)
     const port = node === host.self ? options.clientPort : transport.clientPortOf(node)
     const hasTls = options.tls !== undefined
     return {
       node,
       id: this.idOf(node),
-      name: isTaken ? `node-${node}` : '',
+      name: hasJoined ? `node-${node}` : '',
       peerUrl: urlOf(address, hasTls),
       clientUrl: port ? urlOf({ host: address.host, port }, hasTls) : undefined,
-      isLearner: role === 'learner' || (isTaken && this.#replicated?.isVoting(node) === false),
+      isLearner: role === 'learner' || (hasJoined && this.#replicated?.isVoting(node) === false),
     }
   }
 
   /** For a founder, this node's flags win, unless they only repeat an address that was updated since. */
-  #addressOf({ node, address, firstAddress }: Seat): Address {
-    const { options, card } = this.#parts
-    const { nodes } = card.founding
-    const listsFounders = !options.join?.knowsNoPeers && options.addresses.length >= nodes
-    const given = listsFounders && node < nodes ? options.addresses[node] : undefined
+  #addressOf({ node, address, firstAddress }: MemberEntry): Address {
+    const { options, identity } = this.#parts
+    const { nodes } = identity.initialCluster
+    const listsInitialMembers = !options.join?.knowsNoPeers && options.addresses.length >= nodes
+    const given = listsInitialMembers && node < nodes ? options.addresses[node] : undefined
     const found = given && addressText(given) !== firstAddress ? given : parseAddress(address)
     if (found === undefined) throw new MembershipError('bad url')
     return found
   }
 
-  #connect({ self, roster }: Card): void {
-    const peers = roster.seats.filter(({ node, isTaken }) => isTaken && node !== self)
-    this.#parts.transport.setPeers(new Map(peers.map((seat) => [seat.node, this.#addressOf(seat)])))
-    this.#parts.host.growTo(roster.nextNode)
+  #connect({ self, table }: MemberIdentity): void {
+    const peers = table.entries.filter(({ node, hasJoined }) => hasJoined && node !== self)
+    this.#parts.transport.setPeers(new Map(peers.map((entry) => [entry.node, this.#addressOf(entry)])))
+    this.#parts.host.growTo(table.nextNode)
   }
 
-  #changed(card: Card): void {
+  #changed(identity: MemberIdentity): void {
     const { options, host, transport } = this.#parts
     if (this.#isStopped) throw new Error('the node is stopping')
-    this.#connect(card)
+    this.#connect(identity)
     try {
-      writeCard(options.directory, card)
+      writeIdentity(options.directory, identity)
     } catch (error) {
       host.fail(error as Error)
       throw error
     }
     for (const peer of transport.connected()) {
       // A peer that misses this gets the card with the next handshake.
-      transport.calls.ask(peer, 'members.card', encode(Card, card), patienceMs).catch(() => {})
+      transport.calls.ask(peer, 'members.card', encode(MemberIdentity, identity), changeTimeoutMs).catch(() => {})
     }
   }
 
@@ -186,11 +186,11 @@ export class ClusterMembers implements Membership, Gate {
 
   /** Returns the member that the change was about. */
   async #change(change: Change): Promise<NodeId> {
-    const deadlineMs = performance.now() + patienceMs
+    const deadlineMs = performance.now() + changeTimeoutMs
     for (;;) {
       const answer = decode(Answer, await this.#askLeader(change))
       if (answer.kind === 'done') {
-        this.#known.adopt({ ...answer.roster, seats: [...answer.roster.seats] })
+        this.#known.adopt({ ...answer.table, entries: [...answer.table.entries] })
         return answer.node
       }
       const mayRetry =
@@ -240,7 +240,7 @@ function checkedAddress(url: string): string {
 }
 
 async function until(isDone: () => boolean): Promise<void> {
-  const deadlineMs = performance.now() + patienceMs
+  const deadlineMs = performance.now() + changeTimeoutMs
   while (!isDone()) {
     if (performance.now() > deadlineMs) throw new MembershipError('timed out')
     await sleep(pauseMs)

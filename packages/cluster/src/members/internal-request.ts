@@ -3,7 +3,7 @@ import type { Outcome } from '@quorate/core/model'
 import type { ProcessHost } from '../host/process-host.ts'
 
 /** Proposes a command for the node itself. Resolves to undefined if there is no answer in time. */
-export function ownRequest(
+export function internalRequest(
   host: ProcessHost,
   command: unknown,
   timeoutMs: number,

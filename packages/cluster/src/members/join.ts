@@ -6,37 +6,37 @@ import { addressText } from '../network/address.ts'
 import { FrameDecoder } from '../network/frame-decoder.ts'
 import { writeFrame } from '../network/frame-writer.ts'
 import {
-  decodeGreeting,
-  encodeGreeting,
-  type Greeting,
+  decodeHandshake,
+  encodeHandshake,
+  type HandshakeMessage,
   joinTimeoutMs,
-  maxGreetingBytes,
+  maxHandshakeBytes,
 } from '../network/handshake.ts'
 import { dialPeer, type NodeTls } from '../network/tls.ts'
-import { Card, NotAMemberError } from './member-identity.ts'
+import { MemberIdentity, NotAMemberError } from './member-identity.ts'
 import { Change } from './member-table.ts'
 import { peerAddressOf } from './peer-addresses.ts'
 
 /** Members that cannot be reached are tried for so long: they may be starting too. */
-const patienceMs = 2_000
+const retryWindowMs = 2_000
 const pauseMs = 250
 
 /** Asks a member for a seat, and returns the card of the new member. @throws NotAMemberError */
-export async function askToJoin(
+export async function requestJoin(
   options: NodeOptions,
   { through, replaces }: JoinOptions,
-): Promise<Card> {
+): Promise<MemberIdentity> {
   const { protocol, cluster, addresses, self, tls } = options
   const address = addressText(addresses[self] as Address)
   const request = encode(Change, { kind: 'join', address, replaces })
   const greeting = { kind: 'join', protocol: protocol.name, cluster, request } as const
-  const deadlineMs = performance.now() + patienceMs
+  const deadlineMs = performance.now() + retryWindowMs
   for (;;) {
     const failures: string[] = []
     let wasRefused = false
     for (const member of through) {
       const answer = await exchange(await peerAddressOf(member, tls), tls, greeting)
-      if (answer.kind === 'joined') return decode(Card, answer.card)
+      if (answer.kind === 'joined') return decode(MemberIdentity, answer.identity)
       wasRefused ||= answer.kind === 'refused'
       failures.push(`${addressText(member)}: ${answer.reason.replaceAll(/\p{Cc}+/gu, ' ')}`)
     }
@@ -47,19 +47,19 @@ export async function askToJoin(
   }
 }
 
-type Answer = (Greeting & { kind: 'joined' | 'refused' }) | { kind: 'unanswered'; reason: string }
+type Answer = (HandshakeMessage & { kind: 'joined' | 'refused' }) | { kind: 'unanswered'; reason: string }
 
-function exchange(member: Address, tls: NodeTls | undefined, greeting: Greeting): Promise<Answer> {
+function exchange(member: Address, tls: NodeTls | undefined, greeting: HandshakeMessage): Promise<Answer> {
   return new Promise((resolve) => {
     let reason =
       'no member answers there; check the address, and that both nodes use TLS with the same authority, or neither'
-    const socket = dialPeer(member, tls, () => writeFrame(socket, encodeGreeting(greeting)))
+    const socket = dialPeer(member, tls, () => writeFrame(socket, encodeHandshake(greeting)))
     const deadline = setTimeout(() => socket.destroy(), joinTimeoutMs)
-    const decoder = new FrameDecoder(maxGreetingBytes)
+    const decoder = new FrameDecoder(maxHandshakeBytes)
     socket.on('data', (chunk) => {
       try {
         decoder.feed(chunk as Buffer, (frame) => {
-          const answer = decodeGreeting(frame)
+          const answer = decodeHandshake(frame)
           if (answer.kind === 'joined' || answer.kind === 'refused') resolve(answer)
           socket.destroy()
         })

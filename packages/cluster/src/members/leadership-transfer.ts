@@ -2,16 +2,16 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import { Raft } from '@quorate/core/protocols'
 import type { ProcessHost } from '../host/process-host.ts'
 import type { Transport } from '../network/transport.ts'
-import { ownRequest } from './internal-request.ts'
+import { internalRequest } from './internal-request.ts'
 
 /** A node that is told to stop waits no longer for a successor. */
-const patienceMs = 2_000
+const transferTimeoutMs = 2_000
 
 /**
  * If this node leads Raft, makes the connected voter with the longest log the leader. Multi-Paxos needs no such
  * step: its nodes take over as soon as the leader's connections close.
  */
-export async function handOver(host: ProcessHost, transport: Transport): Promise<void> {
+export async function transferLeadership(host: ProcessHost, transport: Transport): Promise<void> {
   const raft = host.node
   if (!(raft instanceof Raft) || raft.role !== 'leader' || !host.isRunning) return
   const [to] = transport
@@ -19,7 +19,7 @@ export async function handOver(host: ProcessHost, transport: Transport): Promise
     .filter((peer) => raft.isVoter(peer))
     .sort((left, right) => (raft.matchIndex[right] ?? 0) - (raft.matchIndex[left] ?? 0))
   if (to === undefined) return
-  const ended = ownRequest(host, { kind: 'transfer', to }, patienceMs).then(() => true)
+  const ended = internalRequest(host, { kind: 'transfer', to }, transferTimeoutMs).then(() => true)
   // The other one may be stopping too.
   while (transport.connected().includes(to)) {
     if (await Promise.race([ended, sleep(10)])) return

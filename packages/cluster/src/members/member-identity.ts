@@ -12,10 +12,10 @@ import {
 } from '@quorate/core/model'
 import { draftEnding } from '../storage/atomic-file.ts'
 import { readSealed, sealed } from '../storage/checksummed-file.ts'
-import { Roster } from './member-table.ts'
+import { MemberTable } from './member-table.ts'
 
 /** What all members agree on from the start. */
-export const Founding = struct({
+export const InitialCluster = struct({
   protocol: text,
   cluster: text,
   /** The digest of the backup that the cluster began with; empty if it began with nothing. */
@@ -25,17 +25,17 @@ export const Founding = struct({
   voters: natural,
   learners: natural,
 })
-export type Founding = Infer<typeof Founding>
+export type InitialCluster = Infer<typeof InitialCluster>
 
 /** What a node knows of itself and its cluster. It keeps this in the file `member`, and shows it to its peers. */
-export const Card = struct({
-  founding: Founding,
+export const MemberIdentity = struct({
+  initialCluster: InitialCluster,
   self: nodeId,
   /** Each data directory draws an id when it is made. These are the ids that the node has heard of. */
   directories: list(struct({ node: nodeId, id: text })),
-  roster: Roster,
+  table: MemberTable,
 })
-export type Card = Infer<typeof Card>
+export type MemberIdentity = Infer<typeof MemberIdentity>
 
 /** This node cannot be a member with this directory and these flags. The message says what to do. */
 export class NotAMemberError extends Error {
@@ -47,15 +47,15 @@ export function memberPath(directory: string): string {
 }
 
 /** @throws LogDamageError */
-export function readCard(directory: string): Card | undefined {
+export function readIdentity(directory: string): MemberIdentity | undefined {
   const path = memberPath(directory)
-  return existsSync(path) ? decode(Card, Buffer.concat(readSealed(path))) : undefined
+  return existsSync(path) ? decode(MemberIdentity, Buffer.concat(readSealed(path))) : undefined
 }
 
 /** Blocks until the card is durable, so that no message of a new peer is handled before. This is rare. */
-export function writeCard(directory: string, card: Card): void {
+export function writeIdentity(directory: string, identity: MemberIdentity): void {
   const path = memberPath(directory)
-  writeFileSync(path + draftEnding, Buffer.concat([...sealed([encode(Card, card)])]), {
+  writeFileSync(path + draftEnding, Buffer.concat([...sealed([encode(MemberIdentity, identity)])]), {
     flush: true,
   })
   renameSync(path + draftEnding, path)

@@ -14,7 +14,7 @@ import {
 } from '@quorate/core/model'
 import { MembershipError } from './membership.ts'
 
-const Seat = struct({
+const MemberEntry = struct({
   node: nodeId,
   /** `HOST:PORT`, for its peers. */
   address: text,
@@ -23,13 +23,13 @@ const Seat = struct({
   /** What it is meant to be. The leader brings Raft's configuration there, step by step. */
   role: oneOf('voter', 'learner', 'leaving'),
   /** False from when it is added until a node joins in its place. That happens only once. */
-  isTaken: bool,
+  hasJoined: bool,
 })
-export type Seat = Immutable<Infer<typeof Seat>>
+export type MemberEntry = Immutable<Infer<typeof MemberEntry>>
 
 /** Who the members are, and where. Version 0 comes from the flags; each later one was committed by Raft. */
-export const Roster = struct({ version: natural, nextNode: nodeId, seats: list(Seat) })
-export type Roster = Infer<typeof Roster>
+export const MemberTable = struct({ version: natural, nextNode: nodeId, entries: list(MemberEntry) })
+export type MemberTable = Infer<typeof MemberTable>
 
 export const Change = union({
   add: { address: text, role: oneOf('voter', 'learner') },
@@ -50,84 +50,84 @@ export interface Health {
 
 /** The next roster, and the member that a change was about. */
 export interface Changed {
-  readonly roster: Roster
+  readonly table: MemberTable
   readonly node: NodeId
 }
 
-const maxSeats = 64
+const maxMembers = 64
 
 /** The seats of those who are not leaving. */
-export function staying({ seats }: Roster): Seat[] {
-  return seats.filter(({ role }) => role !== 'leaving')
+export function activeEntries({ entries }: MemberTable): MemberEntry[] {
+  return entries.filter(({ role }) => role !== 'leaving')
 }
 
 /** @throws MembershipError */
-export function changeRoster(present: Roster, change: Change, health: Health): Changed {
-  const roster = { ...present, version: present.version + 1 }
+export function applyChange(present: MemberTable, change: Change, health: Health): Changed {
+  const table = { ...present, version: present.version + 1 }
   switch (change.kind) {
     case 'add':
-      return add(roster, change.address, change.role, false)
+      return add(table, change.address, change.role, false)
     case 'promote':
-      if (seatOf(roster, change.node).role !== 'learner') throw new MembershipError('not a learner')
+      if (entryOf(table, change.node).role !== 'learner') throw new MembershipError('not a learner')
       if (!health.hasCaughtUp(change.node)) throw new MembershipError('learner behind')
-      return edit(roster, change.node, { role: 'voter' })
+      return edit(table, change.node, { role: 'voter' })
     case 'remove':
-      return remove(roster, change.node, health)
+      return remove(table, change.node, health)
     case 'update':
-      if (seatOf(roster, change.node).address !== change.address) checkFree(roster, change.address)
-      return edit(roster, change.node, { address: change.address })
+      if (entryOf(table, change.node).address !== change.address) checkFree(table, change.address)
+      return edit(table, change.node, { address: change.address })
     case 'join':
-      return join(roster, change, health)
+      return join(table, change, health)
   }
 }
 
 /** A seat that was taken may have voted. Whoever comes for it without that memory gets a new number. */
 function join(
-  roster: Roster,
+  table: MemberTable,
   { address, replaces }: Change & { kind: 'join' },
   health: Health,
 ): Changed {
-  const seat =
+  const entry =
     replaces === undefined
-      ? staying(roster).find((seat) => seat.address === address)
-      : seatOf(roster, replaces)
-  if (seat === undefined) return add(roster, address, 'voter', true)
-  if (!seat.isTaken && seat.address === address) return edit(roster, seat.node, { isTaken: true })
-  if (health.isRunning(seat.node)) throw new MembershipError('still running')
-  return add(remove(roster, seat.node, health).roster, address, seat.role, true)
+      ? activeEntries(table).find((entry) => entry.address === address)
+      : entryOf(table, replaces)
+  if (entry === undefined) return add(table, address, 'voter', true)
+  if (!entry.hasJoined && entry.address === address) return edit(table, entry.node, { hasJoined: true })
+  if (health.isRunning(entry.node)) throw new MembershipError('still running')
+  return add(remove(table, entry.node, health).table, address, entry.role, true)
 }
 
-function add(roster: Roster, address: string, role: Seat['role'], isTaken: boolean): Changed {
-  checkFree(roster, address)
-  if (staying(roster).length >= maxSeats) throw new MembershipError('too many')
-  const node = roster.nextNode
-  const seats = [...roster.seats, { node, address, firstAddress: address, role, isTaken }]
-  return { roster: { ...roster, nextNode: node + 1, seats }, node }
+function add(table: MemberTable, address: string, role: MemberEntry['role'], hasJoined: boolean): Changed {
+  checkFree(table, address)
+  if (activeEntries(table).length >= maxMembers) throw new MembershipError('too many')
+  const node = table.nextNode
+  const entries = [...table.entries, { node, address, firstAddress: address, role, hasJoined }]
+  return { table: { ...table, nextNode: node + 1, entries }, node }
 }
 
-function remove(roster: Roster, node: NodeId, health: Health): Changed {
-  const changed = edit(roster, node, { role: 'leaving' })
-  const voters = staying(changed.roster).filter((seat) => health.isVoting(seat.node))
-  const running = voters.filter((seat) => health.isRunning(seat.node))
+function remove(table: MemberTable, node: NodeId, health: Health): Changed {
+  const changed = edit(table, node, { role: 'leaving' })
+  const voters = activeEntries(changed.table).filter((entry) => health.isVoting(entry.node))
+  const running = voters.filter((entry) => health.isRunning(entry.node))
   if (2 * running.length <= voters.length) throw new MembershipError('no quorum left')
   return changed
 }
 
-function edit(roster: Roster, node: NodeId, changes: Partial<Seat>): Changed {
-  const edited = { ...seatOf(roster, node), ...changes }
+function edit(table: MemberTable, node: NodeId, changes: Partial<MemberEntry>): Changed {
+  const edited = { ...entryOf(table, node), ...changes }
   return {
-    roster: { ...roster, seats: roster.seats.map((seat) => (seat.node === node ? edited : seat)) },
+    table: { ...table, entries: table.entries.map((entry) => (entry.node === node ? edited : entry)) },
     node,
   }
 }
 
-function seatOf(roster: Roster, node: NodeId): Seat {
-  const seat = staying(roster).find((seat) => seat.node === node)
-  if (seat === undefined) throw new MembershipError('not found')
-  return seat
+function entryOf(table: MemberTable, node: NodeId): MemberEntry {
+  const entry = activeEntries(table).find((entry) => entry.node === node)
+  if (entry === undefined) throw new MembershipError('not found')
+  return entry
 }
 
-function checkFree(roster: Roster, address: string): void {
-  if (staying(roster).some((seat) => seat.address === address))
+function checkFree(table: MemberTable, address: string): void {
+  if (activeEntries(table).some((entry) => entry.address === address))
     throw new MembershipError('url exists')
 }

@@ -2,7 +2,7 @@ import { once } from 'node:events'
 import { type IncomingMessage, request } from 'node:http'
 import type { Address } from '../network/address.ts'
 import { parseAddress } from '../network/address.ts'
-import { handshakeTimeoutMs, maxGreetingBytes } from '../network/handshake.ts'
+import { handshakeTimeoutMs, maxHandshakeBytes } from '../network/handshake.ts'
 import { dialPeer, type NodeTls } from '../network/tls.ts'
 
 interface MemberList {
@@ -28,7 +28,7 @@ export async function peerAddressOf(address: Address, tls: NodeTls | undefined):
     let body = ''
     for await (const chunk of response) {
       body += chunk
-      if (body.length > maxGreetingBytes) return address
+      if (body.length > maxHandshakeBytes) return address
     }
     const { header, members } = JSON.parse(body) as MemberList
     return (

@@ -2,28 +2,28 @@ import { decode, encode, type NodeId } from '@quorate/core/model'
 import { AddressBook, type Raft } from '@quorate/core/protocols'
 import type { ProcessHost } from '../host/process-host.ts'
 import type { Transport } from '../network/transport.ts'
-import { ownRequest } from './internal-request.ts'
+import { internalRequest } from './internal-request.ts'
 import type { KnownMembers } from './known-members.ts'
 import {
   type Change,
   type Changed,
-  changeRoster,
+  applyChange,
   type Health,
-  Roster,
-  staying,
+  MemberTable,
+  activeEntries,
 } from './member-table.ts'
 import { MembershipError } from './membership.ts'
 
 /** How long the leader waits for one entry to be committed. */
 export const commitTimeoutMs = 4_000
 /** A learner that lacks no more entries than this may become a voter. */
-const closeEntries = 1_000
+const maxLearnerLag = 1_000
 
 /**
  * Replicates the roster as Raft's address book. A change commits a new roster and nothing else. Whoever leads
  * then moves Raft's configuration towards it, so a change is finished even if its leader crashes.
  */
-export class RaftRoster implements Health {
+export class RaftMembership implements Health {
   readonly raft: Raft
   readonly #host: ProcessHost
   readonly #transport: Transport
@@ -47,15 +47,15 @@ export class RaftRoster implements Health {
   hasCaughtUp(node: NodeId): boolean {
     const { matchIndex, commitIndex } = this.raft
     return (
-      this.isRunning(node) && (matchIndex[node] ?? 0) >= Math.max(1, commitIndex - closeEntries)
+      this.isRunning(node) && (matchIndex[node] ?? 0) >= Math.max(1, commitIndex - maxLearnerLag)
     )
   }
 
   /** @throws MembershipError; with `no leader`, the change may be tried again */
   async change(change: Change): Promise<Changed> {
     if (!this.#leads) throw new MembershipError('no leader')
-    const changed = changeRoster(this.#roster(), change, this)
-    const outcome = await this.#commit(changed.roster)
+    const changed = applyChange(this.#table(), change, this)
+    const outcome = await this.#commit(changed.table)
     if (outcome?.kind !== 'done') throw new MembershipError(outcome ? 'no leader' : 'timed out')
     return changed
   }
@@ -63,27 +63,27 @@ export class RaftRoster implements Health {
   /** Takes one step towards the roster, if this node leads. A step that fails is taken again the next time. */
   async reconcile(): Promise<void> {
     const { raft } = this
-    const roster = this.#roster()
+    const table = this.#table()
     if (
-      roster.version === 0 ||
+      table.version === 0 ||
       !this.#leads ||
       raft.isJoint ||
       raft.commitIndex < raft.configurationIndex
     )
       return
-    const seats = staying(roster)
-    const voters = seats
+    const entries = activeEntries(table)
+    const voters = entries
       .filter(
         ({ node, role }) => role === 'voter' && (this.isVoting(node) || this.hasCaughtUp(node)),
       )
       .map(({ node }) => node)
-    const learners = seats.map(({ node }) => node).filter((node) => !voters.includes(node))
+    const learners = entries.map(({ node }) => node).filter((node) => !voters.includes(node))
     const present = raft.configuration
     if (raft.change || !isSame(voters, present.voters) || !isSame(learners, present.learners)) {
-      await ownRequest(this.#host, { kind: 'configure', voters, learners }, commitTimeoutMs)
-    } else if (seats.length < roster.seats.length) {
+      await internalRequest(this.#host, { kind: 'configure', voters, learners }, commitTimeoutMs)
+    } else if (entries.length < table.entries.length) {
       // Only now are the votes of those who leave no longer needed.
-      await this.#commit({ ...roster, version: roster.version + 1, seats })
+      await this.#commit({ ...table, version: table.version + 1, entries })
     }
   }
 
@@ -92,17 +92,17 @@ export class RaftRoster implements Health {
     return this.raft.role === 'leader' && this.raft.lastApplied >= this.raft.termStart
   }
 
-  #roster(): Roster {
+  #table(): MemberTable {
     const book = this.raft.addressBook
-    if (book && book.version > this.#known.card.roster.version)
-      this.#known.adopt(decode(Roster, book.content))
-    return this.#known.card.roster
+    if (book && book.version > this.#known.identity.table.version)
+      this.#known.adopt(decode(MemberTable, book.content))
+    return this.#known.identity.table
   }
 
-  async #commit(roster: Roster) {
-    const book = AddressBook({ version: roster.version, content: encode(Roster, roster) })
-    const outcome = await ownRequest(this.#host, { kind: 'addressBook', book }, commitTimeoutMs)
-    if (outcome?.kind === 'done') this.#known.adopt(roster)
+  async #commit(table: MemberTable) {
+    const book = AddressBook({ version: table.version, content: encode(MemberTable, table) })
+    const outcome = await internalRequest(this.#host, { kind: 'addressBook', book }, commitTimeoutMs)
+    if (outcome?.kind === 'done') this.#known.adopt(table)
     return outcome
   }
 }

@@ -7,7 +7,7 @@ import { lengthBytes } from './frame-decoder.ts'
  */
 const copiedBytes = 16_384
 /** The socket is given about so many bytes at once. */
-const bunchBytes = 262_144
+const batchBytes = 262_144
 
 /** Writes one frame. */
 export function writeFrame(socket: Socket, payload: Uint8Array): void {
@@ -21,14 +21,14 @@ export function writeFrame(socket: Socket, payload: Uint8Array): void {
  * Writes frames from `from` on, with as few writes as possible, until the bunch is full.
  * @returns the place of the first frame that was not written
  */
-export function writeBunch(
+export function writeBatch(
   socket: Socket,
   payloads: readonly (Uint8Array | undefined)[],
   from: number,
 ): number {
   let bytes = 0
   let end = from
-  while (end < payloads.length && bytes < bunchBytes) {
+  while (end < payloads.length && bytes < batchBytes) {
     bytes += lengthBytes + (payloads[end] as Uint8Array).length
     end += 1
   }

@@ -23,7 +23,7 @@ import type { NodeKeys } from './node-keys.ts'
  *
  * `hello` and `refused` never change their form, so that any two versions can tell each other what is wrong.
  */
-export const Greeting = union({
+export const HandshakeMessage = union({
   hello: {
     magic: text,
     /** The newest version that the sender speaks. */
@@ -40,17 +40,17 @@ export const Greeting = union({
     challenge: bytes,
   },
   /** `version` is the newest that both speak, and holds for this connection. */
-  welcome: { version: natural, clientPort: natural, challenge: bytes, proof: bytes, card: bytes },
+  welcome: { version: natural, clientPort: natural, challenge: bytes, proof: bytes, identity: bytes },
   refused: { reason: text },
-  proof: { proof: bytes, card: bytes },
+  proof: { proof: bytes, identity: bytes },
   /** Sent at intervals after the handshake by the node that was dialled, to show that it is still there. */
   alive: {},
   /** In place of `hello`, from a node that wants to become a member. The answer ends the connection. */
   join: { protocol: text, cluster: text, request: bytes },
-  joined: { card: bytes },
+  joined: { identity: bytes },
 })
-export type Greeting = Infer<typeof Greeting>
-export type Hello = Extract<Greeting, { kind: 'hello' }>
+export type HandshakeMessage = Infer<typeof HandshakeMessage>
+export type Hello = Extract<HandshakeMessage, { kind: 'hello' }>
 
 export const magic = 'quorate'
 /** The version of the handshake and of the frames after it. */
@@ -61,7 +61,7 @@ export const version = 2
  */
 const oldestVersion = 2
 /** The most bytes of a greeting. */
-export const maxGreetingBytes = 1 << 17
+export const maxHandshakeBytes = 1 << 17
 export const challengeBytes = 32
 /** A handshake that takes longer than this fails. */
 export const handshakeTimeoutMs = 5_000
@@ -69,16 +69,16 @@ export const handshakeTimeoutMs = 5_000
 export const joinTimeoutMs = 10_000
 
 /** Decides who is a member, where that can change. Nodes show each other a card in the handshake. */
-export interface Gate {
-  card(): Uint8Array
+export interface PeerAuthorizer {
+  identity(): Uint8Array
   /** Why the peer with this card is refused; undefined if it is not. @throws if the bytes are no card */
-  refusalOf(peer: NodeId, card: Uint8Array, wasDialled: boolean): string | undefined
+  refusalOf(peer: NodeId, identity: Uint8Array, isOutgoing: boolean): string | undefined
   /** Makes a newcomer a member, and returns its card. Rejects with the reason for a refusal. */
   join(request: Uint8Array): Promise<Uint8Array>
 }
 
 /** What both ends of a connection must agree on, and who this end is. */
-export interface Party {
+export interface LocalNode {
   readonly protocol: string
   /** The name of the cluster: any text. */
   readonly cluster: string
@@ -92,7 +92,7 @@ export interface Party {
  * Why this node refuses the hello, in one line that says what would be right; undefined if it accepts
  * it.
  */
-export function refusalOf(hello: Hello, party: Party, hasGate: boolean): string | undefined {
+export function refusalOf(hello: Hello, party: LocalNode, hasGate: boolean): string | undefined {
   return (
     wanted('the magic', hello.magic, magic) ??
     versionRefusal(Math.min(hello.version, version)) ??
@@ -113,8 +113,8 @@ export function versionRefusal(agreed: number): string | undefined {
 }
 
 export function clusterRefusal(
-  theirs: Pick<Party, 'protocol' | 'cluster'>,
-  party: Party,
+  theirs: Pick<LocalNode, 'protocol' | 'cluster'>,
+  party: LocalNode,
 ): string | undefined {
   return (
     wanted('protocol', theirs.protocol, party.protocol) ??
@@ -171,11 +171,11 @@ export function isProven(
   return keys ? keys.verify(node, transcript(purpose, hello, answer), proof) : proof.length === 0
 }
 
-export function encodeGreeting(greeting: Greeting): Uint8Array {
-  return encode(Greeting, greeting)
+export function encodeHandshake(greeting: HandshakeMessage): Uint8Array {
+  return encode(HandshakeMessage, greeting)
 }
 
 /** @throws DecodeError */
-export function decodeGreeting(frame: Uint8Array): Greeting {
-  return decode(Greeting, frame)
+export function decodeHandshake(frame: Uint8Array): HandshakeMessage {
+  return decode(HandshakeMessage, frame)
 }

@@ -6,27 +6,27 @@ import { writeFrame } from './frame-writer.ts'
 import {
   challengeBytes,
   clusterRefusal,
-  decodeGreeting,
-  encodeGreeting,
-  type Gate,
-  type Greeting,
+  decodeHandshake,
+  encodeHandshake,
+  type PeerAuthorizer,
+  type HandshakeMessage,
   type Hello,
   handshakeTimeoutMs,
   isProven,
   joinTimeoutMs,
-  maxGreetingBytes,
-  type Party,
+  maxHandshakeBytes,
+  type LocalNode,
   prove,
   refusalOf,
   version,
 } from './handshake.ts'
 
 export interface IncomingConnectionOptions {
-  readonly party: Party
-  readonly gate: Gate | undefined
+  readonly party: LocalNode
+  readonly gate: PeerAuthorizer | undefined
   readonly maxFrameBytes: number
   /** How often to tell the peer that this node is still there. */
-  readonly aliveMs: number
+  readonly keepAliveMs: number
   /** Why this peer is refused now; undefined if it is not. */
   refuses(peer: NodeId): string | undefined
   /** Called when the peer has proven who it is. Its messages follow. */
@@ -45,7 +45,7 @@ const sliceMs = 5
 export class IncomingConnection {
   readonly #options: IncomingConnectionOptions
   readonly #socket: Socket
-  readonly #decoder = new FrameDecoder(maxGreetingBytes)
+  readonly #decoder = new FrameDecoder(maxHandshakeBytes)
   readonly #challenge = randomBytes(challengeBytes)
   #hello: Hello | undefined
   #isOpen = false
@@ -105,7 +105,7 @@ export class IncomingConnection {
     try {
       this.#decoder.feed(chunk, (frame) => {
         if (this.#isOpen) this.#options.receive((this.#hello as Hello).from, frame)
-        else this.#greeted(frame)
+        else this.#onHandshake(frame)
       })
     } catch (error) {
       const { peer } = this
@@ -115,9 +115,9 @@ export class IncomingConnection {
   }
 
   /** Takes a step of the handshake. @throws if the connection cannot be used */
-  #greeted(frame: Uint8Array): void {
+  #onHandshake(frame: Uint8Array): void {
     const { party, gate } = this.#options
-    const greeting = decodeGreeting(frame)
+    const greeting = decodeHandshake(frame)
     if (this.#hello === undefined) {
       if (greeting.kind === 'join') return void this.#join(greeting)
       if (greeting.kind !== 'hello') throw new Error(`'${greeting.kind}' before 'hello'`)
@@ -130,13 +130,13 @@ export class IncomingConnection {
       const challenge = this.#challenge
       writeFrame(
         this.#socket,
-        encodeGreeting({
+        encodeHandshake({
           kind: 'welcome',
           version: Math.min(greeting.version, version),
           clientPort,
           challenge,
           proof,
-          card: gate?.card() ?? new Uint8Array(0),
+          identity: gate?.identity() ?? new Uint8Array(0),
         }),
       )
       return
@@ -146,17 +146,17 @@ export class IncomingConnection {
     if (!isProven(party.keys, hello.from, 'proof', hello, this.#challenge, greeting.proof)) {
       return this.#refuse(`you cannot prove that you are node ${hello.from}`)
     }
-    const reason = gate?.refusalOf(hello.from, greeting.card, false)
+    const reason = gate?.refusalOf(hello.from, greeting.identity, false)
     if (reason !== undefined) return this.#refuse(reason)
     this.#isOpen = true
     this.#decoder.maxBytes = this.#options.maxFrameBytes
     clearTimeout(this.#deadline)
-    const alive = encodeGreeting({ kind: 'alive' })
-    this.#alive = setInterval(() => writeFrame(this.#socket, alive), this.#options.aliveMs)
+    const alive = encodeHandshake({ kind: 'alive' })
+    this.#alive = setInterval(() => writeFrame(this.#socket, alive), this.#options.keepAliveMs)
     this.#options.opened(this, hello)
   }
 
-  async #join(greeting: Greeting & { kind: 'join' }): Promise<void> {
+  async #join(greeting: HandshakeMessage & { kind: 'join' }): Promise<void> {
     const { party, gate } = this.#options
     const reason = clusterRefusal(greeting, party)
     if (reason !== undefined || gate === undefined)
@@ -167,7 +167,7 @@ export class IncomingConnection {
     try {
       writeFrame(
         this.#socket,
-        encodeGreeting({ kind: 'joined', card: await gate.join(greeting.request) }),
+        encodeHandshake({ kind: 'joined', identity: await gate.join(greeting.request) }),
       )
       this.#socket.end()
     } catch (error) {
@@ -177,7 +177,7 @@ export class IncomingConnection {
 
   #refuse(reason: string): void {
     this.#decoder.stop()
-    writeFrame(this.#socket, encodeGreeting({ kind: 'refused', reason }))
+    writeFrame(this.#socket, encodeHandshake({ kind: 'refused', reason }))
     this.#socket.end()
   }
 }

@@ -3,17 +3,17 @@ import type { Socket } from 'node:net'
 import type { NodeId } from '@quorate/core/model'
 import type { Address } from './address.ts'
 import { FrameDecoder } from './frame-decoder.ts'
-import { writeBunch, writeFrame } from './frame-writer.ts'
+import { writeBatch, writeFrame } from './frame-writer.ts'
 import {
   challengeBytes,
-  decodeGreeting,
-  encodeGreeting,
-  type Gate,
+  decodeHandshake,
+  encodeHandshake,
+  type PeerAuthorizer,
   type Hello,
   isProven,
   magic,
-  maxGreetingBytes,
-  type Party,
+  maxHandshakeBytes,
+  type LocalNode,
   prove,
   version,
   versionRefusal,
@@ -21,8 +21,8 @@ import {
 import { dialPeer, type NodeTls } from './tls.ts'
 
 export interface OutgoingLinkOptions {
-  readonly party: Party
-  gate(): Gate | undefined
+  readonly party: LocalNode
+  gate(): PeerAuthorizer | undefined
   readonly peer: NodeId
   readonly address: Address
   readonly tls: NodeTls | undefined
@@ -91,7 +91,7 @@ export class OutgoingLink {
   }
 
   /** The peer is known to be back: ends the pause before the next attempt. */
-  hurry(): void {
+  retryNow(): void {
     if (this.#state !== 'waiting') return
     clearTimeout(this.#retry)
     this.#dial()
@@ -148,7 +148,7 @@ export class OutgoingLink {
     const socket = this.#socket
     if (this.#state !== 'open' || socket === undefined) return
     while (this.#head < this.#queue.length && !socket.writableNeedDrain) {
-      const end = writeBunch(socket, this.#queue, this.#head)
+      const end = writeBatch(socket, this.#queue, this.#head)
       for (; this.#head < end; this.#head += 1) {
         this.#queueBytes -= (this.#queue[this.#head] as Uint8Array).length
         this.#queue[this.#head] = undefined
@@ -170,7 +170,7 @@ export class OutgoingLink {
   #dial(): void {
     const { party, peer, address, tls, silenceMs } = this.#options
     this.#state = 'greeting'
-    const socket = dialPeer(address, tls, () => writeFrame(socket, encodeGreeting(hello)))
+    const socket = dialPeer(address, tls, () => writeFrame(socket, encodeHandshake(hello)))
     this.#socket = socket
     const hello: Hello = {
       kind: 'hello',
@@ -184,20 +184,20 @@ export class OutgoingLink {
       challenge: randomBytes(challengeBytes),
     }
     let reason = 'the peer closed the connection'
-    const decoder = new FrameDecoder(maxGreetingBytes)
-    let words = 0
+    const decoder = new FrameDecoder(maxHandshakeBytes)
+    let chunksReceived = 0
     const silence = setTimeout(() => {
-      const heard = words
+      const chunksBefore = chunksReceived
       // Perhaps this process was paused, and the peer's bytes still wait to be read: read them first.
       setImmediate(() => {
-        if (words === heard) socket.destroy(new Error('the peer is silent'))
+        if (chunksReceived === chunksBefore) socket.destroy(new Error('the peer is silent'))
       })
     }, silenceMs)
     socket.on('data', (chunk) => {
-      words += 1
+      chunksReceived += 1
       silence.refresh()
       try {
-        decoder.feed(chunk as Buffer, (frame) => this.#greeted(socket, hello, frame))
+        decoder.feed(chunk as Buffer, (frame) => this.#onHandshake(socket, hello, frame))
       } catch (error) {
         socket.destroy(error as Error)
       }
@@ -216,9 +216,9 @@ export class OutgoingLink {
   }
 
   /** Takes the peer's answer. @throws if the connection cannot be used */
-  #greeted(socket: Socket, hello: Hello, frame: Uint8Array): void {
+  #onHandshake(socket: Socket, hello: Hello, frame: Uint8Array): void {
     const { party, peer } = this.#options
-    const greeting = decodeGreeting(frame)
+    const greeting = decodeHandshake(frame)
     if (this.#state === 'open' && greeting.kind === 'alive') return
     if (greeting.kind === 'refused') throw new Error(`the peer refused: ${greeting.reason}`)
     if (this.#state !== 'greeting' || greeting.kind !== 'welcome') {
@@ -229,14 +229,14 @@ export class OutgoingLink {
       throw new Error(`the peer cannot prove that it is node ${peer}`)
     }
     const gate = this.#options.gate()
-    const reason = versionRefusal(greeting.version) ?? gate?.refusalOf(peer, greeting.card, true)
+    const reason = versionRefusal(greeting.version) ?? gate?.refusalOf(peer, greeting.identity, true)
     if (reason !== undefined) throw new Error(reason)
     // The peer's card may have given it another address, and so ended this link.
     if (this.#socket !== socket) return
     const ours = prove(party.keys, 'proof', hello, challenge)
     writeFrame(
       socket,
-      encodeGreeting({ kind: 'proof', proof: ours, card: gate?.card() ?? new Uint8Array(0) }),
+      encodeHandshake({ kind: 'proof', proof: ours, identity: gate?.identity() ?? new Uint8Array(0) }),
     )
     this.#state = 'open'
     this.#retryMs = firstRetryMs

@@ -17,7 +17,7 @@ const Envelope = union({
 type Envelope = Infer<typeof Envelope>
 
 /** The first byte of a call's frame. A protocol's frame begins with the small number of its kind. */
-export const callMark = 0xff
+export const callPrefix = 0xff
 
 type Handler = (body: Uint8Array, from: NodeId) => Promise<Uint8Array> | Uint8Array
 
@@ -71,7 +71,7 @@ export class PeerCalls {
     })
   }
 
-  /** Takes a frame that begins with `callMark`. @throws DecodeError */
+  /** Takes a frame that begins with `callPrefix`. @throws DecodeError */
   receive(from: NodeId, frame: Uint8Array): void {
     const envelope = decode(Envelope, frame.subarray(1))
     if (envelope.kind === 'request') {
@@ -104,6 +104,6 @@ export class PeerCalls {
   }
 
   #post(to: NodeId, envelope: Envelope): void {
-    this.#send(to, Buffer.concat([Uint8Array.of(callMark), encode(Envelope, envelope)]))
+    this.#send(to, Buffer.concat([Uint8Array.of(callPrefix), encode(Envelope, envelope)]))
   }
 }

@@ -8,7 +8,7 @@ import { RawPeer, until } from '../testing/raw-peer.ts'
 import { temporaryDirectory } from '../testing/temporary-directory.ts'
 import { freePorts } from '../util/free-ports.ts'
 import { writeFrame } from './frame-writer.ts'
-import { encodeGreeting, type Party } from './handshake.ts'
+import { encodeHandshake, type LocalNode } from './handshake.ts'
 import { ensureNodeKey, readNodeKeys, writePublicKeys } from './node-keys.ts'
 import { Transport, type TransportEvent, type TransportOptions } from './transport.ts'
 
@@ -24,7 +24,7 @@ const garbage = 'garbage'
 async function makeEnds(
   options: (
     node: number,
-  ) => Partial<Omit<TransportOptions, 'party'>> & { party?: Partial<Party> } = () => ({}),
+  ) => Partial<Omit<TransportOptions, 'party'>> & { party?: Partial<LocalNode> } = () => ({}),
 ): Promise<{ ends: [End, End]; ports: [number, number] }> {
   const ports = (await freePorts(2)) as [number, number]
   const end = (self: number): End => {
@@ -261,10 +261,10 @@ test('a peer that falls silent counts as gone, but not one that only sends signs
     const challenge = new Uint8Array(32)
     writeFrame(
       socket,
-      encodeGreeting({
+      encodeHandshake({
         kind: 'welcome',
         version: 2,
-        card: new Uint8Array(0),
+        identity: new Uint8Array(0),
         clientPort: 0,
         challenge,
         proof: new Uint8Array(0),

@@ -3,10 +3,10 @@ import type { Server, Socket } from 'node:net'
 import type { NodeId } from '@quorate/core/model'
 import type { Address } from './address.ts'
 import { addressText } from './address.ts'
-import type { Gate, Party } from './handshake.ts'
+import type { PeerAuthorizer, LocalNode } from './handshake.ts'
 import { IncomingConnection } from './incoming-connection.ts'
 import { OutgoingLink } from './outgoing-link.ts'
-import { callMark, PeerCalls } from './peer-calls.ts'
+import { callPrefix, PeerCalls } from './peer-calls.ts'
 import { createPeerServer, type NodeTls } from './tls.ts'
 
 /** Events on the network, for the log of the node. */
@@ -16,7 +16,7 @@ export type TransportEvent =
   | { readonly kind: 'misbehaved'; readonly peer: NodeId; readonly reason: string }
 
 export interface TransportOptions {
-  readonly party: Party
+  readonly party: LocalNode
   /** The address at which each node listens for its peers. */
   readonly addresses: readonly Address[]
   /** The address to bind to, if it differs from the one in `addresses`: `0.0.0.0` for all. */
@@ -43,7 +43,7 @@ const defaultMaxQueueBytes = 64 << 20
 const defaultBanMs = 1_000
 const defaultSilenceMs = 10_000
 /** A node sends so many signs of life in the time after which silence would make it count as gone. */
-const wordsInSilence = 5
+const keepAlivesPerTimeout = 5
 /**
  * Connections allowed beyond one for each peer: new ones that replace old ones, or that fail the
  * handshake.
@@ -56,7 +56,7 @@ const spareConnections = 32
  */
 export class Transport {
   /** Without a gate, the peers are the nodes that `party` counts. */
-  gate: Gate | undefined
+  gate: PeerAuthorizer | undefined
   readonly calls = new PeerCalls(
     (to, frame) => this.#links.get(to)?.send(frame),
     (peer) => this.#links.get(peer)?.isOpen === true,
@@ -213,18 +213,18 @@ export class Transport {
       party,
       gate: this.gate,
       maxFrameBytes: maxFrameBytes ?? defaultMaxFrameBytes,
-      aliveMs: (silenceMs ?? defaultSilenceMs) / wordsInSilence,
+      keepAliveMs: (silenceMs ?? defaultSilenceMs) / keepAlivesPerTimeout,
       refuses: (peer) => this.#refuses(peer),
       opened: (opened, hello) => {
         for (const other of this.#incoming) {
           if (other !== opened && other.peer === hello.from) other.close()
         }
         this.#clientPorts.set(hello.from, hello.clientPort)
-        this.#links.get(hello.from)?.hurry()
+        this.#links.get(hello.from)?.retryNow()
         if (this.#paused) opened.pause()
       },
       receive: (peer, frame) =>
-        frame[0] === callMark ? this.calls.receive(peer, frame) : receive(peer, frame),
+        frame[0] === callPrefix ? this.calls.receive(peer, frame) : receive(peer, frame),
       misbehaved: (peer, error) => {
         this.#bannedUntil.set(peer, performance.now() + (banMs ?? defaultBanMs))
         report?.({ kind: 'misbehaved', peer, reason: error.message })

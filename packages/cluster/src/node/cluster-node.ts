@@ -5,10 +5,10 @@ import type { Output, ParameterValues } from '@quorate/core/model'
 import { Raft } from '@quorate/core/protocols'
 import type { NodeOptions } from '../config/node-options.ts'
 import { ProcessHost } from '../host/process-host.ts'
-import { ownCard, removedError } from '../members/bootstrap.ts'
+import { loadIdentity, removedError } from '../members/bootstrap.ts'
 import { ClusterMembers } from '../members/cluster-members.ts'
-import { handOver } from '../members/leadership-transfer.ts'
-import { type Card, memberPath, NotAMemberError } from '../members/member-identity.ts'
+import { transferLeadership } from '../members/leadership-transfer.ts'
+import { type MemberIdentity, memberPath, NotAMemberError } from '../members/member-identity.ts'
 import type { Membership } from '../members/membership.ts'
 import type { Address } from '../network/address.ts'
 import { ensureNodeKey, type NodeKeys, readNodeKeys } from '../network/node-keys.ts'
@@ -36,7 +36,7 @@ interface Services {
 }
 
 /** A removed node goes on for so long, to answer the client that removed it. */
-const farewellMs = 500
+const removalGraceMs = 500
 
 /** One node of a cluster: the protocol's class with a disk, the network and a port for clients. */
 export class ClusterNode {
@@ -59,9 +59,9 @@ export class ClusterNode {
     let node: ClusterNode | undefined
     try {
       ensureNodeKey(directory)
-      const card = await ownCard(options)
+      const identity = await loadIdentity(options)
       let clientSide: ClientSide | undefined
-      const { host, transport } = await startHost(options, card, events, () => clientSide)
+      const { host, transport } = await startHost(options, identity, events, () => clientSide)
       const started = new ClusterNode(
         host,
         transport,
@@ -69,9 +69,9 @@ export class ClusterNode {
         lock,
       )
       node = started
-      const expelled = (why: 'lost' | 'removed') =>
+      const evicted = (why: 'lost' | 'removed') =>
         void started.#leave(why, directory).catch(events.failed)
-      const members = new ClusterMembers({ options, card, host, transport, expelled })
+      const members = new ClusterMembers({ options, identity, host, transport, evicted })
       clientSide = createClientSide({ options, host, transport, members })
       started.#services = { members, clientSide }
       members.start()
@@ -120,7 +120,7 @@ export class ClusterNode {
   }
 
   async #stopParts(): Promise<void> {
-    await handOver(this.host, this.transport)
+    await transferLeadership(this.host, this.transport)
     await this.#clients?.stop()
     // The last answers to peers leave at the end of this turn.
     await new Promise(setImmediate)
@@ -131,7 +131,7 @@ export class ClusterNode {
 
   /** Stops a node that is not a member, unless it is stopping anyway. @throws NotAMemberError then */
   async #leave(why: 'lost' | 'removed', directory: string): Promise<void> {
-    if (why === 'removed') await sleep(farewellMs)
+    if (why === 'removed') await sleep(removalGraceMs)
     if (this.#stopped !== undefined) return
     const { host } = this
     this.#stopped = Promise.all([host.stop(), this.#stopParts()])
@@ -159,18 +159,18 @@ async function undoFirstStart(directory: string): Promise<void> {
 
 async function startHost(
   options: NodeOptions,
-  card: Card,
+  identity: MemberIdentity,
   events: NodeEvents,
   clientSide: () => ClientSide | undefined,
 ): Promise<{ host: ProcessHost; transport: Transport }> {
   const { protocol, cluster, bind, clientPort, directory } = options
-  const { self } = card
-  const nodes = card.roster.nextNode
+  const { self } = identity
+  const nodes = identity.table.nextNode
   const keys = keysOf(options)
   const transport = new Transport({
     party: { protocol: protocol.name, cluster, self, nodes, clientPort, keys },
     // The roster corrects these. They are here for what a node sends as it starts.
-    addresses: card.roster.version === 0 && !options.join ? options.addresses : [],
+    addresses: identity.table.version === 0 && !options.join ? options.addresses : [],
     listen: options.addresses[options.self] as Address,
     bind,
     ...(options.tls && { tls: options.tls }),
@@ -184,7 +184,7 @@ async function startHost(
     protocol,
     self,
     nodes,
-    parameters: parametersOf(options, card),
+    parameters: parametersOf(options, identity),
     directory,
     network: {
       send: (to, frame) => {
@@ -232,11 +232,11 @@ function keysOf({
 }
 
 /** Raft's first configuration is that of the founders, however many nodes have joined since. */
-function parametersOf({ parameters }: NodeOptions, { founding }: Card): ParameterValues {
+function parametersOf({ parameters }: NodeOptions, { initialCluster }: MemberIdentity): ParameterValues {
   if (parameters.initialVoters === undefined) return parameters
   return {
     ...parameters,
-    initialVoters: founding.voters,
-    initialLearners: founding.learners,
+    initialVoters: initialCluster.voters,
+    initialLearners: initialCluster.learners,
   }
 }

@@ -2,7 +2,7 @@ import { hash } from 'node:crypto'
 import { Sessions } from '@quorate/core/machines'
 import { encode, type NodeId, type Protocol, type Type } from '@quorate/core/model'
 import { withNewDirectory } from '../members/bootstrap.ts'
-import { readCard, writeCard } from '../members/member-identity.ts'
+import { readIdentity, writeIdentity } from '../members/member-identity.ts'
 import { writeWholeFile } from '../storage/atomic-file.ts'
 import { DirectoryLock } from '../storage/directory-lock.ts'
 import { Disk } from '../storage/disk.ts'
@@ -43,14 +43,14 @@ export async function seedDataDirectory(options: SeedOptions): Promise<void> {
   await disk.createDirectory(directory)
   const lock = DirectoryLock.acquire(directory)
   try {
-    if (logFormatOf(directory) !== undefined || readCard(directory) !== undefined) {
+    if (logFormatOf(directory) !== undefined || readIdentity(directory) !== undefined) {
       throw new RangeError(`${directory} holds the data of a node: give a new or empty directory`)
     }
     const backup = hash('sha256', snapshot)
-    const founding = { protocol: protocol.name, cluster, backup, nodes, voters: nodes, learners: 0 }
-    const roster = { version: 0, nextNode: nodes, seats: [] }
+    const initialCluster = { protocol: protocol.name, cluster, backup, nodes, voters: nodes, learners: 0 }
+    const table = { version: 0, nextNode: nodes, entries: [] }
     // The card comes first: no node starts from a directory that has a card and no log.
-    writeCard(directory, withNewDirectory({ founding, self, directories: [], roster }))
+    writeIdentity(directory, withNewDirectory({ initialCluster, self, directories: [], table }))
     const head = { sessions: encode(Sessions, new Map()), addressBook: new Uint8Array(0) }
     await writeWholeFile(
       disk,

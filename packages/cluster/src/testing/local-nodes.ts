@@ -2,7 +2,7 @@ import { join } from 'node:path'
 import { decodeResult, encodeCommand, type KeyValueCommand } from '@quorate/core/machines'
 import { onTestFinished } from 'vitest'
 import { type NodeOptions, parseNodeOptions } from '../config/node-options.ts'
-import { ownRequest } from '../members/internal-request.ts'
+import { internalRequest } from '../members/internal-request.ts'
 import { MembershipError } from '../members/membership.ts'
 import { ClusterNode } from '../node/cluster-node.ts'
 import { freePorts } from '../util/free-ports.ts'
@@ -117,7 +117,7 @@ export class LocalNodes {
   async write(command: KeyValueCommand): Promise<void> {
     for (;;) {
       const { host } = this.at(await this.leader())
-      const outcome = await ownRequest(host, { kind: 'write', body: encodeCommand(command) }, 2_000)
+      const outcome = await internalRequest(host, { kind: 'write', body: encodeCommand(command) }, 2_000)
       if (outcome?.kind === 'done') return
       await new Promise(setImmediate)
     }

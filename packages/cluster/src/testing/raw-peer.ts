@@ -2,9 +2,9 @@ import { connect, type Socket } from 'node:net'
 import { FrameDecoder } from '../network/frame-decoder.ts'
 import { writeFrame } from '../network/frame-writer.ts'
 import {
-  decodeGreeting,
-  encodeGreeting,
-  type Greeting,
+  decodeHandshake,
+  encodeHandshake,
+  type HandshakeMessage,
   type Hello,
   magic,
   version,
@@ -13,14 +13,14 @@ import {
 /** A peer that a test controls by hand, so that it can send any bytes. */
 export class RawPeer {
   readonly socket: Socket
-  readonly greetings: Greeting[] = []
+  readonly greetings: HandshakeMessage[] = []
   isClosed = false
   private readonly decoder = new FrameDecoder(1 << 20)
 
   constructor(port: number) {
     this.socket = connect({ host: '127.0.0.1', port })
     this.socket.on('data', (chunk) => {
-      this.decoder.feed(chunk as Buffer, (frame) => this.greetings.push(decodeGreeting(frame)))
+      this.decoder.feed(chunk as Buffer, (frame) => this.greetings.push(decodeHandshake(frame)))
     })
     this.socket.on('error', () => {})
     this.socket.on('close', () => {
@@ -43,8 +43,8 @@ export class RawPeer {
     })
   }
 
-  say(greeting: Greeting): void {
-    writeFrame(this.socket, encodeGreeting(greeting))
+  say(greeting: HandshakeMessage): void {
+    writeFrame(this.socket, encodeHandshake(greeting))
   }
 
   frame(payload: Uint8Array): void {
@@ -57,8 +57,8 @@ export class RawPeer {
     await until(() => this.greetings.length > 0 || this.isClosed)
     // A node agrees with its own card.
     const [welcome] = this.greetings
-    const card = welcome?.kind === 'welcome' ? welcome.card : new Uint8Array(0)
-    this.say({ kind: 'proof', proof: new Uint8Array(0), card })
+    const identity = welcome?.kind === 'welcome' ? welcome.identity : new Uint8Array(0)
+    this.say({ kind: 'proof', proof: new Uint8Array(0), identity })
   }
 
   close(): void {
