@@ -11,7 +11,7 @@ import { join } from 'node:path'
 import { parseArgs } from 'node:util'
 import { freePorts } from '@quorate/cluster'
 import { build } from 'rolldown'
-import type { Order, Report } from './storage/measured-node.ts'
+import type { Command, Report } from './storage/measured-node.ts'
 
 const { values } = parseArgs({
   options: { keys: { type: 'string', default: '1000000' } },
@@ -57,12 +57,12 @@ function printRow(name: string, cells: readonly string[]): void {
   process.stdout.write(`${name.padEnd(24)}${cells.map((cell) => cell.padStart(14)).join('')}\n`)
 }
 
-async function measure(name: string, child: ChildProcess, order: Order): Promise<void> {
-  child.send(order)
+async function measure(name: string, child: ChildProcess, command: Command): Promise<void> {
+  child.send(command)
   const [report] = (await once(child, 'message')) as [Report]
   printRow(name, [
     (report.processorMs / 1000).toFixed(1),
-    order.kind === 'put' ? (report.writtenBytes / stageKeys).toFixed(0) : '',
+    command.kind === 'put' ? (report.writtenBytes / stageKeys).toFixed(0) : '',
     report.stallMs.toFixed(0),
     report.collectionMs.toFixed(0),
     report.stallWallMs.toFixed(0),

@@ -7,7 +7,7 @@ import { calls, EtcdStore, encodeCall, putRequest } from '@quorate/core/machines
 import type { Outcome } from '@quorate/core/model'
 
 /** Put keys, or wait for them, until the store has so many. */
-export interface Order {
+export interface Command {
   readonly kind: 'put' | 'await'
   readonly keys: number
 }
@@ -73,7 +73,7 @@ async function putUntil(keys: number): Promise<void> {
 
 let reported = { processorMs: 0, writtenBytes: 0 }
 
-async function obey({ kind, keys }: Order): Promise<void> {
+async function execute({ kind, keys }: Command): Promise<void> {
   if (kind === 'put') await Promise.all(Array.from({ length: writers }, () => putUntil(keys)))
   do await sleep(10)
   while (store.revision <= keys)
@@ -89,6 +89,6 @@ async function obey({ kind, keys }: Order): Promise<void> {
   stalls = { stallMs: 0, collectionMs: 0, stallWallMs: 0 }
 }
 
-process.on('message', (order: Order) => void obey(order))
+process.on('message', (command: Command) => void execute(command))
 process.on('disconnect', () => process.exit())
 process.send?.('ready')

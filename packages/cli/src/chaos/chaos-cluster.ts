@@ -2,7 +2,7 @@ import { extname } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { type Client, freePorts, Supervisor } from '@quorate/cluster'
 import type { NodeId, Protocol } from '@quorate/core/model'
-import type { NodeOrder } from './chaos-node-worker.ts'
+import type { NodeCommand } from './chaos-node-worker.ts'
 import { LinkProxy } from './link-proxy.ts'
 
 export interface ChaosClusterOptions {
@@ -93,8 +93,8 @@ export class ChaosCluster {
     return this.nodes.find((node) => statuses[node]?.split(' ').includes(role))
   }
 
-  order(node: NodeId, order: NodeOrder): void {
-    this.processes.tell(node, JSON.stringify(order))
+  command(node: NodeId, command: NodeCommand): void {
+    this.processes.tell(node, JSON.stringify(command))
   }
 
   cut(isCut: (from: NodeId, to: NodeId) => boolean): void {

@@ -4,7 +4,7 @@ import { runNode } from '@quorate/cluster/run-node'
 import { variantNamed } from '@quorate/core/protocols'
 import { FaultyDisk } from './faulty-disk.ts'
 
-export type NodeOrder =
+export type NodeCommand =
   | { readonly kind: 'fill' }
   | { readonly kind: 'tear'; readonly share: number }
   | { readonly kind: 'clock'; readonly offsetSeconds: number }
@@ -14,10 +14,10 @@ let offsetSeconds = 0
 
 createInterface({ input: process.stdin })
   .on('line', (line) => {
-    const order = JSON.parse(line) as NodeOrder
-    if (order.kind === 'fill') disk.isFull = true
-    else if (order.kind === 'tear') disk.tornShare = order.share
-    else offsetSeconds = order.offsetSeconds
+    const command = JSON.parse(line) as NodeCommand
+    if (command.kind === 'fill') disk.isFull = true
+    else if (command.kind === 'tear') disk.tornShare = command.share
+    else offsetSeconds = command.offsetSeconds
   })
   .on('close', disk.cutPower)
 

@@ -4,7 +4,7 @@ import { Random } from '@quorate/core/model'
 import { sleepUnlessAborted } from '../process/until-interrupted.ts'
 import { ChaosCluster, type ChaosClusterOptions } from './chaos-cluster.ts'
 import { type FaultKind, faults, type Round } from './faults.ts'
-import { habits, outcomeOf, type RequestCounts, Workload } from './workload.ts'
+import { clientProfiles, outcomeOf, type RequestCounts, Workload } from './workload.ts'
 
 export interface ChaosOptions extends ChaosClusterOptions {
   readonly historyPath: string
@@ -14,10 +14,10 @@ export interface ChaosOptions extends ChaosClusterOptions {
   readonly durationMs: number
   readonly rounds: number
   readonly signal: AbortSignal
-  readonly onFault: (fault: StruckFault) => void
+  readonly onFault: (fault: InjectedFault) => void
 }
 
-type StruckFault = {
+type InjectedFault = {
   readonly seconds: number
   readonly kind: FaultKind
   readonly text: string
@@ -25,7 +25,7 @@ type StruckFault = {
 
 /** What happened in a run, apart from its history. */
 export interface ChaosResult {
-  readonly faults: StruckFault[]
+  readonly faults: InjectedFault[]
   /** Of the clients that know all nodes. */
   readonly requests: RequestCounts
   /** Of the clients that know one node each, and so share its faults. */
@@ -83,7 +83,7 @@ class ChaosRun {
 
   async complete(): Promise<ChaosResult> {
     const { signal } = this.#options
-    const parts = [...this.#startClients(), this.#strike()].map((part) =>
+    const parts = [...this.#startClients(), this.#injectFaults()].map((part) =>
       part.finally(() => this.#workload.end()),
     )
     // No part may outlive the cluster, even if another part has failed.
@@ -99,14 +99,14 @@ class ChaosRun {
     const [cluster, workload, random] = [this.#cluster, this.#workload, this.#random]
     const { requests, pinnedRequests } = this.#result
     return [
-      ...(['reading', 'occasional'] as const).flatMap((habit) =>
+      ...(['reading', 'occasional'] as const).flatMap((profile) =>
         cluster
           .pinnedClients(pinnedRequestMs)
           .map((client, node) =>
             workload.contend(
               client,
-              random.split(`${habit} ${node}`),
-              habits[habit],
+              random.split(`${profile} ${node}`),
+              clientProfiles[profile],
               pinnedRequests,
             ),
           ),
@@ -115,7 +115,7 @@ class ChaosRun {
         workload.contend(
           cluster.client(requestMs),
           random.split(`client ${client}`),
-          habits.busy,
+          clientProfiles.busy,
           requests,
         ),
       ),
@@ -123,7 +123,7 @@ class ChaosRun {
     ]
   }
 
-  async #strike(): Promise<void> {
+  async #injectFaults(): Promise<void> {
     const { kinds, rounds, durationMs } = this.#options
     const random = this.#random.split('faults')
     // Every kind has its turn before any comes again.
@@ -131,16 +131,16 @@ class ChaosRun {
     for (let round = 0; await this.#servesAgain(); round++) {
       if (round === rounds || performance.now() - this.#startedMs > durationMs) return
       if (deck.length === 0) deck = random.shuffle([...kinds])
-      const struck = new Set(deck.splice(0, 1))
-      if (kinds.includes('cut') && random.bernoulli(0.4)) struck.add('cut')
+      const chosen = new Set(deck.splice(0, 1))
+      if (kinds.includes('cut') && random.bernoulli(0.4)) chosen.add('cut')
       const leader = await this.#cluster.leader()
       await Promise.all(
-        [...struck].map((kind) => this.#inflict(kind, leader, random.split(`${round} ${kind}`))),
+        [...chosen].map((kind) => this.#inject(kind, leader, random.split(`${round} ${kind}`))),
       )
     }
   }
 
-  async #inflict(kind: FaultKind, leader: number | undefined, random: Random): Promise<void> {
+  async #inject(kind: FaultKind, leader: number | undefined, random: Random): Promise<void> {
     const anyNode = random.pick(this.#cluster.nodes)
     const round: Round = {
       cluster: this.#cluster,
@@ -177,11 +177,11 @@ class ChaosRun {
   }
 
   /** Waits for ten more acknowledged writes: something for a fault to lose, or for its victim to miss. */
-  async #acknowledgesMore(patienceMs: number): Promise<boolean> {
+  async #acknowledgesMore(timeoutMs: number): Promise<boolean> {
     const { signal } = this.#options
     const { acknowledged } = this.#workload
     const goal = acknowledged.length + 10
-    const deadlineMs = performance.now() + patienceMs
+    const deadlineMs = performance.now() + timeoutMs
     while (!signal.aborted && performance.now() < deadlineMs) {
       if (acknowledged.length >= goal) return true
       await sleepUnlessAborted(20, signal)

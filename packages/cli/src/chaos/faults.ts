@@ -56,14 +56,14 @@ export const faults = {
 
   async 'full-disk'({ cluster, victim, note, last }) {
     note(`the disk of node ${victim} is full`)
-    cluster.order(victim, { kind: 'fill' })
+    cluster.command(victim, { kind: 'fill' })
     await last()
     await cluster.processes.restart(victim)
   },
 
   async 'torn-write'({ cluster, victim, random, note, last }) {
     note(`node ${victim} loses power in the middle of a write`)
-    cluster.order(victim, { kind: 'tear', share: random.next() })
+    cluster.command(victim, { kind: 'tear', share: random.next() })
     await last()
     await cluster.processes.restart(victim)
   },
@@ -71,9 +71,9 @@ export const faults = {
   async clock({ cluster, victim, random, note, last }) {
     const offsetSeconds = random.pick([-1, 1]) * random.pick([1, 10, 3_600])
     note(`the clock of node ${victim} jumps by ${offsetSeconds} s`)
-    cluster.order(victim, { kind: 'clock', offsetSeconds })
+    cluster.command(victim, { kind: 'clock', offsetSeconds })
     await last()
-    cluster.order(victim, { kind: 'clock', offsetSeconds: 0 })
+    cluster.command(victim, { kind: 'clock', offsetSeconds: 0 })
   },
 } satisfies Record<string, (round: Round) => Promise<void>>
 

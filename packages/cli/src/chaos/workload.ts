@@ -11,17 +11,17 @@ export interface RequestCounts {
 }
 
 /** How a client behaves. */
-export interface Habit {
+export interface ClientProfile {
   readonly readShare: number
-  readonly longestThinkMs: number
+  readonly maxThinkMs: number
 }
 
-export const habits = {
-  busy: { readShare: 0.3, longestThinkMs: 40 },
-  occasional: { readShare: 0.3, longestThinkMs: 200 },
+export const clientProfiles = {
+  busy: { readShare: 0.3, maxThinkMs: 40 },
+  occasional: { readShare: 0.3, maxThinkMs: 200 },
   // A client that waits for a write sees no stale value meanwhile.
-  reading: { readShare: 1, longestThinkMs: 40 },
-} satisfies Record<string, Habit>
+  reading: { readShare: 1, maxThinkMs: 40 },
+} satisfies Record<string, ClientProfile>
 
 const keys = ['a', 'b', 'c']
 /** Jepsen's words for how an operation ends. */
@@ -54,7 +54,7 @@ export class Workload {
   async contend(
     client: Client,
     random: Random,
-    { readShare, longestThinkMs }: Habit,
+    { readShare, maxThinkMs }: ClientProfile,
     counts: RequestCounts,
   ): Promise<void> {
     const process = this.#processes++
@@ -77,7 +77,7 @@ export class Workload {
         await perform('read', null, read)
         await perform('cas', [found ?? null, value], swap)
       }
-      await sleep(random.below(longestThinkMs))
+      await sleep(random.below(maxThinkMs))
     }
   }
 
@@ -88,7 +88,7 @@ export class Workload {
       const outcome = await client.put(key, key).then(() => 'done' as const, outcomeOf)
       counts[outcome] += 1
       if (outcome === 'done') this.acknowledged.push(key)
-      await sleep(random.below(habits.busy.longestThinkMs))
+      await sleep(random.below(clientProfiles.busy.maxThinkMs))
     }
   }
 

@@ -17,7 +17,7 @@ import { collect, wholeNumber } from '../run/run-flags.ts'
 import { asTyped } from '../run/run-text.ts'
 import { checkNodeFlags, defaultNodes, nodesFlag, servedVariant } from '../service/cluster-flags.ts'
 import { durationMs } from '../service/duration-flag.ts'
-import { demandEmptyFolder } from '../service/empty-folder.ts'
+import { requireEmptyFolder } from '../service/empty-folder.ts'
 
 interface ChaosFlags {
   readonly nodes?: number
@@ -94,7 +94,7 @@ function chaosOptions(name: string, flags: ChaosFlags, signal: AbortSignal): Cha
   ])
   checkNodeFlags(protocol, nodes, nodeFlags)
   const directory = flags.data ?? mkdtempSync(join(tmpdir(), 'quorate-chaos-'))
-  demandEmptyFolder(directory)
+  requireEmptyFolder(directory)
   return {
     protocol,
     variant: name,

@@ -7,9 +7,9 @@ test('a backup gives its snapshot back, and is refused when cut short or changed
     fc.property(fc.array(fc.uint8Array()), fc.nat(), (pieces, anywhere) => {
       const backup = Buffer.concat(backupOf(pieces))
       expect(snapshotIn(backup, 'file')).toEqual(Buffer.concat(pieces))
-      const place = anywhere % backup.length
-      const changed = backup.map((byte, index) => (index === place ? byte ^ 1 : byte))
-      for (const damaged of [backup.subarray(0, place), changed])
+      const position = anywhere % backup.length
+      const changed = backup.map((byte, index) => (index === position ? byte ^ 1 : byte))
+      for (const damaged of [backup.subarray(0, position), changed])
         expect(() => snapshotIn(damaged, 'file')).toThrow(/^file (is damaged|was not written)/)
     }),
   )

@@ -73,9 +73,9 @@ type Check = (value: unknown) => boolean
 
 const isText: Check = (value) => typeof value === 'string'
 const upTo =
-  (most: number): Check =>
+  (max: number): Check =>
   (value) =>
-    Number.isInteger(value) && Number(value) >= 1 && Number(value) <= most
+    Number.isInteger(value) && Number(value) >= 1 && Number(value) <= max
 const optional =
   (check: Check): Check =>
   (value) =>

@@ -101,8 +101,8 @@ function connectOptions(flags: ConnectionFlags): ConnectOptions {
   const named = flags.endpoints ?? (flags.port && `127.0.0.1:${flags.port}`)
   const listed = named ?? (flags.data === undefined ? process.env.QUORATE_ENDPOINTS : undefined)
   // The secrets of the local cluster never go to other addresses unasked.
-  const usual = () => (listed ? undefined : readClusterSettings(folder))
-  const local = flags.data === undefined ? usual() : existingClusterSettings(folder)
+  const defaultSettings = () => (listed ? undefined : readClusterSettings(folder))
+  const local = flags.data === undefined ? defaultSettings() : existingClusterSettings(folder)
   const signs = local !== undefined && servedProtocol(local.protocol).clients?.signs
   return {
     endpoints: listed

@@ -17,14 +17,14 @@ export function openFolder(path: string): string[] {
 }
 
 /** @throws UsageError unless the folder is new or empty */
-export function demandEmptyFolder(path: string): void {
+export function requireEmptyFolder(path: string): void {
   if (openFolder(path).length > 0)
     throw new UsageError(`'${path}' is not empty: name a new or empty folder`)
 }
 
 /** Fills a new or empty folder. If that fails, the folder is left empty. */
 export async function fillEmptyFolder(path: string, fill: () => Promise<void>): Promise<void> {
-  demandEmptyFolder(path)
+  requireEmptyFolder(path)
   try {
     await fill()
   } catch (error) {

@@ -17,7 +17,7 @@ export const restartSeconds = 10
 /** A node that has not stopped by then is killed. */
 const stopMs = 10_000
 
-interface Keeping {
+interface SupervisionOptions {
   readonly folder: string
   /** Whether a node that ends is started again. */
   readonly restart: boolean
@@ -69,36 +69,36 @@ function lockOf(folder: string): DirectoryLock {
 }
 
 /** Watches over the nodes, with a file for each process id, until the signal comes or none is left. */
-export async function keepRunning(cluster: Supervisor, keeping: Keeping): Promise<void> {
+export async function keepRunning(cluster: Supervisor, options: SupervisionOptions): Promise<void> {
   const stop = () => {
     for (const node of cluster.nodes) cluster.signal(node, 'SIGTERM')
     setTimeout(() => void cluster.stop(), stopMs).unref()
   }
-  if (keeping.signal.aborted) stop()
-  else keeping.signal.addEventListener('abort', stop)
-  await Promise.all(cluster.nodes.map((node) => keepNode(cluster, node, keeping)))
+  if (options.signal.aborted) stop()
+  else options.signal.addEventListener('abort', stop)
+  await Promise.all(cluster.nodes.map((node) => keepNode(cluster, node, options)))
 }
 
 async function keepNode(
   cluster: Supervisor,
   node: NodeId,
-  { folder, restart, signal }: Keeping,
+  { folder, restart, signal }: SupervisionOptions,
 ): Promise<void> {
-  const say = (text: string) => signal.aborted || process.stderr.write(`${text}\n`)
+  const report = (text: string) => signal.aborted || process.stderr.write(`${text}\n`)
   const path = join(folder, `node-${node}`)
   for (;;) {
     await withPidFile(`${path}.pid`, cluster.processOf(node), () => cluster.ended(node))
-    say(
+    report(
       `node ${node} has ended${restart ? `, and starts again in ${restartSeconds} s` : ''}; its log is ${path}.log`,
     )
     if (restart) await sleepUnlessAborted(restartSeconds * 1_000, signal)
     if (!restart || signal.aborted) return
     try {
       await cluster.startNode(node)
-      say(`node ${node} is back`)
+      report(`node ${node} is back`)
     } catch (error) {
       if (!(error instanceof NodeStartError)) throw error
-      say(`${error.message}; it stays down`)
+      report(`${error.message}; it stays down`)
       return
     }
   }

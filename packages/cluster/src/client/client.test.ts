@@ -1,7 +1,7 @@
 import { once } from 'node:events'
 import { describe, expect, test } from 'vitest'
 import { startService } from '../etcd/testing/service-cluster.ts'
-import { clientOf, patience, startRelay, take } from '../testing/library-clients.ts'
+import { clientOf, pollOptions, startRelay, take } from '../testing/library-clients.ts'
 import { startSingleNode } from '../testing/single-node.ts'
 import { freePorts } from '../util/free-ports.ts'
 import {
@@ -131,7 +131,7 @@ describe('a write', () => {
     const hasty = clientOf([port], { timeoutMs: 200 })
     // The node takes a moment to notice that it is alone.
     await expect
-      .poll(() => hasty.put('k', 'v').catch(String), patience)
+      .poll(() => hasty.put('k', 'v').catch(String), pollOptions)
       .toBe("RefusedError: 'put k' was not done: no leader")
     expect(await client.get('k', { stale: true })).toBe('old')
   })
@@ -140,7 +140,7 @@ describe('a write', () => {
     const { client, relay, far } = await startWithRelay()
     relay.losesAnswers = true
     const swap = far.compareAndSet('k', undefined, 'v')
-    await expect.poll(() => client.get('k'), patience).toBe('v')
+    await expect.poll(() => client.get('k'), pollOptions).toBe('v')
     relay.reset()
     expect(await swap).toBe(true)
   })
@@ -149,7 +149,7 @@ describe('a write', () => {
     const { client, relay, far } = await startWithRelay()
     relay.losesAnswers = true
     const results = Promise.allSettled([far.put('k', 'v'), far.get('k')])
-    await expect.poll(() => client.get('k'), patience).toBe('v')
+    await expect.poll(() => client.get('k'), pollOptions).toBe('v')
     await far.close()
     expect(await results).toMatchObject([
       { reason: expect.any(UnknownOutcomeError) },
@@ -163,7 +163,7 @@ describe('a write', () => {
     expect(await far.put('k', 'first')).toEqual({ revision: 4 })
     relay.losesAnswers = true
     const put = far.put('k', 'second')
-    await expect.poll(() => client.get('k'), patience).toBe('second')
+    await expect.poll(() => client.get('k'), pollOptions).toBe('second')
     await client.put('k', 'third')
     relay.reset()
     await expect(put).rejects.toThrow(UnknownOutcomeError)
@@ -245,14 +245,14 @@ describe('a lock', () => {
     const held = await client.lock('l', long)
     const stop = new AbortController()
     const waiting = client.lock('l', { ...long, signal: stop.signal })
-    await expect.poll(contenders, patience).toBe(2)
+    await expect.poll(contenders, pollOptions).toBe(2)
     stop.abort(new Error('enough'))
     await expect(waiting).rejects.toThrow('enough')
-    await expect.poll(contenders, patience).toBe(1)
+    await expect.poll(contenders, pollOptions).toBe(1)
     await Promise.all([once(held.signal, 'abort'), client.deletePrefix('l/')])
     const other = clientOf([port])
     await other.lock('l', long)
     await other.close()
-    await expect.poll(contenders, patience).toBe(0)
+    await expect.poll(contenders, pollOptions).toBe(0)
   })
 })

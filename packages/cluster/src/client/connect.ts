@@ -48,19 +48,19 @@ export function connect(options: ConnectOptions): Client {
   if ((user === undefined) !== (password === undefined)) {
     throw new BadRequestError('give both user and password, or neither')
   }
-  const patience = {
+  const timeouts = {
     timeoutMs: wholeNumber('timeoutMs', timeoutMs, 1),
     attemptTimeoutMs: Math.min(wholeNumber('attemptTimeoutMs', attemptTimeoutMs, 1), timeoutMs),
   }
   // A liar must not fill the client's memory.
   const maxAnswerBytes = keys === undefined ? 1 << 30 : 64 << 20
   const nodes = parseEndpoints(endpoints).map(
-    (address) => new Endpoint(address, { tls, maxAnswerBytes, ...patience }),
+    (address) => new Endpoint(address, { tls, maxAnswerBytes, ...timeouts }),
   )
   const login = user === undefined ? undefined : new Login(user, password ?? '')
   const channel =
     keys === undefined
-      ? new RetryingChannel(new LeaderRoute(nodes, login), patience)
+      ? new RetryingChannel(new LeaderRoute(nodes, login), timeouts)
       : new QuorumChannel(nodes, readClientKeys(keys), timeoutMs)
   return new Client(channel, nodes)
 }

@@ -15,8 +15,8 @@ export function parseEndpoints(endpoints: readonly string[]): EndpointAddress[] 
     throw new BadRequestError("there is no list of addresses: give one like ['127.0.0.1:2379']")
   }
   const addresses = endpoints.map(parseEndpoint)
-  const repeated = addresses.find((one, place) =>
-    addresses.slice(0, place).some(({ host, port }) => host === one.host && port === one.port),
+  const repeated = addresses.find((one, index) =>
+    addresses.slice(0, index).some(({ host, port }) => host === one.host && port === one.port),
   )
   if (repeated) throw new BadRequestError(`the address ${repeated.name} is given twice`)
   return addresses

@@ -1,5 +1,5 @@
 import type { ConnectionOptions } from 'node:tls'
-import { headed, methods, statusResponse } from '../wire/etcd-api.ts'
+import { headerOnly, methods, statusResponse } from '../wire/etcd-api.ts'
 import { CallError, codes } from '../wire/method.ts'
 import type { EndpointAddress } from './endpoint-address.ts'
 import { idText } from './entries.ts'
@@ -83,7 +83,7 @@ export class Endpoint {
 }
 
 function statusOf(response: Uint8Array): NodeStatus {
-  const { memberId = 0n, revision = 0 } = headed.decode(response).header ?? {}
+  const { memberId = 0n, revision = 0 } = headerOnly.decode(response).header ?? {}
   const { leader, isLearner, raftTerm, raftAppliedIndex, dbSize } = statusResponse.decode(response)
   return {
     id: idText(memberId),

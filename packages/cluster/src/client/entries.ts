@@ -81,8 +81,8 @@ export function parseId(text: string): bigint {
   throw new BadRequestError(`'${text}' is not an id: an id has up to 16 hexadecimal digits`)
 }
 
-/** @throws BadRequestError unless the value is a whole number, `least` or more */
-export function wholeNumber(name: string, value: number, least = 0): number {
-  if (Number.isSafeInteger(value) && value >= least) return value
-  throw new BadRequestError(`${name} is ${value}: it must be a whole number, ${least} or more`)
+/** @throws BadRequestError unless the value is a whole number, `min` or more */
+export function wholeNumber(name: string, value: number, min = 0): number {
+  if (Number.isSafeInteger(value) && value >= min) return value
+  throw new BadRequestError(`${name} is ${value}: it must be a whole number, ${min} or more`)
 }

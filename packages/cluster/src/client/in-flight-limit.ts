@@ -1,8 +1,8 @@
 /** A request counts once more for every so many bytes. */
-const bytesPerPlace = 8_192
+const bytesPerSlot = 8_192
 
 interface Waiter {
-  readonly places: number
+  readonly slots: number
   readonly enter: () => void
   next: Waiter | undefined
 }
@@ -11,25 +11,25 @@ interface Waiter {
  * Limits the requests that are under way. The others wait here, in order. Each write under way takes a session,
  * so without a limit one burst could make the cluster forget sessions that are still in use.
  */
-export class Window {
+export class InFlightLimit {
   #free: number
   #first: Waiter | undefined
   #last: Waiter | undefined
 
-  constructor(places: number) {
-    this.#free = places
+  constructor(slots: number) {
+    this.#free = slots
   }
 
   async run<Result>(request: Uint8Array, send: () => Promise<Result>): Promise<Result> {
-    const places = 1 + Math.floor(request.length / bytesPerPlace)
-    if (this.#free > 0) this.#free -= places
-    else await new Promise<void>((enter) => this.#append({ places, enter, next: undefined }))
+    const slots = 1 + Math.floor(request.length / bytesPerSlot)
+    if (this.#free > 0) this.#free -= slots
+    else await new Promise<void>((enter) => this.#append({ slots, enter, next: undefined }))
     try {
       return await send()
     } finally {
-      this.#free += places
+      this.#free += slots
       for (; this.#first && this.#free > 0; this.#first = this.#first.next) {
-        this.#free -= this.#first.places
+        this.#free -= this.#first.slots
         this.#first.enter()
       }
     }

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { clientOf, patience } from '../testing/library-clients.ts'
+import { clientOf, pollOptions } from '../testing/library-clients.ts'
 import { quickRaft, startCluster } from '../testing/start-cluster.ts'
 
 test('writes, a watch and a lock go on when the leader is cut off, and when the next one is killed', async () => {
@@ -28,7 +28,7 @@ test('writes, a watch and a lock go on when the leader is cut off, and when the 
   const writers = Array.from({ length: 4 }, async () => {
     for (; !isOver; puts += 1) await client.put('k', '')
   })
-  const goesOn = () => expect.poll(() => versions.length, patience).toBeGreaterThan(puts + 20)
+  const goesOn = () => expect.poll(() => versions.length, pollOptions).toBeGreaterThan(puts + 20)
 
   await goesOn()
   const first = await leader()
@@ -42,7 +42,9 @@ test('writes, a watch and a lock go on when the leader is cut off, and when the 
   await Promise.all(writers)
 
   expect((await client.entry('k'))?.version).toBe(puts)
-  await expect.poll(() => versions, patience).toEqual(Array.from({ length: puts }, (_, i) => i + 1))
+  await expect
+    .poll(() => versions, pollOptions)
+    .toEqual(Array.from({ length: puts }, (_, i) => i + 1))
   expect((await client.leader('job'))?.token).toBe(lock.token)
   expect(await client.members()).toHaveLength(3)
 })

@@ -11,7 +11,7 @@ interface Reached {
 }
 
 /** While the client is in use, it asks all nodes for their status this often. */
-const surveyMs = 1_000
+const probeIntervalMs = 1_000
 
 /**
  * Finds the leader among the endpoints. Any other node would pass a request on, so this is about speed, and
@@ -23,7 +23,7 @@ export class LeaderRoute implements Route {
   readonly #reached = new Map<Endpoint, Reached>()
   readonly #errors = new Map<Endpoint, CallError>()
   readonly #probes = new Map<Endpoint, Promise<void>>()
-  readonly #timer = setInterval(() => this.#surveyIfUsed(), surveyMs).unref()
+  readonly #timer = setInterval(() => this.#probeIfUsed(), probeIntervalMs).unref()
   #best: Reached | undefined
   #wasUsed = false
 
@@ -47,7 +47,7 @@ export class LeaderRoute implements Route {
       if (link === target) this.#reached.delete(endpoint)
     }
     this.#choose()
-    void this.#survey()
+    void this.#probeAll()
     return failure
   }
 
@@ -60,7 +60,7 @@ export class LeaderRoute implements Route {
     const deadlineMs = performance.now() + timeoutMs
     await new Promise<void>((resolve) => {
       const timer = setTimeout(resolve, Math.max(0, timeoutMs))
-      void this.#survey().then(() => {
+      void this.#probeAll().then(() => {
         clearTimeout(timer)
         resolve()
       })
@@ -75,7 +75,7 @@ export class LeaderRoute implements Route {
     throw new CallError(codes.unavailable, [...new Set(reasons)].join('; '))
   }
 
-  #surveyIfUsed(): void {
+  #probeIfUsed(): void {
     const watched = [...this.#reached.values()].filter(({ link }) => link.hasStreams)
     for (const { link, status } of watched) {
       // A watch on a node that is cut off would be silent for ever. Closed, it resumes at the leader.
@@ -84,12 +84,12 @@ export class LeaderRoute implements Route {
       if (isCutOff) link.close('the node has lost its leader')
     }
     const isWatching = this.#endpoints.some(({ hasStreams }) => hasStreams)
-    if (this.#wasUsed || isWatching) void this.#survey()
+    if (this.#wasUsed || isWatching) void this.#probeAll()
     this.#wasUsed = false
   }
 
   /** Asks all nodes. Resolves when the first has answered, or all have failed. */
-  async #survey(): Promise<void> {
+  async #probeAll(): Promise<void> {
     for (const endpoint of this.#endpoints) {
       if (!this.#probes.has(endpoint)) this.#probes.set(endpoint, this.#probe(endpoint))
     }

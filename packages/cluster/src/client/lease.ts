@@ -26,7 +26,7 @@ export class Lease {
 
   static async grant(channel: Channel, ttlSeconds: number): Promise<Lease> {
     const request = leaseGrantRequest.encode({ TTL: wholeNumber('ttlSeconds', ttlSeconds, 1) })
-    const askedMs = performance.now()
+    const sentMs = performance.now()
     const response = await channel.call({
       method: methods.leaseGrant,
       request,
@@ -34,15 +34,15 @@ export class Lease {
       what: 'lease',
     })
     const { ID, TTL } = leaseGrantResponse.decode(response)
-    return new Lease(channel, ID, TTL, askedMs)
+    return new Lease(channel, ID, TTL, sentMs)
   }
 
-  private constructor(channel: Channel, id: bigint, ttlSeconds: number, askedMs: number) {
+  private constructor(channel: Channel, id: bigint, ttlSeconds: number, sentMs: number) {
     this.id = idText(id)
     this.ttlSeconds = ttlSeconds
     this.#number = id
     this.#channel = channel
-    void this.#keepAlive(askedMs)
+    void this.#keepAlive(sentMs)
   }
 
   /** Aborts when the lease has ended, or may have: it could not be renewed in time. */
@@ -71,17 +71,17 @@ export class Lease {
     return Math.min(1_000 * this.ttlSeconds * trustedShare, maxTimerMs)
   }
 
-  async #keepAlive(grantAskedMs: number): Promise<void> {
+  async #keepAlive(grantSentMs: number): Promise<void> {
     const { signal } = this
     const request = leaseKeepAliveRequest.encode({ ID: this.#number })
-    let askedMs = grantAskedMs
-    this.#liveFrom(askedMs)
+    let sentMs = grantSentMs
+    this.#liveFrom(sentMs)
     while (!signal.aborted) {
       try {
-        await sleep(Math.max(0, askedMs + this.#lifeMs / 3 - performance.now()), undefined, {
+        await sleep(Math.max(0, sentMs + this.#lifeMs / 3 - performance.now()), undefined, {
           signal,
         })
-        askedMs = performance.now()
+        sentMs = performance.now()
         const response = await this.#channel.call({
           method: methods.leaseKeepAlive,
           request,
@@ -89,7 +89,7 @@ export class Lease {
           what: 'renew',
         })
         if (leaseKeepAliveResponse.decode(response).TTL <= 0) this.#giveUp('has ended')
-        else if (!signal.aborted) this.#liveFrom(askedMs)
+        else if (!signal.aborted) this.#liveFrom(sentMs)
       } catch {
         // The next renewal may succeed. If none does in time, the expiry timer ends the lease.
       }
@@ -97,9 +97,9 @@ export class Lease {
   }
 
   /** The time counts from when the request was sent, so the holder's count ends before the leader's. */
-  #liveFrom(askedMs: number): void {
+  #liveFrom(sentMs: number): void {
     clearTimeout(this.#expiry)
-    const leftMs = Math.max(0, askedMs + this.#lifeMs - performance.now())
+    const leftMs = Math.max(0, sentMs + this.#lifeMs - performance.now())
     this.#expiry = setTimeout(() => this.#giveUp('could not be renewed in time'), leftMs)
   }
 

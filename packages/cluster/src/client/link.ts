@@ -19,7 +19,7 @@ export interface OpenStream {
   close(): void
 }
 
-export type CallTerms = Pick<Caller, 'name' | 'needsLeader'>
+export type CallOptions = Pick<Caller, 'name' | 'needsLeader'>
 
 interface Waiting {
   readonly deadlineMs: number
@@ -41,7 +41,7 @@ export class Link {
   readonly #calls = new Map<number, Waiting>()
   readonly #streams = new Map<number, StreamListener>()
   #lastId = 0
-  #heardMs = performance.now()
+  #lastReceivedMs = performance.now()
   #sweep: NodeJS.Timeout | undefined
   #loss: CallError | undefined
 
@@ -79,7 +79,7 @@ export class Link {
 
   /** For how long the node has sent nothing. */
   get silentMs(): number {
-    return performance.now() - this.#heardMs
+    return performance.now() - this.#lastReceivedMs
   }
 
   get unsentBytes(): number {
@@ -102,7 +102,7 @@ export class Link {
     method: string,
     body: Uint8Array,
     timeoutMs: number,
-    { name, needsLeader = false }: CallTerms = {},
+    { name, needsLeader = false }: CallOptions = {},
   ): Promise<Uint8Array> {
     this.#lastId += 1
     return this.#ask({ kind: 'call', id: this.#lastId, method, name, needsLeader, body }, timeoutMs)
@@ -154,7 +154,7 @@ export class Link {
   }
 
   #feed(chunk: Buffer): void {
-    this.#heardMs = performance.now()
+    this.#lastReceivedMs = performance.now()
     try {
       this.#decoder.feed(chunk, (frame) => this.#take(decode(NodeFrame, frame)))
     } catch {

@@ -51,7 +51,7 @@ export async function acquire(
     try {
       lease = await store.lease(ttlSeconds)
       stop.throwIfAborted()
-      const lock = await waitInLine(store, name, value, lease)
+      const lock = await waitInQueue(store, name, value, lease)
       if (lock) return lock
       leave()
     } catch (error) {
@@ -75,7 +75,7 @@ export async function contenders(store: Store, name: string): Promise<Entry[]> {
 }
 
 /** Returns undefined if the place in the line was lost. */
-async function waitInLine(
+async function waitInQueue(
   store: Store,
   name: string,
   value: Value,
@@ -85,9 +85,9 @@ async function waitInLine(
   const { signal } = lease
   await store.put(key, value, { lease })
   for (;;) {
-    const line = await contenders(store, name)
-    const place = line.findIndex((entry) => entry.key === key)
-    const [ahead, own] = [line[place - 1], line[place]]
+    const queue = await contenders(store, name)
+    const index = queue.findIndex((entry) => entry.key === key)
+    const [ahead, own] = [queue[index - 1], queue[index]]
     if (own === undefined || signal.aborted) return undefined
     if (ahead) {
       await untilDeleted(store, ahead, signal)

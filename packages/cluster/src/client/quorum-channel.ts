@@ -17,7 +17,7 @@ import type { Call, Channel } from './channel.ts'
 import { BadRequestError } from './client-errors.ts'
 import type { Endpoint } from './endpoint.ts'
 import { checkSendable, failureOf, finalError } from './failures.ts'
-import { Window } from './in-flight-limit.ts'
+import { InFlightLimit } from './in-flight-limit.ts'
 import { Sessions } from './sessions.ts'
 
 const commands = new Map<string, number>([
@@ -38,7 +38,7 @@ interface Poll {
   readonly deadlineMs: number
   /** The verdicts so far, at most one from each node. */
   readonly verdicts: Uint8Array[]
-  readonly troubles: Map<Endpoint, string>
+  readonly errors: Map<Endpoint, string>
   wasSent: boolean
   isOver: boolean
 }
@@ -53,7 +53,7 @@ export class QuorumChannel implements Channel {
   readonly #timeoutMs: number
   readonly #sessions: Sessions
   readonly #needed: number
-  readonly #window = new Window(128)
+  readonly #inFlight = new InFlightLimit(128)
   #isClosed = false
 
   constructor(endpoints: readonly Endpoint[], keys: ClientKeys, timeoutMs: number) {
@@ -71,7 +71,7 @@ export class QuorumChannel implements Channel {
 
   call(call: Call): Promise<Uint8Array> {
     const deadlineMs = performance.now() + this.#timeoutMs
-    return this.#window.run(call.request, () => this.#send(call, deadlineMs))
+    return this.#inFlight.run(call.request, () => this.#send(call, deadlineMs))
   }
 
   async #send(call: Call, deadlineMs: number): Promise<Uint8Array> {
@@ -114,7 +114,7 @@ export class QuorumChannel implements Channel {
       call,
       deadlineMs,
       verdicts: [],
-      troubles: new Map(),
+      errors: new Map(),
       wasSent: false,
       isOver: false,
     }
@@ -137,7 +137,7 @@ export class QuorumChannel implements Channel {
     if (agreed) return decode(Verdict, agreed)
     const reasons = [
       `no ${this.#needed} nodes gave the same signed answer`,
-      ...new Set(poll.troubles.values()),
+      ...new Set(poll.errors.values()),
     ]
     const reason = this.#isClosed ? 'the client is closed' : reasons.join('; ')
     // Whatever a node says, it may have passed the request on.
@@ -163,7 +163,7 @@ export class QuorumChannel implements Channel {
         throw new Error(`${endpoint.name} does not sign with the key of node ${node}`)
       } catch (error) {
         // The text may be a liar's.
-        poll.troubles.set(
+        poll.errors.set(
           endpoint,
           (error as Error).message.slice(0, 200).replaceAll(/\p{Cc}/gu, ' '),
         )

@@ -3,7 +3,7 @@ import { methods } from '../wire/etcd-api.ts'
 import { CallError, codes } from '../wire/method.ts'
 import type { Call, Channel } from './channel.ts'
 import { checkSendable, type Failure, failureOf, finalError } from './failures.ts'
-import { Window } from './in-flight-limit.ts'
+import { InFlightLimit } from './in-flight-limit.ts'
 import type { Link, OpenStream, StreamListener } from './link.ts'
 import { Sessions } from './sessions.ts'
 
@@ -19,7 +19,7 @@ export interface Route {
   close(): void
 }
 
-export interface Patience {
+export interface Timeouts {
   readonly timeoutMs: number
   readonly attemptTimeoutMs: number
 }
@@ -29,27 +29,27 @@ const maxPauseMs = 100
 /** Sends a call again for as long as that is safe, and keeps track of whether it may have been done. */
 export class RetryingChannel implements Channel {
   readonly #route: Route
-  readonly #patience: Patience
+  readonly #timeouts: Timeouts
   readonly #sessions = new Sessions()
-  readonly #window = new Window(512)
+  readonly #inFlight = new InFlightLimit(512)
   #isClosed = false
 
-  constructor(route: Route, patience: Patience) {
+  constructor(route: Route, timeouts: Timeouts) {
     this.#route = route
-    this.#patience = patience
+    this.#timeouts = timeouts
   }
 
   call(call: Call): Promise<Uint8Array> {
-    const deadlineMs = performance.now() + this.#patience.timeoutMs
+    const deadlineMs = performance.now() + this.#timeouts.timeoutMs
     const send = () => this.#send(call, deadlineMs)
     // A burst of other requests must not cost a lease.
-    return call.method === methods.leaseKeepAlive ? send() : this.#window.run(call.request, send)
+    return call.method === methods.leaseKeepAlive ? send() : this.#inFlight.run(call.request, send)
   }
 
   async #send(call: Call, deadlineMs: number): Promise<Uint8Array> {
     checkSendable(call, deadlineMs)
     const { method, request, effect, what, isLocal } = call
-    const { timeoutMs, attemptTimeoutMs } = this.#patience
+    const { timeoutMs, attemptTimeoutMs } = this.#timeouts
     let waitMs = effect === 'unnamed' ? timeoutMs : attemptTimeoutMs
     let name = effect === 'write' ? this.#sessions.take() : undefined
     let mayBeDone = false
@@ -81,7 +81,7 @@ export class RetryingChannel implements Channel {
   }
 
   async open(method: string, listener: StreamListener): Promise<OpenStream> {
-    const deadlineMs = performance.now() + this.#patience.timeoutMs
+    const deadlineMs = performance.now() + this.#timeouts.timeoutMs
     for (let attempt = 0; ; attempt += 1) {
       try {
         return (await this.#target(deadlineMs)).open(method, listener)

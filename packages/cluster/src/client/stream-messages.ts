@@ -5,14 +5,14 @@ export interface StreamRequest {
   readonly method: string
   readonly request: Uint8Array
   /** Sent once a second for as long as the stream is open. */
-  readonly reminder?: Uint8Array
+  readonly keepAlive?: Uint8Array
   /** The stream fails when its reader is further behind than this. What came before is still read. */
   readonly maxUnreadBytes: number
   /** Any of them ends the stream, without an error. */
   readonly signals: readonly AbortSignal[]
 }
 
-const reminderMs = 1_000
+const keepAliveMs = 1_000
 
 /**
  * The messages of one stream.
@@ -20,7 +20,7 @@ const reminderMs = 1_000
  */
 export async function* streamMessages(
   channel: Channel,
-  { method, request, reminder, maxUnreadBytes, signals }: StreamRequest,
+  { method, request, keepAlive, maxUnreadBytes, signals }: StreamRequest,
 ): AsyncGenerator<Uint8Array, void> {
   const unread: Uint8Array[] = []
   let unreadBytes = 0
@@ -42,7 +42,7 @@ export async function* streamMessages(
       ended(new CallError(codes.unavailable, 'the stream is read too slowly'))
     },
   })
-  const timer = reminder && setInterval(() => stream.send(reminder), reminderMs).unref()
+  const timer = keepAlive && setInterval(() => stream.send(keepAlive), keepAliveMs).unref()
   const stop = () => {
     for (const signal of signals) signal.removeEventListener('abort', stop)
     clearInterval(timer)

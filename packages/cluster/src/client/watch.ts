@@ -97,7 +97,7 @@ export class Watch {
       method: methods.watch,
       request: watchRequest.encode({ createRequest }),
       // Without progress, the watch of a quiet key would resume at a revision that was compacted long ago.
-      reminder: watchRequest.encode({ progressRequest: {} }),
+      keepAlive: watchRequest.encode({ progressRequest: {} }),
       maxUnreadBytes,
       signals: this.#signals,
     })

@@ -7,7 +7,7 @@ import { readPasswordFile } from './password-file.ts'
 export type Retention = { readonly revisions: number } | { readonly ageMs: number }
 
 /** The options of a node that concern its clients. */
-export interface ClientSideOptions {
+export interface ClientOptions {
   /** The port for clients; 0 for none. */
   readonly clientPort: number
   readonly allowFaults: boolean
@@ -35,7 +35,7 @@ export const clientFlags = {
 /** @throws NodeOptionsError */
 export function parseClientFlags(
   given: GivenFlags<typeof clientFlags> & { readonly protocol?: string | undefined },
-): ClientSideOptions {
+): ClientOptions {
   const protocol = protocolNamed(given.protocol ?? '')
   const storeFlag = (['root-password-file', 'quota-bytes', 'keep-history'] as const).find(
     (flag) => given[flag] !== undefined,

@@ -12,17 +12,12 @@ import type { Address } from '../network/address.ts'
 import { addressText, parseAddress } from '../network/address.ts'
 import type { NodeTls } from '../network/tls.ts'
 import type { Disk } from '../storage/disk.ts'
-import {
-  type ClientSideOptions,
-  clientFlags,
-  clientUsage,
-  parseClientFlags,
-} from './client-flags.ts'
+import { type ClientOptions, clientFlags, clientUsage, parseClientFlags } from './client-flags.ts'
 import { NodeOptionsError, optionalNumber, parseNatural, required } from './flag-values.ts'
 import { parseTlsFlags, tlsFlags } from './tls-flags.ts'
 
 /** All that decides how one node runs. */
-export interface NodeOptions extends ClientSideOptions {
+export interface NodeOptions extends ClientOptions {
   readonly protocol: Protocol
   readonly self: number
   /** The address at which each node listens for its peers, including this one. */
@@ -92,7 +87,7 @@ const flags = {
 export function parseNodeOptions(argv: readonly string[]): NodeOptions {
   const given = parseFlags(argv)
   const protocol = parseProtocol(required(given.protocol, '--protocol NAME'))
-  const { addresses, self } = parsePlace(given)
+  const { addresses, self } = parseAddressFlags(given)
   const join = parseJoin(given)
   const clients = parseClientFlags(given)
   if (clients.clientPort === addresses[self]?.port) {
@@ -138,7 +133,12 @@ function parseProtocol(name: string): Protocol {
 
 type Given = ReturnType<typeof parseFlags>
 
-function parsePlace({ listen, nodes, id, join }: Given): Pick<NodeOptions, 'addresses' | 'self'> {
+function parseAddressFlags({
+  listen,
+  nodes,
+  id,
+  join,
+}: Given): Pick<NodeOptions, 'addresses' | 'self'> {
   if (listen !== undefined || (join !== undefined && nodes === undefined)) {
     const addresses = parseAddresses('--listen', required(listen, '--listen HOST:PORT'))
     if (addresses.length > 1 || (nodes ?? id) !== undefined) {
@@ -152,7 +152,7 @@ function parsePlace({ listen, nodes, id, join }: Given): Pick<NodeOptions, 'addr
     return { addresses, self: 0 }
   }
   const addresses = parseAddresses('--nodes', required(nodes, '--nodes HOST:PORT,HOST:PORT,...'))
-  const twice = addresses.map(addressText).find((text, place, all) => all.indexOf(text) < place)
+  const twice = addresses.map(addressText).find((text, index, all) => all.indexOf(text) < index)
   if (twice !== undefined)
     throw new NodeOptionsError(`--nodes has ${twice} twice: each node needs its own address`)
   return { addresses, self: parseNatural('--id', required(id, '--id N'), addresses.length - 1) }

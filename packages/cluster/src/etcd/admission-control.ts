@@ -10,11 +10,11 @@ import {
 import type { Authenticator } from './authenticator.ts'
 import type { Backend } from './backend.ts'
 import type {
-  Audience,
+  AccessLevel,
   Call,
-  Conversation,
   Handler,
   StreamingHandler,
+  StreamSession,
   UnaryHandler,
 } from './handler.ts'
 import type { CallCounts } from './metrics.ts'
@@ -28,7 +28,7 @@ interface OpenStream {
 }
 
 /** Every call of every door passes here: it is counted, held to the limits, and its caller is identified. */
-export class Reception {
+export class AdmissionControl {
   /** Unary calls without an answer yet. */
   running = 0
   /** While `draining` it takes no new streams, and once `closed` nothing. */
@@ -65,7 +65,7 @@ export class Reception {
     request: Uint8Array,
     caller: Caller,
   ): Promise<Uint8Array> {
-    const { turns } = this.#backend
+    const { scheduler } = this.#backend
     const startMs = performance.now()
     let code = 0
     let isAdmitted = false
@@ -73,14 +73,14 @@ export class Reception {
     try {
       this.#admit(caller, request.length)
       isAdmitted = true
-      const call = await this.#letIn(handler.audience, caller)
-      return await turns.take(caller.connection, 'reads', () => handler.answer(request, call))
+      const call = await this.#authorize(handler.access, caller)
+      return await scheduler.run(caller.connection, 'reads', () => handler.answer(request, call))
     } catch (error) {
       const failure = callErrorOf(error)
       code = failure.code
       throw failure
     } finally {
-      if (isAdmitted) turns.release(caller.connection, request.length)
+      if (isAdmitted) scheduler.release(caller.connection, request.length)
       this.running -= 1
       counts.count(code, performance.now() - startMs)
     }
@@ -89,16 +89,16 @@ export class Reception {
   #admit({ connection, needsLeader }: Caller, bytes: number): void {
     if (this.state === 'closed') throw failures.stopped()
     if (bytes > maxRequestBytes) throw failures.tooLarge()
-    if (needsLeader && this.#backend.standing.leader === undefined) throw failures.noLeader()
-    this.#backend.turns.admit(connection, bytes)
+    if (needsLeader && this.#backend.nodeStatus.leader === undefined) throw failures.noLeader()
+    this.#backend.scheduler.admit(connection, bytes)
   }
 
-  #letIn(audience: Audience, caller: Caller): Call | Promise<Call> {
-    if (audience === 'anybody') return { caller, user: () => '' }
+  #authorize(access: AccessLevel, caller: Caller): Call | Promise<Call> {
+    if (access === 'anybody') return { caller, user: () => '' }
     const { store } = this.#backend
     const check = (call: Call): Call | Promise<Call> => {
       store.rightsOf(call.user())
-      if (audience === 'users') return call
+      if (access === 'users') return call
       // Not all of these calls go through the log, so the latest accounts are asked here.
       return this.#backend.read(call, () => {
         store.rightsOf(call.user()).demandRoot()
@@ -112,24 +112,24 @@ export class Reception {
   #open(
     handler: StreamingHandler,
     counts: CallCounts,
-    door: MessageStream,
+    sink: MessageStream,
     caller: Caller,
   ): StreamHandler {
-    const { turns } = this.#backend
+    const { scheduler } = this.#backend
     const { connection } = caller
-    let conversation: Conversation | undefined
+    let session: StreamSession | undefined
     const stream = {
       caller,
       get isFull() {
-        return door.isFull
+        return sink.isFull
       },
-      onDrain: (listener: () => void) => door.onDrain(listener),
-      send: (message: Uint8Array) => isOpen() && door.send(message),
+      onDrain: (listener: () => void) => sink.onDrain(listener),
+      send: (message: Uint8Array) => isOpen() && sink.send(message),
       end: (error?: CallError) => {
         if (!this.streams.delete(stream)) return
         counts.count(error?.code ?? 0)
-        conversation?.ended?.()
-        door.end(error)
+        session?.ended?.()
+        sink.end(error)
       },
     }
     const isOpen = () => this.streams.has(stream)
@@ -137,16 +137,16 @@ export class Reception {
     this.streams.add(stream)
     const opened = (async () => {
       if (this.state !== 'open') throw failures.stopped()
-      const call = await this.#letIn(handler.audience, caller)
-      if (isOpen()) conversation = handler.open(stream, call)
+      const call = await this.#authorize(handler.access, caller)
+      if (isOpen()) session = handler.open(stream, call)
     })().catch(fail)
     const take = async (request: Uint8Array) => {
       this.#admit(caller, request.length)
       try {
         await opened
-        await turns.take(connection, 'reads', () => isOpen() && conversation?.message(request))
+        await scheduler.run(connection, 'reads', () => isOpen() && session?.message(request))
       } finally {
-        turns.release(connection, request.length)
+        scheduler.release(connection, request.length)
       }
     }
     let allTaken = opened
@@ -155,7 +155,7 @@ export class Reception {
         const taken = take(request).catch(fail)
         allTaken = allTaken.then(() => taken)
       },
-      halfClosed: () => void allTaken.then(() => conversation?.halfClosed?.()),
+      halfClosed: () => void allTaken.then(() => session?.halfClosed?.()),
       ended: () => stream.end(),
     }
   }

@@ -13,13 +13,13 @@ import type { Protocol } from '@quorate/core/model'
 import type { ProcessHost } from '../host/process-host.ts'
 import type { Membership } from '../members/membership.ts'
 import type { PeerCalls } from '../network/peer-calls.ts'
-import { headed } from '../wire/etcd-api.ts'
+import { headerOnly } from '../wire/etcd-api.ts'
 import { failures } from '../wire/method.ts'
-import { ChangeNotices } from './change-notifier.ts'
-import { Turns } from './fair-scheduler.ts'
+import { ChangeNotifier } from './change-notifier.ts'
+import { FairScheduler } from './fair-scheduler.ts'
 import type { Call } from './handler.ts'
-import { patienceMs } from './leader-requests.ts'
-import { Standing } from './node-status.ts'
+import { requestTimeoutMs } from './leader-requests.ts'
+import { LiveStatus } from './node-status.ts'
 import { Proposer } from './proposer.ts'
 
 export interface BackendOptions {
@@ -39,10 +39,10 @@ const growingCalls: ReadonlySet<number> = new Set([calls.put, calls.transaction,
 export class Backend {
   readonly options: BackendOptions
   readonly store: EtcdStore
-  readonly standing: Standing
+  readonly nodeStatus: LiveStatus
   readonly proposer: Proposer
-  readonly notices: ChangeNotices
-  readonly turns = new Turns()
+  readonly notifier: ChangeNotifier
+  readonly scheduler = new FairScheduler()
   readonly memberId: bigint
   #raisingAlarm: Promise<unknown> | undefined
 
@@ -50,51 +50,51 @@ export class Backend {
     const { protocol, host, store, peers, members } = options
     this.options = options
     this.store = store
-    this.standing = new Standing(host)
-    this.proposer = new Proposer(protocol, host, peers, this.standing)
-    this.notices = new ChangeNotices(store)
+    this.nodeStatus = new LiveStatus(host)
+    this.proposer = new Proposer(protocol, host, peers, this.nodeStatus)
+    this.notifier = new ChangeNotifier(store)
     this.memberId = members.idOf(host.self)
   }
 
   header(revision = this.store.revision): ResponseHeader {
     const { clusterId } = this.options.members
-    return { clusterId, memberId: this.memberId, revision, raftTerm: this.standing.term }
+    return { clusterId, memberId: this.memberId, revision, raftTerm: this.nodeStatus.term }
   }
 
   withHeader({ revision, body }: Answer): Uint8Array {
-    const header = headed.encode({ header: this.header(revision) })
+    const header = headerOnly.encode({ header: this.header(revision) })
     return body.length === 0 ? header : Buffer.concat([header, body])
   }
 
-  /** Runs `look` on a store that has every write answered so far. */
-  async read<T>({ caller }: Call, look: () => T): Promise<T> {
+  /** Runs `query` on a store that has every write answered so far. */
+  async read<T>({ caller }: Call, query: () => T): Promise<T> {
     await this.proposer.barrier()
-    return await this.turns.take(caller.connection, 'reads', look)
+    return await this.scheduler.run(caller.connection, 'reads', query)
   }
 
   /** Runs a command in the name of a client. @returns the response, with its header */
   async write({ caller, user }: Call, call: number, request: Uint8Array): Promise<Uint8Array> {
-    const { store, turns } = this
+    const { store, scheduler } = this
     const { connection, name } = caller
     if (growingCalls.has(call) && this.exceedsQuota(request.length)) await this.raiseNoSpace()
     const command = { call, request, user: user() }
-    const deadlineMs = performance.now() + patienceMs
+    const deadlineMs = performance.now() + requestTimeoutMs
     let weight = 0
     let answer: Answer
     try {
-      answer = await turns.take(connection, 'writes', () => {
+      answer = await scheduler.run(connection, 'writes', () => {
         if (performance.now() > deadlineMs) throw failures.tooMany()
         weight = request.length + keyBytes * Math.ceil(store.keysTouchedBy(command))
-        turns.countWrite(connection, weight)
+        scheduler.countWrite(connection, weight)
         return this.proposer.write(encodeCall(command), name)
       })
     } finally {
-      turns.countWrite(connection, -weight)
+      scheduler.countWrite(connection, -weight)
     }
     if (answer.code !== keptAside) return this.withHeader(answer)
     const encode = store.largeAnswers.encoderOf(Number(Buffer.from(answer.body).toString()))
     if (encode === undefined) throw failures.timedOut()
-    return await turns.take(connection, 'reads', () =>
+    return await scheduler.run(connection, 'reads', () =>
       this.withHeader({ ...answer, body: encode() }),
     )
   }

@@ -7,7 +7,7 @@ interface Listener {
 }
 
 /** Wakes those who wait for a change of some keys. One whose keys stay as they are costs almost nothing. */
-export class ChangeNotices {
+export class ChangeNotifier {
   readonly #store: EtcdStore
   /** By their one key; those of longer ranges under `undefined`. */
   readonly #listeners = new Map<string | undefined, Set<Listener>>()
@@ -37,23 +37,23 @@ export class ChangeNotices {
   }
 
   /** To be called after the store has changed. */
-  look(): void {
+  notify(): void {
     const from = this.#seen + 1
     this.#seen = this.#store.revision
     if (this.#listeners.size === 0 || from > this.#seen) return
-    for (const listener of this.#concerned(from)) listener.wake(from)
+    for (const listener of this.#affected(from)) listener.wake(from)
   }
 
-  #concerned(from: number): Listener[] {
+  #affected(from: number): Listener[] {
     const { history } = this.#store
     if (from < history.compacted)
       return [...this.#listeners.values()].flatMap((group) => [...group])
     const keys = [...new Set(Array.from(history.from(from), ({ key }) => key))].sort()
-    const concerned = keys.flatMap((key) => [...(this.#listeners.get(key) ?? [])])
+    const affected = keys.flatMap((key) => [...(this.#listeners.get(key) ?? [])])
     for (const listener of this.#listeners.get(undefined) ?? []) {
-      if (hasKeyIn(keys, listener.range)) concerned.push(listener)
+      if (hasKeyIn(keys, listener.range)) affected.push(listener)
     }
-    return concerned
+    return affected
   }
 }
 

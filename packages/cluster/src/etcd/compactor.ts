@@ -19,13 +19,13 @@ export class Compactor {
   }
 
   async compactIfDue(): Promise<void> {
-    const { store, standing } = this.#backend
+    const { store, nodeStatus } = this.#backend
     const retention = this.#retention
     const revision =
       'ageMs' in retention
         ? this.#dueByAge(retention.ageMs)
         : this.#dueByLength(retention.revisions)
-    if (!standing.isLeader || revision <= Math.max(1, store.history.compacted)) return
+    if (!nodeStatus.isLeader || revision <= Math.max(1, store.history.compacted)) return
     await this.#backend.command(calls.compact, compactionRequest.encode({ revision }))
   }
 

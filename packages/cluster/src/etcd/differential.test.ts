@@ -47,10 +47,10 @@ class Side {
     })
   }
 
-  async call([route, request]: RandomCall, door: 'grpc' | 'json', user = ''): Promise<Json> {
+  async call([route, request]: RandomCall, transport: 'grpc' | 'json', user = ''): Promise<Json> {
     const token = this.tokens.get(user)
     const body = JSON.stringify(request)
-    if (door === 'json') {
+    if (transport === 'json') {
       const { status, json } = await http(
         'POST',
         `${this.url}/v3/${route}`,
@@ -97,8 +97,8 @@ async function startBoth(protocol: (typeof protocols)[number], nodes: number) {
     expect(found, JSON.stringify(what)).toEqual(expected)
     return found
   }
-  const sameCall = (call: RandomCall, door: 'grpc' | 'json' = 'json', user?: string) =>
-    same([call, user], (side) => side.call(call, door, user))
+  const sameCall = (call: RandomCall, transport: 'grpc' | 'json' = 'json', user?: string) =>
+    same([call, user], (side) => side.call(call, transport, user))
   return { etcd, ours, same, sameCall }
 }
 

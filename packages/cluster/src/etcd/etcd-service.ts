@@ -3,18 +3,18 @@ import { alarmNames, type EtcdStore } from '@quorate/core/machines/etcd'
 import type { Retention } from '../config/client-flags.ts'
 import { watchRequest, watchResponse } from '../wire/etcd-api.ts'
 import { CallError, failures, type Methods } from '../wire/method.ts'
-import { Reception } from './admission-control.ts'
+import { AdmissionControl } from './admission-control.ts'
 import { Authenticator } from './authenticator.ts'
 import { Backend, type BackendOptions } from './backend.ts'
 import { Compactor, clearCompacted } from './compactor.ts'
 import { type Handlers, streaming } from './handler.ts'
-import { LeaseKeeper } from './lessor.ts'
+import { Lessor } from './lessor.ts'
 import { authHandlers } from './methods/auth.ts'
 import { clusterHandlers } from './methods/cluster.ts'
 import { keyValueHandlers } from './methods/key-value.ts'
 import { leaseHandlers } from './methods/lease.ts'
 import { electionHandlers, lockHandlers } from './methods/lock-and-election.ts'
-import { Queues } from './methods/lock-queues.ts'
+import { LockQueues } from './methods/lock-queues.ts'
 import { maintenanceHandlers } from './methods/maintenance.ts'
 import { CallCounts, metricsPage } from './metrics.ts'
 import type { Proposer } from './proposer.ts'
@@ -26,7 +26,7 @@ export interface EtcdServiceOptions extends BackendOptions {
   readonly retention: Retention | undefined
 }
 
-const choreMs = 250
+const tickMs = 250
 /** A large answer is kept for so long at least. */
 const largeAnswerMs = 15_000
 /** Streams that need a leader end after so long without one. */
@@ -42,14 +42,14 @@ export class EtcdService {
   readonly proposer: Proposer
   readonly #backend: Backend
   readonly #authenticator: Authenticator
-  readonly #reception: Reception
-  readonly #leases: LeaseKeeper
-  readonly #queues: Queues
+  readonly #admission: AdmissionControl
+  readonly #leases: Lessor
+  readonly #queues: LockQueues
   readonly #compactor: Compactor | undefined
   readonly #timers: NodeJS.Timeout[] = []
   readonly #counted = { calls: [] as CallCounts[], watches: 0, leaderChanges: 0 }
   #lastLeader = { term: -1, seenMs: performance.now() }
-  #hasNews = false
+  #isNotifyPending = false
 
   constructor(options: EtcdServiceOptions) {
     const backend = new Backend(options)
@@ -57,15 +57,15 @@ export class EtcdService {
     this.store = backend.store
     this.proposer = backend.proposer
     this.#authenticator = new Authenticator(backend, options.rootPassword)
-    this.#reception = new Reception(backend, this.#authenticator)
-    this.#leases = new LeaseKeeper(backend)
-    this.#queues = new Queues(backend)
+    this.#admission = new AdmissionControl(backend, this.#authenticator)
+    this.#leases = new Lessor(backend)
+    this.#queues = new LockQueues(backend)
     this.#compactor = options.retention && new Compactor(backend, options.retention)
     this.methods = new Map(
       Object.entries(this.#handlers()).map(([path, handler]) => {
         const counts = new CallCounts(path, handler.kind)
         this.#counted.calls.push(counts)
-        return [path, this.#reception.methodOf(handler, counts)]
+        return [path, this.#admission.methodOf(handler, counts)]
       }),
     )
   }
@@ -93,7 +93,7 @@ export class EtcdService {
   }
 
   get isLeader(): boolean {
-    return this.#backend.standing.isLeader
+    return this.#backend.nodeStatus.isLeader
   }
 
   get demandsAuthentication(): boolean {
@@ -104,10 +104,10 @@ export class EtcdService {
     const backend = this.#backend
     const { largeAnswers } = this.store
     let lastOld = 0
-    this.#repeat(choreMs, () => this.#authenticator.prepare())
-    this.#repeat(choreMs, () => this.#leases.endExpired())
-    this.#repeat(choreMs, () => this.#lookForLeader())
-    this.#repeat(choreMs, async () => {
+    this.#repeat(tickMs, () => this.#authenticator.prepare())
+    this.#repeat(tickMs, () => this.#leases.endExpired())
+    this.#repeat(tickMs, () => this.#checkLeader())
+    this.#repeat(tickMs, async () => {
       await this.#compactor?.compactIfDue()
       await clearCompacted(this.store)
       // Writes by lines are not checked one by one.
@@ -121,38 +121,38 @@ export class EtcdService {
 
   /** Ends the calls that would go on for ever, so that their clients move to other nodes. It still takes others. */
   drain(): void {
-    this.#reception.state = 'draining'
+    this.#admission.state = 'draining'
     this.#queues.stop()
-    for (const stream of this.#reception.streams) stream.end(failures.stopped())
+    for (const stream of this.#admission.streams) stream.end(failures.stopped())
   }
 
   /** Takes no more calls, and waits a little for those that it has. */
   async stop(): Promise<void> {
     this.drain()
-    this.#reception.state = 'closed'
+    this.#admission.state = 'closed'
     for (const timer of this.#timers) clearTimeout(timer)
     const endMs = performance.now() + drainMs
-    while (this.#reception.running > 0 && performance.now() < endMs) await sleep(5)
+    while (this.#admission.running > 0 && performance.now() < endMs) await sleep(5)
     this.proposer.stop()
-    this.#backend.turns.stop()
+    this.#backend.scheduler.stop()
   }
 
   /** To be called whenever the node has committed something. */
   changed(): void {
-    if (this.#hasNews) return
-    this.#hasNews = true
+    if (this.#isNotifyPending) return
+    this.#isNotifyPending = true
     // After the node's step, and once for all that it has committed.
     void Promise.resolve().then(() => {
-      this.#hasNews = false
-      this.#backend.notices.look()
+      this.#isNotifyPending = false
+      this.#backend.notifier.notify()
       this.proposer.applied()
     })
   }
 
   /** Why the node cannot serve; undefined if it can. */
   async trouble(alarms: 'with alarms' | 'without alarms'): Promise<string | undefined> {
-    if (this.#reception.state !== 'open') return 'the node is stopping'
-    if (this.#backend.standing.leader === undefined) return 'no leader'
+    if (this.#admission.state !== 'open') return 'the node is stopping'
+    if (this.#backend.nodeStatus.leader === undefined) return 'no leader'
     const read = this.#authenticator.prepare().then(() => this.proposer.barrier())
     const hasRead = await Promise.race([
       read.then(
@@ -167,29 +167,29 @@ export class EtcdService {
   }
 
   metrics(): string {
-    return metricsPage(this.#backend, { ...this.#counted, running: this.#reception.running })
+    return metricsPage(this.#backend, { ...this.#counted, running: this.#admission.running })
   }
 
-  #lookForLeader(): void {
-    const { leader, term } = this.#backend.standing
+  #checkLeader(): void {
+    const { leader, term } = this.#backend.nodeStatus
     if (leader !== undefined) {
       if (term !== this.#lastLeader.term) this.#counted.leaderChanges += 1
       this.#lastLeader = { term, seenMs: performance.now() }
     } else if (performance.now() - this.#lastLeader.seenMs > leaderlessMs) {
-      for (const stream of this.#reception.streams)
+      for (const stream of this.#admission.streams)
         if (stream.caller.needsLeader) stream.end(failures.noLeader())
     }
   }
 
-  #repeat(pauseMs: number, chore: () => unknown): void {
+  #repeat(pauseMs: number, task: () => unknown): void {
     const run = async () => {
       try {
-        await chore()
+        await task()
       } catch (error) {
         // What the cluster cannot do now is tried again the next time.
         if (!(error instanceof CallError)) throw error
       }
-      if (this.#reception.state !== 'closed') timer.refresh()
+      if (this.#admission.state !== 'closed') timer.refresh()
     }
     const timer = setTimeout(() => void run(), pauseMs).unref()
     this.#timers.push(timer)

@@ -12,25 +12,25 @@ export interface Call {
 }
 
 /** Who may call a method while authentication is enabled. The store checks which keys a user may touch. */
-export type Audience = 'anybody' | 'users' | 'root'
+export type AccessLevel = 'anybody' | 'users' | 'root'
 
-/** What a method does. `Reception` makes a `Method` of it. Whatever it throws ends the call. */
+/** What a method does. `AdmissionControl` makes a `Method` of it. Whatever it throws ends the call. */
 export type Handler = UnaryHandler | StreamingHandler
 export type Handlers = { readonly [path: string]: Handler }
 
 export interface UnaryHandler extends Signature {
   readonly kind: 'unary'
-  readonly audience: Audience
+  readonly access: AccessLevel
   answer(request: Uint8Array, call: Call): Promise<Uint8Array>
 }
 
 export interface StreamingHandler extends Signature {
   readonly kind: 'stream'
-  readonly audience: Audience
-  open(stream: MessageStream, call: Call): Conversation
+  readonly access: AccessLevel
+  open(stream: MessageStream, call: Call): StreamSession
 }
 
-export interface Conversation {
+export interface StreamSession {
   message(request: Uint8Array): unknown
   /** The client sends no more, and all its messages are dealt with. */
   halfClosed?(): void
@@ -41,7 +41,7 @@ type Reply<T> = Partial<NoInfer<T>> | Uint8Array
 
 /** @param answer returns the response, encoded or not */
 export function unary<Request, Response>(
-  audience: Audience,
+  access: AccessLevel,
   request: Message<Request>,
   response: Message<Response>,
   answer: (
@@ -52,7 +52,7 @@ export function unary<Request, Response>(
 ): UnaryHandler {
   return {
     kind: 'unary',
-    audience,
+    access,
     request,
     response,
     answer: async (encoded, call) => {
@@ -63,10 +63,10 @@ export function unary<Request, Response>(
 }
 
 export function streaming(
-  audience: Audience,
+  access: AccessLevel,
   request: Message<unknown>,
   response: Message<unknown>,
   open: StreamingHandler['open'],
 ): StreamingHandler {
-  return { kind: 'stream', audience, request, response, open }
+  return { kind: 'stream', access, request, response, open }
 }

@@ -1,19 +1,19 @@
 import type { NodeId } from '@quorate/core/model'
 import { type CallError, failures } from '../wire/method.ts'
-import type { Standing } from './node-status.ts'
+import type { LiveStatus } from './node-status.ts'
 
 /** A request is answered within this time, whatever happens. */
-export const patienceMs = 7_000
+export const requestTimeoutMs = 7_000
 /** How often waiting requests are looked at. */
-const lookMs = 10
+const pollMs = 10
 /** The same on a leader that is working on all of them. Each look wakes the process. */
-const leaderLookMs = 50
+const leaderPollMs = 50
 
 /** One try to get something from a leader. It calls one of these, or none if it never learns the outcome. */
 export interface Attempt<T> {
   readonly leader: NodeId
   /** Whether an earlier attempt may have taken effect. */
-  readonly followsDoubt: boolean
+  readonly mayHaveApplied: boolean
   done(value: T): void
   /** This attempt has certainly done nothing. */
   refused(): void
@@ -31,7 +31,7 @@ interface Request {
   readonly reject: (error: CallError) => void
   readonly deadlineMs: number
   /** The attempts that were not refused. */
-  doubts: number
+  uncertainAttempts: number
   /** Whether its last attempt is over. A slow leader is not asked twice: that would only slow it more. */
   isDue: boolean
   term: number
@@ -41,26 +41,26 @@ interface Request {
 
 /** Requests that need a leader and are safe to repeat. Each is tried until it is done or its time is over. */
 export class LeaderRequests {
-  readonly #standing: Standing
+  readonly #nodeStatus: LiveStatus
   readonly #waiting = new Set<Request>()
   #timer: NodeJS.Timeout | undefined
   #isStopped = false
 
-  constructor(standing: Standing) {
-    this.#standing = standing
+  constructor(nodeStatus: LiveStatus) {
+    this.#nodeStatus = nodeStatus
   }
 
   /** @throws CallError: `timedOut` if it may have taken effect */
-  run<T>(start: Try<T>, deadlineMs = performance.now() + patienceMs): Promise<T> {
+  run<T>(start: Try<T>, deadlineMs = performance.now() + requestTimeoutMs): Promise<T> {
     if (this.#isStopped) return Promise.reject(failures.stopped())
-    this.#timer ??= this.#nextLook(false)
+    this.#timer ??= this.#schedulePoll(false)
     return new Promise<unknown>((resolve, reject) => {
       const request = {
         start,
         resolve,
         reject,
         deadlineMs,
-        doubts: 0,
+        uncertainAttempts: 0,
         isDue: true,
         term: 0,
         leader: undefined,
@@ -82,22 +82,22 @@ export class LeaderRequests {
   }
 
   #attempt(request: Request): void {
-    const { leader, term } = this.#standing
+    const { leader, term } = this.#nodeStatus
     if (leader === undefined) return
     request.abandon?.()
     request.leader = leader
     request.term = term
     request.isDue = false
-    request.doubts += 1
+    request.uncertainAttempts += 1
     request.abandon = request.start({
       leader,
-      followsDoubt: request.doubts > 1,
+      mayHaveApplied: request.uncertainAttempts > 1,
       done: (value) => {
         this.#end(request)
         request.resolve(value)
       },
       refused: () => {
-        request.doubts -= 1
+        request.uncertainAttempts -= 1
         request.isDue = true
       },
       lost: () => {
@@ -112,12 +112,12 @@ export class LeaderRequests {
 
   #end(request: Request): void {
     this.#waiting.delete(request)
-    if (request.doubts > 1) request.abandon?.()
+    if (request.uncertainAttempts > 1) request.abandon?.()
   }
 
-  #look(): void {
+  #poll(): void {
     const nowMs = performance.now()
-    const { leader, term } = this.#standing
+    const { leader, term } = this.#nodeStatus
     let isAnyDue = false
     for (const request of this.#waiting) {
       isAnyDue ||= request.isDue
@@ -125,19 +125,19 @@ export class LeaderRequests {
       if (nowMs > request.deadlineMs) this.#giveUp(request, failures.noLeader)
       else if (hasMoved || request.isDue) this.#attempt(request)
     }
-    this.#timer = this.#waiting.size > 0 ? this.#nextLook(isAnyDue) : undefined
+    this.#timer = this.#waiting.size > 0 ? this.#schedulePoll(isAnyDue) : undefined
   }
 
-  #nextLook(isAnyDue: boolean): NodeJS.Timeout {
+  #schedulePoll(isAnyDue: boolean): NodeJS.Timeout {
     return setTimeout(
-      () => this.#look(),
-      this.#standing.isLeader && !isAnyDue ? leaderLookMs : lookMs,
+      () => this.#poll(),
+      this.#nodeStatus.isLeader && !isAnyDue ? leaderPollMs : pollMs,
     )
   }
 
   #giveUp(request: Request, notDone: () => CallError): void {
     this.#waiting.delete(request)
     request.abandon?.()
-    request.reject(request.doubts > 0 ? failures.timedOut() : notDone())
+    request.reject(request.uncertainAttempts > 0 ? failures.timedOut() : notDone())
   }
 }

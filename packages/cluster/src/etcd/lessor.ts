@@ -4,7 +4,7 @@ import { leaseKeepAliveRequest, leaseKeepAliveResponse } from '../wire/etcd-api.
 import type { Backend } from './backend.ts'
 
 /** The clock of one leader in one term. It counts once the store knows its id. */
-interface Tenure {
+interface Leadership {
   readonly term: number
   readonly id: bigint
   readonly clock: LeaseClock
@@ -12,13 +12,13 @@ interface Tenure {
 }
 
 /** Renews and ends leases. The leader keeps their clock, and other nodes ask it. */
-export class LeaseKeeper {
+export class Lessor {
   /** Gives a lease its full time again, and returns that in seconds; 0 if the lease is gone. */
   readonly renew: (id: bigint) => Promise<number>
   /** -1 if the lease is gone. */
   readonly leftSeconds: (id: bigint) => Promise<number>
   readonly #backend: Backend
-  #tenure: Tenure | undefined
+  #leadership: Leadership | undefined
 
   constructor(backend: Backend) {
     const { store } = backend
@@ -35,55 +35,55 @@ export class LeaseKeeper {
   /** Ends the leases that are over, if this node leads. */
   async endExpired(): Promise<void> {
     const { store, proposer } = this.#backend
-    const tenure = store.leases.size > 0 ? await this.#claim() : undefined
-    const leases = tenure?.clock.expired(store.leases, performance.now()) ?? []
-    if (tenure === undefined || leases.length === 0) return
+    const leadership = store.leases.size > 0 ? await this.#claim() : undefined
+    const leases = leadership?.clock.expired(store.leases, performance.now()) ?? []
+    if (leadership === undefined || leases.length === 0) return
     // A leader that was paused may have a successor by now, who gives every lease its full time again.
     await proposer.barrier()
-    if (!this.#holds(tenure)) return
-    const over = tenure.clock.expired(store.leases, performance.now())
+    if (!this.#holds(leadership)) return
+    const over = leadership.clock.expired(store.leases, performance.now())
     await this.#backend.command(
       calls.leaseExpiry,
-      leaseExpiry.encode({ clock: tenure.id, leases: over }),
+      leaseExpiry.encode({ clock: leadership.id, leases: over }),
     )
   }
 
   #onLeader(method: string, seconds: (clock: LeaseClock, id: bigint) => number) {
     const { proposer } = this.#backend
     const ask = proposer.onLeader(method, async (request) => {
-      const tenure = await this.#claim()
+      const leadership = await this.#claim()
       // A node may be deposed and not know it yet.
       await proposer.barrier()
-      if (tenure === undefined || !this.#holds(tenure)) return undefined
+      if (leadership === undefined || !this.#holds(leadership)) return undefined
       return leaseKeepAliveResponse.encode({
-        TTL: seconds(tenure.clock, leaseKeepAliveRequest.decode(request).ID),
+        TTL: seconds(leadership.clock, leaseKeepAliveRequest.decode(request).ID),
       })
     })
     return async (id: bigint) =>
       leaseKeepAliveResponse.decode(await ask(leaseKeepAliveRequest.encode({ ID: id }))).TTL
   }
 
-  #holds({ term, id }: Tenure): boolean {
-    const { standing, store } = this.#backend
-    return standing.isLeader && standing.term === term && store.leaseClock === id
+  #holds({ term, id }: Leadership): boolean {
+    const { nodeStatus, store } = this.#backend
+    return nodeStatus.isLeader && nodeStatus.term === term && store.leaseClock === id
   }
 
   /** Makes this node's clock the one that counts. Each id is claimed only once. */
-  async #claim(): Promise<Tenure | undefined> {
-    const { isLeader, term } = this.#backend.standing
+  async #claim(): Promise<Leadership | undefined> {
+    const { isLeader, term } = this.#backend.nodeStatus
     if (!isLeader) return undefined
-    if (!(this.#tenure && (this.#tenure.claiming || this.#holds(this.#tenure)))) {
-      const fresh: Tenure = { term, id: randomId(), clock: new LeaseClock() }
+    if (!(this.#leadership && (this.#leadership.claiming || this.#holds(this.#leadership)))) {
+      const fresh: Leadership = { term, id: randomId(), clock: new LeaseClock() }
       fresh.claiming = this.#backend
         .command(calls.leaseClock, leaseExpiry.encode({ clock: fresh.id }))
         .finally(() => {
           fresh.claiming = undefined
         })
-      this.#tenure = fresh
+      this.#leadership = fresh
     }
-    const tenure = this.#tenure
-    await tenure.claiming
-    return tenure
+    const leadership = this.#leadership
+    await leadership.claiming
+    return leadership
   }
 }
 

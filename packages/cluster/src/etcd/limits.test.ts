@@ -12,7 +12,7 @@ import {
   watchResponse,
 } from '../wire/etcd-api.ts'
 import { callErrorOf, codes } from '../wire/method.ts'
-import { Turns } from './fair-scheduler.ts'
+import { FairScheduler } from './fair-scheduler.ts'
 import { eventually } from './testing/eventually.ts'
 import { framed, GrpcClient } from './testing/grpc-client.ts'
 import { http, post } from './testing/http-client.ts'
@@ -59,21 +59,21 @@ test('a watcher that pauses gets every event later, and progress only after them
 })
 
 test('a connection that asks too much is refused or closed, and no other', async () => {
-  const turns = new Turns()
+  const scheduler = new FairScheduler()
   const closed: number[] = []
   const [modest, greedy] = [0, 1].map((id) => ({
     unreadBytes: 0,
     close: () => closed.push(id),
   })) as [Hog, Hog]
   type Hog = { unreadBytes: number; close(): number }
-  turns.admit(greedy, 63 << 20)
-  expect(() => turns.admit(greedy, 1 << 20)).toThrow('too many requests')
-  turns.admit(modest, 1 << 20)
-  await turns.take(greedy, 'reads', () => {
+  scheduler.admit(greedy, 63 << 20)
+  expect(() => scheduler.admit(greedy, 1 << 20)).toThrow('too many requests')
+  scheduler.admit(modest, 1 << 20)
+  await scheduler.run(greedy, 'reads', () => {
     greedy.unreadBytes = 300 << 20
   })
-  await expect(turns.take(greedy, 'reads', () => 'served')).rejects.toThrow('timed out')
-  expect(await turns.take(modest, 'reads', () => 'served')).toBe('served')
+  await expect(scheduler.run(greedy, 'reads', () => 'served')).rejects.toThrow('timed out')
+  expect(await scheduler.run(modest, 'reads', () => 'served')).toBe('served')
   expect(closed).toEqual([1])
 })
 

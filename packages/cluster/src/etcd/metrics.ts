@@ -20,9 +20,9 @@ export class CallCounts {
     this.#byCode[code] = (this.#byCode[code] ?? 0) + 1
     if (tookMs === undefined) return
     const seconds = tookMs / 1000
-    let place = 0
-    while (seconds > (boundsSeconds[place] ?? seconds)) place += 1
-    this.#byBound[place] = (this.#byBound[place] ?? 0) + 1
+    let index = 0
+    while (seconds > (boundsSeconds[index] ?? seconds)) index += 1
+    this.#byBound[index] = (this.#byBound[index] ?? 0) + 1
     this.#seconds += seconds
   }
 
@@ -35,9 +35,9 @@ export class CallCounts {
 
   durations(): string[] {
     let total = 0
-    const buckets = this.#byBound.map((count, place) => {
+    const buckets = this.#byBound.map((count, index) => {
       total += count
-      return `_bucket{${this.#labels},le="${boundsSeconds[place] ?? '+Inf'}"} ${total}`
+      return `_bucket{${this.#labels},le="${boundsSeconds[index] ?? '+Inf'}"} ${total}`
     })
     if (total === 0) return []
     return [
@@ -56,7 +56,7 @@ interface Counted {
 }
 
 /** The page for Prometheus. What etcd measures too has etcd's name, so that its dashboards and alerts apply. */
-export function metricsPage({ store, standing, options }: Backend, counted: Counted): string {
+export function metricsPage({ store, nodeStatus, options }: Backend, counted: Counted): string {
   const { user, system } = process.cpuUsage()
   const metric = (type: string, name: string, help: string, samples: readonly string[]) =>
     `# HELP ${name} ${help}\n# TYPE ${name} ${type}\n${samples.map((sample) => `${name}${sample}\n`).join('')}`
@@ -68,10 +68,10 @@ export function metricsPage({ store, standing, options }: Backend, counted: Coun
   const outcomes = counted.calls.flatMap((counts) => counts.outcomes())
   const durations = counted.calls.flatMap((counts) => counts.durations())
   return [
-    gauge('etcd_server_has_leader', '1 if it knows a leader.', standing.leader !== undefined),
-    gauge('etcd_server_is_leader', '1 if it leads.', standing.isLeader),
+    gauge('etcd_server_has_leader', '1 if it knows a leader.', nodeStatus.leader !== undefined),
+    gauge('etcd_server_is_leader', '1 if it leads.', nodeStatus.isLeader),
     counter('etcd_server_leader_changes_seen_total', 'Leaders seen.', counted.leaderChanges),
-    gauge('etcd_server_proposals_applied_total', 'Entries applied.', standing.applied),
+    gauge('etcd_server_proposals_applied_total', 'Entries applied.', nodeStatus.applied),
     gauge('etcd_server_quota_backend_bytes', 'The quota.', options.quotaBytes),
     gauge('etcd_mvcc_db_total_size_in_bytes', 'The size that counts for the quota.', sizeBytes),
     gauge('etcd_debugging_mvcc_keys_total', 'Keys.', history.live.count('')),

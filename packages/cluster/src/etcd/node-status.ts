@@ -8,7 +8,7 @@ type LogNode = { readonly role: string; readonly leader: NodeId | undefined } & 
 )
 
 /** Where a node stands in its protocol now. */
-export class Standing {
+export class LiveStatus {
   readonly self: NodeId
   readonly #node: LogNode
 

@@ -7,7 +7,7 @@ const derive = promisify<string, string, number, Buffer>(scrypt)
 const scheme = 'scrypt-14-8-1'
 const keyBytes = 32
 const maxWaiting = 64
-const maxWaitingOfOne = 8
+const maxWaitingPerCaller = 8
 const maxRemembered = 1_000
 
 /** Hashes and checks passwords. It runs one hash at a time, because the disk's syncs need the same threads. */
@@ -15,39 +15,39 @@ export class Passwords {
   readonly #secret = randomBytes(32)
   /** Checks that have succeeded or still run, so that a client may send its password with every request. */
   readonly #checks = new Map<string, Promise<boolean>>()
-  readonly #askers: object[] = []
+  readonly #owners: object[] = []
   #last: Promise<unknown> = Promise.resolve()
 
-  /** @param asker who waits for it: each may have only a few hashes waiting */
-  async hash(password: string, asker: object): Promise<string> {
+  /** @param owner who waits for it: each may have only a few hashes waiting */
+  async hash(password: string, owner: object): Promise<string> {
     const salt = randomBytes(16).toString('base64')
-    return [scheme, salt, (await this.#derive(password, salt, asker)).toString('base64')].join('$')
+    return [scheme, salt, (await this.#derive(password, salt, owner)).toString('base64')].join('$')
   }
 
   /** No password matches an empty hash, and finding that out takes just as long. */
-  async matches(password: string, hash: string, asker: object): Promise<boolean> {
+  async matches(password: string, hash: string, owner: object): Promise<boolean> {
     const name = createHmac('sha256', this.#secret).update(`${hash}\0${password}`).digest('base64')
-    const check = this.#checks.get(name) ?? this.#check(password, hash, asker)
+    const check = this.#checks.get(name) ?? this.#check(password, hash, owner)
     if (this.#checks.size > maxRemembered) this.#checks.clear()
     this.#checks.set(name, check)
     if (!(await check.catch(() => false))) this.#checks.delete(name)
     return await check
   }
 
-  async #check(password: string, hash: string, asker: object): Promise<boolean> {
+  async #check(password: string, hash: string, owner: object): Promise<boolean> {
     const [, salt = '', key = ''] = hash.split('$')
     const expected = Buffer.from(key, 'base64')
-    const found = await this.#derive(password, salt, asker)
+    const found = await this.#derive(password, salt, owner)
     return expected.length === keyBytes && timingSafeEqual(found, expected)
   }
 
-  #derive(password: string, salt: string, asker: object): Promise<Buffer> {
-    const own = this.#askers.filter((other) => other === asker).length
-    if (own >= maxWaitingOfOne || this.#askers.length >= maxWaiting) throw failures.tooMany()
-    this.#askers.push(asker)
+  #derive(password: string, salt: string, owner: object): Promise<Buffer> {
+    const own = this.#owners.filter((other) => other === owner).length
+    if (own >= maxWaitingPerCaller || this.#owners.length >= maxWaiting) throw failures.tooMany()
+    this.#owners.push(owner)
     const derived = this.#last
       .then(() => derive(password, salt, keyBytes))
-      .finally(() => this.#askers.shift())
+      .finally(() => this.#owners.shift())
     this.#last = derived.catch(() => {})
     return derived
   }

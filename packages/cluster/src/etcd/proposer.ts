@@ -22,8 +22,8 @@ import {
 import type { ProcessHost } from '../host/process-host.ts'
 import { PeerCallError, type PeerCalls } from '../network/peer-calls.ts'
 import { CallError, codes, failures } from '../wire/method.ts'
-import { type Attempt, LeaderRequests, patienceMs } from './leader-requests.ts'
-import type { Standing } from './node-status.ts'
+import { type Attempt, LeaderRequests, requestTimeoutMs } from './leader-requests.ts'
+import type { LiveStatus } from './node-status.ts'
 
 const ForwardedWrite = struct({ client: natural, sequence: natural, command: bytes })
 /** `applied` is how far the leader had applied its log when it answered. */
@@ -35,7 +35,7 @@ const announceMs = 10
 const forwardMs = 4_000
 const sessionExpired = 'session expired'
 /** A question that is asked only for the way it takes. */
-const anyQuestion = encodeCall({
+const dummyRead = encodeCall({
   call: calls.range,
   request: rangeRequest.encode({ key: '\0', countOnly: true }),
 })
@@ -49,32 +49,32 @@ export class Proposer {
   readonly #protocol: Protocol
   readonly #host: ProcessHost
   readonly #peers: PeerCalls
-  readonly #standing: Standing
+  readonly #nodeStatus: LiveStatus
   readonly #requests: LeaderRequests
   /** The last names of sessions that no write uses now. */
   readonly #idle: RequestId[] = []
   /** The last name of requests that need no session. */
-  #unlogged = firstName()
+  #lastSessionlessId = newSession()
   #barrier: Promise<unknown> | undefined
   #nextBarrier: Promise<unknown> | undefined
   /** Answers of the leader that wait until this node has applied as much. */
   readonly #behind = new Set<{ readonly applied: number; release(): void }>()
   readonly #announcement: NodeJS.Timeout
 
-  constructor(protocol: Protocol, host: ProcessHost, peers: PeerCalls, standing: Standing) {
+  constructor(protocol: Protocol, host: ProcessHost, peers: PeerCalls, nodeStatus: LiveStatus) {
     this.#protocol = protocol
     this.#host = host
     this.#peers = peers
-    this.#standing = standing
-    this.#requests = new LeaderRequests(standing)
+    this.#nodeStatus = nodeStatus
+    this.#requests = new LeaderRequests(nodeStatus)
     this.#announcement = setTimeout(() => {
       // A request that is under way may carry the news.
       if (this.#requests.isIdle) this.#announce()
       else this.#announcement.refresh()
     }, announceMs).unref()
     this.#serve('write', async (body) => {
-      const { command, ...name } = decode(ForwardedWrite, body)
-      const outcome = await this.proposeHere(protocol.requests.write?.(command), name)
+      const { command, ...requestId } = decode(ForwardedWrite, body)
+      const outcome = await this.proposeHere(protocol.requests.write?.(command), requestId)
       this.#announce()
       return outcome
     })
@@ -91,7 +91,7 @@ export class Proposer {
 
   /** To be called after the node has applied entries. */
   applied(): void {
-    const { applied, isLeader } = this.#standing
+    const { applied, isLeader } = this.#nodeStatus
     if (isLeader) this.#announcement.refresh()
     for (const waiting of this.#behind) {
       if (waiting.applied > applied) continue
@@ -106,7 +106,7 @@ export class Proposer {
    * @throws CallError
    */
   barrier(): Promise<unknown> {
-    this.#nextBarrier ??= this.#passBarrier(performance.now() + patienceMs)
+    this.#nextBarrier ??= this.#passBarrier(performance.now() + requestTimeoutMs)
     return this.#nextBarrier
   }
 
@@ -115,12 +115,12 @@ export class Proposer {
     await this.#barrier
     this.#nextBarrier = undefined
     const passed = this.#requests.run<Uint8Array>((attempt) => {
-      const read = this.#protocol.requests.read?.(anyQuestion, false)
+      const read = this.#protocol.requests.read?.(dummyRead, false)
       // Raft answers reads on any node, Multi-Paxos on its leader only.
       let abandon: (() => void) | undefined
-      const forget = this.#propose(read, this.#unloggedName(), (outcome) => {
+      const forget = this.#propose(read, this.#sessionlessId(), (outcome) => {
         if (outcome.kind === 'done') attempt.done(noBytes)
-        else if (attempt.leader === this.#standing.self) attempt.refused()
+        else if (attempt.leader === this.#nodeStatus.self) attempt.refused()
         else abandon = this.#forward('barrier', noBytes, attempt)
       })
       return () => (abandon ?? forget)()
@@ -137,28 +137,28 @@ export class Proposer {
 
   /** @throws CallError */
   async write(command: Uint8Array, given?: RequestId): Promise<Answer> {
-    let name = given ?? nextName(this.#idle.pop())
+    let requestId = given ?? nextRequestId(this.#idle.pop())
     const result = await this.#requests.run<Uint8Array>((attempt) => {
       const refused = (reason: string) => {
         if (reason !== sessionExpired) return attempt.refused()
-        if (attempt.followsDoubt) return attempt.failed(failures.timedOut())
+        if (attempt.mayHaveApplied) return attempt.failed(failures.timedOut())
         if (given) return attempt.failed(new CallError(codes.aborted, reason))
-        name = firstName()
+        requestId = newSession()
         attempt.refused()
       }
-      if (attempt.leader !== this.#standing.self) {
+      if (attempt.leader !== this.#nodeStatus.self) {
         return this.#forward(
           'write',
-          encode(ForwardedWrite, { ...name, command }),
+          encode(ForwardedWrite, { ...requestId, command }),
           attempt,
           refused,
         )
       }
-      return this.#propose(this.#protocol.requests.write?.(command), name, (outcome) =>
+      return this.#propose(this.#protocol.requests.write?.(command), requestId, (outcome) =>
         outcome.kind === 'done' ? attempt.done(outcome.result) : refused(outcome.reason),
       )
     })
-    if (given === undefined) this.#idle.push(name)
+    if (given === undefined) this.#idle.push(requestId)
     return checkedAnswer(result)
   }
 
@@ -176,7 +176,7 @@ export class Proposer {
     })
     return (body) =>
       this.#requests.run((attempt) => {
-        if (attempt.leader !== this.#standing.self) return this.#forward(method, body, attempt)
+        if (attempt.leader !== this.#nodeStatus.self) return this.#forward(method, body, attempt)
         run(body).then(
           (result) => (result ? attempt.done(result) : attempt.refused()),
           () => attempt.lost(),
@@ -186,38 +186,38 @@ export class Proposer {
   }
 
   /** Gives this node a command of its protocol, once. @throws CallError if there is no outcome in time */
-  proposeHere(command: unknown, name = this.#unloggedName()): Promise<Outcome> {
+  proposeHere(command: unknown, requestId = this.#sessionlessId()): Promise<Outcome> {
     return new Promise((resolve, reject) => {
       const timer = setTimeout(() => {
         forget()
         reject(failures.timedOut())
-      }, patienceMs).unref()
-      const forget = this.#propose(command, name, (outcome) => {
+      }, requestTimeoutMs).unref()
+      const forget = this.#propose(command, requestId, (outcome) => {
         clearTimeout(timer)
         resolve(outcome)
       })
     })
   }
 
-  #propose(command: unknown, name: RequestId, answer: (outcome: Outcome) => void): () => void {
-    this.#host.propose(command, name, answer)
-    return () => this.#host.forget(name, answer)
+  #propose(command: unknown, requestId: RequestId, answer: (outcome: Outcome) => void): () => void {
+    this.#host.propose(command, requestId, answer)
+    return () => this.#host.forget(requestId, answer)
   }
 
-  #unloggedName(): RequestId {
-    this.#unlogged = nextName(this.#unlogged)
-    return this.#unlogged
+  #sessionlessId(): RequestId {
+    this.#lastSessionlessId = nextRequestId(this.#lastSessionlessId)
+    return this.#lastSessionlessId
   }
 
   /** A read makes a round of heartbeats, and these say what is committed. */
   #announce(): void {
-    if (this.#standing.isLeader && this.#nextBarrier === undefined) this.barrier().catch(() => {})
+    if (this.#nodeStatus.isLeader && this.#nextBarrier === undefined) this.barrier().catch(() => {})
   }
 
   #serve(method: string, run: (body: Uint8Array) => Promise<Outcome>): void {
     this.#peers.serve(method, async (body) => {
-      const outcome = this.#standing.isLeader ? await run(body) : notTheLeader
-      const { applied } = this.#standing
+      const outcome = this.#nodeStatus.isLeader ? await run(body) : notTheLeader
+      const { applied } = this.#nodeStatus
       return encode(LeaderReply, outcome.kind === 'done' ? { ...outcome, applied } : outcome)
     })
   }
@@ -234,7 +234,7 @@ export class Proposer {
       if (isAbandoned) return
       const reply = decode(LeaderReply, answer)
       if (reply.kind === 'refused') return refused(reply.reason)
-      if (reply.applied <= this.#standing.applied) return attempt.done(reply.result)
+      if (reply.applied <= this.#nodeStatus.applied) return attempt.done(reply.result)
       waiting.applied = reply.applied
       waiting.release = () => attempt.done(reply.result)
       this.#behind.add(waiting)
@@ -256,12 +256,12 @@ export class Proposer {
 
 const notTheLeader: Outcome = { kind: 'refused', reason: 'not the leader', leader: undefined }
 
-function firstName(): RequestId {
+function newSession(): RequestId {
   return { client: randomInt(2 ** 48 - 1), sequence: 1 }
 }
 
-function nextName(last: RequestId | undefined): RequestId {
-  return last ? { client: last.client, sequence: last.sequence + 1 } : firstName()
+function nextRequestId(last: RequestId | undefined): RequestId {
+  return last ? { client: last.client, sequence: last.sequence + 1 } : newSession()
 }
 
 /** @throws CallError if the store refused */

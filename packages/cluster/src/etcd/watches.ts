@@ -13,7 +13,7 @@ import {
 } from '../wire/etcd-api.ts'
 import { callErrorOf, codeNames, type MessageStream } from '../wire/method.ts'
 import type { Backend } from './backend.ts'
-import type { Call, Conversation } from './handler.ts'
+import type { Call, StreamSession } from './handler.ts'
 
 /** How often a quiet watch that asked for it is told the revision. */
 const progressMs = 5_000
@@ -31,7 +31,7 @@ interface Watch extends WatchCursor {
 }
 
 /** The watches of one stream. What the client cannot take yet is read from the history later. */
-export class WatchStream implements Conversation {
+export class WatchStream implements StreamSession {
   readonly #backend: Backend
   readonly #stream: MessageStream
   readonly #call: Call
@@ -73,16 +73,16 @@ export class WatchStream implements Conversation {
   }
 
   #create(request: WatchCreateRequest): void {
-    const { store, turns } = this.#backend
+    const { store, scheduler } = this.#backend
     const { watchId, startRevision, prevKv } = request
     const range = rangeOf({ ...request, key: request.key || '\0' })
-    const cancelReason = this.#denial(range) ?? this.#flaw(range, watchId)
+    const cancelReason = this.#denial(range) ?? this.#validate(range, watchId)
     if (cancelReason !== undefined) {
       this.#send({ watchId: noWatch, created: true, canceled: true, cancelReason })
       return
     }
     // A watch counts as a request without an answer, which limits how many a client can have.
-    turns.admit(this.#call.caller.connection, sizeOf(request))
+    scheduler.admit(this.#call.caller.connection, sizeOf(request))
     const id = watchId === 0 ? this.#freeId() : watchId
     const next = startRevision === 0 ? store.revision + 1 : startRevision
     const filters = [0, 1].filter((type) => request.filters.includes(type))
@@ -98,7 +98,8 @@ export class WatchStream implements Conversation {
     this.#watches.set(id, watch)
     this.#behind.add(watch)
     this.#count(1)
-    if (request.progressNotify) this.#progress ??= setInterval(() => this.#tellQuiet(), progressMs)
+    if (request.progressNotify)
+      this.#progress ??= setInterval(() => this.#notifyProgress(), progressMs)
     this.#send({ watchId: id, created: true })
   }
 
@@ -108,7 +109,7 @@ export class WatchStream implements Conversation {
     return this.#nextId - 1
   }
 
-  #flaw({ start, end }: Watch['range'], id: number): string | undefined {
+  #validate({ start, end }: Watch['range'], id: number): string | undefined {
     if (end !== undefined && end <= start) return 'mvcc: watcher range is empty'
     return id !== 0 && this.#watches.has(id)
       ? 'mvcc: duplicate watch ID provided on the WatchStream'
@@ -136,7 +137,7 @@ export class WatchStream implements Conversation {
     this.#watches.delete(watch.id)
     this.#behind.delete(watch)
     this.#count(-1)
-    this.#backend.turns.release(this.#call.caller.connection, sizeOf(watch.request))
+    this.#backend.scheduler.release(this.#call.caller.connection, sizeOf(watch.request))
   }
 
   async #sendAll(): Promise<void> {
@@ -144,7 +145,7 @@ export class WatchStream implements Conversation {
     this.#isSending = true
     try {
       while ((this.#behind.size > 0 || this.#owesProgress) && !this.#stream.isFull) {
-        await this.#backend.turns.take(this.#call.caller.connection, 'reads', () => this.#step())
+        await this.#backend.scheduler.run(this.#call.caller.connection, 'reads', () => this.#step())
       }
     } catch (error) {
       this.#stream.end(callErrorOf(error))
@@ -154,7 +155,7 @@ export class WatchStream implements Conversation {
 
   #step(): void {
     // An answer about progress promises that all earlier events were sent, so no notice may be due.
-    if (this.#owesProgress) this.#backend.notices.look()
+    if (this.#owesProgress) this.#backend.notifier.notify()
     const [watch] = this.#behind
     if (watch) this.#advance(watch)
     if (this.#behind.size > 0 || !this.#owesProgress) return
@@ -163,7 +164,7 @@ export class WatchStream implements Conversation {
   }
 
   #advance(watch: Watch): void {
-    const { store, notices } = this.#backend
+    const { store, notifier } = this.#backend
     const cancelReason = this.#denial(watch.range)
     if (cancelReason !== undefined) return this.#cancel(watch, { cancelReason })
     const events = nextEvents(store.history, watch)
@@ -175,7 +176,7 @@ export class WatchStream implements Conversation {
     this.#behind.delete(watch)
     if (watch.next <= store.revision) this.#behind.add(watch)
     else {
-      watch.stopListening = notices.once(watch.range, (from) => {
+      watch.stopListening = notifier.once(watch.range, (from) => {
         watch.next = Math.max(watch.next, from)
         this.#behind.add(watch)
         // Later, so that all watches of this change are marked before progress is reported.
@@ -191,19 +192,19 @@ export class WatchStream implements Conversation {
     const about = { header: this.#backend.header(watch.next - 1), watchId: watch.id }
     let start = 0
     let bytes = 0
-    for (const [place, event] of watch.request.fragment ? events.entries() : []) {
+    for (const [index, event] of watch.request.fragment ? events.entries() : []) {
       bytes += eventBytes(event)
-      if (bytes <= fragmentBytes || place === start) continue
-      this.#send({ ...about, fragment: true, events: events.slice(start, place) })
-      start = place
+      if (bytes <= fragmentBytes || index === start) continue
+      this.#send({ ...about, fragment: true, events: events.slice(start, index) })
+      start = index
       bytes = eventBytes(event)
     }
     this.#send({ ...about, events: events.slice(start) })
   }
 
-  #tellQuiet(): void {
-    const { notices, store } = this.#backend
-    notices.look()
+  #notifyProgress(): void {
+    const { notifier, store } = this.#backend
+    notifier.notify()
     for (const watch of this.#watches.values()) {
       const isCurrent = !this.#behind.has(watch) && watch.next <= store.revision + 1
       if (watch.request.progressNotify && watch.isQuiet && isCurrent && !this.#stream.isFull)

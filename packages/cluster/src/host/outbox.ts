@@ -1,13 +1,13 @@
 import type { LogPosition, NodeId, Outcome, RequestId } from '@quorate/core/model'
 
 /** Something that leaves a node: a message to a peer, or an answer to a client. */
-export type Departure =
+export type OutboxItem =
   | { readonly kind: 'message'; readonly to: NodeId; readonly frame: Uint8Array }
   | { readonly kind: 'reply'; readonly request: RequestId; readonly outcome: Outcome }
 
 interface Held {
   readonly position: LogPosition
-  readonly departure: Departure
+  readonly item: OutboxItem
 }
 
 /**
@@ -15,12 +15,12 @@ interface Held {
  * durable.
  */
 export class Outbox {
-  readonly #depart: (departure: Departure) => void
+  readonly #deliver: (item: OutboxItem) => void
   #held: Held[] = []
   #heldBytes = 0
 
-  constructor(depart: (departure: Departure) => void) {
-    this.#depart = depart
+  constructor(deliver: (item: OutboxItem) => void) {
+    this.#deliver = deliver
   }
 
   /** Bytes of messages that wait for the disk. */
@@ -29,25 +29,25 @@ export class Outbox {
   }
 
   /** Holds the departure until the log is durable up to `position`. */
-  hold(position: LogPosition, departure: Departure): void {
-    this.#held.push({ position, departure })
-    this.#heldBytes += bytesOf(departure)
+  hold(position: LogPosition, item: OutboxItem): void {
+    this.#held.push({ position, item })
+    this.#heldBytes += bytesOf(item)
   }
 
   /** Called when the log is durable up to `position`: lets go of all that waited for this. */
   release(position: LogPosition): void {
     let count = 0
     for (; count < this.#held.length; count += 1) {
-      const { position: needed, departure } = this.#held[count] as Held
+      const { position: needed, item } = this.#held[count] as Held
       if (needed > position) break
-      this.#heldBytes -= bytesOf(departure)
-      this.#depart(departure)
+      this.#heldBytes -= bytesOf(item)
+      this.#deliver(item)
     }
     if (count === this.#held.length) this.#held = []
     else if (count > 0) this.#held = this.#held.slice(count)
   }
 }
 
-function bytesOf(departure: Departure): number {
-  return departure.kind === 'message' ? departure.frame.length : 0
+function bytesOf(item: OutboxItem): number {
+  return item.kind === 'message' ? item.frame.length : 0
 }

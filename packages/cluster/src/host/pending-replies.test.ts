@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest'
-import { WaitingAnswers } from './pending-replies.ts'
+import { PendingReplies } from './pending-replies.ts'
 
 test('each of so many requests that hashes collide gets its latest answer, once', () => {
-  const answers = new WaitingAnswers()
+  const answers = new PendingReplies()
   const earlier = () => {}
   const all = Array.from({ length: 20_000 }, (_, i) => ({
     request: { client: 2 ** 40 + (i % 100), sequence: Math.floor(i / 100) },

@@ -9,7 +9,7 @@ interface Waiting {
 }
 
 /** Who waits for the outcome of which request. The key is a hash of the request's name, which is cheaper than a string. */
-export class WaitingAnswers {
+export class PendingReplies {
   readonly #byHash = new Map<number, Waiting[]>()
   readonly #seed = randomInt(2 ** 30)
 

@@ -158,8 +158,8 @@ test('duty 2 holds in any order of actions, and messages leave in the order they
       await settled()
       await host.stop()
       expect(departures.map(({ text }) => text)).toEqual(sent.map(({ text }) => text))
-      for (const [place, { durable }] of departures.entries()) {
-        expect(durable).toBeGreaterThanOrEqual(sent[place]?.recorded as number)
+      for (const [index, { durable }] of departures.entries()) {
+        expect(durable).toBeGreaterThanOrEqual(sent[index]?.recorded as number)
       }
     }),
     { numRuns: 30 },

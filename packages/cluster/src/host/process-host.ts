@@ -24,8 +24,8 @@ import { Disk } from '../storage/disk.ts'
 import { NodeStorage } from '../storage/node-storage.ts'
 import { monotonicMicros } from '../util/monotonic-clock.ts'
 import { PooledEncoder } from '../util/pooled-encoder.ts'
-import { type Departure, Outbox } from './outbox.ts'
-import { WaitingAnswers } from './pending-replies.ts'
+import { Outbox, type OutboxItem } from './outbox.ts'
+import { PendingReplies } from './pending-replies.ts'
 import { Timers } from './timers.ts'
 
 /** What a host needs from the network. In a cluster it is a `Transport`. */
@@ -60,7 +60,7 @@ export interface ProcessHostOptions {
 }
 
 /** While more bytes than this wait for the disk, the host takes no more messages. */
-const congestedBytes = 16 << 20
+const backpressureBytes = 16 << 20
 
 /**
  * Runs one node of a protocol in this process, with real time, a real disk and a real network. It
@@ -81,7 +81,7 @@ export class ProcessHost implements Host<unknown, unknown, string> {
   readonly #timers: Timers
   readonly #outbox: Outbox
   readonly #proofOfWork: ProofOfWork
-  readonly #answers = new WaitingAnswers()
+  readonly #answers = new PendingReplies()
   readonly #storage: NodeStorage
   #node: AnyNode | undefined
   #state: 'starting' | 'running' | 'stopped' = 'starting'
@@ -131,7 +131,7 @@ export class ProcessHost implements Host<unknown, unknown, string> {
     })
     this.snapshots = this.#storage.snapshots
     this.#timers = new Timers((name) => this.#step(() => this.node.timeout(name)))
-    this.#outbox = new Outbox((departure) => this.#depart(departure))
+    this.#outbox = new Outbox((item) => this.#deliver(item))
     this.#proofOfWork = new ProofOfWork({
       template: () => this.#template(),
       mined: (header) => this.#step(() => this.node.mined(header)),
@@ -208,19 +208,19 @@ export class ProcessHost implements Host<unknown, unknown, string> {
   }
 
   send(to: NodeId, message: unknown): void {
-    this.#leave({ kind: 'message', to, frame: this.#encoded(message) })
+    this.#enqueue({ kind: 'message', to, frame: this.#encoded(message) })
   }
 
   sendEagerly(to: NodeId, message: unknown): void {
-    this.#depart({ kind: 'message', to, frame: this.#encoded(message) })
+    this.#deliver({ kind: 'message', to, frame: this.#encoded(message) })
   }
 
   reply(request: RequestId, outcome: Outcome): void {
-    this.#leave({ kind: 'reply', request, outcome })
+    this.#enqueue({ kind: 'reply', request, outcome })
   }
 
   replyEagerly(request: RequestId, outcome: Outcome): void {
-    this.#depart({ kind: 'reply', request, outcome })
+    this.#deliver({ kind: 'reply', request, outcome })
   }
 
   setTimer(timer: string, delay: Micros): void {
@@ -288,7 +288,7 @@ export class ProcessHost implements Host<unknown, unknown, string> {
     if (this.#state !== 'running') return
     const error = this.#attempt(action)
     if (error !== undefined) this.fail(error)
-    this.#regulate()
+    this.#applyBackpressure()
   }
 
   #attempt(action: () => void): Error | undefined {
@@ -320,12 +320,12 @@ export class ProcessHost implements Host<unknown, unknown, string> {
   }
 
   /** Pauses the network while the disk cannot keep up. */
-  #regulate(): void {
+  #applyBackpressure(): void {
     const waiting = this.#storage.log.pendingBytes + this.#outbox.heldBytes
-    if (!this.#congested && waiting > congestedBytes) {
+    if (!this.#congested && waiting > backpressureBytes) {
       this.#congested = true
       this.#options.network.pause()
-    } else if (this.#congested && waiting < congestedBytes / 2) {
+    } else if (this.#congested && waiting < backpressureBytes / 2) {
       this.#congested = false
       this.#options.network.resume()
     }
@@ -339,19 +339,19 @@ export class ProcessHost implements Host<unknown, unknown, string> {
     return this.#encodedFrame
   }
 
-  #leave(departure: Departure): void {
+  #enqueue(item: OutboxItem): void {
     const { appended, durable } = this.#storage.log
-    if (durable >= appended) this.#depart(departure)
-    else this.#outbox.hold(appended, departure)
+    if (durable >= appended) this.#deliver(item)
+    else this.#outbox.hold(appended, item)
   }
 
-  #depart(departure: Departure): void {
-    switch (departure.kind) {
+  #deliver(item: OutboxItem): void {
+    switch (item.kind) {
       case 'message':
-        this.#options.network.send(departure.to, departure.frame)
+        this.#options.network.send(item.to, item.frame)
         break
       case 'reply':
-        this.#answers.take(departure.request)?.(departure.outcome)
+        this.#answers.take(item.request)?.(item.outcome)
     }
   }
 

@@ -112,7 +112,7 @@ export function checkPriority({ payload, stream }: Frame, start: number): void {
 /** Numbers of four bytes each. */
 export function words(...values: number[]): Buffer {
   const bytes = Buffer.alloc(4 * values.length)
-  for (const [place, value] of values.entries()) bytes.writeUInt32BE(value, 4 * place)
+  for (const [index, value] of values.entries()) bytes.writeUInt32BE(value, 4 * index)
   return bytes
 }
 

@@ -126,8 +126,8 @@ function huffmanText(block: Buffer, start: number, end: number): string {
   let code = 0
   /** The smallest code of `bits` bits. */
   let first = 0
-  for (let place = 8 * start; place < 8 * end; place += 1) {
-    code = (code << 1) | (((block[place >> 3] as number) >> (7 - (place & 7))) & 1)
+  for (let index = 8 * start; index < 8 * end; index += 1) {
+    code = (code << 1) | (((block[index >> 3] as number) >> (7 - (index & 7))) & 1)
     bits += 1
     const candidates = bytesByLength[bits] as number[]
     if (code - first < candidates.length) {

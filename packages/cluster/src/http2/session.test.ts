@@ -21,10 +21,10 @@ import {
 } from './frames.ts'
 import { HeaderDecoder } from './hpack.ts'
 import { nodeSession } from './node-session.ts'
-import { ownSession } from './session.ts'
+import { builtInSession } from './session.ts'
 
 /** A server that answers each request with its body, after a greeting. */
-async function startEcho(serve = ownSession) {
+async function startEcho(serve = builtInSession) {
   const sessions: Http2Session[] = []
   const sockets: Socket[] = []
   const heard: Fields[] = []
@@ -88,7 +88,7 @@ async function verdictOn(port: number, frames: readonly Buffer[]): Promise<numbe
 }
 
 describe.each([
-  ['our HTTP/2', ownSession],
+  ['our HTTP/2', builtInSession],
   ['that of Node.js', nodeSession],
 ])('%s', (_, serve) => {
   test('carries bodies that are larger than all windows, side by side', async () => {
@@ -122,14 +122,14 @@ test('headers arrive as Node.js has compressed them, while its table fills and e
   const session = client()
   const character = fc.integer({ min: 33, max: 255 }).map((code) => String.fromCharCode(code))
   const values = fc.sample(fc.string({ unit: character, maxLength: 20, size: 'max' }), 100)
-  for (const [place, value] of values.entries()) {
+  for (const [index, value] of values.entries()) {
     // Common letters make it worth the client's while to use the Huffman code.
     const headers = {
-      fresh: value.padEnd(place === 50 ? 30_000 : 200, 'e'),
-      [`name${place % 7}`]: 'again',
+      fresh: value.padEnd(index === 50 ? 30_000 : 200, 'e'),
+      [`name${index % 7}`]: 'again',
     }
     await buffer(session.request(headers))
-    expect(Object.fromEntries(heard[place] as Fields)).toMatchObject(headers)
+    expect(Object.fromEntries(heard[index] as Fields)).toMatchObject(headers)
   }
 })
 
@@ -177,8 +177,8 @@ test('random frames never cause an error of the server itself', async () => {
 
 test('headers that never end, or that unpack to a great length, cost the connection', async () => {
   const { port } = await startEcho()
-  const endless = Array.from({ length: 100 }, (_, place) =>
-    frame(place ? frameTypes.continuation : frameTypes.headers, 0, 1),
+  const endless = Array.from({ length: 100 }, (_, index) =>
+    frame(index ? frameTypes.continuation : frameTypes.headers, 0, 1),
   )
   expect(await verdictOn(port, endless)).toBe(errorCodes.excessiveLoad)
   const repeated = Buffer.from(`\x40\x01a\x64${'x'.repeat(100)}${'\xbe'.repeat(10_000)}`, 'latin1')

@@ -18,7 +18,7 @@ import {
 } from './frames.ts'
 import { HeaderDecoder, maxHeaderBytes } from './hpack.ts'
 import { isOrdinary, requestFields } from './request-fields.ts'
-import { ownSettings, receiveWindowBytes, windowOfSettings } from './settings.ts'
+import { receiveWindowBytes, serverSettings, windowOfSettings } from './settings.ts'
 import { Sender, Stream } from './stream.ts'
 
 /** After so many frames, other connections and the node's peers get a turn. */
@@ -34,7 +34,7 @@ const lastPing = Buffer.from('draining')
 const noBytes: Buffer = Buffer.alloc(0)
 
 /** Serves a connection with our own HTTP/2 (RFC 9113). It has no push and no priorities, since gRPC needs neither. */
-export function ownSession(socket: Socket, accept: AcceptExchange): Http2Session {
+export function builtInSession(socket: Socket, accept: AcceptExchange): Http2Session {
   return new Session(socket, accept)
 }
 
@@ -69,7 +69,7 @@ class Session implements Http2Session {
       if (stream.isRequestComplete) this.#remove(stream)
       else this.#reset(stream.id, errorCodes.none)
     })
-    this.#output.add(frameTypes.settings, 0, 0, ownSettings)
+    this.#output.add(frameTypes.settings, 0, 0, serverSettings)
     this.#output.add(frameTypes.windowUpdate, 0, 0, words(receiveWindowBytes - firstWindowBytes))
     socket.on('data', (piece: Buffer) => {
       if (this.#state === 'ended') return

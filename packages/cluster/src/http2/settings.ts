@@ -10,7 +10,7 @@ export const receiveWindowBytes = 4 << 20
 
 const setting = (id: number, value: number) => words(id, value).subarray(2)
 
-export const ownSettings = Buffer.concat([
+export const serverSettings = Buffer.concat([
   setting(ids.streams, maxStreams),
   setting(ids.window, receiveWindowBytes),
   setting(ids.headerSize, maxHeaderBytes),

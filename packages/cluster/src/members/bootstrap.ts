@@ -5,7 +5,12 @@ import { addressText } from '../network/address.ts'
 import { lostData } from '../storage/log-format.ts'
 import { headPath, logFormatOf } from '../storage/log-head.ts'
 import { requestJoin } from './join.ts'
-import { type MemberIdentity, type InitialCluster, NotAMemberError, readIdentity } from './member-identity.ts'
+import {
+  type InitialCluster,
+  type MemberIdentity,
+  NotAMemberError,
+  readIdentity,
+} from './member-identity.ts'
 import type { MemberTable } from './member-table.ts'
 
 /**
@@ -20,10 +25,14 @@ export async function loadIdentity(options: NodeOptions): Promise<MemberIdentity
   if (saved !== undefined) {
     if (!hasLog) throw lostData(`${headPath(directory)} is missing`)
     const identity =
-      isUncommitted(saved) && join === undefined ? { ...saved, initialCluster: initialClusterOf(options) } : saved
+      isUncommitted(saved) && join === undefined
+        ? { ...saved, initialCluster: initialClusterOf(options) }
+        : saved
     checkFlags(identity, options)
     const followsFlags = saved.table.version === 0 && !join?.knowsNoPeers
-    return followsFlags ? { ...identity, table: initialTable(options, identity.initialCluster) } : identity
+    return followsFlags
+      ? { ...identity, table: initialTable(options, identity.initialCluster) }
+      : identity
   }
   if (join === undefined) {
     const initialCluster = initialClusterOf(options)
@@ -49,7 +58,10 @@ function isUncommitted({ initialCluster, directories, table }: MemberIdentity): 
 }
 
 export function withNewDirectory(identity: MemberIdentity): MemberIdentity {
-  return { ...identity, directories: [...identity.directories, { node: identity.self, id: randomUUID() }] }
+  return {
+    ...identity,
+    directories: [...identity.directories, { node: identity.self, id: randomUUID() }],
+  }
 }
 
 export function removedError(node: NodeId): NotAMemberError {
@@ -58,7 +70,12 @@ export function removedError(node: NodeId): NotAMemberError {
   )
 }
 
-function initialClusterOf({ protocol, cluster, addresses, parameters }: NodeOptions): InitialCluster {
+function initialClusterOf({
+  protocol,
+  cluster,
+  addresses,
+  parameters,
+}: NodeOptions): InitialCluster {
   const nodes = addresses.length
   const voters = parameters.initialVoters || nodes
   return {

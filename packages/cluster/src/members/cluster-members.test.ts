@@ -3,6 +3,7 @@ import { DecodeError } from '@quorate/core/model'
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
 import type { PeerAuthorizer } from '../network/handshake.ts'
+import { identityOf } from '../network/handshake.ts'
 import { LocalNodes, patiently } from '../testing/local-nodes.ts'
 import { until } from '../testing/raw-peer.ts'
 
@@ -18,9 +19,9 @@ async function started(founders = 3): Promise<LocalNodes> {
   return nodes
 }
 
-function votersAt(nodes: LocalNodes, place: number): string {
+function votersAt(nodes: LocalNodes, index: number): string {
   return nodes
-    .at(place)
+    .at(index)
     .members.list()
     .filter(({ isLearner }) => !isLearner)
     .map(({ node }) => node)
@@ -111,7 +112,7 @@ test('a founder moves to another address, though the flags of the others still n
   await nodes.stop(2)
   await members.update(members.idOf(2), nodes.address(4))
   await nodes.fill('b', 1)
-  await nodes.start(2, `${steady} --nodes ${[0, 1, 4].map((place) => nodes.address(place)).join()}`)
+  await nodes.start(2, `${steady} --nodes ${[0, 1, 4].map((index) => nodes.address(index)).join()}`)
   await nodes.agree()
   expect(members.list()[2]?.peerUrl).toBe(`http://${nodes.address(4)}`)
 })
@@ -180,7 +181,7 @@ test('--join takes the client port of a member too', async () => {
 test('random bytes are neither a card nor a request to join', async () => {
   const nodes = await LocalNodes.prepare()
   const gate = (await nodes.start(0)).transport.gate as PeerAuthorizer
-  const identity = gate.identity()
+  const identity = identityOf(gate)
   await fc.assert(
     fc.asyncProperty(fc.uint8Array(), fc.nat(identity.length - 20), async (bytes, kept) => {
       const garbled = Buffer.concat([identity.subarray(0, kept), bytes, Uint8Array.of(0xff)])
@@ -188,5 +189,5 @@ test('random bytes are neither a card nor a request to join', async () => {
       await expect(gate.join(bytes)).rejects.toThrow()
     }),
   )
-  expect(gate.identity()).toEqual(identity)
+  expect(identityOf(gate)).toEqual(identity)
 })

@@ -10,8 +10,8 @@ import type { PeerAuthorizer } from '../network/handshake.ts'
 import { PeerCallError } from '../network/peer-calls.ts'
 import type { Transport } from '../network/transport.ts'
 import { KnownMembers, type KnownMembersEvents } from './known-members.ts'
-import { MemberIdentity, InitialCluster, writeIdentity } from './member-identity.ts'
-import { Change, MemberTable, type MemberEntry, activeEntries } from './member-table.ts'
+import { InitialCluster, MemberIdentity, writeIdentity } from './member-identity.ts'
+import { activeEntries, Change, type MemberEntry, MemberTable } from './member-table.ts'
 import { type Member, type Membership, MembershipError, membershipReasons } from './membership.ts'
 import { commitTimeoutMs, RaftMembership } from './raft-membership.ts'
 
@@ -23,8 +23,11 @@ const Answer = union({
 /** How long a change waits for a leader, and then for its effect. */
 const changeTimeoutMs = 5_000
 const pauseMs = 50
+/** The peer call by which a node announces its changed identity. */
+// oxlint-disable-next-line vocabulary/no-retired-words -- it is sent to peers
+const identityMethod = 'members.card'
 
-export interface ClusterMembersParts extends Pick<KnownMembersEvents, 'expelled'> {
+export interface ClusterMembersParts extends Pick<KnownMembersEvents, 'evicted'> {
   readonly options: NodeOptions
   readonly identity: MemberIdentity
   readonly host: ProcessHost
@@ -54,7 +57,7 @@ export class ClusterMembers implements Membership, PeerAuthorizer {
     if (options.protocol.family !== 'crash') return
     transport.gate = this
     transport.calls.serve('members.change', (body) => this.#serveChange(decode(Change, body)))
-    transport.calls.serve('members.card', (body, from) => {
+    transport.calls.serve(identityMethod, (body, from) => {
       if (this.refusalOf(from, body, false) !== undefined) transport.reconnect(from)
       return new Uint8Array(0)
     })
@@ -105,7 +108,8 @@ export class ClusterMembers implements Membership, PeerAuthorizer {
 
   // ── Gate. ──
 
-  identity(): Uint8Array {
+  // oxlint-disable-next-line vocabulary/no-retired-words -- a public name
+  card(): Uint8Array {
     return encode(MemberIdentity, this.#known.identity)
   }
 
@@ -157,7 +161,9 @@ export class ClusterMembers implements Membership, PeerAuthorizer {
 
   #connect({ self, table }: MemberIdentity): void {
     const peers = table.entries.filter(({ node, hasJoined }) => hasJoined && node !== self)
-    this.#parts.transport.setPeers(new Map(peers.map((entry) => [entry.node, this.#addressOf(entry)])))
+    this.#parts.transport.setPeers(
+      new Map(peers.map((entry) => [entry.node, this.#addressOf(entry)])),
+    )
     this.#parts.host.growTo(table.nextNode)
   }
 
@@ -173,7 +179,9 @@ export class ClusterMembers implements Membership, PeerAuthorizer {
     }
     for (const peer of transport.connected()) {
       // A peer that misses this gets the card with the next handshake.
-      transport.calls.ask(peer, 'members.card', encode(MemberIdentity, identity), changeTimeoutMs).catch(() => {})
+      transport.calls
+        .ask(peer, identityMethod, encode(MemberIdentity, identity), changeTimeoutMs)
+        .catch(() => {})
     }
   }
 

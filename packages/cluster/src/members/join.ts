@@ -47,9 +47,15 @@ export async function requestJoin(
   }
 }
 
-type Answer = (HandshakeMessage & { kind: 'joined' | 'refused' }) | { kind: 'unanswered'; reason: string }
+type Answer =
+  | (HandshakeMessage & { kind: 'joined' | 'refused' })
+  | { kind: 'unanswered'; reason: string }
 
-function exchange(member: Address, tls: NodeTls | undefined, greeting: HandshakeMessage): Promise<Answer> {
+function exchange(
+  member: Address,
+  tls: NodeTls | undefined,
+  greeting: HandshakeMessage,
+): Promise<Answer> {
   return new Promise((resolve) => {
     let reason =
       'no member answers there; check the address, and that both nodes use TLS with the same authority, or neither'

@@ -1,5 +1,5 @@
 import type { NodeId } from '@quorate/core/model'
-import { MemberIdentity, InitialCluster } from './member-identity.ts'
+import { InitialCluster, MemberIdentity } from './member-identity.ts'
 import type { MemberTable } from './member-table.ts'
 
 export interface KnownMembersEvents {

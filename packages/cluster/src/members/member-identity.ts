@@ -10,8 +10,8 @@ import {
   struct,
   text,
 } from '@quorate/core/model'
-import { draftEnding } from '../storage/atomic-file.ts'
-import { readSealed, sealed } from '../storage/checksummed-file.ts'
+import { tempSuffix } from '../storage/atomic-file.ts'
+import { readChecksummed, withChecksum } from '../storage/checksummed-file.ts'
 import { MemberTable } from './member-table.ts'
 
 /** What all members agree on from the start. */
@@ -49,16 +49,20 @@ export function memberPath(directory: string): string {
 /** @throws LogDamageError */
 export function readIdentity(directory: string): MemberIdentity | undefined {
   const path = memberPath(directory)
-  return existsSync(path) ? decode(MemberIdentity, Buffer.concat(readSealed(path))) : undefined
+  return existsSync(path) ? decode(MemberIdentity, Buffer.concat(readChecksummed(path))) : undefined
 }
 
 /** Blocks until the card is durable, so that no message of a new peer is handled before. This is rare. */
 export function writeIdentity(directory: string, identity: MemberIdentity): void {
   const path = memberPath(directory)
-  writeFileSync(path + draftEnding, Buffer.concat([...sealed([encode(MemberIdentity, identity)])]), {
-    flush: true,
-  })
-  renameSync(path + draftEnding, path)
+  writeFileSync(
+    path + tempSuffix,
+    Buffer.concat([...withChecksum([encode(MemberIdentity, identity)])]),
+    {
+      flush: true,
+    },
+  )
+  renameSync(path + tempSuffix, path)
   const parent = openSync(directory, 'r')
   try {
     fsyncSync(parent)

@@ -28,7 +28,11 @@ const MemberEntry = struct({
 export type MemberEntry = Immutable<Infer<typeof MemberEntry>>
 
 /** Who the members are, and where. Version 0 comes from the flags; each later one was committed by Raft. */
-export const MemberTable = struct({ version: natural, nextNode: nodeId, entries: list(MemberEntry) })
+export const MemberTable = struct({
+  version: natural,
+  nextNode: nodeId,
+  entries: list(MemberEntry),
+})
 export type MemberTable = Infer<typeof MemberTable>
 
 export const Change = union({
@@ -92,12 +96,18 @@ function join(
       ? activeEntries(table).find((entry) => entry.address === address)
       : entryOf(table, replaces)
   if (entry === undefined) return add(table, address, 'voter', true)
-  if (!entry.hasJoined && entry.address === address) return edit(table, entry.node, { hasJoined: true })
+  if (!entry.hasJoined && entry.address === address)
+    return edit(table, entry.node, { hasJoined: true })
   if (health.isRunning(entry.node)) throw new MembershipError('still running')
   return add(remove(table, entry.node, health).table, address, entry.role, true)
 }
 
-function add(table: MemberTable, address: string, role: MemberEntry['role'], hasJoined: boolean): Changed {
+function add(
+  table: MemberTable,
+  address: string,
+  role: MemberEntry['role'],
+  hasJoined: boolean,
+): Changed {
   checkFree(table, address)
   if (activeEntries(table).length >= maxMembers) throw new MembershipError('too many')
   const node = table.nextNode
@@ -116,7 +126,10 @@ function remove(table: MemberTable, node: NodeId, health: Health): Changed {
 function edit(table: MemberTable, node: NodeId, changes: Partial<MemberEntry>): Changed {
   const edited = { ...entryOf(table, node), ...changes }
   return {
-    table: { ...table, entries: table.entries.map((entry) => (entry.node === node ? edited : entry)) },
+    table: {
+      ...table,
+      entries: table.entries.map((entry) => (entry.node === node ? edited : entry)),
+    },
     node,
   }
 }

@@ -5,12 +5,12 @@ import type { Transport } from '../network/transport.ts'
 import { internalRequest } from './internal-request.ts'
 import type { KnownMembers } from './known-members.ts'
 import {
+  activeEntries,
+  applyChange,
   type Change,
   type Changed,
-  applyChange,
   type Health,
   MemberTable,
-  activeEntries,
 } from './member-table.ts'
 import { MembershipError } from './membership.ts'
 
@@ -101,7 +101,11 @@ export class RaftMembership implements Health {
 
   async #commit(table: MemberTable) {
     const book = AddressBook({ version: table.version, content: encode(MemberTable, table) })
-    const outcome = await internalRequest(this.#host, { kind: 'addressBook', book }, commitTimeoutMs)
+    const outcome = await internalRequest(
+      this.#host,
+      { kind: 'addressBook', book },
+      commitTimeoutMs,
+    )
     if (outcome?.kind === 'done') this.#known.adopt(table)
     return outcome
   }

@@ -3,7 +3,7 @@ import { parentPort } from 'node:worker_threads'
 import { meets, type Target } from './target.ts'
 
 /** The orders that the miner sends to its worker. */
-export type MinerOrder =
+export type MinerCommand =
   | {
       readonly kind: 'work'
       readonly job: number
@@ -15,12 +15,12 @@ export type MinerOrder =
   | { readonly kind: 'rest' }
 
 /** The result of a job: the header with a nonce that meets the target, or undefined if no nonce does. */
-export interface MinerFinding {
+export interface MinerResult {
   readonly job: number
   readonly header: Uint8Array | undefined
 }
 
-type Work = Extract<MinerOrder, { kind: 'work' }>
+type Work = Extract<MinerCommand, { kind: 'work' }>
 
 const nonceOffset = 76
 const nonces = 2 ** 32
@@ -29,11 +29,11 @@ const maxHashesAtOnce = 2_000
 
 if (parentPort === null) throw new Error('this module is the worker thread of miner.ts')
 const port = parentPort
-let order: MinerOrder = { kind: 'rest' }
+let order: MinerCommand = { kind: 'rest' }
 /** When the next hashes are due at the given rate, by the clock of `performance.now`. */
 let dueMs = 0
 
-port.on('message', (next: MinerOrder) => {
+port.on('message', (next: MinerCommand) => {
   order = next
   if (next.kind === 'work') hashWhenDue(next, 0)
 })
@@ -52,7 +52,7 @@ function hashOn(work: Work, nonce: number): void {
   const end = Math.min(nonce + count, nonces)
   const found = firstNonce(work, nonce, end)
   if (found === undefined && end < nonces) hashWhenDue(work, end)
-  else port.postMessage({ job: work.job, header: found } satisfies MinerFinding)
+  else port.postMessage({ job: work.job, header: found } satisfies MinerResult)
 }
 
 /** The header with the first nonce in this range that meets the target; undefined if none does. */

@@ -1,7 +1,7 @@
 import { Worker } from 'node:worker_threads'
 import { equalBytes } from '@quorate/core/model'
 import { siblingModule } from '../util/sibling-module.ts'
-import type { MinerFinding, MinerOrder } from './miner-worker.ts'
+import type { MinerCommand, MinerResult } from './miner-worker.ts'
 import type { Target } from './target.ts'
 
 export interface MinerOptions {
@@ -59,14 +59,14 @@ export class Miner {
     await worker?.terminate()
   }
 
-  #order(order: MinerOrder): void {
+  #order(order: MinerCommand): void {
     this.#worker ??= this.#start()
     this.#worker.postMessage(order)
   }
 
   #start(): Worker {
     const worker = new Worker(siblingModule(import.meta.url, 'miner-worker'))
-    worker.on('message', ({ job, header }: MinerFinding) => {
+    worker.on('message', ({ job, header }: MinerResult) => {
       // The result of an earlier job may arrive after the order for the next one.
       if (job !== this.#job) return
       this.#current = undefined

@@ -41,7 +41,7 @@ export class ProofOfWork {
   /** May be called from inside a step of the node: the template is asked for after it. */
   mine(nBits: number): void {
     this.#bits = nBits
-    this.#askTemplate()
+    this.#requestTemplate()
   }
 
   stop(): void {
@@ -55,7 +55,7 @@ export class ProofOfWork {
     await this.#miner.close()
   }
 
-  #askTemplate(): void {
+  #requestTemplate(): void {
     clearTimeout(this.#refresh)
     if (this.#templateDue) return
     this.#templateDue = true
@@ -66,12 +66,12 @@ export class ProofOfWork {
       const template = this.#options.template()
       if (template === undefined) return
       this.#miner.work(template, fromHex(targetText(bits)))
-      this.#refresh = setTimeout(() => this.#askTemplate(), templateLifeMs)
+      this.#refresh = setTimeout(() => this.#requestTemplate(), templateLifeMs)
     })
   }
 
   #finished(header: Uint8Array | undefined): void {
     if (header !== undefined) this.#options.mined(header)
-    if (this.#bits !== undefined) this.#askTemplate()
+    if (this.#bits !== undefined) this.#requestTemplate()
   }
 }

@@ -40,7 +40,13 @@ export const HandshakeMessage = union({
     challenge: bytes,
   },
   /** `version` is the newest that both speak, and holds for this connection. */
-  welcome: { version: natural, clientPort: natural, challenge: bytes, proof: bytes, identity: bytes },
+  welcome: {
+    version: natural,
+    clientPort: natural,
+    challenge: bytes,
+    proof: bytes,
+    identity: bytes,
+  },
   refused: { reason: text },
   proof: { proof: bytes, identity: bytes },
   /** Sent at intervals after the handshake by the node that was dialled, to show that it is still there. */
@@ -70,7 +76,9 @@ export const joinTimeoutMs = 10_000
 
 /** Decides who is a member, where that can change. Nodes show each other a card in the handshake. */
 export interface PeerAuthorizer {
-  identity(): Uint8Array
+  /** This node's encoded `MemberIdentity`. */
+  // oxlint-disable-next-line vocabulary/no-retired-words -- a public name
+  card(): Uint8Array
   /** Why the peer with this card is refused; undefined if it is not. @throws if the bytes are no card */
   refusalOf(peer: NodeId, identity: Uint8Array, isOutgoing: boolean): string | undefined
   /** Makes a newcomer a member, and returns its card. Rejects with the reason for a refusal. */
@@ -178,4 +186,10 @@ export function encodeHandshake(greeting: HandshakeMessage): Uint8Array {
 /** @throws DecodeError */
 export function decodeHandshake(frame: Uint8Array): HandshakeMessage {
   return decode(HandshakeMessage, frame)
+}
+
+/** The identity that a node sends in the handshake. It is empty if the membership is fixed. */
+export function identityOf(gate: PeerAuthorizer | undefined): Uint8Array {
+  // oxlint-disable-next-line vocabulary/no-retired-words -- a public name
+  return gate?.card() ?? new Uint8Array(0)
 }

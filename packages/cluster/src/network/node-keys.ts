@@ -9,7 +9,7 @@ import {
 import { existsSync, readFileSync, renameSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import type { NodeId, Signature } from '@quorate/core/model'
-import { draftEnding } from '../storage/atomic-file.ts'
+import { tempSuffix } from '../storage/atomic-file.ts'
 
 /** A file with keys cannot be used. The message says which file, and what would be right. */
 export class NodeKeysError extends Error {
@@ -34,8 +34,8 @@ export function ensureNodeKey(directory: string): string {
     const { privateKey } = generateKeyPairSync('ed25519')
     const pem = privateKey.export({ type: 'pkcs8', format: 'pem' })
     // A crash or a full disk must not leave half a key.
-    writeFileSync(path + draftEnding, pem, { mode: 0o600, flush: true })
-    renameSync(path + draftEnding, path)
+    writeFileSync(path + tempSuffix, pem, { mode: 0o600, flush: true })
+    renameSync(path + tempSuffix, path)
   }
   return publicText(readPrivateKey(path))
 }

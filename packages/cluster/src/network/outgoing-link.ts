@@ -8,12 +8,13 @@ import {
   challengeBytes,
   decodeHandshake,
   encodeHandshake,
-  type PeerAuthorizer,
   type Hello,
+  identityOf,
   isProven,
+  type LocalNode,
   magic,
   maxHandshakeBytes,
-  type LocalNode,
+  type PeerAuthorizer,
   prove,
   version,
   versionRefusal,
@@ -229,15 +230,13 @@ export class OutgoingLink {
       throw new Error(`the peer cannot prove that it is node ${peer}`)
     }
     const gate = this.#options.gate()
-    const reason = versionRefusal(greeting.version) ?? gate?.refusalOf(peer, greeting.identity, true)
+    const reason =
+      versionRefusal(greeting.version) ?? gate?.refusalOf(peer, greeting.identity, true)
     if (reason !== undefined) throw new Error(reason)
     // The peer's card may have given it another address, and so ended this link.
     if (this.#socket !== socket) return
     const ours = prove(party.keys, 'proof', hello, challenge)
-    writeFrame(
-      socket,
-      encodeHandshake({ kind: 'proof', proof: ours, identity: gate?.identity() ?? new Uint8Array(0) }),
-    )
+    writeFrame(socket, encodeHandshake({ kind: 'proof', proof: ours, identity: identityOf(gate) }))
     this.#state = 'open'
     this.#retryMs = firstRetryMs
     this.#options.opened(clientPort)

@@ -29,8 +29,8 @@ describe.runIf(hasOpenSsl)('peers with TLS (needs OpenSSL 3)', () => {
     const join = `--join https://${nodes.address(0)}`
     const refused = ['', flagsFor('client', 'clientAuth'), flagsFor('stranger', undefined, false)]
     await Promise.all(
-      refused.map((flags, place) =>
-        expect(nodes.start(1 + place, `${join} ${flags}`)).rejects.toThrow('cannot join'),
+      refused.map((flags, index) =>
+        expect(nodes.start(1 + index, `${join} ${flags}`)).rejects.toThrow('cannot join'),
       ),
     )
     expect(members.list()).toHaveLength(1)

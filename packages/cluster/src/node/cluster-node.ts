@@ -14,7 +14,7 @@ import type { Address } from '../network/address.ts'
 import { ensureNodeKey, type NodeKeys, readNodeKeys } from '../network/node-keys.ts'
 import { Transport, type TransportEvent } from '../network/transport.ts'
 import type { ClientPort } from '../server/client-port.ts'
-import { type ClientSide, createClientSide } from '../server/client-services.ts'
+import { type ClientServices, createClientServices } from '../server/client-services.ts'
 import { DirectoryLock } from '../storage/directory-lock.ts'
 import { Disk } from '../storage/disk.ts'
 import { headPath } from '../storage/log-head.ts'
@@ -32,7 +32,7 @@ export interface NodeEvents {
 /** The parts of a node that `ClusterNode.start` adds. */
 interface Services {
   readonly members: ClusterMembers
-  readonly clientSide: ClientSide
+  readonly clientSide: ClientServices
 }
 
 /** A removed node goes on for so long, to answer the client that removed it. */
@@ -60,7 +60,7 @@ export class ClusterNode {
     try {
       ensureNodeKey(directory)
       const identity = await loadIdentity(options)
-      let clientSide: ClientSide | undefined
+      let clientSide: ClientServices | undefined
       const { host, transport } = await startHost(options, identity, events, () => clientSide)
       const started = new ClusterNode(
         host,
@@ -72,7 +72,7 @@ export class ClusterNode {
       const evicted = (why: 'lost' | 'removed') =>
         void started.#leave(why, directory).catch(events.failed)
       const members = new ClusterMembers({ options, identity, host, transport, evicted })
-      clientSide = createClientSide({ options, host, transport, members })
+      clientSide = createClientServices({ options, host, transport, members })
       started.#services = { members, clientSide }
       members.start()
       await clientSide.start()
@@ -101,7 +101,7 @@ export class ClusterNode {
     return this.#started.members
   }
 
-  get clientSide(): ClientSide {
+  get clientSide(): ClientServices {
     return this.#started.clientSide
   }
 
@@ -161,7 +161,7 @@ async function startHost(
   options: NodeOptions,
   identity: MemberIdentity,
   events: NodeEvents,
-  clientSide: () => ClientSide | undefined,
+  clientSide: () => ClientServices | undefined,
 ): Promise<{ host: ProcessHost; transport: Transport }> {
   const { protocol, cluster, bind, clientPort, directory } = options
   const { self } = identity
@@ -232,7 +232,10 @@ function keysOf({
 }
 
 /** Raft's first configuration is that of the founders, however many nodes have joined since. */
-function parametersOf({ parameters }: NodeOptions, { initialCluster }: MemberIdentity): ParameterValues {
+function parametersOf(
+  { parameters }: NodeOptions,
+  { initialCluster }: MemberIdentity,
+): ParameterValues {
   if (parameters.initialVoters === undefined) return parameters
   return {
     ...parameters,

@@ -3,7 +3,7 @@ import { Sessions } from '@quorate/core/machines'
 import { encode, type NodeId, type Protocol, type Type } from '@quorate/core/model'
 import { withNewDirectory } from '../members/bootstrap.ts'
 import { readIdentity, writeIdentity } from '../members/member-identity.ts'
-import { writeWholeFile } from '../storage/atomic-file.ts'
+import { writeFileAtomically } from '../storage/atomic-file.ts'
 import { DirectoryLock } from '../storage/directory-lock.ts'
 import { Disk } from '../storage/disk.ts'
 import { logFormatOf } from '../storage/log-head.ts'
@@ -47,12 +47,19 @@ export async function seedDataDirectory(options: SeedOptions): Promise<void> {
       throw new RangeError(`${directory} holds the data of a node: give a new or empty directory`)
     }
     const backup = hash('sha256', snapshot)
-    const initialCluster = { protocol: protocol.name, cluster, backup, nodes, voters: nodes, learners: 0 }
+    const initialCluster = {
+      protocol: protocol.name,
+      cluster,
+      backup,
+      nodes,
+      voters: nodes,
+      learners: 0,
+    }
     const table = { version: 0, nextNode: nodes, entries: [] }
     // The card comes first: no node starts from a directory that has a card and no log.
     writeIdentity(directory, withNewDirectory({ initialCluster, self, directories: [], table }))
     const head = { sessions: encode(Sessions, new Map()), addressBook: new Uint8Array(0) }
-    await writeWholeFile(
+    await writeFileAtomically(
       disk,
       new NumberedFiles(disk, directory, 'snapshot').pathOf(1),
       snapshotFile(head, [snapshot]),

@@ -11,7 +11,7 @@ import type { Commands, Machine } from './machine.ts'
 import { MachineStore } from './machine-store.ts'
 import { Replica } from './replica.ts'
 
-export interface ReplicaOptions<State extends object, Own extends Commands<State>> {
+export interface ReplicaOptions<State extends object, UserCommands extends Commands<State>> {
   /** Where the replicas listen for each other, as `HOST:PORT`. All get the same list, in the same order. */
   readonly members: readonly string[]
   /** This replica: its place in `members`, from 0, or its address. */
@@ -24,7 +24,7 @@ export interface ReplicaOptions<State extends object, Own extends Commands<State
    */
   readonly join?: boolean
   /** Leave it out if locks, elections and the store are enough. */
-  readonly machine?: Machine<State, Own>
+  readonly machine?: Machine<State, UserCommands>
   /** This replica's certificate and key, and the authority that signed those of all replicas, as PEM. */
   readonly tls?: {
     readonly cert: string | Buffer
@@ -49,33 +49,33 @@ export interface ReplicaOptions<State extends object, Own extends Commands<State
  */
 export async function createReplica<
   State extends object = object,
-  Own extends Commands<State> = Record<never, never>,
->(options: ReplicaOptions<State, Own>): Promise<Replica<State, Own>> {
-  const { machine, timeoutMs = 10_000, onFailure = crash, ...place } = options
-  const patience = {
+  UserCommands extends Commands<State> = Record<never, never>,
+>(options: ReplicaOptions<State, UserCommands>): Promise<Replica<State, UserCommands>> {
+  const { machine, timeoutMs = 10_000, onFailure = crash, ...nodeOptions } = options
+  const timeouts = {
     timeoutMs: wholeNumber('timeoutMs', timeoutMs, 1),
     attemptTimeoutMs: timeoutMs,
   }
   const store = new MachineStore<State>(machine ?? { state: {} as State, commands: {} })
   const changes = new EventEmitter().setMaxListeners(0)
   let failure: Error | undefined
-  let replica: Replica<State, Own> | undefined
+  let replica: Replica<State, UserCommands> | undefined
   const node = await ClusterNode.start(
-    { ...nodeOptionsOf(place), application: store },
+    { ...nodeOptionsOf(nodeOptions), application: store },
     {
       output: () => changes.emit('change'),
       failed: (error) => {
-        failure = inOptionWords(error)
+        failure = withOptionNames(error)
         const report = () => setImmediate(onFailure, error)
         replica?.close().then(report, report)
       },
     },
-  ).catch((error: Error) => Promise.reject(inOptionWords(error)))
+  ).catch((error: Error) => Promise.reject(withOptionNames(error)))
   if (failure) {
     await node.stop()
     throw failure
   }
-  const channel = new RetryingChannel(new LocalRoute(node), patience)
+  const channel = new RetryingChannel(new LocalRoute(node), timeouts)
   replica = new Replica({ node, channel, store, changes })
   return replica
 }
@@ -86,8 +86,8 @@ function nodeOptionsOf(options: Omit<ReplicaOptions<object, never>, 'machine'>):
   if (unknown !== undefined)
     throw new BadRequestError(`'${unknown}' is not an option of createReplica`)
   const addresses = parseEndpoints(members)
-  const place = typeof self === 'string' ? members.indexOf(self) : self
-  const own = addresses[place]
+  const index = typeof self === 'string' ? members.indexOf(self) : self
+  const own = addresses[index]
   if (own === undefined) {
     throw new BadRequestError(
       `self is '${self}': it must be one of the members, or a number from 0 to ${members.length - 1}`,
@@ -105,8 +105,8 @@ function nodeOptionsOf(options: Omit<ReplicaOptions<object, never>, 'machine'>):
   const flags = [
     '--protocol=raft',
     ...(join
-      ? [`--listen=${texts[place]}`, `--join=${texts.toSpliced(place, 1).join()}`]
-      : [`--id=${place}`, `--nodes=${texts.join()}`]),
+      ? [`--listen=${texts[index]}`, `--join=${texts.toSpliced(index, 1).join()}`]
+      : [`--id=${index}`, `--nodes=${texts.join()}`]),
     `--data=${directory}`,
     `--bind=${host}`,
     ...Object.entries(parameters).map(([name, value]) => `--param=${name}=${value}`),
@@ -119,7 +119,7 @@ function nodeOptionsOf(options: Omit<ReplicaOptions<object, never>, 'machine'>):
 }
 
 /** A node's errors name the flags of its command, which a program does not have. */
-function inOptionWords(error: Error): Error {
+function withOptionNames(error: Error): Error {
   const names: Record<string, string> = { join: 'join: true', id: 'self', nodes: 'members' }
   const reworded = (text: string) =>
     text.replaceAll(/(?<= )--(join|id|nodes)\b/g, (_, flag) => `'${names[flag]}'`)

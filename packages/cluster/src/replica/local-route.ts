@@ -1,10 +1,10 @@
 import { type Failure, failureOf } from '../client/failures.ts'
-import type { CallTerms, OpenStream, StreamListener } from '../client/link.ts'
+import type { CallOptions, OpenStream, StreamListener } from '../client/link.ts'
 import type { Route, Target } from '../client/retrying-channel.ts'
 import type { EtcdService } from '../etcd/etcd-service.ts'
-import { Standing } from '../etcd/node-status.ts'
+import { LiveStatus } from '../etcd/node-status.ts'
 import type { ClusterNode } from '../node/cluster-node.ts'
-import { firstAnswer } from '../wire/call-once.ts'
+import { callOnce } from '../wire/call-once.ts'
 import {
   CallError,
   type Connection,
@@ -21,14 +21,14 @@ export const runMethod = 'run'
 /** Leads the library's calls to the node in this process, which passes them on to the leader. */
 export class LocalRoute implements Route, Target {
   readonly #service: EtcdService
-  readonly #standing: Standing
+  readonly #nodeStatus: LiveStatus
   readonly #connection: Connection = { unreadBytes: 0, close: () => {} }
   /** How to fail each call that has no answer yet. */
   readonly #waiting = new Set<(error: unknown) => void>()
 
   constructor({ clientSide, host }: ClusterNode) {
     this.#service = clientSide.etcd as EtcdService
-    this.#standing = new Standing(host)
+    this.#nodeStatus = new LiveStatus(host)
   }
 
   target(): Target {
@@ -48,7 +48,7 @@ export class LocalRoute implements Route, Target {
     method: string,
     body: Uint8Array,
     timeoutMs: number,
-    terms: CallTerms = {},
+    options: CallOptions = {},
   ): Promise<Uint8Array> {
     return new Promise((resolve, reject) => {
       const forget = () => {
@@ -61,7 +61,7 @@ export class LocalRoute implements Route, Target {
       }
       const timer = setTimeout(() => fail(failures.timedOut()), Math.max(0, timeoutMs))
       this.#waiting.add(fail)
-      this.#answer(method, body, terms).then((answer) => {
+      this.#answer(method, body, options).then((answer) => {
         forget()
         resolve(answer)
       }, fail)
@@ -83,14 +83,14 @@ export class LocalRoute implements Route, Target {
     }
   }
 
-  async #answer(path: string, body: Uint8Array, terms: CallTerms): Promise<Uint8Array> {
+  async #answer(path: string, body: Uint8Array, options: CallOptions): Promise<Uint8Array> {
     if (path === runMethod) {
-      if (this.#standing.leader === undefined) throw failures.noLeader()
-      return (await this.#service.proposer.write(body, terms.name)).body
+      if (this.#nodeStatus.leader === undefined) throw failures.noLeader()
+      return (await this.#service.proposer.write(body, options.name)).body
     }
-    return await firstAnswer(this.#service.methods.get(path) as Method, body, {
+    return await callOnce(this.#service.methods.get(path) as Method, body, {
       connection: this.#connection,
-      ...terms,
+      ...options,
     })
   }
 }

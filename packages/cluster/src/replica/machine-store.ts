@@ -6,7 +6,7 @@ import { CommandError, type Commands, type Machine } from './machine.ts'
 import { pack, unpack } from './plain-data.ts'
 
 /** The first byte of a command for the user's machine. The store's own are below it. */
-const ownCall = 64
+const userCall = 64
 /** After so many commands the state is packed on trial, so that a mistake shows long before the first snapshot. */
 const trials = new Set([1, 2, 4, 16, 64, 256])
 
@@ -15,8 +15,8 @@ const Settings = struct({ store: bytes, commandsRun: natural, state: bytes })
 type Ending = { readonly result: unknown } | { readonly thrown: string }
 
 /** @throws BadRequestError */
-export function encodeOwnCommand(name: string, operands: readonly unknown[]): Uint8Array {
-  return Buffer.concat([Uint8Array.of(ownCall), pack({ name, arguments: operands }, name)])
+export function encodeUserCommand(name: string, operands: readonly unknown[]): Uint8Array {
+  return Buffer.concat([Uint8Array.of(userCall), pack({ name, arguments: operands }, name)])
 }
 
 /** @throws CommandError */
@@ -53,7 +53,7 @@ export class MachineStore<State extends object> extends EtcdStore {
 
   /** An error here stops the replica. That is better than going on with a state that differs from the others'. */
   override apply(command: Uint8Array): Uint8Array {
-    if (command[0] !== ownCall) return super.apply(command)
+    if (command[0] !== userCall) return super.apply(command)
     const call = unpack(command.subarray(1)) as { name: string; arguments: unknown[] }
     const ending = this.#run(call.name, call.arguments)
     this.commandsRun += 1

@@ -10,15 +10,15 @@ export type Commands<State> = {
  *
  * State, arguments and results are plain data: what JSON holds, and Map, Set, Date, bigint and typed arrays.
  */
-export interface Machine<State extends object, Own extends Commands<State>> {
+export interface Machine<State extends object, UserCommands extends Commands<State>> {
   /** The state before the first command. */
   readonly state: State
-  readonly commands: Own & Commands<State>
+  readonly commands: UserCommands & Commands<State>
 }
 
 /** The commands of a machine as its program calls them: without the state, and with a promise of the result. */
-export type Runners<Own> = {
-  readonly [Name in keyof Own]: Own[Name] extends (
+export type Runners<UserCommands> = {
+  readonly [Name in keyof UserCommands]: UserCommands[Name] extends (
     state: never,
     ...operands: infer Operands
   ) => infer Result

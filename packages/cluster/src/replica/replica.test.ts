@@ -1,5 +1,5 @@
 import { expect, expectTypeOf, onTestFinished, test } from 'vitest'
-import { patience, take } from '../testing/library-clients.ts'
+import { pollOptions, take } from '../testing/library-clients.ts'
 import { quickRaft } from '../testing/start-cluster.ts'
 import { temporaryDirectory } from '../testing/temporary-directory.ts'
 import { freePorts } from '../util/free-ports.ts'
@@ -15,13 +15,13 @@ async function places(count: number) {
     self,
     directory: `${folder}/${self}`,
     parameters,
-    timeoutMs: patience.timeout,
+    timeoutMs: pollOptions.timeout,
   })
 }
 
-async function startBank(place: Omit<ReplicaOptions<object, never>, 'machine'>) {
+async function startBank(index: Omit<ReplicaOptions<object, never>, 'machine'>) {
   const replica = await createReplica({
-    ...place,
+    ...index,
     machine: {
       state: { balances: new Map<string, bigint>() },
       commands: {
@@ -39,11 +39,11 @@ async function startBank(place: Omit<ReplicaOptions<object, never>, 'machine'>) 
 }
 
 test('commands through any replica run once, and reach a late replica and a restarted one by snapshots', async () => {
-  const place = await places(3)
+  const index = await places(3)
   const [a, b, c] = await Promise.all([
-    startBank(place(0)),
-    startBank(place(1)),
-    startBank(place(2)),
+    startBank(index(0)),
+    startBank(index(1)),
+    startBank(index(2)),
   ])
   await c.ready()
   await c.close()
@@ -56,32 +56,32 @@ test('commands through any replica run once, and reach a late replica and a rest
   )
   expect(new Set(balances).size).toBe(60)
   const lock = await a.lock('job', { ttlSeconds: 30 })
-  const late = await startBank(place(2))
+  const late = await startBank(index(2))
   expect(await late.read((state) => state)).toEqual({ balances: new Map([['ada', 60n]]) })
   expect(await late.get('note')).toBe('kept')
   const next = late.lock('job')
   await a.close()
   expect((await next).token).toBeGreaterThan(lock.token)
-  const again = await startBank(place(0))
+  const again = await startBank(index(0))
   expect(await again.read((state) => state.balances.get('ada'))).toBe(60n)
 })
 
 test('a replica that has lost its data is refused, and gets it back by joining', async () => {
-  const place = await places(3)
+  const index = await places(3)
   const [a, b, lost] = await Promise.all([
-    startBank(place(0)),
-    startBank(place(1)),
-    startBank(place(2)),
+    startBank(index(0)),
+    startBank(index(1)),
+    startBank(index(2)),
   ])
   await lost.run.pay('ada', 7n)
   await lost.close()
   const failure = new Promise(
     (_, onFailure) =>
-      void startBank({ ...place(2), directory: temporaryDirectory(), onFailure }).catch(onFailure),
+      void startBank({ ...index(2), directory: temporaryDirectory(), onFailure }).catch(onFailure),
   )
   await expect(failure).rejects.toThrow("'join: true'")
   await Promise.all([a.ready(), b.ready()])
-  const anew = { ...place(2), directory: temporaryDirectory() }
+  const anew = { ...index(2), directory: temporaryDirectory() }
   const joined = await startBank({ ...anew, join: true })
   expect(await joined.run.pay('ada', 1n)).toBe(8n)
   await joined.close()
@@ -106,18 +106,18 @@ test('errors of commands reach their caller, reads are copies, and observers see
 })
 
 test('a replica stops if its log has a command that its machine lacks', async () => {
-  const place = (await places(1))(0)
-  const bank = await startBank(place)
+  const index = (await places(1))(0)
+  const bank = await startBank(index)
   await bank.run.pay('ada', 1n)
   await bank.close()
   const failure = new Promise(
-    (_, onFailure) => void createReplica({ ...place, onFailure }).catch(onFailure),
+    (_, onFailure) => void createReplica({ ...index, onFailure }).catch(onFailure),
   )
   await expect(failure).rejects.toThrow("the log has the command 'pay'")
 })
 
 test('wrong options are refused before anything listens', async () => {
-  const place = (await places(1))(0)
+  const index = (await places(1))(0)
   const wrong: [object, string][] = [
     [{ self: 1 }, 'a number from 0 to 0'],
     [{ directory: undefined }, 'directory is missing'],
@@ -133,5 +133,5 @@ test('wrong options are refused before anything listens', async () => {
     [{ machine: { state: {}, commands: { later: async () => {} } } }, 'not async'],
   ]
   for (const [options, reason] of wrong)
-    await expect(createReplica({ ...place, ...options })).rejects.toThrow(reason)
+    await expect(createReplica({ ...index, ...options })).rejects.toThrow(reason)
 })

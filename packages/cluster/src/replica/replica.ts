@@ -7,7 +7,7 @@ import { Store } from '../client/store.ts'
 import type { ClusterNode } from '../node/cluster-node.ts'
 import { runMethod } from './local-route.ts'
 import type { Commands, Runners } from './machine.ts'
-import { encodeOwnCommand, type MachineStore, resultOf } from './machine-store.ts'
+import { encodeUserCommand, type MachineStore, resultOf } from './machine-store.ts'
 
 export interface ReplicaParts<State extends object> {
   readonly node: ClusterNode
@@ -20,13 +20,13 @@ export interface ReplicaParts<State extends object> {
 const retryMs = 50
 
 /** One copy of a program's state machine, and of the store beside it. `createReplica` makes it. */
-export class Replica<State extends object = object, Own = Commands<State>> extends Store {
+export class Replica<State extends object = object, UserCommands = Commands<State>> extends Store {
   /**
    * The machine's commands. A call resolves once a majority has the command on disk. It runs once, even if
    * the leader dies meanwhile.
    * @throws CommandError if the command throws, and what `put` throws
    */
-  readonly run: Runners<Own>
+  readonly run: Runners<UserCommands>
   readonly #parts: ReplicaParts<State>
   #closing: Promise<void> | undefined
 
@@ -36,14 +36,14 @@ export class Replica<State extends object = object, Own = Commands<State>> exten
     const runner =
       (name: string) =>
       async (...operands: unknown[]) => {
-        const request = encodeOwnCommand(name, operands)
+        const request = encodeUserCommand(name, operands)
         return resultOf(
           await this.channel.call({ method: runMethod, request, effect: 'write', what: name }),
         )
       }
     this.run = Object.fromEntries(
       [...parts.store.commands.keys()].map((name) => [name, runner(name)]),
-    ) as Runners<Own>
+    ) as Runners<UserCommands>
   }
 
   /** Waits until a majority runs and this replica has caught up, however long that takes. */

@@ -9,11 +9,11 @@ import type { NodeTls } from '../network/tls.ts'
 import type { Transport } from '../network/transport.ts'
 import { formatSentence } from '../wire/legacy/line-format.ts'
 import type { Methods } from '../wire/method.ts'
-import { ClientConnection } from './legacy/line-connection.ts'
-import { Vocabulary } from './legacy/line-parser.ts'
+import { LineConnection } from './legacy/line-connection.ts'
+import { LineParser } from './legacy/line-parser.ts'
 import { serveLibrary } from './library-server.ts'
-import { SharedPort } from './port-multiplexer.ts'
-import { whyClosed } from './signed-methods.ts'
+import { PortMultiplexer } from './port-multiplexer.ts'
+import { unsignedRefusal } from './signed-methods.ts'
 
 export interface ClientPortOptions {
   readonly protocol: Protocol
@@ -38,7 +38,7 @@ const defaultAnswerTimeoutMs = 10_000
 /** How often connections look for requests to give up. */
 const sweepMs = 500
 const maxConnections = 1_000
-const linesNameNoUser =
+const lineAuthError =
   'authentication is enabled, and lines name no user: use HTTP, gRPC or the client library'
 
 /**
@@ -70,21 +70,21 @@ const linesNameNoUser =
 export class ClientPort {
   readonly #options: ClientPortOptions
   readonly #server: Server
-  readonly #shared: SharedPort
+  readonly #multiplexer: PortMultiplexer
   readonly #sockets = new Set<Socket>()
   /** Those that speak in lines. */
-  readonly #connections = new Set<ClientConnection>()
+  readonly #connections = new Set<LineConnection>()
   #sweep: NodeJS.Timeout | undefined
   #paused = false
 
   constructor(options: ClientPortOptions) {
     this.#options = options
-    const vocabulary = new Vocabulary(options.protocol, options.allowFaults)
+    const parser = new LineParser(options.protocol, options.allowFaults)
     const answerTimeoutMs = options.answerTimeoutMs ?? defaultAnswerTimeoutMs
-    const speakLines = (socket: Socket) => {
-      const connection = new ClientConnection(socket, {
+    const serveLines = (socket: Socket) => {
+      const connection = new LineConnection(socket, {
         ...options,
-        vocabulary,
+        parser,
         answerTimeoutMs,
         isPaused: () => this.#paused,
         closed: (closed) => this.#connections.delete(closed),
@@ -97,15 +97,15 @@ export class ClientPort {
     }
     const { protocol, etcd, tls, methods = etcd?.methods ?? new Map() } = options
     const closed = protocol.clients?.signs
-      ? whyClosed(protocol)
+      ? unsignedRefusal(protocol)
       : `${protocol.title} keeps no store with revisions: it is spoken to in lines`
-    this.#shared = new SharedPort({
+    this.#multiplexer = new PortMultiplexer({
       service: etcd ?? closed,
       tls,
       usesNodeHttp2: options.usesNodeHttp2 ?? false,
       lines: (socket, { refusal }) => {
-        const why = refusal ?? (etcd?.demandsAuthentication ? linesNameNoUser : undefined)
-        if (why === undefined) speakLines(socket)
+        const why = refusal ?? (etcd?.demandsAuthentication ? lineAuthError : undefined)
+        if (why === undefined) serveLines(socket)
         else socket.setTimeout(sweepMs, () => socket.destroy()).end(formatSentence('error', why))
         socket.resume()
       },
@@ -115,7 +115,7 @@ export class ClientPort {
     this.#server = createServer({ ...connectionOptions, allowHalfOpen: true }, (socket) => {
       this.#sockets.add(socket)
       socket.on('close', () => this.#sockets.delete(socket))
-      this.#shared.accept(socket)
+      this.#multiplexer.accept(socket)
     })
     this.#server.maxConnections = maxConnections
   }
@@ -146,7 +146,7 @@ export class ClientPort {
     const closed = new Promise((resolve) => this.#server.close(resolve))
     clearInterval(this.#sweep)
     // Clients are told to leave before their streams end, so that they open new ones elsewhere.
-    const drained = this.#shared.drain()
+    const drained = this.#multiplexer.drain()
     etcd?.drain()
     await drained
     await etcd?.stop()

@@ -9,7 +9,7 @@ import type { Transport } from '../network/transport.ts'
 import { ClientPort } from './client-port.ts'
 import { signedMethods } from './signed-methods.ts'
 
-export interface ClientSideParts {
+export interface ClientServicesParts {
   readonly options: NodeOptions
   readonly host: ProcessHost
   readonly transport: Transport
@@ -17,7 +17,7 @@ export interface ClientSideParts {
 }
 
 /** What a node offers to clients: its port, and the services behind it. */
-export interface ClientSide {
+export interface ClientServices {
   /** The node pauses it while the disk cannot keep up. */
   readonly port: ClientPort | undefined
   readonly etcd: EtcdService | undefined
@@ -27,12 +27,12 @@ export interface ClientSide {
   output(event: Output): void
 }
 
-export function createClientSide({
+export function createClientServices({
   options,
   host,
   transport,
   members,
-}: ClientSideParts): ClientSide {
+}: ClientServicesParts): ClientServices {
   const { protocol, bind, clientPort, allowFaults, tls, rootPassword, retention } = options
   const { quotaBytes = defaultQuotaBytes() } = options
   const store = host.application
@@ -43,11 +43,11 @@ export function createClientSide({
       ? new EtcdService({ protocol, host, store, peers: transport.calls, members, ...settings })
       : undefined
   const methods = signs ? signedMethods(protocol, host, members) : undefined
-  const doors = { allowFaults, etcd, methods, tls, usesNodeHttp2: options.usesNodeHttp2 }
+  const listeners = { allowFaults, etcd, methods, tls, usesNodeHttp2: options.usesNodeHttp2 }
   const port =
     clientPort === 0
       ? undefined
-      : new ClientPort({ protocol, host, transport, bind, port: clientPort, ...doors })
+      : new ClientPort({ protocol, host, transport, bind, port: clientPort, ...listeners })
   return {
     port,
     etcd,

@@ -10,8 +10,8 @@ import {
   type StreamHandler,
   type UnaryMethod,
 } from '../wire/method.ts'
-import { methodAt, type ServiceBehind } from './optional-service.ts'
-import { type Intake, PartialRequest } from './receive-budget.ts'
+import { methodAt, type OptionalService } from './optional-service.ts'
+import { PartialRequest, type ReceiveBudget } from './receive-budget.ts'
 
 /** Each message comes after a byte that says whether it is compressed, and four for its length. */
 const prefixBytes = 5
@@ -33,7 +33,7 @@ export class GrpcCall implements ExchangeListener, MessageStream, Caller {
   readonly token: string | undefined
   readonly needsLeader: boolean
   readonly #exchange: Exchange
-  readonly #intake: Intake
+  readonly #budget: ReceiveBudget
   /** Until its request has come. */
   #unary: UnaryMethod | undefined
   #handler: StreamHandler | undefined
@@ -45,10 +45,15 @@ export class GrpcCall implements ExchangeListener, MessageStream, Caller {
   #hasBegun = false
   #hasEnded = false
 
-  constructor(exchange: Exchange, connection: Connection, service: ServiceBehind, intake: Intake) {
+  constructor(
+    exchange: Exchange,
+    connection: Connection,
+    service: OptionalService,
+    budget: ReceiveBudget,
+  ) {
     const { headers } = exchange
     this.#exchange = exchange
-    this.#intake = intake
+    this.#budget = budget
     this.connection = connection
     this.token = headers.get('token') ?? headers.get('authorization')
     this.needsLeader = headers.get('hasleader') === 'true'
@@ -123,7 +128,7 @@ export class GrpcCall implements ExchangeListener, MessageStream, Caller {
     this.#hasEnded = true
     clearTimeout(this.#deadline)
     this.#partial?.take()
-    this.#intake.release(this.connection, this.#heldBytes)
+    this.#budget.release(this.connection, this.#heldBytes)
     this.#handler?.ended()
     this.#onCancel?.()
   }
@@ -132,7 +137,7 @@ export class GrpcCall implements ExchangeListener, MessageStream, Caller {
   #hold(headers: Fields): void {
     let bytes = callBytes
     for (const [name, value] of headers) bytes += name.length + value.length + fieldBytes
-    this.#intake.hold(this.connection, bytes)
+    this.#budget.hold(this.connection, bytes)
     this.#heldBytes = bytes
   }
 
@@ -147,7 +152,7 @@ export class GrpcCall implements ExchangeListener, MessageStream, Caller {
       const end = endOfMessage(bytes, start)
       if (end <= bytes.length) this.#take(bytes.subarray(start + prefixBytes, end))
       else {
-        this.#partial ??= new PartialRequest(this.#intake, this.connection)
+        this.#partial ??= new PartialRequest(this.#budget, this.connection)
         this.#partial.add(bytes.subarray(start))
       }
       start = end

@@ -1,7 +1,7 @@
 import type { Socket } from 'node:net'
 import { decode } from '@quorate/core/model'
 import { FrameDecoder } from '../network/frame-decoder.ts'
-import { firstAnswer } from '../wire/call-once.ts'
+import { callOnce } from '../wire/call-once.ts'
 import { FrameBatch } from '../wire/frame-batch.ts'
 import { ClientFrame, NodeFrame, wireVersion } from '../wire/frames.ts'
 import {
@@ -15,7 +15,7 @@ import {
   type StreamHandler,
 } from '../wire/method.ts'
 
-export interface LibraryDoorOptions {
+export interface LibraryServerOptions {
   readonly methods: Methods
   /** The common name of the client's certificate, if that was verified. */
   readonly certifiedName?: string | undefined
@@ -39,14 +39,14 @@ interface Stream {
 }
 
 /** Serves one connection of the client library. Its first byte is 0. */
-export function serveLibrary(socket: Socket, options: LibraryDoorOptions): void {
+export function serveLibrary(socket: Socket, options: LibraryServerOptions): void {
   new LibraryConnection(socket, options).start()
 }
 
 class LibraryConnection implements Connection {
   readonly certifiedName: string | undefined
   readonly #socket: Socket
-  readonly #options: LibraryDoorOptions
+  readonly #options: LibraryServerOptions
   readonly #batch: FrameBatch<NodeFrame>
   readonly #decoder = new FrameDecoder(maxMessageBytes)
   readonly #frames: ClientFrame[] = []
@@ -58,7 +58,7 @@ class LibraryConnection implements Connection {
   #wasFull = false
   #isWaiting = false
 
-  constructor(socket: Socket, options: LibraryDoorOptions) {
+  constructor(socket: Socket, options: LibraryServerOptions) {
     this.certifiedName = options.certifiedName
     this.#socket = socket
     this.#options = options
@@ -177,7 +177,7 @@ class LibraryConnection implements Connection {
     this.#calls.add(listeners)
     this.#callBytes += body.length
     try {
-      this.#batch.add({ kind: 'message', id, body: await firstAnswer(method, body, caller) })
+      this.#batch.add({ kind: 'message', id, body: await callOnce(method, body, caller) })
     } catch (error) {
       this.#end(id, callErrorOf(error))
     }

@@ -2,17 +2,17 @@ import type { EtcdService } from '../etcd/etcd-service.ts'
 import { CallError, codes, type Method } from '../wire/method.ts'
 
 /** The service behind a door, or the reason why the door is closed. */
-export type ServiceBehind = EtcdService | string
+export type OptionalService = EtcdService | string
 
 /** @throws CallError */
-export function opened(service: ServiceBehind): EtcdService {
+export function requireService(service: OptionalService): EtcdService {
   if (typeof service === 'string') throw new CallError(codes.failedPrecondition, service)
   return service
 }
 
 /** @throws CallError */
-export function methodAt(service: ServiceBehind, path: string): Method {
-  const method = opened(service).methods.get(path)
+export function methodAt(service: OptionalService, path: string): Method {
+  const method = requireService(service).methods.get(path)
   if (method === undefined)
     throw new CallError(codes.unimplemented, `unknown method ${path.slice(0, 100)}`)
   return method

@@ -4,25 +4,25 @@ import { createServer as createTlsServer, type Server, type TLSSocket } from 'no
 import { drainMs } from '../etcd/etcd-service.ts'
 import type { Http2Session } from '../http2/exchange.ts'
 import { nodeSession } from '../http2/node-session.ts'
-import { ownSession } from '../http2/session.ts'
+import { builtInSession } from '../http2/session.ts'
 import type { NodeTls } from '../network/tls.ts'
 import { GrpcCall } from './grpc-call.ts'
-import { HttpDoor, type Visitor } from './http/http-server.ts'
-import type { ServiceBehind } from './optional-service.ts'
-import { Intake } from './receive-budget.ts'
+import { type ClientInfo, HttpServer } from './http/http-server.ts'
+import type { OptionalService } from './optional-service.ts'
+import { ReceiveBudget } from './receive-budget.ts'
 
-export interface SharedPortOptions {
-  readonly service: ServiceBehind
+export interface PortMultiplexerOptions {
+  readonly service: OptionalService
   readonly tls: NodeTls | undefined
   readonly usesNodeHttp2: boolean
-  lines(socket: Socket, visitor: Visitor): void
-  library(socket: Socket, visitor: Visitor): void
+  lines(socket: Socket, info: ClientInfo): void
+  library(socket: Socket, info: ClientInfo): void
 }
 
-type Language = 'tls' | 'http2' | 'http' | 'library' | 'lines'
+type WireProtocol = 'tls' | 'http2' | 'http' | 'library' | 'lines'
 
 /** How each language begins. Anything else is lines, whose verbs are in lower case. */
-const beginnings: readonly (readonly [string, Language])[] = [
+const prefixes: readonly (readonly [string, WireProtocol])[] = [
   ['\x16\x03', 'tls'],
   ['\0', 'library'],
   ['PRI * ', 'http2'],
@@ -35,24 +35,24 @@ const handshakeMs = 10_000
 const lastRequestMs = 250
 
 /** Tells by its first bytes what a connection speaks, and hands it to the door for that. */
-export class SharedPort {
-  readonly #options: SharedPortOptions
-  readonly #intake = new Intake()
-  readonly #http: HttpDoor
+export class PortMultiplexer {
+  readonly #options: PortMultiplexerOptions
+  readonly #budget = new ReceiveBudget()
+  readonly #http: HttpServer
   readonly #tls: Server | undefined
   readonly #sessions = new Set<Http2Session>()
   /** Connections that have not said yet what they speak. */
   readonly #silent = new Set<Socket>()
   #isDraining = false
 
-  constructor(options: SharedPortOptions) {
+  constructor(options: PortMultiplexerOptions) {
     this.#options = options
-    this.#http = new HttpDoor(options.service, this.#intake)
+    this.#http = new HttpServer(options.service, this.#budget)
     this.#tls =
       options.tls &&
       tlsServer(options.tls, (socket) => {
         const name = socket.authorized ? socket.getPeerCertificate().subject?.CN : undefined
-        this.#listenTo(socket, {
+        this.#sniff(socket, {
           certifiedName: typeof name === 'string' ? name : undefined,
           refusal: undefined,
         })
@@ -63,7 +63,7 @@ export class SharedPort {
     const refusal = this.#tls && 'this node speaks TLS only: use https'
     // Without TLS it may be a person who is about to type a line.
     if (this.#tls) socket.setTimeout(handshakeMs, () => socket.destroy())
-    this.#listenTo(socket, { certifiedName: undefined, refusal })
+    this.#sniff(socket, { certifiedName: undefined, refusal })
   }
 
   /** Asks the clients of gRPC and HTTP to leave, and waits a little until they have. */
@@ -83,36 +83,36 @@ export class SharedPort {
     this.#http.closeIdle()
   }
 
-  #listenTo(socket: Socket, visitor: Visitor): void {
-    let heard: Buffer = Buffer.alloc(0)
+  #sniff(socket: Socket, info: ClientInfo): void {
+    let received: Buffer = Buffer.alloc(0)
     const leave = () => socket.destroy()
-    const hear = (piece: Buffer) => {
-      heard = Buffer.concat([heard, piece])
-      const language = languageOf(heard.toString('latin1', 0, 16))
-      if (language === undefined) return
+    const onData = (piece: Buffer) => {
+      received = Buffer.concat([received, piece])
+      const protocol = sniffProtocol(received.toString('latin1', 0, 16))
+      if (protocol === undefined) return
       this.#silent.delete(socket)
-      socket.off('data', hear).off('end', leave).setTimeout(0).pause().unshift(heard)
-      this.#handOver(socket, language, visitor)
+      socket.off('data', onData).off('end', leave).setTimeout(0).pause().unshift(received)
+      this.#dispatch(socket, protocol, info)
     }
     this.#silent.add(socket)
     socket
-      .on('data', hear)
+      .on('data', onData)
       .on('end', leave)
       .on('error', leave)
       .on('close', () => this.#silent.delete(socket))
   }
 
-  #handOver(socket: Socket, language: Language, visitor: Visitor): void {
-    const needsTls = visitor.refusal !== undefined
-    if (language === 'http') this.#http.accept(socket, visitor)
-    else if (language === 'http2') this.#serveGrpc(socket, visitor)
-    else if (language === 'lines') this.#options.lines(socket, visitor)
-    else if (language === 'library' && !needsTls) this.#options.library(socket, visitor)
-    else if (language === 'tls' && needsTls) this.#tls?.emit('connection', socket)
+  #dispatch(socket: Socket, protocol: WireProtocol, info: ClientInfo): void {
+    const needsTls = info.refusal !== undefined
+    if (protocol === 'http') this.#http.accept(socket, info)
+    else if (protocol === 'http2') this.#serveGrpc(socket, info)
+    else if (protocol === 'lines') this.#options.lines(socket, info)
+    else if (protocol === 'library' && !needsTls) this.#options.library(socket, info)
+    else if (protocol === 'tls' && needsTls) this.#tls?.emit('connection', socket)
     else socket.destroy()
   }
 
-  #serveGrpc(socket: Socket, { certifiedName, refusal }: Visitor): void {
+  #serveGrpc(socket: Socket, { certifiedName, refusal }: ClientInfo): void {
     const service = refusal ?? this.#options.service
     const connection = {
       certifiedName,
@@ -124,10 +124,10 @@ export class SharedPort {
       },
       close: () => socket.destroy(),
     }
-    const serve = this.#options.usesNodeHttp2 ? nodeSession : ownSession
+    const serve = this.#options.usesNodeHttp2 ? nodeSession : builtInSession
     const session = serve(
       socket,
-      (exchange) => new GrpcCall(exchange, connection, service, this.#intake),
+      (exchange) => new GrpcCall(exchange, connection, service, this.#budget),
     )
     this.#sessions.add(session)
     socket.on('close', () => this.#sessions.delete(session))
@@ -136,10 +136,10 @@ export class SharedPort {
 }
 
 /** Undefined while more bytes are needed to tell. */
-function languageOf(first: string): Language | undefined {
-  const known = beginnings.find(([beginning]) => first.startsWith(beginning))
+function sniffProtocol(first: string): WireProtocol | undefined {
+  const known = prefixes.find(([prefix]) => first.startsWith(prefix))
   if (known) return known[1]
-  return beginnings.some(([beginning]) => beginning.startsWith(first)) ? undefined : 'lines'
+  return prefixes.some(([prefix]) => prefix.startsWith(first)) ? undefined : 'lines'
 }
 
 function tlsServer(

@@ -1,19 +1,19 @@
 import { failures } from '../wire/method.ts'
 
-const maxBytesOfOne = 32 << 20
-const maxBytesInAll = 256 << 20
+const maxBytesPerConnection = 32 << 20
+const maxTotalBytes = 256 << 20
 /** A connection may always have so much, whatever the others do. */
-const assuredBytes = 64 << 10
+const guaranteedBytes = 64 << 10
 
 /** Bounds the memory of requests that have arrived only in part. */
-export class Intake {
+export class ReceiveBudget {
   readonly #held = new WeakMap<object, number>()
   #bytes = 0
 
   /** @throws CallError, and has then counted nothing */
   hold(connection: object, bytes: number): void {
     const held = (this.#held.get(connection) ?? 0) + bytes
-    if (bytes > 0 && held > (this.#bytes > maxBytesInAll ? assuredBytes : maxBytesOfOne))
+    if (bytes > 0 && held > (this.#bytes > maxTotalBytes ? guaranteedBytes : maxBytesPerConnection))
       throw failures.tooMany()
     this.#held.set(connection, held)
     this.#bytes += bytes
@@ -27,12 +27,12 @@ export class Intake {
 /** The beginning of a request. Pieces are copied, so that many tiny ones cost no more than their bytes. */
 export class PartialRequest {
   length = 0
-  readonly #intake: Intake
+  readonly #budget: ReceiveBudget
   readonly #connection: object
   #buffer = noBytes
 
-  constructor(intake: Intake, connection: object) {
-    this.#intake = intake
+  constructor(budget: ReceiveBudget, connection: object) {
+    this.#budget = budget
     this.#connection = connection
   }
 
@@ -42,7 +42,7 @@ export class PartialRequest {
 
   /** @throws CallError */
   add(piece: Uint8Array): void {
-    this.#intake.hold(this.#connection, piece.length)
+    this.#budget.hold(this.#connection, piece.length)
     const needed = this.length + piece.length
     if (needed > this.#buffer.length)
       this.#buffer = Buffer.concat([this.bytes], Math.max(needed, 2 * this.length))
@@ -53,7 +53,7 @@ export class PartialRequest {
   /** Returns what it has, and is empty again. */
   take(): Buffer {
     const { bytes } = this
-    this.#intake.release(this.#connection, this.length)
+    this.#budget.release(this.#connection, this.length)
     this.#buffer = noBytes
     this.length = 0
     return bytes

@@ -9,7 +9,7 @@ import {
 } from '@quorate/core/model'
 import type { ProcessHost } from '../host/process-host.ts'
 import type { Membership } from '../members/membership.ts'
-import { headed, methods, statusResponse } from '../wire/etcd-api.ts'
+import { headerOnly, methods, statusResponse } from '../wire/etcd-api.ts'
 import { CallError, codes, failures, type Method, type Methods } from '../wire/method.ts'
 import {
   maxSignedBytes,
@@ -24,14 +24,14 @@ import {
 const answerTimeoutMs = 10_000
 
 /** Why a node of such a protocol serves no client that asks it alone. */
-export function whyClosed({ title }: Protocol): string {
+export function unsignedRefusal({ title }: Protocol): string {
   return `a node of ${title} may lie, so a client must sign its requests and ask all nodes: use --keys, or connect({ endpoints, keys })`
 }
 
 /** What a node offers where nodes may lie: signed requests with signed replies, and its status. */
 export function signedMethods(protocol: Protocol, host: ProcessHost, members: Membership): Methods {
   const closed = unary(() =>
-    Promise.reject(new CallError(codes.unimplemented, whyClosed(protocol))),
+    Promise.reject(new CallError(codes.unimplemented, unsignedRefusal(protocol))),
   )
   // A liar may send a copy of a client's request. Both wait for one answer, so the copy cannot take it away.
   const waiting = new Map<string, Promise<Verdict>>()
@@ -92,7 +92,7 @@ function statusOf(protocol: Protocol, host: ProcessHost, members: Membership): U
     raftTerm,
   }
   return Buffer.concat([
-    headed.encode({ header }),
+    headerOnly.encode({ header }),
     statusResponse.encode({ leader: leader === undefined ? 0n : members.idOf(leader), raftTerm }),
   ])
 }

@@ -2,7 +2,7 @@ import { dirname } from 'node:path'
 import type { Disk } from './disk.ts'
 
 /** The ending of a file that is still being written. One that is found at a start is deleted. */
-export const draftEnding = '.next'
+export const tempSuffix = '.next'
 /** So many bytes are made and written at a time. The node goes on between two writes. */
 const writeBytes = 256 << 10
 /** A sync of the log may have to wait for all unsynced bytes of the disk, so there are never more than this. */
@@ -12,14 +12,14 @@ const syncBytes = 2 << 20
  * Creates or replaces a file atomically: after a crash, it is as it was before, or whole.
  * @returns its length
  */
-export async function writeWholeFile(
+export async function writeFileAtomically(
   disk: Disk,
   path: string,
   pieces: Iterable<Uint8Array>,
   signal?: AbortSignal,
 ): Promise<number> {
-  const draft = path + draftEnding
-  const file = await disk.open(draft, 'create')
+  const tempPath = path + tempSuffix
+  const file = await disk.open(tempPath, 'create')
   let written = 0
   let synced = 0
   try {
@@ -33,12 +33,12 @@ export async function writeWholeFile(
     }
     await file.sync()
   } catch (error) {
-    await disk.remove(draft)
+    await disk.remove(tempPath)
     throw error
   } finally {
     await file.close()
   }
-  await disk.rename(draft, path)
+  await disk.rename(tempPath, path)
   await disk.syncDirectory(dirname(path))
   return written
 }

@@ -12,9 +12,9 @@ const pieceBytes = 64 << 10
  * The bytes that `fields.write` would give now, in pieces. A list, such as a protocol's log, is only copied
  * now, and is encoded as the pieces are read.
  */
-export function checkpointPieces(fields: FieldOperations, node: FieldObject): Iterable<Uint8Array> {
-  const parts = fields.types.map((type, place) => {
-    const value = node[fields.names[place] as string]
+export function checkpointChunks(fields: FieldOperations, node: FieldObject): Iterable<Uint8Array> {
+  const parts = fields.types.map((type, index) => {
+    const value = node[fields.names[index] as string]
     return type.element
       ? listPieces(type.element, type.copy(value) as unknown[])
       : [encode(type, value)]

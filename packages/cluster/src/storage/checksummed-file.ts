@@ -15,7 +15,7 @@ const residue = 0x2144df1c
 const readBytes = 4 << 20
 
 /** The bytes of a file with this content. */
-export function* sealed(content: Iterable<Uint8Array>): Generator<Uint8Array, void> {
+export function* withChecksum(content: Iterable<Uint8Array>): Generator<Uint8Array, void> {
   const beginning = Buffer.from(magic + String.fromCharCode(formatVersion))
   let checksum = crc32(beginning)
   yield beginning
@@ -33,7 +33,7 @@ export function* sealed(content: Iterable<Uint8Array>): Generator<Uint8Array, vo
  * Checks the bytes of a file, with a pause after each piece, and returns its content.
  * @throws LogDamageError
  */
-export function* unsealing(
+export function* verifyingChecksum(
   name: string,
   pieces: readonly Uint8Array[],
 ): Generator<void, Uint8Array[]> {
@@ -68,14 +68,14 @@ export function unknownFormat(name: string, version = 0): LogDamageError {
 }
 
 /** The content of a file. It blocks, so it is for the start of a node. @throws LogDamageError */
-export function readSealed(path: string): Uint8Array[] {
+export function readChecksummed(path: string): Uint8Array[] {
   if (!existsSync(path)) throw lostData(`${path} is missing`)
   const { size } = statSync(path)
   const pieces: Uint8Array[] = []
   for (let start = 0; start < size; start += readBytes) {
     pieces.push(readPart(path, start, Math.min(size, start + readBytes)))
   }
-  return withoutPauses(unsealing(path, pieces))
+  return withoutPauses(verifyingChecksum(path, pieces))
 }
 
 /** The bytes of a file from `start` to `end`; fewer if it ends before. */

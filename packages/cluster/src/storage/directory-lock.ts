@@ -1,7 +1,7 @@
 import { createHash, randomBytes } from 'node:crypto'
 import { existsSync, linkSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { answers, LivenessSocket } from './liveness-socket.ts'
+import { isSocketAlive, LivenessSocket } from './liveness-socket.ts'
 
 /** Another running process uses the data directory. */
 export class DirectoryInUseError extends Error {
@@ -26,17 +26,17 @@ export class DirectoryLock {
   static acquire(directory: string): DirectoryLock {
     const path = join(directory, fileName)
     const content = `${process.pid} ${statusOf(process.pid)?.start ?? 'unknown'}\n`
-    const draft = passingName(path)
+    const tempPath = tempName(path)
     const socket = LivenessSocket.listen(directory, socketNameOf(content))
     try {
       // A link appears with its content, or not at all; a file would be empty at first.
-      writeFileSync(draft, content)
-      while (!tryLink(draft, path)) breakStaleLock(path, directory)
+      writeFileSync(tempPath, content)
+      while (!tryLink(tempPath, path)) breakStaleLock(path, directory)
     } catch (error) {
       socket?.close()
       throw error
     } finally {
-      rmSync(draft, { force: true })
+      rmSync(tempPath, { force: true })
     }
     return new DirectoryLock(path, content, socket)
   }
@@ -65,7 +65,7 @@ function socketNameOf(content: string): string {
  * A random name for a temporary file. The process id is not enough: it may be the same in two
  * containers.
  */
-function passingName(path: string): string {
+function tempName(path: string): string {
   return `${path}.${randomBytes(8).toString('hex')}`
 }
 
@@ -90,7 +90,7 @@ function breakStaleLock(path: string, directory: string): void {
     )
   }
   const socket = socketNameOf(held)
-  if (existsSync(join(directory, socket)) && answers(directory, socket)) {
+  if (existsSync(join(directory, socket)) && isSocketAlive(directory, socket)) {
     throw new DirectoryInUseError(
       `${directory} is in use by a process of another container: stop it, or give this node a directory of its own`,
     )
@@ -98,7 +98,7 @@ function breakStaleLock(path: string, directory: string): void {
   // Two processes may both find the lock stale, and one of them may already have replaced it. So move
   // the file
   // aside, and put it back unless it is the one that was found stale.
-  const aside = passingName(path)
+  const aside = tempName(path)
   try {
     renameSync(path, aside)
   } catch (error) {

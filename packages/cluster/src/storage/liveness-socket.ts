@@ -36,14 +36,16 @@ export class LivenessSocket {
   }
 }
 
-const knock = `
+const probeScript = `
 require('node:net').connect(process.argv[1])
   .on('connect', () => process.exit(1))
   .on('error', ({ code }) => process.exit(code === 'ECONNREFUSED' || code === 'ENOENT' ? 0 : 1))`
 
 /** Whether the process that made this socket still runs. If in doubt, it counts as running. */
-export function answers(directory: string, name: string): boolean {
+export function isSocketAlive(directory: string, name: string): boolean {
   // Node.js cannot connect synchronously, but it can wait for another process that connects.
-  const { status } = spawnSync(process.execPath, ['-e', knock, `./${name}`], { cwd: directory })
+  const { status } = spawnSync(process.execPath, ['-e', probeScript, `./${name}`], {
+    cwd: directory,
+  })
   return status !== 0
 }

@@ -1,6 +1,6 @@
 import { randomInt } from 'node:crypto'
 import { dirname } from 'node:path'
-import { writeWholeFile } from './atomic-file.ts'
+import { writeFileAtomically } from './atomic-file.ts'
 import type { Disk, DiskFile } from './disk.ts'
 import { encodeBatch, encodeBeginning, type Preface } from './log-format.ts'
 import { type LogOwner, type RecoveredLog, recoverLog } from './log-recovery.ts'
@@ -9,7 +9,7 @@ import { type LogOwner, type RecoveredLog, recoverLog } from './log-recovery.ts'
  * A small batch at the end of a file may be followed by so many zeros, which later batches overwrite. A sync is a
  * third cheaper if the file's length stays the same. To a reader, the zeros are an unfinished write.
  */
-const spareBytes = 64 << 10
+const preallocatedBytes = 64 << 10
 /** For larger batches, writing the zeros would cost more than it saves. */
 const smallBatchBytes = 4 << 10
 
@@ -33,14 +33,14 @@ export class LogFile {
   readonly #mark: number
   #number: number
   /** Where the zeros after the last batch end. */
-  #spareEnd = 0
+  #preallocatedEnd = 0
   /** The length of the file, without those zeros. */
   bytes: number
 
   /** Creates the file, or replaces it atomically. */
   static async create(disk: Disk, path: string, preface: Omit<Preface, 'mark'>): Promise<LogFile> {
     const mark = randomInt(1, 2 ** 32)
-    const end = await writeWholeFile(disk, path, [encodeBeginning({ ...preface, mark })])
+    const end = await writeFileAtomically(disk, path, [encodeBeginning({ ...preface, mark })])
     return new LogFile(await disk.open(path, 'existing', 'write through'), mark, 0, end)
   }
 
@@ -77,22 +77,22 @@ export class LogFile {
     spare?: 'with spare room',
   ): Promise<void> {
     const frame = encodeBatch(this.#mark, this.#number + 1, records, recordBytes)
-    const grows = this.bytes + frame.length > this.#spareEnd
+    const grows = this.bytes + frame.length > this.#preallocatedEnd
     const isPadded = spare !== undefined && grows && frame.length <= smallBatchBytes
-    const written = isPadded ? Buffer.concat([frame], spareBytes) : frame
-    const spareEnd = grows ? this.bytes + written.length : this.#spareEnd
+    const written = isPadded ? Buffer.concat([frame], preallocatedBytes) : frame
+    const preallocatedEnd = grows ? this.bytes + written.length : this.#preallocatedEnd
     // If the write fails, `close` must leave the file as it is.
-    this.#spareEnd = 0
+    this.#preallocatedEnd = 0
     await this.#file.write(written, this.bytes)
     await this.#file.sync()
-    this.#spareEnd = spareEnd
+    this.#preallocatedEnd = preallocatedEnd
     this.#number += 1
     this.bytes += frame.length
   }
 
   async close(): Promise<void> {
     try {
-      if (this.#spareEnd > this.bytes) await this.#file.truncate(this.bytes)
+      if (this.#preallocatedEnd > this.bytes) await this.#file.truncate(this.bytes)
     } finally {
       await this.#file.close()
     }

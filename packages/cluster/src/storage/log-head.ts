@@ -1,8 +1,14 @@
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'
 import type { LogPosition } from '@quorate/core/model'
-import { writeWholeFile } from './atomic-file.ts'
-import { formatVersion, readPart, sealed, unknownFormat, versionOf } from './checksummed-file.ts'
+import { writeFileAtomically } from './atomic-file.ts'
+import {
+  formatVersion,
+  readPart,
+  unknownFormat,
+  versionOf,
+  withChecksum,
+} from './checksummed-file.ts'
 import type { Disk, DiskFile } from './disk.ts'
 import { lostData } from './log-format.ts'
 
@@ -40,7 +46,7 @@ export class LogHead {
   #writing: Promise<void> = Promise.resolve()
 
   static async create(disk: Disk, directory: string, position: LogPosition): Promise<void> {
-    await writeWholeFile(disk, headPath(directory), [sectorOf(position), sectorOf(position)])
+    await writeFileAtomically(disk, headPath(directory), [sectorOf(position), sectorOf(position)])
   }
 
   /** @throws LogDamageError */
@@ -87,5 +93,5 @@ export class LogHead {
 function sectorOf(position: LogPosition): Buffer {
   const content = Buffer.alloc(8)
   content.writeDoubleLE(position)
-  return Buffer.concat([...sealed([content])], sectorBytes)
+  return Buffer.concat([...withChecksum([content])], sectorBytes)
 }

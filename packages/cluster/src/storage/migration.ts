@@ -1,12 +1,12 @@
 import { splitInlineSnapshot } from '@quorate/core/machines'
 import { EtcdStore, inheritedCommand } from '@quorate/core/machines/etcd'
 import { type AnyNode, type FieldObject, type Protocol, Writer } from '@quorate/core/model'
-import { writeWholeFile } from './atomic-file.ts'
+import { writeFileAtomically } from './atomic-file.ts'
 import { readLogFile } from './log-file.ts'
 import { headPath } from './log-head.ts'
 import type { LogOwner } from './log-recovery.ts'
 import { NumberedFiles } from './numbered-files.ts'
-import { type LogPlace, SegmentedLog } from './segmented-log.ts'
+import { type LogLocation, SegmentedLog } from './segmented-log.ts'
 import { handleOf, snapshotFile } from './snapshot-format.ts'
 
 /** The durable fields of Raft (`content`) and of Multi-Paxos (`value`) that differ between the formats. */
@@ -21,45 +21,49 @@ interface ChangedFields {
  * @param node a new node that `place.owner` fills. It is thrown away afterwards
  */
 export async function migrateLog(
-  place: LogPlace & { readonly owner: LogOwner },
+  location: LogLocation & { readonly owner: LogOwner },
   protocol: Protocol,
   node: AnyNode,
 ): Promise<void> {
-  if (node.snapshotsInUse === undefined) return await copyLog(place)
-  const { position } = await readLogFile(place.disk, headPath(place.directory), place.owner)
+  if (node.snapshotsInUse === undefined) return await copyLog(location)
+  const { position } = await readLogFile(
+    location.disk,
+    headPath(location.directory),
+    location.owner,
+  )
   const fields = node as unknown as ChangedFields
-  await moveSnapshot(place, fields)
+  await moveSnapshot(location, fields)
   if (node.host.application instanceof EtcdStore) markCommands(fields)
   const writer = new Writer()
   protocol.node.state.durable.write(writer, node as unknown as FieldObject)
   const checkpoint = position > 0 ? { position, bytes: writer.finish() } : undefined
-  await SegmentedLog.create(place, { checkpoint, records: [] })
+  await SegmentedLog.create(location, { checkpoint, records: [] })
 }
 
 /** The records of the other protocols stay as they are. */
-async function copyLog(place: LogPlace): Promise<void> {
+async function copyLog(location: LogLocation): Promise<void> {
   const checkpoints: Uint8Array[] = []
   const records: Uint8Array[] = []
-  const { position } = await readLogFile(place.disk, headPath(place.directory), {
-    ...place.owner,
+  const { position } = await readLogFile(location.disk, headPath(location.directory), {
+    ...location.owner,
     restore: (checkpoint) => checkpoints.push(checkpoint),
     replay: (record) => records.push(record),
   })
   const [bytes] = checkpoints
-  await SegmentedLog.create(place, {
+  await SegmentedLog.create(location, {
     checkpoint: bytes && { position: position - records.length, bytes },
     records,
   })
 }
 
 async function moveSnapshot(
-  { disk, directory }: LogPlace,
+  { disk, directory }: LogLocation,
   { snapshot }: ChangedFields,
 ): Promise<void> {
   if (snapshot === undefined) return
   const { head, machine } = splitInlineSnapshot(snapshot.content)
   const path = new NumberedFiles(disk, directory, 'snapshot').pathOf(1)
-  await writeWholeFile(disk, path, snapshotFile(head, [machine]))
+  await writeFileAtomically(disk, path, snapshotFile(head, [machine]))
   snapshot.content = handleOf(1)
 }
 

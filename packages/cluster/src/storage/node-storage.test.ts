@@ -29,7 +29,7 @@ describe.for(['raft', 'multi-paxos'] as const)('%s', (name) => {
     await nodes.start(0)
     await nodes.start(1)
     await nodes.fill('a', 30)
-    await until(() => [0, 1].every((place) => snapshotsIn(nodes.directory(place)).length === 1))
+    await until(() => [0, 1].every((index) => snapshotsIn(nodes.directory(index)).length === 1))
     // What waits in the queues for node 2 is lost.
     await nodes.stopAll()
     await nodes.startAll()
@@ -74,10 +74,10 @@ describe.for(['raft', 'multi-paxos'] as const)('%s', (name) => {
     await seed(0)
     await seed(1)
     await expect(seed(1)).rejects.toThrow('holds the data of a node')
-    for (const place of [0, 1, 2]) await nodes.start(place)
+    for (const index of [0, 1, 2]) await nodes.start(index)
     await nodes.fill('a', 1)
     await until(() => nodes.reasons.some((reason) => reason.includes('from another backup')))
-    expect([0, 1, 2].map((place) => nodes.valueAt(place, 'old'))).toEqual([
+    expect([0, 1, 2].map((index) => nodes.valueAt(index, 'old'))).toEqual([
       'kept',
       'kept',
       undefined,

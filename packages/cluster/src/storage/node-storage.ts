@@ -8,7 +8,7 @@ import {
   type Type,
 } from '@quorate/core/model'
 import { PooledEncoder } from '../util/pooled-encoder.ts'
-import { checkpointPieces } from './checkpoint-chunks.ts'
+import { checkpointChunks } from './checkpoint-chunks.ts'
 import type { CommitEvents } from './group-commit.ts'
 import { LogDamageError } from './log-format.ts'
 import { logFormatOf } from './log-head.ts'
@@ -54,7 +54,7 @@ export class NodeStorage {
       ...this.#options,
       owner: this.#ownerOf(node),
       checkpoint: () =>
-        checkpointPieces(protocol.node.state.durable, node as unknown as FieldObject),
+        checkpointChunks(protocol.node.state.durable, node as unknown as FieldObject),
       durable: (position) => {
         this.#cleanUp()
         this.#options.durable(position)

@@ -1,6 +1,6 @@
 import { readdirSync } from 'node:fs'
 import { join } from 'node:path'
-import { draftEnding } from './atomic-file.ts'
+import { tempSuffix } from './atomic-file.ts'
 import type { Disk } from './disk.ts'
 
 /** The files `KIND-NUMBER` of a data directory. Their names sort as their numbers do. */
@@ -30,9 +30,8 @@ export class NumberedFiles {
   }
 
   /** Deletes what a crash has left half-written. */
-  async removeDrafts(): Promise<void> {
-    for (const name of this.#names(draftEnding))
-      await this.#disk.remove(join(this.#directory, name))
+  async removeTempFiles(): Promise<void> {
+    for (const name of this.#names(tempSuffix)) await this.#disk.remove(join(this.#directory, name))
   }
 
   #names(ending: string): string[] {

@@ -1,7 +1,7 @@
 import { joinPieces } from '@quorate/core/machines'
 import type { LogPosition } from '@quorate/core/model'
-import { writeWholeFile } from './atomic-file.ts'
-import { readSealed, sealed } from './checksummed-file.ts'
+import { writeFileAtomically } from './atomic-file.ts'
+import { readChecksummed, withChecksum } from './checksummed-file.ts'
 import type { Disk } from './disk.ts'
 import { type CommitEvents, GroupCommit } from './group-commit.ts'
 import { LogFile, readLogFile } from './log-file.ts'
@@ -11,13 +11,13 @@ import type { LogOwner, RecoveredLog } from './log-recovery.ts'
 import { NumberedFiles } from './numbered-files.ts'
 
 /** Where a log is, and whose it is. The directory must exist, and no other process may use it. */
-export interface LogPlace {
+export interface LogLocation {
   readonly disk: Disk
   readonly directory: string
   readonly owner: Pick<LogOwner, 'protocol' | 'node'>
 }
 
-export interface SegmentedLogOptions extends LogPlace, CommitEvents {
+export interface SegmentedLogOptions extends LogLocation, CommitEvents {
   readonly owner: LogOwner
   /** The encoded durable fields as they are at this call. The pieces are read while the node goes on. */
   checkpoint(): Iterable<Uint8Array>
@@ -50,14 +50,18 @@ export class SegmentedLog extends GroupCommit {
   #checkpointing: Promise<void> | undefined
 
   /** Writes a whole log. The head comes last, so that after a crash there is this log or none. */
-  static async create(place: LogPlace, { checkpoint, records }: LogContents): Promise<void> {
-    const { disk, directory } = place
-    const { segments, checkpoints } = filesOf(place)
+  static async create(location: LogLocation, { checkpoint, records }: LogContents): Promise<void> {
+    const { disk, directory } = location
+    const { segments, checkpoints } = filesOf(location)
     for (const files of [segments, checkpoints]) await files.removeBelow(Number.POSITIVE_INFINITY)
     const position = checkpoint?.position ?? 0
     if (checkpoint)
-      await writeWholeFile(disk, checkpoints.pathOf(position), sealed([checkpoint.bytes]))
-    const segment = await createSegment(place, position)
+      await writeFileAtomically(
+        disk,
+        checkpoints.pathOf(position),
+        withChecksum([checkpoint.bytes]),
+      )
+    const segment = await createSegment(location, position)
     try {
       const recordBytes = records.reduce((sum, { length }) => sum + length, 0)
       if (records.length > 0) await segment.append(records, recordBytes)
@@ -77,7 +81,8 @@ export class SegmentedLog extends GroupCommit {
     if (logFormatOf(directory) === undefined) await createFirst(options)
     const expected = LogHead.read(directory)
     const start = checkpoints.numbers().at(-1) ?? 0
-    const checkpoint = start > 0 ? joinPieces(readSealed(checkpoints.pathOf(start))) : undefined
+    const checkpoint =
+      start > 0 ? joinPieces(readChecksummed(checkpoints.pathOf(start))) : undefined
     if (checkpoint) owner.restore(checkpoint)
     const { path, recovered } = await replaySegments(options, start)
     if (recovered.position < expected) {
@@ -92,7 +97,7 @@ export class SegmentedLog extends GroupCommit {
       log.fail(error),
     )
     for (const files of [segments, checkpoints]) {
-      await files.removeDrafts()
+      await files.removeTempFiles()
       await files.removeBelow(start)
     }
     log.#head.advance(recovered.position)
@@ -143,7 +148,11 @@ export class SegmentedLog extends GroupCommit {
   async #writeCheckpoint(position: LogPosition, pieces: Iterable<Uint8Array>): Promise<void> {
     const { segments, checkpoints } = filesOf(this.#options)
     const path = checkpoints.pathOf(position)
-    this.#lastCheckpointBytes = await writeWholeFile(this.#options.disk, path, sealed(pieces))
+    this.#lastCheckpointBytes = await writeFileAtomically(
+      this.#options.disk,
+      path,
+      withChecksum(pieces),
+    )
     for (const files of [segments, checkpoints]) await files.removeBelow(position)
     this.#checkpointing = undefined
   }
@@ -155,17 +164,17 @@ export class SegmentedLog extends GroupCommit {
   }
 }
 
-function filesOf({ disk, directory }: LogPlace) {
+function filesOf({ disk, directory }: LogLocation) {
   return {
     segments: new NumberedFiles(disk, directory, 'log'),
     checkpoints: new NumberedFiles(disk, directory, 'checkpoint'),
   }
 }
 
-function createSegment(place: LogPlace, position: LogPosition): Promise<LogFile> {
-  const { protocol, node } = place.owner
-  const path = filesOf(place).segments.pathOf(position)
-  return LogFile.create(place.disk, path, { protocol, node, position, checkpoint: undefined })
+function createSegment(location: LogLocation, position: LogPosition): Promise<LogFile> {
+  const { protocol, node } = location.owner
+  const path = filesOf(location).segments.pathOf(position)
+  return LogFile.create(location.disk, path, { protocol, node, position, checkpoint: undefined })
 }
 
 /** A crash in the very first start may leave an empty segment without a head. Anything more was a log. */

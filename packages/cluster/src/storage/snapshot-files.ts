@@ -2,8 +2,8 @@ import { statSync } from 'node:fs'
 import { setImmediate as nextTurn } from 'node:timers/promises'
 import { PieceReader, withoutPauses } from '@quorate/core/machines'
 import type { SnapshotHandle, SnapshotHead, SnapshotStore, StateMachine } from '@quorate/core/model'
-import { writeWholeFile } from './atomic-file.ts'
-import { readPart, readSealed, unsealing } from './checksummed-file.ts'
+import { writeFileAtomically } from './atomic-file.ts'
+import { readChecksummed, readPart, verifyingChecksum } from './checksummed-file.ts'
 import type { Disk } from './disk.ts'
 import { NumberedFiles } from './numbered-files.ts'
 import { handleOf, numberOf, preparing, snapshotFile } from './snapshot-format.ts'
@@ -49,7 +49,7 @@ export class SnapshotFiles implements SnapshotStore {
   }
 
   async open(): Promise<void> {
-    await this.#files.removeDrafts()
+    await this.#files.removeTempFiles()
     this.#lastNumber = this.#files.numbers().at(-1) ?? 0
   }
 
@@ -69,7 +69,7 @@ export class SnapshotFiles implements SnapshotStore {
     const { application } = this.#options
     function* preparation() {
       try {
-        return yield* preparing(application, yield* unsealing("a peer's snapshot", pieces))
+        return yield* preparing(application, yield* verifyingChecksum("a peer's snapshot", pieces))
       } catch (cause) {
         throw new Error(
           'a peer sent a snapshot that this node cannot read: check that both run the same version, and restart the leader, which checks its file then',
@@ -82,7 +82,7 @@ export class SnapshotFiles implements SnapshotStore {
 
   restore(handle: SnapshotHandle): SnapshotHead {
     if (this.#prepared && numberOf(handle) === this.#lastNumber) return this.#prepared()
-    const content = readSealed(this.#pathOf(handle))
+    const content = readChecksummed(this.#pathOf(handle))
     this.#lastBytes = this.size(handle)
     return withoutPauses(preparing(this.#options.application, content))()
   }
@@ -128,7 +128,7 @@ export class SnapshotFiles implements SnapshotStore {
     const path = this.#files.pathOf(this.#lastNumber)
     this.#enqueue(async () => {
       const prepared = preparation && (await inSlices(preparation, signal))
-      this.#lastBytes = await writeWholeFile(this.#options.disk, path, pieces, signal)
+      this.#lastBytes = await writeFileAtomically(this.#options.disk, path, pieces, signal)
       signal.throwIfAborted()
       this.#cancel = undefined
       this.#prepared = prepared

@@ -8,7 +8,7 @@ import {
   type SnapshotHead,
   type StateMachine,
 } from '@quorate/core/model'
-import { sealed } from './checksummed-file.ts'
+import { withChecksum } from './checksummed-file.ts'
 
 // A snapshot is a sealed file: the sessions and the address book, each after its length, then the machine's
 // own bytes. Peers are sent the file as it is. Its handle is its number.
@@ -30,7 +30,7 @@ export function snapshotFile(
     yield encode(bytes, head.addressBook)
     yield* machine
   }
-  return sealed(content())
+  return withChecksum(content())
 }
 
 /** Reads a snapshot's content, with pauses. The function that it returns puts it into the machine. */

@@ -89,16 +89,16 @@ test('a changed byte before the last batch is refused; in the last batch, that b
   const { file, ends } = await writtenLog(temporaryDirectory())
   const directory = temporaryDirectory()
   const lastStart = ends.at(-2) as number
-  for (let place = 0; place < file.length; place += 1) {
+  for (let index = 0; index < file.length; index += 1) {
     for (const flip of [0x01, 0x80, 0xff]) {
       const damaged = Buffer.from(file)
-      damaged[place] = (damaged[place] as number) ^ flip
+      damaged[index] = (damaged[index] as number) ^ flip
       writeFileSync(join(directory, 'log'), damaged)
-      if (place < lastStart) {
-        await expect(ListLog.open(directory), `byte ${place}`).rejects.toThrow(/log (is|belongs)/)
+      if (index < lastStart) {
+        await expect(ListLog.open(directory), `byte ${index}`).rejects.toThrow(/log (is|belongs)/)
       } else {
         const log = await ListLog.open(directory)
-        expect(log.records, `byte ${place}`).toEqual(batches.slice(0, -1).flat())
+        expect(log.records, `byte ${index}`).toEqual(batches.slice(0, -1).flat())
         await log.close()
       }
     }
@@ -109,8 +109,8 @@ test('damage before an interrupted write is still seen as damage', async () => {
   const { file, ends } = await writtenLog(temporaryDirectory())
   const directory = temporaryDirectory()
   const damaged = Buffer.from(file.subarray(0, file.length - 1))
-  const place = (ends[2] as number) + 20
-  damaged[place] = (damaged[place] as number) ^ 1
+  const index = (ends[2] as number) + 20
+  damaged[index] = (damaged[index] as number) ^ 1
   writeFileSync(join(directory, 'log'), damaged)
   await expect(ListLog.open(directory)).rejects.toThrow(
     /damaged at byte \d+ \(batch 3\), yet batch 4 follows at byte \d+/,

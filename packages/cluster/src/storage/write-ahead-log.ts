@@ -1,7 +1,7 @@
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'
 import type { LogPosition } from '@quorate/core/model'
-import { draftEnding } from './atomic-file.ts'
+import { tempSuffix } from './atomic-file.ts'
 import { Disk } from './disk.ts'
 import { type CommitEvents, GroupCommit } from './group-commit.ts'
 import { LogFile, readLogFile } from './log-file.ts'
@@ -46,7 +46,7 @@ export class WriteAheadLog extends GroupCommit {
   static async open(options: WriteAheadLogOptions): Promise<WriteAheadLog> {
     const disk = options.disk ?? new Disk()
     const path = join(options.directory, fileName)
-    await disk.remove(path + draftEnding)
+    await disk.remove(path + tempSuffix)
     if (!existsSync(path)) await (await createLog(options, 0, undefined)).close()
     const recovered = await readLogFile(disk, path, options.owner)
     return new WriteAheadLog(options, await LogFile.resume(disk, path, recovered), recovered)

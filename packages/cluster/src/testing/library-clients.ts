@@ -5,13 +5,13 @@ import type { Client } from '../client/client.ts'
 import { type ConnectOptions, connect } from '../client/connect.ts'
 
 /** Long enough for a very busy machine. */
-export const patience = { timeout: 90_000 }
+export const pollOptions = { timeout: 90_000 }
 
 /** A client of ports on this machine, which is closed with the test. */
 export function clientOf(ports: readonly number[], options: Partial<ConnectOptions> = {}): Client {
   const client = connect({
     endpoints: ports.map((port) => `127.0.0.1:${port}`),
-    timeoutMs: patience.timeout,
+    timeoutMs: pollOptions.timeout,
     ...options,
   })
   onTestFinished(() => client.close())

@@ -36,37 +36,37 @@ export class LocalNodes {
 
   private constructor(protocol: keyof typeof parameters, founders: number, ports: number[]) {
     this.protocol = protocol
-    this.founders = Array.from({ length: founders }, (_, place) => place)
+    this.founders = Array.from({ length: founders }, (_, index) => index)
     this.ports = ports
     onTestFinished(() => this.stopAll())
   }
 
-  address(place: number): string {
-    return `127.0.0.1:${this.ports[place]}`
+  address(index: number): string {
+    return `127.0.0.1:${this.ports[index]}`
   }
 
-  directory(place: number): string {
-    return join(this.top, String(place))
+  directory(index: number): string {
+    return join(this.top, String(index))
   }
 
-  at(place: number): ClusterNode {
-    const node = this.running.get(place)
+  at(index: number): ClusterNode {
+    const node = this.running.get(index)
     if (node === undefined)
-      throw new Error(`nothing runs at place ${place}: ${this.failures.get(place)}`)
+      throw new Error(`nothing runs at place ${index}: ${this.failures.get(index)}`)
     return node
   }
 
   async start(
-    place: number,
+    index: number,
     more = '',
     overrides: Partial<NodeOptions> = {},
   ): Promise<ClusterNode> {
-    const where = this.founders.includes(place)
-      ? `--id ${place} --nodes ${this.founders.map((founder) => this.address(founder)).join()}`
-      : `--listen ${this.address(place)}`
+    const where = this.founders.includes(index)
+      ? `--id ${index} --nodes ${this.founders.map((founder) => this.address(founder)).join()}`
+      : `--listen ${this.address(index)}`
     const settings = parameters[this.protocol].replaceAll(/\S+/g, '--param $&')
     const flags = `--protocol ${this.protocol} ${where} --checkpoint-bytes 500 ${settings} ${more}`
-    const options = parseNodeOptions(['--data', this.directory(place), ...flags.trim().split(' ')])
+    const options = parseNodeOptions(['--data', this.directory(index), ...flags.trim().split(' ')])
     const node = await ClusterNode.start(
       { ...options, ...overrides },
       {
@@ -74,33 +74,33 @@ export class LocalNodes {
           if (event.kind !== 'connected') this.reasons.push(event.reason)
         },
         failed: ({ message }) => {
-          this.running.delete(place)
-          this.failures.set(place, message)
+          this.running.delete(index)
+          this.failures.set(index, message)
           void node.stop()
         },
       },
     )
-    this.running.set(place, node)
+    this.running.set(index, node)
     return node
   }
 
   async startAll(more = ''): Promise<void> {
-    for (const place of this.founders) await this.start(place, more)
+    for (const index of this.founders) await this.start(index, more)
     await until(() =>
       this.founders.every(
-        (place) => this.at(place).transport.connected().length >= this.founders.length - 1,
+        (index) => this.at(index).transport.connected().length >= this.founders.length - 1,
       ),
     )
   }
 
-  async stop(place: number): Promise<void> {
-    const node = this.at(place)
-    this.running.delete(place)
+  async stop(index: number): Promise<void> {
+    const node = this.at(index)
+    this.running.delete(index)
     await node.stop()
   }
 
   async stopAll(): Promise<void> {
-    await Promise.all([...this.running.keys()].map((place) => this.stop(place)))
+    await Promise.all([...this.running.keys()].map((index) => this.stop(index)))
   }
 
   /** Waits for a leader, and returns its place. */
@@ -117,7 +117,11 @@ export class LocalNodes {
   async write(command: KeyValueCommand): Promise<void> {
     for (;;) {
       const { host } = this.at(await this.leader())
-      const outcome = await internalRequest(host, { kind: 'write', body: encodeCommand(command) }, 2_000)
+      const outcome = await internalRequest(
+        host,
+        { kind: 'write', body: encodeCommand(command) },
+        2_000,
+      )
       if (outcome?.kind === 'done') return
       await new Promise(setImmediate)
     }
@@ -130,9 +134,9 @@ export class LocalNodes {
   }
 
   /** What the machine at a place holds now. */
-  valueAt(place: number, key: string): string | undefined {
+  valueAt(index: number, key: string): string | undefined {
     const result = decodeResult(
-      this.at(place).host.application.query(encodeCommand({ kind: 'get', key })),
+      this.at(index).host.application.query(encodeCommand({ kind: 'get', key })),
     )
     return result.kind === 'get' ? result.value : undefined
   }

@@ -1,11 +1,7 @@
 import { type Caller, failures, type Method, type StreamHandler } from './method.ts'
 
 /** Calls a method once. A stream gets one message, and is ended after its first answer. */
-export function firstAnswer(
-  method: Method,
-  request: Uint8Array,
-  caller: Caller,
-): Promise<Uint8Array> {
+export function callOnce(method: Method, request: Uint8Array, caller: Caller): Promise<Uint8Array> {
   if (method.kind === 'unary') return method.answer(request, caller)
   let handler: StreamHandler | undefined
   return new Promise<Uint8Array>((resolve, reject) => {

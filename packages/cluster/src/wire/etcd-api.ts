@@ -1,16 +1,16 @@
 import {
+  bigInt64,
   bytes,
-  choice,
+  enumeration,
   event,
   flag,
   header,
-  id,
+  int64,
   list,
   type MessageOf,
   message,
   nested,
   text,
-  whole,
 } from '@quorate/core/machines/etcd'
 
 /** The messages of etcd's API that the store does not know, as version 3 names and numbers their fields. */
@@ -18,55 +18,55 @@ import {
 export const empty = message({})
 
 /** A response with nothing but its header. In front of another response, it is that one's header. */
-export const headed = message({ header })
+export const headerOnly = message({ header })
 
 const watchCreateRequest = message({
   key: bytes(1),
   rangeEnd: bytes(2),
-  startRevision: whole(3),
+  startRevision: int64(3),
   progressNotify: flag(4),
-  filters: list(choice(5, ['NOPUT', 'NODELETE'])),
+  filters: list(enumeration(5, ['NOPUT', 'NODELETE'])),
   prevKv: flag(6),
-  watchId: whole(7),
+  watchId: int64(7),
   fragment: flag(8),
 })
 export type WatchCreateRequest = MessageOf<typeof watchCreateRequest>
 
 export const watchRequest = message({
   createRequest: nested(1, watchCreateRequest),
-  cancelRequest: nested(2, message({ watchId: whole(1) })),
+  cancelRequest: nested(2, message({ watchId: int64(1) })),
   progressRequest: nested(3, message({})),
 })
 
 export const watchResponse = message({
   header,
-  watchId: whole(2),
+  watchId: int64(2),
   created: flag(3),
   canceled: flag(4),
-  compactRevision: whole(5),
+  compactRevision: int64(5),
   cancelReason: text(6),
   fragment: flag(7),
   events: list(nested(11, event)),
 })
 export type WatchResponse = MessageOf<typeof watchResponse>
 
-export const leaseKeepAliveRequest = message({ ID: id(1) })
-export const leaseKeepAliveResponse = message({ header, ID: id(2), TTL: whole(3) })
-export const leaseTimeToLiveRequest = message({ ID: id(1), keys: flag(2) })
+export const leaseKeepAliveRequest = message({ ID: bigInt64(1) })
+export const leaseKeepAliveResponse = message({ header, ID: bigInt64(2), TTL: int64(3) })
+export const leaseTimeToLiveRequest = message({ ID: bigInt64(1), keys: flag(2) })
 export const leaseTimeToLiveResponse = message({
   header,
-  ID: id(2),
-  TTL: whole(3),
-  grantedTTL: whole(4),
+  ID: bigInt64(2),
+  TTL: int64(3),
+  grantedTTL: int64(4),
   keys: list(bytes(5)),
 })
 export const leaseLeasesResponse = message({
   header,
-  leases: list(nested(2, message({ ID: id(1) }))),
+  leases: list(nested(2, message({ ID: bigInt64(1) }))),
 })
 
 const member = message({
-  ID: id(1),
+  ID: bigInt64(1),
   name: text(2),
   peerURLs: list(text(3)),
   clientURLs: list(text(4)),
@@ -78,17 +78,17 @@ export const memberListResponse = message({ header, members: list(nested(2, memb
 export const statusResponse = message({
   header,
   version: text(2),
-  dbSize: whole(3),
-  leader: id(4),
-  raftIndex: whole(5),
-  raftTerm: whole(6),
-  raftAppliedIndex: whole(7),
+  dbSize: int64(3),
+  leader: bigInt64(4),
+  raftIndex: int64(5),
+  raftTerm: int64(6),
+  raftAppliedIndex: int64(7),
   errors: list(text(8)),
-  dbSizeInUse: whole(9),
+  dbSizeInUse: int64(9),
   isLearner: flag(10),
 })
 
-export const moveLeaderRequest = message({ targetID: id(1) })
+export const moveLeaderRequest = message({ targetID: bigInt64(1) })
 export const memberAddRequest = message({ peerURLs: list(text(1)), isLearner: flag(2) })
 export const memberAddResponse = message({
   header,
@@ -96,9 +96,9 @@ export const memberAddResponse = message({
   members: list(nested(3, member)),
 })
 /** For removing, promoting and updating. */
-export const memberRequest = message({ ID: id(1), peerURLs: list(text(2)) })
+export const memberRequest = message({ ID: bigInt64(1), peerURLs: list(text(2)) })
 
-export const snapshotResponse = message({ header, remainingBytes: whole(2), blob: bytes(3) })
+export const snapshotResponse = message({ header, remainingBytes: int64(2), blob: bytes(3) })
 
 export const authenticateRequest = message({ name: text(1), password: text(2) })
 export const authenticateResponse = message({ header, token: text(2) })

@@ -28,11 +28,11 @@ export class FrameBatch<Frame> {
     const writer = this.#writer
     const start = writer.length
     if (start === 0) setImmediate(() => this.#flush())
-    for (let place = 0; place < lengthBytes; place += 1) writer.byte(0)
+    for (let index = 0; index < lengthBytes; index += 1) writer.byte(0)
     this.#type.write(writer, frame)
     const length = writer.length - start - lengthBytes
-    for (let place = 0; place < lengthBytes; place += 1) {
-      writer.buffer[start + place] = length >>> (8 * (lengthBytes - 1 - place))
+    for (let index = 0; index < lengthBytes; index += 1) {
+      writer.buffer[start + index] = length >>> (8 * (lengthBytes - 1 - index))
     }
   }
 

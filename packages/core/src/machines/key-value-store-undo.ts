@@ -2,7 +2,7 @@
  * How to revert the latest commands of a store. Each command has one note: the key that it wrote
  * and the value before, or nothing if it wrote nothing. A command writes at most one key.
  */
-export class UndoNotes<Value> {
+export class UndoLog<Value> {
   /**
    * Two columns, whose places are reused, rather than objects: so a note needs no allocation of its
    * own.

@@ -1,5 +1,5 @@
 import type { RequestId, StateMachine } from '../model/index.ts'
-import { type Execution, noteRun, type runOnce, type Session } from './session.ts'
+import { type Execution, recordRun, type runOnce, type Session } from './session.ts'
 
 /** `runOnce` without its check, for planted bugs: whatever is repeated runs again. */
 export const runAgain: typeof runOnce = (
@@ -11,6 +11,6 @@ export const runAgain: typeof runOnce = (
   maxSessions: number,
 ): Execution => {
   const result = machine.apply(body)
-  noteRun(sessions, client, { sequence, result, lastUsed: index }, maxSessions)
+  recordRun(sessions, client, { sequence, result, lastUsed: index }, maxSessions)
   return { kind: 'ran', result }
 }

@@ -4,14 +4,14 @@ import { connectionOptions } from '../../network/address.ts'
 import { LineDecoder } from '../../wire/legacy/line-format.ts'
 
 /** Called with the answer to a request, without its name, or with undefined if there will be none. */
-export type AnswerTo = (answer: string | undefined) => void
+export type ReplyCallback = (answer: string | undefined) => void
 
 /** A client's connection to one node. Any number of named lines may wait for answers at once. */
 export class NodeConnection {
   readonly address: Address
   readonly #socket: Socket
   readonly #decoder = new LineDecoder(Number.MAX_SAFE_INTEGER)
-  readonly #waiting = new Map<string, AnswerTo>()
+  readonly #waiting = new Map<string, ReplyCallback>()
   #lines: string[] = []
   #wasOpen = false
   #isLost = false
@@ -43,26 +43,26 @@ export class NodeConnection {
     return this.#isLost
   }
 
-  /** Sends a line under a name. `tell` is called once, never before this returns. */
-  ask(name: string, line: string, tell: AnswerTo): void {
+  /** Sends a line under a name. `notify` is called once, never before this returns. */
+  ask(name: string, line: string, notify: ReplyCallback): void {
     if (this.#isLost) {
-      setImmediate(() => tell(undefined))
+      setImmediate(() => notify(undefined))
       return
     }
     if (this.#lines.length === 0) setImmediate(() => this.#flush())
     this.#lines.push(`${name} ${line}`)
-    this.#waiting.set(name, tell)
+    this.#waiting.set(name, notify)
   }
 
   /** Stops waiting for the answer to this name. */
   forget(name: string): void {
-    this.#tell(name, undefined)
+    this.#notify(name, undefined)
   }
 
   close(): void {
     this.#isLost = true
     this.#socket.destroy()
-    for (const name of this.#waiting.keys()) this.#tell(name, undefined)
+    for (const name of this.#waiting.keys()) this.#notify(name, undefined)
   }
 
   /** Closes the connection once nobody waits for an answer on it. */
@@ -78,14 +78,14 @@ export class NodeConnection {
 
   #answered(line: string): void {
     const space = line.indexOf(' ')
-    this.#tell(line.slice(0, space), line.slice(space + 1))
+    this.#notify(line.slice(0, space), line.slice(space + 1))
   }
 
-  #tell(name: string, answer: string | undefined): void {
-    const tell = this.#waiting.get(name)
-    if (tell === undefined) return
+  #notify(name: string, answer: string | undefined): void {
+    const notify = this.#waiting.get(name)
+    if (notify === undefined) return
     this.#waiting.delete(name)
-    tell(answer)
+    notify(answer)
     if (this.#closing && this.#waiting.size === 0 && !this.#isLost) this.close()
   }
 }

@@ -6,15 +6,20 @@ import {
   calls,
   flag,
   header,
+  int64,
   list,
   type Message,
   message,
   nested,
   permission,
   text,
-  whole,
 } from '@quorate/core/machines/etcd'
-import { authenticateRequest, authenticateResponse, empty, headed } from '../../wire/etcd-api.ts'
+import {
+  authenticateRequest,
+  authenticateResponse,
+  empty,
+  headerOnly,
+} from '../../wire/etcd-api.ts'
 import { CallError, codes } from '../../wire/method.ts'
 import type { Authenticator } from '../authenticator.ts'
 import type { Backend } from '../backend.ts'
@@ -34,7 +39,7 @@ const permissionRevocation = message({ role: text(1), key: bytes(2), rangeEnd: b
 const userList = message({ header, users: list(text(2)) })
 const roleList = message({ header, roles: list(text(2)) })
 const permissionList = message({ header, perm: list(nested(2, permission)) })
-const status = message({ header, enabled: flag(2), authRevision: whole(3) })
+const status = message({ header, enabled: flag(2), authRevision: int64(3) })
 
 type Change = Partial<AccountChange>
 
@@ -51,9 +56,9 @@ function changes(backend: Backend, { passwords, isMandatory }: Authenticator): H
     type: Message<T>,
     changeOf: (request: T, call: Call) => Change | Promise<Change>,
   ) =>
-    unary('root', type, headed, async (request, call) => {
-      const whole = { ...(await changeOf(request, call)), action: accountActions[action] }
-      return await backend.write(call, calls.accounts, accountChange.encode(whole))
+    unary('root', type, headerOnly, async (request, call) => {
+      const full = { ...(await changeOf(request, call)), action: accountActions[action] }
+      return await backend.write(call, calls.accounts, accountChange.encode(full))
     })
   // Nobody can log in with an empty password.
   const credentials = async (user: string, password: string, call: Call) => ({

@@ -36,7 +36,7 @@ export function clusterHandlers(backend: Backend): Handlers {
   const listing = () => ({ header: backend.header(), members: members.list().map(memberOf) })
   const changing = (change: (id: bigint, urls: readonly string[]) => Promise<void>) =>
     unary('root', memberRequest, memberListResponse, ({ ID, peerURLs }) =>
-      change(ID, peerURLs).then(listing, inEtcdWords),
+      change(ID, peerURLs).then(listing, rethrowAsEtcdError),
     )
   return {
     '/etcdserverpb.Cluster/MemberList': unary(
@@ -52,7 +52,7 @@ export function clusterHandlers(backend: Backend): Handlers {
       async ({ peerURLs, isLearner }) => {
         const added = await members
           .add(onlyUrl(peerURLs), isLearner ? 'learner' : 'voter')
-          .catch(inEtcdWords)
+          .catch(rethrowAsEtcdError)
         return { ...listing(), member: memberOf(added) }
       },
     ),
@@ -71,7 +71,7 @@ function memberOf({ id, name, peerUrl, clientUrl, isLearner }: ClusterMember): M
   return { ID: id, name, peerURLs: [peerUrl], clientURLs: clientUrl ? [clientUrl] : [], isLearner }
 }
 
-function inEtcdWords(error: unknown): never {
+function rethrowAsEtcdError(error: unknown): never {
   if (!(error instanceof MembershipError)) throw error
   const known = etcdErrors[error.reason]
   throw known

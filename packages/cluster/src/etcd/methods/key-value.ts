@@ -12,7 +12,7 @@ import {
   transaction,
   transactionResponse,
 } from '@quorate/core/machines/etcd'
-import { headed } from '../../wire/etcd-api.ts'
+import { headerOnly } from '../../wire/etcd-api.ts'
 import type { Backend } from '../backend.ts'
 import { clearCompacted } from '../compactor.ts'
 import { type Handlers, unary } from '../handler.ts'
@@ -22,14 +22,14 @@ export function keyValueHandlers(backend: Backend): Handlers {
   const { store } = backend
   return {
     '/etcdserverpb.KV/Range': unary('users', rangeRequest, rangeResponse, (request, call) => {
-      const look = () =>
+      const query = () =>
         rangeResponse.encode({ ...store.range(request, call.user()), header: backend.header() })
-      return request.serializable ? look() : backend.read(call, look)
+      return request.serializable ? query() : backend.read(call, query)
     }),
     // The most frequent write is not decoded here: the store does that.
     '/etcdserverpb.KV/Put': {
       kind: 'unary',
-      audience: 'users',
+      access: 'users',
       request: putRequest,
       response: putResponse,
       answer: (request, call) => backend.write(call, calls.put, request),
@@ -46,20 +46,20 @@ export function keyValueHandlers(backend: Backend): Handlers {
       transactionResponse,
       (asked, call, request) => {
         if (!isReadOnly(asked)) return backend.write(call, calls.transaction, request)
-        const look = () => {
+        const query = () => {
           const question = encodeCall({ call: calls.transaction, request, user: call.user() })
           return backend.withHeader(checkedAnswer(store.query(question)))
         }
         const reads = [...asked.success, ...asked.failure]
         const mayBeStale =
           reads.length > 0 && reads.every(({ requestRange }) => requestRange?.serializable)
-        return mayBeStale ? look() : backend.read(call, look)
+        return mayBeStale ? query() : backend.read(call, query)
       },
     ),
     '/etcdserverpb.KV/Compact': unary(
       'root',
       compactionRequest,
-      headed,
+      headerOnly,
       async ({ physical }, call, request) => {
         const response = await backend.write(call, calls.compact, request)
         if (physical) await clearCompacted(store)

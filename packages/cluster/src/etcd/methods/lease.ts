@@ -6,7 +6,7 @@ import {
 } from '@quorate/core/machines/etcd'
 import {
   empty,
-  headed,
+  headerOnly,
   leaseKeepAliveRequest,
   leaseKeepAliveResponse,
   leaseLeasesResponse,
@@ -15,18 +15,18 @@ import {
 } from '../../wire/etcd-api.ts'
 import type { Backend } from '../backend.ts'
 import { type Handlers, streaming, unary } from '../handler.ts'
-import { type LeaseKeeper, randomId } from '../lessor.ts'
+import { type Lessor, randomId } from '../lessor.ts'
 
 /** A lease lives for so long at least, so that an election does not end it. */
 const minSeconds = 2
 
-export function leaseHandlers(backend: Backend, keeper: LeaseKeeper): Handlers {
-  const { store, turns } = backend
+export function leaseHandlers(backend: Backend, lessor: Lessor): Handlers {
+  const { store, scheduler } = backend
   const grant = unary('users', leaseGrantRequest, leaseGrantResponse, ({ ID, TTL }, call) => {
     const granted = { ID: ID || randomId(), TTL: Math.max(TTL, minSeconds) }
     return backend.write(call, calls.leaseGrant, leaseGrantRequest.encode(granted))
   })
-  const revoke = unary('users', leaseRevokeRequest, headed, (_, call, request) =>
+  const revoke = unary('users', leaseRevokeRequest, headerOnly, (_, call, request) =>
     backend.write(call, calls.leaseRevoke, request),
   )
   const keepAlive = streaming(
@@ -40,7 +40,7 @@ export function leaseHandlers(backend: Backend, keeper: LeaseKeeper): Handlers {
         message: (request) => {
           const { ID } = leaseKeepAliveRequest.decode(request)
           store.rightsOf(call.user()).demandLease('write', ID)
-          answered = Promise.all([keeper.renew(ID), answered]).then(([seconds]) =>
+          answered = Promise.all([lessor.renew(ID), answered]).then(([seconds]) =>
             stream.send(
               leaseKeepAliveResponse.encode({ header: backend.header(), ID, TTL: seconds }),
             ),
@@ -56,8 +56,8 @@ export function leaseHandlers(backend: Backend, keeper: LeaseKeeper): Handlers {
     leaseTimeToLiveRequest,
     leaseTimeToLiveResponse,
     async ({ ID, keys }, call) => {
-      const seconds = await keeper.leftSeconds(ID)
-      return await turns.take(call.caller.connection, 'reads', () => {
+      const seconds = await lessor.leftSeconds(ID)
+      return await scheduler.run(call.caller.connection, 'reads', () => {
         const lease = seconds < 0 ? undefined : store.leases.get(ID)
         if (keys) store.rightsOf(call.user()).demandLease('read', ID)
         const life = lease ? { TTL: seconds, grantedTTL: lease.ttlSeconds } : { TTL: -1 }

@@ -27,7 +27,7 @@ const blankRange = rangeRequest.decode(new Uint8Array())
 const blankComparison = compare.decode(new Uint8Array())
 
 /** The work of a closed connection is dropped, but a contender that has joined must still leave its queue. */
-const ofContenders = { unreadBytes: 0, close() {} }
+const detachedConnection = { unreadBytes: 0, close() {} }
 
 type Change = { readonly [Kind in keyof Operation]?: Partial<Operation[Kind]> }
 
@@ -35,7 +35,7 @@ type Change = { readonly [Kind in keyof Operation]?: Partial<Operation[Kind]> }
  * The queues behind locks and elections. Each contender has the key `NAME/LEASE`, and the oldest key is first.
  * etcd's clients make the same keys themselves, so they all exclude each other.
  */
-export class Queues {
+export class LockQueues {
   readonly #backend: Backend
   /** Ends the calls that wait. */
   readonly #waiting = new Set<(why: CallError) => void>()
@@ -54,7 +54,7 @@ export class Queues {
   }
 
   /** Joins the queue, and resolves on being first in it. A caller that gives up leaves it. */
-  async reachFront(call: Call, name: string, givenLease: bigint, value: string): Promise<KeyValue> {
+  async acquire(call: Call, name: string, givenLease: bigint, value: string): Promise<KeyValue> {
     let reason: CallError | undefined
     let wake = () => {}
     const end = (why: CallError) => {
@@ -72,10 +72,10 @@ export class Queues {
         compare: [isThere],
         failure: [{ requestPut: { key, value, lease } }],
       })
-      const lasting = { ...call, caller: { connection: ofContenders } }
+      const lasting = { ...call, caller: { connection: detachedConnection } }
       while (reason === undefined) {
         const { own, ahead } = await this.#backend.read(lasting, () =>
-          this.#placeOf(call, name, key),
+          this.#positionOf(call, name, key),
         )
         if (reason !== undefined) break
         if (ahead === undefined) return own
@@ -97,7 +97,7 @@ export class Queues {
     return this.#write(call, { compare: [isOwn], success: [change] })
   }
 
-  #placeOf(call: Call, name: string, key: string) {
+  #positionOf(call: Call, name: string, key: string) {
     const own = this.#find(call, { key })
     if (own === undefined) throw new CallError(codes.unknown, 'mutex: session is expired')
     const earlier = { sortOrder: sortOrders.descending, maxCreateRevision: own.createRevision - 1 }
@@ -106,12 +106,12 @@ export class Queues {
 
   /** Calls `then` once one of the keys is no longer as given. @returns how to call it earlier */
   #onChange(pairs: readonly KeyValue[], then: () => void): () => void {
-    const { notices, store } = this.#backend
+    const { notifier, store } = this.#backend
     const finish = () => {
       for (const stop of stops) stop()
       then()
     }
-    const stops = pairs.map(({ key }) => notices.once(rangeOf({ key, rangeEnd: '' }), finish))
+    const stops = pairs.map(({ key }) => notifier.once(rangeOf({ key, rangeEnd: '' }), finish))
     if (
       pairs.some(
         ({ key, modRevision }) =>
@@ -131,20 +131,24 @@ export class Queues {
 
   async #grant(call: Call): Promise<bigint> {
     const lease = { ID: randomId(), TTL: defaultLeaseSeconds }
-    await this.#backend.write(unnamed(call), calls.leaseGrant, leaseGrantRequest.encode(lease))
+    await this.#backend.write(
+      withoutRequestId(call),
+      calls.leaseGrant,
+      leaseGrantRequest.encode(lease),
+    )
     return lease.ID
   }
 
   async #write(call: Call, asked: { compare?: Compare[]; success?: Change[]; failure?: Change[] }) {
     const request = transaction.encode(asked as Partial<Transaction>)
     return transactionResponse.decode(
-      await this.#backend.write(unnamed(call), calls.transaction, request),
+      await this.#backend.write(withoutRequestId(call), calls.transaction, request),
     )
   }
 }
 
 /** One call makes several writes here, and they cannot share its name. */
-function unnamed({ caller: { connection }, user }: Call): Call {
+function withoutRequestId({ caller: { connection }, user }: Call): Call {
   return { caller: { connection }, user }
 }
 

@@ -7,15 +7,15 @@ import {
   byteString,
   calls,
   header,
+  int64,
   keyValue,
   message,
   refusal,
-  whole,
 } from '@quorate/core/machines/etcd'
 import {
   empty,
   etcdVersion,
-  headed,
+  headerOnly,
   moveLeaderRequest,
   snapshotResponse,
   statusResponse,
@@ -23,10 +23,10 @@ import {
 import { CallError, codes, failures, type MessageStream } from '../../wire/method.ts'
 import type { Backend } from '../backend.ts'
 import { clearCompacted } from '../compactor.ts'
-import { type Call, type Conversation, type Handlers, streaming, unary } from '../handler.ts'
+import { type Call, type Handlers, type StreamSession, streaming, unary } from '../handler.ts'
 
-const hashRequest = message({ revision: whole(1) })
-const hashResponse = message({ header, hash: whole(2), compactRevision: whole(3) })
+const hashRequest = message({ revision: int64(1) })
+const hashResponse = message({ header, hash: int64(2), compactRevision: int64(3) })
 const blobBytes = 256 << 10
 
 export function maintenanceHandlers(backend: Backend): Handlers {
@@ -50,7 +50,7 @@ export function maintenanceHandlers(backend: Backend): Handlers {
             }))
           : backend.write(call, calls.alarm, request),
     ),
-    '/etcdserverpb.Maintenance/Defragment': unary('root', empty, headed, async () => {
+    '/etcdserverpb.Maintenance/Defragment': unary('root', empty, headerOnly, async () => {
       await clearCompacted(store)
       return { header: backend.header() }
     }),
@@ -65,7 +65,7 @@ export function maintenanceHandlers(backend: Backend): Handlers {
     '/etcdserverpb.Maintenance/MoveLeader': unary(
       'root',
       moveLeaderRequest,
-      headed,
+      headerOnly,
       ({ targetID }) => moveLeader(backend, targetID),
     ),
   }
@@ -74,10 +74,10 @@ export function maintenanceHandlers(backend: Backend): Handlers {
 function statusOf(backend: Backend) {
   const {
     store,
-    standing,
+    nodeStatus,
     options: { members },
   } = backend
-  const { leader, applied, term, self } = standing
+  const { leader, applied, term, self } = nodeStatus
   const alarms = store.alarms.raised.map(
     ({ memberID, alarm }) => `memberID:${memberID} alarm:${alarmNames[alarm]} `,
   )
@@ -104,7 +104,7 @@ async function hashOf(backend: Backend, { caller }: Call, revision: number) {
   let hash = 0
   for (const change of history.kept()) {
     if (change.modRevision > revision) break
-    hash = await backend.turns.take(caller.connection, 'reads', () =>
+    hash = await backend.scheduler.run(caller.connection, 'reads', () =>
       crc32(keyValue.encode(change), hash),
     )
   }
@@ -112,7 +112,7 @@ async function hashOf(backend: Backend, { caller }: Call, revision: number) {
 }
 
 /** Sends the store's snapshot of one moment, as fast as the client takes it. */
-function sendingSnapshot(backend: Backend, stream: MessageStream, { caller }: Call): Conversation {
+function sendingSnapshot(backend: Backend, stream: MessageStream, { caller }: Call): StreamSession {
   const header = backend.header()
   const blobs = blobsOf(backend.store.pieces())
   let hasEnded = false
@@ -129,7 +129,7 @@ function sendingSnapshot(backend: Backend, stream: MessageStream, { caller }: Ca
         await new Promise<void>((resolve) => {
           goOn = resolve
         })
-      await backend.turns.take(caller.connection, 'reads', sendOne)
+      await backend.scheduler.run(caller.connection, 'reads', sendOne)
     }
   }
   let sending: Promise<void> | undefined
@@ -154,7 +154,7 @@ async function moveLeader(backend: Backend, id: bigint) {
   const refuse = (why: string) => new CallError(codes.failedPrecondition, why)
   if (protocol.requests.transfer === undefined)
     throw refuse(`${protocol.title} cannot hand its leadership over`)
-  if (!backend.standing.isLeader) throw refuse('etcdserver: not leader')
+  if (!backend.nodeStatus.isLeader) throw refuse('etcdserver: not leader')
   const target = members.list().find((member) => member.id === id && !member.isLearner)
   if (target === undefined) throw refuse('etcdserver: bad leader transferee')
   const outcome = await backend.proposer.proposeHere(protocol.requests.transfer(target.node))

@@ -6,12 +6,12 @@ import {
   watchResponse,
 } from '../../wire/etcd-api.ts'
 import type { CallError, StreamMethod } from '../../wire/method.ts'
-import { methodAt, opened, type ServiceBehind } from '../optional-service.ts'
+import { methodAt, type OptionalService, requireService } from '../optional-service.ts'
 import { type HttpCall, HttpError } from './http-call.ts'
 import { allowOptions, entryOf, keysOf, naturalOf } from './rest-format.ts'
 
 /** A watch as server-sent events. An id is a revision that is complete, so `Last-Event-ID` resumes without a gap. */
-export function serveEvents(call: HttpCall, service: ServiceBehind): void {
+export function serveEvents(call: HttpCall, service: OptionalService): void {
   allowOptions(call, 'watch', 'prefix', 'from')
   const startRevision = startOf(call)
   const createRequest = {
@@ -26,7 +26,7 @@ export function serveEvents(call: HttpCall, service: ServiceBehind): void {
     call.response.end()
   }
   const tell = ({ header, created, canceled, cancelReason, events }: WatchResponse) => {
-    const { compacted } = opened(service).store.history
+    const { compacted } = requireService(service).store.history
     const isFromPast = created && startRevision > 0
     if (cancelReason !== '') end(new HttpError(403, cancelReason.replace(/.* desc = /, '')))
     else if (canceled || (isFromPast && startRevision < compacted))
@@ -47,9 +47,9 @@ function startOf({ request, query }: HttpCall): number {
   return last ? naturalOf(String(last), 'Last-Event-ID') + 1 : naturalOf(query.get('from'), 'from')
 }
 
-function eventText({ type, kv }: Event, place: number, events: readonly Event[]): string {
+function eventText({ type, kv }: Event, index: number, events: readonly Event[]): string {
   const pair = kv as KeyValue
   const id =
-    events[place + 1]?.kv?.modRevision === pair.modRevision ? '' : `id: ${pair.modRevision}\n`
+    events[index + 1]?.kv?.modRevision === pair.modRevision ? '' : `id: ${pair.modRevision}\n`
   return `event: ${type === eventTypes.put ? 'put' : 'delete'}\n${id}data: ${JSON.stringify(entryOf(pair))}\n\n`
 }

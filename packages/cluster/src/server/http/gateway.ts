@@ -1,12 +1,12 @@
 import { STATUS_CODES } from 'node:http'
 import { type CallError, callErrorOf, type Method, type StreamMethod } from '../../wire/method.ts'
-import { methodAt, type ServiceBehind } from '../optional-service.ts'
+import { methodAt, type OptionalService } from '../optional-service.ts'
 import { gatewayRoutes } from './gateway-routes.ts'
 import { type HttpCall, HttpError, statusOf } from './http-call.ts'
 import { fromJson, toJson } from './json-mapping.ts'
 
 /** etcd's JSON gateway: every method as `POST /v3/...`. */
-export async function serveGateway(call: HttpCall, service: ServiceBehind): Promise<void> {
+export async function serveGateway(call: HttpCall, service: OptionalService): Promise<void> {
   const path = gatewayRoutes.get(call.path.replace(/^\/v3(beta)?\//, ''))
   if (path === undefined) throw new HttpError(404, 'the gateway has no such method')
   const method = methodAt(service, path)
@@ -75,7 +75,7 @@ function streamError(error: CallError): object {
 /** Finds where the outermost objects end in JSON that comes in pieces. */
 class ObjectEnds {
   #depth = 0
-  #place: 'outside' | 'string' | 'escape' = 'outside'
+  #state: 'outside' | 'string' | 'escape' = 'outside'
 
   within(piece: Buffer): number[] {
     const ends: number[] = []
@@ -86,9 +86,9 @@ class ObjectEnds {
   }
 
   #isEnd(character: string | undefined): boolean {
-    if (this.#place === 'escape') this.#place = 'string'
-    else if (character === '"') this.#place = this.#place === 'string' ? 'outside' : 'string'
-    else if (this.#place === 'string') this.#place = character === '\\' ? 'escape' : 'string'
+    if (this.#state === 'escape') this.#state = 'string'
+    else if (character === '"') this.#state = this.#state === 'string' ? 'outside' : 'string'
+    else if (this.#state === 'string') this.#state = character === '\\' ? 'escape' : 'string'
     else if (character === '{') this.#depth += 1
     else if (character === '}') {
       this.#depth -= 1

@@ -13,7 +13,7 @@ import {
   type StreamHandler,
   type StreamMethod,
 } from '../../wire/method.ts'
-import { type Intake, PartialRequest } from '../receive-budget.ts'
+import { PartialRequest, type ReceiveBudget } from '../receive-budget.ts'
 
 /** The HTTP status for each status code of gRPC, as in etcd's gateway. */
 const statuses = [
@@ -56,7 +56,7 @@ export class HttpCall implements Caller {
     request: IncomingMessage,
     response: ServerResponse,
     connection: Connection,
-    intake: Intake,
+    budget: ReceiveBudget,
   ) {
     const [path = '', ...query] = (request.url ?? '').split('?')
     this.request = request
@@ -66,7 +66,7 @@ export class HttpCall implements Caller {
     this.needsLeader = request.headers['grpc-metadata-hasleader'] === 'true'
     this.path = path
     this.query = new URLSearchParams(query.join('?'))
-    this.partial = new PartialRequest(intake, connection)
+    this.partial = new PartialRequest(budget, connection)
   }
 
   onCancel(listener: () => void): void {

@@ -3,17 +3,17 @@ import { isIP, type Socket } from 'node:net'
 import { isLoopback } from '../../network/address.ts'
 import { etcdVersion } from '../../wire/etcd-api.ts'
 import { type Connection, callErrorOf } from '../../wire/method.ts'
-import { opened, type ServiceBehind } from '../optional-service.ts'
-import type { Intake } from '../receive-budget.ts'
+import { type OptionalService, requireService } from '../optional-service.ts'
+import type { ReceiveBudget } from '../receive-budget.ts'
 import { serveGateway } from './gateway.ts'
 import { HttpCall, HttpError } from './http-call.ts'
-import { servePlain } from './rest-api.ts'
+import { serveRest } from './rest-api.ts'
 
 /** A client that sends more requests than this without reading their responses is disconnected. */
 const maxPipelined = 64
 
 /** What the port has found out about a connection. */
-export interface Visitor {
+export interface ClientInfo {
   readonly certifiedName: string | undefined
   /** Why it is served nothing but the node's health; undefined if it is welcome. */
   readonly refusal: string | undefined
@@ -25,9 +25,9 @@ interface HttpConnection extends Connection {
 }
 
 /** All that a node serves over HTTP/1.1. */
-export class HttpDoor {
-  readonly #service: ServiceBehind
-  readonly #intake: Intake
+export class HttpServer {
+  readonly #service: OptionalService
+  readonly #budget: ReceiveBudget
   readonly #connections = new Map<Socket, HttpConnection>()
   // The request of a stream may go on for ever.
   readonly #server = createServer({
@@ -37,9 +37,9 @@ export class HttpDoor {
   })
   #isDraining = false
 
-  constructor(service: ServiceBehind, intake: Intake) {
+  constructor(service: OptionalService, budget: ReceiveBudget) {
     this.#service = service
-    this.#intake = intake
+    this.#budget = budget
     this.#server.on('request', (request, response) => this.#serve(request, response))
     // The server never listens itself, and checks its timeouts only after this event.
     this.#server.emit('listening')
@@ -49,10 +49,10 @@ export class HttpDoor {
     return this.#connections.size === 0
   }
 
-  accept(socket: Socket, visitor: Visitor): void {
+  accept(socket: Socket, info: ClientInfo): void {
     const calls = new Set<HttpCall>()
     this.#connections.set(socket, {
-      ...visitor,
+      ...info,
       calls,
       get unreadBytes() {
         return [...calls].reduce((sum, { response }) => sum + response.writableLength, 0)
@@ -91,7 +91,7 @@ export class HttpDoor {
       return
     }
     if (this.#isDraining) response.shouldKeepAlive = false
-    const call = new HttpCall(request, response, connection, this.#intake)
+    const call = new HttpCall(request, response, connection, this.#budget)
     connection.calls.add(call)
     response.on('close', () => {
       connection.calls.delete(call)
@@ -110,8 +110,8 @@ export class HttpDoor {
         403,
         'this may come from a web page: send no Origin, and use an IP address, localhost or TLS',
       )
-    const service = opened(this.#service)
-    if (path === '/kv' || path.startsWith('/kv/')) await servePlain(call, service)
+    const service = requireService(this.#service)
+    if (path === '/kv' || path.startsWith('/kv/')) await serveRest(call, service)
     else if (path.startsWith('/v3')) await serveGateway(call, service)
     else if (path === '/metrics') call.reply(200, 'text/plain; version=0.0.4', service.metrics())
     else if (path === '/version')
@@ -123,7 +123,7 @@ export class HttpDoor {
   async #health(call: HttpCall): Promise<void> {
     const alarms = call.path === '/health' ? 'with alarms' : 'without alarms'
     const isAliveEnough = call.path === '/livez' || typeof this.#service === 'string'
-    const reason = isAliveEnough ? undefined : await opened(this.#service).trouble(alarms)
+    const reason = isAliveEnough ? undefined : await requireService(this.#service).trouble(alarms)
     call.replyJson(reason ? 503 : 200, { health: String(reason === undefined), reason })
   }
 }

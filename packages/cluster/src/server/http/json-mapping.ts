@@ -6,7 +6,7 @@ import { CallError, codes } from '../../wire/method.ts'
 /** etcd writes these names as they are, and all others with underscores. */
 const camelNames =
   /[A-Z]{2}|^(isLearner|dbSize|dbSizeInUse|raftIndex|raftAppliedIndex|permType|authRevision)$/
-const deepestMessage = 64
+const maxDepth = 64
 const maxList = 4_096
 
 type Content = Record<string, unknown>
@@ -85,7 +85,7 @@ export function fromJson(message: Message<unknown>, text: string): Uint8Array {
 function contentOf(message: Message<unknown>, json: unknown, what: string, depth: number): Content {
   if (typeof json !== 'object' || json === null || Array.isArray(json))
     throw wrong(what, 'an object')
-  if (depth > deepestMessage) throw wrong(what, 'less deeply nested')
+  if (depth > maxDepth) throw wrong(what, 'less deeply nested')
   const content: Content = {}
   for (const { name, jsonName, type, isRepeated } of fieldsOf(message)) {
     const value = (json as Content)[jsonName] ?? (json as Content)[name]

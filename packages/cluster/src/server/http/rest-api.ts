@@ -10,14 +10,14 @@ import {
   transactionResponse,
 } from '@quorate/core/machines/etcd'
 import type { UnaryMethod } from '../../wire/method.ts'
-import { methodAt, type ServiceBehind } from '../optional-service.ts'
+import { methodAt, type OptionalService } from '../optional-service.ts'
 import { serveEvents } from './event-stream.ts'
 import { type HttpCall, HttpError } from './http-call.ts'
 import { integerOf } from './json-mapping.ts'
 import { allowOptions, entryOf, isSet, keysOf, naturalOf } from './rest-format.ts'
 
 /** `GET`, `PUT` and `DELETE /kv/KEY`, with the value as the body. */
-export async function servePlain(call: HttpCall, service: ServiceBehind): Promise<void> {
+export async function serveRest(call: HttpCall, service: OptionalService): Promise<void> {
   call.allow('GET', 'HEAD', 'PUT', 'DELETE')
   const { method, headers } = call.request
   if (method === 'PUT') await put(call, service)
@@ -27,11 +27,11 @@ export async function servePlain(call: HttpCall, service: ServiceBehind): Promis
   else await get(call, service)
 }
 
-function ask(call: HttpCall, service: ServiceBehind, name: 'Range' | 'Txn', request: Uint8Array) {
+function ask(call: HttpCall, service: OptionalService, name: 'Range' | 'Txn', request: Uint8Array) {
   return (methodAt(service, `/etcdserverpb.KV/${name}`) as UnaryMethod).answer(request, call)
 }
 
-async function get(call: HttpCall, service: ServiceBehind): Promise<void> {
+async function get(call: HttpCall, service: OptionalService): Promise<void> {
   allowOptions(call, 'prefix', 'limit', 'revision', 'stale', 'watch')
   const request = rangeRequest.encode({
     ...keysOf(call),
@@ -53,7 +53,7 @@ async function get(call: HttpCall, service: ServiceBehind): Promise<void> {
   call.reply(200, type, value, { etag: `"${found.modRevision}"` })
 }
 
-async function put(call: HttpCall, service: ServiceBehind): Promise<void> {
+async function put(call: HttpCall, service: OptionalService): Promise<void> {
   allowOptions(call, 'lease')
   const { key } = keysOf(call)
   const lease = integerOf(call.query.get('lease') ?? 0, 'lease')
@@ -62,12 +62,12 @@ async function put(call: HttpCall, service: ServiceBehind): Promise<void> {
   call.replyJson(200, { revision }, { etag: `"${revision}"` })
 }
 
-async function remove(call: HttpCall, service: ServiceBehind): Promise<void> {
+async function remove(call: HttpCall, service: OptionalService): Promise<void> {
   allowOptions(call, 'prefix')
   call.replyJson(200, await change(call, service, { requestDeleteRange: keysOf(call) }))
 }
 
-async function change(call: HttpCall, service: ServiceBehind, operation: object) {
+async function change(call: HttpCall, service: OptionalService, operation: object) {
   const compare = [...conditionOf(call, 'if-match'), ...conditionOf(call, 'if-none-match')]
   const request = transaction.encode({ compare, success: [operation as Operation] })
   const { header, succeeded, responses } = transactionResponse.decode(

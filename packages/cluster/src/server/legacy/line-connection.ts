@@ -3,19 +3,24 @@ import type { Socket } from 'node:net'
 import type { FieldObject, Outcome, Protocol, RequestId } from '@quorate/core/model'
 import type { ProcessHost } from '../../host/process-host.ts'
 import type { Transport } from '../../network/transport.ts'
-import { formatLine, formatSentence, LineDecoder, LineError } from '../../wire/legacy/line-format.ts'
-import type { Action, LineRequest, Vocabulary } from './line-parser.ts'
+import {
+  formatLine,
+  formatSentence,
+  LineDecoder,
+  LineError,
+} from '../../wire/legacy/line-format.ts'
+import type { Action, LineParser, LineRequest } from './line-parser.ts'
 import { type LineReader, waitForTurn } from './line-reads.ts'
 
-export interface ClientConnectionOptions {
+export interface LineConnectionOptions {
   readonly protocol: Protocol
   readonly host: ProcessHost
   readonly transport: Transport
-  readonly vocabulary: Vocabulary
+  readonly parser: LineParser
   readonly answerTimeoutMs: number
   /** Whether the node takes no further lines for now. `resume` is called when it takes them again. */
   isPaused(): boolean
-  closed(connection: ClientConnection): void
+  closed(connection: LineConnection): void
 }
 
 /** A request that was proposed and not yet answered. */
@@ -38,9 +43,9 @@ const maxUnreadBytes = 1 << 20
 const pieceLength = 1 << 20
 
 /** One client's connection. `ClientPort` describes the lines. */
-export class ClientConnection implements LineReader {
+export class LineConnection implements LineReader {
   readonly #socket: Socket
-  readonly #options: ClientConnectionOptions
+  readonly #options: LineConnectionOptions
   readonly #decoder = new LineDecoder()
   #lines: string[] = []
   #nextLine = 0
@@ -55,8 +60,8 @@ export class ClientConnection implements LineReader {
    * The names for lines that have none. Reads have their own, since a read must not take a write's
    * number.
    */
-  #writer = newNames()
-  #reader = newNames()
+  #writer = newSession()
+  #reader = newSession()
   /** The answers that are written at the end of this turn of the event loop, and their length. */
   #answers: string[] = []
   #answersLength = 0
@@ -65,7 +70,7 @@ export class ClientConnection implements LineReader {
   /** Whether the client has sent bytes that cannot be split into lines; all after them is ignored. */
   #broken = false
 
-  constructor(socket: Socket, options: ClientConnectionOptions) {
+  constructor(socket: Socket, options: LineConnectionOptions) {
     this.#socket = socket
     this.#options = options
     socket.on('data', (chunk) => this.#feed(chunk as Buffer))
@@ -109,7 +114,7 @@ export class ClientConnection implements LineReader {
       this.#options.host.forget(pending.request, pending.answer)
       this.#finish(pending, formatSentence('unknown', 'no answer in time'))
       // The write may still take effect, so its number must not be used again.
-      this.#writer = newNames()
+      this.#writer = newSession()
     }
   }
 
@@ -162,7 +167,7 @@ export class ClientConnection implements LineReader {
     const prefix = line.startsWith('@') ? `${line.split(' ', 1)[0]} ` : ''
     let request: LineRequest
     try {
-      request = this.#options.vocabulary.parse(line)
+      request = this.#options.parser.parse(line)
     } catch (error) {
       if (!(error instanceof LineError)) throw error
       this.#write(prefix, formatSentence('error', error.message))
@@ -180,9 +185,9 @@ export class ClientConnection implements LineReader {
   ): void {
     const { host, answerTimeoutMs } = this.#options
     const { question } = action
-    const names = action.effect === 'read' ? this.#reader : this.#writer
+    const session = action.effect === 'read' ? this.#reader : this.#writer
     const pending: Pending = {
-      request: name ?? nextName(names),
+      request: name ?? nextRequestId(session),
       prefix,
       weight: weights[action.effect],
       deadlineMs: performance.now() + answerTimeoutMs,
@@ -205,8 +210,8 @@ export class ClientConnection implements LineReader {
    * This is safe: the line was proposed only once, and was refused.
    */
   #proposeAnew(pending: Pending, { command }: Extract<Action, { kind: 'propose' }>): void {
-    this.#writer = newNames()
-    pending.request = nextName(this.#writer)
+    this.#writer = newSession()
+    pending.request = nextRequestId(this.#writer)
     // This may be called from inside a step of the node, which must end first.
     setImmediate(() => {
       if (this.#pending.has(pending)) {
@@ -289,19 +294,19 @@ function isOfExpiredSession(outcome: Outcome): boolean {
   return outcome.kind === 'refused' && outcome.reason === 'session expired'
 }
 
-interface Names {
+interface ClientSession {
   readonly client: number
   used: number
 }
 
 /** A random client number. It is very unlikely that another client draws the same. */
-function newNames(): Names {
+function newSession(): ClientSession {
   return { client: randomInt(2 ** 48 - 1), used: 0 }
 }
 
-function nextName(names: Names): RequestId {
-  names.used += 1
-  return { client: names.client, sequence: names.used }
+function nextRequestId(session: ClientSession): RequestId {
+  session.used += 1
+  return { client: session.client, sequence: session.used }
 }
 
 /**

@@ -12,8 +12,8 @@ import {
   LineError,
   unescapeWord,
 } from '../../wire/legacy/line-format.ts'
-import { whyClosed } from '../signed-methods.ts'
-import { shortQuestion } from './line-reads.ts'
+import { unsignedRefusal } from '../signed-methods.ts'
+import { dummyRead } from './line-reads.ts'
 
 /** What one line asks for. */
 export interface LineRequest {
@@ -47,7 +47,7 @@ interface Verb {
 }
 
 /** The verbs that clients of a protocol may use, one a line. */
-export class Vocabulary {
+export class LineParser {
   readonly #verbs: Map<string, Verb>
 
   constructor(protocol: Protocol, allowFaults: boolean) {
@@ -62,7 +62,7 @@ export class Vocabulary {
   /** @throws LineError with one line that says what would be right */
   parse(line: string): LineRequest {
     const words = line.split(' ')
-    const name = words[0]?.startsWith('@') ? parseName(words.shift() as string) : undefined
+    const name = words[0]?.startsWith('@') ? parseRequestId(words.shift() as string) : undefined
     const [verb = '', ...rest] = words
     const known = this.#verbs.get(verb)
     if (known === undefined) {
@@ -82,7 +82,7 @@ export class Vocabulary {
   }
 }
 
-function parseName(word: string): RequestId {
+function parseRequestId(word: string): RequestId {
   const match = /^@(\d{1,16}):(\d{1,16})$/.exec(word)
   const client = Number(match?.[1])
   const sequence = Number(match?.[2])
@@ -104,12 +104,12 @@ function keyValueVerbs(protocol: Protocol): Record<string, Verb> {
   ): Verb => ({
     operands,
     action: (given) => {
-      if (clients?.signs) throw new LineError(whyClosed(protocol))
+      if (clients?.signs) throw new LineError(unsignedRefusal(protocol))
       const body = encodeCommand(commandOf(given))
       if (effect === 'read' && shape === 'log' && requests.read) {
         return {
           kind: 'propose',
-          command: read(shortQuestion, false),
+          command: read(dummyRead, false),
           effect,
           question: body,
           answer: keyValueAnswer,
@@ -119,7 +119,7 @@ function keyValueVerbs(protocol: Protocol): Record<string, Verb> {
       return { kind: 'propose', command, effect, answer: keyValueAnswer }
     },
   })
-  const text = (words: readonly string[], place: number): string => words[place] as string
+  const text = (words: readonly string[], index: number): string => words[index] as string
   return {
     get: verb(['KEY'], 'read', (w) => ({ kind: 'get', key: text(w, 0) })),
     put: verb(['KEY', 'VALUE'], 'write', (w) => ({

@@ -6,7 +6,7 @@ import { encodeCommand } from '@quorate/core/machines'
  * timeout. So it gets only this question, whose answer is short. Once that is answered, the node's store holds
  * every earlier write, and the real question is put to the store when its connection has a turn.
  */
-export const shortQuestion = encodeCommand({ kind: 'get', key: randomUUID() })
+export const dummyRead = encodeCommand({ kind: 'get', key: randomUUID() })
 
 export interface LineReader {
   /** Answers one confirmed read. Returns false if there is none, or the client has too much to read. */

@@ -20,9 +20,9 @@ export function escapeWord(text: string): string {
   const bytes = Buffer.from(text)
   const word = Buffer.allocUnsafe(3 * bytes.length)
   let length = 0
-  for (let place = 0; place < bytes.length; place += 1) {
-    const byte = bytes[place] as number
-    if (needsEscape(bytes, place)) {
+  for (let index = 0; index < bytes.length; index += 1) {
+    const byte = bytes[index] as number
+    if (needsEscape(bytes, index)) {
       word[length++] = 0x25
       word[length++] = hexDigits.charCodeAt(byte >> 4)
       word[length++] = hexDigits.charCodeAt(byte & 15)
@@ -31,13 +31,13 @@ export function escapeWord(text: string): string {
   return word.toString('utf8', 0, length)
 }
 
-function needsEscape(bytes: Buffer, place: number): boolean {
-  const byte = bytes[place] as number
+function needsEscape(bytes: Buffer, index: number): boolean {
+  const byte = bytes[index] as number
   if (byte < 0x80) return byte <= 0x20 || byte === 0x25 || byte === 0x7f
   // The control characters U+0080 to U+009F are C2 80 to C2 9F.
   return byte === 0xc2
-    ? (bytes[place + 1] as number) < 0xa0
-    : byte < 0xa0 && bytes[place - 1] === 0xc2
+    ? (bytes[index + 1] as number) < 0xa0
+    : byte < 0xa0 && bytes[index - 1] === 0xc2
 }
 
 /** @throws LineError if a percent sign does not begin a valid escape, as in a URL */

@@ -1,13 +1,13 @@
 import {
   bytes,
-  choice,
+  enumeration,
   flag,
+  int64,
   list,
   type MessageOf,
   message,
   nested,
   text,
-  whole,
 } from './protobuf.ts'
 import { Refusal, refusal } from './refusal.ts'
 
@@ -15,16 +15,16 @@ import { Refusal, refusal } from './refusal.ts'
 export const root = 'root'
 
 export const permission = message({
-  permType: choice(1, ['READ', 'WRITE', 'READWRITE']),
+  permType: enumeration(1, ['READ', 'WRITE', 'READWRITE']),
   key: bytes(2),
   rangeEnd: bytes(3),
 })
 export type Permission = MessageOf<typeof permission>
 
 /** Only the digest of a token is kept, so that a backup lets nobody in. */
-const login = message({ digest: bytes(1), atMs: whole(2) })
+const login = message({ digest: bytes(1), atMs: int64(2) })
 /** A further login ends the user's oldest one. */
-const maxLoginsAUser = 2_000
+const maxLoginsPerUser = 2_000
 
 export const accountActions = {
   enable: 1,
@@ -45,7 +45,7 @@ export const accountActions = {
 
 /** A change as the log holds it: passwords are hashed before they are proposed. */
 export const accountChange = message({
-  action: whole(1),
+  action: int64(1),
   user: text(2),
   role: text(3),
   passwordHash: text(4),
@@ -63,7 +63,7 @@ const savedUser = message({
 const savedRole = message({ name: text(1), permissions: list(nested(2, permission)) })
 export const savedAccounts = message({
   isEnabled: flag(1),
-  revision: whole(2),
+  revision: int64(2),
   users: list(nested(3, savedUser)),
   roles: list(nested(4, savedRole)),
 })
@@ -162,7 +162,7 @@ export class Accounts {
     if (user?.passwordHash !== passwordHash || login === undefined) throw refusal('wrongPassword')
     user.logins.set(login.digest, login.atMs)
     const [oldest = ''] = user.logins.keys()
-    if (user.logins.size > maxLoginsAUser) user.logins.delete(oldest)
+    if (user.logins.size > maxLoginsPerUser) user.logins.delete(oldest)
   }
 
   addUser({ user, passwordHash }: AccountChange): void {

@@ -1,17 +1,17 @@
 import { header } from './messages.ts'
-import { choice, id, list, type MessageOf, message, nested } from './protobuf.ts'
+import { bigInt64, enumeration, list, type MessageOf, message, nested } from './protobuf.ts'
 
 export const alarmNames = ['NONE', 'NOSPACE', 'CORRUPT'] as const
 export const alarmTypes = { none: 0, noSpace: 1, corrupt: 2 } as const
 export const alarmActions = { get: 0, activate: 1, deactivate: 2 } as const
 
-export const alarmMember = message({ memberID: id(1), alarm: choice(2, alarmNames) })
+export const alarmMember = message({ memberID: bigInt64(1), alarm: enumeration(2, alarmNames) })
 export type Alarm = MessageOf<typeof alarmMember>
 
 export const alarmRequest = message({
-  action: choice(1, ['GET', 'ACTIVATE', 'DEACTIVATE']),
-  memberID: id(2),
-  alarm: choice(3, alarmNames),
+  action: enumeration(1, ['GET', 'ACTIVATE', 'DEACTIVATE']),
+  memberID: bigInt64(2),
+  alarm: enumeration(3, alarmNames),
 })
 export const alarmResponse = message({ header, alarms: list(nested(2, alarmMember)) })
 

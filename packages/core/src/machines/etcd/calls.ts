@@ -39,9 +39,9 @@ const pool = new Writer()
 const poolBytes = 16 << 10
 
 export function encodeCall({ call, request, user }: Command): Uint8Array {
-  const mostBytes = request.length + 3 * (user?.length ?? 0) + 8
-  if (pool.length + mostBytes > pool.buffer.length) {
-    pool.buffer = new Uint8Array(mostBytes > poolBytes / 4 ? mostBytes : poolBytes)
+  const maxBytes = request.length + 3 * (user?.length ?? 0) + 8
+  if (pool.length + maxBytes > pool.buffer.length) {
+    pool.buffer = new Uint8Array(maxBytes > poolBytes / 4 ? maxBytes : poolBytes)
     pool.reset()
   }
   const start = pool.length

@@ -4,7 +4,7 @@ import { Change, noChange, writeChange } from './change.ts'
 import type { KeyValue } from './messages.ts'
 
 /** A part takes no more records once it has so many bytes. One part is cleared at a time. */
-const partBytes = 64 << 10
+const chunkBytes = 64 << 10
 /** About what a change takes beside its record: its row, and its key's place in an index. */
 const overheadBytes = 100
 
@@ -29,15 +29,15 @@ export class ChangeList {
   /** About how much memory the changes take. */
   bytes = 0
   /** None of them is empty. */
-  private readonly parts: Part[] = []
+  private readonly chunks: Chunk[] = []
   private nextSerial = 0
 
   /** Returns its serial number. */
   append(change: KeyValue, before: number): number {
-    this.partWith(before)?.supersede(before, change.modRevision)
-    const part = this.partWithRoom()
-    writeChange(part.records, change)
-    return this.addRow(part, change, before, part.records.length)
+    this.chunkWith(before)?.supersede(before, change.modRevision)
+    const chunk = this.chunkWithRoom()
+    writeChange(chunk.records, change)
+    return this.addRow(chunk, change, before, chunk.records.length)
   }
 
   /**
@@ -45,47 +45,47 @@ export class ChangeList {
    * @param read reads one record
    */
   appendRecords(records: Uint8Array, read: (reader: Reader) => KeyValue): void {
-    const part = this.partWithRoom()
-    const start = part.records.length
-    part.records.raw(records)
+    const chunk = this.chunkWithRoom()
+    const start = chunk.records.length
+    chunk.records.raw(records)
     for (const reader = new Reader(records); reader.left > 0; )
-      this.addRow(part, read(reader), noChange, start + reader.position)
+      this.addRow(chunk, read(reader), noChange, start + reader.position)
   }
 
   private addRow(
-    part: Part,
+    chunk: Chunk,
     { modRevision, version }: KeyValue,
     before: number,
     end: number,
   ): number {
     const until = version === 0 ? modRevision : Number.POSITIVE_INFINITY
-    this.bytes += end - part.startOf(part.length) + overheadBytes
-    part.addRow(this.nextSerial, before, modRevision, until, end)
+    this.bytes += end - chunk.startOf(chunk.length) + overheadBytes
+    chunk.addRow(this.nextSerial, before, modRevision, until, end)
     return this.nextSerial++
   }
 
   /** Notes that the change `serial` replaces the change `before` of the same key. Both must be in the list. */
   link(before: number, serial: number): void {
-    const part = this.partWith(serial) as Part
-    const row = part.rowOf(serial) as number
-    part.set(row, beforeAt, before)
-    this.partWith(before)?.supersede(before, part.at(row, revisionAt))
+    const chunk = this.chunkWith(serial) as Chunk
+    const row = chunk.rowOf(serial) as number
+    chunk.set(row, beforeAt, before)
+    this.chunkWith(before)?.supersede(before, chunk.at(row, revisionAt))
   }
 
   /** The change of this key that has this serial number; undefined if it was cleared away. */
   get(serial: number, key: string): Change | undefined {
-    const part = this.partWith(serial)
-    const row = part?.rowOf(serial)
-    return row === undefined ? undefined : part?.change(row, key)
+    const chunk = this.chunkWith(serial)
+    const row = chunk?.rowOf(serial)
+    return row === undefined ? undefined : chunk?.change(row, key)
   }
 
   /** The changes from a revision on, without those that a compaction has made superfluous. */
   walk(revision: number, compacted: number): Generator<Change, void> {
-    const view = this.viewFrom(Math.max(0, this.partsBelow(revisionAt, revision) - 1))
+    const view = this.viewFrom(Math.max(0, this.chunksBelow(revisionAt, revision) - 1))
     return (function* changes() {
-      for (const { part, length } of view) {
-        for (let row = part.rowsBelow(revisionAt, revision); row < length; row += 1)
-          if (part.isKept(row, compacted)) yield part.change(row)
+      for (const { chunk, length } of view) {
+        for (let row = chunk.rowsBelow(revisionAt, revision); row < length; row += 1)
+          if (chunk.isKept(row, compacted)) yield chunk.change(row)
       }
     })()
   }
@@ -98,10 +98,10 @@ export class ChangeList {
     const view = this.viewFrom(0)
     return (function* groups() {
       const group = new Writer()
-      for (const { part, length } of view) {
+      for (const { chunk, length } of view) {
         for (let row = 0; row < length; ) {
-          const end = part.endOfKeptRun(row, length, compacted, groupBytes - group.length)
-          if (end > row) group.raw(part.recordsOf(row, end))
+          const end = chunk.endOfKeptRun(row, length, compacted, groupBytes - group.length)
+          if (end > row) group.raw(chunk.recordsOf(row, end))
           row = Math.max(end, row + 1)
           if (group.length < groupBytes) continue
           yield group.buffer.subarray(0, group.length)
@@ -122,60 +122,61 @@ export class ChangeList {
     compacted: number,
     clearedDeletion: (key: string, serial: number) => void,
   ): number | undefined {
-    const part = this.parts[number]
-    if (part === undefined || part.at(0, revisionAt) > compacted) return undefined
+    const chunk = this.chunks[number]
+    if (chunk === undefined || chunk.at(0, revisionAt) > compacted) return undefined
     const kept: number[] = []
-    let keptBytes = part.records.length
-    for (let row = 0; row < part.length; row += 1) {
-      if (part.isKept(row, compacted)) {
+    let keptBytes = chunk.records.length
+    for (let row = 0; row < chunk.length; row += 1) {
+      if (chunk.isKept(row, compacted)) {
         kept.push(row)
         continue
       }
-      const recordBytes = part.at(row, endAt) - part.startOf(row)
+      const recordBytes = chunk.at(row, endAt) - chunk.startOf(row)
       keptBytes -= recordBytes
       this.bytes -= recordBytes + overheadBytes
-      if (part.at(row, untilAt) === part.at(row, revisionAt))
-        clearedDeletion(part.change(row).key, part.at(row, serialAt))
+      if (chunk.at(row, untilAt) === chunk.at(row, revisionAt))
+        clearedDeletion(chunk.change(row).key, chunk.at(row, serialAt))
     }
-    const previous = this.parts[number - 1]
-    const fits = previous !== undefined && previous.records.length + keptBytes <= partBytes
+    const previous = this.chunks[number - 1]
+    const fits = previous !== undefined && previous.records.length + keptBytes <= chunkBytes
     if (fits || kept.length === 0) {
-      previous?.copyRows(part, kept)
-      this.parts.splice(number, 1)
+      previous?.copyRows(chunk, kept)
+      this.chunks.splice(number, 1)
       return number
     }
-    if (kept.length < part.length)
-      this.parts[number] = new Part(keptBytes, kept.length).copyRows(part, kept)
+    if (kept.length < chunk.length)
+      this.chunks[number] = new Chunk(keptBytes, kept.length).copyRows(chunk, kept)
     return number + 1
   }
 
-  private viewFrom(number: number): { readonly part: Part; readonly length: number }[] {
-    return this.parts.slice(number).map((part) => ({ part, length: part.length }))
+  private viewFrom(number: number): { readonly chunk: Chunk; readonly length: number }[] {
+    return this.chunks.slice(number).map((chunk) => ({ chunk, length: chunk.length }))
   }
 
   /** A new part is empty, so it must get a row before anything is looked up. */
-  private partWithRoom(): Part {
-    const last = this.parts.at(-1)
-    if (last !== undefined && last.records.length < partBytes) return last
+  private chunkWithRoom(): Chunk {
+    const last = this.chunks.at(-1)
+    if (last !== undefined && last.records.length < chunkBytes) return last
     last?.trim()
     // The first part begins small, since most simulated stores stay so. Later ones seldom have to grow.
-    const part = last === undefined ? new Part(0, 1) : new Part(partBytes + 1_024, last.length + 16)
-    this.parts.push(part)
-    return part
+    const chunk =
+      last === undefined ? new Chunk(0, 1) : new Chunk(chunkBytes + 1_024, last.length + 16)
+    this.chunks.push(chunk)
+    return chunk
   }
 
   /** The only part that can have this change. */
-  private partWith(serial: number): Part | undefined {
-    const count = serial < 0 ? 0 : this.partsBelow(serialAt, serial + 1)
-    return count === 0 ? undefined : this.parts[count - 1]
+  private chunkWith(serial: number): Chunk | undefined {
+    const count = serial < 0 ? 0 : this.chunksBelow(serialAt, serial + 1)
+    return count === 0 ? undefined : this.chunks[count - 1]
   }
 
   /** How many parts begin with less than `value` in this column. */
-  private partsBelow(column: number, value: number): number {
+  private chunksBelow(column: number, value: number): number {
     let low = 0
-    for (let high = this.parts.length; low < high; ) {
+    for (let high = this.chunks.length; low < high; ) {
       const middle = (low + high) >>> 1
-      if ((this.parts[middle] as Part).at(0, column) < value) low = middle + 1
+      if ((this.chunks[middle] as Chunk).at(0, column) < value) low = middle + 1
       else high = middle
     }
     return low
@@ -183,7 +184,7 @@ export class ChangeList {
 }
 
 /** Some consecutive changes: their records, and their rows. */
-class Part {
+class Chunk {
   readonly records = new Writer()
   length = 0
   private rows: Float64Array
@@ -272,7 +273,7 @@ class Part {
     this.length += 1
   }
 
-  copyRows(from: Part, rows: readonly number[]): this {
+  copyRows(from: Chunk, rows: readonly number[]): this {
     for (const row of rows) {
       this.records.raw(from.recordsOf(row, row + 1))
       this.addRow(

@@ -1,11 +1,11 @@
 import type { Change } from './change.ts'
 import type { Cost } from './cost.ts'
-import type { History } from './mvcc-history.ts'
 import { type Compare, comparisons, comparisonTargets } from './messages.ts'
+import type { MvccHistory } from './mvcc-history.ts'
 import { currentIn } from './range-query.ts'
 
 /** Whether a comparison of a transaction is true of every key in its range. */
-export function holds(history: History, comparison: Compare, cost: Cost): boolean {
+export function holds(history: MvccHistory, comparison: Compare, cost: Cost): boolean {
   const found = currentIn(history, comparison, cost)
   if (found.length > 0)
     return found.every((change) => {

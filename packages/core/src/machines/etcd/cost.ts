@@ -2,8 +2,8 @@ import type { KeyValue } from './messages.ts'
 import { Refusal } from './refusal.ts'
 
 /** A request runs without a break, so it must be short enough that no heartbeat is missed for long. */
-export const maxKeysARequest = 100_000
-const maxAnswerMebibytes = 32
+export const maxKeysPerRequest = 100_000
+const maxResponseMebibytes = 32
 /** About what the numbers and lengths of one pair take in an answer. */
 const pairOverheadBytes = 24
 
@@ -20,14 +20,14 @@ export class Cost {
   /** @throws Refusal */
   touch(keys: number): void {
     this.keys += keys
-    if (this.keys > maxKeysARequest) this.refuse(`touches more than ${maxKeysARequest} keys`)
+    if (this.keys > maxKeysPerRequest) this.refuse(`touches more than ${maxKeysPerRequest} keys`)
   }
 
   /** @throws Refusal */
   answerWith({ key, value }: Pick<KeyValue, 'key' | 'value'>): void {
     this.answerBytes += key.length + value.length + pairOverheadBytes
-    if (this.answerBytes > maxAnswerMebibytes << 20) {
-      this.refuse(`has an answer of more than ${maxAnswerMebibytes} MiB`)
+    if (this.answerBytes > maxResponseMebibytes << 20) {
+      this.refuse(`has an answer of more than ${maxResponseMebibytes} MiB`)
     }
   }
 

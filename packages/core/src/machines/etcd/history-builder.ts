@@ -2,9 +2,9 @@ import type { Reader } from '../../model/schema/reader.ts'
 import { Writer } from '../../model/schema/writer.ts'
 import { Change, noChange } from './change.ts'
 import { ChangeList } from './change-list.ts'
-import { History } from './mvcc-history.ts'
 import { KeySort } from './key-sort.ts'
 import type { Leases } from './leases.ts'
+import { MvccHistory } from './mvcc-history.ts'
 import { byteString } from './protobuf.ts'
 
 const kinds = { deletion: 0, put: 1, leasedPut: 2 } as const
@@ -13,7 +13,7 @@ const changesPerStep = 2_000
 /** Makes a history of the changes in a snapshot. They come in the order of revisions, and are indexed at the end. */
 export class HistoryBuilder {
   private readonly changes = new ChangeList()
-  private readonly history = new History(this.changes)
+  private readonly history = new MvccHistory(this.changes)
   // By the serial number of a change:
   private readonly keys = new KeySort()
   private readonly kinds = new Writer()
@@ -41,7 +41,7 @@ export class HistoryBuilder {
     return change
   }
 
-  *finishing(revision: number, compacted: number): Generator<void, History> {
+  *finishing(revision: number, compacted: number): Generator<void, MvccHistory> {
     const order = yield* this.keys.sorting()
     for (let start = 0; start < order.length; start += changesPerStep) {
       this.connect(order, start, Math.min(order.length, start + changesPerStep))
@@ -52,9 +52,9 @@ export class HistoryBuilder {
 
   /** In this order the changes of a key follow each other. The last of them goes into an index. */
   private connect(order: Uint32Array, start: number, end: number): void {
-    for (let place = start; place < end; place += 1) {
-      const serial = order[place] as number
-      const next = order[place + 1]
+    for (let index = start; index < end; index += 1) {
+      const serial = order[index] as number
+      const next = order[index + 1]
       if (next !== undefined && this.keys.compare(serial, next) === 0)
         this.changes.link(serial, next)
       else this.index(serial)

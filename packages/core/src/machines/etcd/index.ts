@@ -2,30 +2,31 @@ export { type AccountChange, accountActions, accountChange, permission, root } f
 export { alarmActions, alarmNames, alarmRequest, alarmResponse, alarmTypes } from './alarms.ts'
 export { type Answer, decodeAnswer, encodeAnswer } from './answer.ts'
 export { type Command, calls, encodeCall } from './calls.ts'
-export { isReadOnly } from './validation.ts'
+export * from './deprecated.ts'
 export { inheritedCommand } from './inherited.ts'
+export { isWithin, type KeyRange, prefixEnd, rangeOf } from './key-range.ts'
 export { keptAside } from './large-answers.ts'
 export { LeaseClock } from './lease-clock.ts'
 export * from './messages.ts'
 export {
+  bigInt64,
   byteString,
   bytes,
   bytesOf,
-  choice,
+  enumeration,
   type FieldType,
   flag,
-  id,
+  int64,
   list,
   type Message,
   type MessageOf,
   message,
   nested,
   text,
-  whole,
 } from './protobuf.ts'
 export { nearestSafe, ProtobufError } from './protobuf-reader.ts'
-export { isWithin, type KeyRange, prefixEnd, rangeOf } from './key-range.ts'
 export { Refusal, refusal, refusals } from './refusal.ts'
 export type { StoreState } from './snapshot.ts'
 export { EtcdStore, keptRevisions } from './store.ts'
+export { isReadOnly } from './validation.ts'
 export { eventBytes, nextEvents, type WatchCursor } from './watch.ts'

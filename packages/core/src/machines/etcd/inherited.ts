@@ -1,5 +1,5 @@
 import { joinPieces } from '../pieces.ts'
-import type { History } from './mvcc-history.ts'
+import type { MvccHistory } from './mvcc-history.ts'
 import { answerText, type TextStore } from './text-commands.ts'
 
 /** The first byte of a command that was logged when the store had no revisions. */
@@ -10,7 +10,11 @@ export function inheritedCommand(command: Uint8Array): Uint8Array {
   return joinPieces([Uint8Array.of(inheritedMark), command])
 }
 
-export function applyInherited(store: TextStore, history: History, marked: Uint8Array): Uint8Array {
+export function applyInherited(
+  store: TextStore,
+  history: MvccHistory,
+  marked: Uint8Array,
+): Uint8Array {
   const first: TextStore = {
     objectionTo: () => undefined,
     valueOf: (key) => store.valueOf(key),

@@ -2,7 +2,7 @@ import { byteString, compareBytes, copyBytes } from './protobuf.ts'
 
 /** A page is split in two once it has more keys or bytes than this. */
 const maxKeys = 128
-const mostBytes = 16 << 10
+const maxBytes = 16 << 10
 
 /**
  * A sorted map from keys to numbers. It is a list of pages, each with its keys side by side in one buffer. So a
@@ -15,22 +15,22 @@ export class KeyIndex {
   // Where the last search ended. A put asks for the same key three times.
   private sought: string | undefined = undefined
   private pageNumber = 0
-  private place = 0
+  private slot = 0
   private isFound = false
 
   get(key: string): number | undefined {
     const page = this.seek(key)
-    return this.isFound ? page.values[this.place] : undefined
+    return this.isFound ? page.values[this.slot] : undefined
   }
 
   set(key: string, value: number): void {
     const page = this.seek(key)
     if (this.isFound) {
-      page.values[this.place] = value
+      page.values[this.slot] = value
       return
     }
     this.sought = undefined
-    page.insert(this.place, key, value)
+    page.insert(this.slot, key, value)
     if (!page.isOverfull) return
     const upper = page.split()
     this.pages.splice(this.pageNumber + 1, 0, upper)
@@ -41,8 +41,8 @@ export class KeyIndex {
   push(from: Uint8Array, start: number, end: number, value: number): void {
     this.sought = undefined
     let page = this.pages[this.pages.length - 1] as Page
-    if (page.length >= 0.75 * maxKeys || page.usedBytes >= 0.75 * mostBytes) {
-      page = new Page(new Uint8Array(Math.min(mostBytes, Math.ceil(page.usedBytes / 0.75))), [], [])
+    if (page.length >= 0.75 * maxKeys || page.usedBytes >= 0.75 * maxBytes) {
+      page = new Page(new Uint8Array(Math.min(maxBytes, Math.ceil(page.usedBytes / 0.75))), [], [])
       this.pages.push(page)
       this.bounds.push(byteString(from, start, end))
     }
@@ -53,7 +53,7 @@ export class KeyIndex {
     const page = this.seek(key)
     if (!this.isFound) return
     this.sought = undefined
-    page.remove(this.place)
+    page.remove(this.slot)
     if (page.length > 0 || this.pages.length === 1) return
     this.pages.splice(this.pageNumber, 1)
     this.bounds.splice(this.pageNumber, 1)
@@ -62,11 +62,10 @@ export class KeyIndex {
   /** The entries from the key `start` on, ascending. No key may come or go meanwhile. */
   *from(start: string): Generator<[key: string, value: number], void> {
     this.seek(start)
-    for (let { pageNumber, place } = this; pageNumber < this.pages.length; pageNumber += 1) {
+    for (let { pageNumber, slot } = this; pageNumber < this.pages.length; pageNumber += 1) {
       const page = this.pages[pageNumber] as Page
-      for (; place < page.length; place += 1)
-        yield [page.keyAt(place), page.values[place] as number]
-      place = 0
+      for (; slot < page.length; slot += 1) yield [page.keyAt(slot), page.values[slot] as number]
+      slot = 0
     }
   }
 
@@ -78,7 +77,7 @@ export class KeyIndex {
 
   private keysBefore(key: string): number {
     this.seek(key)
-    return this.keysInPages(this.pageNumber) + this.place
+    return this.keysInPages(this.pageNumber) + this.slot
   }
 
   private keysInPages(end: number): number {
@@ -99,8 +98,8 @@ export class KeyIndex {
     const page = this.pages[low] as Page
     this.sought = key
     this.pageNumber = low
-    this.place = page.firstAtLeast(key)
-    this.isFound = this.place < page.length && page.compare(this.place, key) === 0
+    this.slot = page.firstAtLeast(key)
+    this.isFound = this.slot < page.length && page.compare(this.slot, key) === 0
     return page
   }
 }
@@ -123,16 +122,16 @@ class Page {
   }
 
   get isOverfull(): boolean {
-    return this.length > maxKeys || (this.length > 2 && this.usedBytes > mostBytes)
+    return this.length > maxKeys || (this.length > 2 && this.usedBytes > maxBytes)
   }
 
-  keyAt(place: number): string {
-    return byteString(this.bytes, this.startOf(place), this.ends[place])
+  keyAt(slot: number): string {
+    return byteString(this.bytes, this.startOf(slot), this.ends[slot])
   }
 
   /** Negative if the key at this place comes before `key`, and 0 if they are equal. */
-  compare(place: number, key: string): number {
-    return compareBytes(this.bytes, this.startOf(place), this.ends[place] as number, key)
+  compare(slot: number, key: string): number {
+    return compareBytes(this.bytes, this.startOf(slot), this.ends[slot] as number, key)
   }
 
   firstAtLeast(key: string): number {
@@ -145,21 +144,21 @@ class Page {
     return low
   }
 
-  insert(place: number, key: string, value: number): void {
+  insert(slot: number, key: string, value: number): void {
     const { ends, values, usedBytes } = this
-    const start = this.startOf(place)
+    const start = this.startOf(slot)
     const { length } = key
     this.fit(usedBytes + length)
     this.bytes.copyWithin(start + length, start, usedBytes)
     copyBytes(key, this.bytes, start)
     ends.push(0)
     values.push(0)
-    for (let later = ends.length - 1; later > place; later -= 1) {
+    for (let later = ends.length - 1; later > slot; later -= 1) {
       ends[later] = (ends[later - 1] as number) + length
       values[later] = values[later - 1] as number
     }
-    ends[place] = start + length
-    values[place] = value
+    ends[slot] = start + length
+    values[slot] = value
   }
 
   push(from: Uint8Array, start: number, end: number, value: number): void {
@@ -171,14 +170,14 @@ class Page {
     this.values.push(value)
   }
 
-  remove(place: number): void {
+  remove(slot: number): void {
     const { ends } = this
-    const start = this.startOf(place)
-    const length = (ends[place] as number) - start
+    const start = this.startOf(slot)
+    const length = (ends[slot] as number) - start
     this.bytes.copyWithin(start, start + length, this.usedBytes)
-    ends.splice(place, 1)
-    this.values.splice(place, 1)
-    for (let later = place; later < ends.length; later += 1) (ends[later] as number) -= length
+    ends.splice(slot, 1)
+    this.values.splice(slot, 1)
+    for (let later = slot; later < ends.length; later += 1) (ends[later] as number) -= length
     this.fit(this.usedBytes)
   }
 
@@ -188,7 +187,7 @@ class Page {
     const start = this.startOf(half)
     const bytes = this.bytes.slice(start, this.usedBytes)
     const ends = this.ends.splice(half)
-    for (let place = 0; place < ends.length; place += 1) (ends[place] as number) -= start
+    for (let slot = 0; slot < ends.length; slot += 1) (ends[slot] as number) -= start
     this.fit(start)
     return new Page(bytes, ends, this.values.splice(half))
   }
@@ -197,14 +196,14 @@ class Page {
     return this.startOf(this.length)
   }
 
-  private startOf(place: number): number {
-    return place === 0 ? 0 : (this.ends[place - 1] as number)
+  private startOf(slot: number): number {
+    return slot === 0 ? 0 : (this.ends[slot - 1] as number)
   }
 
   /** Replaces the buffer if it is too small, or far too large. */
   private fit(neededBytes: number): void {
     if (this.bytes.length >= neededBytes && this.bytes.length <= 4 * neededBytes + 64) return
-    const fitting = new Uint8Array(neededBytes + Math.min(neededBytes, mostBytes))
+    const fitting = new Uint8Array(neededBytes + Math.min(neededBytes, maxBytes))
     fitting.set(this.bytes.subarray(0, this.usedBytes))
     this.bytes = fitting
   }

@@ -22,9 +22,9 @@ export function isWithin(key: string, { start, end }: KeyRange): boolean {
 
 /** The `rangeEnd` with which a request means all keys that begin with `prefix`. */
 export function prefixEnd(prefix: string): string {
-  for (let place = prefix.length - 1; place >= 0; place -= 1) {
-    const byte = prefix.charCodeAt(place)
-    if (byte < 0xff) return prefix.slice(0, place) + String.fromCharCode(byte + 1)
+  for (let index = prefix.length - 1; index >= 0; index -= 1) {
+    const byte = prefix.charCodeAt(index)
+    if (byte < 0xff) return prefix.slice(0, index) + String.fromCharCode(byte + 1)
   }
   return '\0'
 }

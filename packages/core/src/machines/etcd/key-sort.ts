@@ -45,9 +45,9 @@ export class KeySort {
     const shift = this.keys.length - start
     for (let at = start; at < end; at += 1) bytes[shift + at] = from[at] as number
     this.keys.length += end - start
-    const most = this.length === 0 ? end - start : Math.min(this.sharedBytes, end - start)
+    const max = this.length === 0 ? end - start : Math.min(this.sharedBytes, end - start)
     let shared = 0
-    while (shared < most && bytes[shared] === from[start + shared]) shared += 1
+    while (shared < max && bytes[shared] === from[start + shared]) shared += 1
     this.sharedBytes = shared
     this.length += 1
     if (this.length === this.starts.length) {
@@ -112,13 +112,13 @@ export class KeySort {
     const { order, spare, digits, counts } = this
     // In a loop of its own, the processor fetches many keys at a time.
     if ((depth - this.sharedBytes) % digitsAtOnce === 0)
-      for (let place = start; place < end; place += 1)
-        digits[place] = this.digitsOf(order[place] as number, depth)
-    for (let place = start; place < end; place += 1) {
-      const next = digits[place] as number
+      for (let index = start; index < end; index += 1)
+        digits[index] = this.digitsOf(order[index] as number, depth)
+    for (let index = start; index < end; index += 1) {
+      const next = digits[index] as number
       const digit = next & digitMask
-      spare[2 * place] = order[place] as number
-      spare[2 * place + 1] = next
+      spare[2 * index] = order[index] as number
+      spare[2 * index + 1] = next
       ;(counts[digit] as number) += 1
       if (digit < this.lowest) this.lowest = digit
       if (digit > this.highest) this.highest = digit
@@ -131,10 +131,10 @@ export class KeySort {
     this.lowest = counts.length
     this.highest = 0
     // Each count becomes the next free place for its digit.
-    for (let digit = lowest, place = start; digit <= highest; digit += 1) {
+    for (let digit = lowest, index = start; digit <= highest; digit += 1) {
       const count = counts[digit] as number
-      counts[digit] = place
-      place += count
+      counts[digit] = index
+      index += count
     }
     for (let from = start; from < end; from += 1) {
       const key = spare[2 * from] as number
@@ -156,10 +156,10 @@ export class KeySort {
     const { order } = this
     for (let next = start + 1; next < end; next += 1) {
       const key = order[next] as number
-      let place = next
-      for (; place > start && this.compare(order[place - 1] as number, key, depth) > 0; place -= 1)
-        order[place] = order[place - 1] as number
-      order[place] = key
+      let index = next
+      for (; index > start && this.compare(order[index - 1] as number, key, depth) > 0; index -= 1)
+        order[index] = order[index - 1] as number
+      order[index] = key
     }
   }
 }

@@ -1,15 +1,15 @@
 import {
+  bigInt64,
   bytes,
-  choice,
+  enumeration,
   flag,
-  id,
+  int64,
   list,
   type Message,
   type MessageOf,
   message,
   nested,
   text,
-  whole,
 } from './protobuf.ts'
 
 /**
@@ -19,11 +19,11 @@ import {
 
 export const keyValue = message({
   key: bytes(1),
-  createRevision: whole(2),
-  modRevision: whole(3),
-  version: whole(4),
+  createRevision: int64(2),
+  modRevision: int64(3),
+  version: int64(4),
   value: bytes(5),
-  lease: id(6),
+  lease: bigInt64(6),
 })
 export type KeyValue = MessageOf<typeof keyValue>
 
@@ -33,17 +33,17 @@ export const sortTargets = { key: 0, version: 1, create: 2, mod: 3, value: 4 } a
 export const rangeRequest = message({
   key: bytes(1),
   rangeEnd: bytes(2),
-  limit: whole(3),
-  revision: whole(4),
-  sortOrder: choice(5, ['NONE', 'ASCEND', 'DESCEND']),
-  sortTarget: choice(6, ['KEY', 'VERSION', 'CREATE', 'MOD', 'VALUE']),
+  limit: int64(3),
+  revision: int64(4),
+  sortOrder: enumeration(5, ['NONE', 'ASCEND', 'DESCEND']),
+  sortTarget: enumeration(6, ['KEY', 'VERSION', 'CREATE', 'MOD', 'VALUE']),
   serializable: flag(7),
   keysOnly: flag(8),
   countOnly: flag(9),
-  minModRevision: whole(10),
-  maxModRevision: whole(11),
-  minCreateRevision: whole(12),
-  maxCreateRevision: whole(13),
+  minModRevision: int64(10),
+  maxModRevision: int64(11),
+  minCreateRevision: int64(12),
+  maxCreateRevision: int64(13),
 })
 export type RangeRequest = MessageOf<typeof rangeRequest>
 
@@ -58,21 +58,26 @@ export interface ResponseHeader {
 /** The first field of every response. */
 export const header = nested<ResponseHeader>(
   1,
-  message({ clusterId: id(1), memberId: id(2), revision: whole(3), raftTerm: whole(4) }),
+  message({
+    clusterId: bigInt64(1),
+    memberId: bigInt64(2),
+    revision: int64(3),
+    raftTerm: int64(4),
+  }),
 )
 
 export const rangeResponse = message({
   header,
   kvs: list(nested(2, keyValue)),
   more: flag(3),
-  count: whole(4),
+  count: int64(4),
 })
 export type RangeResponse = MessageOf<typeof rangeResponse>
 
 export const putRequest = message({
   key: bytes(1),
   value: bytes(2),
-  lease: id(3),
+  lease: bigInt64(3),
   prevKv: flag(4),
   ignoreValue: flag(5),
   ignoreLease: flag(6),
@@ -90,7 +95,7 @@ export type DeleteRequest = MessageOf<typeof deleteRequest>
 
 export const deleteResponse = message({
   header,
-  deleted: whole(2),
+  deleted: int64(2),
   prevKvs: list(nested(3, keyValue)),
 })
 export type DeleteResponse = MessageOf<typeof deleteResponse>
@@ -99,14 +104,14 @@ export const comparisons = { equal: 0, greater: 1, less: 2, notEqual: 3 } as con
 export const comparisonTargets = { version: 0, create: 1, mod: 2, value: 3, lease: 4 } as const
 
 export const compare = message({
-  result: choice(1, ['EQUAL', 'GREATER', 'LESS', 'NOT_EQUAL']),
-  target: choice(2, ['VERSION', 'CREATE', 'MOD', 'VALUE', 'LEASE']),
+  result: enumeration(1, ['EQUAL', 'GREATER', 'LESS', 'NOT_EQUAL']),
+  target: enumeration(2, ['VERSION', 'CREATE', 'MOD', 'VALUE', 'LEASE']),
   key: bytes(3),
-  version: whole(4),
-  createRevision: whole(5),
-  modRevision: whole(6),
+  version: int64(4),
+  createRevision: int64(5),
+  modRevision: int64(6),
   value: bytes(7),
-  lease: id(8),
+  lease: bigInt64(8),
   rangeEnd: bytes(64),
 })
 export type Compare = MessageOf<typeof compare>
@@ -165,18 +170,23 @@ export const transactionResponse: Message<TransactionResponse> = message({
   responses: list(nested(3, operationResponse)),
 })
 
-export const compactionRequest = message({ revision: whole(1), physical: flag(2) })
+export const compactionRequest = message({ revision: int64(1), physical: flag(2) })
 
-export const leaseGrantRequest = message({ TTL: whole(1), ID: id(2) })
-export const leaseGrantResponse = message({ header, ID: id(2), TTL: whole(3), error: text(4) })
-export const leaseRevokeRequest = message({ ID: id(1) })
+export const leaseGrantRequest = message({ TTL: int64(1), ID: bigInt64(2) })
+export const leaseGrantResponse = message({
+  header,
+  ID: bigInt64(2),
+  TTL: int64(3),
+  error: text(4),
+})
+export const leaseRevokeRequest = message({ ID: bigInt64(1) })
 
 /** Names the clock that may end leases, and the leases that are over by it. */
-export const leaseExpiry = message({ clock: id(1), leases: list(id(2)) })
+export const leaseExpiry = message({ clock: bigInt64(1), leases: list(bigInt64(2)) })
 
 export const eventTypes = { put: 0, delete: 1 } as const
 export const event = message({
-  type: choice(1, ['PUT', 'DELETE']),
+  type: enumeration(1, ['PUT', 'DELETE']),
   kv: nested(2, keyValue),
   prevKv: nested(3, keyValue),
 })

@@ -10,7 +10,7 @@ type IndexEntry = [key: string, serial: number]
  * cleared away bit by bit with the changes that follow, so that none takes long. Until then it is there and
  * cannot be seen.
  */
-export class History {
+export class MvccHistory {
   /** The revision of the store. An empty one has revision 1. */
   revision = 1
   /** That of the latest change: within a transaction, the next one already. */

@@ -1,15 +1,15 @@
 import { type Accounts, byKey, type Permission, root } from './accounts.ts'
 import type { Cost } from './cost.ts'
+import { type KeyRange, rangeOf } from './key-range.ts'
 import type { Leases } from './leases.ts'
 import type { Operation } from './messages.ts'
-import { type KeyRange, rangeOf } from './key-range.ts'
 import { refusal } from './refusal.ts'
 
 const permissionTypes = { read: 0, write: 1, both: 2 } as const
 type Access = 'read' | 'write'
 
 /** What one user may do at this moment. Each `demand` throws a `Refusal` if the user may not. */
-export class Rights {
+export class Permissions {
   /** In the order of their keys; undefined if anything is allowed. */
   private readonly permissions: readonly Permission[] | undefined
   private readonly leases: Leases

@@ -7,7 +7,7 @@ export class ProtobufError extends Error {
 }
 
 /** More would fit into a request, but not onto the stack. */
-const deepestMessage = 64
+const maxDepth = 64
 
 /** Reads the wire format of Protocol Buffers. Every method may throw a `ProtobufError`. */
 export class ProtobufReader {
@@ -28,7 +28,7 @@ export class ProtobufReader {
 
   /** Reads a length, and lets `read` take so many bytes. */
   within<T>(read: (reader: ProtobufReader) => T): T {
-    if (this.depth === deepestMessage) throw new ProtobufError('messages are nested too deeply')
+    if (this.depth === maxDepth) throw new ProtobufError('messages are nested too deeply')
     const outerEnd = this.end
     this.end = this.endOfField()
     this.depth += 1
@@ -39,7 +39,7 @@ export class ProtobufReader {
   }
 
   /** A signed number. One beyond 53 bits becomes the nearest within them: clients use such numbers for "no limit". */
-  whole(): number {
+  int64(): number {
     const start = this.position
     let value = 0
     for (let shift = 0; shift < 28; shift += 7) {
@@ -49,6 +49,11 @@ export class ProtobufReader {
     }
     this.position = start
     return nearestSafe(this.integer())
+  }
+
+  /** @deprecated Use `int64`. */
+  whole(): number {
+    return this.int64()
   }
 
   integer(): bigint {
@@ -92,7 +97,7 @@ export class ProtobufReader {
   }
 
   private endOfField(): number {
-    const length = this.whole()
+    const length = this.int64()
     if (length < 0) throw new ProtobufError('a length is negative')
     if (length > this.end - this.position) throw new ProtobufError('the message is cut off')
     return this.position + length

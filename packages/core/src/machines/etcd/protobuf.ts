@@ -46,14 +46,14 @@ export interface Message<T> {
 
 export const flag = (number: number): Field<boolean> => single(number, flags)
 /** A whole number of up to 53 bits: a revision, a count. */
-export const whole = (number: number): Field<number> => single(number, wholes)
+export const int64 = (number: number): Field<number> => single(number, int64s)
 /** A number of 64 bits that only names something. */
-export const id = (number: number): Field<bigint> => single(number, ids)
+export const bigInt64 = (number: number): Field<bigint> => single(number, bigInt64s)
 export const bytes = (number: number): Field<string> => single(number, byteStrings)
 export const text = (number: number): Field<string> => single(number, texts)
 /** An enumeration: its values are the places of these names. */
-export const choice = (number: number, names: readonly string[]): Field<number> =>
-  single(number, { ...wholes, type: { kind: 'choice', names } })
+export const enumeration = (number: number, names: readonly string[]): Field<number> =>
+  single(number, { ...int64s, type: { kind: 'choice', names } })
 
 /** @param message a function where two kinds of messages contain each other */
 export function nested<T>(
@@ -134,7 +134,7 @@ export function message<F extends { readonly [name: string]: Field<never> | Fiel
   const read = (reader: ProtobufReader) => {
     const content: Record<string, unknown> = { ...initial }
     while (!reader.isAtEnd) {
-      const tag = reader.whole()
+      const tag = reader.int64()
       const known = byNumber.get(Math.floor(tag / 8))
       if (known === undefined) reader.skip(tag % 8)
       else content[known.name] = readField(reader, known.field, tag % 8, content[known.name])
@@ -184,25 +184,25 @@ const flags: Kind<boolean> = {
   wire: 0,
   initial: false,
   write: (writer, value) => writer.byte(value ? 1 : 0),
-  read: (reader) => reader.whole() !== 0,
+  read: (reader) => reader.int64() !== 0,
 }
 
-const wholes: Kind<number> = {
+const int64s: Kind<number> = {
   type: { kind: 'whole' },
   wire: 0,
   initial: 0,
   write: (writer, value) => {
     if (value >= 0) writer.natural(value)
-    else writeInteger(writer, BigInt(value))
+    else writeVarint64(writer, BigInt(value))
   },
-  read: (reader) => reader.whole(),
+  read: (reader) => reader.int64(),
 }
 
-const ids: Kind<bigint> = {
+const bigInt64s: Kind<bigint> = {
   type: { kind: 'id' },
   wire: 0,
   initial: 0n,
-  write: writeInteger,
+  write: writeVarint64,
   read: (reader) => reader.integer(),
 }
 
@@ -233,7 +233,7 @@ const texts: Kind<string> = {
 const sixtyFourBits = new DataView(new ArrayBuffer(8))
 
 /** A negative number is written as if it had no sign, in ten bytes. */
-function writeInteger(writer: Writer, value: bigint): void {
+function writeVarint64(writer: Writer, value: bigint): void {
   // Arithmetic on a bigint is slow, so it is split into two numbers first.
   sixtyFourBits.setBigInt64(0, value)
   let high = sixtyFourBits.getUint32(0)

@@ -1,6 +1,6 @@
 import type { Change } from './change.ts'
 import type { Cost } from './cost.ts'
-import type { History } from './mvcc-history.ts'
+import { isWithin, type KeyRange, rangeOf } from './key-range.ts'
 import {
   type KeyValue,
   type RangeRequest,
@@ -8,18 +8,18 @@ import {
   sortOrders,
   sortTargets,
 } from './messages.ts'
-import { isWithin, type KeyRange, rangeOf } from './key-range.ts'
+import type { MvccHistory } from './mvcc-history.ts'
 import { refusal } from './refusal.ts'
 
 /** @throws Refusal if the revision that is asked for is gone, or has not come yet */
-export function checkRevision(history: History, { revision }: RangeRequest): void {
+export function checkRevision(history: MvccHistory, { revision }: RangeRequest): void {
   if (revision <= 0) return
   if (revision > history.revision) throw refusal('futureRevision')
   if (revision < history.compacted) throw refusal('compacted')
 }
 
 /** The keys of a range, as they are now or were at a revision that `checkRevision` allows. */
-export function range(history: History, request: RangeRequest, cost: Cost): RangeResponse {
+export function range(history: MvccHistory, request: RangeRequest, cost: Cost): RangeResponse {
   const { limit, countOnly, keysOnly } = request
   const isWhole =
     request.sortTarget !== sortTargets.key || request.sortOrder === sortOrders.descending
@@ -50,7 +50,7 @@ interface Found {
 }
 
 function find(
-  history: History,
+  history: MvccHistory,
   request: Pick<RangeRequest, 'key' | 'rangeEnd' | 'revision'>,
   needed: number,
   cost: Cost,
@@ -81,7 +81,7 @@ function find(
 const passingShare = 1 / 4
 
 function versionAt(
-  history: History,
+  history: MvccHistory,
   latest: Change | undefined,
   revision: number,
   cost: Cost,
@@ -95,7 +95,7 @@ function versionAt(
 }
 
 /** How many more keys a range has now than it had at a revision. */
-function addedSince(history: History, keys: KeyRange, revision: number, cost: Cost): number {
+function addedSince(history: MvccHistory, keys: KeyRange, revision: number, cost: Cost): number {
   let added = 0
   for (const { key, version } of history.from(revision + 1)) {
     cost.touch(passingShare)
@@ -106,7 +106,7 @@ function addedSince(history: History, keys: KeyRange, revision: number, cost: Co
 
 /** The keys that a deletion or a comparison is about, as they are now. */
 export function currentIn(
-  history: History,
+  history: MvccHistory,
   keys: Pick<RangeRequest, 'key' | 'rangeEnd'>,
   cost: Cost,
 ): Change[] {
@@ -129,8 +129,8 @@ function passes(request: RangeRequest, { modRevision, createRevision }: KeyValue
 }
 
 /** A bound of 0 is none. */
-function isBetween(revision: number, least: number, most: number): boolean {
-  return (least === 0 || revision >= least) && (most === 0 || revision <= most)
+function isBetween(revision: number, min: number, max: number): boolean {
+  return (min === 0 || revision >= min) && (max === 0 || revision <= max)
 }
 
 function sorted({ sortTarget, sortOrder }: RangeRequest, found: Change[]): Change[] {

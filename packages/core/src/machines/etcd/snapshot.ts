@@ -5,10 +5,10 @@ import { Writer } from '../../model/schema/writer.ts'
 import { utf8Bytes } from '../../model/utf8.ts'
 import { decodeSnapshot } from '../key-value-snapshot.ts'
 import { joinPieces, PieceReader } from '../pieces.ts'
-import { History } from './mvcc-history.ts'
 import { HistoryBuilder } from './history-builder.ts'
 import { Leases } from './leases.ts'
-import { byteString, id, list, message, nested, whole } from './protobuf.ts'
+import { MvccHistory } from './mvcc-history.ts'
+import { bigInt64, byteString, int64, list, message, nested } from './protobuf.ts'
 
 /**
  * The first byte of a snapshot, to be changed with its format. Format 1 is that of `KeyValueStore`. Format 2 also
@@ -16,10 +16,10 @@ import { byteString, id, list, message, nested, whole } from './protobuf.ts'
  */
 const version = 3
 
-const lease = message({ id: id(1), ttlSeconds: whole(2) })
+const lease = message({ id: bigInt64(1), ttlSeconds: int64(2) })
 const beginning = message({
-  revision: whole(1),
-  compacted: whole(2),
+  revision: int64(1),
+  compacted: int64(2),
   leases: list(nested(3, lease)),
 })
 
@@ -32,7 +32,7 @@ const groupBytes = 32 << 10
  * @param settings the rest of the store's state, which is small
  */
 export function snapshotPieces(
-  history: History,
+  history: MvccHistory,
   leases: Leases,
   settings: Uint8Array,
 ): Generator<Uint8Array, void> {
@@ -66,7 +66,7 @@ function* readingGroups(
 
 /** What a snapshot holds. */
 export interface StoreState {
-  readonly history: History
+  readonly history: MvccHistory
   readonly leases: Leases
   readonly settings: Uint8Array
 }
@@ -80,7 +80,7 @@ export function* readingSnapshot(pieces: Iterable<Uint8Array>): Generator<void, 
   const leases = new Leases()
   const found = reader.byte()
   if (found === 1) {
-    const history = new History()
+    const history = new MvccHistory()
     for (const [key, value] of decodeSnapshot(
       joinPieces([Uint8Array.of(found), ...reader.rest()]),
     )) {

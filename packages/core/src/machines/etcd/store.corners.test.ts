@@ -2,7 +2,7 @@ import fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { decodeAnswer } from './answer.ts'
 import { calls, encodeCall } from './calls.ts'
-import { maxKeysARequest } from './cost.ts'
+import { maxKeysPerRequest } from './cost.ts'
 import { LeaseClock } from './lease-clock.ts'
 import {
   comparisonTargets,
@@ -25,7 +25,7 @@ function run(store: EtcdStore, call: number, type: Message<unknown>, request: ob
 
 test('a request that touches too many keys is refused whole, and pages of the same range are served', () => {
   const store = new EtcdStore()
-  for (let key = 0; key <= maxKeysARequest; key += 1) store.write(String(1e6 + key), '')
+  for (let key = 0; key <= maxKeysPerRequest; key += 1) store.write(String(1e6 + key), '')
   run(store, calls.put, putRequest, { key: 'last' })
   const all = { key: '1', rangeEnd: '2' }
   const success = [{ requestPut: { key: 'new' } }, { requestDeleteRange: all }]
@@ -37,7 +37,7 @@ test('a request that touches too many keys is refused whole, and pages of the sa
   const page = rangeResponse.decode(
     run(store, calls.range, rangeRequest, { ...all, limit: 2, revision: 2 }),
   )
-  expect(page).toMatchObject({ count: maxKeysARequest + 1, more: true })
+  expect(page).toMatchObject({ count: maxKeysPerRequest + 1, more: true })
 })
 
 test('a transaction cannot blow up its answer by reading its own put again and again', () => {

@@ -112,7 +112,7 @@ describe('revisions', () => {
 
   test('a range counts all, and returns as many as are asked for, in any order', () => {
     const store = new EtcdStore()
-    for (const [place, key] of ['d', 'b', 'c', 'a'].entries()) put(store, `k${key}`, `${place}`)
+    for (const [index, key] of ['d', 'b', 'c', 'a'].entries()) put(store, `k${key}`, `${index}`)
     const prefix = { key: 'k', rangeEnd: 'l' }
     expect(read(store, { ...prefix, limit: 2 })).toMatchObject({ count: 4, more: true })
     expect(values(store, { ...prefix, limit: 2 })).toEqual(['ka=3', 'kb=1'])
@@ -210,10 +210,10 @@ test('what can be read is what was there, and a copy from a snapshot is the same
       const store = new EtcdStore()
       const past = new Map([[1, new Map<string, string>()]])
       let compacted = 0
-      let taken: { readonly whole: Uint8Array; readonly pieces: Iterable<Uint8Array> } | undefined
-      for (const [place, { kind, ...rest }] of steps.entries()) {
+      let taken: { readonly int64: Uint8Array; readonly pieces: Iterable<Uint8Array> } | undefined
+      for (const [index, { kind, ...rest }] of steps.entries()) {
         // Pieces that are read later hold what was there when they were asked for.
-        if (place === early) taken = { whole: store.snapshot(), pieces: store.pieces() }
+        if (index === early) taken = { int64: store.snapshot(), pieces: store.pieces() }
         const content = new Map(past.get(store.revision))
         if (kind === 'compact') {
           const revision = Math.max(1, store.revision - (rest as { back: number }).back)
@@ -222,9 +222,9 @@ test('what can be read is what was there, and a copy from a snapshot is the same
           continue
         }
         const { key } = rest as { key: string }
-        if (kind === 'put') put(store, key, `${place}`)
+        if (kind === 'put') put(store, key, `${index}`)
         else remove(store, key)
-        if (kind === 'put') content.set(key, `${place}`)
+        if (kind === 'put') content.set(key, `${index}`)
         else content.delete(key)
         past.set(store.revision, content)
       }
@@ -240,7 +240,7 @@ test('what can be read is what was there, and a copy from a snapshot is the same
       }
       if (taken)
         expect(Uint8Array.from([...taken.pieces].flatMap((piece) => [...piece]))).toEqual(
-          taken.whole,
+          taken.int64,
         )
     }),
   )

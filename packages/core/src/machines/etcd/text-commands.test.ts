@@ -25,8 +25,8 @@ test('the commands of the key-value store are answered as it does, from an old s
     fc.property(fc.array(command, { maxLength: 40 }), limit, (commands, moment) => {
       const old = new KeyValueStore()
       const store = new EtcdStore()
-      for (const [place, asked] of commands.entries()) {
-        if (place === moment) store.restore(old.snapshot())
+      for (const [index, asked] of commands.entries()) {
+        if (index === moment) store.restore(old.snapshot())
         const bytes = encodeCommand(asked)
         expect(store.apply(bytes)).toEqual(old.apply(bytes))
         expect(store.query(bytes)).toEqual(old.query(bytes))

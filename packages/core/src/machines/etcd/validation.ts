@@ -1,10 +1,10 @@
 import { addAll } from '../../model/long-lists.ts'
-import type { DeleteRequest, Operation, PutRequest, RangeRequest, Transaction } from './messages.ts'
 import { isWithin, type KeyRange, rangeOf } from './key-range.ts'
+import type { DeleteRequest, Operation, PutRequest, RangeRequest, Transaction } from './messages.ts'
 import { Refusal, refusal } from './refusal.ts'
 
 /** A transaction has at most so many comparisons, and as many operations either way; those within it share them. */
-const mostOperations = 128
+const maxOperations = 128
 
 /** The limit for a transaction together with all those within it. */
 const maxSteps = 4_096
@@ -12,7 +12,7 @@ const maxSteps = 4_096
 /** @throws Refusal if a transaction is not well formed, whatever the store holds */
 export function checkTransaction(transaction: Transaction): void {
   if (stepsOf(transaction) > maxSteps) throw refusal('tooManyOperations')
-  checkParts(transaction, mostOperations)
+  checkParts(transaction, maxOperations)
   changesOf(transaction.success)
   changesOf(transaction.failure)
 }
