@@ -1,7 +1,8 @@
 /**
- * The service beside etcd: three nodes each on this machine, values of 100 bytes, 10,000 keys. The two take
- * turns, and each figure is the median of its rounds. `QUORATE_BENCH_PARTS=grpc,library,failover` picks parts.
- * The part `http2` runs only if it is named: it measures Quorate with `--node-http2`.
+ * Compares the service with etcd: three nodes each on this machine, values of 100 bytes, 10,000 keys. The
+ * two run alternately, and each figure is the median of its rounds.
+ * `QUORATE_BENCH_PARTS=grpc,library,failover` picks parts. The part `http2` runs only if it is named: it
+ * measures Quorate with `--node-http2`.
  */
 import { setTimeout as sleep } from 'node:timers/promises'
 import { installedEtcdVersion } from '../packages/cluster/src/etcd/testing/etcd-server.ts'
@@ -9,7 +10,7 @@ import { type Contender, leaderOf, processorMicros, startContender } from './ser
 import { drivers } from './service/drivers.ts'
 
 const keys = 10_000
-/** Code that runs once for each call is compiled for the last time after about so many. */
+/** V8 has finished optimizing the per-call code after about this many calls. */
 const settlingCalls = 20_000
 /** Many short rounds, since the speed of a shared machine changes within seconds. */
 const rounds = 15
@@ -29,7 +30,7 @@ const beside = ([etcd = 0, ours = 0]: readonly number[]) => [
   (ours / etcd).toFixed(2),
 ]
 
-/** Each client waits for its answer, and then asks again. */
+/** A closed-loop load: each client waits for its response before it sends the next request. */
 async function load(
   [contender, kind]: Pairing,
   operation: (typeof operations)[number],
@@ -67,7 +68,7 @@ async function compare(pairings: readonly Pairing[], counts: readonly number[]):
     'ratio',
   )
   for (const operation of operations) {
-    // Writes every key, and lets the compiler of Node.js settle, for many clients and for few.
+    // Writes every key, and warms up the JIT compiler, for many clients and for few.
     for (const pairing of pairings) {
       await load(pairing, operation, 64, keys)
       await load(

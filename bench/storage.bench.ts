@@ -24,7 +24,8 @@ const top = mkdtempSync(join(tmpdir(), 'quorate-storage-'))
 const [first, second] = (await freePorts(2)).map((port) => `127.0.0.1:${port}`)
 const running = new Set<ChildProcess>()
 
-// The node runs as a bundle, like the installed package. From the sources, a start first takes their types off.
+// The node runs as a bundle, like the installed package. From the sources, startup would include type
+// stripping.
 const bundle = join(import.meta.dirname, 'dist/storage-node')
 await build({
   input: join(import.meta.dirname, 'storage/measured-node.ts'),
@@ -73,7 +74,7 @@ async function measure(name: string, child: ChildProcess, command: Command): Pro
 try {
   printRow('', [
     'processor, s',
-    'bytes a put',
+    'bytes per put',
     'stall, ms',
     'with GC, ms',
     'by clock, ms',

@@ -1,4 +1,4 @@
-# Not tried with a container engine: see README.md.
+# Not tested with a container engine: see README.md.
 FROM node:24-slim
 COPY quorate-*.tgz /opt/quorate.tgz
 RUN npm install --global /opt/quorate.tgz && install -d -o node -g node /data

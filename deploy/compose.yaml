@@ -1,5 +1,5 @@
 # Three members for development, without TLS. Their ports are published to this machine only.
-# Not tried with a container engine: see README.md.
+# Not tested with a container engine: see README.md.
 x-member: &member
   build: .
   restart: unless-stopped

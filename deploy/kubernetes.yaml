@@ -1,5 +1,5 @@
 # Three members with TLS and a root password, for Kubernetes 1.28 and later.
-# Not tried on a cluster: see README.md.
+# Not tested on a cluster: see README.md.
 apiVersion: v1
 kind: Service
 metadata:

@@ -1,4 +1,4 @@
-/** A Raft node that measures itself. It takes a node's flags, and orders from its parent. */
+/** A Raft node that measures itself. It takes a node's flags, and commands from its parent. */
 import { readFileSync } from 'node:fs'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { getHeapStatistics } from 'node:v8'
@@ -12,7 +12,7 @@ export interface Command {
   readonly keys: number
 }
 
-/** What the node took since its last report. */
+/** The resources that the node used since its last report. */
 export interface Report {
   readonly processorMs: number
   readonly writtenBytes: number

@@ -68,7 +68,7 @@ export class ChaosCluster {
     return this.processes.nodes
   }
 
-  /** A client that knows these nodes. `stop` closes it. */
+  /** A client of these nodes only. `stop` closes it. */
   client(timeoutMs: number, nodes = this.nodes): Client {
     const endpoints = this.processes.endpoints.filter((_, node) => nodes.includes(node))
     const client = this.processes.connect({ endpoints, timeoutMs })
@@ -76,13 +76,13 @@ export class ChaosCluster {
     return client
   }
 
-  /** For each node, a client that knows no other. There are none where one node's word is not believed. */
+  /** One client pinned to each node. A Byzantine cluster has none, since a single node is not trusted. */
   pinnedClients(timeoutMs: number): Client[] {
     if (this.#options.protocol.clients?.signs) return []
     return this.nodes.map((node) => this.client(timeoutMs, [node]))
   }
 
-  /** A node that thinks it leads. */
+  /** A node that considers itself the leader. */
   async leader(): Promise<NodeId | undefined> {
     const statuses = await Promise.all(
       this.nodes.map((node) =>

@@ -1,4 +1,5 @@
-// The program of a node under chaos: the usual node, with a disk and a clock that take orders on standard input.
+// The entry point of a node under fault injection: a normal node whose disk and clock are controlled
+// through standard input.
 import { createInterface } from 'node:readline'
 import { runNode } from '@quorate/cluster/run-node'
 import { variantNamed } from '@quorate/core/protocols'

@@ -26,9 +26,9 @@ type InjectedFault = {
 /** What happened in a run, apart from its history. */
 export interface ChaosResult {
   readonly faults: InjectedFault[]
-  /** Of the clients that know all nodes. */
+  /** The requests of the clients that use all nodes. */
   readonly requests: RequestCounts
-  /** Of the clients that know one node each, and so share its faults. */
+  /** The requests of the clients that are pinned to one node, and so share its faults. */
   readonly pinnedRequests: RequestCounts
   readonly acknowledged: readonly string[]
   /** The acknowledged keys that some node lacks; absent if they could not be read. */
@@ -41,7 +41,7 @@ export interface ChaosResult {
 const recoveryMs = 60_000
 const requestMs = 15_000
 const pinnedRequestMs = 1_000
-/** How long a fault waits for the healthy nodes to go on. There may be too few of them. */
+/** How long a fault waits for the healthy nodes to make progress. There may be too few of them. */
 const divergenceMs = 5_000
 
 /**
@@ -126,7 +126,7 @@ class ChaosRun {
   async #injectFaults(): Promise<void> {
     const { kinds, rounds, durationMs } = this.#options
     const random = this.#random.split('faults')
-    // Every kind has its turn before any comes again.
+    // Every kind of fault is used once before any is repeated.
     let deck: FaultKind[] = []
     for (let round = 0; await this.#servesAgain(); round++) {
       if (round === rounds || performance.now() - this.#startedMs > durationMs) return

@@ -1,7 +1,7 @@
 import type { NodeId, Random } from '@quorate/core/model'
 import type { ChaosCluster } from './chaos-cluster.ts'
 
-/** What a fault works with. */
+/** The context of one injected fault. */
 export interface Round {
   readonly cluster: ChaosCluster
   readonly victim: NodeId
@@ -12,7 +12,7 @@ export interface Round {
   readonly last: () => Promise<void>
 }
 
-/** Each fault begins, lasts and ends: afterwards all nodes run again. */
+/** The faults to inject. Each one also heals, so that all nodes are running afterwards. */
 export const faults = {
   async kill({ cluster: { processes }, victim, note, last }) {
     note(`node ${victim} is killed`)

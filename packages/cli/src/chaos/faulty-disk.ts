@@ -2,13 +2,13 @@ import type { FileHandle } from 'node:fs/promises'
 import { Disk, DiskFile } from '@quorate/cluster'
 
 /**
- * Real files behind a cache that dies with the process. The system keeps what a killed process wrote, even if it
- * was never synced. This disk does not, so a kill loses as much of a file as a power cut would.
+ * Real files behind a write cache that dies with the process. The kernel keeps what a killed process wrote
+ * even without an fsync. This disk does not, so a kill loses as much as a power failure would.
  */
 export class FaultyDisk extends Disk {
   /** While set, every write fails. */
   isFull = false
-  /** Once set, only this share of the next write reaches its file, and then the power fails. */
+  /** Once set, only this fraction of the next write reaches its file, and then the power fails. */
   tornShare: number | undefined
   readonly cutPower: () => void
 

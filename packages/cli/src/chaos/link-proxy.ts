@@ -4,8 +4,8 @@ import { type AddressInfo, connect, createServer, type Socket } from 'node:net'
 const host = '127.0.0.1'
 
 /**
- * Carries one node's connections to another node. While it is cut, bytes vanish and neither end is told, as
- * with a broken cable.
+ * A TCP proxy for one node's connections to another. While it is cut, it drops bytes silently, like a
+ * broken cable.
  */
 export class LinkProxy {
   readonly #server = createServer({ noDelay: true }, (socket) => this.#accept(socket))

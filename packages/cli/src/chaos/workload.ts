@@ -24,7 +24,7 @@ export const clientProfiles = {
 } satisfies Record<string, ClientProfile>
 
 const keys = ['a', 'b', 'c']
-/** Jepsen's words for how an operation ends. */
+/** Jepsen's completion types. */
 const eventTypes = { done: 'ok', refused: 'fail', unknown: 'info' } as const
 
 /** What the clients do, written as a history that `quorate linearizable` reads. */
@@ -50,7 +50,10 @@ export class Workload {
     this.#record({ process: 'nemesis', type: 'info', f: kind, value: text })
   }
 
-  /** Reads, writes and swaps a few shared keys. No value is written twice, so each read names its write. */
+  /**
+   * Reads, writes and swaps a few shared keys. No value is written twice, so each read identifies the
+   * write that it saw.
+   */
   async contend(
     client: Client,
     random: Random,
@@ -81,7 +84,7 @@ export class Workload {
     }
   }
 
-  /** Writes new keys. The loss of a write to a shared key goes unseen once the next write covers it. */
+  /** Writes new keys. The loss of a write to a shared key goes unnoticed once the next write overwrites it. */
   async accumulate(client: Client, random: Random, counts: RequestCounts): Promise<void> {
     while (!this.#isOver) {
       const key = `kept/${++this.#values}`

@@ -25,8 +25,8 @@ interface Subject {
 }
 
 /**
- * A new authority, with one certificate for nodes and one for clients, in PEM. The authority's key is not
- * returned, so nobody can sign more certificates with it.
+ * Creates a certificate authority (CA), and one certificate each for nodes and clients, in PEM. The CA's
+ * key is not returned, so nobody can sign more certificates with it.
  * @param hosts the names and IP addresses under which the nodes are reached
  */
 export async function developmentCertificates(

@@ -7,7 +7,7 @@ import { usable, wholeNumber } from '../run/run-flags.ts'
 /** The size of a cluster on this machine, for commander. */
 export const nodesFlag = [
   '--nodes <n>',
-  'how many nodes, at most 9 [3, or 4 where nodes may lie]',
+  'number of nodes, at most 9 (default: 3, or 4 for Byzantine protocols)',
   wholeNumber('nodes', 1, 9),
 ] as const
 

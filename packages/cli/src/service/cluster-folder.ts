@@ -4,7 +4,7 @@ import { firstLine, plainReason, readText } from '../input/text-file.ts'
 import { UsageError } from '../process/exit-codes.ts'
 import { wholeNumber } from '../run/run-flags.ts'
 
-/** What `quorate up` remembers of a cluster, so that it starts the same way again and clients find it. */
+/** The settings that `quorate up` saves, so that a cluster restarts the same way and clients can find it. */
 export interface ClusterSettings {
   readonly protocol: string
   readonly nodes: number

@@ -23,7 +23,7 @@ import {
 } from './cluster-folder.ts'
 import { durationMs } from './duration-flag.ts'
 
-/** The flags of every command that speaks to a cluster. */
+/** The flags of every command that connects to a cluster. */
 export interface ConnectionFlags {
   readonly data?: string
   readonly port?: number
@@ -42,26 +42,26 @@ export interface ConnectionFlags {
 export function addConnectionFlags(command: Command, examples: readonly string[]): Command {
   return command
     .option('--json', 'print JSON')
-    .optionsGroup('Which cluster:')
-    .option('--data <folder>', `the one that quorate up runs there [${defaultFolder}]`)
-    .option('--port <n>', 'the node at this port of this machine', wholeNumber('port', 1, 65_535))
-    .option('--endpoints <list>', 'HOST:PORT,HOST:PORT,... [QUORATE_ENDPOINTS]')
-    .option('--ca <file>', 'use TLS, and trust this authority')
-    .option('--cert <file>', "this client's certificate")
-    .option('--key <file>', 'the key of that certificate')
-    .option('--keys <folder>', 'the signing keys of a cluster whose nodes may lie')
+    .optionsGroup('Connection:')
+    .option('--data <folder>', `data folder of quorate up (default: ${defaultFolder})`)
+    .option('--port <n>', 'client port of a local node', wholeNumber('port', 1, 65_535))
+    .option('--endpoints <list>', 'HOST:PORT,... (env: QUORATE_ENDPOINTS)')
+    .option('--ca <file>', 'use TLS, and trust this CA certificate')
+    .option('--cert <file>', 'client certificate')
+    .option('--key <file>', 'private key of the client certificate')
+    .option('--keys <folder>', 'signing keys of a Byzantine cluster')
     .option('--user <name>', 'log in as this user')
-    .option('--password-file <file>', 'holds the password [QUORATE_PASSWORD]')
+    .option('--password-file <file>', 'file with the password (env: QUORATE_PASSWORD)')
     .addOption(
-      new Option('--timeout <time>', 'how long a request may take [10s]')
+      new Option('--timeout <time>', 'request timeout (default: 10s)')
         .env('QUORATE_TIMEOUT')
         .argParser(durationMs('timeout', 60)),
     )
     .addHelpText(
       'after',
       `
-Exit codes: 0 done, 1 the answer is no, 2 wrong use or not allowed, 3 the
-cluster did not serve. After 3, the message says whether a write may have
+Exit codes: 0 success, 1 not found, 2 invalid usage or permission denied, 3 the
+cluster is unavailable. After 3, the message says whether a write may have
 happened.
 
 Examples:
@@ -100,7 +100,7 @@ function connectOptions(flags: ConnectionFlags): ConnectOptions {
   const folder = flags.data ?? defaultFolder
   const named = flags.endpoints ?? (flags.port && `127.0.0.1:${flags.port}`)
   const listed = named ?? (flags.data === undefined ? process.env.QUORATE_ENDPOINTS : undefined)
-  // The secrets of the local cluster never go to other addresses unasked.
+  // Never send the local cluster's credentials to other addresses unless the user asks for it.
   const defaultSettings = () => (listed ? undefined : readClusterSettings(folder))
   const local = flags.data === undefined ? defaultSettings() : existingClusterSettings(folder)
   const signs = local !== undefined && servedProtocol(local.protocol).clients?.signs

@@ -6,7 +6,7 @@ const lacksPrograms = ['etcdctl', 'curl'].some((program) => spawnSync(program, [
 const longTest = test.runIf(process.env.QUORATE_LONG_TESTS)
 const page = (name: string) => shellBlocksOf(`docs/service/${name}.md`).join('')
 
-/** Runs it on a free port, and with patience. */
+/** Runs it on a free port, with long timeouts. */
 async function outputOf(script: string): Promise<string> {
   const pollOptions = 'export ETCDCTL_DIAL_TIMEOUT=60s ETCDCTL_COMMAND_TIMEOUT=60s\n'
   return (await runInShell(pollOptions + script.replaceAll(':2379', ':$QUORATE_PORT'))).join('\n')

@@ -4,10 +4,10 @@ import { UsageError } from '../process/exit-codes.ts'
 /** The flag that skips `refuseExposure`, for commander. */
 export const insecureFlag = [
   '--insecure',
-  'allow other machines in without TLS and authentication',
+  'allow remote access without TLS and authentication',
 ] as const
 
-/** @throws UsageError if other machines could use the node without TLS, or without saying who they are */
+/** @throws UsageError if other machines could use the node without TLS, or without authentication */
 export function refuseExposure({ bind, tls, clientPort, rootPassword }: NodeOptions): void {
   if (isLoopback(bind)) return
   const reached = `other machines can reach ${bind}`

@@ -37,7 +37,7 @@ export async function asOwnerOf(folder: string, act: () => Promise<void>): Promi
 
 /** Stops that process, and waits until it has stopped its nodes. Returns false if there was none. */
 export async function stopOwnerOf(folder: string): Promise<boolean> {
-  // The lock is asked first: after a crash, the id in the file may belong to another program.
+  // Check the lock first: after a crash, the pid in the file may belong to another program.
   if (!hasOwner(folder)) return false
   const pid = Number.parseInt(readText(join(folder, 'up.pid')), 10)
   try {
@@ -68,7 +68,7 @@ function lockOf(folder: string): DirectoryLock {
   }
 }
 
-/** Watches over the nodes, with a file for each process id, until the signal comes or none is left. */
+/** Supervises the nodes, with a pid file for each, until the signal aborts or no node is left. */
 export async function keepRunning(cluster: Supervisor, options: SupervisionOptions): Promise<void> {
   const stop = () => {
     for (const node of cluster.nodes) cluster.signal(node, 'SIGTERM')

@@ -1,12 +1,12 @@
 import type { OpenStream, StreamListener } from './link.ts'
 
-/** What a call does, which decides whether it may be sent again. */
+/** The kind of call, which decides whether it may be retried. */
 type Effect =
-  /** Doing it twice does no harm. */
+  /** Idempotent. */
   | 'read'
-  /** It goes through the log under a name, so it runs once however often it is sent. */
+  /** Carries a request id, so retries are deduplicated. */
   | 'write'
-  /** It has no name, so it is sent again only if it certainly was not done. */
+  /** Has no request id, so it is retried only if it certainly had no effect. */
   | 'unnamed'
 
 export interface Call {
@@ -20,10 +20,10 @@ export interface Call {
   readonly what: string
 }
 
-/** The way from the library to the cluster. */
+/** Carries the library's calls to the cluster. */
 export interface Channel {
   /**
-   * Tries until there is a response or the time is over.
+   * Retries until there is a response or the timeout expires.
    * @throws RefusedError, UnknownOutcomeError or BadRequestError
    */
   call(call: Call): Promise<Uint8Array>

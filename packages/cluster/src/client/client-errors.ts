@@ -1,20 +1,20 @@
-/**
- * The request was certainly not done: all nodes refused it until the time ran out. It may be tried
- * again.
- */
+/** The request certainly had no effect: every node refused it until the timeout. It is safe to retry. */
 export class RefusedError extends Error {
   override readonly name = 'RefusedError'
 }
 
-/** It is unknown whether the request was done, or will be: it was sent, and no answer came in time. */
+/** The request was sent, but no response came in time. It may have taken effect, or may still do so. */
 export class UnknownOutcomeError extends Error {
   override readonly name = 'UnknownOutcomeError'
 }
 
-/** The request itself is wrong, and was not done. */
+/** The request is invalid or not permitted, and had no effect. */
 export class BadRequestError extends Error {
   override readonly name = 'BadRequestError'
 }
 
-/** The revision that a read or a watch needs was compacted away. Read the present state, and go on from there. */
+/**
+ * The revision that a read or a watch needs has been compacted. Read the current state, and continue from
+ * its revision.
+ */
 export class CompactedError extends BadRequestError {}

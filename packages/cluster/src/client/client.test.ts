@@ -157,7 +157,7 @@ describe('a write', () => {
     ])
   })
 
-  test('takes a new session if its own was forgotten, unless it may have run in the old one', async () => {
+  test('takes a new session if its own has expired, unless it may have run in the old one', async () => {
     const { client, relay, far } = await startWithRelay({ maxSessions: 1 })
     await client.put('other', '')
     expect(await far.put('k', 'first')).toEqual({ revision: 4 })
@@ -239,7 +239,7 @@ describe('a lock', () => {
     expect((await client.transaction({ when: [guard] })).succeeded).toBe(true)
   })
 
-  test('is left by who stops waiting, lost with its key, and released by close', async () => {
+  test('is left by a contender that cancels, lost with its key, and released by close', async () => {
     const { client, port } = await start()
     const contenders = async () => (await client.list('l/')).count
     const held = await client.lock('l', long)

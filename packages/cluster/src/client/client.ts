@@ -1,4 +1,5 @@
 import {
+  /** A member of the cluster. */
   type Member as MemberMessage,
   memberAddRequest,
   memberAddResponse,
@@ -16,7 +17,7 @@ import { Store } from './store.ts'
 import { streamMessages } from './stream-messages.ts'
 
 export interface Member {
-  /** In hexadecimal digits. */
+  /** The member id, in hexadecimal. */
   readonly id: string
   readonly name: string
   readonly peerUrls: readonly string[]
@@ -25,6 +26,7 @@ export interface Member {
   readonly isLearner: boolean
 }
 
+/** The status of one endpoint, or the error that prevented getting it. */
 export type EndpointStatus =
   | ({ readonly endpoint: string; readonly error: undefined } & NodeStatus)
   | { readonly endpoint: string; readonly error: string }
@@ -40,7 +42,7 @@ export class Client extends Store {
     this.#endpoints = endpoints
   }
 
-  /** Asks each endpoint once what it says about itself. */
+  /** Requests the status of each endpoint, without retries. */
   async status(): Promise<EndpointStatus[]> {
     return await Promise.all(
       this.#endpoints.map(async (node) => {
@@ -67,7 +69,7 @@ export class Client extends Store {
     return memberListResponse.decode(response).members.map(memberOf)
   }
 
-  /** Announces a new member, which its peers will reach at `peerUrl`. */
+  /** Adds a member that its peers will reach at `peerUrl`. */
   async addMember(
     peerUrl: string,
     { learner = false }: { readonly learner?: boolean | undefined } = {},
@@ -93,14 +95,14 @@ export class Client extends Store {
     await this.#change('remove', methods.memberRemove, id)
   }
 
-  /** Hands the leadership to a member. The present leader must be among the endpoints. */
+  /** Transfers leadership to a member. The current leader must be among the endpoints. */
   async moveLeader(id: string): Promise<void> {
     await this.#change('move the leadership to', methods.moveLeader, id)
   }
 
   /**
-   * A snapshot of the whole store, piece by piece.
-   * @throws RefusedError if it breaks off: the pieces so far are then of no use
+   * A snapshot of the whole store, in chunks.
+   * @throws RefusedError if the stream is interrupted; discard the chunks received so far
    */
   async *backup(): AsyncGenerator<Uint8Array, void> {
     const request = {

@@ -10,26 +10,27 @@ import { Login } from './login.ts'
 import { QuorumChannel } from './quorum-channel.ts'
 import { RetryingChannel } from './retrying-channel.ts'
 
+/** The options of `connect`. */
 export interface ConnectOptions {
   /** The client ports of some or all nodes: `HOST:PORT`, or `https://HOST:PORT` for TLS. */
   readonly endpoints: readonly string[]
-  /** Switches TLS on. The options are those of `node:tls`: `ca`, and `cert` with `key` for mutual TLS. */
+  /** Enables TLS. The options are those of `node:tls`: `ca`, and `cert` with `key` for mutual TLS. */
   readonly tls?: ConnectionOptions | undefined
   readonly user?: string | undefined
   readonly password?: string | undefined
   /**
-   * For a cluster whose nodes may lie: the directory with `public-keys` and `client-key.pem`. The endpoints
-   * must then be those of all nodes, in order.
+   * For a Byzantine cluster: the directory with `public-keys` and `client-key.pem`. The endpoints must
+   * then be those of all nodes, in order.
    */
   readonly keys?: string | undefined
-  /** How long a request may take, with all its attempts. 10 s by default. */
+  /** The timeout of a request, including all retries. Default: 10 s. */
   readonly timeoutMs?: number | undefined
-  /** If a node does not answer within this time, another one is asked. 2 s by default. */
+  /** The timeout of one attempt, after which another node is tried. Default: 2 s. */
   readonly attemptTimeoutMs?: number | undefined
 }
 
 /**
- * A client of a cluster. It connects with its first request. One client serves any number of requests at once.
+ * Creates a client. It connects on the first request, and supports any number of concurrent requests.
  * @throws BadRequestError if an option is wrong, NodeKeysError if the keys cannot be read
  */
 export function connect(options: ConnectOptions): Client {
@@ -52,7 +53,7 @@ export function connect(options: ConnectOptions): Client {
     timeoutMs: wholeNumber('timeoutMs', timeoutMs, 1),
     attemptTimeoutMs: Math.min(wholeNumber('attemptTimeoutMs', attemptTimeoutMs, 1), timeoutMs),
   }
-  // A liar must not fill the client's memory.
+  // A Byzantine node must not be able to exhaust the client's memory.
   const maxAnswerBytes = keys === undefined ? 1 << 30 : 64 << 20
   const nodes = parseEndpoints(endpoints).map(
     (address) => new Endpoint(address, { tls, maxAnswerBytes, ...timeouts }),

@@ -11,11 +11,11 @@ export interface EndpointOptions {
   readonly maxAnswerBytes: number
 }
 
-/** What a node says about itself. */
+/** The status that a node reports. */
 export interface NodeStatus {
-  /** Its id as a member, in hexadecimal digits. */
+  /** Its member id, in hexadecimal. */
   readonly id: string
-  /** The id of the member that it takes for the leader. */
+  /** The member id of the leader, as far as this node knows. */
   readonly leader: string | undefined
   readonly isLeader: boolean
   readonly isLearner: boolean
@@ -26,7 +26,7 @@ export interface NodeStatus {
   readonly sizeBytes: number
 }
 
-/** One address of the cluster. It connects when it is needed, and again after a loss. */
+/** One address of the cluster. It connects lazily, and reconnects after a lost connection. */
 export class Endpoint {
   readonly name: string
   readonly #address: EndpointAddress

@@ -4,6 +4,7 @@ import { BadRequestError } from './client-errors.ts'
 /** Text, which is stored as UTF-8, or any bytes. */
 export type Value = string | Uint8Array
 
+/** A key with its value and MVCC metadata. */
 export interface Entry {
   readonly key: string
   /** The value as text. */
@@ -16,7 +17,7 @@ export interface Entry {
   readonly modRevision: number
   /** How often it was put since it was created. */
   readonly version: number
-  /** The id of the lease that it ends with. */
+  /** The id of the lease that the key is attached to. */
   readonly lease: string | undefined
 }
 
@@ -40,8 +41,8 @@ export function entryOf({
 }
 
 /**
- * A key or value as the store's messages hold it: one character for each byte.
- * @throws BadRequestError if it could not be read back as it was given
+ * Converts a key or value to a byte string (one character per byte), as the protobuf messages hold it.
+ * @throws BadRequestError if the value would not survive the round trip
  */
 export function stored(value: Value): string {
   if (value instanceof Uint8Array) return Buffer.from(value).toString('latin1')
@@ -51,7 +52,7 @@ export function stored(value: Value): string {
     )
   }
   if (isAscii(value)) return value
-  if (!value.isWellFormed()) throw new BadRequestError('a string has half of a surrogate pair')
+  if (!value.isWellFormed()) throw new BadRequestError('a string contains a lone surrogate')
   return Buffer.from(value).toString('latin1')
 }
 
@@ -81,7 +82,7 @@ export function parseId(text: string): bigint {
   throw new BadRequestError(`'${text}' is not an id: an id has up to 16 hexadecimal digits`)
 }
 
-/** @throws BadRequestError unless the value is a whole number, `min` or more */
+/** @throws BadRequestError unless the value is an integer of at least `min` */
 export function wholeNumber(name: string, value: number, min = 0): number {
   if (Number.isSafeInteger(value) && value >= min) return value
   throw new BadRequestError(`${name} is ${value}: it must be a whole number, ${min} or more`)

@@ -8,15 +8,15 @@ import {
   UnknownOutcomeError,
 } from './client-errors.ts'
 
-/** What the error of one attempt says. */
+/** Classifies the error of one attempt. */
 export type Failure =
-  /** The request is wrong or forbidden: trying again will not help. */
+  /** The request is invalid or forbidden, so a retry will not help. */
   | 'wrong'
-  /** The store has no room. */
+  /** The store has exceeded its quota. */
   | 'full'
   /** This attempt did nothing, and a later one may succeed. */
   | 'not taken'
-  /** This attempt did nothing, because the cluster has forgotten its session. */
+  /** This attempt did nothing, because its session has expired. */
   | 'session expired'
   /** This attempt may have taken effect. */
   | 'unknown'
@@ -43,7 +43,7 @@ export function failureOf({ code, message }: CallError): Failure {
 }
 
 /**
- * The error that the user gets when a request is given up.
+ * The error that the user gets after the last attempt.
  * @param mayBeDone whether any attempt of it may have taken effect
  */
 export function finalError(what: string, last: CallError, mayBeDone: boolean): Error {
@@ -65,12 +65,12 @@ export function finalError(what: string, last: CallError, mayBeDone: boolean): E
   return new RefusedError(message, options)
 }
 
-/** @throws BadRequestError if a node would not even read the request, RefusedError if its time is over */
+/** @throws BadRequestError if the request is too large, RefusedError if its deadline has passed */
 export function checkSendable({ request, what }: Call, deadlineMs: number): void {
   if (performance.now() >= deadlineMs) {
     throw finalError(
       what,
-      new CallError(codes.deadlineExceeded, 'earlier requests took all its time'),
+      new CallError(codes.deadlineExceeded, 'it timed out while waiting for earlier requests'),
       false,
     )
   }

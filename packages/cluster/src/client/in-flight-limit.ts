@@ -1,4 +1,4 @@
-/** A request counts once more for every so many bytes. */
+/** A request takes one slot, and one more for each multiple of this size. */
 const bytesPerSlot = 8_192
 
 interface Waiter {
@@ -8,8 +8,8 @@ interface Waiter {
 }
 
 /**
- * Limits the requests that are under way. The others wait here, in order. Each write under way takes a session,
- * so without a limit one burst could make the cluster forget sessions that are still in use.
+ * A FIFO semaphore that limits the requests in flight. Each write in flight uses a session, so without a
+ * limit one burst could make the cluster expire sessions that are still in use.
  */
 export class InFlightLimit {
   #free: number

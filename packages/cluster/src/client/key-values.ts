@@ -30,19 +30,22 @@ import {
   transactionRequestOf,
 } from './transactions.ts'
 
+/** The options of a read. */
 export interface ReadOptions {
   /** Read the store as it was at this revision. */
   readonly revision?: number | undefined
-  /** Let the node answer from its own copy, which may be behind. This works without a majority. */
+  /** A serializable read: the node answers from its own copy, which may be stale. This works without a quorum. */
   readonly stale?: boolean | undefined
 }
 
+/** The options of `list`. */
 export interface ListOptions extends ReadOptions {
   readonly limit?: number | undefined
   /** Begin after this key: the last one of the previous page. */
   readonly after?: string | undefined
 }
 
+/** The result of `list`. */
 export interface Listing {
   /** In the order of the keys' bytes. */
   readonly entries: readonly Entry[]
@@ -137,7 +140,7 @@ export class KeyValues {
       .succeeded
   }
 
-  /** Checks conditions and runs steps, all at one moment. */
+  /** Checks the conditions and runs the steps atomically. */
   async transaction(given: Transaction): Promise<TransactionResult> {
     const request = transactionRequestOf(given)
     const response = await this.channel.call({
@@ -153,7 +156,7 @@ export class KeyValues {
     return { succeeded, revision: header?.revision ?? 0, entries }
   }
 
-  /** Forgets the history before a revision. */
+  /** Discards the history before a revision. */
   async compact(revision: number): Promise<void> {
     const request = compactionRequest.encode({ revision: wholeNumber('revision', revision, 1) })
     await this.#write(`compact ${revision}`, methods.compact, request)

@@ -10,12 +10,12 @@ interface Reached {
   readonly status: NodeStatus
 }
 
-/** While the client is in use, it asks all nodes for their status this often. */
+/** While the client is in use, it polls the status of all nodes at this interval. */
 const probeIntervalMs = 1_000
 
 /**
- * Finds the leader among the endpoints. Any other node would pass a request on, so this is about speed, and
- * about leaving a node that is cut off. It dials only the endpoints that it was given.
+ * Routes calls to the leader. Any other node would forward them, so this serves to save a hop and to leave
+ * a partitioned node. It dials only the configured endpoints.
  */
 export class LeaderRoute implements Route {
   readonly #endpoints: readonly Endpoint[]
@@ -78,7 +78,7 @@ export class LeaderRoute implements Route {
   #probeIfUsed(): void {
     const watched = [...this.#reached.values()].filter(({ link }) => link.hasStreams)
     for (const { link, status } of watched) {
-      // A watch on a node that is cut off would be silent for ever. Closed, it resumes at the leader.
+      // A watch on a partitioned node would stay silent. Closing the link makes it resume on the leader.
       const best = this.#best?.status
       const isCutOff = best?.isLeader && (status.leader === undefined || status.term < best.term)
       if (isCutOff) link.close('the node has lost its leader')
@@ -88,7 +88,7 @@ export class LeaderRoute implements Route {
     this.#wasUsed = false
   }
 
-  /** Asks all nodes. Resolves when the first has answered, or all have failed. */
+  /** Probes all nodes. Resolves when the first has responded, or all have failed. */
   async #probeAll(): Promise<void> {
     for (const endpoint of this.#endpoints) {
       if (!this.#probes.has(endpoint)) this.#probes.set(endpoint, this.#probe(endpoint))

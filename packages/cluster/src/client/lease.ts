@@ -9,15 +9,18 @@ import { leaseKeepAliveRequest, leaseKeepAliveResponse, methods } from '../wire/
 import type { Channel } from './channel.ts'
 import { idText, wholeNumber } from './entries.ts'
 
-/** Timers of Node.js cannot wait longer. */
+/** The longest delay that `setTimeout` accepts. */
 const maxTimerMs = 2 ** 31 - 1
-/** The holder gives a lease up a little early, since its clock may be slower than the leader's. */
+/** The holder considers a lease expired slightly early, since its clock may be slower than the leader's. */
 const trustedShare = 0.95
 
-/** A lease that is renewed until it is revoked. When it ends, the cluster deletes the keys that were put with it. */
+/**
+ * A lease that sends keep-alives until it is revoked. When it ends, the cluster deletes the keys attached
+ * to it.
+ */
 export class Lease {
   readonly id: string
-  /** As granted: the cluster has a minimum. */
+  /** The granted TTL, which may be longer than requested: the cluster has a minimum. */
   readonly ttlSeconds: number
   readonly #number: bigint
   readonly #channel: Channel
@@ -50,7 +53,7 @@ export class Lease {
     return this.#end.signal
   }
 
-  /** Ends the lease now. If that fails, it still ends when its time is over. */
+  /** Ends the lease now. If that fails, it still ends when its TTL expires. */
   async revoke(): Promise<void> {
     this.#giveUp('was revoked')
     const request = leaseRevokeRequest.encode({ ID: this.#number })
@@ -96,7 +99,7 @@ export class Lease {
     }
   }
 
-  /** The time counts from when the request was sent, so the holder's count ends before the leader's. */
+  /** The TTL counts from when the request was sent, so the lease expires here before it does on the leader. */
   #liveFrom(sentMs: number): void {
     clearTimeout(this.#expiry)
     const leftMs = Math.max(0, sentMs + this.#lifeMs - performance.now())

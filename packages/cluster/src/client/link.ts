@@ -27,7 +27,7 @@ interface Waiting {
   reject(error: CallError): void
 }
 
-/** How often overdue calls are looked for. One timer for all costs less than one for each. */
+/** How often calls are checked for timeouts. One shared timer is cheaper than one per call. */
 const sweepMs = 25
 const hint = ' (is this a client port of Quorate, and do the TLS settings match?)'
 const maxHandshakeBytes = 1_024
@@ -64,7 +64,7 @@ export class Link {
     socket.on('close', () => this.close(`the connection was closed${this.#isNew ? hint : ''}`))
   }
 
-  /** Whether the node has not answered the greeting yet. */
+  /** Whether the handshake is still in progress. */
   get #isNew(): boolean {
     return this.#decoder.maxBytes === maxHandshakeBytes
   }
@@ -77,7 +77,7 @@ export class Link {
     return this.#streams.size > 0
   }
 
-  /** For how long the node has sent nothing. */
+  /** The time since the node last sent anything. */
   get silentMs(): number {
     return performance.now() - this.#lastReceivedMs
   }
@@ -86,7 +86,7 @@ export class Link {
     return this.#batch.unsentBytes
   }
 
-  /** Must succeed before anything else is sent. */
+  /** Performs the handshake, which must succeed before anything else is sent. */
   async greet(timeoutMs: number, maxAnswerBytes: number): Promise<void> {
     this.#lastId += 1
     await this.#ask({ kind: 'hello', id: this.#lastId, version: wireVersion }, timeoutMs)

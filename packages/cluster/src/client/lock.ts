@@ -7,10 +7,11 @@ import type { Store } from './store.ts'
 import type { Condition } from './transactions.ts'
 
 /**
- * Locks as `etcdctl lock` makes them, so that both exclude each other. Each contender puts the key `NAME/LEASE`
- * with its lease. The oldest key holds the lock, and every other contender watches the key just ahead of its own.
+ * Distributed locks, compatible with `etcdctl lock`. Each contender puts the key `NAME/LEASE` with its
+ * lease. The oldest key holds the lock, and every other contender watches the key just ahead of its own.
  */
 
+/** The options of `lock` and `elect`. */
 export interface LockOptions {
   /** If the holder dies, the lock is free after this time. 10 by default. */
   readonly ttlSeconds?: number | undefined
@@ -18,6 +19,7 @@ export interface LockOptions {
   readonly signal?: AbortSignal | undefined
 }
 
+/** A lock that is held. */
 export interface Lock {
   /** The fencing token: it is greater than that of every earlier holder. */
   readonly token: number
@@ -74,7 +76,7 @@ export async function contenders(store: Store, name: string): Promise<Entry[]> {
     .sort((left, right) => left.createRevision - right.createRevision)
 }
 
-/** Returns undefined if the place in the line was lost. */
+/** Returns undefined if the contender lost its position in the queue. */
 async function waitInQueue(
   store: Store,
   name: string,
@@ -94,7 +96,7 @@ async function waitInQueue(
       continue
     }
     const release = () => lease.revoke()
-    // Someone may delete the key by hand. The holder must hear of that.
+    // Someone may delete the key by hand. The holder must be notified of that.
     untilDeleted(store, own, signal)
       .finally(() => void (signal.aborted || release().catch(() => {})))
       .catch(() => {})

@@ -3,7 +3,7 @@ import { authenticateRequest, authenticateResponse, methods } from '../wire/etcd
 import { type CallError, codes } from '../wire/method.ts'
 import type { Link } from './link.ts'
 
-/** A user's token. It is fetched when it is first needed, and all nodes take it. */
+/** A user's auth token. It is fetched on first use, and is valid on every node. */
 export class Login {
   readonly #request: Uint8Array
   /** Empty while authentication is off. */
@@ -15,7 +15,10 @@ export class Login {
     this.#request = authenticateRequest.encode({ name, password })
   }
 
-  /** The link, once it acts as this user. @throws CallError */
+  /**
+   * Resolves to the link once it is authenticated as this user.
+   * @throws CallError
+   */
   authorize(link: Link, timeoutMs: number): Promise<Link> {
     const authorized = this.#links.get(link) ?? this.#logIn(link, timeoutMs)
     this.#links.set(link, authorized)

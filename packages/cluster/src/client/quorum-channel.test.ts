@@ -16,7 +16,7 @@ const earlySnapshots: Record<string, Record<string, number>> = {
 }
 const protocols = Object.keys(earlySnapshots)
 
-async function start(protocol: string, liars: readonly number[], attack = 'equivocates') {
+async function start(protocol: string, byzantine: readonly number[], attack = 'equivocates') {
   const cluster = await startCluster({
     protocol,
     nodes: 4,
@@ -25,7 +25,7 @@ async function start(protocol: string, liars: readonly number[], attack = 'equiv
       ...earlySnapshots[protocol],
     },
     program: new URL('../testing/byzantine-node.ts', import.meta.url),
-    flags: (node) => [`--lies=${liars.includes(node) ? attack : ''}`],
+    flags: (node) => [`--attack=${byzantine.includes(node) ? attack : ''}`],
   })
   const ports = cluster.clientAddresses.map(({ port }) => port)
   const keys = cluster.keysDirectory as string
@@ -52,9 +52,9 @@ test.each(isLong ? attacks : attacks.slice(0, 1))(
     await expect(clientOf(ports, { keys: stranger }).put('k', 'mine')).rejects.toThrow(
       'client-keys',
     )
-    await expect(clientOf(ports).get('k')).rejects.toThrow('may lie')
-    await expect((await client.watch('k')).next()).rejects.toThrow('may lie')
-    expect(await cluster.ask(1, 'get k')).toMatch(/^error .* may lie/)
+    await expect(clientOf(ports).get('k')).rejects.toThrow('Byzantine')
+    await expect((await client.watch('k')).next()).rejects.toThrow('Byzantine')
+    expect(await cluster.ask(1, 'get k')).toMatch(/^error .* Byzantine/)
     expect(() => clientOf(ports.slice(1), { keys })).toThrow('the cluster has 4 nodes')
     // Each answer is then signed with another key than the expected one.
     await expect(clientOf(ports.toReversed(), { keys }).delete('none')).rejects.toThrow(
@@ -66,7 +66,7 @@ test.each(isLong ? attacks : attacks.slice(0, 1))(
   },
 )
 
-test.runIf(isLong)('two liars of four are believed', async () => {
+test.runIf(isLong)('two Byzantine nodes of four can deceive the client', async () => {
   const { client } = await start('pbft', [0, 1])
   expect(await client.get('k')).toBe('lie')
 })

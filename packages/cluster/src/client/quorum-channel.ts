@@ -29,10 +29,10 @@ const commands = new Map<string, number>([
 ])
 
 const retryMs = 100
-/** A node that leaves so much unread loses its connection, so that it cannot fill the client's memory. */
+/** A node that leaves this much unread is disconnected, so that it cannot exhaust the client's memory. */
 const maxUnsentBytes = 64 << 20
 
-/** One request, while it is put to all nodes. */
+/** The state of one request that is broadcast to all nodes. */
 interface Poll {
   readonly call: Uint8Array
   readonly deadlineMs: number
@@ -44,8 +44,8 @@ interface Poll {
 }
 
 /**
- * Sends each signed request to all n nodes, and believes an answer that f + 1 of them have signed, where
- * n > 3f. One of those is honest (Castro and Liskov 1999, §4.1).
+ * Sends each signed request to all n nodes, and accepts a reply that f + 1 of them have signed, where n >
+ * 3f. One of those is honest (Castro and Liskov 1999, §4.1).
  */
 export class QuorumChannel implements Channel {
   readonly #endpoints: readonly Endpoint[]
@@ -140,7 +140,7 @@ export class QuorumChannel implements Channel {
       ...new Set(poll.errors.values()),
     ]
     const reason = this.#isClosed ? 'the client is closed' : reasons.join('; ')
-    // Whatever a node says, it may have passed the request on.
+    // Whatever a node reports, it may have forwarded the request.
     throw finalError(
       what,
       new CallError(codes.unavailable, reason),
@@ -162,7 +162,7 @@ export class QuorumChannel implements Channel {
         if (this.#keys.verify(node, replyStatement(poll.call, verdict), signature)) return verdict
         throw new Error(`${endpoint.name} does not sign with the key of node ${node}`)
       } catch (error) {
-        // The text may be a liar's.
+        // The message may come from a Byzantine node, so truncate and sanitize it.
         poll.errors.set(
           endpoint,
           (error as Error).message.slice(0, 200).replaceAll(/\p{Cc}/gu, ' '),
@@ -175,7 +175,7 @@ export class QuorumChannel implements Channel {
   }
 }
 
-/** The store's answer as a response of etcd's API. */
+/** Converts the store's result to a response of etcd's API. */
 function responseOf(what: string, result: Uint8Array): Uint8Array {
   const { code, revision, body } = decodeAnswer(result)
   if (code !== 0) throw finalError(what, new CallError(code, Buffer.from(body).toString()), false)
@@ -185,6 +185,6 @@ function responseOf(what: string, result: Uint8Array): Uint8Array {
 
 function notServed(): BadRequestError {
   return new BadRequestError(
-    'a cluster whose nodes may lie serves reads, writes, transactions and its status, and nothing else',
+    'a Byzantine cluster supports only reads, writes, transactions and status',
   )
 }

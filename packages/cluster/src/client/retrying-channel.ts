@@ -7,14 +7,14 @@ import { InFlightLimit } from './in-flight-limit.ts'
 import type { Link, OpenStream, StreamListener } from './link.ts'
 import { Sessions } from './sessions.ts'
 
-/** A node that takes calls. */
+/** A node that accepts calls. */
 export type Target = Pick<Link, 'call' | 'open'>
 
-/** Chooses the node to ask. */
+/** Chooses the node for the next attempt. */
 export interface Route {
   /** @throws CallError if no node is reached in time */
   target(timeoutMs: number): Target | Promise<Target>
-  /** Takes note of a failed attempt, and says what it means. */
+  /** Records a failed attempt, and classifies its error. */
   failed(target: Target, error: CallError): Failure
   close(): void
 }
@@ -26,7 +26,7 @@ export interface Timeouts {
 
 const maxPauseMs = 100
 
-/** Sends a call again for as long as that is safe, and keeps track of whether it may have been done. */
+/** Retries a call for as long as that is safe, and tracks whether it may have taken effect. */
 export class RetryingChannel implements Channel {
   readonly #route: Route
   readonly #timeouts: Timeouts
@@ -42,7 +42,8 @@ export class RetryingChannel implements Channel {
   call(call: Call): Promise<Uint8Array> {
     const deadlineMs = performance.now() + this.#timeouts.timeoutMs
     const send = () => this.#send(call, deadlineMs)
-    // A burst of other requests must not cost a lease.
+    // Keep-alives bypass the in-flight limit, so that a burst of other requests cannot make a lease
+    // expire.
     return call.method === methods.leaseKeepAlive ? send() : this.#inFlight.run(call.request, send)
   }
 
@@ -68,7 +69,7 @@ export class RetryingChannel implements Channel {
         if (!(error instanceof CallError)) throw error
         const failure = target ? this.#route.failed(target, error) : failureOf(error)
         if (target && failure === 'unknown' && effect !== 'read') mayBeDone = true
-        // Without a name that the cluster remembers, a second attempt could run it twice.
+        // Without a request id that the cluster remembers, a retry could apply the call twice.
         const isUnsafe = mayBeDone && (effect === 'unnamed' || failure === 'session expired')
         if (isUnsafe || !(await this.#pause(failure, attempt, deadlineMs))) {
           throw finalError(what, error, mayBeDone)
@@ -103,7 +104,7 @@ export class RetryingChannel implements Channel {
     return this.#route.target(deadlineMs - performance.now())
   }
 
-  /** Waits before the next attempt. Returns false if there is no point in one. */
+  /** Backs off before the next attempt. Returns false if a retry is pointless. */
   async #pause(failure: Failure, attempt: number, deadlineMs: number): Promise<boolean> {
     const pauseMs = Math.min(10 * attempt, maxPauseMs)
     if (failure === 'wrong' || failure === 'full' || this.#isClosed) return false

@@ -1,7 +1,10 @@
 import { randomInt } from 'node:crypto'
 import type { RequestId } from '@quorate/core/model'
 
-/** Names for writes. Each session has one request at a time, numbered from 1 (Ongaro 2014, §6.3). */
+/**
+ * Allocates request ids for writes. Each client session has one request in flight, numbered from 1 (Ongaro
+ * 2014, §6.3).
+ */
 export class Sessions {
   readonly #newClient: () => number
   /** The last request of each session that is not in use. */
@@ -21,7 +24,7 @@ export class Sessions {
     this.#idle.push(name)
   }
 
-  /** A name in a new session, after the cluster has forgotten one. It has probably forgotten the idle ones too. */
+  /** A request id in a new session, after one has expired. The idle sessions have probably expired too. */
   takeNew(): RequestId {
     this.#idle = []
     return this.take()

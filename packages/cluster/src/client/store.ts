@@ -8,7 +8,7 @@ import { Lease } from './lease.ts'
 import { acquire, contenders, type Lock, type LockOptions } from './lock.ts'
 import { type Change, Watch, type WatchOptions } from './watch.ts'
 
-/** `close` waits this long for its leases to be revoked. After that they end by themselves. */
+/** `close` waits this long for its leases to be revoked. After that they are left to expire. */
 const revokeMs = 2_000
 
 /** The replicated store with watches, leases, locks and elections: what a client and a replica both offer. */
@@ -68,7 +68,7 @@ export class Store extends KeyValues {
     }
   }
 
-  /** Who has won an election or holds a lock now; undefined if nobody does. */
+  /** The current winner of an election or holder of a lock; undefined if there is none. */
   async leader(
     name: string,
   ): Promise<{ readonly value: string; readonly token: number } | undefined> {

@@ -6,7 +6,7 @@ export interface StreamRequest {
   readonly request: Uint8Array
   /** Sent once a second for as long as the stream is open. */
   readonly keepAlive?: Uint8Array
-  /** The stream fails when its reader is further behind than this. What came before is still read. */
+  /** The stream fails if more than this is buffered. Messages that are already buffered are still delivered. */
   readonly maxUnreadBytes: number
   /** Any of them ends the stream, without an error. */
   readonly signals: readonly AbortSignal[]

@@ -3,6 +3,7 @@ import {
   comparisons,
   comparisonTargets,
   type Operation,
+  /** An atomic if-then-else: `do` runs if all conditions in `when` hold, and `otherwise` runs if not. */
   type Transaction as TransactionRequest,
 } from '@quorate/core/machines/etcd'
 import { BadRequestError } from './client-errors.ts'
@@ -16,11 +17,13 @@ export type Condition = { readonly key: string; readonly is?: '=' | '!=' | '<' |
   | { readonly modRevision: number }
 )
 
+/** The options of a put. */
 export interface PutOptions {
   /** The key is deleted when this lease ends. */
   readonly lease?: { readonly id: string } | undefined
 }
 
+/** One operation of a transaction. */
 export type Step =
   | ({ readonly put: string; readonly value: Value } & PutOptions)
   | { readonly get: string }
@@ -33,11 +36,12 @@ export interface Transaction {
   readonly otherwise?: readonly Step[]
 }
 
+/** The result of a transaction. */
 export interface TransactionResult {
   /** Whether all conditions held. */
   readonly succeeded: boolean
   readonly revision: number
-  /** What each `get` that ran has found, in order. */
+  /** The result of each `get` that ran, in order. */
   readonly entries: readonly (Entry | undefined)[]
 }
 
@@ -87,7 +91,7 @@ function compareOf({ key, is = '=', ...compared }: Condition): Compare {
   return compare as Compare
 }
 
-/** Fields that are left out are encoded as their initial values. */
+/** Omitted fields get their protobuf defaults. */
 function operationOf(step: Step): Operation {
   if ('put' in step) return { requestPut: putOf(step.put, step.value, step) } as Operation
   if ('get' in step) return { requestRange: { key: stored(step.get) } } as Operation

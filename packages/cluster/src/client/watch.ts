@@ -14,6 +14,7 @@ import { type Entry, entryOf, prefixRange, stored, wholeNumber } from './entries
 import { failureOf, finalError, isOutage } from './failures.ts'
 import { streamMessages } from './stream-messages.ts'
 
+/** The options of `watch`. */
 export interface WatchOptions {
   /** Watch all keys that begin with the given one. */
   readonly prefix?: boolean | undefined
@@ -31,12 +32,12 @@ export interface Change extends Entry {
 
 const needsLogin = /invalid auth token|user name is empty/
 const resumeMs = 50
-/** A reader that is further behind gets the rest from the store's history later. */
+/** A consumer that falls further behind catches up from the store's history later. */
 const maxUnreadBytes = 4 << 20
-/** The id in the answer to a request for progress. */
+/** The watch id in a progress notification. */
 const progressId = -1
 
-/** A watch that outlives its connections: it asks the next node for the first revision that it has not seen. */
+/** A watch that survives reconnects: it resumes on the next node at the first revision that it has not seen. */
 export class Watch {
   readonly #channel: Channel
   readonly #what: string
@@ -96,7 +97,8 @@ export class Watch {
     const messages = streamMessages(this.#channel, {
       method: methods.watch,
       request: watchRequest.encode({ createRequest }),
-      // Without progress, the watch of a quiet key would resume at a revision that was compacted long ago.
+      // Without progress notifications, a watch on an idle key would resume at a revision that was
+      // compacted long ago.
       keepAlive: watchRequest.encode({ progressRequest: {} }),
       maxUnreadBytes,
       signals: this.#signals,

@@ -3,19 +3,19 @@ import { protocolNamed } from '@quorate/core/protocols'
 import { type GivenFlags, NodeOptionsError, optionalNumber, parseNatural } from './flag-values.ts'
 import { readPasswordFile } from './password-file.ts'
 
-/** How much history is kept. */
+/** How much MVCC history auto-compaction keeps. */
 export type Retention = { readonly revisions: number } | { readonly ageMs: number }
 
-/** The options of a node that concern its clients. */
+/** The options for serving clients. */
 export interface ClientOptions {
   /** The port for clients; 0 for none. */
   readonly clientPort: number
   readonly allowFaults: boolean
-  /** With it, the node demands authentication from its first request. It is the first password of the user `root`. */
+  /** The initial password of the user `root`. If set, authentication is required from the first request on. */
   readonly rootPassword?: string | undefined
-  /** A store of more bytes takes no more puts. */
+  /** Puts are refused once the store is larger than this. */
   readonly quotaBytes?: number | undefined
-  /** Whether gRPC runs on the HTTP/2 of Node.js, which is slower than ours. */
+  /** Whether gRPC runs on `node:http2` instead of the faster built-in HTTP/2 server. */
   readonly usesNodeHttp2?: boolean | undefined
   readonly retention?: Retention | undefined
 }

@@ -1,4 +1,4 @@
-/** Wrong flags. The message is one line that says what would be right. */
+/** Invalid flags. The one-line message says how to correct them. */
 export class NodeOptionsError extends Error {
   override readonly name = 'NodeOptionsError'
 }

@@ -7,7 +7,7 @@ function parse(flags: string) {
 
 const enough = '--protocol raft --nodes 10.0.0.1:7000,[::1]:7001 --id 1 --data x'
 
-test('flags become options, with what is left out as usual', () => {
+test('flags become options, with defaults for those that are omitted', () => {
   const options = parse(`${enough} --client-port 8000 --param heartbeatMs=20 --allow-faults`)
   expect(options).toMatchObject({
     self: 1,

@@ -16,7 +16,7 @@ import { type ClientOptions, clientFlags, clientUsage, parseClientFlags } from '
 import { NodeOptionsError, optionalNumber, parseNatural, required } from './flag-values.ts'
 import { parseTlsFlags, tlsFlags } from './tls-flags.ts'
 
-/** All that decides how one node runs. */
+/** The configuration of one node. `parseNodeOptions` builds it from command-line flags. */
 export interface NodeOptions extends ClientOptions {
   readonly protocol: Protocol
   readonly self: number
@@ -32,12 +32,12 @@ export interface NodeOptions extends ClientOptions {
   readonly publicKeysPath: string | undefined
   readonly hashesPerSecond: number | undefined
   readonly checkpointBytes: number | undefined
-  /** Whether to end when standard input ends, that is, when the process that started this one has ended. */
+  /** Whether to exit when standard input closes, which happens when the parent process exits. */
   readonly endWithInput: boolean
   /** Used only if the directory is empty. The node gets its number from the cluster: see `host.self`. */
   readonly join?: JoinOptions
   readonly tls?: NodeTls
-  /** The machine to replicate, in its empty state. By default, a key-value store. */
+  /** The state machine to replicate, in its initial state. Default: a key-value store. */
   readonly application?: StateMachine
   readonly disk?: Disk
   /** Added to the clock that the protocol reads, to test it with a clock that jumps. */
@@ -50,12 +50,13 @@ export interface JoinOptions {
   readonly through: readonly Address[]
   /** The lost member that this node replaces. By default, the one at this node's address, if any. */
   readonly replaces?: NodeId | undefined
-  /** True if `addresses` holds only this node's own address, and not those of the founders. */
+  /** True if `addresses` holds only this node's own address, and not those of the initial members. */
   readonly knowsNoPeers: boolean
 }
 
 export { NodeOptionsError }
 
+/** The flags of a node, as a usage text. */
 export const nodeUsage = `--protocol NAME --id N --data DIR
   --nodes HOST:PORT,HOST:PORT,... [--bind ADDRESS]
   [--join HOST:PORT,... [--replace N] [--listen HOST:PORT]]
@@ -83,7 +84,7 @@ const flags = {
   'end-with-input': { type: 'boolean' },
 } as const
 
-/** @throws NodeOptionsError */
+/** Parses the flags of `quorate node`. @throws NodeOptionsError */
 export function parseNodeOptions(argv: readonly string[]): NodeOptions {
   const given = parseFlags(argv)
   const protocol = parseProtocol(required(given.protocol, '--protocol NAME'))
@@ -183,7 +184,7 @@ function parseAddresses(flag: string, text: string): Address[] {
 const processParameters = {
   // Here a node's clock counts from 1970.
   clockOriginSeconds: 0,
-  // After a restart Raft applies its whole log again. So many entries take a few milliseconds.
+  // After a restart, Raft applies its whole log again. A batch of this size takes a few milliseconds.
   maxAppliedAtOnce: 500,
   batchWrites: 1,
 }

@@ -3,8 +3,9 @@ import { closeSync, openSync, readSync } from 'node:fs'
 const maxBytes = 65_536
 
 /**
- * The first line of a file, exactly as it is. Nodes and commands both use this, so they agree on a password.
- * @param refuse makes the error, given what is wrong with the file
+ * The first line of a file, exactly as it is. Nodes and commands both use this, so they agree on a
+ * password.
+ * @param refuse builds the error from a description of the problem
  */
 export function readPasswordFile(path: string, refuse: (problem: string) => Error): string {
   let text: string | undefined

@@ -27,11 +27,11 @@ interface OpenStream {
   end(error?: CallError): void
 }
 
-/** Every call of every door passes here: it is counted, held to the limits, and its caller is identified. */
+/** Admission control for gRPC, HTTP and library calls: limits, authentication, metrics. */
 export class AdmissionControl {
-  /** Unary calls without an answer yet. */
+  /** Unary calls in flight. */
   running = 0
-  /** While `draining` it takes no new streams, and once `closed` nothing. */
+  /** While `draining`, new streams are refused. Once `closed`, all calls are. */
   state: 'open' | 'draining' | 'closed' = 'open'
   readonly streams = new Set<OpenStream>()
   readonly #backend: Backend
@@ -99,7 +99,8 @@ export class AdmissionControl {
     const check = (call: Call): Call | Promise<Call> => {
       store.rightsOf(call.user())
       if (access === 'users') return call
-      // Not all of these calls go through the log, so the latest accounts are asked here.
+      // Not all root calls go through the log, so check against the latest accounts with a linearizable
+      // read.
       return this.#backend.read(call, () => {
         store.rightsOf(call.user()).demandRoot()
         return call

@@ -24,7 +24,7 @@ function fileWith(text: string): string {
 const startGuarded = (nodes = 1) =>
   startService({ nodes, flags: ['--root-password-file', fileWith('\ufeffpass: wörd\r\n')] })
 
-test('with a root password, no door and no method serves a stranger, from the first request on', async () => {
+test('with a root password, no transport and no method serves an anonymous client, from the first request on', async () => {
   const { url, port, grpc, service } = await startGuarded()
   const lines = rawClient(port)
   lines.socket.end('put a b\n')
@@ -54,7 +54,7 @@ test('with a root password, no door and no method serves a stranger, from the fi
   })
 })
 
-test('a user has the same rights on every node, until they are taken away', async () => {
+test('a user has the same permissions on every node, until they are revoked', async () => {
   const { url, urlOf, service } = await startGuarded(3)
   const [own, secret] = [{ key: base64('own') }, { key: base64('secret') }]
   await post(url, 'auth/user/add', { name: 'app', password: 'first password' }, root)

@@ -7,7 +7,7 @@ import { Passwords } from './passwords.ts'
 
 const tokenLifeMs = 24 * 3_600_000
 
-/** Finds out who calls: by a token, by a password, or by a certificate. */
+/** Authenticates callers by token, password or client certificate. */
 export class Authenticator {
   readonly passwords = new Passwords()
   readonly #backend: Backend
@@ -21,7 +21,7 @@ export class Authenticator {
     this.#rootPassword = rootPassword
   }
 
-  /** Whether this node was told never to serve without authentication. */
+  /** Whether this node was configured never to serve without authentication. */
   get isMandatory(): boolean {
     return this.#rootPassword !== undefined
   }
@@ -34,7 +34,10 @@ export class Authenticator {
     return this.#hasCaughtUp && (this.#isEnabled || !this.isMandatory)
   }
 
-  /** Resolves once the store can be trusted to say who may do what. @throws CallError */
+  /**
+   * Resolves once the local store's accounts are current enough to authorize calls.
+   * @throws CallError
+   */
   async prepare(): Promise<void> {
     if (this.isReady) return
     await this.#backend.proposer.barrier()
@@ -62,7 +65,7 @@ export class Authenticator {
     return this.#byToken(caller, token) ?? this.#byLatestAccounts(caller, token)
   }
 
-  /** @returns a token that every node takes */
+  /** @returns a token that is valid on every node */
   async logIn(user: string, password: string, caller: Caller): Promise<string> {
     await this.prepare()
     await this.#backend.proposer.barrier()
@@ -87,7 +90,7 @@ export class Authenticator {
     return this.#callOf(caller, name, user.passwordHash)
   }
 
-  /** The token or the password may be so new that this node has not heard of it yet. */
+  /** The token or the password may be so new that this node has not applied it yet. */
   async #byLatestAccounts(caller: Caller, token: string): Promise<Call> {
     await this.#backend.proposer.barrier()
     await this.prepare()

@@ -31,11 +31,11 @@ export interface BackendOptions {
   readonly quotaBytes: number
 }
 
-/** What it counts to touch a key, in bytes of the log. */
+/** The cost of touching one key, expressed in log bytes. */
 const keyBytes = 128
 const growingCalls: ReadonlySet<number> = new Set([calls.put, calls.transaction, calls.leaseGrant])
 
-/** What the methods work with: this node's store, and the ways to read and change it for a client. */
+/** What the RPC handlers share: the local store, and the read and write paths to it. */
 export class Backend {
   readonly options: BackendOptions
   readonly store: EtcdStore
@@ -66,13 +66,16 @@ export class Backend {
     return body.length === 0 ? header : Buffer.concat([header, body])
   }
 
-  /** Runs `query` on a store that has every write answered so far. */
+  /** A linearizable read: runs `query` once the local store has every write acknowledged so far. */
   async read<T>({ caller }: Call, query: () => T): Promise<T> {
     await this.proposer.barrier()
     return await this.scheduler.run(caller.connection, 'reads', query)
   }
 
-  /** Runs a command in the name of a client. @returns the response, with its header */
+  /**
+   * Proposes a command on behalf of a client.
+   * @returns the response, with its header
+   */
   async write({ caller, user }: Call, call: number, request: Uint8Array): Promise<Uint8Array> {
     const { store, scheduler } = this
     const { connection, name } = caller
@@ -99,12 +102,12 @@ export class Backend {
     )
   }
 
-  /** Runs a command in the name of this node. */
+  /** Proposes a command on behalf of this node, without permission checks. */
   command(call: number, request: Uint8Array): Promise<Answer> {
     return this.proposer.write(encodeCall({ call, request }))
   }
 
-  /** Whether the alarm must be raised before so many bytes are added. */
+  /** Whether adding this many bytes requires raising the NOSPACE alarm. */
   exceedsQuota(bytes: number): boolean {
     const { sizeBytes, alarms } = this.store
     return sizeBytes + bytes > this.options.quotaBytes && !alarms.has(alarmTypes.noSpace)

@@ -2,14 +2,14 @@ import type { EtcdStore, KeyRange } from '@quorate/core/machines/etcd'
 
 interface Listener {
   readonly range: KeyRange
-  /** @param from its range had no change from when it began to listen until before this revision */
+  /** @param from the first revision since it began to listen that may have changed its range */
   wake(from: number): void
 }
 
-/** Wakes those who wait for a change of some keys. One whose keys stay as they are costs almost nothing. */
+/** Wakes listeners when keys in their range change. An idle listener costs almost nothing. */
 export class ChangeNotifier {
   readonly #store: EtcdStore
-  /** By their one key; those of longer ranges under `undefined`. */
+  /** Single-key listeners by key. Range listeners are stored under `undefined`. */
   readonly #listeners = new Map<string | undefined, Set<Listener>>()
   #seen: number
 
@@ -18,7 +18,7 @@ export class ChangeNotifier {
     this.#seen = store.revision
   }
 
-  /** Calls `wake` once, at the next change in the range or earlier. @returns how to stop listening */
+  /** Calls `wake` once, at the next change in the range or earlier. @returns a function that unsubscribes */
   once(range: KeyRange, wake: Listener['wake']): () => void {
     const key = range.end === `${range.start}\0` ? range.start : undefined
     const group = this.#listeners.get(key) ?? new Set()

@@ -3,14 +3,14 @@ import { calls, compactionRequest, type EtcdStore } from '@quorate/core/machines
 import type { Retention } from '../config/client-flags.ts'
 import type { Backend } from './backend.ts'
 
-/** A compaction is due when the history is longer by this share than it has to be. */
+/** A compaction is due when the history exceeds the retention by this fraction. */
 const slack = 0.1
 
-/** Compacts the history by its length or its age. */
+/** Auto-compaction of the MVCC history, by number of revisions or by age. */
 export class Compactor {
   readonly #backend: Backend
   readonly #retention: Retention
-  /** The revisions of earlier moments, the oldest first. Every node notes them, since any may come to lead. */
+  /** Revisions sampled over time, oldest first. Every node records them, since any node may become leader. */
   readonly #marks: { readonly atMs: number; readonly revision: number }[] = []
 
   constructor(backend: Backend, retention: Retention) {
@@ -46,7 +46,7 @@ export class Compactor {
   }
 }
 
-/** Frees the memory of what was compacted, a little at a time. */
+/** Frees the memory of compacted revisions incrementally. */
 export async function clearCompacted(store: EtcdStore): Promise<void> {
   while (store.history.clear()) await nextTurn()
 }

@@ -18,7 +18,7 @@ const seed = Number(process.env.QUORATE_TEST_SEED ?? 1)
 /** One of the two servers, as a client sees it. */
 class Side {
   readonly url: string
-  /** All that each watch was told, however it was split into responses. */
+  /** All events that each watch received, however it was split into responses. */
   readonly watched: Record<string, unknown[]> = {}
   readonly tokens = new Map<string, string>()
   readonly #methods: Methods
@@ -136,7 +136,7 @@ describe.skipIf(!installedEtcdVersion()?.startsWith('3.4.'))(
           if (step % 30 === 0) await changeWatches()
           const call = draw.ofStore()
           const compacts = call[0] === 'kv/compaction'
-          // etcd looks after watches of the past ten times a second, and must not be overtaken.
+          // etcd syncs its unsynced watchers every 100 ms, and a compaction must not overtake them.
           if (compacts)
             await Promise.all([
               compareWatches(),

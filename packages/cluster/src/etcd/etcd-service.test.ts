@@ -8,7 +8,7 @@ import { protocols, startService } from './testing/service-cluster.ts'
 const isLong = Boolean(process.env.QUORATE_LONG_TESTS)
 
 describe.each(isLong ? protocols : protocols.slice(0, 1))('on %s', (protocol) => {
-  test('a rolling restart fails no write, and does none twice', async () => {
+  test('a rolling restart fails no write, and applies none twice', async () => {
     const cluster = await startService({ protocol, nodes: 3 })
     let written = 0
     let isOver = false

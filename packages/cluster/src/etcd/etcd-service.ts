@@ -21,21 +21,21 @@ import type { Proposer } from './proposer.ts'
 import { WatchStream } from './watches.ts'
 
 export interface EtcdServiceOptions extends BackendOptions {
-  /** With it, the node serves nobody without authentication. */
+  /** If set, every call requires authentication. */
   readonly rootPassword: string | undefined
   readonly retention: Retention | undefined
 }
 
 const tickMs = 250
-/** A large answer is kept for so long at least. */
+/** The minimum time for which a large response is kept. */
 const largeAnswerMs = 15_000
-/** Streams that need a leader end after so long without one. */
+/** Streams that require a leader are closed after this long without one. */
 const leaderlessMs = 3_000
 const healthMs = 2_000
-/** How long a node that stops waits for the calls that it has taken. */
+/** How long a graceful shutdown waits for calls in flight. */
 export const drainMs = 3_000
 
-/** etcd's API, version 3, over the store that a node replicates. */
+/** Implements etcd's v3 API on top of the node's replicated store. */
 export class EtcdService {
   readonly methods: Methods
   readonly store: EtcdStore
@@ -110,7 +110,7 @@ export class EtcdService {
     this.#repeat(tickMs, async () => {
       await this.#compactor?.compactIfDue()
       await clearCompacted(this.store)
-      // Writes by lines are not checked one by one.
+      // Writes through the line protocol bypass the per-request quota check.
       if (this.isLeader && backend.exceedsQuota(0)) await backend.raiseNoSpace()
     })
     this.#repeat(largeAnswerMs, () => {
@@ -119,14 +119,14 @@ export class EtcdService {
     })
   }
 
-  /** Ends the calls that would go on for ever, so that their clients move to other nodes. It still takes others. */
+  /** Ends long-running calls, so that their clients move to other nodes. Other calls are still accepted. */
   drain(): void {
     this.#admission.state = 'draining'
     this.#queues.stop()
     for (const stream of this.#admission.streams) stream.end(failures.stopped())
   }
 
-  /** Takes no more calls, and waits a little for those that it has. */
+  /** Refuses new calls, and waits briefly for those in flight. */
   async stop(): Promise<void> {
     this.drain()
     this.#admission.state = 'closed'
@@ -141,7 +141,7 @@ export class EtcdService {
   changed(): void {
     if (this.#isNotifyPending) return
     this.#isNotifyPending = true
-    // After the node's step, and once for all that it has committed.
+    // Runs after the node's current step, once for everything that it has committed.
     void Promise.resolve().then(() => {
       this.#isNotifyPending = false
       this.#backend.notifier.notify()
@@ -149,7 +149,7 @@ export class EtcdService {
     })
   }
 
-  /** Why the node cannot serve; undefined if it can. */
+  /** The health check. Returns why the node cannot serve, or undefined if it is healthy. */
   async trouble(alarms: 'with alarms' | 'without alarms'): Promise<string | undefined> {
     if (this.#admission.state !== 'open') return 'the node is stopping'
     if (this.#backend.nodeStatus.leader === undefined) return 'no leader'
@@ -186,7 +186,7 @@ export class EtcdService {
       try {
         await task()
       } catch (error) {
-        // What the cluster cannot do now is tried again the next time.
+        // If the cluster is unavailable, the task is retried at the next tick.
         if (!(error instanceof CallError)) throw error
       }
       if (this.#admission.state !== 'closed') timer.refresh()

@@ -1,23 +1,29 @@
 import { type Connection, failures } from '../wire/method.ts'
 
-/** After so much work for clients, the node sees to its peers and timers. */
+/** The time slice for client work. After it, the event loop gets to handle peers and timers. */
 const sliceMs = 5
-/** After a longer job, its connection rests for as long. A commit needs many turns of the event loop. */
+/**
+ * After a longer job, its connection is throttled for as long as the job took. A commit needs many turns
+ * of the event loop.
+ */
 const longJobMs = 20
 const maxThrottleMs = 500
-/** A connection waits while it has so many bytes to read. If that takes too long, it is closed. */
+/**
+ * Backpressure: a connection's jobs wait while it has this many unread bytes. If it stalls for too long,
+ * it is closed.
+ */
 const maxUnreadBytes = 8 << 20
 const maxStallMs = 30_000
-/** Beyond this for all together, the connection with the most is closed. */
+/** Above this total, the connection with the most unread bytes is closed. */
 const maxTotalUnreadBytes = 256 << 20
-/** Requests without an answer, of one connection and of all. */
+/** Limits on pending requests, per connection and in total. */
 const maxRequestBytes = 64 << 20
 const maxTotalRequestBytes = 256 << 20
-/** A connection may always have so much, whatever the others do. */
+/** Each connection may always use this much, whatever the others do. */
 const guaranteedRequestBytes = 16 << 10
-/** About what a waiting call takes beside its request. */
+/** The approximate memory overhead of a pending call. */
 const callBytes = 2_048
-/** Writes on their way through the log, of one connection and of all. */
+/** Limits on proposed but unapplied writes, per connection and in total. */
 const maxWriteBytes = 1 << 20
 const maxTotalWriteBytes = 4 << 20
 const pollMs = 10
@@ -27,7 +33,7 @@ interface Job {
   fail(error: Error): void
 }
 
-/** What one connection has asked for and not got yet. */
+/** The queued jobs and resource counters of one connection. */
 interface ConnectionQueue {
   readonly connection: Connection
   readonly reads: Job[]
@@ -39,14 +45,14 @@ interface ConnectionQueue {
 }
 
 /**
- * Shares the node among its clients. Work is done in short slices, and connections take turns. One that asks
- * for much, or reads slowly, makes only itself wait.
+ * A fair scheduler for client work: round-robin over connections, in short time slices. A client that
+ * sends too much, or reads slowly, delays only itself.
  */
 export class FairScheduler {
   readonly #queues = new WeakMap<Connection, ConnectionQueue>()
-  /** Those with jobs, in the order of their turns. */
+  /** The queues that have jobs, in round-robin order. */
   readonly #waiting = new Set<ConnectionQueue>()
-  /** Those that may have answers to read. */
+  /** The connections that may have unread responses. */
   readonly #answered = new Set<Connection>()
   #requestBytes = 0
   #writeBytes = 0
@@ -76,7 +82,7 @@ export class FairScheduler {
     if (bytes < 0 && this.#waiting.size > 0) this.#schedule()
   }
 
-  /** Does the work when it is the connection's turn: usually at once. The jobs of one lane keep their order. */
+  /** Runs `work` when the connection is scheduled, which is usually at once. Jobs in one lane keep their order. */
   run<T>(
     connection: Connection,
     lane: 'reads' | 'writes',
@@ -129,7 +135,7 @@ export class FairScheduler {
   }
 
   #work(): void {
-    // A share that has had its turn goes to the end of the set, where this loop meets it again.
+    // A queue that was served moves to the end of the set, where this loop reaches it again.
     for (const queue of this.#waiting) {
       if (this.#spentMs >= sliceMs) return
       if (queue.connection.isClosed) this.#drop(queue)

@@ -1,12 +1,12 @@
 import type { Message } from '@quorate/core/machines/etcd'
 import type { Caller, MessageStream, Signature } from '../wire/method.ts'
 
-/** A call that was let in. */
+/** An admitted, authenticated call. */
 export interface Call {
   readonly caller: Caller
   /**
-   * Who calls; empty for nobody. Ask again after any wait.
-   * @throws Refusal if the credentials no longer hold
+   * The user name; empty for an anonymous caller. Call it again after every `await`.
+   * @throws Refusal if the credentials are no longer valid
    */
   readonly user: () => string
 }
@@ -14,7 +14,10 @@ export interface Call {
 /** Who may call a method while authentication is enabled. The store checks which keys a user may touch. */
 export type AccessLevel = 'anybody' | 'users' | 'root'
 
-/** What a method does. `AdmissionControl` makes a `Method` of it. Whatever it throws ends the call. */
+/**
+ * The implementation of a method. `AdmissionControl` wraps it in a `Method`. Anything it throws fails the
+ * call.
+ */
 export type Handler = UnaryHandler | StreamingHandler
 export type Handlers = { readonly [path: string]: Handler }
 
@@ -32,7 +35,7 @@ export interface StreamingHandler extends Signature {
 
 export interface StreamSession {
   message(request: Uint8Array): unknown
-  /** The client sends no more, and all its messages are dealt with. */
+  /** The client has finished sending, and all its messages have been handled. */
   halfClosed?(): void
   ended?(): void
 }

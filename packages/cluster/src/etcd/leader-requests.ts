@@ -2,14 +2,17 @@ import type { NodeId } from '@quorate/core/model'
 import { type CallError, failures } from '../wire/method.ts'
 import type { LiveStatus } from './node-status.ts'
 
-/** A request is answered within this time, whatever happens. */
+/** Every request succeeds or fails within this time. */
 export const requestTimeoutMs = 7_000
-/** How often waiting requests are looked at. */
+/** How often pending requests are checked for retries and timeouts. */
 const pollMs = 10
-/** The same on a leader that is working on all of them. Each look wakes the process. */
+/** The same on a leader with no retry due. It is longer because each poll wakes the process. */
 const leaderPollMs = 50
 
-/** One try to get something from a leader. It calls one of these, or none if it never learns the outcome. */
+/**
+ * One attempt at a request to the leader. At most one of these callbacks is called: none if the outcome is
+ * never learned.
+ */
 export interface Attempt<T> {
   readonly leader: NodeId
   /** Whether an earlier attempt may have taken effect. */
@@ -22,7 +25,7 @@ export interface Attempt<T> {
   failed(error: CallError): void
 }
 
-/** @returns what to call if nobody waits for this attempt any more */
+/** @returns a function that cancels the attempt */
 type Try<T> = (attempt: Attempt<T>) => (() => void) | undefined
 
 interface Request {
@@ -32,14 +35,14 @@ interface Request {
   readonly deadlineMs: number
   /** The attempts that were not refused. */
   uncertainAttempts: number
-  /** Whether its last attempt is over. A slow leader is not asked twice: that would only slow it more. */
+  /** Whether the last attempt has ended. A slow leader gets no duplicates, which would only slow it down more. */
   isDue: boolean
   term: number
   leader: NodeId | undefined
   abandon: (() => void) | undefined
 }
 
-/** Requests that need a leader and are safe to repeat. Each is tried until it is done or its time is over. */
+/** Retries idempotent requests to the leader until they succeed or time out. */
 export class LeaderRequests {
   readonly #nodeStatus: LiveStatus
   readonly #waiting = new Set<Request>()

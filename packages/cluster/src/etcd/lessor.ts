@@ -3,7 +3,7 @@ import { calls, LeaseClock, leaseExpiry } from '@quorate/core/machines/etcd'
 import { leaseKeepAliveRequest, leaseKeepAliveResponse } from '../wire/etcd-api.ts'
 import type { Backend } from './backend.ts'
 
-/** The clock of one leader in one term. It counts once the store knows its id. */
+/** The lease clock of one leader in one term. It takes effect once its id is committed to the store. */
 interface Leadership {
   readonly term: number
   readonly id: bigint
@@ -11,11 +11,11 @@ interface Leadership {
   claiming?: Promise<unknown> | undefined
 }
 
-/** Renews and ends leases. The leader keeps their clock, and other nodes ask it. */
+/** Renews and expires leases, like etcd's lessor. The leader tracks their TTLs, and other nodes forward to it. */
 export class Lessor {
-  /** Gives a lease its full time again, and returns that in seconds; 0 if the lease is gone. */
+  /** Keep-alive: resets a lease's TTL and returns it in seconds, or 0 if the lease is gone. */
   readonly renew: (id: bigint) => Promise<number>
-  /** -1 if the lease is gone. */
+  /** The remaining TTL, or -1 if the lease is gone. */
   readonly leftSeconds: (id: bigint) => Promise<number>
   readonly #backend: Backend
   #leadership: Leadership | undefined
@@ -32,13 +32,13 @@ export class Lessor {
     })
   }
 
-  /** Ends the leases that are over, if this node leads. */
+  /** Revokes expired leases, if this node is the leader. */
   async endExpired(): Promise<void> {
     const { store, proposer } = this.#backend
     const leadership = store.leases.size > 0 ? await this.#claim() : undefined
     const leases = leadership?.clock.expired(store.leases, performance.now()) ?? []
     if (leadership === undefined || leases.length === 0) return
-    // A leader that was paused may have a successor by now, who gives every lease its full time again.
+    // A leader that was paused may have a successor by now, which has reset every TTL.
     await proposer.barrier()
     if (!this.#holds(leadership)) return
     const over = leadership.clock.expired(store.leases, performance.now())
@@ -68,7 +68,7 @@ export class Lessor {
     return nodeStatus.isLeader && nodeStatus.term === term && store.leaseClock === id
   }
 
-  /** Makes this node's clock the one that counts. Each id is claimed only once. */
+  /** Makes this node's lease clock the authoritative one. Each id is claimed only once. */
   async #claim(): Promise<Leadership | undefined> {
     const { isLeader, term } = this.#backend.nodeStatus
     if (!isLeader) return undefined
@@ -87,7 +87,7 @@ export class Lessor {
   }
 }
 
-/** Above 0 and within 63 bits, as clients expect the id of a lease. */
+/** A random positive 63-bit id, which is what clients expect of a lease id. */
 export function randomId(): bigint {
   return (randomBytes(8).readBigUInt64BE() >> 1n) | 1n
 }

@@ -25,7 +25,7 @@ const watch = '/etcdserverpb.Watch/Watch'
 const watchAll = (more: Partial<WatchCreateRequest>) =>
   watchRequest.encode({ createRequest: { rangeEnd: '\0', ...more } as WatchCreateRequest })
 
-test('answers are not made for a client that does not read, and others are served meanwhile', async () => {
+test('responses are not built for a client that does not read, and others are served meanwhile', async () => {
   const { url, grpc, service } = await startService()
   await http('PUT', `${url}/kv/a`, megabyte)
   const greedy = grpc()
@@ -58,7 +58,7 @@ test('a watcher that pauses gets every event later, and progress only after them
   expect(told.slice(-4, -1).map(({ fragment }) => fragment)).toEqual([true, true, false])
 })
 
-test('a connection that asks too much is refused or closed, and no other', async () => {
+test('a connection that sends too many requests is refused or closed, and no other', async () => {
   const scheduler = new FairScheduler()
   const closed: number[] = []
   const [modest, greedy] = [0, 1].map((id) => ({
@@ -188,10 +188,10 @@ test.runIf(isLong)(
   },
 )
 
-test.runIf(isLong)('where nodes may lie, gRPC and HTTP are closed and say why', async () => {
+test.runIf(isLong)('in a Byzantine cluster, gRPC and HTTP are closed and say why', async () => {
   const url = `http://127.0.0.1:${(await startCluster({ protocol: 'pbft', nodes: 4 })).clientAddresses[0]?.port}`
-  expect((await http('GET', `${url}/kv/a`)).json.error).toContain('may lie')
+  expect((await http('GET', `${url}/kv/a`)).json.error).toContain('Byzantine')
   await expect(new GrpcClient(url).call(range, rangeRequest.encode({ key: 'a' }))).rejects.toThrow(
-    'may lie',
+    'Byzantine',
   )
 })

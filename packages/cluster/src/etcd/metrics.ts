@@ -4,7 +4,7 @@ import type { Backend } from './backend.ts'
 
 const boundsSeconds = [0.001, 0.0025, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10]
 
-/** How the calls of one method have ended, and how long they took. */
+/** The status code counters and the latency histogram of one method. */
 export class CallCounts {
   readonly #labels: string
   readonly #byCode = codeNames.map(() => 0)
@@ -55,7 +55,10 @@ interface Counted {
   readonly leaderChanges: number
 }
 
-/** The page for Prometheus. What etcd measures too has etcd's name, so that its dashboards and alerts apply. */
+/**
+ * Metrics in the Prometheus text format. Those that etcd also has use etcd's names, so that its dashboards
+ * and alerts work.
+ */
 export function metricsPage({ store, nodeStatus, options }: Backend, counted: Counted): string {
   const { user, system } = process.cpuUsage()
   const metric = (type: string, name: string, help: string, samples: readonly string[]) =>

@@ -3,22 +3,25 @@ import { promisify } from 'node:util'
 import { failures } from '../wire/method.ts'
 
 const derive = promisify<string, string, number, Buffer>(scrypt)
-/** Names the cost too: N = 16384, r = 8, p = 1, which are the defaults of Node.js. */
+/** The name includes the cost: N = 16384, r = 8, p = 1, which are the defaults of Node.js. */
 const scheme = 'scrypt-14-8-1'
 const keyBytes = 32
 const maxWaiting = 64
 const maxWaitingPerCaller = 8
 const maxRemembered = 1_000
 
-/** Hashes and checks passwords. It runs one hash at a time, because the disk's syncs need the same threads. */
+/**
+ * Hashes and verifies passwords with scrypt. It runs one hash at a time, because fsync needs the same
+ * thread pool.
+ */
 export class Passwords {
   readonly #secret = randomBytes(32)
-  /** Checks that have succeeded or still run, so that a client may send its password with every request. */
+  /** A cache of successful and running checks, so that a client can send its password with every request. */
   readonly #checks = new Map<string, Promise<boolean>>()
   readonly #owners: object[] = []
   #last: Promise<unknown> = Promise.resolve()
 
-  /** @param owner who waits for it: each may have only a few hashes waiting */
+  /** @param owner the caller; each may queue only a few hashes */
   async hash(password: string, owner: object): Promise<string> {
     const salt = randomBytes(16).toString('base64')
     return [scheme, salt, (await this.#derive(password, salt, owner)).toString('base64')].join('$')

@@ -26,15 +26,15 @@ import { type Attempt, LeaderRequests, requestTimeoutMs } from './leader-request
 import type { LiveStatus } from './node-status.ts'
 
 const ForwardedWrite = struct({ client: natural, sequence: natural, command: bytes })
-/** `applied` is how far the leader had applied its log when it answered. */
+/** `applied` is the leader's applied index when it replied. */
 const LeaderReply = union({ done: { result: bytes, applied: natural }, refused: { reason: text } })
 
-/** Followers learn of a commit with the leader's next message. If none follows for so long, one is sent. */
+/** Followers learn of a commit from the leader's next message. If none is sent within this time, one is forced. */
 const announceMs = 10
-/** After so long, a request to the leader or its answer counts as lost. */
+/** The timeout of a request that is forwarded to the leader. */
 const forwardMs = 4_000
 const sessionExpired = 'session expired'
-/** A question that is asked only for the way it takes. */
+/** A dummy read that forces a ReadIndex round. */
 const dummyRead = encodeCall({
   call: calls.range,
   request: rangeRequest.encode({ key: '\0', countOnly: true }),
@@ -42,8 +42,8 @@ const dummyRead = encodeCall({
 const noBytes = new Uint8Array()
 
 /**
- * Brings commands to the leader, wherever it is. When a request resolves, this node's store has caught up with
- * it. A write keeps its name through all attempts, so it runs once even if the leader dies meanwhile.
+ * Proposes commands, and forwards them if another node is the leader. When a request resolves, the local
+ * store has applied it. Retries reuse the request id, so a write is applied once even if the leader fails.
  */
 export class Proposer {
   readonly #protocol: Protocol
@@ -51,13 +51,13 @@ export class Proposer {
   readonly #peers: PeerCalls
   readonly #nodeStatus: LiveStatus
   readonly #requests: LeaderRequests
-  /** The last names of sessions that no write uses now. */
+  /** The last request id of each idle session. */
   readonly #idle: RequestId[] = []
-  /** The last name of requests that need no session. */
+  /** The last id of the requests that need no session. */
   #lastSessionlessId = newSession()
   #barrier: Promise<unknown> | undefined
   #nextBarrier: Promise<unknown> | undefined
-  /** Answers of the leader that wait until this node has applied as much. */
+  /** Replies from the leader that wait for the local applied index to catch up. */
   readonly #behind = new Set<{ readonly applied: number; release(): void }>()
   readonly #announcement: NodeJS.Timeout
 
@@ -68,7 +68,7 @@ export class Proposer {
     this.#nodeStatus = nodeStatus
     this.#requests = new LeaderRequests(nodeStatus)
     this.#announcement = setTimeout(() => {
-      // A request that is under way may carry the news.
+      // A request that is under way may carry the commit index.
       if (this.#requests.isIdle) this.#announce()
       else this.#announcement.refresh()
     }, announceMs).unref()
@@ -101,8 +101,8 @@ export class Proposer {
   }
 
   /**
-   * Resolves once this node's store has every write that was answered before the call. All callers of one
-   * moment share one read of the protocol.
+   * The read barrier (ReadIndex): resolves once the local store has every write that was acknowledged
+   * before the call. Concurrent callers share one round.
    * @throws CallError
    */
   barrier(): Promise<unknown> {
@@ -111,7 +111,7 @@ export class Proposer {
   }
 
   async #passBarrier(deadlineMs: number): Promise<void> {
-    // A read that is under way began too early for these callers.
+    // A round that is already in flight began too early for these callers.
     await this.#barrier
     this.#nextBarrier = undefined
     const passed = this.#requests.run<Uint8Array>((attempt) => {
@@ -163,7 +163,7 @@ export class Proposer {
   }
 
   /**
-   * Makes a function that any node can call, and that runs on the leader. It may run more than once.
+   * Registers a function that any node can call and that runs on the leader. It may run more than once.
    * @param run returns undefined if this node turns out not to lead
    */
   onLeader(
@@ -185,7 +185,10 @@ export class Proposer {
       })
   }
 
-  /** Gives this node a command of its protocol, once. @throws CallError if there is no outcome in time */
+  /**
+   * Proposes a protocol command locally, without forwarding or retries.
+   * @throws CallError if there is no outcome in time
+   */
   proposeHere(command: unknown, requestId = this.#sessionlessId()): Promise<Outcome> {
     return new Promise((resolve, reject) => {
       const timer = setTimeout(() => {
@@ -209,7 +212,7 @@ export class Proposer {
     return this.#lastSessionlessId
   }
 
-  /** A read makes a round of heartbeats, and these say what is committed. */
+  /** A read triggers a round of heartbeats, which carry the commit index. */
   #announce(): void {
     if (this.#nodeStatus.isLeader && this.#nextBarrier === undefined) this.barrier().catch(() => {})
   }

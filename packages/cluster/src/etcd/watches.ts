@@ -15,12 +15,12 @@ import { callErrorOf, codeNames, type MessageStream } from '../wire/method.ts'
 import type { Backend } from './backend.ts'
 import type { Call, StreamSession } from './handler.ts'
 
-/** How often a quiet watch that asked for it is told the revision. */
+/** The interval of progress notifications for idle watches that requested them. */
 const progressMs = 5_000
 const fragmentBytes = 1 << 20
 /** Only a deletion of many large values can reach it. */
 const maxEventBytes = 64 << 20
-/** Stands for the whole stream, or for a watch that was not created. */
+/** The watch id for the whole stream, or for a watch that was not created. */
 const noWatch = -1
 
 interface Watch extends WatchCursor {
@@ -30,21 +30,21 @@ interface Watch extends WatchCursor {
   stopListening?: () => void
 }
 
-/** The watches of one stream. What the client cannot take yet is read from the history later. */
+/** The watches of one stream. A slow client catches up from the MVCC history, so no events are buffered. */
 export class WatchStream implements StreamSession {
   readonly #backend: Backend
   readonly #stream: MessageStream
   readonly #call: Call
   readonly #count: (change: number) => void
   readonly #watches = new Map<number, Watch>()
-  /** Those that may have events to send. The others wait for a notice. */
+  /** The watches that may have events to send (etcd calls them unsynced). The others wait for a notification. */
   readonly #behind = new Set<Watch>()
   #progress: NodeJS.Timeout | undefined
   #nextId = 0
   #isSending = false
   #owesProgress = false
 
-  /** @param count is told 1 for each new watch, and -1 at its end */
+  /** @param count is called with 1 for each new watch, and with -1 when it ends */
   constructor(
     backend: Backend,
     stream: MessageStream,
@@ -81,7 +81,7 @@ export class WatchStream implements StreamSession {
       this.#send({ watchId: noWatch, created: true, canceled: true, cancelReason })
       return
     }
-    // A watch counts as a request without an answer, which limits how many a client can have.
+    // A watch counts as a pending request, which limits how many a client can have.
     scheduler.admit(this.#call.caller.connection, sizeOf(request))
     const id = watchId === 0 ? this.#freeId() : watchId
     const next = startRevision === 0 ? store.revision + 1 : startRevision
@@ -116,7 +116,7 @@ export class WatchStream implements StreamSession {
       : undefined
   }
 
-  /** Why the client may not read this range now, in etcd's words. */
+  /** Why the client may not read this range now, as etcd's error message. */
   #denial(range: Watch['range']): string | undefined {
     try {
       this.#backend.store.rightsOf(this.#call.user()).demand('read', range)
@@ -154,7 +154,8 @@ export class WatchStream implements StreamSession {
   }
 
   #step(): void {
-    // An answer about progress promises that all earlier events were sent, so no notice may be due.
+    // A progress notification promises that all earlier events were sent, so deliver pending changes
+    // first.
     if (this.#owesProgress) this.#backend.notifier.notify()
     const [watch] = this.#behind
     if (watch) this.#advance(watch)
@@ -179,7 +180,7 @@ export class WatchStream implements StreamSession {
       watch.stopListening = notifier.once(watch.range, (from) => {
         watch.next = Math.max(watch.next, from)
         this.#behind.add(watch)
-        // Later, so that all watches of this change are marked before progress is reported.
+        // Deferred, so that all affected watches are marked before progress is reported.
         queueMicrotask(() => void this.#sendAll())
       })
     }

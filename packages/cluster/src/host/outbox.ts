@@ -1,6 +1,6 @@
 import type { LogPosition, NodeId, Outcome, RequestId } from '@quorate/core/model'
 
-/** Something that leaves a node: a message to a peer, or an answer to a client. */
+/** An outgoing message to a peer, or a reply to a client. */
 export type OutboxItem =
   | { readonly kind: 'message'; readonly to: NodeId; readonly frame: Uint8Array }
   | { readonly kind: 'reply'; readonly request: RequestId; readonly outcome: Outcome }
@@ -11,8 +11,8 @@ interface Held {
 }
 
 /**
- * Holds back messages and answers, in order, until the records that were persisted before them are
- * durable.
+ * Enforces the write-ahead rule: holds back messages and replies, in order, until the records persisted
+ * before them are durable.
  */
 export class Outbox {
   readonly #deliver: (item: OutboxItem) => void
@@ -28,13 +28,13 @@ export class Outbox {
     return this.#heldBytes
   }
 
-  /** Holds the departure until the log is durable up to `position`. */
+  /** Holds the item until the log is durable up to `position`. */
   hold(position: LogPosition, item: OutboxItem): void {
     this.#held.push({ position, item })
     this.#heldBytes += bytesOf(item)
   }
 
-  /** Called when the log is durable up to `position`: lets go of all that waited for this. */
+  /** Called when the log is durable up to `position`: sends everything that was waiting for it. */
   release(position: LogPosition): void {
     let count = 0
     for (; count < this.#held.length; count += 1) {

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest'
 import { PendingReplies } from './pending-replies.ts'
 
-test('each of so many requests that hashes collide gets its latest answer, once', () => {
+test('each request gets its latest callback once, even when hashes collide', () => {
   const answers = new PendingReplies()
   const earlier = () => {}
   const all = Array.from({ length: 20_000 }, (_, i) => ({

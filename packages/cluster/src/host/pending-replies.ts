@@ -8,19 +8,25 @@ interface Waiting {
   readonly answer: Answer
 }
 
-/** Who waits for the outcome of which request. The key is a hash of the request's name, which is cheaper than a string. */
+/**
+ * The reply callbacks of pending requests. They are keyed by a hash of the request id, which is cheaper
+ * than a string key.
+ */
 export class PendingReplies {
   readonly #byHash = new Map<number, Waiting[]>()
   readonly #seed = randomInt(2 ** 30)
 
-  /** Replaces an earlier answer to the same request. */
+  /** Replaces any earlier callback for the same request. */
   set(request: RequestId, answer: Answer): void {
     const hash = this.#hashOf(request)
     const others = this.#byHash.get(hash)?.filter((one) => !isSame(one.request, request))
     this.#byHash.set(hash, others ? [...others, { request, answer }] : [{ request, answer }])
   }
 
-  /** Takes an answer out. @param only if given, any other answer stays */
+  /**
+   * Removes a callback and returns it.
+   * @param only if given, any other callback is left in place
+   */
   take(request: RequestId, only?: Answer): Answer | undefined {
     const hash = this.#hashOf(request)
     const all = this.#byHash.get(hash) ?? []

@@ -194,7 +194,7 @@ test('duty 3: after a power cut a node has what was durable, and nothing else', 
   }
 })
 
-test('duty 3: the timers of a life end with it', async () => {
+test('duty 3: timers do not survive a crash', async () => {
   const directory = temporaryDirectory()
   const first = await startScript(directory)
   first.run({ kind: 'setTimer', delay: 5_000 })
@@ -207,7 +207,7 @@ test('duty 3: the timers of a life end with it', async () => {
   await second.host.stop()
 })
 
-test('duty 3: a checkpoint stands for the records that it replaced', async () => {
+test('duty 3: a checkpoint covers the records that it replaced', async () => {
   const directory = temporaryDirectory()
   const options = { checkpointBytes: 1_000 }
   const first = await startScript(directory, options)
@@ -277,7 +277,7 @@ test('a disk that fails ends the node before anything leaves that waited for it'
   await disk.killed(false)
 })
 
-test('bytes that are no message are refused without a step', async () => {
+test('malformed messages are refused without a step', async () => {
   const { host, node } = await startScript(temporaryDirectory())
   const steps = node.times.length
   expect(() => host.receive(1, Uint8Array.of(99))).toThrow(DecodeError)
@@ -286,7 +286,7 @@ test('bytes that are no message are refused without a step', async () => {
   await host.stop()
 })
 
-test('a host slows the network down while too much waits for the disk, and lets go again', async () => {
+test('a host applies backpressure while too much waits for the disk, and releases it again', async () => {
   const { host, run, settled, events } = await startScript(temporaryDirectory())
   const large = 'x'.repeat(1 << 20)
   for (let i = 0; i < 20; i += 1) run(record(large))

@@ -31,18 +31,19 @@ import { Timers } from './timers.ts'
 /** What a host needs from the network. In a cluster it is a `Transport`. */
 export interface Network {
   send(to: NodeId, frame: Uint8Array): void
-  /** Takes no more input until `resume`. */
+  /** Backpressure: stops reading input until `resume`. */
   pause(): void
   resume(): void
 }
 
+/** The options of `ProcessHost.start`. */
 export interface ProcessHostOptions {
   readonly protocol: Protocol
   readonly self: NodeId
   /** How many nodes there are. */
   readonly nodes: number
   readonly parameters: ParameterValues
-  /** The directory with the log of this node; the caller holds its lock. */
+  /** The node's data directory. The caller holds its lock. */
   readonly directory: string
   readonly network: Network
   readonly application: StateMachine
@@ -59,14 +60,13 @@ export interface ProcessHostOptions {
   failed(error: Error): void
 }
 
-/** While more bytes than this wait for the disk, the host takes no more messages. */
+/** While more bytes than this are waiting for fsync, the host stops reading messages. */
 const backpressureBytes = 16 << 20
 
 /**
  * Runs one node of a protocol in this process, with real time, a real disk and a real network. It
- * implements `Host`, with all that this interface promises. The node is called for messages, proposals,
- * timers, durable records and mined blocks: each in an event of its own, never from inside another
- * step.
+ * implements `Host`. The node is called for messages, proposals, timers, durable records and mined blocks:
+ * each in an event of its own, never from inside another step.
  */
 export class ProcessHost implements Host<unknown, unknown, string> {
   readonly self: NodeId
@@ -86,7 +86,7 @@ export class ProcessHost implements Host<unknown, unknown, string> {
   #node: AnyNode | undefined
   #state: 'starting' | 'running' | 'stopped' = 'starting'
   #insideStep = false
-  /** The time of the present step, once the node has asked for it. */
+  /** The time of the current step, once the node has asked for it. */
   #stepTime: Micros | undefined
   #congested = false
   /** The last encoded message and its bytes, so that a broadcast is encoded only once. */
@@ -180,7 +180,7 @@ export class ProcessHost implements Host<unknown, unknown, string> {
     this.#answers.take(request, answer)
   }
 
-  /** Lets the node name so many nodes, as members join. */
+  /** Raises the number of nodes that the protocol can address, as members join. */
   growTo(nodes: number): void {
     this.nodes = Array.from({ length: nodes }, (_, id) => id)
     this.peers = this.nodes.filter((id) => id !== this.self)
@@ -268,7 +268,7 @@ export class ProcessHost implements Host<unknown, unknown, string> {
     this.#options.output?.(event)
   }
 
-  // ── Inside. ──
+  // ── Internals. ──
 
   get #steadyTime(): Micros {
     if (!this.#insideStep) return monotonicMicros()
@@ -319,7 +319,7 @@ export class ProcessHost implements Host<unknown, unknown, string> {
     this.#step(() => this.node.durable(position))
   }
 
-  /** Pauses the network while the disk cannot keep up. */
+  /** Backpressure: pauses the network while the disk cannot keep up. */
   #applyBackpressure(): void {
     const waiting = this.#storage.log.pendingBytes + this.#outbox.heldBytes
     if (!this.#congested && waiting > backpressureBytes) {
@@ -381,7 +381,7 @@ export class ProcessHost implements Host<unknown, unknown, string> {
 const pool = new Uint32Array(512)
 let drawn = pool.length
 
-/** A number in [0, 1) from the system's generator, which no peer can foresee. */
+/** A number in [0, 1) from the operating system's CSPRNG, which no peer can predict. */
 function nextRandom(): number {
   if (drawn === pool.length) {
     randomFillSync(pool)

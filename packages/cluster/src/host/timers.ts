@@ -59,9 +59,9 @@ export class Timers {
       this.#sleep(name, timer)
       return
     }
-    // After a pause of the process, its timers are due before it has read the messages that arrived
-    // meanwhile.
-    // A follower would start an election although heartbeats wait in its sockets. So read them first.
+    // After the process was paused, its timers are due before it has read the messages that arrived
+    // meanwhile. A follower would start an election although heartbeats are waiting in its sockets, so
+    // read those first.
     setImmediate(() => {
       if (this.#armed.get(name) !== timer) return
       if (timer.deadline > monotonicMicros()) {

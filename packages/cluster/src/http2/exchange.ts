@@ -4,7 +4,7 @@ export type Fields = ReadonlyMap<string, string>
 /** The server's side of one HTTP/2 stream. After `finish`, or once the client has gone, it ignores all calls. */
 export interface Exchange {
   readonly headers: Fields
-  /** Whether so much waits to be sent that the sender should wait for `drained`. */
+  /** Backpressure: whether the send buffer is full, so that the sender should wait for `drained`. */
   readonly isFull: boolean
   begin(headers: Fields): void
   send(data: Uint8Array): void
@@ -22,9 +22,9 @@ export interface ExchangeListener {
 
 /** The server's side of one HTTP/2 connection. */
 export interface Http2Session {
-  /** Bytes of responses that the client has not taken yet. */
+  /** Bytes of responses that the client has not read yet. */
   readonly unreadBytes: number
-  /** Tells the client to go elsewhere, and closes the connection when its streams have ended. */
+  /** Sends GOAWAY, and closes the connection once its streams have ended. */
   goAway(): void
 }
 

@@ -35,9 +35,9 @@ export const errorCodes = {
 
 export const preface = Buffer.from('PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n')
 export const headBytes = 9
-/** Both ways. Every peer must take so much, and none is allowed more. */
+/** The frame size limit in both directions. Every peer must accept it, and we never raise it. */
 export const maxPayloadBytes = 16_384
-/** Of a window, and of the id of a stream. */
+/** The maximum of a flow-control window, and of a stream id. */
 export const maxNumber = 2 ** 31 - 1
 export const firstWindowBytes = 65_535
 
@@ -49,7 +49,7 @@ export interface Frame {
   readonly payload: Buffer
 }
 
-/** The client has broken the protocol, and loses its connection. */
+/** A connection error (section 5.4.1): the client violated the protocol, and is disconnected. */
 export class ConnectionError extends Error {
   readonly code: number
 
@@ -66,7 +66,7 @@ const exactLengths = new Map<number, number>([
   [frameTypes.windowUpdate, 4],
 ])
 
-/** The frame that begins at `start`; undefined if it is not whole yet. @throws ConnectionError */
+/** The frame that begins at `start`; undefined if it is incomplete. @throws ConnectionError */
 export function frameAt(bytes: Buffer, start: number): Frame | undefined {
   if (bytes.length < start + headBytes) return undefined
   const length = bytes.readUIntBE(start, 3)
@@ -109,14 +109,14 @@ export function checkPriority({ payload, stream }: Frame, start: number): void {
     throw new ConnectionError('protocol', 'a stream depends on itself')
 }
 
-/** Numbers of four bytes each. */
+/** Encodes 32-bit big-endian integers. */
 export function words(...values: number[]): Buffer {
   const bytes = Buffer.alloc(4 * values.length)
   for (const [index, value] of values.entries()) bytes.writeUInt32BE(value, 4 * index)
   return bytes
 }
 
-/** Gathers the frames of one moment into one write. */
+/** Coalesces the frames of one tick into one socket write. */
 export class FrameOutput {
   readonly #socket: Socket
   readonly #written: () => void
@@ -124,7 +124,7 @@ export class FrameOutput {
   #start = 0
   #end = 0
 
-  /** @param written called whenever the system has taken some */
+  /** @param written called whenever the operating system has accepted a write */
   constructor(socket: Socket, written: () => void) {
     this.#socket = socket
     this.#written = written

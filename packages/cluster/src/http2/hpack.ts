@@ -2,14 +2,14 @@ import type { Fields } from './exchange.ts'
 import { ConnectionError } from './frames.ts'
 import { type HeaderField, huffmanLengths, staticFields } from './hpack-tables.ts'
 
-// HPACK, the compression of headers (RFC 7541).
+// HPACK header compression (RFC 7541).
 
-/** For the headers of one request, compressed or not. */
+/** The size limit for the headers of one request, both compressed and decompressed. */
 export const maxHeaderBytes = 32_768
 const maxTableBytes = 4_096
 const maxCodeBits = 30
 
-/** For each length of code, the bytes that have it, in the order of their codes. */
+/** The canonical Huffman code: for each code length, its symbols in code order. */
 const bytesByLength = Array.from({ length: maxCodeBits + 1 }, (_, bits) =>
   [...huffmanLengths.keys()].filter((byte) => huffmanLengths[byte] === bits),
 )
@@ -19,7 +19,7 @@ const sizeOf = (field: HeaderField) => field[0].length + field[1].length + 32
 
 /** Decodes the header blocks of one connection, which must be given in order. */
 export class HeaderDecoder {
-  /** The newest first. */
+  /** The dynamic table, newest entry first. */
   readonly #table: HeaderField[] = []
   #tableBytes = 0
   #capacityBytes = maxTableBytes
@@ -29,7 +29,10 @@ export class HeaderDecoder {
   #last: { readonly block: Buffer; readonly fields: HeaderField[] } | undefined
   #hasTableChanged = false
 
-  /** The same block again gives the very same list. @throws ConnectionError */
+  /**
+   * A repeated block returns the identical array.
+   * @throws ConnectionError
+   */
   decode(block: Buffer): readonly HeaderField[] {
     if (this.#last?.block.equals(block)) return this.#last.fields
     this.#hasTableChanged = false
@@ -48,7 +51,7 @@ export class HeaderDecoder {
       if (first >> 5 === 1) {
         this.#capacityBytes = this.#integer(5)
         if (fields.length > 0 || this.#capacityBytes > maxTableBytes)
-          throw malformed('a wrong change of the table size')
+          throw malformed('an invalid dynamic table size update')
         this.#evict()
         continue
       }
@@ -72,7 +75,7 @@ export class HeaderDecoder {
     return field
   }
 
-  /** Follows every change of the table or its capacity. */
+  /** Must be called after every change to the dynamic table or its capacity. */
   #evict(): void {
     this.#hasTableChanged = true
     while (this.#tableBytes > this.#capacityBytes)
@@ -136,18 +139,18 @@ function huffmanText(block: Buffer, start: number, end: number): string {
       bits = 0
       code = 0
       first = 0
-    } else if (bits === maxCodeBits) throw malformed('a text holds the code for its end')
+    } else if (bits === maxCodeBits) throw malformed('a Huffman string contains EOS')
     else first = (first + candidates.length) << 1
   }
-  if (bits > 7 || code !== (1 << bits) - 1) throw malformed('a text is wrongly padded')
+  if (bits > 7 || code !== (1 << bits) - 1) throw malformed('a Huffman string has invalid padding')
   return text.toString('latin1', 0, length)
 }
 
 const encoded = new WeakMap<Fields, Buffer>()
 
 /**
- * Responses have few headers, so they are written out. Each block first sets the table's size to 0, which
- * suits whatever size the client has asked for.
+ * Encodes headers as literals, since responses have few. Each block first sets the dynamic table size to
+ * 0, which is valid for any size that the client has set.
  */
 export function encodeFields(fields: Fields): Buffer {
   const known = encoded.get(fields)

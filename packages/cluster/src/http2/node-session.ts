@@ -7,7 +7,7 @@ import {
 import type { Socket } from 'node:net'
 import { type AcceptExchange, type Exchange, type Http2Session, maxStreams } from './exchange.ts'
 
-/** Serves a connection with the HTTP/2 of Node.js. */
+/** Serves a connection with `node:http2`. */
 export function nodeSession(socket: Socket, accept: AcceptExchange): Http2Session {
   const server = createServer({
     settings: { maxConcurrentStreams: maxStreams },

@@ -21,19 +21,25 @@ import { isOrdinary, requestFields } from './request-fields.ts'
 import { receiveWindowBytes, serverSettings, windowOfSettings } from './settings.ts'
 import { Sender, Stream } from './stream.ts'
 
-/** After so many frames, other connections and the node's peers get a turn. */
+/** After this many frames, yield to other connections and to the node's peers. */
 const framesPerTurn = 512
-/** A client is not read while it has so much to read. Its pings and settings all need answers. */
+/**
+ * Backpressure: stop reading while the client has this much unread data. Its PING and SETTINGS frames all
+ * need replies.
+ */
 const maxUnsentBytes = 1 << 20
 const maxHeaderFrames = 16
-/** Frames may still come on streams that were reset here. So many of those streams are remembered. */
+/** Frames may still arrive on streams that we have reset. This many such streams are remembered. */
 const maxResets = 1_024
-/** A client has so long to read why its connection ends. */
+/** The time that a client gets to read the final GOAWAY. */
 const lingerMs = 1_000
 const lastPing = Buffer.from('draining')
 const noBytes: Buffer = Buffer.alloc(0)
 
-/** Serves a connection with our own HTTP/2 (RFC 9113). It has no push and no priorities, since gRPC needs neither. */
+/**
+ * Serves a connection with the built-in HTTP/2 server (RFC 9113). It has no push and no priorities, since
+ * gRPC needs neither.
+ */
 export function builtInSession(socket: Socket, accept: AcceptExchange): Http2Session {
   return new Session(socket, accept)
 }
@@ -48,17 +54,17 @@ class Session implements Http2Session {
   readonly #resets = new Set<number>()
   #input = noBytes
   #hasPreface = false
-  /** Once `warned`, the client is to open no more streams. Once `draining`, it has heard so. */
+  /** `warned`: the first GOAWAY was sent. `draining`: the client has acknowledged the PING that followed it. */
   #state: 'open' | 'warned' | 'draining' | 'ended' = 'open'
   #lastStream = 0
-  /** A client that repeats its headers gives the very same list again. */
+  /** Caches the last validation: repeated headers decode to the identical array. */
   #checked:
     | { readonly list: unknown; readonly headers: ReturnType<typeof requestFields> }
     | undefined
   #owedBytes = 0
   #framesLeft = framesPerTurn
   #isWaiting = false
-  /** Headers that go on in further frames. */
+  /** A header block that continues in CONTINUATION frames. */
   #unfinished: { readonly first: Frame; readonly pieces: Buffer[] } | undefined
 
   constructor(socket: Socket, accept: AcceptExchange) {
@@ -164,7 +170,7 @@ class Session implements Http2Session {
         return checkPriority(frame, 0)
       case frameTypes.pushPromise:
       case frameTypes.continuation:
-        throw new ConnectionError('protocol', `a frame of type ${frame.type} is out of place`)
+        throw new ConnectionError('protocol', `a frame of type ${frame.type} is unexpected`)
       default:
       // A client's GOAWAY forbids only push. Unknown frames must be ignored.
     }
@@ -184,7 +190,7 @@ class Session implements Http2Session {
 
   #takeHeaders(frame: Frame, block: Buffer): void {
     const id = frame.stream
-    // Even for a stream that is refused, since the table must stay in step with the client's.
+    // Decode even if the stream is refused, since the HPACK table must stay in sync with the client's.
     const list = this.#decoder.decode(block)
     this.#framesLeft -= block.length >> 8
     if (id % 2 === 0) throw new ConnectionError('protocol', "a client's streams have odd numbers")
@@ -229,7 +235,10 @@ class Session implements Http2Session {
     if (frame.flags & flags.endStream) this.#completeRequest(stream)
   }
 
-  /** Opens a window again once half of it is used. @returns what is still owed */
+  /**
+   * Sends WINDOW_UPDATE once half of the window is used.
+   * @returns the bytes that are not yet credited
+   */
   #reopen(id: number, owedBytes: number): number {
     if (owedBytes < receiveWindowBytes / 2) return owedBytes
     this.#output.add(frameTypes.windowUpdate, 0, id, words(owedBytes))
@@ -246,7 +255,7 @@ class Session implements Http2Session {
 
   #takeWindowUpdate(frame: Frame): void {
     const bytes = frame.payload.readInt32BE(0) & maxNumber
-    if (bytes === 0) throw new ConnectionError('protocol', 'a window grows by nothing')
+    if (bytes === 0) throw new ConnectionError('protocol', 'a window increment is 0')
     if (frame.stream === 0) {
       this.#sender.connectionWindow += bytes
       if (this.#sender.connectionWindow > maxNumber)

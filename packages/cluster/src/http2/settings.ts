@@ -5,7 +5,10 @@ import { maxHeaderBytes } from './hpack.ts'
 const ids = { push: 2, streams: 3, window: 4, frameSize: 5, headerSize: 6 } as const
 const settingBytes = 6
 
-/** For each stream, and for the connection. Data is handed on as it comes, so a window only sets the pace. */
+/**
+ * The flow-control window of each stream and of the connection. Data is consumed as it arrives, so it only
+ * sets the pace.
+ */
 export const receiveWindowBytes = 4 << 20
 
 const setting = (id: number, value: number) => words(id, value).subarray(2)
@@ -18,7 +21,7 @@ export const serverSettings = Buffer.concat([
 
 /**
  * Checks a client's settings. Only one of them matters here.
- * @returns the window with which its streams begin, if it says
+ * @returns SETTINGS_INITIAL_WINDOW_SIZE, if present
  * @throws ConnectionError
  */
 export function windowOfSettings(payload: Buffer): number | undefined {

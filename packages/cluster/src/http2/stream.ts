@@ -2,17 +2,20 @@ import type { Exchange, ExchangeListener, Fields } from './exchange.ts'
 import { type FrameOutput, firstWindowBytes, flags, frameTypes, maxPayloadBytes } from './frames.ts'
 import { encodeFields } from './hpack.ts'
 
-/** A stream with so much waiting is full. */
+/** A stream with this much queued data reports backpressure. */
 const fullBytes = 64 << 10
-/** Data waits in its stream while the socket has so much, so that short responses can pass long ones. */
+/**
+ * Data stays queued in its stream while the socket buffers this much, so that short responses can overtake
+ * long ones.
+ */
 const maxUnsentBytes = 256 << 10
 
-/** Sends the data of a connection's streams in turns, as far as the client's windows allow. */
+/** Sends the data of a connection's streams round-robin, within the client's flow-control windows. */
 export class Sender {
   readonly output: FrameOutput
   readonly finished: (stream: Stream) => void
   connectionWindow = firstWindowBytes
-  /** The window with which each stream begins. */
+  /** The initial window of each stream. */
   streamWindow = firstWindowBytes
   queuedBytes = 0
   /** The streams that have data, and room in their own windows. */
@@ -46,10 +49,10 @@ export class Stream implements Exchange {
   listener: ExchangeListener | undefined
   isRequestComplete = false
   receivedBytes = 0
-  /** Received since the client's window was last opened. */
+  /** Bytes received since the last WINDOW_UPDATE. */
   owedBytes = 0
   readonly #sender: Sender
-  /** How its window differs from the one with which streams begin. */
+  /** The difference between its window and the initial window. */
   #credit = 0
   readonly #queue: Uint8Array[] = []
   #queuedBytes = 0
@@ -90,7 +93,7 @@ export class Stream implements Exchange {
     if (this.#queue.length === 0) this.#emptied()
   }
 
-  /** Adds to its window, and lines up for sending if it can. */
+  /** Grows the window, and queues the stream for sending if it has data. */
   widen(bytes: number): void {
     this.#credit += bytes
     if (this.#queue.length > 0 && this.window > 0) this.#sender.ready.add(this)
@@ -123,7 +126,7 @@ export class Stream implements Exchange {
   }
 
   #emptied(): void {
-    // Not at once: the listener may be the one who is sending just now.
+    // Deferred, because the listener may be in the middle of a `send`.
     if (this.#trailers === undefined) return queueMicrotask(() => this.listener?.drained())
     this.#sendHeaders(this.#trailers, flags.endStream)
     this.#sender.finished(this)

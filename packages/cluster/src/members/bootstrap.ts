@@ -14,12 +14,13 @@ import {
 import type { MemberTable } from './member-table.ts'
 
 /**
- * Finds out which member a starting node is: from its directory, else by joining, else from its flags.
+ * Determines the identity of a starting node: from its data directory, or else by joining, or else by
+ * bootstrapping from its flags.
  * @throws NotAMemberError or LogDamageError
  */
 export async function loadIdentity(options: NodeOptions): Promise<MemberIdentity> {
   const { directory, join, protocol } = options
-  // A node of a chain promises nothing, so it may lose its data or get other peers.
+  // A blockchain node makes no promises, so it may lose its data or change its peers.
   const saved = protocol.shape === 'chain' ? undefined : readIdentity(directory)
   const hasLog = logFormatOf(directory) !== undefined
   if (saved !== undefined) {
@@ -47,7 +48,10 @@ export async function loadIdentity(options: NodeOptions): Promise<MemberIdentity
   return withNewDirectory(await requestJoin(options, join))
 }
 
-/** A founder that needs peers and has met none has decided nothing, so mistyped flags can still be mended. */
+/**
+ * An initial member that needs peers and has reached none has committed nothing, so its flags may still be
+ * corrected.
+ */
 function isUncommitted({ initialCluster, directories, table }: MemberIdentity): boolean {
   return (
     initialCluster.voters > 1 &&
@@ -112,7 +116,7 @@ function checkFlags({ initialCluster, self, table }: MemberIdentity, options: No
   check('--cluster', 'the cluster', `'${initialCluster.cluster}'`, `'${options.cluster}'`)
   if (table.version > 0 && !table.entries.some(({ node }) => node === self))
     throw removedError(self)
-  // A node that replaced a founder may keep the founder's flags.
+  // A node that replaced an initial member may keep that member's flags.
   if (options.join?.knowsNoPeers || self >= initialCluster.nodes) return
   check('--id', 'node', self, options.self)
   if (table.version === 0 && initialCluster.nodes !== options.addresses.length) {

@@ -10,8 +10,8 @@ import { until } from '../testing/raw-peer.ts'
 /** No election comes unless a test asks for it, however slow the machine is. */
 const steady = '--param electionTimeoutMs=600000'
 
-async function started(founders = 3): Promise<LocalNodes> {
-  const nodes = await LocalNodes.prepare('raft', founders)
+async function started(initialMembers = 3): Promise<LocalNodes> {
+  const nodes = await LocalNodes.prepare('raft', initialMembers)
   await nodes.startAll(steady)
   nodes.at(0).host.setTimer('election', 0)
   await nodes.fill('a', 20)
@@ -32,7 +32,7 @@ function joining(nodes: LocalNodes, through: number): string {
   return `${steady} --join http://${nodes.address(through)}`
 }
 
-test('a node that lost its directory is turned away, and comes back as a new member with --join', async () => {
+test('a node that lost its directory is refused, and comes back as a new member with --join', async () => {
   const nodes = await started()
   await nodes.stop(2)
   rmSync(nodes.directory(2), { recursive: true })
@@ -65,7 +65,7 @@ test('a node that never met the lost one knows it from the others', async () => 
   expect([...nodes.running.keys()]).toEqual([2])
 })
 
-test('a learner is added, joins and is promoted; the founder is removed while it leads', async () => {
+test('a learner is added, joins and is promoted; the initial member is removed while it leads', async () => {
   const nodes = await started(1)
   const { members } = nodes.at(0)
   const { id } = await members.add(`http://${nodes.address(1)}`, 'learner')
@@ -106,7 +106,7 @@ test('a node that was away finds a member that joined meanwhile', async () => {
   expect(votersAt(nodes, 2)).toBe('0,1,2,3')
 })
 
-test('a founder moves to another address, though the flags of the others still name the old one', async () => {
+test('an initial member moves to another address, though the flags of the others still name the old one', async () => {
   const nodes = await started()
   const { members } = nodes.at(1)
   await nodes.stop(2)
@@ -151,7 +151,7 @@ test('once it has met a peer, a directory refuses flags that would make it anoth
   )
 })
 
-test('a Raft leader that is stopped hands over, with no election timeout', async () => {
+test('a Raft leader that is stopped transfers leadership, with no election timeout', async () => {
   const nodes = await started()
   await nodes.stop(0)
   await nodes.fill('b', 1)
@@ -178,7 +178,7 @@ test('--join takes the client port of a member too', async () => {
   expect((await nodes.start(1, joining(nodes, 2))).host.self).toBe(1)
 })
 
-test('random bytes are neither a card nor a request to join', async () => {
+test('random bytes are neither a member identity nor a join request', async () => {
   const nodes = await LocalNodes.prepare()
   const gate = (await nodes.start(0)).transport.gate as PeerAuthorizer
   const identity = identityOf(gate)

@@ -20,7 +20,7 @@ const Answer = union({
   refused: { reason: oneOf(...membershipReasons) },
 })
 
-/** How long a change waits for a leader, and then for its effect. */
+/** How long a membership change waits for a leader, and then to take effect. */
 const changeTimeoutMs = 5_000
 const pauseMs = 50
 /** The peer call by which a node announces its changed identity. */
@@ -34,12 +34,15 @@ export interface ClusterMembersParts extends Pick<KnownMembersEvents, 'evicted'>
   readonly transport: Transport
 }
 
-/** Keeps a node's peers equal to the roster, and brings changes of the roster to the leader. */
+/**
+ * Keeps a node's peer connections in line with the member table, and forwards membership changes to the
+ * leader.
+ */
 export class ClusterMembers implements Membership, PeerAuthorizer {
   readonly clusterId: bigint
   readonly #parts: ClusterMembersParts
   readonly #known: KnownMembers
-  /** Undefined where the members are fixed. */
+  /** Undefined if the membership is fixed. */
   readonly #replicated: RaftMembership | undefined
   readonly #ids: bigint[] = []
   #isStopped = false
@@ -53,7 +56,7 @@ export class ClusterMembers implements Membership, PeerAuthorizer {
       this.#replicated = new RaftMembership(host.node, host, transport, this.#known)
     }
     this.#connect(identity)
-    // Where nodes may lie, none is believed about the others.
+    // In a Byzantine cluster, no node is trusted to report on the others.
     if (options.protocol.family !== 'crash') return
     transport.gate = this
     transport.calls.serve('members.change', (body) => this.#serveChange(decode(Change, body)))
@@ -106,7 +109,7 @@ export class ClusterMembers implements Membership, PeerAuthorizer {
     })
   }
 
-  // ── Gate. ──
+  // ── PeerAuthorizer. ──
 
   // oxlint-disable-next-line vocabulary/no-retired-words -- a public name
   card(): Uint8Array {
@@ -119,12 +122,12 @@ export class ClusterMembers implements Membership, PeerAuthorizer {
 
   async join(request: Uint8Array): Promise<Uint8Array> {
     const change = decode(Change, request)
-    if (change.kind !== 'join') throw new Error('a newcomer can only ask to join')
+    if (change.kind !== 'join') throw new Error('a new node can only request to join')
     const self = await this.#change({ ...change, address: checkedAddress(change.address) })
     return encode(MemberIdentity, { ...this.#known.identity, self })
   }
 
-  // ── Inside. ──
+  // ── Internals. ──
 
   #memberWith(id: bigint): Member {
     const member = this.list().find((member) => member.id === id)
@@ -148,7 +151,10 @@ export class ClusterMembers implements Membership, PeerAuthorizer {
     }
   }
 
-  /** For a founder, this node's flags win, unless they only repeat an address that was updated since. */
+  /**
+   * For an initial member, this node's flags take precedence, unless they only repeat an address that has
+   * since been updated.
+   */
   #addressOf({ node, address, firstAddress }: MemberEntry): Address {
     const { options, identity } = this.#parts
     const { nodes } = identity.initialCluster
@@ -178,7 +184,7 @@ export class ClusterMembers implements Membership, PeerAuthorizer {
       throw error
     }
     for (const peer of transport.connected()) {
-      // A peer that misses this gets the card with the next handshake.
+      // A peer that misses this gets the identity with the next handshake.
       transport.calls
         .ask(peer, identityMethod, encode(MemberIdentity, identity), changeTimeoutMs)
         .catch(() => {})
@@ -236,7 +242,7 @@ export class ClusterMembers implements Membership, PeerAuthorizer {
   }
 }
 
-/** A number of 63 bits that is not 0. */
+/** Derives a nonzero 63-bit id. */
 function idFrom(name: string | Uint8Array): bigint {
   return (hash('sha256', name, 'buffer').readBigUInt64BE() >> 1n) | 1n
 }

@@ -17,11 +17,14 @@ import { MemberIdentity, NotAMemberError } from './member-identity.ts'
 import { Change } from './member-table.ts'
 import { peerAddressOf } from './peer-addresses.ts'
 
-/** Members that cannot be reached are tried for so long: they may be starting too. */
+/** Unreachable members are retried for this long, since they may be starting too. */
 const retryWindowMs = 2_000
 const pauseMs = 250
 
-/** Asks a member for a seat, and returns the card of the new member. @throws NotAMemberError */
+/**
+ * Requests to join the cluster through a running member, and returns the new member's identity.
+ * @throws NotAMemberError
+ */
 export async function requestJoin(
   options: NodeOptions,
   { through, replaces }: JoinOptions,

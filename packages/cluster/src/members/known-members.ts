@@ -3,21 +3,22 @@ import { InitialCluster, MemberIdentity } from './member-identity.ts'
 import type { MemberTable } from './member-table.ts'
 
 export interface KnownMembersEvents {
-  /** The card has changed. It must be durable when this returns. */
+  /** The identity has changed. It must be durable when this returns. */
   changed(identity: MemberIdentity): void
-  /** This node must stop: it has lost the data that its peers know it by, or it was removed. */
+  /** This node must stop, because it has lost its data directory or was removed from the cluster. */
   evicted(why: 'lost' | 'removed'): void
 }
 
-/** No cluster has had so many members. The protocol keeps lists of this length. */
+/** A sanity limit on node numbers, since the protocol allocates arrays of this length. */
 const maxNextNode = 100_000
 
 /**
- * Decides which peers this node talks to, from their cards.
+ * Decides which peers this node accepts, from their member identities.
  *
- * A node that has lost its directory has forgotten its votes and entries, and cannot know that. Its peers can:
- * it comes with a new directory id. Nodes pass on all ids and rosters that they know, so that this also works
- * between two that never met, and so that a node that was away can find a leader that joined meanwhile.
+ * A node that has lost its data directory has forgotten its votes and entries, and cannot detect that. Its
+ * peers can, because it presents a new directory id. Nodes gossip all directory ids and the latest member
+ * table. The check therefore also works between two nodes that never met, and a node that was away can
+ * find a leader that joined in the meantime.
  */
 export class KnownMembers {
   #identity: MemberIdentity
@@ -33,13 +34,14 @@ export class KnownMembers {
   }
 
   /**
-   * Learns from a peer's card, or says why the peer is refused.
-   * @param isOutgoing this node chose the peer's address. A stray caller cannot make it stop
+   * Merges a peer's identity, or returns why the peer is refused.
+   * @param isOutgoing whether this node dialled the peer. A stray incoming connection must not make this
+   * node stop
    */
   checkPeer(peer: NodeId, theirs: MemberIdentity, isOutgoing: boolean): string | undefined {
     const { initialCluster, self, table } = this.#identity
     if (!InitialCluster.equal(initialCluster, theirs.initialCluster)) {
-      return `nodes ${self} and ${peer} were founded with other --nodes or from another backup; a new member starts with an empty directory and --join`
+      return `nodes ${self} and ${peer} were bootstrapped with other --nodes or from another backup; a new member starts with an empty directory and --join`
     }
     if (theirs.table.nextNode > maxNextNode) return `node ${peer} names too many members`
     const shared = theirs.directories.filter(({ node }) => this.#idOf(node) !== undefined)
@@ -58,13 +60,13 @@ export class KnownMembers {
     return isListed(newest, self) ? undefined : `node ${self} is not a member`
   }
 
-  /** Takes a committed roster, if it is newer. */
+  /** Adopts a committed member table, if it is newer. */
   adopt(table: MemberTable): void {
     if (table.version > this.#identity.table.version) this.#learn(table, [])
   }
 
-  #learn(table: MemberTable, heard: MemberIdentity['directories']): void {
-    const news = heard.filter(({ node }) => this.#idOf(node) === undefined)
+  #learn(table: MemberTable, reported: MemberIdentity['directories']): void {
+    const news = reported.filter(({ node }) => this.#idOf(node) === undefined)
     const directories = [...this.#identity.directories, ...news].filter(({ node }) =>
       isListed(table, node),
     )

@@ -4,12 +4,13 @@ import type { ProcessHost } from '../host/process-host.ts'
 import type { Transport } from '../network/transport.ts'
 import { internalRequest } from './internal-request.ts'
 
-/** A node that is told to stop waits no longer for a successor. */
+/** How long a stopping leader waits for its successor. */
 const transferTimeoutMs = 2_000
 
 /**
- * If this node leads Raft, makes the connected voter with the longest log the leader. Multi-Paxos needs no such
- * step: its nodes take over as soon as the leader's connections close.
+ * Leadership transfer: if this node is the Raft leader, it hands over to the connected voter with the
+ * longest log. Multi-Paxos does not need this, since its nodes take over as soon as the leader's
+ * connections close.
  */
 export async function transferLeadership(host: ProcessHost, transport: Transport): Promise<void> {
   const raft = host.node
@@ -20,7 +21,7 @@ export async function transferLeadership(host: ProcessHost, transport: Transport
     .sort((left, right) => (raft.matchIndex[right] ?? 0) - (raft.matchIndex[left] ?? 0))
   if (to === undefined) return
   const ended = internalRequest(host, { kind: 'transfer', to }, transferTimeoutMs).then(() => true)
-  // The other one may be stopping too.
+  // The target may be stopping too.
   while (transport.connected().includes(to)) {
     if (await Promise.race([ended, sleep(10)])) return
   }

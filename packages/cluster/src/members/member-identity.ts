@@ -14,7 +14,7 @@ import { tempSuffix } from '../storage/atomic-file.ts'
 import { readChecksummed, withChecksum } from '../storage/checksummed-file.ts'
 import { MemberTable } from './member-table.ts'
 
-/** What all members agree on from the start. */
+/** The bootstrap configuration, on which all members must agree. */
 export const InitialCluster = struct({
   protocol: text,
   cluster: text,
@@ -27,11 +27,14 @@ export const InitialCluster = struct({
 })
 export type InitialCluster = Infer<typeof InitialCluster>
 
-/** What a node knows of itself and its cluster. It keeps this in the file `member`, and shows it to its peers. */
+/**
+ * What a node knows about itself and its cluster. It is stored in the file `member`, and exchanged in the
+ * handshake.
+ */
 export const MemberIdentity = struct({
   initialCluster: InitialCluster,
   self: nodeId,
-  /** Each data directory draws an id when it is made. These are the ids that the node has heard of. */
+  /** Each data directory gets a random id when it is created. These are the ids that this node knows. */
   directories: list(struct({ node: nodeId, id: text })),
   table: MemberTable,
 })
@@ -52,7 +55,10 @@ export function readIdentity(directory: string): MemberIdentity | undefined {
   return existsSync(path) ? decode(MemberIdentity, Buffer.concat(readChecksummed(path))) : undefined
 }
 
-/** Blocks until the card is durable, so that no message of a new peer is handled before. This is rare. */
+/**
+ * Writes and fsyncs the identity synchronously, so that no message from a new peer is handled first. This
+ * is rare.
+ */
 export function writeIdentity(directory: string, identity: MemberIdentity): void {
   const path = memberPath(directory)
   writeFileSync(

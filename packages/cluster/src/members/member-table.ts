@@ -20,14 +20,14 @@ const MemberEntry = struct({
   address: text,
   /** The address that it had when it became a member. */
   firstAddress: text,
-  /** What it is meant to be. The leader brings Raft's configuration there, step by step. */
+  /** The desired role. The leader reconciles Raft's configuration with it. */
   role: oneOf('voter', 'learner', 'leaving'),
-  /** False from when it is added until a node joins in its place. That happens only once. */
+  /** False from when the member is added until a node joins as that member, which happens only once. */
   hasJoined: bool,
 })
 export type MemberEntry = Immutable<Infer<typeof MemberEntry>>
 
-/** Who the members are, and where. Version 0 comes from the flags; each later one was committed by Raft. */
+/** The members and their addresses. Version 0 comes from the flags; Raft commits each later version. */
 export const MemberTable = struct({
   version: natural,
   nextNode: nodeId,
@@ -40,19 +40,19 @@ export const Change = union({
   promote: { node: nodeId },
   remove: { node: nodeId },
   update: { node: nodeId, address: text },
-  /** A node with an empty directory asks for a number. */
+  /** A node with an empty directory requests a node number. */
   join: { address: text, replaces: option(nodeId) },
 })
 export type Change = Infer<typeof Change>
 
-/** What the leader knows of the members now. */
+/** The leader's current view of the members. */
 export interface Health {
   isRunning(node: NodeId): boolean
   isVoting(node: NodeId): boolean
   hasCaughtUp(node: NodeId): boolean
 }
 
-/** The next roster, and the member that a change was about. */
+/** The new member table, and the member that the change affected. */
 export interface Changed {
   readonly table: MemberTable
   readonly node: NodeId
@@ -60,7 +60,7 @@ export interface Changed {
 
 const maxMembers = 64
 
-/** The seats of those who are not leaving. */
+/** The members that are not leaving. */
 export function activeEntries({ entries }: MemberTable): MemberEntry[] {
   return entries.filter(({ role }) => role !== 'leaving')
 }
@@ -85,7 +85,10 @@ export function applyChange(present: MemberTable, change: Change, health: Health
   }
 }
 
-/** A seat that was taken may have voted. Whoever comes for it without that memory gets a new number. */
+/**
+ * A member that has joined before may have voted. A node that replaces it has lost those votes, so it gets
+ * a new number.
+ */
 function join(
   table: MemberTable,
   { address, replaces }: Change & { kind: 'join' },

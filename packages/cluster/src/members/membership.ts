@@ -2,7 +2,7 @@ import type { NodeId } from '@quorate/core/model'
 
 /** One member of a cluster. */
 export interface Member {
-  /** Its number in the protocol. A number is never given twice. */
+  /** Its node number in the protocol. Numbers are never reused. */
   readonly node: NodeId
   /** Its id in etcd's API. */
   readonly id: bigint
@@ -10,14 +10,14 @@ export interface Member {
   readonly name: string
   /** Where its peers reach it: `http://10.0.0.1:2380`. */
   readonly peerUrl: string
-  /** Where its clients reach it; undefined if it serves none, or has not said so yet. */
+  /** Where its clients reach it; undefined if it serves none, or has not announced its port yet. */
   readonly clientUrl: string | undefined
   /** A learner gets the log, but does not vote. */
   readonly isLearner: boolean
 }
 
 /**
- * The members of a cluster, as one node sees them. Any node takes a change and passes it to the leader. A
+ * The cluster membership as one node sees it. Any node accepts a change and forwards it to the leader. A
  * change resolves once it is committed, or rejects with a `MembershipError` within a few seconds.
  */
 export interface Membership {
@@ -47,7 +47,7 @@ const explanations = {
 type Reason = keyof typeof explanations
 export const membershipReasons = Object.keys(explanations) as [Reason, ...Reason[]]
 
-/** A change of the members failed. Nothing has changed, unless the reason is `timed out`. */
+/** A membership change failed. Nothing has changed, unless the reason is `timed out`. */
 export class MembershipError extends Error {
   override readonly name = 'MembershipError'
   readonly reason: Reason

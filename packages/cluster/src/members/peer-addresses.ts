@@ -11,8 +11,8 @@ interface MemberList {
 }
 
 /**
- * People know a member by its client port. If the address is one, this asks there for the member's peer port.
- * A peer port hangs up on the question, and is returned as it is.
+ * Resolves a client address to the member's peer address, since users usually know the client port. A peer
+ * port closes the connection on this HTTP request, and is then returned unchanged.
  */
 export async function peerAddressOf(address: Address, tls: NodeTls | undefined): Promise<Address> {
   const question = request({

@@ -16,12 +16,13 @@ import { MembershipError } from './membership.ts'
 
 /** How long the leader waits for one entry to be committed. */
 export const commitTimeoutMs = 4_000
-/** A learner that lacks no more entries than this may become a voter. */
+/** A learner that lags by at most this many entries may be promoted. */
 const maxLearnerLag = 1_000
 
 /**
- * Replicates the roster as Raft's address book. A change commits a new roster and nothing else. Whoever leads
- * then moves Raft's configuration towards it, so a change is finished even if its leader crashes.
+ * Replicates the member table as Raft's address book. A membership change only commits a new table. The
+ * leader then reconciles Raft's configuration with it, so a change completes even if the leader that
+ * accepted it crashes.
  */
 export class RaftMembership implements Health {
   readonly raft: Raft
@@ -60,7 +61,10 @@ export class RaftMembership implements Health {
     return changed
   }
 
-  /** Takes one step towards the roster, if this node leads. A step that fails is taken again the next time. */
+  /**
+   * On the leader, moves Raft's configuration one step towards the member table. A failed step is retried
+   * on the next call.
+   */
   async reconcile(): Promise<void> {
     const { raft } = this
     const table = this.#table()
@@ -82,7 +86,7 @@ export class RaftMembership implements Health {
     if (raft.change || !isSame(voters, present.voters) || !isSame(learners, present.learners)) {
       await internalRequest(this.#host, { kind: 'configure', voters, learners }, commitTimeoutMs)
     } else if (entries.length < table.entries.length) {
-      // Only now are the votes of those who leave no longer needed.
+      // Only now are the votes of the leaving members no longer needed.
       await this.#commit({ ...table, version: table.version + 1, entries })
     }
   }

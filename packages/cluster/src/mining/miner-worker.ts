@@ -2,7 +2,7 @@ import { hash } from 'node:crypto'
 import { parentPort } from 'node:worker_threads'
 import { meets, type Target } from './target.ts'
 
-/** The orders that the miner sends to its worker. */
+/** The commands that the miner sends to its worker thread. */
 export type MinerCommand =
   | {
       readonly kind: 'work'
@@ -24,7 +24,7 @@ type Work = Extract<MinerCommand, { kind: 'work' }>
 
 const nonceOffset = 76
 const nonces = 2 ** 32
-/** The worker looks for new orders at least after so many hashes. */
+/** The worker checks for new commands at least once per this many hashes. */
 const maxHashesAtOnce = 2_000
 
 if (parentPort === null) throw new Error('this module is the worker thread of miner.ts')
@@ -44,7 +44,7 @@ function hashWhenDue(work: Work, nonce: number): void {
   else setImmediate(() => hashOn(work, nonce))
 }
 
-/** Hashes from this nonce on, a few at a time, until the work is done or there is a new order. */
+/** Hashes from this nonce on, a few at a time, until the work is done or a new command arrives. */
 function hashOn(work: Work, nonce: number): void {
   if (order !== work) return
   const count = Math.ceil(Math.min(maxHashesAtOnce, Math.max(1, work.hashesPerSecond / 20)))

@@ -37,7 +37,7 @@ test('the header found differs from the template in its nonce alone, and shows t
   expect(meetsTarget(idOf(template), easy)).toBe(false)
 })
 
-test('what is found is of the latest work, and nothing is found of work that was given up', async () => {
+test('only the latest job produces a result, and an abandoned job produces none', async () => {
   const { miner, next } = startMiner()
   const target = fromHex(targetText(0x207fffff))
   const finished = next()
@@ -50,7 +50,7 @@ test('what is found is of the latest work, and nothing is found of work that was
   expect((await afterRest)?.[0]).toBe(101)
 })
 
-test('the same work ordered again goes on where it was, so that a slow miner finds at last', async () => {
+test('repeating a job does not restart it, so that a slow miner eventually succeeds', async () => {
   const { miner, next } = startMiner(200)
   const target = fromHex(targetText(0x2000ffff)) // one hash in 256
   const finished = next()
@@ -60,7 +60,7 @@ test('the same work ordered again goes on where it was, so that a slow miner fin
   expect(await finished).toBeDefined()
 })
 
-test('a hash meets a target as the rules of Bitcoin have it', () => {
+test('a hash meets a target as in Bitcoin', () => {
   const target = fromHex(targetText(easy))
   const below = Buffer.from(target).reverse()
   expect(meets(below, target)).toBe(true)

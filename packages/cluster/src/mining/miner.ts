@@ -4,6 +4,7 @@ import { siblingModule } from '../util/sibling-module.ts'
 import type { MinerCommand, MinerResult } from './miner-worker.ts'
 import type { Target } from './target.ts'
 
+/** The options of a `Miner`. */
 export interface MinerOptions {
   /**
    * Called with the header and a nonce that meets the target; with undefined if none of the 2^32 nonces
@@ -23,7 +24,7 @@ export class Miner {
   readonly #options: MinerOptions
   #worker: Worker | undefined
   #job = 0
-  /** The worker's current job; undefined when it rests. */
+  /** The worker's current job; undefined when it is idle. */
   #current: { readonly header: Uint8Array; readonly target: Target } | undefined
 
   constructor(options: MinerOptions) {
@@ -67,7 +68,7 @@ export class Miner {
   #start(): Worker {
     const worker = new Worker(siblingModule(import.meta.url, 'miner-worker'))
     worker.on('message', ({ job, header }: MinerResult) => {
-      // The result of an earlier job may arrive after the order for the next one.
+      // The result of an earlier job may arrive after the command for the next one.
       if (job !== this.#job) return
       this.#current = undefined
       this.#options.finished(header)

@@ -4,14 +4,11 @@ import { Miner } from './miner.ts'
 
 export interface ProofOfWorkOptions {
   /**
-   * Asks the node, in a step of its own, for the 80 bytes to work on; undefined if the node has
+   * Gets the 80-byte block header template from the node, in a separate step; undefined if the node has
    * stopped.
    */
   template(): Uint8Array | undefined
-  /**
-   * Gives the node, in a step of its own, the header of the latest template with a nonce that meets the
-   * target.
-   */
+  /** Passes the solved header of the latest template to the node, in a separate step. */
   mined(header: Uint8Array): void
   failed(error: Error): void
   readonly hashesPerSecond?: number

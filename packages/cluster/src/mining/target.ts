@@ -1,7 +1,7 @@
-/** 32 bytes, highest first: a hash proves work if it is at most this number. */
+/** A 256-bit big-endian number. A hash is a valid proof of work if it does not exceed the target. */
 export type Target = Uint8Array
 
-/** Whether the hash is at most the target. As in Bitcoin, the hash is read with its lowest byte first. */
+/** Whether the hash is at most the target. As in Bitcoin, the hash is little-endian. */
 export function meets(hash: Uint8Array, target: Target): boolean {
   const last = target.length - 1
   for (let i = 0; i <= last; i += 1) {

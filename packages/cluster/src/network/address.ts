@@ -15,7 +15,7 @@ export function parseAddress(text: string): Address | undefined {
   return { host: host.replace(/^\[(.*)\]$/, '$1'), port }
 }
 
-/** `HOST:PORT`. An IPv6 address stands in brackets, as in a URL. */
+/** `HOST:PORT`. An IPv6 address is put in brackets, as in a URL. */
 export function addressText({ host, port }: Address): string {
   return `${host.includes(':') ? `[${host}]` : host}:${port}`
 }
@@ -33,8 +33,8 @@ export function isLoopback(host: string): boolean {
 }
 
 /**
- * Options for all connections, of nodes and clients. Small messages leave at once. If the other side is
- * silent for 5 s, the system checks whether it is still there (by default, Linux waits for two hours).
+ * Socket options for nodes and clients. TCP_NODELAY sends small messages at once. TCP keep-alive starts
+ * after 5 s of silence, instead of Linux's default of two hours.
  */
 export const connectionOptions = {
   noDelay: true,

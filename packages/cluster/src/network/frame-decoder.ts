@@ -3,12 +3,12 @@ class FrameError extends Error {
   override readonly name = 'FrameError'
 }
 
-/** A frame on the wire: its length in 4 bytes, highest first, then as many bytes. */
+/** A frame is a 4-byte big-endian length, followed by that many bytes. */
 export const lengthBytes = 4
 
 /**
- * Cuts a stream of bytes into frames. It checks the length before it allocates anything, and an incomplete
- * frame takes at most twice the memory of the bytes that have arrived.
+ * Splits a stream of bytes into frames. It checks the length before it allocates anything, and an
+ * incomplete frame takes at most twice the memory of the bytes that have arrived.
  *
  * A frame is delivered as a view of its chunk, or as a buffer of its own if it came in several chunks.
  * Chunks must not be reused, since the receiver may keep views of a frame.

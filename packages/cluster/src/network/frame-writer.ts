@@ -6,7 +6,7 @@ import { lengthBytes } from './frame-decoder.ts'
  * as they are.
  */
 const copiedBytes = 16_384
-/** The socket is given about so many bytes at once. */
+/** The approximate size of one batch of frames. */
 const batchBytes = 262_144
 
 /** Writes one frame. */
@@ -18,8 +18,8 @@ export function writeFrame(socket: Socket, payload: Uint8Array): void {
 }
 
 /**
- * Writes frames from `from` on, with as few writes as possible, until the bunch is full.
- * @returns the place of the first frame that was not written
+ * Writes frames from `from` on, with as few writes as possible, until the batch is full.
+ * @returns the index of the first frame that was not written
  */
 export function writeBatch(
   socket: Socket,
@@ -54,7 +54,7 @@ function writeHead(socket: Socket, length: number): void {
   socket.write(head)
 }
 
-/** Copies a run of short frames into one buffer and writes it; returns the place after the run. */
+/** Copies a run of short frames into one buffer and writes it; returns the index after the run. */
 function writeCopied(
   socket: Socket,
   payloads: readonly (Uint8Array | undefined)[],

@@ -13,15 +13,15 @@ import {
 import type { NodeKeys } from './node-keys.ts'
 
 /**
- * How a connection begins. The node that dials says who it is and which node it wants. The other node
- * answers with a welcome, or with the reason for its refusal. The first node then proves who it is, and
- * sends its messages.
+ * The peer handshake. The dialling node sends `hello`, with its own number and the one that it expects.
+ * The other node replies with `welcome` or `refused`. The first node then sends its `proof`, followed by
+ * protocol messages.
  *
- * If the nodes have keys, each signs what both have said, including a random challenge from the other.
- * So the sender of a message is who it says it is, unless somebody changes the stream on its way. On a
- * network that is not trusted, use TLS.
+ * If the nodes have keys, each signs the transcript, which includes a random challenge from the other.
+ * This authenticates the sender, unless an attacker modifies the stream in transit. On an untrusted
+ * network, use TLS.
  *
- * `hello` and `refused` never change their form, so that any two versions can tell each other what is wrong.
+ * The encodings of `hello` and `refused` never change, so that any two versions can report a mismatch.
  */
 export const HandshakeMessage = union({
   hello: {
@@ -32,10 +32,7 @@ export const HandshakeMessage = union({
     cluster: text,
     from: nodeId,
     to: nodeId,
-    /**
-     * The sender's port for clients, or 0 for none. Its peers name this port when they send a client to
-     * it.
-     */
+    /** The sender's client port, or 0 for none. Peers use it to redirect clients. */
     clientPort: natural,
     challenge: bytes,
   },
@@ -49,9 +46,9 @@ export const HandshakeMessage = union({
   },
   refused: { reason: text },
   proof: { proof: bytes, identity: bytes },
-  /** Sent at intervals after the handshake by the node that was dialled, to show that it is still there. */
+  /** A keep-alive, sent periodically after the handshake by the node that was dialled. */
   alive: {},
-  /** In place of `hello`, from a node that wants to become a member. The answer ends the connection. */
+  /** Sent instead of `hello` by a node that wants to join. The reply ends the connection. */
   join: { protocol: text, cluster: text, request: bytes },
   joined: { identity: bytes },
 })
@@ -66,7 +63,7 @@ export const version = 2
  * can be upgraded one by one. Version 1 had a store without revisions, and cannot be mixed with later ones.
  */
 const oldestVersion = 2
-/** The most bytes of a greeting. */
+/** The maximum size of a handshake message. */
 export const maxHandshakeBytes = 1 << 17
 export const challengeBytes = 32
 /** A handshake that takes longer than this fails. */
@@ -74,14 +71,20 @@ export const handshakeTimeoutMs = 5_000
 /** A request to join may have to wait for a leader and a commit. */
 export const joinTimeoutMs = 10_000
 
-/** Decides who is a member, where that can change. Nodes show each other a card in the handshake. */
+/**
+ * Decides which peers are members, if the membership can change. Nodes exchange their identities in the
+ * handshake.
+ */
 export interface PeerAuthorizer {
   /** This node's encoded `MemberIdentity`. */
   // oxlint-disable-next-line vocabulary/no-retired-words -- a public name
   card(): Uint8Array
-  /** Why the peer with this card is refused; undefined if it is not. @throws if the bytes are no card */
+  /**
+   * Why the peer with this identity is refused; undefined if it is accepted.
+   * @throws if the identity is malformed
+   */
   refusalOf(peer: NodeId, identity: Uint8Array, isOutgoing: boolean): string | undefined
-  /** Makes a newcomer a member, and returns its card. Rejects with the reason for a refusal. */
+  /** Adds a new node as a member, and returns its identity. Rejects with the reason for a refusal. */
   join(request: Uint8Array): Promise<Uint8Array>
 }
 
@@ -96,10 +99,7 @@ export interface LocalNode {
   readonly keys: NodeKeys | undefined
 }
 
-/**
- * Why this node refuses the hello, in one line that says what would be right; undefined if it accepts
- * it.
- */
+/** Why this node refuses the hello, as a one-line message; undefined if it accepts. */
 export function refusalOf(hello: Hello, party: LocalNode, hasGate: boolean): string | undefined {
   return (
     wanted('the magic', hello.magic, magic) ??

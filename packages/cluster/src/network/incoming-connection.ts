@@ -26,13 +26,13 @@ export interface IncomingConnectionOptions {
   readonly party: LocalNode
   readonly gate: PeerAuthorizer | undefined
   readonly maxFrameBytes: number
-  /** How often to tell the peer that this node is still there. */
+  /** The keep-alive interval. */
   readonly keepAliveMs: number
   /** Why this peer is refused now; undefined if it is not. */
   refuses(peer: NodeId): string | undefined
-  /** Called when the peer has proven who it is. Its messages follow. */
+  /** Called once the peer is authenticated. Its messages follow. */
   opened(connection: IncomingConnection, hello: Hello): void
-  /** Takes one message. It throws if the bytes are not a message. */
+  /** Receives one message. It throws if the bytes are malformed. */
   receive(peer: NodeId, frame: Uint8Array): void
   /** Called when the peer was disconnected because it sent an invalid frame or message. */
   misbehaved(peer: NodeId, error: Error): void
@@ -51,7 +51,7 @@ export class IncomingConnection {
   #hello: Hello | undefined
   #isOpen = false
   #isPaused = false
-  /** The time spent on long chunks since it last let the node see to other things. */
+  /** The time spent on large chunks since this connection last yielded to the event loop. */
   #busyMs = 0
   /** Ends the connection if the handshake takes too long, even if the peer keeps sending. */
   #deadline: NodeJS.Timeout
@@ -70,7 +70,7 @@ export class IncomingConnection {
     })
   }
 
-  /** The peer, once it has proven who it is. */
+  /** The peer, once it is authenticated. */
   get peer(): NodeId | undefined {
     return this.#isOpen ? this.#hello?.from : undefined
   }
@@ -90,7 +90,10 @@ export class IncomingConnection {
     this.#socket.destroy()
   }
 
-  /** Node.js reads up to 2 MB of a socket in one turn. A node that catches up pauses now and then, so that it can answer others. */
+  /**
+   * Node.js reads up to 2 MB of a socket in one turn. A node that is catching up yields periodically, so
+   * that it stays responsive.
+   */
   #take(chunk: Uint8Array): void {
     if (chunk.length < longChunkBytes) return this.#feed(chunk)
     const startMs = performance.now()
@@ -115,7 +118,10 @@ export class IncomingConnection {
     }
   }
 
-  /** Takes a step of the handshake. @throws if the connection cannot be used */
+  /**
+   * Handles one handshake message.
+   * @throws if the connection cannot be used
+   */
   #onHandshake(frame: Uint8Array): void {
     const { party, gate } = this.#options
     const greeting = decodeHandshake(frame)

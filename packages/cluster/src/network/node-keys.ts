@@ -11,7 +11,7 @@ import { join } from 'node:path'
 import type { NodeId, Signature } from '@quorate/core/model'
 import { tempSuffix } from '../storage/atomic-file.ts'
 
-/** A file with keys cannot be used. The message says which file, and what would be right. */
+/** A file with keys cannot be used. The message names the file and what it must contain. */
 export class NodeKeysError extends Error {
   override readonly name = 'NodeKeysError'
 }
@@ -40,7 +40,10 @@ export function ensureNodeKey(directory: string): string {
   return publicText(readPrivateKey(path))
 }
 
-/** Writes the file that every node of the cluster reads: the public keys of nodes 0, 1, 2 and so on, one a line. */
+/**
+ * Writes the file that every node of the cluster reads: the public keys of nodes 0, 1, 2 and so on, one
+ * per line.
+ */
 export function writePublicKeys(path: string, publicKeys: readonly string[]): void {
   writeFileSync(path, publicKeys.map((key) => `${key}\n`).join(''))
 }
@@ -79,7 +82,9 @@ function readPrivateKey(path: string): KeyObject {
   try {
     return createPrivateKey(readFileSync(path))
   } catch (error) {
-    throw new NodeKeysError(`${path} is no private key in PEM: ${(error as Error).message}`)
+    throw new NodeKeysError(
+      `${path} is not a private key in PEM format: ${(error as Error).message}`,
+    )
   }
 }
 
@@ -87,7 +92,7 @@ function readPublicKey(x: string, path: string, node: NodeId): KeyObject {
   try {
     return createPublicKey({ key: { kty: 'OKP', crv: 'Ed25519', x }, format: 'jwk' })
   } catch {
-    throw new NodeKeysError(`line ${node + 1} of ${path} is no Ed25519 public key: '${x}'`)
+    throw new NodeKeysError(`line ${node + 1} of ${path} is not an Ed25519 public key: '${x}'`)
   }
 }
 

@@ -27,11 +27,11 @@ export interface OutgoingLinkOptions {
   readonly peer: NodeId
   readonly address: Address
   readonly tls: NodeTls | undefined
-  /** The most bytes of messages that may wait for the peer. If there are more, the oldest are dropped. */
+  /** The limit of the send queue. Beyond it, the oldest messages are dropped. */
   readonly maxQueueBytes: number
   /**
-   * A peer that is silent for so long counts as gone, even if the system still shows the connection as
-   * open.
+   * The keep-alive timeout: a peer that is silent this long is considered dead, even if the socket is
+   * still open.
    */
   readonly silenceMs: number
   /** Called when the connection is ready. Clients of the peer connect to `clientPort`. */
@@ -42,19 +42,19 @@ export interface OutgoingLinkOptions {
 
 /** Short frames, such as heartbeats, take far more memory than their bytes. */
 const maxWaitingFrames = 1 << 16
-/** A link that was quiet for so long does not wait for the end of the turn: more frames are unlikely. */
+/** A link that was idle this long flushes at once, since more frames in this turn are unlikely. */
 const quietMs = 0.5
 const firstRetryMs = 20
 const lastRetryMs = 1_000
 
 /**
- * This node's connection to one peer. It only carries messages to the peer; the peer's own messages
- * come over a connection that the peer opens. If it is lost, it is made again, with growing pauses.
+ * This node's connection to one peer. It only carries messages to the peer; the peer's own messages come
+ * over a connection that the peer opens. If it is lost, it reconnects with exponential backoff.
  *
- * Messages wait in a bounded queue while there is no connection, or while the peer reads slowly. When
- * the queue is full, the oldest are dropped, since a protocol's later messages make up for earlier
- * ones. If the connection breaks, messages that were already sent may be lost too. The peer sends signs
- * of life at intervals, since the system may take many minutes to notice that a machine is gone.
+ * Messages wait in a bounded queue while there is no connection, or while the peer reads slowly. When the
+ * queue is full, the oldest are dropped, since a protocol's later messages make up for earlier ones. If
+ * the connection breaks, messages that were already sent may be lost too. The peer sends keep-alives,
+ * since the operating system may take many minutes to notice that a machine is gone.
  */
 export class OutgoingLink {
   readonly #options: OutgoingLinkOptions
@@ -91,7 +91,7 @@ export class OutgoingLink {
     return this.#options.address
   }
 
-  /** The peer is known to be back: ends the pause before the next attempt. */
+  /** The peer is known to be up again, so skip the backoff. */
   retryNow(): void {
     if (this.#state !== 'waiting') return
     clearTimeout(this.#retry)
@@ -216,7 +216,10 @@ export class OutgoingLink {
     })
   }
 
-  /** Takes the peer's answer. @throws if the connection cannot be used */
+  /**
+   * Handles the peer's handshake reply.
+   * @throws if the connection cannot be used
+   */
   #onHandshake(socket: Socket, hello: Hello, frame: Uint8Array): void {
     const { party, peer } = this.#options
     const greeting = decodeHandshake(frame)
@@ -233,7 +236,7 @@ export class OutgoingLink {
     const reason =
       versionRefusal(greeting.version) ?? gate?.refusalOf(peer, greeting.identity, true)
     if (reason !== undefined) throw new Error(reason)
-    // The peer's card may have given it another address, and so ended this link.
+    // The peer's identity may have changed its address, which closes this link.
     if (this.#socket !== socket) return
     const ours = prove(party.keys, 'proof', hello, challenge)
     writeFrame(socket, encodeHandshake({ kind: 'proof', proof: ours, identity: identityOf(gate) }))
@@ -245,7 +248,7 @@ export class OutgoingLink {
 
   #waitAndDial(): void {
     this.#state = 'waiting'
-    // With a random part, so that a peer that comes back is not dialled by all others at once.
+    // Add jitter, so that a peer that comes back is not dialled by all others at once.
     const pauseMs = this.#retryMs * (1 + Math.random() / 2)
     this.#retryMs = Math.min(2 * this.#retryMs, lastRetryMs)
     this.#retry = setTimeout(() => this.#dial(), pauseMs)

@@ -16,7 +16,7 @@ const Envelope = union({
 })
 type Envelope = Infer<typeof Envelope>
 
-/** The first byte of a call's frame. A protocol's frame begins with the small number of its kind. */
+/** The first byte of an RPC frame. It cannot collide with a protocol message, which begins with a small tag. */
 export const callPrefix = 0xff
 
 type Handler = (body: Uint8Array, from: NodeId) => Promise<Uint8Array> | Uint8Array
@@ -32,7 +32,7 @@ export class PeerCallError extends Error {
   }
 }
 
-/** Requests and responses between nodes. They share the protocol's connections, and so its trust. */
+/** RPC between nodes. It uses the protocol's connections, and so is authenticated in the same way. */
 export class PeerCalls {
   readonly #send: (to: NodeId, frame: Uint8Array) => void
   readonly #isConnected: (peer: NodeId) => boolean
@@ -83,7 +83,7 @@ export class PeerCalls {
     waiting.end(envelope.kind === 'response' ? envelope.body : envelope.reason)
   }
 
-  /** Ends the calls that wait for this peer. */
+  /** Fails the pending calls to this peer. */
   disconnected(lost: NodeId): void {
     for (const { peer, end } of this.#waiting.values()) {
       if (peer === lost) end(`the connection to node ${peer} was lost`)

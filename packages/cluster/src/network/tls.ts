@@ -4,7 +4,7 @@ import type { Address } from './address.ts'
 import { connectionOptions } from './address.ts'
 import { handshakeTimeoutMs } from './handshake.ts'
 
-/** A node's certificate, for peers and clients alike. The texts are PEM, not paths. */
+/** A node's certificate, for peers and clients alike. The strings are PEM, not paths. */
 export interface NodeTls {
   readonly cert: string
   readonly key: string
@@ -14,10 +14,10 @@ export interface NodeTls {
   readonly requireClientCertificate: boolean
 }
 
-/** The usage "TLS server" (RFC 5280, section 4.2.1.12). */
+/** The extended key usage serverAuth (RFC 5280, section 4.2.1.12). */
 const serverUsage = '1.3.6.1.5.5.7.3.1'
 
-/** The system's authorities are never trusted: anybody can get a certificate from them. */
+/** The system's CAs are never trusted: anybody can get a certificate from them. */
 function credentials({ cert, key, ca }: NodeTls) {
   return { cert, key, ca: ca ?? cert, rejectUnauthorized: true }
 }
@@ -29,7 +29,7 @@ export function dialPeer(address: Address, tls: NodeTls | undefined, ready: () =
   return connectTls({ ...address, ...name, ...credentials(tls) }, ready).setNoDelay()
 }
 
-/** A server for peers. With TLS, a certificate that is for clients only does not make a peer. */
+/** A server for peers. With TLS, a client-only certificate is not accepted. */
 export function createPeerServer(
   tls: NodeTls | undefined,
   accept: (socket: Socket) => void,

@@ -179,7 +179,7 @@ const attacks: [name: string, reason: string, payload: Uint8Array][] = [
   ],
 ]
 for (const [name, reason, payload] of attacks) {
-  test(`a peer that sends ${name} is disconnected at once, and not let in again`, async () => {
+  test(`a peer that sends ${name} is disconnected at once, and banned`, async () => {
     const { ends, ports } = await makeEnds(() => ({ banMs: 3_600_000, maxFrameBytes: 1_000 }))
     const [a] = ends
     await a.transport.start()
@@ -253,7 +253,7 @@ test('a transport that is paused reads nothing more, however much is sent, and l
   expect(b.received.length).toBe(5_002 - a.transport.dropped)
 })
 
-test('a peer that falls silent counts as gone, but not one that only sends signs of life', async () => {
+test('a peer that falls silent counts as gone, but not one that only sends keep-alives', async () => {
   const { ends, ports } = await makeEnds(() => ({ silenceMs: 1_000 }))
   const [a] = ends
   const machine = createServer((socket) => {

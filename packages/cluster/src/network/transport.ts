@@ -15,6 +15,7 @@ export type TransportEvent =
   | { readonly kind: 'disconnected'; readonly peer: NodeId; readonly reason: string }
   | { readonly kind: 'misbehaved'; readonly peer: NodeId; readonly reason: string }
 
+/** The options of a `Transport`. */
 export interface TransportOptions {
   readonly party: LocalNode
   /** The address at which each node listens for its peers. */
@@ -24,17 +25,14 @@ export interface TransportOptions {
   /** This node's own address, where `addresses` lacks it. */
   readonly listen?: Address
   readonly tls?: NodeTls
-  /**
-   * Takes one message from a peer. If the bytes are not a message, it throws, and the peer is
-   * disconnected.
-   */
+  /** Receives one message from a peer. If it throws because the bytes are malformed, the peer is disconnected. */
   receive(peer: NodeId, frame: Uint8Array): void
   report?(event: TransportEvent): void
   readonly maxFrameBytes?: number
   readonly maxQueueBytes?: number
-  /** For how long a peer is refused after it sent garbage. */
+  /** How long a peer is banned after it sent a malformed message. */
   readonly banMs?: number
-  /** A peer that is silent for so long counts as gone, and is dialled again. */
+  /** The keep-alive timeout: a peer that is silent this long is considered dead, and is redialled. */
   readonly silenceMs?: number
 }
 
@@ -42,7 +40,7 @@ const defaultMaxFrameBytes = 32 << 20
 const defaultMaxQueueBytes = 64 << 20
 const defaultBanMs = 1_000
 const defaultSilenceMs = 10_000
-/** A node sends so many signs of life in the time after which silence would make it count as gone. */
+/** The number of keep-alives that a node sends per timeout period. */
 const keepAlivesPerTimeout = 5
 /**
  * Connections allowed beyond one for each peer: new ones that replace old ones, or that fail the
@@ -55,7 +53,7 @@ const spareConnections = 32
  * breaks.
  */
 export class Transport {
-  /** Without a gate, the peers are the nodes that `party` counts. */
+  /** Authorizes peers. Without it, the peers are nodes 0 to `party.nodes - 1`. */
   gate: PeerAuthorizer | undefined
   readonly calls = new PeerCalls(
     (to, frame) => this.#links.get(to)?.send(frame),
@@ -69,7 +67,7 @@ export class Transport {
   readonly #bannedUntil = new Map<NodeId, number>()
   readonly #cut = new Set<NodeId>()
   readonly #server: Server
-  /** All that were accepted, with those whose TLS handshake is not over. */
+  /** All accepted sockets, including those still in the TLS handshake. */
   readonly #sockets = new Set<Socket>()
   #paused = false
 
@@ -135,7 +133,7 @@ export class Transport {
     link.send(frame)
   }
 
-  /** Stops reading from all peers until `resume`, so that TCP slows them down. */
+  /** Backpressure: stops reading from all peers until `resume`, so that TCP slows them down. */
   pause(): void {
     this.#paused = true
     for (const connection of this.#incoming) if (connection.peer !== undefined) connection.pause()
@@ -156,12 +154,12 @@ export class Transport {
     return [...this.#links.values()].reduce((sum, link) => sum + link.dropped, 0)
   }
 
-  /** The port on which a peer serves clients, if the peer has told it. */
+  /** The port on which a peer serves clients, if the peer has announced it. */
   clientPortOf(peer: NodeId): number | undefined {
     return this.#clientPorts.get(peer) || undefined
   }
 
-  /** Cuts the link with a peer, both ways, until `heal`. Messages on their way are lost. */
+  /** Cuts the link with a peer, both ways, until `heal`. Messages in flight are lost. */
   cut(peer: NodeId): void {
     this.#cut.add(peer)
     this.#disconnect(peer)

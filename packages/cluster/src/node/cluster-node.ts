@@ -25,7 +25,7 @@ import { withClientKeys } from '../wire/client-keys.ts'
 export interface NodeEvents {
   network?(event: TransportEvent): void
   output?(event: Output): void
-  /** The node cannot go on, and has stopped. */
+  /** The node has stopped because of a fatal error. */
   failed(error: Error): void
 }
 
@@ -35,10 +35,10 @@ interface Services {
   readonly clientSide: ClientServices
 }
 
-/** A removed node goes on for so long, to answer the client that removed it. */
+/** A removed node keeps running this long, to answer the client that removed it. */
 const removalGraceMs = 500
 
-/** One node of a cluster: the protocol's class with a disk, the network and a port for clients. */
+/** One node of a cluster: a protocol instance with its storage, peer transport and client port. */
 export class ClusterNode {
   readonly host: ProcessHost
   readonly transport: Transport
@@ -105,10 +105,7 @@ export class ClusterNode {
     return this.#started.clientSide
   }
 
-  /**
-   * Stops the node cleanly: a leader hands over first, all that the node persisted reaches the disk, and the
-   * directory is unlocked.
-   */
+  /** Graceful shutdown: transfers leadership, flushes the WAL and unlocks the data directory. */
   async stop(): Promise<void> {
     this.#stopped ??= this.#stopParts().finally(() => this.#lock.release())
     await this.#stopped
@@ -129,7 +126,10 @@ export class ClusterNode {
     this.#services?.members.stop()
   }
 
-  /** Stops a node that is not a member, unless it is stopping anyway. @throws NotAMemberError then */
+  /**
+   * Stops a node that is no longer a member.
+   * @throws NotAMemberError unless the node was already stopping
+   */
   async #leave(why: 'lost' | 'removed', directory: string): Promise<void> {
     if (why === 'removed') await sleep(removalGraceMs)
     if (this.#stopped !== undefined) return
@@ -149,7 +149,7 @@ export class ClusterNode {
   }
 }
 
-/** Deletes the files of a node that has recorded nothing, so that the directory is fit for `--join`. */
+/** Deletes the files of a node that has persisted nothing, so that the directory can be used with `--join`. */
 async function undoFirstStart(directory: string): Promise<void> {
   const disk = new Disk()
   await disk.remove(memberPath(directory))
@@ -169,7 +169,8 @@ async function startHost(
   const keys = keysOf(options)
   const transport = new Transport({
     party: { protocol: protocol.name, cluster, self, nodes, clientPort, keys },
-    // The roster corrects these. They are here for what a node sends as it starts.
+    // The member table replaces these later. They are needed for the messages that a node sends at
+    // startup.
     addresses: identity.table.version === 0 && !options.join ? options.addresses : [],
     listen: options.addresses[options.self] as Address,
     bind,
@@ -200,7 +201,7 @@ async function startHost(
         clientSide()?.port?.resume()
       },
     },
-    // A chain takes back what it has applied, which a store with revisions cannot.
+    // A chain rolls back commands in a reorg, which the MVCC store cannot do.
     application:
       options.application ?? (protocol.shape === 'log' ? new EtcdStore() : new KeyValueStore()),
     disk: options.disk,
@@ -231,7 +232,7 @@ function keysOf({
   return protocol.clients?.signs ? withClientKeys(keys, publicKeysPath) : keys
 }
 
-/** Raft's first configuration is that of the founders, however many nodes have joined since. */
+/** Raft's bootstrap configuration is the initial members, however many nodes have joined since. */
 function parametersOf(
   { parameters }: NodeOptions,
   { initialCluster }: MemberIdentity,

@@ -53,7 +53,7 @@ const aMessage = encode(messageType, {
   lastLogTerm: 0,
 })
 
-/** Bytes that are no message: noise, or a message with some of its bytes changed or missing. */
+/** A malformed message: noise, or a message with some of its bytes changed or missing. */
 const hostileFrame: fc.Arbitrary<Uint8Array> = fc
   .record({
     bytes: fc.oneof(fc.constant(aMessage), fc.uint8Array({ minLength: 1, maxLength: 200 })),
@@ -75,7 +75,7 @@ const hostileFrame: fc.Arbitrary<Uint8Array> = fc
     }
   })
 
-test('a peer whose bytes are no messages of the protocol is shut out, and the node goes on', async () => {
+test('a peer that sends malformed messages is banned, and the node keeps running', async () => {
   const { host, addresses, failures, shutOut } = await startRaft()
   const port = addresses[0]?.port as number
   for (const frame of fc.sample(hostileFrame, 40)) {

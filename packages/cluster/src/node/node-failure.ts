@@ -18,7 +18,7 @@ const pathCodes = [
   'ENAMETOOLONG',
 ]
 
-/** One line and an exit code for an error that the user can mend; undefined for any other. */
+/** One line and an exit code for an error that the user can fix; undefined for any other. */
 export function explainFailure(
   error: unknown,
   { directory, bind }: Pick<NodeOptions, 'directory' | 'bind'>,

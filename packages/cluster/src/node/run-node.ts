@@ -55,10 +55,10 @@ async function run(options: NodeOptions): Promise<void> {
 }
 
 /**
- * Runs one node in this process. It logs to standard error, one JSON object a line. It prints `ready`
- * to standard output when the node takes part. SIGTERM and SIGINT stop it cleanly.
+ * Runs one node in this process. It logs to standard error, one JSON object per line. It prints `ready` to
+ * standard output once the node has started. SIGTERM and SIGINT stop it cleanly.
  * @param flags see `nodeUsage`; wrong ones end the process with exit code 2
- * @param overrides options that win over the flags
+ * @param overrides options that override the flags
  */
 export async function runNode(
   flags: readonly string[],

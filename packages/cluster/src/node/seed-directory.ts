@@ -11,6 +11,7 @@ import { NumberedFiles } from '../storage/numbered-files.ts'
 import { SegmentedLog } from '../storage/segmented-log.ts'
 import { handleOf, snapshotFile } from '../storage/snapshot-format.ts'
 
+/** The options of `seedDataDirectory`. */
 export interface SeedOptions {
   readonly directory: string
   readonly protocol: Protocol
@@ -19,13 +20,13 @@ export interface SeedOptions {
   readonly nodes: number
   /** The name that the nodes will be started with; none by default. */
   readonly cluster?: string
-  /** What the machine's `snapshot` returned. */
+  /** The result of the state machine's `snapshot`. */
   readonly snapshot: Uint8Array
 }
 
 /**
- * Makes the data directory of one node of a new cluster that begins with a snapshot. All its nodes need the
- * same snapshot: they refuse nodes that began with another, or with none.
+ * Bootstraps the data directory of one node of a new cluster from a snapshot. All nodes need the same
+ * snapshot: they refuse peers that were bootstrapped from another one, or from none.
  * @throws RangeError if the directory holds a node's data, or if the protocol cannot begin with a snapshot
  */
 export async function seedDataDirectory(options: SeedOptions): Promise<void> {
@@ -56,7 +57,7 @@ export async function seedDataDirectory(options: SeedOptions): Promise<void> {
       learners: 0,
     }
     const table = { version: 0, nextNode: nodes, entries: [] }
-    // The card comes first: no node starts from a directory that has a card and no log.
+    // Write the identity first: no node starts from a directory that has an identity but no WAL.
     writeIdentity(directory, withNewDirectory({ initialCluster, self, directories: [], table }))
     const head = { sessions: encode(Sessions, new Map()), addressBook: new Uint8Array(0) }
     await writeFileAtomically(

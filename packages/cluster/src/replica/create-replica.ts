@@ -11,16 +11,17 @@ import type { Commands, Machine } from './machine.ts'
 import { MachineStore } from './machine-store.ts'
 import { Replica } from './replica.ts'
 
+/** The options of `createReplica`. */
 export interface ReplicaOptions<State extends object, UserCommands extends Commands<State>> {
   /** Where the replicas listen for each other, as `HOST:PORT`. All get the same list, in the same order. */
   readonly members: readonly string[]
-  /** This replica: its place in `members`, from 0, or its address. */
+  /** This replica: its index in `members`, from 0, or its address. */
   readonly self: number | string
-  /** Where this replica keeps its data. It is made if it is missing. */
+  /** Where this replica keeps its data. It is created if it is missing. */
   readonly directory: string
   /**
-   * With an empty directory, join the running replicas instead of founding a cluster with them. This replaces a
-   * replica at the same address that has lost its data, or adds a new one.
+   * With an empty directory, join the running replicas instead of bootstrapping a cluster with them. This
+   * replaces a replica at the same address that has lost its data, or adds a new one.
    */
   readonly join?: boolean
   /** Leave it out if locks, elections and the store are enough. */
@@ -39,7 +40,10 @@ export interface ReplicaOptions<State extends object, UserCommands extends Comma
   readonly parameters?: { readonly [name: string]: number }
   /** How long a request may take. 10 s by default. */
   readonly timeoutMs?: number
-  /** Called if the replica cannot go on, for example with a full disk. It is closed then. By default the error ends the process. */
+  /**
+   * Called on a fatal error, such as a full disk, after the replica has closed. By default the error ends
+   * the process.
+   */
   onFailure?(error: Error): void
 }
 
@@ -118,7 +122,7 @@ function nodeOptionsOf(options: Omit<ReplicaOptions<object, never>, 'machine'>):
   }
 }
 
-/** A node's errors name the flags of its command, which a program does not have. */
+/** Rewrites the command-line flags in a node's error messages to the corresponding option names. */
 function withOptionNames(error: Error): Error {
   const names: Record<string, string> = { join: 'join: true', id: 'self', nodes: 'members' }
   const reworded = (text: string) =>

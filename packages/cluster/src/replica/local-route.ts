@@ -15,10 +15,10 @@ import {
   type StreamMethod,
 } from '../wire/method.ts'
 
-/** The method for commands of the user's machine. No port offers it. */
+/** The method for commands of the user's machine. It is not exposed on any port. */
 export const runMethod = 'run'
 
-/** Leads the library's calls to the node in this process, which passes them on to the leader. */
+/** Routes the library's calls to the node in this process, which forwards them to the leader. */
 export class LocalRoute implements Route, Target {
   readonly #service: EtcdService
   readonly #nodeStatus: LiveStatus

@@ -5,9 +5,12 @@ import { BadRequestError } from '../client/client-errors.ts'
 import { CommandError, type Commands, type Machine } from './machine.ts'
 import { pack, unpack } from './plain-data.ts'
 
-/** The first byte of a command for the user's machine. The store's own are below it. */
+/** The first byte of a command for the user's state machine. The store's commands use lower values. */
 const userCall = 64
-/** After so many commands the state is packed on trial, so that a mistake shows long before the first snapshot. */
+/**
+ * At these command counts the state is test-serialized, so that a mistake shows long before the first
+ * snapshot.
+ */
 const trials = new Set([1, 2, 4, 16, 64, 256])
 
 const Settings = struct({ store: bytes, commandsRun: natural, state: bytes })
@@ -26,7 +29,7 @@ export function resultOf(body: Uint8Array): unknown {
   return ending.result
 }
 
-/** The store with revisions and a user's machine as one replicated machine, with one log and one snapshot. */
+/** Combines the MVCC store and a user's state machine into one, with one log and one snapshot. */
 export class MachineStore<State extends object> extends EtcdStore {
   state: State
   commandsRun = 0
@@ -51,7 +54,7 @@ export class MachineStore<State extends object> extends EtcdStore {
     )
   }
 
-  /** An error here stops the replica. That is better than going on with a state that differs from the others'. */
+  /** An error here stops the replica. That is better than continuing with a diverged state. */
   override apply(command: Uint8Array): Uint8Array {
     if (command[0] !== userCall) return super.apply(command)
     const call = unpack(command.subarray(1)) as { name: string; arguments: unknown[] }

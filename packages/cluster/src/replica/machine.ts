@@ -5,10 +5,11 @@ export type Commands<State> = {
 }
 
 /**
- * A program's own state machine. Every replica runs the same commands in the same order, so a command may
+ * A user-defined state machine. Every replica runs the same commands in the same order, so a command may
  * depend on nothing but its state and its arguments: no clock, no random numbers, no I/O.
  *
- * State, arguments and results are plain data: what JSON holds, and Map, Set, Date, bigint and typed arrays.
+ * State, arguments and results are plain data: what JSON holds, and Map, Set, Date, bigint and typed
+ * arrays.
  */
 export interface Machine<State extends object, UserCommands extends Commands<State>> {
   /** The state before the first command. */

@@ -2,10 +2,10 @@ import { DevalueError, parse, stringify } from 'devalue'
 import { BadRequestError } from '../client/client-errors.ts'
 
 /**
- * A user's value as bytes. JSON would silently turn a Map into `{}`, and `node:v8` an instance of a class into a
- * plain object. A replica that starts from such a snapshot would then differ from the others.
+ * Serializes a user's value. JSON would silently turn a Map into `{}`, and `node:v8` an instance of a
+ * class into a plain object. A replica that starts from such a snapshot would then differ from the others.
  * @param what the value's name in the error
- * @throws BadRequestError if the value would not come back as it is
+ * @throws BadRequestError if the value would not survive the round trip
  */
 export function pack(value: unknown, what: string): Uint8Array {
   try {

@@ -59,8 +59,8 @@ export class Replica<State extends object = object, UserCommands = Commands<Stat
   }
 
   /**
-   * A copy of what `select` picks from the state, which then has every command that any replica has answered.
-   * `select` must not change the state.
+   * A copy of what `select` picks from the state, which includes every command that any replica has
+   * acknowledged. `select` must not change the state.
    * @param options `stale` reads this replica's state at once. That works without a majority.
    */
   async read<Result>(
@@ -85,7 +85,7 @@ export class Replica<State extends object = object, UserCommands = Commands<Stat
     }
   }
 
-  /** Releases its locks, hands the leadership over if it leads, and stops. Its data stays. */
+  /** Releases its locks, transfers leadership if it is the leader, and stops. Its data stays. */
   override close(): Promise<void> {
     this.#closing ??= super.close().then(() => this.#parts.node.stop())
     this.#parts.changes.emit('change')

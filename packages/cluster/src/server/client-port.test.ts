@@ -14,7 +14,7 @@ import { freePorts } from '../util/free-ports.ts'
 import { maxLineBytes } from '../wire/legacy/line-format.ts'
 import { ClientPort } from './client-port.ts'
 
-/** Says these lines at once, ends the sending side, and returns the lines of the answer. */
+/** Sends these lines at once, ends the sending side, and returns the lines of the answer. */
 async function say(port: number, lines: string): Promise<string[]> {
   const { socket, answers } = rawClient(port)
   socket.end(lines)
@@ -29,7 +29,7 @@ async function startLeader(parameters: { readonly [name: string]: number } = {})
   return { ...started, port }
 }
 
-test('lines without a name are answered in order, however many come at once', async () => {
+test('lines without a request id are answered in order, however many come at once', async () => {
   const { port } = await startLeader()
   const count = 500
   const keys = Array.from({ length: count }, (_, i) => i)
@@ -38,7 +38,7 @@ test('lines without a name are answered in order, however many come at once', as
   expect(await say(port, lines)).toEqual(expected)
 })
 
-test('lines with names are all answered, each under its name', async () => {
+test('lines with request ids are all answered, each with its id', async () => {
   const { port } = await startLeader()
   const names = Array.from({ length: 5_000 }, (_, i) => `@${1_000 + i}:1`)
   const lines = names.map((name) => `${name} put ${name} x\n`).join('')
@@ -46,7 +46,7 @@ test('lines with names are all answered, each under its name', async () => {
   expect(answers.sort()).toEqual(names.map((name) => `${name} ok`).sort())
 })
 
-test('a connection goes on after so many other clients that its session is forgotten', async () => {
+test('a connection keeps working after its session has expired', async () => {
   const { port } = await startLeader({ maxSessions: 4 })
   const idle = rawClient(port)
   const answered = async (count: number) =>
@@ -72,7 +72,7 @@ test.skipIf(process.platform !== 'linux')(
   },
 )
 
-/** When the system will ask whether the other side of this connection is there; undefined if it never will. */
+/** The time until the next TCP keep-alive probe on this connection; undefined if keep-alive is off. */
 function keepAliveSeconds(local: number, remote: number): number | undefined {
   const hex = (port: number) => port.toString(16).toUpperCase().padStart(4, '0')
   const row = readFileSync('/proc/net/tcp', 'utf8')
@@ -161,7 +161,7 @@ async function startSilentNode(options: { answerTimeoutMs?: number; disk?: Disk 
   return { host, port }
 }
 
-test('a request that gets no answer is given up as unknown', async () => {
+test('a request that gets no answer times out as unknown', async () => {
   const { port } = await startSilentNode({ answerTimeoutMs: 50 })
   expect(await say(port, 'put k v\n@1:1 put k v\nput k v\n')).toEqual([
     'unknown no answer in time',

@@ -22,28 +22,28 @@ export interface ClientPortOptions {
   /** The address and port to listen on. */
   readonly bind: string
   readonly port: number
-  /** Whether anyone who connects may send `cut NODE` and `heal NODE`: for tests only. */
+  /** Whether any client may inject faults with `cut NODE` and `heal NODE`. For tests only. */
   readonly allowFaults: boolean
   readonly answerTimeoutMs?: number
-  /** Serves etcd's API and HTTP on the same port; left out where the protocol replicates no such store. */
+  /** Serves etcd's API and HTTP on the same port. Omitted if the protocol does not replicate an `EtcdStore`. */
   readonly etcd?: EtcdService | undefined
-  /** What the client library may call, where there is no such service. */
+  /** The methods for the client library if there is no etcd service. */
   readonly methods?: Methods | undefined
   readonly usesNodeHttp2?: boolean | undefined
   readonly tls?: NodeTls | undefined
 }
 
-/** A request without an answer is given up after this time, and answered `unknown`. */
+/** A line that gets no response within this time is answered `unknown`. */
 const defaultAnswerTimeoutMs = 10_000
-/** How often connections look for requests to give up. */
+/** How often connections check for timed-out requests. */
 const sweepMs = 500
 const maxConnections = 1_000
 const lineAuthError =
-  'authentication is enabled, and lines name no user: use HTTP, gRPC or the client library'
+  'authentication is enabled, and the line protocol cannot authenticate: use HTTP, gRPC or the client library'
 
 /**
- * Where clients connect: those that speak etcd's API or HTTP, and those that send lines of text. One line asks,
- * one line answers:
+ * The listener for clients. One port serves gRPC, HTTP, the client library and the legacy line protocol.
+ * In the line protocol, each request and each response is one line of text:
  *
  *     put KEY VALUE         ok
  *     get KEY               ok VALUE, or none
@@ -56,23 +56,23 @@ const lineAuthError =
  *     tip, block HEIGHT     ok BLOCK HEIGHT, or none
  *     status                ok NAME=VALUE NAME=VALUE ...
  *
- * Any of them may also be answered by
+ * Any request may also get one of these responses:
  *
  *     refused REASON [node=N [port=P]]   it was not done; ask the given node instead
  *     unknown REASON                     it may have been done, or may still be
  *     error REASON                       the line itself is wrong
  *
- * A line may begin with a name, `@CLIENT:SEQUENCE`. Its answer then begins with the same name, and may come
- * before those of earlier lines. If the same line is sent again, to this node or another one, it is still
- * done only once. A client numbers its writes 1, 2, 3 and so on, and waits for the answer to each before it
- * sends the next. Lines without a name are answered one by one, in order.
+ * A line may begin with a request id, `@CLIENT:SEQUENCE`. Its response then begins with the same id, and
+ * may come before those of earlier lines. If the same line is sent again, to this node or another one, it
+ * is still applied only once. A client numbers its writes 1, 2, 3 and so on, and waits for the answer to
+ * each before it sends the next. Lines without a request id are answered one by one, in order.
  */
 export class ClientPort {
   readonly #options: ClientPortOptions
   readonly #server: Server
   readonly #multiplexer: PortMultiplexer
   readonly #sockets = new Set<Socket>()
-  /** Those that speak in lines. */
+  /** The connections that use the line protocol. */
   readonly #connections = new Set<LineConnection>()
   #sweep: NodeJS.Timeout | undefined
   #paused = false
@@ -98,7 +98,7 @@ export class ClientPort {
     const { protocol, etcd, tls, methods = etcd?.methods ?? new Map() } = options
     const closed = protocol.clients?.signs
       ? unsignedRefusal(protocol)
-      : `${protocol.title} keeps no store with revisions: it is spoken to in lines`
+      : `${protocol.title} has no MVCC store: use the line protocol`
     this.#multiplexer = new PortMultiplexer({
       service: etcd ?? closed,
       tls,
@@ -130,7 +130,7 @@ export class ClientPort {
     }, sweepMs)
   }
 
-  /** Takes no further lines until `resume`. */
+  /** Backpressure: stops reading requests until `resume`. */
   pause(): void {
     this.#paused = true
   }
@@ -140,17 +140,17 @@ export class ClientPort {
     for (const connection of this.#connections) connection.resume()
   }
 
-  /** Takes no new connections, answers the requests that it has, and closes. */
+  /** Graceful shutdown: stops accepting connections, answers pending requests, and closes. */
   async stop(): Promise<void> {
     const { etcd } = this.#options
     const closed = new Promise((resolve) => this.#server.close(resolve))
     clearInterval(this.#sweep)
-    // Clients are told to leave before their streams end, so that they open new ones elsewhere.
+    // Send GOAWAY before ending the streams, so that clients reopen them on another node.
     const drained = this.#multiplexer.drain()
     etcd?.drain()
     await drained
     await etcd?.stop()
-    // The last answers are made in this turn of the event loop, and written in the next.
+    // The last responses are built in this turn of the event loop, and written in the next.
     await nextTurn()
     await nextTurn()
     for (const connection of this.#connections) connection.close()

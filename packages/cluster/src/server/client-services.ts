@@ -16,14 +16,14 @@ export interface ClientServicesParts {
   readonly members: Membership
 }
 
-/** What a node offers to clients: its port, and the services behind it. */
+/** The client port of a node, and the services behind it. */
 export interface ClientServices {
-  /** The node pauses it while the disk cannot keep up. */
+  /** The node pauses it, as backpressure, while the disk cannot keep up. */
   readonly port: ClientPort | undefined
   readonly etcd: EtcdService | undefined
   start(): Promise<void>
   stop(): Promise<void>
-  /** Takes the node's outputs. It must not call the node. */
+  /** Receives the node's output events. It must not call the node. */
   output(event: Output): void
 }
 

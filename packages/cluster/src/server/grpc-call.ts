@@ -13,7 +13,7 @@ import {
 import { methodAt, type OptionalService } from './optional-service.ts'
 import { PartialRequest, type ReceiveBudget } from './receive-budget.ts'
 
-/** Each message comes after a byte that says whether it is compressed, and four for its length. */
+/** gRPC prefixes each message with a compression flag (1 byte) and a length (4 bytes). */
 const prefixBytes = 5
 const responseHeaders: Fields = new Map([
   [':status', '200'],
@@ -34,7 +34,7 @@ export class GrpcCall implements ExchangeListener, MessageStream, Caller {
   readonly needsLeader: boolean
   readonly #exchange: Exchange
   readonly #budget: ReceiveBudget
-  /** Until its request has come. */
+  /** The unary method, until its request has arrived. */
   #unary: UnaryMethod | undefined
   #handler: StreamHandler | undefined
   #partial: PartialRequest | undefined
@@ -133,7 +133,7 @@ export class GrpcCall implements ExchangeListener, MessageStream, Caller {
     this.#onCancel?.()
   }
 
-  /** An open call takes memory, even if it never sends a message. */
+  /** Charges the call to the receive budget: it uses memory even if it never sends a message. */
   #hold(headers: Fields): void {
     let bytes = callBytes
     for (const [name, value] of headers) bytes += name.length + value.length + fieldBytes
@@ -184,7 +184,7 @@ export class GrpcCall implements ExchangeListener, MessageStream, Caller {
   }
 }
 
-/** Where the message that begins at `start` ends: beyond the bytes, if it is not whole yet. */
+/** The end offset of the message at `start`. It lies beyond the buffer if the message is incomplete. */
 function endOfMessage(bytes: Buffer, start: number): number {
   if (bytes.length < start + prefixBytes) return start + prefixBytes
   if (bytes[start] !== 0)
@@ -198,7 +198,7 @@ function endOfMessage(bytes: Buffer, start: number): number {
 }
 
 function statusOf({ code, message }: CallError): Fields {
-  // Only what must be is escaped: some clients do not turn `%3A` back into a colon.
+  // Escape as little as possible: some clients do not decode `%3A` to a colon.
   const text = message
     .slice(0, 1_000)
     .toWellFormed()

@@ -35,7 +35,7 @@ const frame = fc
   })
   .map((fields) => encode(ClientFrame, fields))
 
-test('any frames in any order, and bytes that are none, cost at most their own connection', async () => {
+test('random frames and malformed bytes affect only their own connection', async () => {
   const { options, failures } = await startSingleNode(1)
   const client = clientOf([options.clientPort])
   await client.put('kept', 'yes')

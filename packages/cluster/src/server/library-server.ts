@@ -19,17 +19,17 @@ export interface LibraryServerOptions {
   readonly methods: Methods
   /** The common name of the client's certificate, if that was verified. */
   readonly certifiedName?: string | undefined
-  /** Whether the node takes no further calls for now. */
+  /** Whether the node is applying backpressure. */
   isPaused?(): boolean
 }
 
-/** A connection may have so many calls without an answer, of so many bytes. Further ones wait in its socket. */
+/** Limits on the pending calls of one connection. Further calls wait in its socket. */
 const maxCalls = 1_024
 const maxCallBytes = 8 << 20
 const maxStreams = 10_000
-/** Streams and further calls wait while the client has so much to read. */
+/** Backpressure: streams and further calls wait while the client has this much unread data. */
 const maxUnreadBytes = 1 << 20
-/** So many frames are taken in one turn of the event loop, so that other connections get theirs. */
+/** The frames handled per turn of the event loop, so that other connections are not starved. */
 const framesPerTurn = 512
 const pausedMs = 10
 
@@ -51,7 +51,7 @@ class LibraryConnection implements Connection {
   readonly #decoder = new FrameDecoder(maxMessageBytes)
   readonly #frames: ClientFrame[] = []
   readonly #streams = new Map<number, Stream>()
-  /** The calls without an answer, each with those who want to hear if the client leaves. */
+  /** The pending calls, each with its cancellation listeners. */
   readonly #calls = new Set<(() => void)[]>()
   #callBytes = 0
   #token: string | undefined
@@ -107,7 +107,7 @@ class LibraryConnection implements Connection {
     if (this.#socket.destroyed) return
     let taken = 0
     for (const frame of this.#frames) {
-      // An answer will be written in each of these cases, and `#written` goes on from here.
+      // In each of these cases a response will be written, and `#written` then resumes here.
       if (this.#calls.size >= maxCalls || this.#callBytes > maxCallBytes || this.#isFull()) break
       if (this.#isWaiting || taken === framesPerTurn || this.#options.isPaused?.()) {
         this.#continueLater()

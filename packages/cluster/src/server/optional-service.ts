@@ -1,7 +1,7 @@
 import type { EtcdService } from '../etcd/etcd-service.ts'
 import { CallError, codes, type Method } from '../wire/method.ts'
 
-/** The service behind a door, or the reason why the door is closed. */
+/** The etcd service, or an error message that says why this node has none. */
 export type OptionalService = EtcdService | string
 
 /** @throws CallError */

@@ -21,7 +21,7 @@ export interface PortMultiplexerOptions {
 
 type WireProtocol = 'tls' | 'http2' | 'http' | 'library' | 'lines'
 
-/** How each language begins. Anything else is lines, whose verbs are in lower case. */
+/** The first bytes of each protocol. Anything else is the line protocol, whose verbs are in lower case. */
 const prefixes: readonly (readonly [string, WireProtocol])[] = [
   ['\x16\x03', 'tls'],
   ['\0', 'library'],
@@ -31,17 +31,17 @@ const prefixes: readonly (readonly [string, WireProtocol])[] = [
   ),
 ]
 const handshakeMs = 10_000
-/** A request that is on its way when the node begins to stop has so long to arrive. */
+/** The grace period for requests that are in flight when shutdown begins. */
 const lastRequestMs = 250
 
-/** Tells by its first bytes what a connection speaks, and hands it to the door for that. */
+/** Detects a connection's protocol from its first bytes, and passes the connection to the matching server. */
 export class PortMultiplexer {
   readonly #options: PortMultiplexerOptions
   readonly #budget = new ReceiveBudget()
   readonly #http: HttpServer
   readonly #tls: Server | undefined
   readonly #sessions = new Set<Http2Session>()
-  /** Connections that have not said yet what they speak. */
+  /** Connections whose protocol is not known yet. */
   readonly #silent = new Set<Socket>()
   #isDraining = false
 
@@ -61,12 +61,12 @@ export class PortMultiplexer {
 
   accept(socket: Socket): void {
     const refusal = this.#tls && 'this node speaks TLS only: use https'
-    // Without TLS it may be a person who is about to type a line.
+    // Without TLS there is no timeout: the client may be a person who is about to type a line.
     if (this.#tls) socket.setTimeout(handshakeMs, () => socket.destroy())
     this.#sniff(socket, { certifiedName: undefined, refusal })
   }
 
-  /** Asks the clients of gRPC and HTTP to leave, and waits a little until they have. */
+  /** Asks gRPC and HTTP clients to disconnect, and waits briefly until they have. */
   async drain(): Promise<void> {
     const startMs = performance.now()
     this.#isDraining = true
@@ -135,7 +135,7 @@ export class PortMultiplexer {
   }
 }
 
-/** Undefined while more bytes are needed to tell. */
+/** Returns undefined if more bytes are needed to decide. */
 function sniffProtocol(first: string): WireProtocol | undefined {
   const known = prefixes.find(([prefix]) => first.startsWith(prefix))
   if (known) return known[1]
@@ -149,12 +149,12 @@ function tlsServer(
   const options = {
     cert,
     key,
-    // Never the system's authorities: anybody can get a certificate from them.
+    // Never trust the system's CAs: anybody can get a certificate from them.
     ca: ca ?? cert,
     requestCert: requireClientCertificate,
     rejectUnauthorized: true,
     handshakeTimeout: handshakeMs,
-    // Clients of gRPC offer only h2. All others are served over HTTP/1.1.
+    // gRPC clients offer only h2. All others are served over HTTP/1.1.
     ALPNProtocols: ['http/1.1', 'h2'],
   }
   return createTlsServer(options, accept).on('tlsClientError', (_error, socket) => socket.destroy())

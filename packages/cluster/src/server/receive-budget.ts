@@ -2,15 +2,15 @@ import { failures } from '../wire/method.ts'
 
 const maxBytesPerConnection = 32 << 20
 const maxTotalBytes = 256 << 20
-/** A connection may always have so much, whatever the others do. */
+/** Each connection may always use this much, whatever the others do. */
 const guaranteedBytes = 64 << 10
 
-/** Bounds the memory of requests that have arrived only in part. */
+/** The receive budget: bounds the memory held by partly received requests, per connection and in total. */
 export class ReceiveBudget {
   readonly #held = new WeakMap<object, number>()
   #bytes = 0
 
-  /** @throws CallError, and has then counted nothing */
+  /** @throws CallError if the budget is exceeded; nothing is charged in that case */
   hold(connection: object, bytes: number): void {
     const held = (this.#held.get(connection) ?? 0) + bytes
     if (bytes > 0 && held > (this.#bytes > maxTotalBytes ? guaranteedBytes : maxBytesPerConnection))
@@ -24,7 +24,7 @@ export class ReceiveBudget {
   }
 }
 
-/** The beginning of a request. Pieces are copied, so that many tiny ones cost no more than their bytes. */
+/** A partly received request. Chunks are copied, so that many tiny ones cost no more than their bytes. */
 export class PartialRequest {
   length = 0
   readonly #budget: ReceiveBudget
@@ -50,7 +50,7 @@ export class PartialRequest {
     this.length = needed
   }
 
-  /** Returns what it has, and is empty again. */
+  /** Returns the buffered bytes, and empties the buffer. */
   take(): Buffer {
     const { bytes } = this
     this.#budget.release(this.#connection, this.length)

@@ -23,17 +23,18 @@ import {
 
 const answerTimeoutMs = 10_000
 
-/** Why a node of such a protocol serves no client that asks it alone. */
+/** The error message for unsigned requests to a Byzantine cluster. */
 export function unsignedRefusal({ title }: Protocol): string {
-  return `a node of ${title} may lie, so a client must sign its requests and ask all nodes: use --keys, or connect({ endpoints, keys })`
+  return `a node of ${title} may be Byzantine, so a client must sign its requests and send them to all nodes: use --keys, or connect({ endpoints, keys })`
 }
 
-/** What a node offers where nodes may lie: signed requests with signed replies, and its status. */
+/** The methods of a node in a Byzantine cluster: signed requests with signed replies, and its status. */
 export function signedMethods(protocol: Protocol, host: ProcessHost, members: Membership): Methods {
   const closed = unary(() =>
     Promise.reject(new CallError(codes.unimplemented, unsignedRefusal(protocol))),
   )
-  // A liar may send a copy of a client's request. Both wait for one answer, so the copy cannot take it away.
+  // A Byzantine node may replay a client's request. Both share one promise, so the replay cannot steal the
+  // reply.
   const waiting = new Map<string, Promise<Verdict>>()
   const judge = async (call: SignedCall): Promise<Verdict> => {
     const { client, sequence, body, signature } = call
@@ -73,7 +74,7 @@ function propose(
     const answer = (outcome: Outcome) => {
       clearTimeout(timer)
       if (outcome.kind === 'done' || outcome.reason === 'session expired') resolve(outcome)
-      // Any other refusal is this node's alone. The others may still run the request.
+      // Any other refusal is local to this node. The others may still execute the request.
       else reject(new CallError(codes.unavailable, outcome.reason))
     }
     host.propose(protocol.requests.write?.(body, signature), name, answer)

@@ -1,15 +1,15 @@
 import { dirname } from 'node:path'
 import type { Disk } from './disk.ts'
 
-/** The ending of a file that is still being written. One that is found at a start is deleted. */
+/** The suffix of a file that is still being written. Such files are deleted at startup. */
 export const tempSuffix = '.next'
-/** So many bytes are made and written at a time. The node goes on between two writes. */
+/** The size of one write. The node keeps running between writes. */
 const writeBytes = 256 << 10
-/** A sync of the log may have to wait for all unsynced bytes of the disk, so there are never more than this. */
+/** An fsync of the WAL may have to wait for all dirty pages of the disk, so this file never has more than this. */
 const syncBytes = 2 << 20
 
 /**
- * Creates or replaces a file atomically: after a crash, it is as it was before, or whole.
+ * Creates or replaces a file atomically: after a crash, it is either unchanged or complete.
  * @returns its length
  */
 export async function writeFileAtomically(

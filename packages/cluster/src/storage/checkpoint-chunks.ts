@@ -9,8 +9,8 @@ import {
 const pieceBytes = 64 << 10
 
 /**
- * The bytes that `fields.write` would give now, in pieces. A list, such as a protocol's log, is only copied
- * now, and is encoded as the pieces are read.
+ * The bytes that `fields.write` would produce now, in chunks. A list, such as a protocol's log, is only
+ * copied now, and is encoded lazily.
  */
 export function checkpointChunks(fields: FieldOperations, node: FieldObject): Iterable<Uint8Array> {
   const parts = fields.types.map((type, index) => {

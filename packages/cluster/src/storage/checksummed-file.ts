@@ -3,11 +3,11 @@ import { crc32 } from 'node:zlib'
 import { PieceReader, withoutPauses } from '@quorate/core/machines'
 import { LogDamageError, lostData } from './log-format.ts'
 
-// A file that is written once: `QUORATE`, a byte with the version of the format, the content, and the CRC-32 of
-// all that (4 bytes, little-endian).
+// The format of write-once files: `QUORATE`, a version byte, the content, and the CRC-32 of all that (4
+// bytes, little-endian).
 
 const magic = 'QUORATE'
-/** The version of the data directory's format. In version 1, all was in the one file `log`. */
+/** The version of the data directory's format. In version 1, everything was in the file `log`. */
 export const formatVersion = 2
 const checksumBytes = 4
 /** The CRC-32 of any bytes that end with their own CRC-32. */
@@ -20,7 +20,7 @@ export function* withChecksum(content: Iterable<Uint8Array>): Generator<Uint8Arr
   let checksum = crc32(beginning)
   yield beginning
   for (const piece of content) {
-    // Given no bytes, zlib may start the checksum anew.
+    // zlib may reset the checksum when it is given an empty buffer.
     if (piece.length > 0) checksum = crc32(piece, checksum)
     yield piece
   }
@@ -30,7 +30,7 @@ export function* withChecksum(content: Iterable<Uint8Array>): Generator<Uint8Arr
 }
 
 /**
- * Checks the bytes of a file, with a pause after each piece, and returns its content.
+ * Verifies a file's checksum, yielding after each chunk, and returns its content.
  * @throws LogDamageError
  */
 export function* verifyingChecksum(
@@ -67,7 +67,10 @@ export function unknownFormat(name: string, version = 0): LogDamageError {
   )
 }
 
-/** The content of a file. It blocks, so it is for the start of a node. @throws LogDamageError */
+/**
+ * Reads and verifies a file. It blocks, so use it only at startup.
+ * @throws LogDamageError
+ */
 export function readChecksummed(path: string): Uint8Array[] {
   if (!existsSync(path)) throw lostData(`${path} is missing`)
   const { size } = statSync(path)

@@ -11,11 +11,10 @@ export class DirectoryInUseError extends Error {
 const fileName = 'lock'
 
 /**
- * Makes sure that only one process uses a data directory. The lock is a file that names its holder.
- * Once that process is gone, the lock is stale, and another process takes it over. On Linux, the file
- * also has the process's start time, since a later process may get the same number. The number of a
- * process in another container means nothing here: whether it lives is seen from a socket beside the
- * lock.
+ * Makes sure that only one process uses a data directory. The lock is a file that names its holder. Once
+ * that process is gone, the lock is stale, and another process takes it over. On Linux, the file also has
+ * the process's start time, since a later process may reuse its pid. A pid from another container means
+ * nothing here, so a Unix socket next to the lock shows whether that holder is alive.
  */
 export class DirectoryLock {
   readonly #path: string
@@ -29,7 +28,7 @@ export class DirectoryLock {
     const tempPath = tempName(path)
     const socket = LivenessSocket.listen(directory, socketNameOf(content))
     try {
-      // A link appears with its content, or not at all; a file would be empty at first.
+      // A hard link appears atomically with its content, whereas a new file would be empty at first.
       writeFileSync(tempPath, content)
       while (!tryLink(tempPath, path)) breakStaleLock(path, directory)
     } catch (error) {
@@ -95,9 +94,8 @@ function breakStaleLock(path: string, directory: string): void {
       `${directory} is in use by a process of another container: stop it, or give this node a directory of its own`,
     )
   }
-  // Two processes may both find the lock stale, and one of them may already have replaced it. So move
-  // the file
-  // aside, and put it back unless it is the one that was found stale.
+  // Two processes may both find the lock stale, and one may already have replaced it. So move the file
+  // aside, and put it back unless it is the stale one.
   const aside = tempName(path)
   try {
     renameSync(path, aside)
@@ -136,16 +134,12 @@ function isRunning({ pid, start }: Holder): boolean {
   return now.state !== 'Z' && (start === 'unknown' || now.start === start)
 }
 
-/**
- * The state of a process, and its start time as the boot's id and clock ticks since. Undefined if the
- * system does not tell.
- */
+/** The state of a process, and its start time as the boot's id and clock ticks since. Undefined without /proc. */
 function statusOf(pid: number): { state: string; start: string } | undefined {
   const status = readIfThere(`/proc/${pid}/stat`)
   const boot = readIfThere('/proc/sys/kernel/random/boot_id')
   if (status === undefined || boot === undefined) return undefined
-  // Fields 3 and 22 are needed. The second field is the program's name in parentheses, which may
-  // contain spaces.
+  // Fields 3 and 22 are needed. Field 2 is the program's name in parentheses, which may contain spaces.
   const fields = status.slice(status.lastIndexOf(')') + 2).split(' ')
   return { state: String(fields[0]), start: `${boot.trim()}:${fields[19]}` }
 }

@@ -3,8 +3,8 @@ import { type FileHandle, mkdir, open, rename, rm, stat } from 'node:fs/promises
 import { dirname, resolve } from 'node:path'
 
 /**
- * The operations of the file system that the log uses. Tests override them to count, delay or fail
- * operations, and to simulate a power cut; the files below are real.
+ * The file system operations that the WAL uses. Tests override them to count, delay or fail operations,
+ * and to simulate a power cut; the files below are real.
  */
 export class Disk {
   /**
@@ -20,9 +20,9 @@ export class Disk {
     return new DiskFile(await open(path, flags, 0o600), writesThrough)
   }
 
-  /** Makes a directory, with those above it that are missing, so that all of them survive a loss of power. */
+  /** Creates a directory and its missing parents, and fsyncs them so that they survive a power failure. */
   async createDirectory(path: string): Promise<void> {
-    // Not by `recursive`, which never returns for some paths, such as those in /proc.
+    // Avoid `recursive`, which never returns for some paths, such as those in /proc.
     const parent = dirname(resolve(path))
     if (!existsSync(parent)) await this.createDirectory(parent)
     await mkdir(resolve(path)).catch(async (error: NodeJS.ErrnoException) => {
@@ -39,7 +39,7 @@ export class Disk {
     await rm(path, { force: true })
   }
 
-  /** Makes creations and renames in a directory durable: syncing a file does not sync its name. */
+  /** Makes creations and renames in a directory durable: an fsync of a file does not cover its directory entry. */
   async syncDirectory(path: string): Promise<void> {
     const directory = await open(path, 'r')
     try {
@@ -83,7 +83,8 @@ export class DiskFile {
   }
 
   write(bytes: Uint8Array, position: number): Promise<void> {
-    // With a callback, since the handle's own `write` makes several promises and buffers for each call.
+    // Use the callback API, since the handle's own `write` makes several promises and buffers for each
+    // call.
     return new Promise((resolve, reject) => {
       const writeFrom = (start: number) =>
         write(
@@ -102,7 +103,7 @@ export class DiskFile {
     })
   }
 
-  /** Returns once all that was written, and the file's length, would survive a loss of power. */
+  /** fsync: resolves once all written data, and the file's length, would survive a power failure. */
   async sync(): Promise<void> {
     if (this.#isSynced) return
     await this.handle.datasync()

@@ -3,7 +3,7 @@ import type { LogPosition } from '@quorate/core/model'
 export interface CommitEvents {
   /** Called when every record up to `position` has reached the disk; never from inside `append`. */
   durable(position: LogPosition): void
-  /** Called when a write or a sync failed. Nothing more will become durable, and the node must stop. */
+  /** Called when a write or an fsync has failed. Nothing more will become durable, and the node must stop. */
   failed(error: Error): void
 }
 
@@ -11,11 +11,12 @@ export interface CommitEvents {
 const maxBatchBytes = 8 << 20
 
 /**
- * The queue of a log: records that are appended while one batch is written and synced make up the next.
+ * Group commit for a write-ahead log (WAL): the records appended while one batch is being written and
+ * fsynced form the next batch.
  *
- * After an error it is unknown what has reached the disk. A second sync that succeeds proves nothing,
- * since the system may have dropped the pages that it could not write (the "fsyncgate" of PostgreSQL,
- * 2018). So the log stops at the first error: it reports it once, and nothing becomes durable after it.
+ * After an error it is unknown what has reached the disk. A second fsync that succeeds proves nothing,
+ * since the kernel may have dropped the pages that it could not write (PostgreSQL's "fsyncgate", 2018). So
+ * the log stops at the first error: it reports it once, and nothing becomes durable afterwards.
  */
 export abstract class GroupCommit {
   readonly #events: CommitEvents
@@ -48,7 +49,7 @@ export abstract class GroupCommit {
     return this.#durable
   }
 
-  /** Bytes of records that wait for the disk. The host uses it to slow down its peers. */
+  /** Bytes of records that wait for the disk. The host uses it for backpressure. */
   get pendingBytes(): number {
     return this.#pendingBytes
   }

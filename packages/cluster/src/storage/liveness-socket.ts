@@ -3,8 +3,8 @@ import { closeSync, openSync } from 'node:fs'
 import { createServer, type Server } from 'node:net'
 
 /**
- * A socket in a directory that accepts connections exactly as long as its process lives. Processes in other
- * containers use it to find out whether that process runs, since they cannot see its process id.
+ * A Unix socket in a directory that accepts connections exactly as long as its process lives. Processes in
+ * other containers use it to find out whether that process runs, since they cannot see its process id.
  */
 export class LivenessSocket {
   readonly #server: Server

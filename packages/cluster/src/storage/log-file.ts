@@ -6,8 +6,9 @@ import { encodeBatch, encodeBeginning, type Preface } from './log-format.ts'
 import { type LogOwner, type RecoveredLog, recoverLog } from './log-recovery.ts'
 
 /**
- * A small batch at the end of a file may be followed by so many zeros, which later batches overwrite. A sync is a
- * third cheaper if the file's length stays the same. To a reader, the zeros are an unfinished write.
+ * Preallocation: a small batch at the end of a file is followed by this many zeros, which later batches
+ * overwrite. An fsync is a third cheaper if the file's length does not change. Recovery treats the zeros
+ * as a torn write.
  */
 const preallocatedBytes = 64 << 10
 /** For larger batches, writing the zeros would cost more than it saves. */
@@ -27,7 +28,7 @@ export async function readLogFile(
   }
 }
 
-/** A file in the format of log-format.ts, open for more batches. */
+/** A WAL file in the format of log-format.ts, open for appending. */
 export class LogFile {
   readonly #file: DiskFile
   readonly #mark: number
@@ -45,8 +46,9 @@ export class LogFile {
   }
 
   /**
-   * Goes on with a file that was read. An interrupted write is cut off. The last batch and the file's name
-   * are made durable again: they may have been read from the system's cache without ever having been synced.
+   * Reopens a recovered file for appending, and truncates any torn write. The last batch and the directory
+   * entry are fsynced again, since recovery may have read them from the page cache without their ever
+   * having reached the disk.
    */
   static async resume(disk: Disk, path: string, recovered: RecoveredLog): Promise<LogFile> {
     const { mark, number, start, end, torn } = recovered
@@ -70,7 +72,7 @@ export class LogFile {
     this.bytes = bytes
   }
 
-  /** Writes and syncs one batch. `recordBytes` is the sum of the records' lengths. */
+  /** Writes and fsyncs one batch. `recordBytes` is the sum of the records' lengths. */
   async append(
     records: readonly Uint8Array[],
     recordBytes: number,

@@ -12,22 +12,22 @@ import {
 } from '@quorate/core/model'
 
 /**
- * The bytes of a log file. Numbers of 32 bits are little-endian.
+ * The file format of the write-ahead log (WAL). All 32-bit integers are little-endian.
  *
  *     file     8 bytes `QUORATE` and the version of this format, then frames numbered 0, 1, 2 ...
  *     frame    mark | number | length | checksum | `length` bytes
  *     frame 0  the preface: whose log this is, and the checkpoint that it begins with
  *     frame k  the kth batch: records that were written and synced together, each `length | bytes`
  *
- * A batch is written, synced and protected by a checksum as a whole, and batch k + 1 is not written
- * before batch k is synced. So an interrupted write can only be in the last frame. If an intact frame
- * follows a damaged one, then durable data was damaged later (Alagappan et al., "Protocol-Aware
- * Recovery for Consensus-Based Storage", FAST 2018, make the same distinction).
+ * A batch is written, synced and protected by a checksum as a whole, and batch k + 1 is not written before
+ * batch k is synced. So a torn write can only be in the last frame. If an intact frame follows a damaged
+ * one, then durable data was damaged later (Alagappan et al., "Protocol-Aware Recovery for Consensus-Based
+ * Storage", FAST 2018, make the same distinction).
  *
- * The mark is drawn at random for each file, so that no client can write a value that looks like a
- * frame. The checksum is zlib's CRC-32 over the frame without the mark and the checksum itself. It runs
- * in native code: for batches of a kilobyte and more it takes a half to a third of the time of a
- * CRC-32C written in JavaScript.
+ * The mark is chosen at random for each file, so that no client can write a value that looks like a frame.
+ * The checksum is zlib's CRC-32 over the frame without the mark and the checksum itself. It runs in native
+ * code: for batches of a kilobyte and more it takes a half to a third of the time of a CRC-32C written in
+ * JavaScript.
  */
 
 const magic = Buffer.from('QUORATE\x01', 'latin1')
@@ -39,7 +39,7 @@ export const Preface = struct({
   protocol: text,
   node: nodeId,
   mark: natural,
-  /** How many records the checkpoint stands for. They are not in this file. */
+  /** How many records the checkpoint covers. They are not in this file. */
   position: natural,
   /** The encoded durable fields; undefined if the log begins with the node's first record. */
   checkpoint: option(bytes),

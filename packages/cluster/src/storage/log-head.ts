@@ -12,7 +12,7 @@ import {
 import type { Disk, DiskFile } from './disk.ts'
 import { lostData } from './log-format.ts'
 
-/** The position stands in two sectors that are written in turn, so that a torn write leaves one intact. */
+/** The position is stored in two sectors that are written alternately, so that a torn write leaves one intact. */
 const sectorBytes = 512
 const positionOffset = 8
 /** The head is at most this much behind the log. */
@@ -32,10 +32,11 @@ export function logFormatOf(directory: string): number | undefined {
 }
 
 /**
- * The file `log`, which says how many records the segments must hold. Without it, a segment that was cut
- * short or deleted would look like an interrupted write.
+ * The file `log`, which records how many records the WAL segments must hold. Without it, a truncated or
+ * deleted segment would look like a torn write.
  *
- * It is written after the records are durable, and nobody waits for it: it may say too few, never too many.
+ * It is written after the records are durable, and nobody waits for it, so it may be too low but never too
+ * high.
  */
 export class LogHead {
   readonly #file: DiskFile
@@ -67,7 +68,7 @@ export class LogHead {
     this.#failed = failed
   }
 
-  /** So many records are durable now. */
+  /** Notes that the WAL is durable up to `position`. */
   advance(position: LogPosition): void {
     this.#position = position
     this.#timer ??= setTimeout(() => this.#write(), lagMs).unref()

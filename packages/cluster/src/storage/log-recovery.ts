@@ -33,12 +33,9 @@ export interface RecoveredLog {
   readonly number: number
   readonly start: number
   readonly end: number
-  /** The number of records in the log, including those that the checkpoint stands for. */
+  /** The number of records in the log, including those that the checkpoint covers. */
   readonly position: LogPosition
-  /**
-   * The length of an interrupted write after `end`; mostly 0. Its records were never reported as
-   * durable.
-   */
+  /** The length of a torn write after `end`, usually 0. Its records were never reported as durable. */
   readonly torn: number
 }
 
@@ -51,7 +48,7 @@ const chunkBytes = 1 << 20
 const maxLaterBatches = 1 << 16
 
 /**
- * Reads a log from its beginning and hands its contents to the owner.
+ * Crash recovery: replays a WAL file from its beginning into the owner.
  * @throws LogDamageError if the log is not the owner's, or damaged anywhere but in its last write
  */
 export async function recoverLog(
@@ -143,7 +140,7 @@ async function findLaterHead(
   return undefined
 }
 
-/** Reads frames at given places, a chunk of the file at a time. */
+/** Reads frames at given offsets, a chunk of the file at a time. */
 class FrameReader {
   readonly #file: DiskFile
   readonly size: number

@@ -16,9 +16,9 @@ interface ChangedFields {
 }
 
 /**
- * Brings a directory from format 1, where all was in the one file `log`, to format 2. That file is replaced
- * last and atomically, so after a crash the migration starts again.
- * @param node a new node that `place.owner` fills. It is thrown away afterwards
+ * Migrates a data directory from format 1, which kept everything in the file `log`, to format 2. That file
+ * is replaced last and atomically, so after a crash the migration starts again.
+ * @param node a new node that `location.owner` fills. It is thrown away afterwards
  */
 export async function migrateLog(
   location: LogLocation & { readonly owner: LogOwner },

@@ -22,7 +22,7 @@ export interface NodeStorageOptions extends SnapshotFilesOptions, CommitEvents {
   readonly checkpointBytes: number | undefined
 }
 
-/** The log and the snapshots of one node. */
+/** The write-ahead log (WAL) and the snapshots of one node. */
 export class NodeStorage {
   readonly snapshots: SnapshotFiles
   readonly #options: NodeStorageOptions

@@ -19,7 +19,7 @@ export class NumberedFiles {
     return join(this.#directory, `${this.#kind}-${String(number).padStart(16, '0')}`)
   }
 
-  /** The numbers of the files that are whole, ascending. */
+  /** The numbers of the complete files, in ascending order. */
   numbers(): number[] {
     return this.#names('').map((name) => Number(name.slice(this.#kind.length + 1)))
   }
@@ -29,7 +29,7 @@ export class NumberedFiles {
       if (number < limit) await this.#disk.remove(this.pathOf(number))
   }
 
-  /** Deletes what a crash has left half-written. */
+  /** Deletes the temporary files that a crash has left behind. */
   async removeTempFiles(): Promise<void> {
     for (const name of this.#names(tempSuffix)) await this.#disk.remove(join(this.#directory, name))
   }

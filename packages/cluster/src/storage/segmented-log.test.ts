@@ -25,7 +25,7 @@ async function writtenLog(): Promise<string> {
   return directory
 }
 
-test('a checkpoint replaces the segments before it, and an interrupted write is dropped', async () => {
+test('a checkpoint replaces the segments before it, and a torn write is dropped', async () => {
   const directory = await writtenLog()
   expect(readdirSync(directory)).toEqual(files)
   appendFileSync(join(directory, files[2]), 'half of a batch')
@@ -34,7 +34,7 @@ test('a checkpoint replaces the segments before it, and an interrupted write is 
   await log.close()
 })
 
-test.for(files)('%s is missed if it is deleted or cut short anywhere', async (name) => {
+test.for(files)('%s is reported as lost if it is deleted or truncated anywhere', async (name) => {
   const directory = await writtenLog()
   const path = join(directory, name)
   const whole = readFileSync(path)
@@ -65,7 +65,7 @@ test.for([files[0], files[2]])(
   },
 )
 
-test('spare zeros that a crash leaves behind are cut off, and nothing else', async () => {
+test('preallocated zeros that a crash leaves behind are cut off, and nothing else', async () => {
   const [directory, crashed] = [temporaryDirectory(), temporaryDirectory()]
   const segmentIn = (folder: string) => readFileSync(join(folder, 'log-0000000000000000'))
   const log = await ListLog.open(directory, { isSegmented: true })

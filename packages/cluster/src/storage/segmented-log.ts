@@ -19,7 +19,7 @@ export interface LogLocation {
 
 export interface SegmentedLogOptions extends LogLocation, CommitEvents {
   readonly owner: LogOwner
-  /** The encoded durable fields as they are at this call. The pieces are read while the node goes on. */
+  /** The encoded durable fields at the time of the call. The chunks are read while the node keeps running. */
   checkpoint(): Iterable<Uint8Array>
   /** A segment this long is followed by a checkpoint, unless the last checkpoint is longer. */
   readonly checkpointBytes?: number | undefined
@@ -27,7 +27,7 @@ export interface SegmentedLogOptions extends LogLocation, CommitEvents {
 
 /** What a new log begins with. */
 export interface LogContents {
-  /** The checkpoint, and how many records it stands for. */
+  /** The checkpoint, and how many records it covers. */
   readonly checkpoint?: { readonly position: LogPosition; readonly bytes: Uint8Array } | undefined
   readonly records: readonly Uint8Array[]
 }
@@ -37,9 +37,9 @@ const defaultCheckpointBytes = 64 << 20
 const earlyCheckpointBytes = 4 << 20
 
 /**
- * The log of a node. `checkpoint-N` holds the durable fields after N records, and the segment `log-N` the
- * records that follow. A checkpoint is written while records go to the new segment, so that no commit waits
- * for it. Once it is whole, the files before it are deleted.
+ * The write-ahead log (WAL) of a node. `checkpoint-N` holds the durable fields after N records, and the
+ * segment `log-N` holds the records that follow. A checkpoint is written while records go to the new
+ * segment, so that no commit waits for it. Once it is complete, the older files are deleted.
  */
 export class SegmentedLog extends GroupCommit {
   readonly #options: SegmentedLogOptions
@@ -49,7 +49,7 @@ export class SegmentedLog extends GroupCommit {
   #isCheckpointWanted = false
   #checkpointing: Promise<void> | undefined
 
-  /** Writes a whole log. The head comes last, so that after a crash there is this log or none. */
+  /** Writes a complete log. The head is written last, so that a crash leaves either this log or none. */
   static async create(location: LogLocation, { checkpoint, records }: LogContents): Promise<void> {
     const { disk, directory } = location
     const { segments, checkpoints } = filesOf(location)
@@ -110,7 +110,7 @@ export class SegmentedLog extends GroupCommit {
     this.#segment = segment
   }
 
-  /** Says that the durable fields have just become small, so that a checkpoint is cheap. */
+  /** Signals that the durable fields have just become small, so that a checkpoint is cheap. */
   checkpointSoon(): void {
     this.#isCheckpointWanted =
       this.#segment.bytes + this.#lastCheckpointBytes >= earlyCheckpointBytes
@@ -130,7 +130,7 @@ export class SegmentedLog extends GroupCommit {
     records: readonly Uint8Array[],
     recordBytes: number,
   ): Promise<void> {
-    // A record is applied before it is appended, so the fields stand for the log with this batch.
+    // A record is applied before it is appended, so the fields already include this batch.
     const checkpoint = this.isCheckpointDue ? this.#options.checkpoint() : undefined
     const position = this.durable + records.length
     await this.#segment.append(records, recordBytes, 'with spare room')
@@ -177,7 +177,10 @@ function createSegment(location: LogLocation, position: LogPosition): Promise<Lo
   return LogFile.create(location.disk, path, { protocol, node, position, checkpoint: undefined })
 }
 
-/** A crash in the very first start may leave an empty segment without a head. Anything more was a log. */
+/**
+ * A crash in the very first start may leave an empty segment without a head. Anything more means that the
+ * head was lost.
+ */
 async function createFirst(options: SegmentedLogOptions): Promise<void> {
   const { segments, checkpoints } = filesOf(options)
   const refuse = (): never => {

@@ -18,15 +18,15 @@ export interface SnapshotFilesOptions {
 }
 
 /**
- * A snapshot is due once the log has grown by this share of the last one. So a byte of the log costs at most
- * about ten bytes of snapshots, however much data there is. A larger share would make a start slower.
+ * A snapshot is due once the log has grown by this fraction of the last one's size. This bounds write
+ * amplification at about ten, however much data there is. A larger fraction would slow down recovery.
  */
 const logShare = 1 / 10
 /** A snapshot this small is written whenever the protocol wants it. */
 const smallBytes = 1 << 20
-/** So many bytes of log are worth a snapshot, however few entries they are: the log is in memory too. */
+/** This much log triggers a snapshot however few entries it has, because the log is also held in memory. */
 const longLogBytes = 64 << 20
-/** How long the work on a peer's snapshot may keep the node from its messages. */
+/** The time slice for loading a peer's snapshot, between which the node handles its messages. */
 const sliceMs = 4
 
 /** Keeps each snapshot in a file of its own. */
@@ -61,7 +61,7 @@ export class SnapshotFiles implements SnapshotStore {
   save(head: SnapshotHead): SnapshotHandle {
     const { application } = this.#options
     const reader = new PieceReader(application.pieces?.() ?? [application.snapshot()])
-    // Asking for the end reads a piece. So a generator, too, takes its view of the machine now.
+    // `isAtEnd` reads the first chunk, which makes a lazy generator capture the state machine now.
     return this.#begin(snapshotFile(head, reader.isAtEnd ? [] : reader.rest()))
   }
 
@@ -106,7 +106,7 @@ export class SnapshotFiles implements SnapshotStore {
     }
   }
 
-  /** Gives up the snapshot that is being written. */
+  /** Aborts the snapshot that is being written. */
   async close(): Promise<void> {
     this.#cancel?.abort()
     await this.#work

@@ -10,8 +10,8 @@ import {
 } from '@quorate/core/model'
 import { withChecksum } from './checksummed-file.ts'
 
-// A snapshot is a sealed file: the sessions and the address book, each after its length, then the machine's
-// own bytes. Peers are sent the file as it is. Its handle is its number.
+// A snapshot is a checksummed file: the sessions and the address book, each with a length prefix, then the
+// state machine's bytes. Peers are sent the file as it is. Its handle is its number.
 
 export function handleOf(number: number): SnapshotHandle {
   return encode(natural, number)
@@ -33,7 +33,7 @@ export function snapshotFile(
   return withChecksum(content())
 }
 
-/** Reads a snapshot's content, with pauses. The function that it returns puts it into the machine. */
+/** Parses a snapshot incrementally, and returns a function that installs it in the state machine. */
 export function* preparing(
   machine: StateMachine,
   content: Iterable<Uint8Array>,

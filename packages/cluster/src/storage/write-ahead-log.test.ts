@@ -37,7 +37,7 @@ test('what was appended is there after the log is opened again', async () => {
   await third.close()
 })
 
-test('records appended together become durable with one sync, in order', async () => {
+test('records appended together become durable with one fsync, in order', async () => {
   const disk = new CountingDisk()
   const log = await ListLog.open(temporaryDirectory(), { disk })
   disk.events.length = 0
@@ -63,7 +63,7 @@ test('a record appended while a batch is synced waits for the next sync', async 
   expect(log.confirmed).toEqual([1, 2])
 })
 
-test('a log cut short anywhere gives back the batches that are whole, and goes on from there', async () => {
+test('a log truncated anywhere recovers its complete batches, and continues from there', async () => {
   const { file, ends } = await writtenLog(temporaryDirectory())
   const directory = temporaryDirectory()
   for (let length = 0; length < file.length; length += 1) {
@@ -105,7 +105,7 @@ test('a changed byte before the last batch is refused; in the last batch, that b
   }
 })
 
-test('damage before an interrupted write is still seen as damage', async () => {
+test('damage before a torn write is still seen as damage', async () => {
   const { file, ends } = await writtenLog(temporaryDirectory())
   const directory = temporaryDirectory()
   const damaged = Buffer.from(file.subarray(0, file.length - 1))
@@ -129,7 +129,7 @@ test('the log of another node or another protocol is refused in one line', async
 })
 
 for (const operation of ['write', 'sync'] as const) {
-  test(`after a failed ${operation} nothing is confirmed any more, and the failure is told once`, async () => {
+  test(`after a failed ${operation} nothing is confirmed any more, and the failure is reported once`, async () => {
     const directory = temporaryDirectory()
     const disk = new CountingDisk()
     const log = await ListLog.open(directory, { disk })

@@ -7,14 +7,12 @@ import { type CommitEvents, GroupCommit } from './group-commit.ts'
 import { LogFile, readLogFile } from './log-file.ts'
 import type { LogOwner, RecoveredLog } from './log-recovery.ts'
 
+/** The options of `WriteAheadLog.open`. */
 export interface WriteAheadLogOptions extends CommitEvents {
   /** The directory of the log. It must exist, and no other process may use it (see `DirectoryLock`). */
   readonly directory: string
   readonly owner: LogOwner
-  /**
-   * Returns the encoded durable fields, which stand for all records so far. Without it there are no
-   * checkpoints.
-   */
+  /** Returns the encoded durable fields, which cover all records so far. Without it there are no checkpoints. */
   readonly checkpoint?: () => Uint8Array
   /**
    * A log this long is replaced by a checkpoint, unless the one that it begins with is more than half
@@ -28,15 +26,15 @@ const fileName = 'log'
 const defaultCheckpointBytes = 64 << 20
 
 /**
- * A log in one file, which can be copied or replaced as a whole. Commits wait while its checkpoint is
- * written, so the nodes of a cluster use `SegmentedLog`.
+ * A write-ahead log (WAL) in one file, which can be copied or replaced as a whole. Commits wait while its
+ * checkpoint is written, so the nodes of a cluster use `SegmentedLog`.
  */
 export class WriteAheadLog extends GroupCommit {
   readonly #options: WriteAheadLogOptions
   #file: LogFile
   /** The length of the file's preface, with its checkpoint. */
   #beginning: number
-  /** The length of an interrupted write that was cut off when the log was opened. */
+  /** The length of the torn write that was truncated when the log was opened. */
   readonly torn: number
 
   /**

@@ -63,7 +63,7 @@ test('a data directory in use, or damaged, ends the process with code 2 and one 
   expect(await third.errors).toContain(`${path} is damaged at byte 8 (batch 0)`)
 })
 
-test('the end of standard input ends the process in order', async () => {
+test('the end of standard input shuts the process down cleanly', async () => {
   const { child, ended } = startNode(await flagsFor(join(temporaryDirectory(), 'data')))
   await once(child.stdout, 'data')
   child.stdin.end()

@@ -1,8 +1,6 @@
 import module from 'node:module'
 
-// The main module of a node's process. It reuses the code that Node.js compiled at an earlier start, so
-// that a
-// node restarts after a crash in a third of the time.
-// Node.js 20 has no compile cache.
+// The entry point of a supervised node. It enables the compile cache, which cuts the time to restart after
+// a crash to a third. Node.js 20 has no compile cache.
 module.enableCompileCache?.()
 await import('../node-main.ts')

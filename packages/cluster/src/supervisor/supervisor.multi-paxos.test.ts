@@ -2,7 +2,7 @@ import { onTestFinished, test } from 'vitest'
 import { startCluster } from '../testing/start-cluster.ts'
 import { Writers } from '../testing/writers.ts'
 
-test('Multi-Paxos serves as processes too, whose end at once loses nothing acknowledged', async () => {
+test('Multi-Paxos runs as processes too, and killing all at once loses nothing acknowledged', async () => {
   const parameters = {
     leaderTimeoutMs: 150,
     leaderSpreadMs: 150,

@@ -72,7 +72,7 @@ test('a line can be typed by hand, and a wrong one is told what would be right',
   expect(answers.split('\n')).toEqual([
     "error write 'put KEY VALUE', with one space between words",
     expect.stringMatching(/^error unknown verb 'hello': there are get, put, /),
-    "@x error '@x' is no name of a request: write @CLIENT:SEQUENCE, two numbers",
+    "@x error '@x' is not a request id: write @CLIENT:SEQUENCE, two numbers",
     "error '5%' has a % that begins no escape: write %25 for a percent sign",
     'error limit is 0; expected 1 to 10000',
     expect.stringMatching(/^error unknown verb 'cut'/),
@@ -132,7 +132,7 @@ test('a write that was sent and not answered has an unknown outcome, which is no
   await expect(client.put('k', 'v')).rejects.toThrow(UnknownOutcomeError)
 })
 
-test('the end of any node, without warning, loses nothing that was acknowledged', async () => {
+test('killing any node loses nothing that was acknowledged', async () => {
   const cluster = await startCluster(threeNodes)
   const client = clientOf(cluster)
   const writers = new Writers()
@@ -150,7 +150,7 @@ test('the end of any node, without warning, loses nothing that was acknowledged'
   await writers.check(client)
 })
 
-test('the end of all nodes at once, again and again, loses nothing that was acknowledged', async () => {
+test('repeatedly killing all nodes at once loses nothing that was acknowledged', async () => {
   // The logs are replaced by checkpoints on the way.
   const cluster = await startCluster({ ...threeNodes, checkpointBytes: 20_000 })
   const writers = new Writers()

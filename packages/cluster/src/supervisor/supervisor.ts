@@ -18,6 +18,7 @@ import { freePorts } from '../util/free-ports.ts'
 import { siblingModule } from '../util/sibling-module.ts'
 import { ensureClientKey } from '../wire/client-keys.ts'
 
+/** The options of `Supervisor.start`. */
 export interface SupervisorOptions {
   readonly protocol: string
   readonly nodes: number
@@ -32,23 +33,20 @@ export interface SupervisorOptions {
   readonly peerPorts?: readonly number[]
   /** The ports for clients, by node. By default, free ones. */
   readonly clientPorts?: readonly number[]
-  /** More flags of `quorate node`. They win over those that the supervisor sets. */
+  /** More flags of `quorate node`. They override those that the supervisor sets. */
   readonly flags?: (node: NodeId) => readonly string[]
-  /** The module that each process runs, if not the usual node. */
+  /** The module that each process runs. Default: the standard node. */
   readonly program?: URL
 }
 
-/** A node ended before it took part. */
+/** A node exited before it was ready. */
 export class NodeStartError extends Error {
   override readonly name = 'NodeStartError'
 }
 
 const loopback = '127.0.0.1'
 
-/**
- * A cluster on this machine, with a process for each node. The processes end when the one that started
- * them ends.
- */
+/** Runs a local cluster, with one child process per node. The children exit when their parent does. */
 export class Supervisor {
   readonly #options: SupervisorOptions
   readonly #ports: readonly number[]
@@ -57,7 +55,7 @@ export class Supervisor {
   readonly #isTemporary: boolean
   readonly #children = new Map<NodeId, ChildProcess>()
 
-  /** Starts the nodes, and returns once each of them takes part. */
+  /** Starts the nodes, and returns once all of them are ready. */
   static async start(options: SupervisorOptions): Promise<Supervisor> {
     const given = [...(options.peerPorts ?? []), ...(options.clientPorts ?? [])]
     const ports = await freePorts(2 * options.nodes, given)
@@ -85,7 +83,7 @@ export class Supervisor {
     if (this.keysDirectory !== undefined) ensureClientKey(this.keysDirectory)
   }
 
-  /** The `keys` that clients need where nodes may lie; undefined for other protocols. */
+  /** The `keys` that clients need in a Byzantine cluster; undefined for other protocols. */
   get keysDirectory(): string | undefined {
     return protocolNamed(this.#options.protocol)?.clients?.signs ? this.#directory : undefined
   }
@@ -142,7 +140,7 @@ export class Supervisor {
     }
   }
 
-  /** Resolves when the node does not run, whatever ended it. */
+  /** Resolves once the node's process has exited, for whatever reason. */
   async ended(node: NodeId): Promise<void> {
     const child = this.#children.get(node)
     if (child !== undefined) await once(child, 'exit')
@@ -174,7 +172,7 @@ export class Supervisor {
     closeSync(logFile)
     this.#children.set(node, child)
     child.on('exit', () => this.#children.delete(node))
-    // A node may end just before it is told something.
+    // A node may exit just before something is written to it.
     child.stdin?.on('error', () => {})
     const ready = once(child.stdout as NodeJS.ReadableStream, 'data')
     const exited = once(child, 'exit').then(([code, signal]) => {
@@ -218,7 +216,7 @@ export class Supervisor {
     await this.#order(b, `heal ${a}`)
   }
 
-  /** Sends one line of the client protocol to a node, and returns its answer. */
+  /** Sends one line of the legacy line protocol to a node, and returns its answer. */
   async ask(node: NodeId, line: string): Promise<string> {
     const socket = createConnection({ host: loopback, port: this.#clientPorts[node] as number })
     socket.end(`${line}\n`)

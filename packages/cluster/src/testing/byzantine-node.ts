@@ -16,16 +16,16 @@ import {
 import { parseNodeOptions } from '../config/node-options.ts'
 import { runNode } from '../node/run-node.ts'
 
-/** The program of a node that takes one more flag, as its last: `--lies=ATTACK`, or `--lies=` for an honest one. */
+/** The entry point of a test node. Its last flag is `--attack=NAME`, or `--attack=` for an honest node. */
 
 const flags = process.argv.slice(2)
-const attackName = flags.pop()?.replace('--lies=', '')
+const attackName = flags.pop()?.replace('--attack=', '')
 const { protocol } = parseNodeOptions(flags)
 await runNode(flags, attackName ? { protocol: { ...protocol, node: byzantineNode(protocol) } } : {})
 
 /**
- * Runs an attack on the other nodes. Besides, it answers every request at once with the value `lie`, properly
- * signed, and tries to put that value in the client's name.
+ * Runs an attack on the other nodes. It also answers every request at once with a forged, properly signed
+ * value, and tries to put that value on the client's behalf.
  */
 function byzantineNode({ attacks, requests }: Protocol): AnyNodeClass {
   const Attacker = attacks.find(({ name }) => name === attackName)?.node as AnyNodeClass
@@ -43,7 +43,7 @@ function byzantineNode({ attacks, requests }: Protocol): AnyNodeClass {
   }
   return class extends Base {
     constructor(host: Host<unknown, unknown, string>, parameters: never) {
-      // It takes its own forgeries for genuine, so it proposes them when it leads.
+      // It accepts its own forgeries, so it proposes them when it is the leader.
       super(Object.assign(host, { accomplices: [host.self], verify: () => true }), parameters)
     }
 

@@ -51,10 +51,7 @@ interface Life {
   over: boolean
 }
 
-/**
- * Several process hosts in one process, with real clocks, files and keys. Timeouts stand in for the
- * network.
- */
+/** Several process hosts in one process, with real clocks, files and keys. Timeouts simulate the network. */
 class ClusterUnderTest implements SystemUnderTest {
   readonly #nodeClass: AnyNodeClass
   readonly #setting: Setting
@@ -168,7 +165,7 @@ class ClusterUnderTest implements SystemUnderTest {
     }, this.#setting.linkMicros / microsPerMillisecond)
   }
 
-  /** Resolves after so much time. A node that has crashed or is still starting does not wait. */
+  /** Resolves after this much time. A node that has crashed or is still starting does not wait. */
   #passed(life: Life, micros: Micros): Promise<void> {
     if (life.over || life.host === undefined) return Promise.resolve()
     const untilMicros = this.#passedMicros + micros

@@ -24,7 +24,7 @@ export async function take<Item>(items: AsyncIterator<Item, void>, count: number
   return taken
 }
 
-/** Stands between clients and a port. It can lose the node's answers, and end all connections. */
+/** A TCP proxy in front of a port. It can drop the node's responses, and close all connections. */
 export async function startRelay(port: number) {
   const sockets = new Set<Socket>()
   const server = createServer((near) => {

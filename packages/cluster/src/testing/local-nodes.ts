@@ -16,7 +16,7 @@ const parameters = {
     'leaderTimeoutMs=250 leaderSpreadMs=150 heartbeatMs=25 catchUpMs=100 snapshotSlots=8 trailingSlots=0 snapshotPieceBytes=100',
 }
 
-/** Nodes in this process, with real files and sockets. A place has an address and a directory. */
+/** Nodes in this process, with real files and sockets. Each index has an address and a directory. */
 export class LocalNodes {
   readonly running = new Map<number, ClusterNode>()
   readonly failures = new Map<number, string>()
@@ -24,19 +24,19 @@ export class LocalNodes {
   readonly reasons: string[] = []
   private readonly top = temporaryDirectory()
   private readonly protocol: keyof typeof parameters
-  private readonly founders: number[]
+  private readonly initialMembers: number[]
   private readonly ports: number[]
 
   static async prepare(
     protocol: keyof typeof parameters = 'raft',
-    founders = 3,
+    initialMembers = 3,
   ): Promise<LocalNodes> {
-    return new LocalNodes(protocol, founders, await freePorts(founders + 3))
+    return new LocalNodes(protocol, initialMembers, await freePorts(initialMembers + 3))
   }
 
-  private constructor(protocol: keyof typeof parameters, founders: number, ports: number[]) {
+  private constructor(protocol: keyof typeof parameters, initialMembers: number, ports: number[]) {
     this.protocol = protocol
-    this.founders = Array.from({ length: founders }, (_, index) => index)
+    this.initialMembers = Array.from({ length: initialMembers }, (_, index) => index)
     this.ports = ports
     onTestFinished(() => this.stopAll())
   }
@@ -61,8 +61,8 @@ export class LocalNodes {
     more = '',
     overrides: Partial<NodeOptions> = {},
   ): Promise<ClusterNode> {
-    const where = this.founders.includes(index)
-      ? `--id ${index} --nodes ${this.founders.map((founder) => this.address(founder)).join()}`
+    const where = this.initialMembers.includes(index)
+      ? `--id ${index} --nodes ${this.initialMembers.map((member) => this.address(member)).join()}`
       : `--listen ${this.address(index)}`
     const settings = parameters[this.protocol].replaceAll(/\S+/g, '--param $&')
     const flags = `--protocol ${this.protocol} ${where} --checkpoint-bytes 500 ${settings} ${more}`
@@ -85,10 +85,10 @@ export class LocalNodes {
   }
 
   async startAll(more = ''): Promise<void> {
-    for (const index of this.founders) await this.start(index, more)
+    for (const index of this.initialMembers) await this.start(index, more)
     await until(() =>
-      this.founders.every(
-        (index) => this.at(index).transport.connected().length >= this.founders.length - 1,
+      this.initialMembers.every(
+        (index) => this.at(index).transport.connected().length >= this.initialMembers.length - 1,
       ),
     )
   }
@@ -103,7 +103,7 @@ export class LocalNodes {
     await Promise.all([...this.running.keys()].map((index) => this.stop(index)))
   }
 
-  /** Waits for a leader, and returns its place. */
+  /** Waits for a leader, and returns its index. */
   async leader(): Promise<number> {
     const find = () =>
       [...this.running].find(
@@ -133,7 +133,7 @@ export class LocalNodes {
       await this.write({ kind: 'put', key: prefix + i, value: `${i}` })
   }
 
-  /** What the machine at a place holds now. */
+  /** What the state machine at an index holds now. */
   valueAt(index: number, key: string): string | undefined {
     const result = decodeResult(
       this.at(index).host.application.query(encodeCommand({ kind: 'get', key })),
@@ -150,7 +150,7 @@ export class LocalNodes {
   }
 }
 
-/** Repeats a change of the members that failed only because the machine is slow. */
+/** Repeats a membership change that failed only because the machine is slow. */
 export async function patiently(
   change: () => Promise<unknown>,
   isDone: () => boolean,

@@ -26,7 +26,7 @@ type Change =
  * unless `syncDirectory` made them durable.
  */
 export class PowerCutDisk extends Disk {
-  /** After so many operations the power is gone, and all further ones throw. */
+  /** After this many operations the power is gone, and all further ones throw. */
   cutAfter = Number.POSITIVE_INFINITY
   operations = 0
   readonly #names = new Map<string, Platters>()

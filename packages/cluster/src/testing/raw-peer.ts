@@ -55,7 +55,7 @@ export class RawPeer {
   async enter(changes: Partial<Hello> = {}): Promise<void> {
     this.hello(changes)
     await until(() => this.greetings.length > 0 || this.isClosed)
-    // A node agrees with its own card.
+    // Echo the node's own identity, which it always accepts.
     const [welcome] = this.greetings
     const identity = welcome?.kind === 'welcome' ? welcome.identity : new Uint8Array(0)
     this.say({ kind: 'proof', proof: new Uint8Array(0), identity })

@@ -2,10 +2,7 @@ import { randomInt } from 'node:crypto'
 import { once } from 'node:events'
 import { createServer, type Server } from 'node:net'
 
-/**
- * Below the range from which systems take ports for outgoing connections, since these could take a port
- * first.
- */
+/** Below the ephemeral port range, from which an outgoing connection could take the port first. */
 const lowest = 10_000
 const highest = 32_000
 

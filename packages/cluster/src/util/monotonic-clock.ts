@@ -3,7 +3,7 @@ import type { Micros } from '@quorate/core/model'
 
 /** The clocks of a machine, in milliseconds. */
 export interface MachineClocks {
-  /** Time since the process started. It never goes back, and stands still while the machine sleeps. */
+  /** Time since the process started. It is monotonic, and stands still while the machine sleeps. */
   awakeMs(): number
   /**
    * Time since the machine started, including sleep, to some hundredths of a second. It costs a system
@@ -16,7 +16,7 @@ export interface MachineClocks {
 
 /** The clocks may drift apart by this much without a sleep or a change of the time. */
 const toleranceMs = 100
-/** Added to each measured sleep, which is not exact: a lease that ends too early does no harm. */
+/** A safety margin on each measured sleep, which is inexact. A lease that expires too early does no harm. */
 const roughnessMs = 20
 
 /**

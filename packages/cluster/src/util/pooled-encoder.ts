@@ -3,8 +3,8 @@ import { type Type, Writer } from '@quorate/core/model'
 const poolBytes = 64 << 10
 
 /**
- * Encodes short-lived values one after the other into a shared buffer. A buffer for each would cost more than
- * the encoding.
+ * Encodes short-lived values one after the other into a shared buffer. Allocating a buffer for each would
+ * cost more than the encoding.
  */
 export class PooledEncoder {
   readonly #writer = new Writer()

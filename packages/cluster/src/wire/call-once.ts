@@ -1,6 +1,6 @@
 import { type Caller, failures, type Method, type StreamHandler } from './method.ts'
 
-/** Calls a method once. A stream gets one message, and is ended after its first answer. */
+/** Calls a method as if it were unary. A stream is sent one message, and is closed after its first response. */
 export function callOnce(method: Method, request: Uint8Array, caller: Caller): Promise<Uint8Array> {
   if (method.kind === 'unary') return method.answer(request, caller)
   let handler: StreamHandler | undefined

@@ -14,18 +14,21 @@ import { clientSigner, type NodeId, type Signature } from '@quorate/core/model'
 import { type NodeKeys, NodeKeysError } from '../network/node-keys.ts'
 
 /**
- * The keys of clients, where nodes may lie (Ed25519). Nodes run only what a listed key has signed: otherwise a
- * lying node could simply act as a client.
+ * Ed25519 client keys for Byzantine clusters. Nodes execute only requests signed by a listed key;
+ * otherwise a Byzantine node could simply pose as a client.
  */
 
 const files = { nodes: 'public-keys', clients: 'client-keys', own: 'client-key.pem' } as const
-/** The lowest byte of a session's number is the first byte of its public key. So a node knows which key to try. */
+/**
+ * The lowest byte of a session id is the first byte of the client's public key, so a node knows which key
+ * to try.
+ */
 const tags = 256
 
 /** What a client signs and verifies with. */
 export interface ClientKeys extends NodeKeys {
   readonly nodes: number
-  /** A random number for a new session of this client. */
+  /** A random id for a new session of this client. */
   newClient(): number
 }
 
@@ -99,7 +102,7 @@ export function withClientKeys(
   }
 }
 
-/** Clients sign this too, so that a request for one cluster is worthless in another. */
+/** Clients also sign this hash, so that a request cannot be replayed in another cluster. */
 function contextOf(nodeKeys: readonly KeyObject[]): Buffer {
   return hash('sha256', Buffer.concat(nodeKeys.map(bytesOf)), 'buffer')
 }
@@ -121,7 +124,7 @@ function readOwnKey(path: string): KeyObject {
 }
 
 function readKeyList(path: string): KeyObject[] {
-  return readKeys(path, 'public Ed25519 keys, one a line', (text) =>
+  return readKeys(path, 'public Ed25519 keys, one per line', (text) =>
     text
       .split(/\s+/)
       .map((x) => createPublicKey({ key: { kty: 'OKP', crv: 'Ed25519', x }, format: 'jwk' })),

@@ -13,11 +13,11 @@ import {
   text,
 } from '@quorate/core/machines/etcd'
 
-/** The messages of etcd's API that the store does not know, as version 3 names and numbers their fields. */
+/** The messages of etcd's v3 API that the store itself does not use. Field names and numbers are etcd's. */
 
 export const empty = message({})
 
-/** A response with nothing but its header. In front of another response, it is that one's header. */
+/** A response that has only a header. Prepending its bytes to another response sets that response's header. */
 export const headerOnly = message({ header })
 
 const watchCreateRequest = message({
@@ -103,7 +103,7 @@ export const snapshotResponse = message({ header, remainingBytes: int64(2), blob
 export const authenticateRequest = message({ name: text(1), password: text(2) })
 export const authenticateResponse = message({ header, token: text(2) })
 
-/** Clients look at this version to know what they may use. */
+/** The etcd version that a node reports. Clients use it to detect features. */
 export const etcdVersion = '3.4.0'
 
 /** The gRPC paths of the methods that the client library calls. */

@@ -12,7 +12,7 @@ export class FrameBatch<Frame> {
   readonly #written: (() => void) | undefined
   #writer = new Writer()
 
-  /** @param written called whenever the system has taken a batch */
+  /** @param written called whenever the operating system has accepted a batch */
   constructor(socket: Socket, type: Type<Frame>, written?: () => void) {
     this.#socket = socket
     this.#type = type

@@ -1,11 +1,11 @@
 import { bool, bytes, type Infer, natural, option, struct, text, union } from '@quorate/core/model'
 
 /**
- * What the client library and a node send each other. The methods and their messages are those of etcd's
- * API. Only the framing differs: many calls share one write to the socket, and a write carries a name.
+ * The wire protocol between the client library and a node. Methods and messages are those of etcd's API.
+ * Only the framing differs from gRPC: many calls share one socket write, and a write carries a request id.
  *
- * Each frame follows its length in four bytes. So a client's first byte is 0, which tells it from other clients.
- * Kinds are numbered by their place, so new ones go last.
+ * Each frame has a 4-byte length prefix. A library client's first byte is therefore 0, which distinguishes
+ * it from other clients. Frame kinds are numbered by position, so add new ones at the end.
  */
 
 export const wireVersion = 1
@@ -15,12 +15,12 @@ export const ClientFrame = union({
   hello: { id: natural, version: natural },
   /** The token of a user, for all later calls. */
   token: { token: text },
-  /** A write that is sent again under the same name runs only once. */
+  /** `name` is the request id. A write that is retried with the same id is applied only once. */
   call: {
     id: natural,
     method: text,
     name: option(struct({ client: natural, sequence: natural })),
-    /** A node without a leader refuses it at once. So the client knows that it was not done. */
+    /** If set, a node without a leader refuses the call at once, so the client knows that it had no effect. */
     needsLeader: bool,
     body: bytes,
   },

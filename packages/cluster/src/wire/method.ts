@@ -2,12 +2,12 @@ import { type Message, ProtobufError, Refusal } from '@quorate/core/machines/etc
 import type { RequestId } from '@quorate/core/model'
 
 /**
- * What a client can call, through any door. A door only moves bytes. The method checks who calls, and keeps to
- * the limits.
+ * An RPC method, independent of the transport. Servers only move bytes; the method authenticates the
+ * caller and enforces the limits.
  */
 export type Method = UnaryMethod | StreamMethod
 
-/** Methods by their path in gRPC: `/etcdserverpb.KV/Put`. */
+/** Methods by gRPC path, such as `/etcdserverpb.KV/Put`. */
 export type Methods = ReadonlyMap<string, Method>
 
 export interface Signature {
@@ -26,49 +26,49 @@ export interface StreamMethod extends Signature {
   open(stream: MessageStream, caller: Caller): StreamHandler
 }
 
-/** What a door knows about one call. */
+/** The context of one call, as the server provides it. */
 export interface Caller {
-  /** The same object for all calls of a connection. Connections take turns. */
+  /** The same object for all calls on a connection. The fair scheduler keeps a queue for each. */
   readonly connection: Connection
   /** A token from `Authenticate`, or the value of an `Authorization` header. */
   readonly token?: string | undefined
-  /** A write with a name runs once, however often and wherever it is sent. */
+  /** The request id. A write that has one is applied once, however often and to whichever node it is sent. */
   readonly name?: RequestId | undefined
   /** Whether the call should fail while this node knows no leader. */
   readonly needsLeader?: boolean
-  /** Asks to be told when the client stops waiting. Calls that may wait for ever use it. */
+  /** Registers a listener for cancellation by the client. Calls that may block indefinitely use it. */
   onCancel?(listener: () => void): void
 }
 
 export interface Connection {
-  /** Bytes of answers that the client has not taken yet. Its further answers wait while these are many. */
+  /** Response bytes that the client has not read yet. While there are many, further responses wait. */
   readonly unreadBytes: number
   /** The common name of the client's certificate, if that was verified. */
   readonly certifiedName?: string | undefined
-  /** Once it is closed, its calls that still wait for their turn are dropped. */
+  /** Once the connection is closed, its queued calls are dropped. */
   readonly isClosed?: boolean
   close(): void
 }
 
-/** The answering side of a stream. */
+/** The sending side of a stream. */
 export interface MessageStream {
-  /** Whether the client reads too slowly for more. `onDrain` tells when it can take more again. */
+  /** Backpressure: whether the send buffer is full. `onDrain` reports when there is room again. */
   readonly isFull: boolean
   onDrain(listener: () => void): void
   send(message: Uint8Array): void
   end(error?: CallError): void
 }
 
-/** The listening side of a stream. None of these throws. */
+/** The receiving side of a stream. None of these methods throws. */
 export interface StreamHandler {
   message(request: Uint8Array): void
-  /** The client sends no more, but still reads. */
+  /** The client has finished sending, but still reads. */
   halfClosed?(): void
-  /** The client has gone. */
+  /** The client has disconnected. */
   ended(): void
 }
 
-/** The longest message that a door takes. It is above the limit for a request, which has its own error. */
+/** The largest message that a server accepts. It exceeds the limit for a request, which has its own error. */
 export const maxMessageBytes = 2 << 20
 
 /** The status codes of gRPC that are used here. */
@@ -89,7 +89,7 @@ export const codes = {
   unauthenticated: 16,
 } as const
 
-/** Why a call failed: a status code of gRPC, and a text. */
+/** A failed call: a gRPC status code and a message. */
 export class CallError extends Error {
   override readonly name = 'CallError'
   readonly code: number
@@ -100,7 +100,10 @@ export class CallError extends Error {
   }
 }
 
-/** Failures of a node, in the words that clients of etcd look for. Only after `timedOut` may a write have happened. */
+/**
+ * Server errors, with the messages that etcd clients match on. Only after `timedOut` may a write have been
+ * applied.
+ */
 export const failures = {
   timedOut: () => new CallError(codes.unavailable, 'etcdserver: request timed out'),
   noLeader: () => new CallError(codes.unavailable, 'etcdserver: no leader'),

@@ -1,7 +1,7 @@
 import { hash } from 'node:crypto'
 import { bytes, type Infer, natural, struct, text, union } from '@quorate/core/model'
 
-/** The one method by which clients reach the store where nodes may lie. */
+/** The only method by which clients reach the store of a Byzantine cluster. */
 export const signedMethod = '/quorate.Signed/Request'
 
 /** Blocks are limited by their number of requests, 256 by default, and must fit into one message between nodes. */
@@ -15,7 +15,7 @@ export const SignedCall = struct({
 })
 export type SignedCall = Infer<typeof SignedCall>
 
-/** It holds nothing that differs between honest nodes, so that their answers can be compared as bytes. */
+/** The outcome of a request. It is identical on all honest nodes, so the client can compare the bytes. */
 export const Verdict = union({ done: { result: bytes }, refused: { reason: text } })
 export type Verdict = Infer<typeof Verdict>
 
@@ -23,7 +23,7 @@ export const SignedReply = struct({ verdict: bytes, signature: bytes })
 
 export const unknownClient = "the client's key is not in the nodes' client-keys"
 
-/** What a node signs. The label keeps it apart from all that the node signs in its protocol. */
+/** The bytes that a node signs for a reply. The label separates this domain from the protocol's own signatures. */
 export function replyStatement(call: Uint8Array, verdict: Uint8Array): Uint8Array {
   return Buffer.from(`quorate reply ${hash('sha256', call)} ${hash('sha256', verdict)}`)
 }

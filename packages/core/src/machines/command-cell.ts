@@ -1,11 +1,11 @@
 import { decodeCommand } from './key-value-command.ts'
 
-/** As many characters as a cell of a drawn log has room for. */
+/** The number of characters that fit in a cell of a log diagram. */
 const maxCell = 8
 
 /**
- * A command of the key-value store as a cell of a drawn log: `k2=5`. Other commands are shown by their
- * size. The values of simulated clients, such as `v5`, are numbered through: their number is enough.
+ * Formats a key-value command for a cell of a log diagram: `k2=5`. Other commands are shown by their size.
+ * Simulated clients write numbered values such as `v5`, so the number is enough.
  */
 export function commandCell(body: Uint8Array): string {
   const text = cellText(body)
@@ -34,7 +34,7 @@ function cellText(body: Uint8Array): string {
   }
 }
 
-/** Commands that were put into a log together: of several, the first and an ellipsis. */
+/** Formats a batch: its first command, followed by an ellipsis if there are more. */
 export function batchCell(requests: readonly { readonly body: Uint8Array }[]): string {
   const [first, second] = requests
   if (first === undefined) return 'nothing'

@@ -30,8 +30,9 @@ export function snapshotsOf(node: SnapshotOwner): SnapshotStore {
 }
 
 /**
- * A handle is the snapshot itself, and a timer stands for the time that a file would take. So the simulator
- * and the explorer put crashes, elections and other snapshots into the middle of one, as with any timer.
+ * Snapshots for simulated nodes. The handle is the snapshot itself, and a timer models the time that
+ * writing a file would take. The simulator and the model checker can therefore interleave crashes,
+ * elections and other snapshots with it, as with any timer.
  */
 class InlineSnapshots implements SnapshotStore {
   private readonly node: SnapshotOwner
@@ -78,7 +79,7 @@ class InlineSnapshots implements SnapshotStore {
   }
 }
 
-/** The parts of a snapshot that stands inside a record. @throws DecodeError */
+/** The parts of a snapshot that is stored inside a record. @throws DecodeError */
 export function splitInlineSnapshot(snapshot: Uint8Array): {
   head: SnapshotHead
   machine: Uint8Array

@@ -20,7 +20,7 @@ import {
  * tables and pictures; encoded they are UTF-8. Clients that need bytes must write them as text.
  */
 
-/** What a client asks of the store. `Value` is text, except inside the store. */
+/** A command for the store. `Value` is a string, except inside the store. */
 export type KeyValueCommand<Value = string> =
   | { readonly kind: 'get'; readonly key: string }
   | { readonly kind: 'put'; readonly key: string; readonly value: Value }
@@ -35,7 +35,7 @@ export type KeyValueCommand<Value = string> =
   /** The first `limit` entries whose keys begin with `prefix`, in the order of keys. */
   | { readonly kind: 'range'; readonly prefix: string; readonly limit: number }
 
-/** What the store answers: a result of the command's own kind, or an error. */
+/** The store's reply: a result of the command's own kind, or an error. */
 export type KeyValueResult<Value = string> =
   /** `undefined`: the key is absent. */
   | { readonly kind: 'get'; readonly value: Value | undefined }
@@ -61,7 +61,7 @@ export interface KeyValueEntry<Value = string> {
 
 const tags = { get: 1, put: 2, delete: 3, compareAndSwap: 4, range: 5, error: 6 } as const
 
-// The commonest results. Like all bytes that are sent, nobody changes them.
+// The most common results, preallocated. Like all bytes that are sent, they are never modified.
 const absent = Uint8Array.of(tags.get, 0)
 const done = Uint8Array.of(tags.put)
 const deleted = Uint8Array.of(tags.delete, 1)
@@ -69,7 +69,7 @@ const notDeleted = Uint8Array.of(tags.delete, 0)
 const swapped = Uint8Array.of(tags.compareAndSwap, 1)
 const notSwapped = Uint8Array.of(tags.compareAndSwap, 0)
 
-// And as clients see them.
+// The same results, decoded.
 const putResult = { kind: 'put' } as const
 const deletedResult = { kind: 'delete', existed: true } as const
 const notDeletedResult = { kind: 'delete', existed: false } as const

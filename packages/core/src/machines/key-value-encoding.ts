@@ -1,26 +1,26 @@
 import { isUtf8, readUtf8, Utf8Error, utf8Length, writeUtf8 } from '../model/utf8.ts'
 
 /**
- * The bytes of the key-value store: what its commands, results and snapshots are written with.
+ * The encoding of the key-value store's commands, results and snapshots.
  *
- * Numbers are LEB128 in its shortest form, flags one byte of 0 or 1, texts their length in bytes and
- * their UTF-8. Nothing has two encodings, so equal values have equal bytes, and what a reader
- * accepts, a writer gives back byte for byte.
+ * Numbers are minimal varints (LEB128), flags are one byte of 0 or 1, and strings are length-prefixed
+ * UTF-8. The encoding is canonical: equal values have equal bytes, and whatever a reader accepts, a writer
+ * reproduces exactly.
  */
 
 /** Longest key and longest prefix, in bytes of UTF-8. */
 export const maxKeyBytes = 4096
 /** Longest value, in bytes of UTF-8. */
 export const maxValueBytes = 1 << 20
-/** Most entries that one range query may ask for. */
+/** The maximum limit of a range query. */
 export const maxRangeLimit = 10_000
 /**
- * Most bytes of keys and values in the answer to a range query, which ends before the entry that
- * would exceed them. Any single entry fits.
+ * The maximum size of the keys and values in a range result, which ends before the entry that would exceed
+ * it. Any single entry fits.
  */
 export const maxRangeBytes = 1 << 22
 
-/** Bytes that are no command, result or snapshot, or a command that has no encoding. */
+/** A malformed command, result or snapshot, or a command that cannot be encoded. */
 export class KeyValueFormatError extends Error {
   constructor(message: string) {
     super(message)
@@ -29,8 +29,8 @@ export class KeyValueFormatError extends Error {
 }
 
 /**
- * How values are held in memory. Encoded they are UTF-8 text either way; but a store, which never
- * looks inside a value, keeps the bytes as they came and spares two conversions.
+ * How values are held in memory. Encoded they are UTF-8 text either way; but a store, which never looks
+ * inside a value, keeps the bytes as they came and saves two conversions.
  */
 export interface ValueForm<Value> {
   /** The length in bytes. */

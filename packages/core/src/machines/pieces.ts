@@ -11,7 +11,7 @@ export function joinPieces(pieces: readonly Uint8Array[]): Uint8Array {
   return whole
 }
 
-/** Runs work that pauses now and then, without the pauses. */
+/** Runs an incremental computation to completion without yielding. */
 export function withoutPauses<T>(work: Generator<void, T>): T {
   for (;;) {
     const step = work.next()
@@ -22,7 +22,7 @@ export function withoutPauses<T>(work: Generator<void, T>): T {
 /** The most bytes of an encoded length. */
 const lengthBytes = 8
 
-/** Reads bytes that come in pieces, wherever they were cut. It takes a piece only when it needs it. */
+/** Reads from a sequence of chunks, wherever their boundaries are. It fetches each chunk lazily. */
 export class PieceReader {
   private readonly pieces: Iterator<Uint8Array>
   private reader = new Reader(new Uint8Array())
@@ -42,7 +42,10 @@ export class PieceReader {
     return this.having(1).byte()
   }
 
-  /** Bytes after their number. @throws DecodeError */
+  /**
+   * Reads length-prefixed bytes.
+   * @throws DecodeError
+   */
   bytes(): Uint8Array {
     const length = this.having(lengthBytes).natural()
     if (this.having(length).left < length) throw new DecodeError('the pieces end too early')
@@ -59,7 +62,7 @@ export class PieceReader {
     return next.done ? undefined : next.value
   }
 
-  /** A reader with at least so many bytes left, if there are so many. */
+  /** A reader with at least `wanted` bytes left, if that many remain. */
   private having(wanted: number): Reader {
     let { left } = this.reader
     if (left >= wanted) return this.reader

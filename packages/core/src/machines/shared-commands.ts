@@ -6,8 +6,8 @@ import { byteValues } from './key-value-encoding.ts'
 const slots = 256
 
 /**
- * The commands decoded last, for replicas that live in one process: what all of them run, the same
- * bytes in the same array, is decoded once. Nobody changes the bytes of a command, nor what they decode to.
+ * A cache of decoded commands for replicas in one process. A command that all of them apply, as the same
+ * array, is decoded only once. Neither its bytes nor the decoded value may be modified.
  */
 export class SharedCommands {
   private readonly bytes = new Array<Uint8Array | undefined>(slots).fill(undefined)
@@ -27,10 +27,7 @@ export class SharedCommands {
   }
 }
 
-/**
- * By the last bytes, in which values and keys differ most. Of two commands with the same place, the
- * later one is remembered.
- */
+/** Hashes the last bytes, in which keys and values differ most. On a collision, the later command wins. */
 function slotOf(bytes: Uint8Array): number {
   const { length } = bytes
   if (length < 3) return 0

@@ -8,7 +8,7 @@ import {
   signedRequest,
 } from '../model/index.ts'
 
-/** What a client asks for, under its own signature: no node can make one up. */
+/** A request signed by its client, so that no node can forge one. */
 export const Request = shared('Request', {
   client: natural,
   sequence: natural,
@@ -17,7 +17,7 @@ export const Request = shared('Request', {
 })
 export type Request = Infer<typeof Request>
 
-/** Did the client itself ask for this? */
+/** Verifies the client's signature. */
 export function isSignedByClient(
   host: Pick<Host<unknown, unknown, string>, 'verify'>,
   request: Request,

@@ -1,3 +1,6 @@
+// Legacy, and frozen: the client of the line protocol. It stays for compatibility and gets no new
+// features. New code should use `connect`.
+
 import { randomInt } from 'node:crypto'
 import { setTimeout as sleep } from 'node:timers/promises'
 import type { Address } from '../../network/address.ts'
@@ -5,6 +8,7 @@ import { formatLine, unescapeWord } from '../../wire/legacy/line-format.ts'
 import { BadRequestError, RefusedError, UnknownOutcomeError } from '../client-errors.ts'
 import { NodeConnection } from './node-connection.ts'
 
+/** The options of the legacy `ClusterClient`. */
 export interface ClusterClientOptions {
   /** The address at which each node serves clients, in the order of the nodes. */
   readonly addresses: readonly Address[]
@@ -19,16 +23,16 @@ const defaultAttemptTimeoutMs = 2_000
 /** The pause between attempts, from the third on. */
 const pauseMs = 20
 
-/** Names the requests of a session, which has at most one request at a time (Ongaro, §6.3). */
+/** A client session. It has at most one request in flight (Ongaro 2014, §6.3). */
 interface Session {
   readonly client: number
   sequence: number
 }
 
 /**
- * A client of a cluster that runs a key-value store, whatever the protocol. It finds the node that can
- * answer, and repeats a request under the same name until there is an answer or the time is over. So a
- * write is done at most once. If it is unknown whether it was done, the caller is told so.
+ * The legacy client of a key-value cluster, for any protocol. It finds a node that can answer, and retries
+ * with the same request id until it gets a response or times out. A write is therefore applied at most
+ * once. If the outcome is unknown, it throws `UnknownOutcomeError`.
  */
 export class ClusterClient {
   readonly #addresses: readonly Address[]
@@ -37,7 +41,7 @@ export class ClusterClient {
   #connection: NodeConnection | undefined
   /** The node to ask next. */
   #next = 0
-  /** Sessions that no request uses now. */
+  /** Idle sessions. */
   readonly #idle: Session[] = []
   readonly #reads: Session = newSession()
   #closed = false
@@ -109,8 +113,8 @@ export class ClusterClient {
   }
 
   /**
-   * Asks until there is an answer. Returns `refused` if the cluster has forgotten the session: then
-   * nothing was done.
+   * Retries until there is a response. Returns `refused` if the session has expired, in which case nothing
+   * was applied.
    */
   async #request(name: string, words: readonly string[]): Promise<string[]> {
     const deadlineMs = performance.now() + this.#timeoutMs
@@ -118,9 +122,8 @@ export class ClusterClient {
     let uncertain = false
     let reason = 'the client is closed'
     for (let attempt = 0; !this.#closed && performance.now() < deadlineMs; attempt += 1) {
-      // The second attempt comes at once, since the first node may have named the leader. If that fails
-      // too,
-      // the leader is not known yet, or keeps changing.
+      // The first retry is immediate, since the first node may have named the leader. If it fails too, the
+      // leader is not known yet, or keeps changing.
       if (attempt > 1) await sleep(pauseMs)
       const connection = this.#connected()
       const answer = await this.#attempt(connection, name, line, deadlineMs)

@@ -1,12 +1,14 @@
+// Legacy, and frozen: a connection of `ClusterClient`. See cluster-client.ts.
+
 import { connect, type Socket } from 'node:net'
 import type { Address } from '../../network/address.ts'
 import { connectionOptions } from '../../network/address.ts'
 import { LineDecoder } from '../../wire/legacy/line-format.ts'
 
-/** Called with the answer to a request, without its name, or with undefined if there will be none. */
+/** Called with the response, without its request id, or with undefined if there will be none. */
 export type ReplyCallback = (answer: string | undefined) => void
 
-/** A client's connection to one node. Any number of named lines may wait for answers at once. */
+/** A client's connection to one node. Any number of requests may be in flight. */
 export class NodeConnection {
   readonly address: Address
   readonly #socket: Socket
@@ -43,7 +45,7 @@ export class NodeConnection {
     return this.#isLost
   }
 
-  /** Sends a line under a name. `notify` is called once, never before this returns. */
+  /** Sends a line with a request id. `notify` is called once, and never before this returns. */
   ask(name: string, line: string, notify: ReplyCallback): void {
     if (this.#isLost) {
       setImmediate(() => notify(undefined))
@@ -54,7 +56,7 @@ export class NodeConnection {
     this.#waiting.set(name, notify)
   }
 
-  /** Stops waiting for the answer to this name. */
+  /** Stops waiting for the response to this request id. */
   forget(name: string): void {
     this.#notify(name, undefined)
   }

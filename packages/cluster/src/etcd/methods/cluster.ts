@@ -13,7 +13,7 @@ import { type Handlers, unary } from '../handler.ts'
 
 const memberListRequest = message({ linearizable: flag(1) })
 
-/** The codes and texts that etcd has for the same failures. */
+/** etcd's status codes and messages for the same failures. */
 const etcdErrors: { readonly [Reason in MembershipError['reason']]?: readonly [number, string] } = {
   'not found': [codes.notFound, 'member not found'],
   'bad url': [codes.invalidArgument, 'given member URLs are invalid'],

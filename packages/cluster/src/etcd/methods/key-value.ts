@@ -26,7 +26,7 @@ export function keyValueHandlers(backend: Backend): Handlers {
         rangeResponse.encode({ ...store.range(request, call.user()), header: backend.header() })
       return request.serializable ? query() : backend.read(call, query)
     }),
-    // The most frequent write is not decoded here: the store does that.
+    // Put is the hot path, so only the store decodes its request.
     '/etcdserverpb.KV/Put': {
       kind: 'unary',
       access: 'users',

@@ -17,7 +17,7 @@ import type { Backend } from '../backend.ts'
 import { type Handlers, streaming, unary } from '../handler.ts'
 import { type Lessor, randomId } from '../lessor.ts'
 
-/** A lease lives for so long at least, so that an election does not end it. */
+/** The minimum TTL, long enough for a lease to survive a leader election. */
 const minSeconds = 2
 
 export function leaseHandlers(backend: Backend, lessor: Lessor): Handlers {
@@ -34,7 +34,7 @@ export function leaseHandlers(backend: Backend, lessor: Lessor): Handlers {
     leaseKeepAliveRequest,
     leaseKeepAliveResponse,
     (stream, call) => {
-      // Renewals run side by side, and are answered in order.
+      // Keep-alives run concurrently, and are answered in order.
       let answered: Promise<unknown> = Promise.resolve()
       return {
         message: (request) => {

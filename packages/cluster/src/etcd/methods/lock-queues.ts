@@ -21,30 +21,30 @@ import type { Backend } from '../backend.ts'
 import type { Call } from '../handler.ts'
 import { randomId } from '../lessor.ts'
 
-/** The time of the lease that a caller without one gets, as in etcd. */
+/** The TTL of the lease granted to a caller that has none, as in etcd. */
 const defaultLeaseSeconds = 60
 const blankRange = rangeRequest.decode(new Uint8Array())
 const blankComparison = compare.decode(new Uint8Array())
 
-/** The work of a closed connection is dropped, but a contender that has joined must still leave its queue. */
+/** The scheduler drops the jobs of a closed connection, but a contender must still leave its queue. */
 const detachedConnection = { unreadBytes: 0, close() {} }
 
 type Change = { readonly [Kind in keyof Operation]?: Partial<Operation[Kind]> }
 
 /**
- * The queues behind locks and elections. Each contender has the key `NAME/LEASE`, and the oldest key is first.
- * etcd's clients make the same keys themselves, so they all exclude each other.
+ * The wait queues of locks and elections. Each contender has the key `NAME/LEASE`, and the oldest key is
+ * first. etcd's clients create the same keys themselves, so both kinds of lock exclude each other.
  */
 export class LockQueues {
   readonly #backend: Backend
-  /** Ends the calls that wait. */
+  /** One function for each waiting call, which fails it. */
   readonly #waiting = new Set<(why: CallError) => void>()
 
   constructor(backend: Backend) {
     this.#backend = backend
   }
 
-  /** Sends those who wait to other nodes. They keep their places. */
+  /** Fails the waiting calls, so that they retry on other nodes. They keep their positions in the queue. */
   stop(): void {
     for (const end of this.#waiting) end(failures.stopped())
   }
@@ -53,7 +53,7 @@ export class LockQueues {
     return this.#find(call, { ...keysOf(name), sortOrder: sortOrders.ascending })
   }
 
-  /** Joins the queue, and resolves on being first in it. A caller that gives up leaves it. */
+  /** Joins the queue, and resolves on reaching its front. A caller that cancels leaves the queue. */
   async acquire(call: Call, name: string, givenLease: bigint, value: string): Promise<KeyValue> {
     let reason: CallError | undefined
     let wake = () => {}
@@ -104,7 +104,10 @@ export class LockQueues {
     return { own, ahead: this.#find(call, { ...keysOf(name), ...earlier }) }
   }
 
-  /** Calls `then` once one of the keys is no longer as given. @returns how to call it earlier */
+  /**
+   * Calls `then` once one of the keys changes.
+   * @returns a function that calls it early
+   */
   #onChange(pairs: readonly KeyValue[], then: () => void): () => void {
     const { notifier, store } = this.#backend
     const finish = () => {
@@ -147,7 +150,7 @@ export class LockQueues {
   }
 }
 
-/** One call makes several writes here, and they cannot share its name. */
+/** One call makes several writes here, and they cannot share its request id. */
 function withoutRequestId({ caller: { connection }, user }: Call): Call {
   return { caller: { connection }, user }
 }

@@ -95,7 +95,7 @@ function statusOf(backend: Backend) {
   }
 }
 
-/** A checksum of the history up to a revision. Members with the same last compaction get the same. */
+/** A checksum of the history up to a revision. Members with the same last compaction get the same checksum. */
 async function hashOf(backend: Backend, { caller }: Call, revision: number) {
   const { history } = backend.store
   const about = { header: backend.header(), compactRevision: history.compacted }
@@ -111,7 +111,7 @@ async function hashOf(backend: Backend, { caller }: Call, revision: number) {
   return { ...about, hash }
 }
 
-/** Sends the store's snapshot of one moment, as fast as the client takes it. */
+/** Streams a point-in-time snapshot of the store, as fast as the client reads it. */
 function sendingSnapshot(backend: Backend, stream: MessageStream, { caller }: Call): StreamSession {
   const header = backend.header()
   const blobs = blobsOf(backend.store.pieces())

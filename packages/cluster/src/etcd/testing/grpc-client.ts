@@ -7,7 +7,7 @@ import {
 } from 'node:http2'
 import { CallError, codes } from '../../wire/method.ts'
 
-/** A message with the prefix of gRPC. */
+/** A message with gRPC's length prefix. */
 export function framed(message: Uint8Array): Buffer {
   const frame = Buffer.allocUnsafe(5 + message.length).fill(0, 0, 1)
   frame.writeUInt32BE(message.length, 1)
@@ -15,7 +15,7 @@ export function framed(message: Uint8Array): Buffer {
   return frame
 }
 
-/** The least that a client of gRPC needs: one connection, bytes in and out, and no retries. */
+/** A minimal gRPC client: one connection, raw bytes, and no retries. */
 export class GrpcClient {
   readonly session: ClientHttp2Session
 

@@ -60,7 +60,7 @@ export async function post(
   ).json
 }
 
-/** Begins a response that goes on. @returns what has come of it so far */
+/** Opens a streaming response. @returns what has come of it so far */
 export async function follow(
   url: string,
   content?: object,

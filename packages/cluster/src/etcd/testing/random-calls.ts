@@ -7,7 +7,7 @@ const ends = ['\0', 'a', 'b', 'bb', 'd']
 
 export type RandomCall = readonly [route: string, request: object]
 
-/** Draws requests for the JSON gateway, right and wrong ones, over so few keys that they meet often. */
+/** Generates valid and invalid requests for the JSON gateway, over so few keys that they often collide. */
 export class RandomCalls {
   readonly #seed: number
   #draws = 0

@@ -10,7 +10,10 @@ import { methodAt, type OptionalService, requireService } from '../optional-serv
 import { type HttpCall, HttpError } from './http-call.ts'
 import { allowOptions, entryOf, keysOf, naturalOf } from './rest-format.ts'
 
-/** A watch as server-sent events. An id is a revision that is complete, so `Last-Event-ID` resumes without a gap. */
+/**
+ * Serves a watch as server-sent events. Only the last event of a revision has an id, so `Last-Event-ID`
+ * resumes without a gap.
+ */
 export function serveEvents(call: HttpCall, service: OptionalService): void {
   allowOptions(call, 'watch', 'prefix', 'from')
   const startRevision = startOf(call)
@@ -34,7 +37,7 @@ export function serveEvents(call: HttpCall, service: OptionalService): void {
     else if (events.length > 0) write(events.map(eventText).join(''))
     else write(`id: ${isFromPast ? startRevision - 1 : header?.revision}\n\n`)
   }
-  // A node that is cut off must not look like a store in which nothing happens.
+  // A partitioned node must not look like an idle store.
   call.needsLeader = true
   const method = methodAt(service, '/etcdserverpb.Watch/Watch') as StreamMethod
   call

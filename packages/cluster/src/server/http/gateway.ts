@@ -24,7 +24,7 @@ function jsonOf({ response }: Method, encoded: Uint8Array): object {
   return toJson(response, response.decode(encoded))
 }
 
-/** The body is one JSON object after another, and so is the response, one a line. */
+/** The request body is a sequence of JSON objects. The response has one object per line. */
 async function serveStream(call: HttpCall, method: StreamMethod): Promise<void> {
   const write = (content: object) => call.write('application/json', `${JSON.stringify(content)}\n`)
   const end = (error?: CallError) => {
@@ -72,7 +72,7 @@ function streamError(error: CallError): object {
   }
 }
 
-/** Finds where the outermost objects end in JSON that comes in pieces. */
+/** Finds the ends of top-level objects in JSON that arrives in chunks. */
 class ObjectEnds {
   #depth = 0
   #state: 'outside' | 'string' | 'escape' = 'outside'

@@ -15,7 +15,7 @@ import {
 } from '../../wire/method.ts'
 import { PartialRequest, type ReceiveBudget } from '../receive-budget.ts'
 
-/** The HTTP status for each status code of gRPC, as in etcd's gateway. */
+/** The HTTP status for each gRPC status code, as in etcd's gateway. */
 const statuses = [
   200, 408, 500, 400, 504, 404, 409, 403, 429, 412, 409, 400, 501, 500, 503, 500, 401,
 ]
@@ -24,7 +24,7 @@ const maxBodyBytes = 1.5 * maxMessageBytes
 /** A stored value must never run as a page in a browser. */
 const safeHeaders = { 'x-content-type-options': 'nosniff', 'cache-control': 'no-store' }
 
-/** A failure for which HTTP has a better status than the one of its code. */
+/** An error with a more specific HTTP status than its gRPC code maps to. */
 export class HttpError extends CallError {
   readonly status: number
 
@@ -45,7 +45,7 @@ export class HttpCall implements Caller {
   readonly connection: Connection
   readonly token: string | undefined
   needsLeader: boolean
-  /** As it was sent: `..` and `//` may be parts of a key. */
+  /** The raw path. It is not normalized, because `..` and `//` may be part of a key. */
   readonly path: string
   readonly query: URLSearchParams
   readonly partial: PartialRequest
@@ -88,7 +88,7 @@ export class HttpCall implements Caller {
     throw new HttpError(405, `use ${methods.join(' or ')} here`)
   }
 
-  /** Hands over the body as it comes. If `take` throws, the rest is read and dropped. */
+  /** Streams the body to `take`. If `take` throws, the rest is read and discarded. */
   readPieces(take: (piece: Buffer) => void): Promise<unknown> {
     return new Promise((resolve, reject) => {
       const listener = (piece: Buffer) => {
@@ -146,7 +146,7 @@ export class HttpCall implements Caller {
     })
   }
 
-  /** Adds to a response that goes on. */
+  /** Appends to a streaming response. */
   write(type: string, text: string): void {
     if (!this.response.headersSent)
       this.response.writeHead(200, { ...safeHeaders, 'content-type': type })

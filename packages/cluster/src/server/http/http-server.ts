@@ -12,10 +12,10 @@ import { serveRest } from './rest-api.ts'
 /** A client that sends more requests than this without reading their responses is disconnected. */
 const maxPipelined = 64
 
-/** What the port has found out about a connection. */
+/** What the client port knows about a connection. */
 export interface ClientInfo {
   readonly certifiedName: string | undefined
-  /** Why it is served nothing but the node's health; undefined if it is welcome. */
+  /** Why this client may only use the health endpoints; undefined if it may use all. */
   readonly refusal: string | undefined
 }
 
@@ -24,12 +24,12 @@ interface HttpConnection extends Connection {
   readonly calls: Set<HttpCall>
 }
 
-/** All that a node serves over HTTP/1.1. */
+/** The HTTP/1.1 server: the REST API, etcd's JSON gateway, health checks and metrics. */
 export class HttpServer {
   readonly #service: OptionalService
   readonly #budget: ReceiveBudget
   readonly #connections = new Map<Socket, HttpConnection>()
-  // The request of a stream may go on for ever.
+  // A streaming request may never end.
   readonly #server = createServer({
     requestTimeout: 0,
     headersTimeout: 30_000,
@@ -71,7 +71,7 @@ export class HttpServer {
     socket.resume()
   }
 
-  /** From now on, each response tells its client not to use the connection again. */
+  /** Disables keep-alive for all current and future responses. */
   drain(): void {
     this.#isDraining = true
     for (const { calls } of this.#connections.values()) {
@@ -104,7 +104,7 @@ export class HttpServer {
     const { path, request } = call
     if (['/health', '/readyz', '/livez'].includes(path)) return await this.#health(call)
     if (refusal !== undefined) throw new HttpError(400, refusal)
-    // Any page that a browser on this machine shows could otherwise use the store.
+    // Prevents cross-site request forgery: any page open in a local browser could otherwise use the store.
     if (isFromWebPage(request))
       throw new HttpError(
         403,
@@ -129,8 +129,9 @@ export class HttpServer {
 }
 
 /**
- * A page can point its own name at this machine, and then reads without an `Origin`. With TLS its name would not
- * match the certificate. A page may also hide that it is a browser, so on loopback no other name is taken.
+ * Detects browser requests. With DNS rebinding, a page can read without sending `Origin`; with TLS, its
+ * host name would not match the certificate. A page can also change its user agent, so on loopback only
+ * `localhost` and IP addresses are accepted.
  */
 function isFromWebPage({ headers, socket }: IncomingMessage): boolean {
   if (headers.origin !== undefined) return true

@@ -1,9 +1,10 @@
 import { type FieldType, type Message, nearestSafe } from '@quorate/core/machines/etcd'
 import { CallError, codes } from '../../wire/method.ts'
 
-// Messages in JSON, as etcd's gateway has them: bytes in base64, numbers as strings, empty fields left out.
+// The JSON mapping of protobuf messages, as in etcd's gateway: bytes in base64, numbers as strings,
+// default values omitted.
 
-/** etcd writes these names as they are, and all others with underscores. */
+/** etcd writes these names in camel case, and all others in snake case. */
 const camelNames =
   /[A-Z]{2}|^(isLearner|dbSize|dbSizeInUse|raftIndex|raftAppliedIndex|permType|authRevision)$/
 const maxDepth = 64
@@ -60,7 +61,10 @@ function valueToJson(type: FieldType, value: unknown): unknown {
   }
 }
 
-/** Encodes the message that a JSON text stands for. Unknown fields are ignored. @throws CallError */
+/**
+ * Converts JSON text to an encoded protobuf message. Unknown fields are ignored.
+ * @throws CallError
+ */
 export function fromJson(message: Message<unknown>, text: string): Uint8Array {
   let json: unknown
   try {
@@ -71,7 +75,7 @@ export function fromJson(message: Message<unknown>, text: string): Uint8Array {
       `the request is not JSON: ${(error as Error).message}`,
     )
   }
-  // The id of a lease has 64 bits, and a number of JavaScript would round it.
+  // A lease id has 64 bits, which a JavaScript number would round.
   if (/\d{16}/.test(text)) {
     json = JSON.parse(
       text.replace(/"[^"\\]*(?:\\.[^"\\]*)*"|-?\d[\d.eE+-]*/g, (token) =>

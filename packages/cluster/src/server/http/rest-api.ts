@@ -77,7 +77,7 @@ async function change(call: HttpCall, service: OptionalService, operation: objec
   return { revision: header?.revision, deleted: responses[0]?.responseDeleteRange?.deleted }
 }
 
-/** The tag of a key is the revision of its last change. That of a missing key counts as 0. */
+/** A key's ETag is its mod revision. A missing key has ETag 0. */
 function conditionOf(call: HttpCall, name: 'if-match' | 'if-none-match'): Compare[] {
   const tag = call.request.headers[name]
   if (tag === undefined) return []

@@ -2,7 +2,7 @@ import { isUtf8 } from 'node:buffer'
 import { type KeyValue, prefixEnd } from '@quorate/core/machines/etcd'
 import { type HttpCall, HttpError } from './http-call.ts'
 
-// How the plain door writes keys, options and entries.
+// How the REST API encodes keys, options and entries.
 
 /** The key in the path; with `?prefix`, all that begin with it. */
 export function keysOf(call: HttpCall): { readonly key: string; readonly rangeEnd: string } {
@@ -17,7 +17,7 @@ export function keysOf(call: HttpCall): { readonly key: string; readonly rangeEn
   return { key, rangeEnd: '' }
 }
 
-/** A misspelled option must not be ignored. */
+/** Rejects unknown query parameters, so that a misspelled one is not silently ignored. */
 export function allowOptions({ query }: HttpCall, ...names: string[]): void {
   const unknown = [...query.keys()].find((name) => !names.includes(name))
   if (unknown !== undefined)
@@ -57,7 +57,7 @@ export function entryOf({
   }
 }
 
-/** Bytes that are not UTF-8 go under another name, so that nobody takes them for text. */
+/** Bytes that are not UTF-8 get a different field name, so that nobody mistakes them for text. */
 function textField(name: string, content: string): object {
   const bytes = Buffer.from(content, 'latin1')
   return isUtf8(bytes)

@@ -1,3 +1,6 @@
+// Legacy, and frozen: the server side of the line protocol. It stays for compatibility and gets no new
+// features. It bypasses admission control, the fair scheduler and forwarding to the leader.
+
 import { randomInt } from 'node:crypto'
 import type { Socket } from 'node:net'
 import type { FieldObject, Outcome, Protocol, RequestId } from '@quorate/core/model'
@@ -18,7 +21,7 @@ export interface LineConnectionOptions {
   readonly transport: Transport
   readonly parser: LineParser
   readonly answerTimeoutMs: number
-  /** Whether the node takes no further lines for now. `resume` is called when it takes them again. */
+  /** Whether the node is applying backpressure. `resume` is called when that ends. */
   isPaused(): boolean
   closed(connection: LineConnection): void
 }
@@ -26,20 +29,20 @@ export interface LineConnectionOptions {
 /** A request that was proposed and not yet answered. */
 interface Pending {
   request: RequestId
-  /** The beginning of the answer: the name that the client gave, or nothing. */
+  /** The prefix of the response: the client's request id, if it sent one. */
   readonly prefix: string
   readonly weight: number
   readonly deadlineMs: number
   readonly answer: (outcome: Outcome) => void
 }
 
-/** A connection may have so many requests without an answer; further lines wait. */
+/** The limit on pending requests per connection. Further lines wait. */
 const maxPending = 1_024
 /** A read counts as several requests, since its answer may be megabytes long. */
 const weights = { read: 8, write: 1 } as const
-/** No more lines are taken while the client has so many bytes of answers to read. */
+/** No more lines are read while the client has this many unread bytes. */
 const maxUnreadBytes = 1 << 20
-/** Answers are handed to the socket in pieces of about so many characters. */
+/** Responses are written to the socket in chunks of about this many characters. */
 const pieceLength = 1 << 20
 
 /** One client's connection. `ClientPort` describes the lines. */
@@ -53,12 +56,12 @@ export class LineConnection implements LineReader {
   /** Reads that the protocol has confirmed, and that wait for their turn. */
   readonly #confirmed = new Map<Pending, () => string>()
   #pendingWeight = 0
-  /** Whether a line without a name has no answer yet: the next line waits for it. */
+  /** Whether a line without a request id is pending. The next line waits for it. */
   #inOrder = false
   #closed = false
   /**
-   * The names for lines that have none. Reads have their own, since a read must not take a write's
-   * number.
+   * The sessions for lines without a request id. Reads have their own, since a read must not use up a
+   * write's sequence number.
    */
   #writer = newSession()
   #reader = newSession()
@@ -106,14 +109,14 @@ export class LineConnection implements LineReader {
     return true
   }
 
-  /** Gives up requests whose time is over. Their outcome is unknown. */
+  /** Times out overdue requests. Their outcome is unknown. */
   giveUpOverdue(nowMs: number): void {
     for (const pending of this.#pending) {
       if (pending.deadlineMs > nowMs) break
       if (this.#confirmed.has(pending)) continue
       this.#options.host.forget(pending.request, pending.answer)
       this.#finish(pending, formatSentence('unknown', 'no answer in time'))
-      // The write may still take effect, so its number must not be used again.
+      // The write may still take effect, so its sequence number must not be used again.
       this.#writer = newSession()
     }
   }
@@ -299,7 +302,7 @@ interface ClientSession {
   used: number
 }
 
-/** A random client number. It is very unlikely that another client draws the same. */
+/** A new session. Its client id is random, so a collision is very unlikely. */
 function newSession(): ClientSession {
   return { client: randomInt(2 ** 48 - 1), used: 0 }
 }

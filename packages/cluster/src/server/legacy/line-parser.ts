@@ -1,3 +1,5 @@
+// Legacy, and frozen: the verbs of the line protocol. See line-connection.ts.
+
 import {
   decodeResult,
   encodeCommand,
@@ -15,9 +17,9 @@ import {
 import { unsignedRefusal } from '../signed-methods.ts'
 import { dummyRead } from './line-reads.ts'
 
-/** What one line asks for. */
+/** A parsed request line. */
 export interface LineRequest {
-  /** The name by which a retry is recognized. If the line has none, the node chooses one. */
+  /** The request id, which deduplicates retries. If the line has none, the node chooses one. */
   readonly name: RequestId | undefined
   readonly action: Action
 }
@@ -29,7 +31,7 @@ export type Action =
       readonly command: unknown
       /** A read may be repeated; a write must not be done twice. */
       readonly effect: 'read' | 'write'
-      /** Where the command only confirms a read: what the node's store is asked after that. */
+      /** If the command only confirms a read, the query to run on the local store afterwards. */
       readonly question?: Uint8Array
       answer(result: Uint8Array): string
     }
@@ -46,7 +48,7 @@ interface Verb {
   action(operands: readonly string[]): Action
 }
 
-/** The verbs that clients of a protocol may use, one a line. */
+/** Parses request lines. The available verbs depend on the protocol. */
 export class LineParser {
   readonly #verbs: Map<string, Verb>
 
@@ -87,7 +89,7 @@ function parseRequestId(word: string): RequestId {
   const client = Number(match?.[1])
   const sequence = Number(match?.[2])
   if (!Number.isSafeInteger(client) || !Number.isSafeInteger(sequence)) {
-    throw new LineError(`'${word}' is no name of a request: write @CLIENT:SEQUENCE, two numbers`)
+    throw new LineError(`'${word}' is not a request id: write @CLIENT:SEQUENCE, two numbers`)
   }
   return { client, sequence }
 }

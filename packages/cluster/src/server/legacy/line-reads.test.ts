@@ -2,7 +2,7 @@ import { expect, test, vi } from 'vitest'
 import { ClusterClient } from '../../client/legacy/cluster-client.ts'
 import { rawClient, startSingleNode } from '../../testing/single-node.ts'
 
-test('large reads are worked out only as fast as their client takes them, and none is lost', async () => {
+test('large reads are evaluated only as fast as their client reads them, and none is lost', async () => {
   const { node, options } = await startSingleNode(1)
   const client = new ClusterClient({
     addresses: [{ host: '127.0.0.1', port: options.clientPort }],

@@ -1,10 +1,12 @@
+// Legacy, and frozen: reads of the line protocol. See line-connection.ts.
+
 import { randomUUID } from 'node:crypto'
 import { encodeCommand } from '@quorate/core/machines'
 
 /**
- * A protocol answers all confirmed reads in one step. With large values that step could outlast an election
- * timeout. So it gets only this question, whose answer is short. Once that is answered, the node's store holds
- * every earlier write, and the real question is put to the store when its connection has a turn.
+ * A dummy read that only confirms leadership. A protocol answers all confirmed reads in one step, which
+ * with large values could outlast an election timeout. Once this read is answered, the local store has
+ * every earlier write, and the real query runs when its connection is scheduled.
  */
 export const dummyRead = encodeCommand({ kind: 'get', key: randomUUID() })
 
@@ -16,7 +18,7 @@ export interface LineReader {
 /** The time that the reads of all connections get in one turn of the event loop. */
 const turnMs = 5
 
-/** One line for the whole process, since it has one event loop. */
+/** One queue for the whole process, since it has one event loop. */
 const waiting = new Set<LineReader>()
 
 export function waitForTurn(reader: LineReader): void {

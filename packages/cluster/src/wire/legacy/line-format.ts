@@ -1,10 +1,11 @@
 /**
- * The words of the client protocol. A line is words with one space between them, ended by a line
- * feed. In a word, a percent sign, a space and control characters are written as in a URL (`%20`);
- * all else stands for itself, so that the protocol can be typed by hand. The empty text is an empty word.
+ * Legacy, and frozen: the encoding of the line protocol. It stays for compatibility and gets no new
+ * features. A line is words with one space between them, ended by a line feed. In a word, a percent sign,
+ * a space and control characters are written as in a URL (`%20`); all else stands for itself, so that the
+ * protocol can be typed by hand. The empty text is an empty word.
  */
 
-/** The most bytes of a line: enough for the store's longest value, even if every byte is escaped. */
+/** The maximum length of a line: enough for the store's longest value, even if every byte is escaped. */
 export const maxLineBytes = 4 << 20
 
 /** A line, or a word in it, has a wrong format. The message says what would be right. */
@@ -14,7 +15,10 @@ export class LineError extends Error {
 
 const hexDigits = '0123456789ABCDEF'
 
-/** It goes byte by byte: `replaceAll` with a function is many times slower on a long text with many spaces. */
+/**
+ * Percent-encodes a word. It loops over bytes, because `replaceAll` with a callback is many times slower
+ * on long text with many spaces.
+ */
 export function escapeWord(text: string): string {
   if (!/[% \p{Cc}]/u.test(text)) return text
   const bytes = Buffer.from(text)
@@ -54,7 +58,7 @@ export function formatLine(words: readonly string[]): string {
   return `${words.map(escapeWord).join(' ')}\n`
 }
 
-/** An answer that ends in a sentence for people, which is not escaped. */
+/** A response that ends in a human-readable message, which is not escaped. */
 export function formatSentence(kind: 'error' | 'unknown', sentence: string): string {
   return `${kind} ${sentence.replaceAll(/\p{Cc}/gu, ' ')}\n`
 }

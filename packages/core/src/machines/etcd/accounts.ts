@@ -21,9 +21,9 @@ export const permission = message({
 })
 export type Permission = MessageOf<typeof permission>
 
-/** Only the digest of a token is kept, so that a backup lets nobody in. */
+/** Only the digest of a token is kept, so that a backup does not leak credentials. */
 const login = message({ digest: bytes(1), atMs: int64(2) })
-/** A further login ends the user's oldest one. */
+/** Beyond this limit, a login invalidates the user's oldest token. */
 const maxLoginsPerUser = 2_000
 
 export const accountActions = {
@@ -72,7 +72,7 @@ interface User {
   /** Empty for a user who is known by certificate only. */
   passwordHash: string
   roles: readonly string[]
-  /** When each token was given out, by its digest, the oldest first. */
+  /** The issue time of each token, by digest, oldest first. */
   readonly logins: Map<string, number>
 }
 

@@ -3,13 +3,13 @@ import { utf8Bytes } from '../../model/utf8.ts'
 import { noBytes, written } from './protobuf.ts'
 import type { Refusal } from './refusal.ts'
 
-/** What the store answers. */
+/** The result of applying a command to the store. */
 export interface Answer {
-  /** Of gRPC. 0: it was done. */
+  /** The gRPC status code; 0 means success. */
   readonly code: number
   /** The revision of the store after it. */
   readonly revision: number
-  /** The response without its header; where it was refused, why, in UTF-8. */
+  /** The response without its header, or the UTF-8 error message if the command was refused. */
   readonly body: Uint8Array
 }
 

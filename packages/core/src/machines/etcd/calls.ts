@@ -2,10 +2,11 @@ import { Reader } from '../../model/schema/reader.ts'
 import { Writer } from '../../model/schema/writer.ts'
 
 /**
- * What a command asks for: its first byte. The request follows, in the bytes of etcd's API. All that is not a
- * function of the log, such as the id of a new lease, is decided before a command is proposed.
+ * The opcodes of the store's commands. The first byte is the opcode, and the protobuf request of etcd's
+ * API follows. Anything nondeterministic, such as the id of a new lease, is chosen before the command is
+ * proposed.
  *
- * Smaller first bytes are commands of `KeyValueStore`, which this store understands too.
+ * Lower opcodes are commands of `KeyValueStore`, which this store also understands.
  */
 export const calls = {
   range: 16,
@@ -27,13 +28,16 @@ const clientMark = 32
 export interface Command {
   readonly call: number
   readonly request: Uint8Array
-  /** Whose permissions count. Empty for a client without a name; undefined for a node itself, which may do anything. */
+  /**
+   * Whose permissions apply. Empty for an anonymous client; undefined for a node itself, which may do
+   * anything.
+   */
   readonly user?: string | undefined
 }
 
 /**
- * Commands lie side by side in shared buffers. A log holds many for long, and with a buffer for each, every
- * collection of garbage would have to go through them all.
+ * Commands share pooled buffers. The log retains many of them for a long time, and one buffer each would
+ * slow down every garbage collection.
  */
 const pool = new Writer()
 const poolBytes = 16 << 10

@@ -3,12 +3,12 @@ import { Writer } from '../../model/schema/writer.ts'
 import { Change, noChange, writeChange } from './change.ts'
 import type { KeyValue } from './messages.ts'
 
-/** A part takes no more records once it has so many bytes. One part is cleared at a time. */
+/** The size at which a chunk is full. Compaction clears one chunk at a time. */
 const chunkBytes = 64 << 10
-/** About what a change takes beside its record: its row, and its key's place in an index. */
+/** The approximate overhead of a change besides its record: its row, and its key's slot in an index. */
 const overheadBytes = 100
 
-// Beside its record, a change has a row of numbers. These are the places in a row:
+// Besides its record, each change has a row of numbers. These are the columns:
 const serialAt = 0
 /** The serial number of the change of the same key before it. */
 const beforeAt = 1
@@ -20,10 +20,12 @@ const endAt = 4
 const rowLength = 5
 
 /**
- * Changes in the order in which they were made, each with a serial number. They are records in large buffers: as
- * a million objects they would make the garbage collector pause the node for a third of a second.
+ * The versions of the MVCC store in the order of their revisions, each with a serial number. They are
+ * records in large buffers: as a million objects they would cause garbage collection pauses of a third of
+ * a second.
  *
- * A part only grows. To take changes out, it is replaced. So a walk sees the list as it was when the walk began.
+ * A chunk is append-only, and is replaced to remove changes. An iteration therefore sees the list as it
+ * was when the iteration began.
  */
 export class ChangeList {
   /** About how much memory the changes take. */
@@ -79,7 +81,7 @@ export class ChangeList {
     return row === undefined ? undefined : chunk?.change(row, key)
   }
 
-  /** The changes from a revision on, without those that a compaction has made superfluous. */
+  /** The changes from a revision on, without those that a compaction has made obsolete. */
   walk(revision: number, compacted: number): Generator<Change, void> {
     const view = this.viewFrom(Math.max(0, this.chunksBelow(revisionAt, revision) - 1))
     return (function* changes() {
@@ -91,8 +93,8 @@ export class ChangeList {
   }
 
   /**
-   * The records of all such changes, in groups that end once they have `groupBytes`. So equal changes give equal
-   * groups, however they lie in parts. A group is overwritten by the next.
+   * The records of all such changes, in groups that end once they have `groupBytes`. So equal changes give
+   * equal groups, however they are divided into chunks. A group is overwritten by the next.
    */
   groups(compacted: number, groupBytes: number): Generator<Uint8Array, void> {
     const view = this.viewFrom(0)
@@ -113,9 +115,9 @@ export class ChangeList {
   }
 
   /**
-   * Clears one part of what a compaction has made superfluous. The rest joins the part before, if it fits there.
-   * @param clearedDeletion is told of each deletion that goes
-   * @returns the number of the part to be cleared next; undefined if nothing was left to be cleared
+   * Removes the compacted changes from one chunk. The rest is merged into the previous chunk if it fits.
+   * @param clearedDeletion is called for each tombstone that is removed
+   * @returns the index of the next chunk to clear; undefined if there was nothing left to clear
    */
   clear(
     number: number,
@@ -153,25 +155,25 @@ export class ChangeList {
     return this.chunks.slice(number).map((chunk) => ({ chunk, length: chunk.length }))
   }
 
-  /** A new part is empty, so it must get a row before anything is looked up. */
+  /** A new chunk is empty, so it must get a row before anything is looked up. */
   private chunkWithRoom(): Chunk {
     const last = this.chunks.at(-1)
     if (last !== undefined && last.records.length < chunkBytes) return last
     last?.trim()
-    // The first part begins small, since most simulated stores stay so. Later ones seldom have to grow.
+    // The first chunk begins small, since most simulated stores stay so. Later ones seldom have to grow.
     const chunk =
       last === undefined ? new Chunk(0, 1) : new Chunk(chunkBytes + 1_024, last.length + 16)
     this.chunks.push(chunk)
     return chunk
   }
 
-  /** The only part that can have this change. */
+  /** The only chunk that can have this change. */
   private chunkWith(serial: number): Chunk | undefined {
     const count = serial < 0 ? 0 : this.chunksBelow(serialAt, serial + 1)
     return count === 0 ? undefined : this.chunks[count - 1]
   }
 
-  /** How many parts begin with less than `value` in this column. */
+  /** How many chunks begin with less than `value` in this column. */
   private chunksBelow(column: number, value: number): number {
     let low = 0
     for (let high = this.chunks.length; low < high; ) {
@@ -245,7 +247,7 @@ class Chunk {
   }
 
   rowOf(serial: number): number | undefined {
-    // Until a part is cleared, its serial numbers have no gaps.
+    // Until a chunk is cleared, its serial numbers have no gaps.
     const guess = serial - this.at(0, serialAt)
     if (guess < this.length && this.at(guess, serialAt) === serial) return guess
     const row = this.rowsBelow(serialAt, serial)
@@ -287,7 +289,7 @@ class Chunk {
     return this
   }
 
-  /** Gives back room that a large record has left unused. */
+  /** Frees the space that a large record has left unused. */
   trim(): void {
     const { records } = this
     if (records.buffer.length > 1.125 * records.length) records.buffer = records.finish()

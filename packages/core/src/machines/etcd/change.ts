@@ -17,7 +17,7 @@ export function writeChange(writer: Writer, change: KeyValue): void {
   writer.latin1(change.lease === 0n ? '' : change.lease.toString())
 }
 
-/** What a change made of a key, read from its record. `version` is 0 where the key was deleted. */
+/** One version of a key, decoded from its record. `version` is 0 for a deletion (a tombstone). */
 export class Change implements KeyValue {
   readonly key: string
   readonly createRevision: number
@@ -53,14 +53,14 @@ export class Change implements KeyValue {
     return compareBytes(this.bytes, this.valueStart, this.valueEnd, other)
   }
 
-  /** Decoded only when it is asked for, which most callers never do. */
+  /** Decoded lazily, since most callers never need it. */
   get value(): string {
     this.decoded ??= byteString(this.bytes, this.valueStart, this.valueEnd)
     return this.decoded
   }
 }
 
-/** Goes past a length and so many bytes. Returns where these begin. */
+/** Skips a length-prefixed field, and returns the offset of its content. */
 function skipBytes(reader: Reader): number {
   const length = reader.count(1)
   reader.position += length
@@ -71,6 +71,6 @@ function readLease(reader: Reader): bigint {
   const start = skipBytes(reader)
   if (start === reader.position) return 0n
   const digits = byteString(reader.buffer, start, reader.position)
-  if (!/^-?\d{1,20}$/.test(digits)) throw new DecodeError('the id of a lease is no number')
+  if (!/^-?\d{1,20}$/.test(digits)) throw new DecodeError('a lease id is not a number')
   return BigInt(digits)
 }

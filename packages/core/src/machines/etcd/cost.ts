@@ -1,13 +1,13 @@
 import type { KeyValue } from './messages.ts'
 import { Refusal } from './refusal.ts'
 
-/** A request runs without a break, so it must be short enough that no heartbeat is missed for long. */
+/** A request runs without yielding, so it must be short enough not to delay heartbeats for long. */
 export const maxKeysPerRequest = 100_000
 const maxResponseMebibytes = 32
-/** About what the numbers and lengths of one pair take in an answer. */
+/** The approximate encoding overhead of one key-value pair in a response. */
 const pairOverheadBytes = 24
 
-/** How much work one request is. It is the same on every replica. */
+/** Meters the work of one request. The count is the same on every replica. */
 export class Cost {
   keys = 0
   answerBytes = 0

@@ -10,7 +10,10 @@ import { byteString } from './protobuf.ts'
 const kinds = { deletion: 0, put: 1, leasedPut: 2 } as const
 const changesPerStep = 2_000
 
-/** Makes a history of the changes in a snapshot. They come in the order of revisions, and are indexed at the end. */
+/**
+ * Builds an `MvccHistory` from the changes in a snapshot. They arrive in revision order, and are indexed
+ * at the end.
+ */
 export class HistoryBuilder {
   private readonly changes = new ChangeList()
   private readonly history = new MvccHistory(this.changes)
@@ -19,7 +22,7 @@ export class HistoryBuilder {
   private readonly kinds = new Writer()
   private readonly leases: Leases
 
-  /** @param leases get the keys that end with them */
+  /** @param leases the leases to which the keys are attached */
   constructor(leases: Leases) {
     this.leases = leases
   }

@@ -5,14 +5,14 @@ const maxKeys = 128
 const maxBytes = 16 << 10
 
 /**
- * A sorted map from keys to numbers. It is a list of pages, each with its keys side by side in one buffer. So a
- * million keys are few objects to the garbage collector, and a change moves at most one page.
+ * A sorted map from keys to numbers. It is a list of pages, each of which packs its keys into one buffer.
+ * A million keys are therefore few objects for the garbage collector, and a change moves at most one page.
  */
 export class KeyIndex {
   private readonly pages = [new Page(new Uint8Array(), [], [])]
   /** A key belongs in the last page whose bound is not above it. The first page has no bound that counts. */
   private readonly bounds = ['']
-  // Where the last search ended. A put asks for the same key three times.
+  // Caches the last search, because a put looks up the same key three times.
   private sought: string | undefined = undefined
   private pageNumber = 0
   private slot = 0
@@ -59,7 +59,7 @@ export class KeyIndex {
     this.bounds.splice(this.pageNumber, 1)
   }
 
-  /** The entries from the key `start` on, ascending. No key may come or go meanwhile. */
+  /** The entries from the key `start` on, ascending. No key may be added or removed during the iteration. */
   *from(start: string): Generator<[key: string, value: number], void> {
     this.seek(start)
     for (let { pageNumber, slot } = this; pageNumber < this.pages.length; pageNumber += 1) {
@@ -86,7 +86,7 @@ export class KeyIndex {
     return keys
   }
 
-  /** Finds the place where a key is, or where it would be put. */
+  /** Finds the slot where a key is, or where it would be put. */
   private seek(key: string): Page {
     if (key === this.sought) return this.pages[this.pageNumber] as Page
     let low = 0
@@ -129,7 +129,7 @@ class Page {
     return byteString(this.bytes, this.startOf(slot), this.ends[slot])
   }
 
-  /** Negative if the key at this place comes before `key`, and 0 if they are equal. */
+  /** Negative if the key in this slot comes before `key`, and 0 if they are equal. */
   compare(slot: number, key: string): number {
     return compareBytes(this.bytes, this.startOf(slot), this.ends[slot] as number, key)
   }

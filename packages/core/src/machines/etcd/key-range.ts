@@ -4,7 +4,10 @@ export interface KeyRange {
   readonly end: string | undefined
 }
 
-/** A range as requests give it: no end is one key alone, a zero byte is no end at all. */
+/**
+ * Converts etcd's `key` and `range_end`: an empty end means a single key, and a zero byte means no upper
+ * bound.
+ */
 export function rangeOf({
   key,
   rangeEnd,

@@ -1,12 +1,15 @@
 import { Writer } from '../../model/schema/writer.ts'
 import { reserve } from './protobuf.ts'
 
-/** So few keys are sorted by insertion. */
+/** Ranges of up to this many keys use insertion sort. */
 const fewKeys = 12
-/** The sort pauses after it has looked at so many keys. */
+/** The sort yields after this many keys. */
 const keysPerStep = 20_000
 
-/** A digit is a byte plus one, or 0 after the end of its key. To reach a key is slow, so three are fetched at once. */
+/**
+ * A digit is a byte plus one, or 0 after the end of its key. Reading a key is a cache miss, so three are
+ * fetched at once.
+ */
 const digitsAtOnce = 3
 const digitBits = 9
 const digitMask = (1 << digitBits) - 1
@@ -15,8 +18,8 @@ const digitMask = (1 << digitBits) - 1
 type Unsorted = readonly [start: number, end: number, depth: number]
 
 /**
- * Collects keys and sorts them, by a radix sort from the first byte on. For a million keys that is several times as
- * fast as putting each into an index, where most of the time goes to waiting for memory.
+ * Collects keys and sorts them, with an MSD radix sort. For a million keys that is several times as fast
+ * as putting each into an index, where most of the time goes to waiting for memory.
  */
 export class KeySort {
   private readonly keys = new Writer()
@@ -26,9 +29,9 @@ export class KeySort {
   /** The length of the prefix that all keys have. */
   private sharedBytes = 0
   private order = new Uint32Array()
-  /** The next digits of the key at each place of `order`, the very next in the lowest bits. */
+  /** The next digits of the key at each index of `order`, the very next in the lowest bits. */
   private digits = new Int32Array()
-  /** Both, while they are being moved. */
+  /** Scratch space for `order` and `digits`. */
   private spare = new Int32Array()
   private readonly counts = new Uint32Array(257)
   // The range of the digits that were counted.
@@ -110,7 +113,7 @@ export class KeySort {
   /** Counts the digits of some keys at one depth. */
   private count(start: number, end: number, depth: number): void {
     const { order, spare, digits, counts } = this
-    // In a loop of its own, the processor fetches many keys at a time.
+    // A separate loop lets the processor overlap the cache misses.
     if ((depth - this.sharedBytes) % digitsAtOnce === 0)
       for (let index = start; index < end; index += 1)
         digits[index] = this.digitsOf(order[index] as number, depth)
@@ -130,7 +133,7 @@ export class KeySort {
     const { order, spare, digits, counts, lowest, highest } = this
     this.lowest = counts.length
     this.highest = 0
-    // Each count becomes the next free place for its digit.
+    // Each count becomes the next free index for its digit.
     for (let digit = lowest, index = start; digit <= highest; digit += 1) {
       const count = counts[digit] as number
       counts[digit] = index

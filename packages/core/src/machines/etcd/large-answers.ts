@@ -1,15 +1,16 @@
 import type { Cost } from './cost.ts'
 import { Refusal } from './refusal.ts'
 
-/** In place of a status code: the command was done, and the text is the ticket for its answer. */
+/** A pseudo status code: the command succeeded, and the body is a ticket for its response in `LargeAnswers`. */
 export const keptAside = 255
 
 /** The oldest answers are dropped when all together refer to more keys than this. */
 const maxKeys = 1_000_000
 
 /**
- * Large answers to writes. A protocol keeps the last result of every client, on every replica and in every
- * snapshot, so results must be small. A large answer waits here, and only the node that its client asked encodes it.
+ * Holds large responses to writes. A protocol keeps every client's last result, on every replica and in
+ * every snapshot, so results must be small. A large response waits here instead, and only the node that
+ * the client called encodes it.
  */
 export class LargeAnswers {
   /** How many there have been. Only this number is replicated state. */
@@ -28,7 +29,7 @@ export class LargeAnswers {
     return new Refusal(keptAside, String(this.count))
   }
 
-  /** Undefined if the answer was dropped, or a snapshot took the place of its command. */
+  /** Undefined if the answer was dropped, or its command was skipped by installing a snapshot. */
   encoderOf(ticket: number): (() => Uint8Array) | undefined {
     return this.waiting.get(ticket)?.encode
   }

@@ -1,6 +1,6 @@
 import { refusal } from './refusal.ts'
 
-/** As long as etcd allows. */
+/** etcd's maximum TTL. */
 const maxSeconds = 9_000_000_000
 
 export interface Lease {
@@ -8,7 +8,7 @@ export interface Lease {
   readonly keys: Set<string>
 }
 
-/** The leases, and the keys that end with each. When one is over is for the leader to say: a machine has no clock. */
+/** The leases and their attached keys. The leader decides when one expires, since a state machine has no clock. */
 export class Leases {
   private readonly leases = new Map<bigint, Lease>()
 
@@ -43,7 +43,7 @@ export class Leases {
   }
 
   /**
-   * @returns the keys that end with it, in order
+   * @returns its attached keys, in order
    * @throws Refusal
    */
   revoke(id: bigint): string[] {

@@ -13,8 +13,8 @@ import {
 } from './protobuf.ts'
 
 /**
- * The messages of etcd's API that the store works with: version 3 names and numbers their fields. The store leaves
- * out the header of a response, which differs from member to member: a server puts it in front.
+ * The messages of etcd's v3 API that the store uses, with etcd's field names and numbers. The store omits
+ * the response header, which differs between members; the server prepends it.
  */
 
 export const keyValue = message({
@@ -181,7 +181,7 @@ export const leaseGrantResponse = message({
 })
 export const leaseRevokeRequest = message({ ID: bigInt64(1) })
 
-/** Names the clock that may end leases, and the leases that are over by it. */
+/** The id of the lease clock, and the leases that have expired according to it. */
 export const leaseExpiry = message({ clock: bigInt64(1), leases: list(bigInt64(2)) })
 
 export const eventTypes = { put: 0, delete: 1 } as const

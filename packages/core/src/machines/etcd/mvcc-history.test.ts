@@ -29,7 +29,7 @@ class Both {
     this.all.push({ key, value, modRevision: history.revision })
   }
 
-  /** Some keys seldom change, so parts are left nearly empty and are joined. */
+  /** Some keys seldom change, so chunks are left nearly empty and are merged. */
   changeSome(random: Random): void {
     for (let left = random.below(2) ? 3 : 150; left > 0; left -= 1) {
       const key = keys[random.below(1 + random.below(keys.length))] as string
@@ -39,7 +39,7 @@ class Both {
   }
 }
 
-test.each([1, 2, 3])('many parts agree with a plain list through compactions, seed %i', (seed) => {
+test.each([1, 2, 3])('many chunks agree with a plain list through compactions, seed %i', (seed) => {
   const random = new Random(seed)
   const both = new Both()
   const { store, all } = both

@@ -6,23 +6,23 @@ import type { KeyValue } from './messages.ts'
 type IndexEntry = [key: string, serial: number]
 
 /**
- * Every change since the last compaction, in the order of revisions. What a compaction makes superfluous is
- * cleared away bit by bit with the changes that follow, so that none takes long. Until then it is there and
- * cannot be seen.
+ * The multi-version concurrency control (MVCC) history: every version of every key since the last
+ * compaction, in revision order. Compacted versions are removed incrementally with later writes, so that
+ * no single write takes long. Until then they take memory but are invisible.
  */
 export class MvccHistory {
   /** The revision of the store. An empty one has revision 1. */
   revision = 1
-  /** That of the latest change: within a transaction, the next one already. */
+  /** The revision of the latest change. Inside a transaction it is already the next revision. */
   newest = 1
   /** Reads of revisions before this one are refused. */
   compacted = -1
   /** The keys that exist now, each with the serial number of its latest change. */
   readonly live = new KeyIndex()
-  /** The same for keys that were deleted, and whose changes are not cleared away yet. */
+  /** The same for deleted keys whose tombstones have not been removed yet. */
   readonly deleted = new KeyIndex()
   private changes: ChangeList
-  /** The part to be cleared next; undefined if nothing is left to be cleared. */
+  /** The chunk to be cleared next; undefined if nothing is left to be cleared. */
   private clearing: number | undefined = undefined
   private isInheriting = false
 
@@ -77,7 +77,7 @@ export class MvccHistory {
     else this.append({ key, createRevision: 1, modRevision: 1, version: 1, value, lease: 0n })
   }
 
-  /** Leaves revision 1 with one change a key, in the order of the keys. That is the same on all replicas. */
+  /** Leaves revision 1 with one change per key, in the order of the keys. That is the same on all replicas. */
   private sortInherited(): void {
     if (!this.isInheriting) return
     this.isInheriting = false
@@ -117,7 +117,7 @@ export class MvccHistory {
 
   /** The changes from a revision on, up to the latest one now, whatever happens until they are read. */
   from(revision: number): Generator<Change, void> {
-    // What revision 1 holds was always there.
+    // The contents of revision 1 predate the history, so they produce no events.
     return this.changes.walk(Math.max(2, revision), -1)
   }
 
@@ -138,7 +138,7 @@ export class MvccHistory {
     this.clearing = 0
   }
 
-  /** Clears one part of what the last compaction made superfluous. Says whether there was one. */
+  /** Removes one chunk of compacted versions. Returns whether there was one. */
   clear(): boolean {
     if (this.clearing === undefined) return false
     this.clearing = this.changes.clear(this.clearing, this.compacted, (key, serial) => {
@@ -148,7 +148,7 @@ export class MvccHistory {
   }
 }
 
-/** Two ascending lists as one. */
+/** Merges two sorted sequences. */
 function* merged(
   left: Iterable<IndexEntry>,
   right: Generator<IndexEntry, void>,

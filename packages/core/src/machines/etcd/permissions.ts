@@ -8,7 +8,7 @@ import { refusal } from './refusal.ts'
 const permissionTypes = { read: 0, write: 1, both: 2 } as const
 type Access = 'read' | 'write'
 
-/** What one user may do at this moment. Each `demand` throws a `Refusal` if the user may not. */
+/** The current permissions of one user. Each `demand` method throws a `Refusal` if permission is denied. */
 export class Permissions {
   /** In the order of their keys; undefined if anything is allowed. */
   private readonly permissions: readonly Permission[] | undefined
@@ -49,7 +49,7 @@ export class Permissions {
     throw refusal('permissionDenied')
   }
 
-  /** Demands the access to every key of a lease. */
+  /** Requires access to every key of a lease. */
   demandLease(access: Access, id: bigint): void {
     if (this.permissions === undefined) return
     for (const key of this.leases.get(id)?.keys ?? [])

@@ -1,4 +1,4 @@
-/** Bytes that are no message of their kind. */
+/** A malformed protobuf message. */
 export class ProtobufError extends Error {
   constructor(message: string) {
     super(message)
@@ -6,7 +6,7 @@ export class ProtobufError extends Error {
   }
 }
 
-/** More would fit into a request, but not onto the stack. */
+/** The nesting limit. A request could nest deeply enough to overflow the stack. */
 const maxDepth = 64
 
 /** Reads the wire format of Protocol Buffers. Every method may throw a `ProtobufError`. */
@@ -26,7 +26,7 @@ export class ProtobufReader {
     return this.position === this.end
   }
 
-  /** Reads a length, and lets `read` take so many bytes. */
+  /** Reads a length-delimited field with `read`. */
   within<T>(read: (reader: ProtobufReader) => T): T {
     if (this.depth === maxDepth) throw new ProtobufError('messages are nested too deeply')
     const outerEnd = this.end
@@ -38,7 +38,7 @@ export class ProtobufReader {
     return content
   }
 
-  /** A signed number. One beyond 53 bits becomes the nearest within them: clients use such numbers for "no limit". */
+  /** Reads an int64 varint, clamped to a safe integer: clients use larger values to mean "no limit". */
   int64(): number {
     const start = this.position
     let value = 0
@@ -73,7 +73,7 @@ export class ProtobufReader {
     return found
   }
 
-  /** The same without making a view of them, which costs more than converting a few bytes. */
+  /** Like `bytes`, but without creating a view, which costs more than converting a few bytes. */
   bytesAs<T>(convert: (from: Uint8Array, start: number, end: number) => T): T {
     const end = this.endOfField()
     const start = this.position
@@ -81,7 +81,7 @@ export class ProtobufReader {
     return convert(this.buffer, start, end)
   }
 
-  /** Goes past a field that is not known here: a later version may have more. */
+  /** Skips an unknown field, which a later version may have added. */
   skip(wire: number): void {
     if (wire === 0) this.integer()
     else if (wire === 2) this.bytes()

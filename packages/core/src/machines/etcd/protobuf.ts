@@ -3,11 +3,14 @@ import { isUtf8, readUtf8 } from '../../model/utf8.ts'
 import { ProtobufError, ProtobufReader } from './protobuf-reader.ts'
 
 /**
- * Messages of Protocol Buffers, version 3, from a table of their fields. Bytes are strings here, a character
- * for each byte: they take no more memory, and `<` orders them as bytes.
+ * A proto3 codec, driven by a table of fields. `bytes` fields are byte strings, with one character per
+ * byte: they take no more memory, and `<` orders them bytewise.
  */
 
-/** What a field holds, for those who show it in another form. */
+/**
+ * The type of a field, for mappings such as JSON. `whole` is `int64`, `id` is `bigInt64` and `choice` is
+ * `enumeration`.
+ */
 export type FieldType =
   | { readonly kind: 'flag' | 'whole' | 'id' | 'bytes' | 'text' }
   | { readonly kind: 'choice'; readonly names: readonly string[] }
@@ -16,9 +19,9 @@ export type FieldType =
 /** One kind of field: its wire type, and how its value is written and read. */
 interface Kind<T> {
   readonly type: FieldType
-  /** 0: a number of seven bits a byte. 2: bytes after their length. */
+  /** The wire type: 0 is a varint, 2 is length-delimited. */
   readonly wire: 0 | 2
-  /** What an absent field means. It is not written. */
+  /** The default value, which is not encoded. */
   readonly initial: T
   write(writer: Writer, value: T): void
   read(reader: ProtobufReader): T
@@ -35,7 +38,7 @@ type ValueOf<F> = F extends Field<infer T> ? T : never
 export type MessageOf<M> = M extends Message<infer T> ? T : never
 
 export interface Message<T> {
-  /** Fields that are left out have their initial value. */
+  /** Omitted fields get their default values. */
   encode(value: Partial<T>): Uint8Array
   /** @throws ProtobufError */
   decode(bytes: Uint8Array): T
@@ -45,13 +48,13 @@ export interface Message<T> {
 }
 
 export const flag = (number: number): Field<boolean> => single(number, flags)
-/** A whole number of up to 53 bits: a revision, a count. */
+/** An int64 varint as a number, limited to 53 bits: a revision or a count. */
 export const int64 = (number: number): Field<number> => single(number, int64s)
-/** A number of 64 bits that only names something. */
+/** An int64 varint as a bigint: a lease or member id. */
 export const bigInt64 = (number: number): Field<bigint> => single(number, bigInt64s)
 export const bytes = (number: number): Field<string> => single(number, byteStrings)
 export const text = (number: number): Field<string> => single(number, texts)
-/** An enumeration: its values are the places of these names. */
+/** An enum whose values are the indexes of these names. */
 export const enumeration = (number: number, names: readonly string[]): Field<number> =>
   single(number, { ...int64s, type: { kind: 'choice', names } })
 
@@ -75,7 +78,7 @@ export function nested<T>(
   })
 }
 
-/** Puts the length of all from `start` on in front of it, where one byte was left free. */
+/** Inserts the length prefix before `start`, where one byte was reserved for it. */
 function insertLength(writer: Writer, start: number): void {
   const length = writer.length - start
   const extra = naturalSize(length) - 1
@@ -94,7 +97,7 @@ export function reserve(writer: Writer, count: number): Uint8Array {
   return writer.buffer
 }
 
-/** Making a writer takes longer than writing a small message, so one is kept. */
+/** Creating a writer costs more than encoding a small message, so one is reused. */
 // oxlint-disable-next-line quorate/plain-state -- it is emptied before each use, so it carries no state
 let spareWriter: Writer | undefined
 
@@ -110,7 +113,7 @@ export function written(write: (writer: Writer) => void): Uint8Array {
   return writer.length === 0 ? noBytes : writer.finish()
 }
 
-/** Any number of such fields. */
+/** A repeated field. */
 export function list<T>(field: Field<T>): Field<readonly NonNullable<T>[]> {
   return { ...field, initial: [], isRepeated: true } as unknown as Field<readonly NonNullable<T>[]>
 }
@@ -232,7 +235,7 @@ const texts: Kind<string> = {
 
 const sixtyFourBits = new DataView(new ArrayBuffer(8))
 
-/** A negative number is written as if it had no sign, in ten bytes. */
+/** Writes a 64-bit varint. A negative number is written in two's complement, which takes ten bytes. */
 function writeVarint64(writer: Writer, value: bigint): void {
   // Arithmetic on a bigint is slow, so it is split into two numbers first.
   sixtyFourBits.setBigInt64(0, value)
@@ -245,7 +248,7 @@ function writeVarint64(writer: Writer, value: bigint): void {
   writer.byte(low)
 }
 
-/** So many characters are made at a time: more arguments would not fit on the stack. */
+/** The chunk size for `String.fromCharCode`: more arguments would overflow the stack. */
 const charactersAtATime = 4096
 
 /**
@@ -254,7 +257,7 @@ const charactersAtATime = 4096
  */
 const argumentLists = Array.from({ length: 129 }, (_, length) => new Array<number>(length).fill(0))
 
-/** A character for each byte. */
+/** Converts bytes to a byte string, with one character per byte. */
 export function byteString(from: Uint8Array, start = 0, end = from.length): string {
   const length = end - start
   if (length < argumentLists.length) {
@@ -264,14 +267,14 @@ export function byteString(from: Uint8Array, start = 0, end = from.length): stri
   }
   if (length <= charactersAtATime)
     return String.fromCharCode.apply(null, from.subarray(start, end) as never)
-  // Joined, not added: a string that is made of parts is slow to read.
+  // Join instead of concatenating: V8's rope strings are slow to read.
   const parts: string[] = []
   for (let at = start; at < end; at += charactersAtATime)
     parts.push(byteString(from, at, Math.min(end, at + charactersAtATime)))
   return parts.join('')
 }
 
-/** Negative if these bytes come before those of such a string, and 0 if they are equal. */
+/** Negative if these bytes come before those of the byte string, and 0 if they are equal. */
 export function compareBytes(bytes: Uint8Array, start: number, end: number, text: string): number {
   const shared = Math.min(end - start, text.length)
   for (let i = 0; i < shared; i += 1) {
@@ -281,7 +284,7 @@ export function compareBytes(bytes: Uint8Array, start: number, end: number, text
   return end - start - text.length
 }
 
-/** The bytes of such a string. */
+/** Converts a byte string to bytes. */
 export function bytesOf(text: string): Uint8Array {
   const result = new Uint8Array(text.length)
   copyBytes(text, result, 0)

@@ -11,7 +11,7 @@ import {
 import type { MvccHistory } from './mvcc-history.ts'
 import { refusal } from './refusal.ts'
 
-/** @throws Refusal if the revision that is asked for is gone, or has not come yet */
+/** @throws Refusal if the revision is compacted or in the future */
 export function checkRevision(history: MvccHistory, { revision }: RangeRequest): void {
   if (revision <= 0) return
   if (revision > history.revision) throw refusal('futureRevision')
@@ -77,7 +77,7 @@ function find(
   return { found, count: found.length }
 }
 
-/** What it costs to pass over one change, as a share of looking up a key. */
+/** The cost of skipping one version, as a fraction of a key lookup. */
 const passingShare = 1 / 4
 
 function versionAt(
@@ -87,7 +87,7 @@ function versionAt(
   cost: Cost,
 ): Change | undefined {
   let change = latest
-  // Replicas clear compacted deletions away at different times, so these must not count.
+  // Replicas remove compacted tombstones at different times, so these must not count.
   if (change && (change.version > 0 || change.modRevision > history.compacted)) cost.touch(1)
   for (; change && change.modRevision > revision; change = history.before(change))
     cost.touch(passingShare)

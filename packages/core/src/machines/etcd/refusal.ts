@@ -1,4 +1,4 @@
-/** Why a request was refused: a code of gRPC, and the exact text that clients of etcd look for. */
+/** A refused request: a gRPC status code, and the exact message that etcd clients match on. */
 export class Refusal extends Error {
   readonly code: number
 

@@ -27,8 +27,8 @@ const beginning = message({
 const groupBytes = 32 << 10
 
 /**
- * A snapshot: the version, what holds for the whole store, and all changes that can still be asked for. These
- * come in groups, each after its length, and an empty group ends them. Equal stores give equal bytes.
+ * A snapshot consists of the version, the store's metadata, and all uncompacted changes. The changes come
+ * in length-prefixed groups, terminated by an empty group. Equal stores give equal bytes.
  * @param settings the rest of the store's state, which is small
  */
 export function snapshotPieces(
@@ -72,7 +72,7 @@ export interface StoreState {
 }
 
 /**
- * Reads a snapshot, with a pause after each group.
+ * Reads a snapshot, yielding after each group.
  * @throws DecodeError or ProtobufError if these bytes are no snapshot
  */
 export function* readingSnapshot(pieces: Iterable<Uint8Array>): Generator<void, StoreState> {

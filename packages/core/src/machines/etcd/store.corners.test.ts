@@ -69,7 +69,7 @@ test('long values that are compared, and old versions that are passed, count as 
   ])
 })
 
-test('a lease that is over is not renewed, and only the latest clock can end it', () => {
+test('an expired lease is not renewed, and only the latest clock can end it', () => {
   const store = new EtcdStore()
   const clock = new LeaseClock()
   run(store, calls.leaseGrant, leaseGrantRequest, { ID: 7n, TTL: 2 })

@@ -9,9 +9,9 @@ import {
 import { byteValues, KeyValueFormatError, maxRangeBytes } from '../key-value-encoding.ts'
 import { byteString, bytesOf } from './protobuf.ts'
 
-/** What these commands need of a store. Keys and values are bytes, a character for each. */
+/** What these commands need of a store. Keys and values are byte strings. */
 export interface TextStore {
-  /** Why the store takes no such command now; undefined if it does. */
+  /** Why the store refuses this kind of command now; undefined if it accepts it. */
   objectionTo(kind: KeyValueCommand['kind']): string | undefined
   valueOf(key: string): string | undefined
   /** The keys that begin with `prefix`, in order. */
@@ -24,8 +24,8 @@ type Command = KeyValueCommand<Uint8Array>
 type Result = KeyValueResult<Uint8Array>
 
 /**
- * Answers a command of `KeyValueStore`: what the lines of clients ask for, and what older logs hold.
- * @param mayWrite false for a question, which must change nothing
+ * Executes a `KeyValueStore` command, as sent by the legacy line protocol and as found in older logs.
+ * @param mayWrite false for a query, which must change nothing
  */
 export function answerText(store: TextStore, command: Uint8Array, mayWrite: boolean): Uint8Array {
   return encodeResultAs(resultOf(store, command, mayWrite), byteValues)

@@ -3,10 +3,10 @@ import { isWithin, type KeyRange, rangeOf } from './key-range.ts'
 import type { DeleteRequest, Operation, PutRequest, RangeRequest, Transaction } from './messages.ts'
 import { Refusal, refusal } from './refusal.ts'
 
-/** A transaction has at most so many comparisons, and as many operations either way; those within it share them. */
+/** The limit on comparisons, and on operations per branch. Nested transactions share it with their parent. */
 const maxOperations = 128
 
-/** The limit for a transaction together with all those within it. */
+/** The limit for a transaction including all nested ones. */
 const maxSteps = 4_096
 
 /** @throws Refusal if a transaction is not well formed, whatever the store holds */
@@ -64,7 +64,7 @@ export function checkPut({ key, value, lease, ignoreValue, ignoreLease }: PutReq
   if (ignoreLease && lease !== 0n) throw refusal('leaseGiven')
 }
 
-/** As it is written: etcd does not take a zero byte for no end here, so such a deletion never collides. */
+/** The literal range. etcd does not treat a zero byte as an open end here, so such a deletion never conflicts. */
 function namedRange(deletion: DeleteRequest): KeyRange {
   const { key, rangeEnd } = deletion
   return rangeEnd === '\0' ? { start: key, end: rangeEnd } : rangeOf(deletion)
@@ -76,7 +76,7 @@ interface Changes {
 }
 
 /**
- * What operations would change, those of transactions within them too.
+ * The keys that the operations would change, including those of nested transactions.
  * @throws Refusal if a key is put twice, or put and deleted
  */
 function changesOf(operations: readonly Operation[]): Changes {
@@ -89,7 +89,7 @@ function changesOf(operations: readonly Operation[]): Changes {
     if (requestTxn === undefined) continue
     const either = changesOf(requestTxn.success)
     const other = changesOf(requestTxn.failure)
-    // Only one of the two is done, so they may put the same key.
+    // Only one branch runs, so both may put the same key.
     const inner = new Set([...either.puts, ...other.puts])
     for (const key of inner) {
       if (puts.has(key) || isDeleted(key)) throw refusal('duplicateKey')
