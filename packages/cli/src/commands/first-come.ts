@@ -12,9 +12,9 @@ import {
 const Message = union({ ask: { value: bytes }, chosen: { value: bytes } })
 const Command = union({ propose: { value: bytes } })
 
-/** Node 0 chooses the first value that it hears of. The others ask it. */
+/** Node 0 chooses the first value that it receives. The others ask it. */
 export class FirstCome extends machine({
-  // What a node knows, and what it forgets when it crashes.
+  // The state of a node. It is lost in a crash.
   state: { chosen: option(bytes), client: option(requestId) },
   message: Message,
   record: union({}),

@@ -16,8 +16,8 @@ const elsewhere = [
   /^(up|down|get|put|delete|watch|status|members|backup|restore|certificates)\b/,
   /^bitcoin( --(port|seed)|$)/,
   /^run scenario\.yaml/,
-  // own-protocol.test.ts follows that page.
-  /first-come|my-log|^replay run\.trace --events/,
+  // user-protocol.test.ts follows those pages.
+  /first-come|fixed-leader|^replay run\.trace --events/,
 ]
 
 const long = [

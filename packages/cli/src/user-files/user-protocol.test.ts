@@ -7,7 +7,7 @@ import { protocolsNamedBy } from './user-protocol.ts'
 const page = readFileSync(new URL('../../../../docs/your-own-protocol.md', import.meta.url), 'utf8')
 const [start = '', mended = ''] = [...page.matchAll(/```ts\n(.*?)```/gs)].map(([, code]) => code)
 
-describe('the page that leads to a protocol of one’s own', () => {
+describe('the tutorial for protocol authors', () => {
   test('begins with what quorate new writes, which check breaks', async () => {
     const folder = temporaryFolder()
     const written = await quorateIn(folder, 'new', 'first-come')
@@ -24,12 +24,33 @@ describe('the page that leads to a protocol of one’s own', () => {
     })
   })
 
-  test('ends with one that holds, in every order of events and in chaos', async () => {
+  test('ends with one that holds in the model checker and in chaos', async () => {
     const folder = temporaryFolder()
     writeFileSync(join(folder, 'first-come.ts'), mended)
     expect(await quorateIn(folder, 'check', './first-come.ts')).toMatchObject({ exitCode: 0 })
     const sweep = await quorateIn(folder, 'sweep', './first-come.ts', '--chaos', '--runs', '60')
     expect(sweep).toMatchObject({ exitCode: 0 })
+  })
+})
+
+describe('the log protocol of the reference for authors', () => {
+  const url = new URL('../../../../docs/protocol-reference.md', import.meta.url)
+  const [, source = ''] = /```ts\n(.*?)```/s.exec(readFileSync(url, 'utf8')) ?? []
+
+  test('holds in the model checker and in chaos', async () => {
+    const folder = temporaryFolder()
+    writeFileSync(join(folder, 'log.ts'), source)
+    expect(await quorateIn(folder, 'check', './log.ts')).toMatchObject({ exitCode: 0 })
+    const sweep = await quorateIn(folder, 'sweep', './log.ts', '--chaos', '--runs', '3')
+    expect(sweep).toMatchObject({ exitCode: 0 })
+  })
+
+  test('is told in one line if its world does not count positions', async () => {
+    const folder = temporaryFolder()
+    writeFileSync(join(folder, 'log.ts'), source.replace("positions: 'counted',", ''))
+    const { exitCode, stderr } = await quorateIn(folder, 'check', './log.ts')
+    expect(exitCode).toBe(2)
+    expect(stderr).toMatch(/^quorate: .* give its worlds positions: 'counted'\n$/)
   })
 })
 

@@ -1,7 +1,7 @@
 import type { NodeId } from './identity.ts'
 import type { View } from './schema/type.ts'
 
-/** What a client asks for in a small world, once, at any moment. */
+/** A client request in a world. It is sent once, at any moment. */
 export interface WorldCommand {
   /** A command for the replicated log. */
   readonly write?: string
@@ -15,25 +15,25 @@ export interface WorldCommand {
    */
   readonly command?: { readonly [field: string]: View }
   /**
-   * The node that is asked. `any`, also where absent: one of them. `all`: every node, each at any
+   * The node that receives it. `any` (the default): one of them. `all`: every node, each at any
    * moment.
    */
   readonly node?: NodeId | 'any' | 'all'
-  /** Which copy is asked, where the node is played by twins. */
+  /** Which copy receives it, if the node is played by twins. */
   readonly copy?: 'first' | 'second'
-  /** The client's number; the command's place in the list where absent. */
+  /** The client's number (default: the command's index in the list). */
   readonly client?: number
   /** The number of the client's request (default: 1). Commands with the same client and number are retries. */
   readonly sequence?: number
 }
 
 /**
- * Something that has happened when exploration begins. It uses up no bounds, and is no step of a
- * counterexample. What is written is durable at once.
+ * A scripted event before the search begins. It does not count against the bounds, and is not a step of a
+ * counterexample. Records that it writes are durable at once.
  */
 export type OpeningEvent =
   | { readonly timeout: string; readonly node: NodeId; readonly copy?: 'first' | 'second' }
-  /** The command at this place of the list is put to its node, or to `node`. */
+  /** The command with this index is sent to its node, or to `node`. */
   | { readonly put: number; readonly node?: NodeId }
   | { readonly crash: NodeId }
   | { readonly restart: NodeId }
@@ -49,8 +49,8 @@ export type OpeningEvent =
   | { readonly settle: readonly NodeId[] | 'all'; readonly others?: 'lost' | 'late' }
 
 /**
- * A small world as plain data, fit for a file: which nodes, what clients ask for, and how much may
- * happen. With the protocol it decides an exploration.
+ * A small configuration for the model checker, as plain data: the nodes, the client requests, and bounds
+ * on timeouts and faults.
  */
 export interface CheckWorld {
   /** In a few words, such as `two candidates`. */
@@ -58,17 +58,17 @@ export interface CheckWorld {
   readonly nodes: number
   readonly parameters?: { readonly [name: string]: number }
   readonly commands?: readonly WorldCommand[]
-  /** How much may happen: what is not named does not. `any` stands for any number. */
+  /** How often each kind of event may happen (default: never). `any` means without limit. */
   readonly bounds?: WorldBounds
   /**
    * The largest values that a node's fields may reach, such as `{ currentTerm: 2 }` or
-   * `ballot.round`. What follows a state that exceeds one is not explored.
+   * `ballot.round`. This is a state constraint: the search does not go on from a state that exceeds one.
    */
   readonly atMost?: { readonly [field: string]: number }
   /**
    * Fields that must keep one of these values, such as
-   * `{ field: 'role', is: ['follower'], nodes: [2] }`. What follows a state where one does not is
-   * not explored.
+   * `{ field: 'role', is: ['follower'], nodes: [2] }`. The search does not go on from a state in which one
+   * does not.
    */
   readonly only?: readonly {
     readonly field: string
@@ -94,7 +94,7 @@ export interface CheckWorld {
     readonly hears?: 'at once' | 'in time'
   }[]
   /**
-   * `lockstep`: messages arrive before time goes on, and time goes on from one deadline to the
+   * `lockstep`: messages arrive before time advances, and time advances from one deadline to the
    * next, as in synchronous rounds. `free`: timers fire at any moment.
    */
   readonly timing?: 'free' | 'lockstep'
@@ -105,10 +105,14 @@ export interface CheckWorld {
    * they started.
    */
   readonly opening?: 'started' | 'settled' | readonly OpeningEvent[]
-  /** What becomes of a message whose delivery would change nothing. */
+  /** What happens to a message whose delivery would change nothing. */
   readonly ignored?: 'kept' | 'consumed'
-  /** `asynchronous`: a crash may come between a write and its being durable. */
+  /** `asynchronous`: a crash may happen between a write and its fsync. */
   readonly disk?: 'instant' | 'asynchronous'
+  /**
+   * `renewed` (the default): log positions restart at 0 once everything is durable, which merges equal
+   * states. A protocol that keeps positions of durable records in its state needs `counted`.
+   */
   readonly positions?: 'renewed' | 'counted'
   /**
    * `deadlines`: a node's clock is set to a timer's deadline when that fires. `global`: all other clocks
@@ -119,9 +123,9 @@ export interface CheckWorld {
   readonly driftPpm?: readonly number[]
   /** The values that a random draw may give. Each draw is explored with each of them. */
   readonly draws?: readonly number[]
-  /** What is demanded, by name, such as `election safety`; all that the protocol promises, where absent. */
+  /** The properties to check, such as `election safety` (default: all). */
   readonly properties?: readonly string[]
-  /** False to leave out the check that the nodes reach the protocol's goal in the end. */
+  /** Whether to check that the nodes eventually reach the protocol's goal. */
   readonly liveness?: boolean
   /**
    * Every request must have its reply once no message can change anything. For worlds without faults, in
@@ -135,17 +139,18 @@ export interface CheckWorld {
 /** How often something may happen. */
 export type WorldBound = number | 'any'
 
+/** How often each kind of event may happen in a world. */
 export interface WorldBounds {
-  /** In all, or of each timer by its name (one that is not named never fires). */
+  /** In total, or for each timer by name. A timer that is not named never fires. */
   readonly timeouts?: WorldBound | { readonly [timer: string]: WorldBound }
   readonly crashes?: WorldBound
-  /** Any number where absent, or none where the protocol's nodes crash for good. */
+  /** Default: unlimited, or none for a crash-stop protocol. */
   readonly restarts?: WorldBound
   readonly losses?: WorldBound
   readonly duplications?: number
   readonly blocks?: number
-  /** Events in a row. */
+  /** Max search depth, in events. */
   readonly depth?: number
-  /** Unique states. */
+  /** Max unique states. */
   readonly states?: number
 }

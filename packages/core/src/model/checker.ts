@@ -4,8 +4,8 @@ import type { Outcome, Output } from './output.ts'
 import type { ParameterValues } from './parameters.ts'
 
 /**
- * A point of a run: the number of its event, and the virtual (or real) time. A host may use one
- * object for all: it is valid only during the call, so copy what you need for longer.
+ * A point in a run: an event number and the virtual (or real) time. The host may reuse the object, so
+ * copy whatever you need after the call.
  */
 export interface Moment {
   readonly event: number
@@ -22,20 +22,19 @@ export interface Violation {
   readonly events: readonly number[]
 }
 
+/** What a checker is told about the run when it is created. */
 export interface CheckerContext {
   readonly nodes: readonly NodeId[]
   readonly parameters: ParameterValues
-  /** Those that do not follow the protocol: nothing is promised of them. */
+  /** The Byzantine nodes. No property is guaranteed for them. */
   readonly byzantine: ReadonlySet<NodeId>
   /**
    * When the last fault is over and the network is timely: liveness may be demanded from then on.
-   * Read it at the end of the run, since a fault that somebody adds by hand moves it. Left out
-   * where unknown.
+   * Read it at the end of the run, since a manually injected fault moves it. Absent if unknown.
    */
   readonly settledMicros?: Micros
   /**
-   * Δ: the longest that a message between two nodes normally takes, faults aside. Left out where
-   * unknown.
+   * Δ: the bound on message delay when there are no faults. Absent if unknown.
    */
   readonly boundMicros?: Micros
   /** Some fault may last beyond `settledMicros`, so liveness cannot be demanded of every node. */
@@ -43,23 +42,22 @@ export interface CheckerContext {
 }
 
 /**
- * One named property, checked while a run goes on. A host tells it what happens; the methods are
- * optional, and a checker sees only events of the kinds it asks for. Its cost counts: `stepped`
- * comes after every event of every node. Nodes that do not follow the protocol are not shown at
- * all.
+ * One named property, checked during a run. The host calls whichever observer methods the checker
+ * has. Keep `stepped` cheap: it runs after every event of every node. Events of Byzantine nodes are
+ * not reported.
  */
 export interface Checker<N extends AnyNode = AnyNode> {
   readonly property: string
   readonly kind: 'safety' | 'liveness'
   /** The first violation seen, if any. */
   readonly violation: Violation | undefined
-  /** Once the run is over: why nothing can be said of a liveness property, such as that the run was too short. */
+  /** Once the run is over: why a liveness property is inconclusive, for example because the run was too short. */
   readonly undecided?: string | undefined
   /** A node has just taken a step. */
   stepped?(id: NodeId, node: N, moment: Moment): void
   /** A node has persisted a record (not yet durable). */
   recorded?(id: NodeId, record: unknown, moment: Moment): void
-  /** A record of a node has reached its disk: by a sync, or it has survived a crash without one. */
+  /** A record of a node has reached its disk: through an fsync, or by surviving a crash without one. */
   written?(id: NodeId, record: unknown, moment: Moment): void
   /** A client's request is about to be handed to a node. */
   proposed?(id: NodeId, command: unknown, request: RequestId, moment: Moment): void
@@ -67,7 +65,7 @@ export interface Checker<N extends AnyNode = AnyNode> {
   replied?(id: NodeId, request: RequestId, outcome: Outcome, moment: Moment): void
   crashed?(id: NodeId, moment: Moment): void
   restarted?(id: NodeId, node: N, moment: Moment): void
-  /** The run is over; `nodes` are those alive that follow the protocol. */
+  /** The run is over; `nodes` are the correct nodes that are up. */
   finished?(nodes: ReadonlyMap<NodeId, N>, moment: Moment): void
 }
 
@@ -89,12 +87,12 @@ const observations: {
 /** The names of the methods by which a checker observes a run. */
 export const checkerObservations = Object.keys(observations) as (keyof typeof observations)[]
 
-/** A property of one moment: a pure predicate over the nodes that are alive. */
+/** A state invariant: a pure predicate over the nodes that are up. */
 export interface Invariant<N extends AnyNode = AnyNode> {
   readonly property: string
   /** True if, once broken, it stays broken for as long as no node crashes. */
   readonly stable?: boolean
-  /** The nodes in conflict and one sentence, or undefined where it holds. */
+  /** Returns the offending nodes and a one-sentence message, or undefined if the invariant holds. */
   broken(
     nodes: ReadonlyMap<NodeId, N>,
   ): { readonly nodes: readonly NodeId[]; readonly message: string } | undefined

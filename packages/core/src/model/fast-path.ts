@@ -1,21 +1,21 @@
 import type { Micros, NodeId, Output } from './index.ts'
 
 /**
- * A shortcut for a host of many nodes. It handles a protocol's routine messages in the place of the
- * class, and writes to the node's fields only when somebody needs them.
+ * An optimisation for hosts with many nodes. It handles a protocol's routine messages instead of the
+ * class, and writes to a node's fields only when somebody needs them.
  *
- * It must ask the same of its host as the class would, in the same order. So a run is the same with and
+ * It must make the same host calls as the class would, in the same order. So a run is the same with and
  * without it, event for event, and no host has to use it. The class must not override `durable`, which is
- * not called for a stand-in's records.
+ * not called for the fast path's records.
  */
 export interface FastPath<N> {
   /**
-   * Begins to stand in for a node, if the message that it is about to get makes that worthwhile. The node's fields
+   * Takes over a node, if the message that it is about to get makes that worthwhile. The node's fields
    * are then out of date until `handBack`.
    */
   takeOver(node: N, message: unknown): boolean
   /**
-   * Handles a message to a node that it stands in for, if that needs no call to the host.
+   * Handles a message to a node that it has taken over, if that needs no call to the host.
    * @param link from the receiver to the sender
    * @returns false if it did nothing
    */
@@ -24,14 +24,14 @@ export interface FastPath<N> {
   receive(to: NodeId, from: NodeId, link: number, message: unknown): Handling
   /** Handles a timer of such a node, without a record. @returns false if it did nothing */
   timeout(id: NodeId, timer: number): boolean
-  /** Brings such a node's fields up to date, and stops standing in for it. @returns the records that it has persisted */
+  /** Brings such a node's fields up to date, and hands it back to the class. @returns the records that it has persisted */
   handBack(id: NodeId): readonly unknown[]
 }
 
 /** `recorded`: done, and a record was persisted. `not routine`: the class must handle it, after `handBack`. */
 export type Handling = 'done' | 'recorded' | 'not routine'
 
-/** The calls of `Host`, for any node that is stood in for. A timer is given by its place in the schema. */
+/** The calls of `Host`, for any node on the fast path. A timer is given by its index in the schema. */
 export interface FastPathHost {
   /** The links from nodes to their peers. They have numbers, so that facts about them fit in a column. */
   readonly connections: {

@@ -2,10 +2,10 @@ import type { NodeId } from './identity.ts'
 import type { AnyNode } from './machine.ts'
 
 /**
- * A liveness property: what the nodes must reach in the end, from any state that they can get into.
+ * A liveness property: a condition that the nodes must eventually reach from every reachable state.
  */
 export interface Goal<N extends AnyNode = AnyNode> {
   readonly property: string
-  /** Whether these nodes, which are up and follow the protocol, have reached it. */
+  /** Whether the correct nodes that are up have reached it. */
   reached(nodes: ReadonlyMap<NodeId, N>): boolean
 }

@@ -9,15 +9,15 @@ export type Digest = Uint8Array
 export type Signature = Uint8Array
 
 /**
- * All that a protocol may ask of the world. The same protocol class runs under every host.
+ * Everything that a protocol can do to the outside world. The same protocol class runs under every host.
  *
  * The duties of a host, each of which the conformance suite tests:
  *
  * 1. Time, randomness, identity and the order of delivery come from the host alone.
  * 2. No message and no reply leaves before every record persisted ahead of it is durable, unless it
- *    is sent eagerly. The rule is the host's, so that no protocol can forget it.
+ *    is sent eagerly. The host enforces this, so that no protocol can forget it.
  * 3. After a crash a node gets back what was durable (replayed through `apply`, then `start`), and
- *    nothing else. Timers die with it.
+ *    nothing else. A crash cancels its timers.
  * 4. A protocol's state is the plain data that its schema declares, so that a host can copy, hash,
  *    compare and show it.
  * 5. Steps are atomic: a node is never entered twice at once. A host never calls back into the node
@@ -26,36 +26,36 @@ export type Signature = Uint8Array
  */
 export interface Host<Message, Record, Timer extends string> {
   readonly self: NodeId
-  /** Every node of the system, this one among them, in ascending order. */
+  /** Every node of the system, including this one, in ascending order. */
   readonly nodes: readonly NodeId[]
   /** The nodes this one has a link to: all others, or its neighbours where the network is a graph. */
   readonly peers: readonly NodeId[]
   /** The state machine that this node's committed commands drive. It starts empty after every start. */
   readonly application: StateMachine
-  /** Where snapshots are kept, if not inside the records. Protocols reach it by `snapshotsOf`. */
+  /** Where snapshots are kept, if not inside the records. Protocols access it through `snapshotsOf`. */
   readonly snapshots?: SnapshotStore
   /**
-   * A cache that all nodes of one host share, so that each value is computed and held once. Values
-   * are immutable, each a pure function of its key. It may be empty at any start. A value in it
-   * says nothing about what this node has been told.
+   * A cache that all nodes of one host share, so that each value is computed and held once. Each value
+   * is immutable and a pure function of its key. It may be empty at any start. A value in it
+   * does not imply that this node has received anything.
    */
   readonly arena: Map<string, unknown>
 
-  /** This node's own clock. It may be off and may drift, but it stands still within a step. */
+  /** This node's own clock. It may have an offset and drift, but it does not advance within a step. */
   now(): Micros
   /** A number in [0, 1) from this node's seeded stream. */
   random(): number
 
-  /** Sends, once all that was recorded before this call is durable. A node never sends to itself. */
+  /** Sends a message once all earlier records are durable. A node never sends to itself. */
   send(to: NodeId, message: Message): void
   /** Sends without waiting for the disk: only for messages that are safe without it. */
   sendEagerly(to: NodeId, message: Message): void
 
-  /** Arms the timer, moving its deadline if it is armed already. */
+  /** Sets a timer, replacing its deadline if it is already set. */
   setTimer(timer: Timer, delay: Micros): void
   cancelTimer(timer: Timer): void
 
-  /** Writes a record, in order; `durable` is called when it, and all before it, have reached the disk. */
+  /** Appends a record to the write-ahead log. `durable` is called once it has reached the disk. */
   persist(record: Record): LogPosition
 
   sign(bytes: Uint8Array): Signature
@@ -66,7 +66,7 @@ export interface Host<Message, Record, Timer extends string> {
   /**
    * Mines at difficulty `nBits` (Bitcoin's compact form), from now until `stopMining` or another `mine`.
    * Proof of work is an oracle: a lottery weighted by hash power in the simulator, hashing in the
-   * cluster. The host asks the node for the 80 bytes to work on (`template`) and tells it of success (`mined`).
+   * cluster. The host asks the node for the 80 bytes to work on (`template`) and reports success (`mined`).
    */
   mine(nBits: number): void
   stopMining(): void
@@ -76,16 +76,17 @@ export interface Host<Message, Record, Timer extends string> {
    */
   verifyWork(id: string, nBits: number): boolean
 
+  /** Reports a decision, a commit or a new chain tip to the host and its checkers. */
   output(event: Output): void
-  /** Answers a client, once all that was recorded before this call is durable. */
+  /** Replies to a client once all earlier records are durable. */
   reply(request: RequestId, outcome: Outcome): void
-  /** Answers a client without waiting for this node's own disk: only for what is safe without it. */
+  /** Replies without waiting for this node's disk: only for replies that are safe without it. */
   replyEagerly(request: RequestId, outcome: Outcome): void
 }
 
 /** What the host of a Byzantine node offers in addition. */
 export interface AttackerHost<Message, Record, Timer extends string>
   extends Host<Message, Record, Timer> {
-  /** All Byzantine nodes, this one among them, in ascending order: they have agreed on what they do. */
+  /** All Byzantine nodes, including this one, in ascending order. They may collude. */
   readonly accomplices: readonly NodeId[]
 }

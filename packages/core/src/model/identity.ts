@@ -4,17 +4,19 @@ export type NodeId = number
 /** Integer microseconds: an instant of some clock, or a span of time. */
 export type Micros = number
 
+/** Converts milliseconds to the microseconds that timers take. */
 export const microsPerMillisecond = 1_000
+/** Converts seconds to the microseconds that timers take. */
 export const microsPerSecond = 1_000_000
 
 /**
- * The name of one client operation: the client that asks, and its own running number.
- * A retry carries the same name, so that a protocol with sessions can tell it from a new operation.
+ * The id of a client request: the client's number and its sequence number.
+ * A retry has the same id, so that a protocol with sessions can tell it from a new operation.
  */
 export interface RequestId {
   readonly client: number
   readonly sequence: number
 }
 
-/** How many records a node has ever persisted: the position just after a record in its durable order. */
+/** A position in a node's write-ahead log: the number of records that it has persisted up to there. */
 export type LogPosition = number

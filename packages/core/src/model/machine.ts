@@ -11,7 +11,7 @@ import {
   type UnionType,
 } from './schema/index.ts'
 
-/** All that a protocol declares of its data, once. Everything else is derived from it. */
+/** The types of a protocol's data. Codecs, copies, hashes and views are all derived from it. */
 export interface MachineSchema<
   S extends Fields = Fields,
   M extends Kinds = Kinds,
@@ -22,9 +22,9 @@ export interface MachineSchema<
 > {
   readonly state: S
   readonly message: UnionType<M>
-  /** What goes to disk. */
+  /** What a node writes to its write-ahead log. */
   readonly record: UnionType<R>
-  /** What a client may ask for. */
+  /** What clients send. */
   readonly command: UnionType<C>
   readonly timers: readonly T[]
   readonly parameters: P
@@ -95,7 +95,7 @@ export interface AnyNodeClass<N extends AnyNode = AnyNode> {
 }
 
 /**
- * The base class of a protocol, made from its schema. The declared fields are plain fields, so that
+ * Creates the base class of a protocol from its schema. The declared fields are plain fields, so that
  * the class reads like its paper. Adding any other property to a node throws.
  * @throws RangeError for a field that has the name of a member, or a timer that is declared twice
  */
@@ -152,7 +152,7 @@ export function machine<
 }
 
 /**
- * The class with more fields, for an attack that must remember what an honest node does not. Fields
+ * Extends a class with more state fields, for an attack that must remember more than an honest node. Fields
  * that are durable must be written by records of the class itself.
  * @throws RangeError for a field that the class has already
  */
@@ -171,7 +171,7 @@ export function withFields<B extends AnyNodeConstructor, const S extends Fields>
   return Extended as unknown as ExtendedClass<B, S>
 }
 
-/** A protocol's own class, with whatever types. */
+/** A protocol's class, with any type arguments. */
 interface AnyNodeConstructor {
   // biome-ignore lint/suspicious/noExplicitAny: a class is contravariant in its host, so no other argument admits every one
   new (host: any, parameters: any): object
@@ -204,6 +204,6 @@ function checkNames({ state, timers }: Pick<MachineSchema, 'state' | 'timers'>):
       throw new RangeError(`state.${name}: a node has a member of that name already`)
     }
   }
-  const twice = timers.find((name, place) => timers.indexOf(name) !== place)
+  const twice = timers.find((name, index) => timers.indexOf(name) !== index)
   if (twice !== undefined) throw new RangeError(`timers: ${twice} is declared twice`)
 }

@@ -1,11 +1,11 @@
 import type { RequestId } from './identity.ts'
 
 /**
- * What a protocol tells the world. Three shapes of answer, one vocabulary: agreement protocols
- * decide once, log protocols commit entries for ever, chain protocols adopt a tip and may roll back.
+ * What a node reports to its host. Agreement protocols decide once, log protocols commit one entry
+ * after another, and chain protocols adopt a tip and may roll back.
  */
 export type Output =
-  /** A single value, once and for all. A node that comes back from a crash may say it again. */
+  /** The node has decided a value. After a restart it may output the same decision again. */
   | { readonly kind: 'decided'; readonly value: Uint8Array }
   /** One more entry of the log is final at this node. */
   | {
@@ -17,12 +17,12 @@ export type Output =
       readonly command: Uint8Array
       /** The client's request; undefined for the protocol's own entries. */
       readonly request: RequestId | undefined
-      /** False where the machine did not run it, because the session had seen the request before. */
+      /** False if the state machine did not run it because it is a duplicate request. */
       readonly applied: boolean
     }
   /** The committed prefix up to `index` was replaced by a snapshot received from a peer. */
   | { readonly kind: 'restored'; readonly index: number; readonly term: number }
-  /** The node found a block of its own. */
+  /** The node mined a block. */
   | { readonly kind: 'mined'; readonly block: string; readonly height: number }
   /** The node's best chain now ends in `tip`; `disconnected` blocks were undone first. */
   | {
@@ -34,10 +34,10 @@ export type Output =
     }
 
 /**
- * The answer to one client request.
+ * The reply to one client request.
  *
  * Only `done` says that the command took effect. `refused` says that this attempt certainly did not,
- * so the client may ask elsewhere. A request that gets no answer may have taken effect.
+ * so the client may try another node. A request that gets no reply may have taken effect.
  */
 export type Outcome =
   | { readonly kind: 'done'; readonly result: Uint8Array }
@@ -45,7 +45,7 @@ export type Outcome =
       readonly kind: 'refused'
       /** Why, in a word or two that a person can read: `not the leader`, `no leader`, `session expired`. */
       readonly reason: string
-      /** The node to ask instead, where the refusing node knows one. */
+      /** The node to try instead, if the refusing node knows one. */
       readonly leader: number | undefined
     }
 

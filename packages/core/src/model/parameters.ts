@@ -29,8 +29,8 @@ const divisibleUnits: ReadonlySet<string> = new Set([
 ])
 
 /**
- * The declared initial values, with those that were given instead.
- * @throws RangeError for a name that is not declared, or a value out of its range or between whole numbers
+ * The declared initial values, overridden by `given`.
+ * @throws RangeError for an undeclared name, or a value that is out of range or not an integer
  */
 export function parameterValues<P extends ParameterDeclarations>(
   declarations: P,

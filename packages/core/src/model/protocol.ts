@@ -12,7 +12,7 @@ import type { Random } from './random.ts'
 import type { SnapshotHandle } from './snapshot-store.ts'
 import type { Trigger } from './trigger.ts'
 
-/** What a protocol promises, and all that hosts, checkers, the command line and the lab know of it. */
+/** A protocol's declaration: its guarantees, and everything that hosts, checkers, the command and the lab know about it. */
 export interface Protocol<N extends AnyNode = AnyNode> {
   /** As typed on the command line: `raft`. */
   readonly name: string
@@ -21,10 +21,10 @@ export interface Protocol<N extends AnyNode = AnyNode> {
   /** One sentence for the catalogue. */
   readonly summary: string
   /**
-   * What may go wrong with nodes. `model`: it shows the system model rather than solving consensus.
+   * The fault model. `model`: the protocol illustrates the system model rather than solving consensus.
    */
   readonly family: 'model' | 'crash' | 'byzantine' | 'proof-of-work'
-  /** Decide once, commit a log for ever, adopt a chain that may roll back; or give no answer at all. */
+  /** What the nodes agree on: one decision, a log, a chain that may roll back, or nothing. */
   readonly shape: 'decision' | 'log' | 'chain' | 'none'
   readonly faults: string
   /**
@@ -32,9 +32,9 @@ export interface Protocol<N extends AnyNode = AnyNode> {
    * scenario says otherwise.
    */
   readonly synchrony: 'synchronous' | 'partially synchronous' | 'asynchronous'
-  /** `lossy`: what is sent may be lost. `reliable`: the paper assumes that it arrives, and chaos keeps to that. */
+  /** `lossy`: messages may be lost. `reliable`: the paper assumes that they arrive, and chaos respects that. */
   readonly channels: 'lossy' | 'reliable'
-  /** Whether a node that crashes may come back with what its disk holds, or has failed for good. */
+  /** Crash-recovery, in which a node restarts with what is on its disk, or crash-stop. */
   readonly crashes: 'recover' | 'stop'
   readonly resilience: Resilience
   readonly finality: 'immediate' | 'probabilistic'
@@ -43,7 +43,7 @@ export interface Protocol<N extends AnyNode = AnyNode> {
   /** The number of nodes in a run that does not set it. Default: 4 in the Byzantine family, otherwise 3. */
   readonly defaultNodes?: number
   readonly node: AnyNodeClass<N>
-  /** A fresh stand-in for the nodes of one run; undefined for a class that it does not agree with. */
+  /** Creates the fast path for one run. Returns undefined for a subclass that behaves differently. */
   fastPath?(nodeClass: AnyNodeClass, host: FastPathHost): FastPath<N> | undefined
   /**
    * Checks that the parameters, each of which is in its range, fit each other and the number of
@@ -68,31 +68,31 @@ export interface Protocol<N extends AnyNode = AnyNode> {
    * absent.
    */
   readonly requests: RequestForms
-  /** How a client speaks with the nodes; left out: it asks one node, and believes its answer. */
+  /** How clients talk to the nodes. By default a client asks one node and trusts its reply. */
   readonly clients?: ClientRule
-  /** For a protocol that decides among given values: those that may be proposed. Left out: any text. */
+  /** For a protocol that decides among given values: the values that may be proposed (default: any text). */
   readonly proposedValues?: readonly string[]
   /**
    * Defaults of parameters that depend on where the protocol runs.
-   * @param boundMicros Δ: no message between two nodes takes longer, where the network promises it
-   * @param given the values that were asked for, which take precedence
+   * @param boundMicros Δ: the network's bound on message delay
+   * @param given the values that the user set, which take precedence
    */
   defaultParameters?(
     nodes: number,
     boundMicros: Micros,
     given: { readonly [name: string]: number },
   ): { readonly [name: string]: number }
-  /** The records with which each node of a new cluster begins from a snapshot, where that is possible. */
+  /** The records that bootstrap a node of a new cluster from a snapshot, if the protocol supports that. */
   bootstrapRecords?(snapshot: SnapshotHandle, nodes: readonly NodeId[]): unknown[]
-  /** The hashes that a block at this difficulty takes on average, where the protocol mines. */
+  /** For a protocol that mines: the expected number of hashes per block at this difficulty. */
   expectedHashes?(nBits: number): number
-  /** The hashes a second of all nodes together at which blocks come at the target spacing, to begin with. */
+  /** The total hash rate at which blocks initially come at the target spacing. */
   initialHashesPerSecond?(parameters: ParameterValues): number
-  /** The ids of a node's active chain, from the first block to the tip, where the protocol has chains. */
+  /** The ids of a node's active chain, from the first block to the tip, for a chain protocol. */
   chainOf?(node: N): readonly string[]
   /**
-   * How long the network may be broken without a pause, for a protocol whose promises need a timely
-   * network. Left out for one that is safe however long that takes. Chaos stays within it.
+   * The longest continuous network outage that the protocol tolerates, if its safety needs synchrony.
+   * Absent if it is safe for any length. Chaos stays within it.
    */
   longestOutageMicros?(parameters: ParameterValues): number
   /**
@@ -103,9 +103,9 @@ export interface Protocol<N extends AnyNode = AnyNode> {
   recoveryMicros?(parameters: ParameterValues, nodes: number, sinceMicros: Micros): Micros
   /** What the protocol assumes of clocks: chaos stays within it. */
   readonly clocks: ClockAssumption
-  /** The role a live node plays now: what faults aimed at a role look for. One of `roles`. */
+  /** A live node's current role, one of `roles`. Faults can target a role. */
   roleOf(node: N): string
-  /** The role whose holder coordinates, where there is one: what `crash:leader` aims at. */
+  /** The role that `crash:leader` targets, if there is one. */
   readonly leader: string | undefined
   /**
    * The configuration in force at a node, if members can change. Faults can then be aimed at
@@ -117,7 +117,7 @@ export interface Protocol<N extends AnyNode = AnyNode> {
    * message and record are triggers without being declared.
    */
   readonly triggers?: readonly Trigger<N>[]
-  /** Fresh checkers of the named properties, for one run. */
+  /** Creates the checkers of the protocol's own properties, for one run. */
   checkers(context: CheckerContext): Checker<N>[]
   /**
    * For a protocol that orders batches or blocks, which may be empty: how far a node has executed.
@@ -125,33 +125,32 @@ export interface Protocol<N extends AnyNode = AnyNode> {
    */
   executedBatches?(node: N): ExecutedBatches
   /**
-   * Properties that are steps of the proof, not promises to users. In a run outside of what the
-   * protocol assumes, such as one with a lost disk, their violation is reported but does not end the run.
+   * Properties that are steps of the proof, not guarantees to users. In a run outside the protocol's
+   * assumptions, such as one with a lost disk, their violation is reported but does not end the run.
    */
   readonly lemmas?: readonly string[]
-  /** What must hold of the live nodes at every moment, as pure predicates: for the explorer. */
+  /** The state invariants that the model checker checks. */
   readonly invariants: readonly Invariant<N>[]
   /**
-   * What the nodes reach in the end, from any state that they can get into. Small worlds are
-   * checked for it too.
+   * The liveness goal that the model checker checks.
    */
   readonly eventually?: Goal<N>
-  /** Small worlds to be explored whole, the smallest first. */
+  /** The default worlds of the model checker, smallest first. */
   readonly worlds?: readonly CheckWorld[]
-  /** Planted bugs, which show that the checkers find what they should. */
+  /** Planted bugs: hand-written mutants that show that the checkers work. */
   readonly mutants: readonly Mutant<N>[]
   /**
-   * What a Byzantine node of this protocol may do, beyond what any can (be silent, late or a twin,
-   * corrupt messages).
+   * Byzantine behaviours specific to this protocol. Any node can also be silent, delay or corrupt its
+   * messages, or equivocate as twins.
    */
   readonly attacks: readonly Attack<N>[]
-  /** One step outside what is promised, and what is lost there. Tested: each shows what it says. */
+  /** Runs that break one assumption, and what is lost in them. A test runs each. */
   readonly brokenAssumptions?: readonly BrokenAssumption[]
   /**
-   * The settings of one chaos run, drawn: sizes, networks and parameters that bring out different
-   * corners. They are scenario settings, and must stay within what the protocol assumes.
-   * @param settled what is decided already. The rest must fit it, and is drawn as if this had been
-   * drawn too
+   * Draws the scenario settings of one chaos run (swarm testing): sizes, networks and parameters that
+   * reach different corner cases. They must stay within the protocol's assumptions.
+   * @param settled the settings that are already fixed. The others must fit them, and are drawn as if
+   * these had been drawn too
    */
   swarmSettings?(draw: Random, settled?: SettledSettings): { readonly [setting: string]: unknown }
   /**
@@ -212,34 +211,33 @@ export interface RequestForms {
   write?(body: Uint8Array, signature?: Signature): unknown
   /** Ask the replicated state machine, linearizably. `lease`: by a lease, where the protocol has one. */
   read?(body: Uint8Array, lease: boolean, signature?: Signature): unknown
-  /** Let this node propose a value. One of all proposed values is then decided. */
+  /** Have this node propose a value. One of all proposed values is then decided. */
   propose?(value: Uint8Array): unknown
   /** Change the members. */
   configure?(voters: readonly NodeId[], learners: readonly NodeId[]): unknown
-  /** Hand over the leadership. */
+  /** Transfer leadership. */
   transfer?(to: NodeId | undefined): unknown
-  /** Pay from the asked node's wallet to another's. */
+  /** Pay from the receiving node's wallet to another node's. */
   pay?(to: NodeId, amount: number, fee: number): unknown
 }
 
 /**
- * How clients protect themselves where nodes may lie: whom they ask, and which answers they
- * believe.
+ * How clients protect themselves from Byzantine nodes: whom they ask, and which replies they accept.
  */
 export interface ClientRule {
   /** It asks one node, the leader if it knows it; or every node at once. */
   readonly asks: 'one' | 'all'
-  /** So many nodes must give the same answer before it is believed. */
+  /** How many nodes must send the same reply before the client accepts it. */
   matchingReplies(nodes: number): number
   /** Clients sign their requests, so that no node can make one up: see `signedRequest`. */
   readonly signs: boolean
 }
 
-/** How wrong clocks may be before a promise no longer holds. */
+/** The clock error that the protocol tolerates. */
 export interface ClockAssumption {
   /** The largest sudden jump; 0 where no jump is allowed. */
   readonly largestJumpMicros: number
-  /** The fastest drift against true time, either way, in parts in a million. */
+  /** The fastest drift against true time, either way, in parts per million. */
   readonly largestDriftPpm: number
 }
 
@@ -257,8 +255,8 @@ export interface Paper {
 }
 
 /**
- * The code of a Byzantine node: the honest class with what it does wrong, over the same messages. It
- * runs on its own host, so it sees what a real one would see, and cannot sign for another.
+ * The code of a Byzantine node: a subclass of the honest one, with the same messages. It runs on its own
+ * host, so it sees only what a real node would, and cannot sign for another node.
  */
 export interface Attack<N extends AnyNode = AnyNode> {
   /** As typed after the node: `0=equivocate`. */
@@ -279,11 +277,11 @@ export interface ExecutedBatches {
   readonly entries: number
 }
 
-/** A run one step outside of what is promised. */
+/** A run in which one of the protocol's assumptions does not hold. */
 export interface BrokenAssumption {
   /** In a few words, as the title of a test: `n = 3f`, `messages later than Δ`. */
   readonly name: string
-  /** What is taken away and what is lost for it, in one sentence. */
+  /** Which assumption is broken and what is lost as a result, in one sentence. */
   readonly what: string
   /**
    * The settings of the scenario, without protocol and seed. Its `expect` says what is seen: a
@@ -308,13 +306,12 @@ export interface Mutant<N extends AnyNode = AnyNode> {
   /** Scenario settings of a chaos run that make the bug reachable, such as membership changes. */
   readonly scenario?: { readonly [setting: string]: unknown }
   /**
-   * `check`: the explorer finds it, as a test of the protocol's worlds shows. Chaos hardly ever
-   * does, so campaigns leave it out. Where absent, chaos finds it.
+   * `check`: the model checker finds it, as a test of the protocol's worlds shows. Chaos hardly ever
+   * does, so campaigns leave it out. By default, chaos finds it.
    */
   readonly foundBy?: 'check'
   /**
-   * A small world in which the explorer finds it; where absent, the explorer looks in the
-   * protocol's own worlds.
+   * A world in which the model checker finds it (default: the protocol's own worlds).
    */
   readonly world?: CheckWorld
 }

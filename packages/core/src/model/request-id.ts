@@ -1,4 +1,4 @@
 import { natural, struct } from './schema/index.ts'
 
-/** The name of a client's request, as a field: the `RequestId` that a node is asked with. */
+/** The schema type of a `RequestId`. */
 export const requestId = struct({ client: natural, sequence: natural })

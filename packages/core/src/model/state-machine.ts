@@ -2,26 +2,26 @@
  * A replicated state machine: deterministic, and separate from the protocol that orders its
  * commands.
  *
- * The same machine rides on any protocol. A log protocol only ever applies; a chain protocol may
- * have to take back what it applied, and asks for `undo`.
+ * Any state machine works with any protocol. A log protocol only applies commands; a chain protocol
+ * may also have to `undo` them in a reorg.
  */
 export interface StateMachine {
   /** Applies one command and returns the client's result. A malformed command returns an error result; it never throws. */
   apply(command: Uint8Array): Uint8Array
-  /** Answers a question without changing anything. */
+  /** Answers a read-only query. */
   query(question: Uint8Array): Uint8Array
-  /** The whole state as bytes, canonical: equal states give equal bytes. */
+  /** Serialises the whole state. Equal states must give equal bytes. */
   snapshot(): Uint8Array
-  /** Replaces the state by one that `snapshot` returned. */
+  /** Replaces the state with one that `snapshot` returned. */
   restore(snapshot: Uint8Array): void
   /**
-   * For a large state: the bytes that `snapshot` would return at this call, in short pieces. Commands are
-   * applied while the pieces are read, and must not show in them.
+   * For a large state: the bytes that `snapshot` would return at this call, in small chunks. Commands that
+   * are applied while the chunks are read must not affect them.
    */
   pieces?(): Iterable<Uint8Array>
   /**
-   * For a large state: builds the state of a snapshot, cut anywhere, beside the present one. It yields often,
-   * so that the node can go on. The function that it returns puts the new state in place.
+   * For a large state: builds a new state from a snapshot's chunks, without touching the current one. It yields
+   * often, so that the node stays responsive. The returned function installs the new state.
    */
   restoring?(pieces: Iterable<Uint8Array>): Generator<void, () => void>
   /** Reverts the latest command that has not been reverted yet. Only chains need it. */

@@ -1,8 +1,9 @@
 import type { Micros, NodeId } from './identity.ts'
 
 /**
- * How long a node waits before it stands for a leader that is known to be gone. The nodes take turns, a
- * heartbeat apart, which is quicker than a random wait. If that elects nobody, random waits follow.
+ * How long a node waits before it campaigns to replace a leader that is known to be down. The nodes
+ * take turns, one heartbeat apart, which is quicker than a random timeout. If that elects nobody, random
+ * timeouts follow.
  */
 export function successionDelay(
   voters: readonly NodeId[],
@@ -11,6 +12,6 @@ export function successionDelay(
   heartbeat: Micros,
 ): Micros {
   const ahead = voters.filter((voter) => voter < self && voter !== leader).length
-  // The first one waits a little too, until the others have given up the leader.
+  // The first one waits a little too, until the others have given up on the leader.
   return Math.ceil((ahead + 0.25) * heartbeat)
 }

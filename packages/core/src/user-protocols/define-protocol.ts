@@ -17,8 +17,8 @@ import { guardedCallbacks } from './guarded-callbacks.ts'
 import { registerProtocol } from './registry.ts'
 
 /**
- * What a program declares of its own protocol: its name, what may be wrong with its nodes, what it
- * answers, and its class. Everything else in `Protocol` may be declared too, and has a default.
+ * The argument of `defineProtocol`. The name, fault model, shape and class are required. Every other
+ * member of `Protocol` has a default.
  */
 export type ProtocolDeclaration<N extends AnyNode = AnyNode> = Partial<Protocol<N>> &
   Pick<Protocol<N>, 'name' | 'family' | 'shape' | 'node'>
@@ -27,7 +27,7 @@ const families = ['crash', 'byzantine', 'proof-of-work', 'model'] as const
 const shapes = ['decision', 'log', 'chain', 'none'] as const
 
 /**
- * Makes a program's own protocol ready for every host. From then on scenarios may name it.
+ * Validates a user's protocol, fills in the defaults and registers it, so that scenarios can name it.
  * @throws RangeError for what is missing or wrong, in one line
  */
 export function defineProtocol<N extends AnyNode>(
@@ -45,7 +45,7 @@ export function defineProtocol<N extends AnyNode>(
     'name' | 'family' | 'shape' | 'node' | 'requests' | 'narrate' | DeprecatedMember
   > = {
     title: name,
-    summary: 'A protocol of one’s own.',
+    summary: 'A user-defined protocol.',
     faults: faultsOf[family],
     synchrony: family === 'proof-of-work' ? 'synchronous' : 'partially synchronous',
     channels: 'lossy',
@@ -145,8 +145,8 @@ function requestsOf({ name, node }: ProtocolDeclaration): RequestForms {
 const faultsOf = {
   model: 'nodes crash and recover; messages are lost, repeated, delayed and reordered',
   crash: 'nodes crash and recover; messages are lost, repeated, delayed and reordered',
-  byzantine: 'nodes lie; messages are lost, repeated, delayed and reordered',
-  'proof-of-work': 'nodes lie, with less than half of the work',
+  byzantine: 'nodes may be Byzantine; messages are lost, repeated, delayed and reordered',
+  'proof-of-work': 'nodes may be Byzantine, with less than half of the hash power',
 } as const
 
 const resilienceOf = {

@@ -271,8 +271,8 @@ export class ExploredNode<N extends AnyNode> {
     if (before.unsynced.length > 0 || after.unsynced.length > 0) return
     this.#draws.rewind()
     if (localIdentity.equal(this.#run(before, event, 1), after)) return
-    throw new RangeError(
-      "explore: the protocol's state keeps the position of a durable record: set positions to 'counted'",
+    throw new UnsoundProtocol(
+      "the protocol's state keeps the position of a record that is on disk: give its worlds positions: 'counted'",
     )
   }
 

@@ -251,7 +251,7 @@ describe('the order of insertion into sets and maps', () => {
 test('a protocol that keeps positions of durable records is told to have them counted', () => {
   const options = { nodeClass: GossipChain, nodes: 2, bounds: { blocks: 1 }, invariants: [] }
   expect(() => explore(options)).toThrow(
-    "explore: the protocol's state keeps the position of a durable record: set positions to 'counted'",
+    "the protocol's state keeps the position of a record that is on disk: give its worlds positions: 'counted'",
   )
   expect(explore({ ...options, positions: 'counted' }).verdict).toBe('held')
 })

@@ -17,7 +17,7 @@ function asKey<K>(type: Type<K>): Key<K> {
   return type as Key<K>
 }
 
-/** Distinct numbers, texts or nodes. */
+/** A `Set` of numbers, strings or nodes. */
 export function set<T extends number | string>(element: Type<T>): Type<Set<T>> {
   const key = asKey(element)
   return {
@@ -111,8 +111,8 @@ export const ascendingNodes: Type<number[]> = {
 }
 
 /**
- * One value for each node, at the place of its number, or no values at all: an array as papers have
- * it. Unlike in a list, the place names the node, so a renaming moves the values.
+ * An array indexed by node, or an empty one. Unlike in a list, the index identifies a node, so symmetry
+ * reduction permutes the values.
  */
 export function byNode<T>(element: Type<T>): Type<T[]> {
   const values = list(element)
@@ -135,7 +135,7 @@ export function byNode<T>(element: Type<T>): Type<T[]> {
   }
 }
 
-/** Values by number, text or node. */
+/** A `Map` with number, string or node keys. */
 export function map<K extends number | string, V>(
   keyType: Type<K>,
   value: Type<V>,

@@ -52,7 +52,7 @@ export function option<T>(type: Type<T>): Type<T | undefined> {
   }
 }
 
-/** Values in order. */
+/** An array. */
 export function list<T>(element: Type<T>): Type<T[]> {
   boundable(element, 'list')
   const { write, read, size, copy, hash, equal, rename } = element
@@ -118,7 +118,7 @@ export function boundable(
   }
 }
 
-/** Named fields that may be assigned, such as what a leader knows of one follower. */
+/** An object with mutable fields, such as what a leader knows of one follower. */
 export function struct<const F extends Fields>(fields: F): Type<FieldValues<F>> {
   const operations = new FieldOperations(fields)
   type Value = FieldValues<F>
@@ -168,7 +168,7 @@ export interface UnionType<K extends Kinds> extends Type<UnionValue<K>> {
 }
 
 /**
- * One of several kinds of values, told apart by `kind`. Never changed after it was made.
+ * A discriminated union of immutable objects, tagged by `kind`.
  * @throws RangeError for more than 256 kinds, a field named `kind`, or a field that holds a set or a map
  */
 export function union<const K extends Kinds>(alternatives: K): UnionType<K> {

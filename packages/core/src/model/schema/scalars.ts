@@ -44,7 +44,7 @@ export const nodeId: Type<number> = {
   rename: (node, renaming) => renaming[node] ?? node,
 }
 
-/** A safe integer of either sign, zigzag: 0, -1, 1, -2 become 0, 1, 2, 3. Half the range of `natural` either way. */
+/** A signed safe integer, in zigzag encoding: 0, -1, 1, -2 become 0, 1, 2, 3. Half the range of `natural` either way. */
 export const int: Type<number> = {
   ...natural,
   name: 'int',
@@ -67,6 +67,7 @@ function zigzag(value: number): number {
   return value >= 0 ? value * 2 : -value * 2 - 1
 }
 
+/** `true` or `false`. */
 export const bool: Type<boolean> = {
   ...primitive,
   name: 'bool',
@@ -86,6 +87,7 @@ export const bool: Type<boolean> = {
   hash: (hash, value) => mix(hash, value ? 1 : 0),
 }
 
+/** A string, encoded as UTF-8. */
 export const text: Type<string> = {
   ...primitive,
   name: 'text',
@@ -103,7 +105,7 @@ export const text: Type<string> = {
 
 const noBytes = new Uint8Array(0)
 
-/** Bytes that nobody changes after they were made. (Typed arrays cannot be frozen; the trace hash would show a change.) */
+/** A byte array that must not be modified. (Typed arrays cannot be frozen; the trace hash would show a change.) */
 export const bytes: Type<Uint8Array> = {
   name: 'bytes',
   minimumBytes: 1,
@@ -120,6 +122,7 @@ export const bytes: Type<Uint8Array> = {
   rename: unchanged,
 }
 
+/** Whether two byte arrays have the same contents. */
 export function equalBytes(left: Uint8Array, right: Uint8Array): boolean {
   if (left === right) return true
   if (left.length !== right.length) return false
@@ -128,11 +131,11 @@ export function equalBytes(left: Uint8Array, right: Uint8Array): boolean {
 }
 
 /**
- * The longest `bigNatural`: more than any use needs, yet cheap to read when a stranger sends it.
+ * The longest `bigNatural`: more than any use needs, yet cheap to read when an attacker sends it.
  */
 const maxBigBytes = 1_024
 
-/** A natural number of up to 1,024 bytes, such as the work of a chain of blocks: its bytes, highest first. */
+/** A natural number of up to 1,024 bytes, such as the total work of a chain; big-endian. */
 export const bigNatural: Type<bigint> = {
   ...primitive,
   name: 'bigNatural',
@@ -173,8 +176,8 @@ function bigToBytes(value: bigint): Uint8Array {
 }
 
 /**
- * One of a few names, encoded as its place in the list.
- * @throws RangeError for a name that comes twice, or more than 256
+ * One of a few names, encoded as its index in the list.
+ * @throws RangeError for a duplicate name, or more than 256 names
  */
 export function oneOf<const N extends readonly [string, ...string[]]>(
   ...names: N

@@ -92,7 +92,7 @@ export type Infer<S> = S extends Type<infer T> ? T : never
 let freeWriter: Writer | undefined = new Writer()
 
 /**
- * The value as bytes of its own.
+ * Encodes a value into a new byte array.
  * @throws RangeError for a value that the type does not allow
  */
 export function encode<T>(type: Type<T>, value: NoInfer<T>): Uint8Array {
@@ -108,8 +108,8 @@ export function encode<T>(type: Type<T>, value: NoInfer<T>): Uint8Array {
 }
 
 /**
- * The value that these bytes are. The result may hold views of them, so they must not be changed afterwards.
- * @throws DecodeError if they are anything but exactly one value
+ * Decodes a value. The result may hold views of the bytes, so they must not be modified afterwards.
+ * @throws DecodeError unless the bytes are exactly one valid value
  */
 export function decode<T>(type: Type<T>, bytes: Uint8Array): T {
   const reader = new Reader(bytes)
