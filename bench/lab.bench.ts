@@ -18,7 +18,7 @@ if (!chromiumFound) {
 const frames = 120
 const visits = 5
 const calm = 'network=wan&clients=2&think-time=100ms&for=3s&at=2s'
-/** Raft on five nodes with its usual clients has about so many events for each decision. */
+/** Five Raft nodes with the default clients take about this many events per decision. */
 const eventsPerDecision = 20
 
 const site = await buildAndServe()
@@ -71,7 +71,7 @@ async function measureFrames(title: string, scenario: string, budgetMs: number):
   const { page, threadMs } = await open(`#protocol=${scenario}`)
   await page.locator('.verdicts[aria-busy=false]').waitFor()
   await page.evaluate(() => {
-    // Each frame moves the run on by a sixtieth of a second, however long a busy machine takes for it.
+    // Each frame advances the run by 1/60 s, however long a busy machine takes to draw it.
     const request = requestAnimationFrame
     let nowMs: number | undefined
     let latest = 0
@@ -130,7 +130,8 @@ async function measureLongRun(events: number): Promise<void> {
   )
   const medianOf = (list: number[]) =>
     list.toSorted((one, other) => one - other)[list.length >> 1] ?? 0
-  // Several visits tell a moment that is slow from a machine that was busy. Each visit unpacks its window anew.
+  // Repeated visits distinguish a slow moment from a busy machine. Each visit decompresses its window
+  // again.
   const ofMoments = targets.map((_, moment) =>
     medianOf(timesMs.filter((_, turn) => turn % targets.length === moment)),
   )
@@ -143,7 +144,7 @@ async function measureLongRun(events: number): Promise<void> {
   print('memory of the page, without its worker', (usedSize + backingStorageSize) / 1e6, 'MB', 100)
 }
 
-/** Moves the slider to shares of the run. Returns the milliseconds until a frame with a step of each moment is painted. */
+/** Moves the slider to each fraction of the run. Returns how many milliseconds each took to be painted. */
 function jump(page: Page, shares: readonly number[]): Promise<number[]> {
   return page.evaluate(async (wanted) => {
     const slider = document.querySelector('.track input') as HTMLInputElement

@@ -7,8 +7,8 @@ import { homeScene } from './src/page/home-scene.ts'
 import { scenarioOf } from './src/scenario-address.ts'
 
 /**
- * A program that prints the data files of the page, by name. It runs when the page is built. With these files
- * the page can list every protocol and play its first scene before any simulator is loaded.
+ * Prints the lab's data files at build time, keyed by name. They let the page list every protocol and play
+ * its first scene before the simulator has loaded.
  */
 const recorder = new Recorder(planOf(scenarioOf(homeScene)))
 recorder.advance(Number.POSITIVE_INFINITY)

@@ -22,7 +22,7 @@ const pageData: Plugin = {
 const shared =
   /core.src.*[\\/](holders|leader-in-time|deferred-checker|machine|collections|shared|command-cell|session|succession|inline-snapshots)\.ts$/
 
-/** All that is needed at the start is one file: it compresses better than many. */
+/** Everything that is needed at startup goes into one file, which compresses better than many. */
 const rolldownOptions = {
   checks: { ineffectiveDynamicImport: false },
   output: {
@@ -47,7 +47,7 @@ export default defineConfig({
     reportCompressedSize: false,
     outDir: 'dist/app',
     emptyOutDir: true,
-    // The first browsers of each kind with light-dark(): as old as the page may be opened in.
+    // The oldest supported browsers: the first versions that have light-dark().
     target: ['chrome123', 'firefox120', 'safari17.5'],
     rolldownOptions,
     modulePreload: { polyfill: false },

@@ -2,9 +2,9 @@ import type { Micros } from '@quorate/core/model'
 import { parseDuration } from '@quorate/core/simulator'
 import { type Setting, textOf } from './setting-texts.ts'
 
-/** The page reads these settings itself. All others are those of a scenario, and are checked with it. */
+/** The page reads these settings itself. All others belong to the scenario, and are validated with it. */
 const pageSettings = ['at', 'compare', 'challenge', 'learn', 'file', 'film', 'exact']
-/** Each of these says by itself what the page shows. */
+/** Each of these determines the whole screen, so it allows no other setting. */
 const completeSettings = ['learn', 'file', 'film']
 
 /** @throws RangeError for a setting that would have no effect */
@@ -19,7 +19,7 @@ export function checkPageSettings(settings: readonly Setting[]): void {
 }
 
 /**
- * The moment that `at` names: a time as in a scenario, `400ms`, or a number of seconds.
+ * Parses the `at` setting: a duration such as `400ms`, or a number of seconds.
  * @throws RangeError if it is neither
  */
 export function momentOf(settings: readonly Setting[]): Micros | undefined {

@@ -1,4 +1,4 @@
-/** What went wrong, as a line for the page. */
+/** An error as one line of text. */
 export function errorText(error: unknown): string {
   return error instanceof Error ? error.message : String(error)
 }

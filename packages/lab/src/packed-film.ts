@@ -1,6 +1,6 @@
 import type { Recording } from '@quorate/core/recording'
 
-/** A window of a long run, compressed to some 45 bytes an event. */
+/** A window of a long run, compressed to about 45 bytes per event. */
 export interface PackedFilm extends Pick<Recording, 'fromMicros' | 'toMicros' | 'isOver'> {
   readonly bytes: ArrayBuffer
 }
@@ -13,7 +13,7 @@ export async function packed(film: Recording): Promise<PackedFilm> {
   return { fromMicros, toMicros, isOver, bytes: await new Response(stream).arrayBuffer() }
 }
 
-/** Without a `Response`, which would wait for a later task: the page would draw a frame of the old window first. */
+/** Avoids `Response`, which would resolve in a later task and let the page draw one more frame of the old window. */
 export async function unpacked({ bytes }: PackedFilm): Promise<Recording> {
   const { readable, writable } = new DecompressionStream('deflate')
   const writer = writable.getWriter()

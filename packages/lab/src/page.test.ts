@@ -26,7 +26,7 @@ if (!chromiumFound) console.warn(`The tests of the page in a browser are left ou
 describe.skipIf(!chromiumFound)(`the page in a browser${unlessFound}`, { timeout: 600_000 }, () => {
   let site: BuiltPage
   let browser: Browser
-  /** What the page complained of on its console. */
+  /** The errors that the page logged. */
   const complaints: string[] = []
 
   beforeAll(async () => {
@@ -42,7 +42,7 @@ describe.skipIf(!chromiumFound)(`the page in a browser${unlessFound}`, { timeout
     await site?.close()
   })
 
-  /** Opens the page without motion, unless that is asked for: so the cursor is where it will stay. */
+  /** Opens the page with reduced motion by default, so that the cursor stays still. */
   async function open(
     address = '',
     way: 'mouse' | 'keyboard' = 'mouse',

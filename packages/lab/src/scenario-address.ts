@@ -18,9 +18,9 @@ import { type Setting, textOf } from './setting-texts.ts'
 export { fragmentOf, type Setting, settingsOf } from './setting-texts.ts'
 
 /**
- * The scenario of these settings. As on the command line, the seed draws missing settings in chaos,
- * unless the setting `exact` is given.
- * @throws ScenarioError: one line that says what is wrong, where, and what would be right
+ * Converts settings to a scenario. As on the command line, a chaos run draws the missing settings from its
+ * seed, unless `exact` is given.
+ * @throws ScenarioError if a setting is invalid
  */
 export function scenarioOf(settings: readonly Setting[]): Scenario {
   const scenario: { [field: string]: unknown } = {}
@@ -48,7 +48,7 @@ export function scenarioOf(settings: readonly Setting[]): Scenario {
   return scenarioFrom(scenario)
 }
 
-/** The fields of a scenario that no flag can say: see `exactSettings`. */
+/** Parses the scenario fields that no flag can express: see `exactSettings`. */
 function unsaidIn(text: string): object {
   try {
     const fields: unknown = JSON.parse(text || '{}')

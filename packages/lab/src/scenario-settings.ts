@@ -13,8 +13,8 @@ export function settingsIn(scenario: Partial<Scenario>): Setting[] {
 }
 
 /**
- * Settings that give exactly this scenario. With `exact`, chaos draws no further settings. Its value is the
- * JSON of what no flag can say.
+ * Settings that reproduce this scenario exactly. `exact` stops chaos from drawing more settings, and its
+ * value holds, as JSON, the fields that no flag can express.
  */
 export function exactSettings(scenario: Scenario): Setting[] {
   const { steps, interventions = [], byzantine, faults, chaos } = scenario

@@ -9,7 +9,7 @@ import type { ServedFiles } from './lab-server.ts'
 
 const isCheckout = import.meta.url.endsWith('.ts')
 
-/** The files of the page, by their path within it: `index.html`. A checkout builds them if it must. */
+/** The lab's static files, keyed by path: `index.html`. In a checkout, they are rebuilt if they are out of date. */
 export function appFiles(): ServedFiles {
   const folder = fileURLToPath(isCheckout ? appFolder : new URL('lab/', import.meta.url))
   if (isCheckout) buildIfOld(folder)
@@ -21,7 +21,7 @@ export function appFiles(): ServedFiles {
   return new Map(
     paths.map((path) => [
       path.slice(folder.length).replaceAll('\\', '/'),
-      // All at once, so that a page that is open goes on working while a checkout builds the next one.
+      // Read eagerly, so that an open page keeps working while the checkout is rebuilt.
       readFileSync(path),
     ]),
   )

@@ -1,11 +1,11 @@
 import { spawn } from 'node:child_process'
 
-/** Opens an address in the user's browser, if this machine has a screen. It is no error if it has none. */
+/** Opens a URL in the user's browser. Does nothing on a machine without a display. */
 export function openInBrowser(url: string): void {
   const [program, ...words] = opener()
   if (program === undefined) return
   const child = spawn(program, [...words, url], { stdio: 'ignore', detached: true })
-  // The address is printed all the same.
+  // The URL is printed anyway.
   child.on('error', () => {})
   child.unref()
 }
@@ -13,7 +13,7 @@ export function openInBrowser(url: string): void {
 function opener(): string[] {
   const { platform, env } = process
   if (platform === 'darwin') return ['open']
-  // Unlike `start`, it takes an address with & in it as it is.
+  // Unlike `start`, this accepts a URL that contains &.
   if (platform === 'win32') return ['rundll32', 'url.dll,FileProtocolHandler']
   return env.DISPLAY || env.WAYLAND_DISPLAY ? ['xdg-open'] : []
 }

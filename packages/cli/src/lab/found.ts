@@ -2,11 +2,11 @@ import { asTyped } from '../run/run-text.ts'
 import { maxCommand } from '../run/shrunk-text.ts'
 import type { ServedFiles } from './lab-server.ts'
 
-/** What a command found, which the lab can show. */
+/** A command's result that the lab can show. */
 export interface Found {
   /** The command that shows it. */
   readonly command: string
-  /** The address that shows it, relative to the lab's. What the page needs is added to the files. */
+  /** Returns its URL relative to the lab, and adds the files that the page needs to `files`. */
   readonly address: (files: ServedFiles) => string | Promise<string>
 }
 
@@ -16,12 +16,12 @@ export interface FoundFlags {
   readonly csv?: boolean
 }
 
-/** The flag that `showFound` heeds, for commander. */
+/** The commander option that `showFound` reads. */
 export const openFlag = ['--open', 'open the result in the lab'] as const
 
 /**
- * With `--open`, shows it in the lab until Ctrl-C. Else names the command that does, on stderr; not where
- * a program reads the result.
+ * With `--open`, serves the result in the lab until Ctrl-C. Otherwise prints the command that would do so
+ * on stderr, unless the output is for a program.
  */
 export async function showFound(found: Found | undefined, flags: FoundFlags): Promise<void> {
   if (flags.open) {
@@ -36,7 +36,7 @@ export async function showFound(found: Found | undefined, flags: FoundFlags): Pr
 }
 
 async function openLab({ address }: Found): Promise<void> {
-  // Imported only here, since most commands end without it.
+  // Imported lazily, because most commands never open the lab.
   const { showLab } = await import('./show-lab.ts')
   const files: ServedFiles = new Map()
   await showLab(files, await address(files), { open: true, output: process.stderr })

@@ -21,10 +21,7 @@ import type { ServedFiles } from './lab-server.ts'
 import { recordedIn } from './opened-file.ts'
 import { serveOwnProgram } from './own-programs.ts'
 
-/*
- * The address that shows something, relative to that of the lab. What the page needs for that is added to
- * the served files.
- */
+/* Each function returns a URL relative to the lab, and adds the files that the page needs to `files`. */
 
 /** @param subject a protocol, or a file: a scenario, a trace, a counterexample or a history */
 export async function subjectAddress(
@@ -35,7 +32,7 @@ export async function subjectAddress(
   const recorded = isName(subject) || isInline(subject) ? undefined : recordedIn(subject)
   if (recorded === undefined) {
     const scenario = givenScenario(subject, flags)
-    // Refuses what cannot be run before anything is opened.
+    // Reject an invalid scenario before opening the browser.
     planOf(drawnAround(scenario, subject))
     return scenarioAddress(files, scenario, isName(subject))
   }
@@ -52,7 +49,7 @@ export async function subjectAddress(
   )
 }
 
-/** @param isDrawn whether the seed of a chaos run draws what the scenario leaves out, as in an address */
+/** @param isDrawn whether a chaos run draws the missing settings from its seed, as it does in an address */
 export function scenarioAddress(files: ServedFiles, scenario: Scenario, isDrawn: boolean): string {
   if (!isDrawn && !fitsAddress(scenario)) {
     const content = Buffer.from(JSON.stringify(scenario))
@@ -62,7 +59,7 @@ export function scenarioAddress(files: ServedFiles, scenario: Scenario, isDrawn:
   return `#${fragmentOf(settingsIn(scenario))}`
 }
 
-/** @param protocols those that the file names */
+/** @param protocols the protocols that the file refers to */
 export function fileAddress(
   files: ServedFiles,
   name: string,
@@ -75,7 +72,7 @@ export function fileAddress(
   return `#${fragmentOf([['file', path]])}`
 }
 
-/** A history is checked here, with the user's model and flags. The page gets the film of the result. */
+/** The command checks a history with the user's model and flags, and the page gets only a recording of the result. */
 export function historyAddress(files: ServedFiles, report: HistoryReport): string {
   const path = openedPath(basename(report.file))
   files.set(path, Buffer.from(JSON.stringify(recordHistory(report))))
@@ -89,7 +86,10 @@ function serveOwnPrograms(files: ServedFiles, protocols: readonly string[]): voi
   }
 }
 
-/** In an address, the seed draws what is left out of a chaos run. A file says everything itself. */
+/**
+ * Whether an address describes the scenario exactly. For a chaos run it does not: the page would draw the
+ * missing settings.
+ */
 function fitsAddress(scenario: Scenario): boolean {
   const isNote = (field: SettingField) => ['title', '$schema', 'expect'].includes(field)
   return (

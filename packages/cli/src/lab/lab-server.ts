@@ -4,8 +4,8 @@ import { extname } from 'node:path'
 import { UsageError } from '../process/exit-codes.ts'
 
 /**
- * What is served, by its path: `assets/page.js`. Nothing else can be asked for. What may change is read
- * anew each time.
+ * The only files that are served, keyed by path: `assets/page.js`. A function is called for each request,
+ * so its content can change.
  */
 export type ServedFiles = Map<string, Uint8Array | (() => Uint8Array | Promise<Uint8Array>)>
 
@@ -16,12 +16,12 @@ const types: { readonly [extension: string]: string } = {
   '.json': 'application/json',
   '.png': 'image/png',
   '.svg': 'image/svg+xml',
-  // A protocol of one's own, whose types are taken off.
+  // A user's protocol, with its types stripped.
   '.ts': 'text/javascript; charset=utf-8',
   '.woff2': 'font/woff2',
 }
 
-/** The lab loads its own files alone: nothing inline, nothing from elsewhere, and no `eval`. */
+/** The Content Security Policy allows only the lab's own files: nothing inline, no other origin, and no `eval`. */
 const policy = [
   "default-src 'none'",
   "script-src 'self'",
@@ -40,7 +40,7 @@ const headers = {
   'cross-origin-resource-policy': 'same-origin',
   'referrer-policy': 'no-referrer',
   'x-content-type-options': 'nosniff',
-  // Asked for again at each visit: a file may have been changed.
+  // Revalidate on every visit, because a file may have changed.
   'cache-control': 'no-cache',
 }
 
@@ -51,9 +51,9 @@ export interface LabServer {
 }
 
 /**
- * Serves these files to this machine alone.
- * @param port 0 for any that is free
- * @throws UsageError if the port is taken
+ * Serves these files on the loopback interface.
+ * @param port 0 for any free port
+ * @throws UsageError if the port is in use
  */
 export async function serveLab(files: ServedFiles, port: number): Promise<LabServer> {
   const server = createServer((request, response) => void answer(files, request, response))
@@ -95,7 +95,7 @@ async function answer(
   if (file === undefined) return void tell(404, 'There is no such file.')
   try {
     const content = typeof file === 'function' ? await file() : file
-    // What a user opens is data, whatever its name ends with.
+    // An opened file is always served as data, whatever its extension.
     const extension = path.startsWith('opened/') ? '' : extname(path)
     const type = types[extension.replace(/^\.[cm](?=[jt]s$)/, '.')] ?? 'application/octet-stream'
     response
@@ -106,7 +106,7 @@ async function answer(
   }
 }
 
-/** Another site could give its own name this machine's address, and read what is served here. */
+/** Guards against DNS rebinding: another site could resolve its name to this machine and read the served files. */
 function isForThisMachine({ headers: { host = '' } }: IncomingMessage): boolean {
   return /^(127\.0\.0\.1|localhost|\[::1\])(:\d+)?$/.test(host)
 }

@@ -8,15 +8,15 @@ import { historyText } from '../linearizable/history-file.ts'
 import { MemoryLimit } from '../linearizable/memory-limit.ts'
 import { UsageError } from '../process/exit-codes.ts'
 
-/** More does not fit into a page. */
+/** The largest file that the page can open. */
 const mostBytes = 100_000_000
 
-/** What a file holds that the lab can open as it is. */
+/** The kinds of file that the lab opens directly. */
 export type Recorded = 'trace' | 'counterexample' | 'history'
 
 /**
- * Reads a recorded file to see what it is; undefined for a scenario.
- * @throws UsageError that names the file, if it is none of these or is damaged
+ * Detects the kind of a file. Returns undefined for a scenario.
+ * @throws UsageError if the file is damaged or of an unknown kind
  */
 export function recordedIn(path: string): Recorded | undefined {
   const bytes = bytesOf(path)

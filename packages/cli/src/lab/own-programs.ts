@@ -9,9 +9,9 @@ import { withoutTypes } from '../user-files/without-types.ts'
 import type { ServedFiles } from './lab-server.ts'
 
 /**
- * Serves the program of a protocol in a file to the page, and what it imports. It is read anew at each
- * visit, so that a page that is loaded again shows the latest.
- * @param file as it was typed: `./my-protocol.ts`
+ * Serves a user's protocol file and its imports. The file is read for each request, so reloading the page
+ * picks up edits.
+ * @param file the path as the user typed it: `./my-protocol.ts`
  */
 export function serveOwnProgram(files: ServedFiles, file: string): void {
   files.set(decodeURIComponent(ownProgramPath(file)), async () => {
@@ -20,7 +20,7 @@ export function serveOwnProgram(files: ServedFiles, file: string): void {
   })
 }
 
-/** The program without its types, or one that says why it cannot be had. */
+/** The module with its types stripped or, if that fails, a module that throws the reason. */
 function servedProgram(files: ServedFiles, file: string): string {
   try {
     const text = readText(file)
@@ -31,14 +31,14 @@ function servedProgram(files: ServedFiles, file: string): string {
   }
 }
 
-/** Leads each import to where the page finds it. */
+/** Rewrites each import specifier to the path at which it is served. */
 function withServedImports(files: ServedFiles, file: string, program: string): string {
   let served = ''
   let end = 0
   for (const { n: specifier, s: from, e: to } of parse(program, file)[0]) {
     if (specifier === undefined) continue
     const path = `/${servedImport(files, file, specifier)}`
-    // The quotes belong to the place of `import('it')`, and not to that of `import 'it'`.
+    // The lexer's range includes the quotes in `import('it')`, but not in `import 'it'`.
     served += program.slice(end, from) + (/^['"`]/.test(program[from] ?? '') ? `'${path}'` : path)
     end = to
   }
@@ -67,8 +67,8 @@ function servedImport(files: ServedFiles, file: string, specifier: string): stri
 }
 
 /**
- * Serves the names of a part of the library. The library itself is in the page: what is behind the names
- * comes from `own-protocol.ts` of the lab.
+ * Serves a module that re-exports an entry point of the library. The library itself is in the lab's worker:
+ * see `worker/user-protocol.ts` in the lab.
  */
 function serveLibrary(files: ServedFiles, part: string, name: string): string {
   const path = `own/quorate${part}.js`

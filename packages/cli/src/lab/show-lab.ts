@@ -3,7 +3,7 @@ import { openInBrowser } from './browser.ts'
 import { type ServedFiles, serveLab } from './lab-server.ts'
 
 export interface ShowFlags {
-  /** Left out: any that is free. */
+  /** Default: any free port. */
   readonly port?: number
   readonly open?: boolean
   /** Where the address is printed. */
@@ -12,8 +12,8 @@ export interface ShowFlags {
 
 /**
  * Serves the lab until Ctrl-C, and opens it in a browser.
- * @param own files to serve beside the page's
- * @param address of what to show, relative to that of the lab
+ * @param extraFiles files to serve in addition to the lab's
+ * @param address the URL to show, relative to the lab
  */
 export async function showLab(own: ServedFiles, address: string, flags: ShowFlags): Promise<void> {
   for (const [path, file] of appFiles()) own.set(path, file)

@@ -3,8 +3,8 @@ import type { MessageDiagram } from './message-diagram.ts'
 import { diagramOfPath } from './path-diagram.ts'
 
 /**
- * A counterexample as a diagram.
- * @param to how many of its steps are drawn; all of them if left out
+ * Converts a counterexample to a diagram.
+ * @param to how many steps to draw (default: all)
  */
 export function diagramOfCounterexample(
   { protocol: name, property, steps: all, lasso }: Counterexample,

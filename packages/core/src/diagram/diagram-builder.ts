@@ -9,11 +9,11 @@ import type {
   Note,
 } from './message-diagram.ts'
 
-/** A message that was sent, whatever came of it. */
+/** A message that was sent, whether or not it arrived. */
 interface Sending {
   readonly fromLane: number
   readonly toLane: number
-  /** Identifies its content: the same for messages that look alike. */
+  /** A key that is equal for identical messages. */
   readonly content: string
   readonly words: ViewWords
   readonly sent: number | undefined
@@ -23,7 +23,7 @@ interface Sending {
   readonly client?: string
 }
 
-/** A diagram as it grows, moment by moment. */
+/** Builds a diagram one moment at a time. */
 export class DiagramBuilder {
   readonly #lanes: readonly Lane[]
   readonly #moments: (Omit<DiagramMoment, 'marks' | 'notes'> & { marks: Mark[]; notes: Note[] })[] =
@@ -34,7 +34,7 @@ export class DiagramBuilder {
     this.#lanes = lanes
   }
 
-  /** The place of the current moment. */
+  /** The index of the current moment. */
   get now(): number {
     return this.#moments.length - 1
   }
@@ -65,9 +65,9 @@ export class DiagramBuilder {
   }
 
   /**
-   * A message ends in the current moment. If several in flight look like it, it is the one that was
-   * sent first, since nobody can tell them apart. If none does, it was delivered before and is
-   * delivered again, or it was sent before the first step.
+   * Delivers or loses a message in the current moment. Identical messages are indistinguishable, so the
+   * oldest one in flight is chosen. If none is in flight, this is a redelivery, or the message was sent
+   * before the first step.
    */
   end(
     fate: 'delivered' | 'lost',

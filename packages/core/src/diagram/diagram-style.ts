@@ -1,10 +1,10 @@
-/** The colours of a drawing that stands alone: as a page has them, in light and dark. */
+/** The light and dark colours for a standalone SVG file. */
 const colours = `.message-diagram{color-scheme:light dark;
 --paper:light-dark(#fcfcfa,#131517);--ink:light-dark(#16181b,#eeeeec);--ink-2:light-dark(#474c53,#b9bdc2);
 --ink-3:light-dark(#686e76,#8f959c);--rule:light-dark(#e2e2dc,#2b2f33);--lane:light-dark(#aeb2b6,#565b61);
 --fault:light-dark(#b2500b,#f4a052);--violation:light-dark(#c11a2b,#ff7a7a);--violation-bg:light-dark(#fdeeee,#371a1c)}`
 
-/** How the parts of a message diagram look, in the colours of the page that it is in. */
+/** The CSS for a message diagram. It uses the colour variables of the enclosing page. */
 export const diagramStyle = `.message-diagram{display:block;max-width:none;overflow:visible;background:var(--paper)}
 .message-diagram text{font:400 12px/17px system-ui,-apple-system,"Segoe UI",Roboto,"Helvetica Neue",Arial,sans-serif;fill:var(--ink);font-variant-numeric:tabular-nums}
 .message-diagram .who{font-weight:600}
@@ -37,5 +37,5 @@ export const diagramStyle = `.message-diagram{display:block;max-width:none;overf
 .message-diagram .name{font-weight:600;text-anchor:middle}
 .message-diagram .broken{fill:var(--violation-bg)}`
 
-/** For a file of its own. */
+/** The CSS for a standalone SVG file. */
 export const standaloneStyle = `${colours}\n${diagramStyle}`

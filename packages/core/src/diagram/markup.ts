@@ -1,6 +1,6 @@
 import { visibleLines } from '../model/visible-text.ts'
 
-/** Text, escaped for HTML and SVG. They allow no control characters, so these are written out. */
+/** Escapes text for HTML and SVG. Neither allows control characters, so those become visible escapes. */
 export function escaped(text: string): string {
   return visibleLines(text)
     .replaceAll('&', '&amp;')
@@ -9,7 +9,7 @@ export function escaped(text: string): string {
     .replaceAll('"', '&quot;')
 }
 
-/** An element as markup. `content` is markup already. */
+/** Formats an element. `content` must already be markup. */
 export function element(
   name: string,
   attributes: { readonly [name: string]: string | number | undefined },

@@ -1,7 +1,7 @@
 /**
- * Who did what, and who told whom: a run or a path as plain data that any host can draw. Lanes stand
- * side by side, and moments follow each other. Each moment is a step of one node or an event of the
- * world, so that at most one message comes to an end in it.
+ * A message sequence chart (space-time diagram) of a run or a counterexample, as plain data. It has a lane
+ * for each participant and a sequence of moments. A moment is one step of one node, or one fault, so at
+ * most one message is delivered or lost in it.
  */
 export interface MessageDiagram {
   readonly title: string
@@ -14,19 +14,19 @@ export interface MessageDiagram {
 
 /** A node or a client. */
 export interface Lane {
-  /** As it stands in a sentence: `node 0`, `client 2`. */
+  /** Its name in a sentence: `node 0`, `client 2`. */
   readonly name: string
   /** A character or two: `0`, `c2`. */
   readonly label: string
   readonly role: 'node' | 'client'
-  /** What is special about it, such as that it lies. */
+  /** An annotation, such as that the node is Byzantine. */
   readonly note?: string
 }
 
 export interface DiagramMoment {
-  /** As `quorate replay` counts steps or events. */
+  /** The number of the step or event, as in `quorate replay`. */
   readonly number: number
-  /** Virtual time, where there is any. */
+  /** Virtual time; absent in a counterexample. */
   readonly timeMicros?: number
   readonly marks: readonly Mark[]
   readonly notes: readonly Note[]
@@ -48,18 +48,16 @@ export type MarkKind =
 
 /** Something that happens in one lane. */
 export interface Mark {
-  /** The place of its lane. */
+  /** The index of its lane. */
   readonly lane: number
   readonly kind: MarkKind
-  /**
-   * What happens, as it stands after the lane's name: `decides 02`. Empty if other words say it.
-   */
+  /** The text that follows the lane's name: `decides 02`. Empty if a note describes the event. */
   readonly text: string
 }
 
 /** A sentence about a moment. */
 export interface Note {
-  /** `fault`: something was broken. `network`: what became of a message. `violation`: a property does not hold. */
+  /** `fault`: a fault was injected. `network`: a message was duplicated. `violation`: a property is violated. */
   readonly kind: 'fault' | 'network' | 'narration' | 'violation'
   readonly text: string
 }
@@ -75,18 +73,18 @@ export interface Arrow {
   readonly detail: string
   readonly fromLane: number
   readonly toLane: number
-  /** The place of the moment in which it was sent; undefined if that is not shown. */
+  /** The index of the moment in which it was sent; undefined if that moment is not shown. */
   readonly sent: number | undefined
-  /** The place of the moment in which it was delivered or lost; undefined while it is in flight. */
+  /** The index of the moment in which it was delivered or lost; undefined while it is in flight. */
   readonly ended: number | undefined
   readonly fate: Fate
   /** Whether it is a copy that the network made. */
   readonly copy: boolean
-  /** Which client sends or receives it, if the lane stands for several. */
+  /** The client that sends or receives it, if several clients share the lane. */
   readonly client?: string
 }
 
-/** A line of what a moment says. */
+/** One line of the text that describes a moment. */
 export interface MomentLine {
   readonly kind: MarkKind | Note['kind'] | 'receipt' | 'loss' | 'sending'
   /** The name of the lane that did it; empty if none did. */
@@ -94,13 +92,13 @@ export interface MomentLine {
   readonly what: string
   /** More about it, such as the fields of a message. */
   readonly detail: string
-  /** The place of its mark among those of the moment, if it has one. */
+  /** The index of its mark in the moment, if it has one. */
   readonly mark?: number
 }
 
 /**
- * What happens in a moment, in words, in the order in which it is to be read.
- * @param sendings whether it also says what is sent, which is needed where no arrows show it
+ * The lines that describe a moment, in reading order.
+ * @param sendings whether to list the messages that are sent, which is needed if no arrows show them
  */
 export function linesOf(
   diagram: MessageDiagram,
@@ -121,7 +119,7 @@ export function linesOf(
   return [...endings, ...marks, ...sent, ...notes]
 }
 
-/** The same, each line as one text. */
+/** The lines that describe a moment, as strings. */
 export function momentWords(diagram: MessageDiagram, place: number): string[] {
   return linesOf(diagram, place, 'with sendings').map(({ who, what, detail, kind }) => {
     const text = who === '' ? what : `${who} ${what}`
@@ -148,7 +146,7 @@ function endingLine(diagram: MessageDiagram, arrow: Arrow, place: number): Momen
   }
 }
 
-/** The lane, named for the client that is meant if it stands for several. */
+/** The lane, renamed after the arrow's client if several clients share it. */
 function whoIs({ client }: Arrow, lane: Lane | undefined): Lane | undefined {
   return lane?.role === 'client' && client !== undefined ? { ...lane, name: client } : lane
 }
@@ -167,8 +165,8 @@ function sentText({ moments }: MessageDiagram, sent: number | undefined, place: 
 }
 
 /**
- * What is sent in a moment, one line for each kind of message. A request that arrives in the same
- * moment is left out: its receipt says it already.
+ * One line for each kind of message that is sent in a moment. A request that arrives in the same moment is
+ * omitted, because its receipt is already listed.
  */
 function sendingLines({ arrows, lanes }: MessageDiagram, place: number): MomentLine[] {
   const groups = new Map<string, Arrow[]>()
@@ -192,8 +190,8 @@ function sendingLines({ arrows, lanes }: MessageDiagram, place: number): MomentL
 }
 
 /**
- * The messages that had not arrived at the end, in words. Those of one kind that were sent in one
- * step share a line.
+ * Describes the messages that are still in flight at the end. Messages of one kind that were sent in the
+ * same step share a line.
  */
 export function inFlightLines({ arrows, lanes, moments }: MessageDiagram): string[] {
   const groups = new Map<string, Arrow[]>()
@@ -211,8 +209,8 @@ export function inFlightLines({ arrows, lanes, moments }: MessageDiagram): strin
 }
 
 /**
- * When a lane is down: for each outage, the places of the moments in which it begins and ends. The
- * end is undefined if the lane stays down.
+ * For each outage of a lane, the indexes of the moments in which it starts and ends. The end is undefined
+ * if the node never restarts.
  */
 export function outagesOf(
   { moments }: MessageDiagram,

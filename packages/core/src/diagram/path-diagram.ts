@@ -7,23 +7,23 @@ import type { Opening, ReplayedStep, Step } from '../model-checker/index.ts'
 import { DiagramBuilder } from './diagram-builder.ts'
 import type { Lane, MessageDiagram } from './message-diagram.ts'
 
-/** An explored path, and what the diagram says of it. */
+/** A path found by the model checker, with the annotations for its diagram. */
 export interface DrawnPath {
   readonly title: string
   /** How many nodes there are. */
   readonly nodes: number
-  /** The nodes of which two copies act under one name. */
+  /** The nodes that run as twins: two copies with one identity. */
   readonly twins?: readonly NodeId[]
   /** What happened before the path, if anything. */
   readonly opening?: Opening
   /** The nodes that run the code of an attack. */
   readonly attackers?: readonly NodeId[]
   readonly steps: readonly ReplayedStep<AnyNode>[]
-  /** What does not hold at the end, in a sentence. */
+  /** The violation at the end of the path. */
   readonly violation?: { readonly nodes: readonly NodeId[]; readonly text: string }
-  /** The number of the step, from 0, from which the path repeats itself for ever. */
+  /** For a liveness violation, the index of the step at which the cycle starts. */
   readonly lasso?: number
-  /** Says in one sentence what is happening. It is shown whenever it changes. */
+  /** Describes the current state in one sentence, which is shown whenever it changes. */
   readonly narrate?: (nodes: ReadonlyMap<NodeId, AnyNode>) => string
 }
 
@@ -39,9 +39,9 @@ function liesOf({ twins, attackers }: DrawnPath, node: NodeId): string | undefin
 }
 
 /**
- * A path of the explorer as a diagram: the start is moment 0, and the steps are counted from 1. An
- * arrow joins the step that sent a message with the one that delivers it. If messages look alike,
- * the first sent is the first delivered.
+ * Converts a model checker's path to a diagram. The initial state is moment 0, and steps are counted from
+ * 1. An arrow joins the step that sent a message to the step that delivers it. Identical messages are
+ * delivered in the order they were sent.
  */
 export function diagramOfPath(path: DrawnPath): MessageDiagram {
   const lanes = Array.from({ length: path.nodes }, (_, node) => laneOf(node, liesOf(path, node)))

@@ -22,16 +22,16 @@ import {
 import { WatchedRun } from './watched-run.ts'
 
 export interface RunDiagramOptions {
-  /** If left out: what led to the violation, or the last events of a run without one. */
+  /** The events to draw (default: the causes of the violation or, if there is none, the last events). */
   readonly shown?: ShownEvents
-  /** The most events that are drawn, which are the last ones; 160 if left out. */
+  /** Draw at most this many events, from the end (default: 160). */
   readonly most?: number
 }
 
 /**
- * A simulated run as a diagram. The run is repeated for it, since a trace does not keep what
- * messages say.
- * @param experiment as far as it has come; if it kept no events, they are recorded again
+ * Converts a simulated run to a diagram. This replays the run, because a trace does not keep the contents
+ * of messages.
+ * @param experiment the run so far; if it kept no events, they are recorded again
  * @throws RangeError for events that do not exist
  */
 export function diagramOfRun(
@@ -57,8 +57,8 @@ export function eventsToDraw(
 }
 
 /**
- * Draws events of a watched run, which must have come at least to the last of them.
- * @param broken what is violated, if anything is
+ * Draws the selected events of a watched run, which must have reached the last of them.
+ * @param broken the violated property, if any
  */
 export function diagramOfWatched(
   watched: WatchedRun,
@@ -84,10 +84,7 @@ function recordedAgain({ plan, world }: Experiment): Experiment {
   return again
 }
 
-/**
- * Of a short run, all events up to the violation; of a longer one, those that may have caused the
- * violation.
- */
+/** In a short run, all events up to the violation. In a longer one, the violation's causal past. */
 function defaultEvents(
   length: number,
   broken: PropertyReport | undefined,
@@ -126,7 +123,7 @@ class RunDrawing {
   readonly #plan: Plan
   readonly #watched: WatchedRun
   readonly #lanes: RunLanes
-  /** By event, the place of its moment. */
+  /** Maps a trace event to the index of its moment. */
   readonly #places = new Map<number, number>()
   readonly #delivered = new Set<string>()
   #previous: TraceEvent | undefined
@@ -207,10 +204,7 @@ class RunDrawing {
     })
   }
 
-  /**
-   * It is not known when a client asked, only that it was after its last answer. So the request is
-   * drawn within one moment.
-   */
+  /** The trace does not say when a client sent a request, so the request is drawn within one moment. */
   #request({ node, peer }: TraceEvent, content: unknown): void {
     const { now } = this.builder
     this.builder.add({

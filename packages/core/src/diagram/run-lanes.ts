@@ -4,9 +4,9 @@ import type { TraceEvent } from '../simulator/trace.ts'
 import type { Lane } from './message-diagram.ts'
 import { laneOf } from './path-diagram.ts'
 
-/** If there are more nodes, only those have lanes that take part in what is shown. */
+/** With more nodes than this, only those that take part in the shown events get a lane. */
 const maxIdleNodes = 10
-/** If there are more clients, they share a lane. */
+/** With more clients than this, they share one lane. */
 const maxClientLanes = 3
 
 /** The lanes of a run, and which of them belongs to each node and client. */
@@ -20,10 +20,7 @@ export class RunLanes {
   constructor(plan: Plan, clients: number, events: readonly TraceEvent[]) {
     this.#clientCount = clients
     const nodes = new Set<number>()
-    /**
-     * Each client with the number under which it last asked: it takes another one for each new
-     * session.
-     */
+    /** Maps each client to the id in its latest request. A client uses a new id for each session. */
     const asking = new Map<number, number>()
     for (const { kind, node, peer } of events) {
       if (kind !== 'fault') nodes.add(node)
@@ -52,7 +49,7 @@ export class RunLanes {
     return this.#nodes.get(node) as number
   }
 
-  /** The lane of a client, by the number that its request or reply has. */
+  /** The lane of a client, given the peer number in its request or reply. */
   client(peer: number): number {
     return this.#clients.get(this.#clientOf(peer)) as number
   }

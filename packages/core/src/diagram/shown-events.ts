@@ -5,7 +5,7 @@ import type { World } from '../simulator/world.ts'
 /** Which events of a run are to be drawn. */
 export type ShownEvents =
   | { readonly kind: 'range'; readonly from: number; readonly to: number }
-  /** These events, and those that may have caused them. */
+  /** These events and their causal past. */
   | { readonly kind: 'past'; readonly of: readonly number[] }
 
 /** The events that are drawn, in ascending order, and a sentence on those that are left out. */
@@ -14,17 +14,18 @@ export interface Selection {
   readonly omitted: string | undefined
 }
 
-/** The most events that are usually drawn: the last ones. */
+/** By default, at most this many events are drawn, from the end. */
 export const defaultMaxEvents = 160
 /**
- * If a past has more faults than this, it is shown without them; and likewise for losses. They are
- * steps of no node.
+ * Faults and lost messages are not steps of any node. If there are more than this many of either, they are
+ * omitted.
  */
 const maxFaultsOrLosses = 24
 
 /**
- * @param world with its trace and causes
- * @param most how many events are drawn at most: the last ones
+ * Selects the events to draw.
+ * @param world must have recorded its trace and causes
+ * @param most draw at most this many events, from the end
  * @throws RangeError for events that do not exist
  */
 export function selectEvents(world: World, shown: ShownEvents, most: number): Selection {
@@ -88,8 +89,8 @@ function pastOf(world: World, ends: readonly number[]): number[] {
 }
 
 /**
- * The faults before the last event, and the losses of messages that were sent in the past. They
- * explain what did not happen.
+ * The faults before the last event, and the lost messages that were sent in its causal past. They explain
+ * why something did not happen.
  */
 function faultsAndLossesOf(
   { trace, causes }: World,

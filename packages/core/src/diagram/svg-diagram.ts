@@ -11,23 +11,17 @@ import {
 import { arrowHead, circle, cross, markShape, near, path } from './svg-marks.ts'
 
 export interface SvgDiagramOptions {
-  /**
-   * In pixels; the drawing is wider if lanes and words need it. 880 if left out; 350 suits a phone.
-   */
+  /** The width in pixels (default: 880; 350 suits a phone). It grows if the lanes and the text need more room. */
   readonly width?: number
-  /**
-   * `own`: with colours of its own, as a file needs. `page`: with the colours of its page. `none`:
-   * without any style.
-   */
+  /** `own` embeds colours, for a standalone file. `page` uses the enclosing page's colours. `none` omits all CSS. */
   readonly style?: 'own' | 'page' | 'none'
 }
 
 const defaultWidth = 880
 
 /**
- * A diagram as SVG: lanes side by side, time downwards, and beside them what happens in words.
- * Everything that colours show is shown by shapes as well. Elements that belong to a moment have
- * its place in `data-moment`.
+ * Renders a diagram as SVG: lanes side by side, time running down, and a description beside each moment.
+ * Colour is never the only cue. Elements that belong to a moment have its index in `data-moment`.
  */
 export function svgDiagram(diagram: MessageDiagram, options: SvgDiagramOptions = {}): string {
   const layout = layoutDiagram(diagram, options.width ?? defaultWidth)
@@ -65,9 +59,7 @@ function descriptionOf({ lanes, moments, arrows, omitted }: MessageDiagram): str
   return omitted === undefined ? counts : `${counts} ${omitted}`
 }
 
-/**
- * What lies under a row: a tint if something is violated, and the rule from its lane to its words.
- */
+/** A row's background: a tint for a violation, and the line from the lane to its text. */
 function rowBackground(
   { moments, arrows }: MessageDiagram,
   { lanes, wordsLeft, width }: DiagramLayout,

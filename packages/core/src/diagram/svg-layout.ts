@@ -17,23 +17,23 @@ export interface Box extends Point {
   readonly height: number
 }
 
-/** A part of a line of words, all in one style. */
+/** A run of text in one style. */
 interface Run {
   readonly look: 'who' | 'what' | 'detail' | 'violation' | 'fault' | 'quiet'
   readonly text: string
 }
 
-/** A moment as it is placed. */
+/** The position of a moment. */
 export interface PlacedMoment {
   /** Where its messages leave and end. */
   readonly y: number
   readonly row: Box
   readonly lines: readonly { readonly box: Box; readonly runs: readonly Run[] }[]
-  /** The y of each of its marks: where its words begin. */
+  /** The y of each mark, level with the first line of its text. */
   readonly markYs: readonly number[]
 }
 
-/** A message as it is placed. */
+/** The position of a message. */
 export interface PlacedArrow {
   readonly arrow: Arrow
   readonly from: Point
@@ -75,10 +75,9 @@ const laneMargin = 22
 const labelMargin = 9
 
 /**
- * Where everything is. Rows follow each other, as high as their words are. The kind of a message
- * stands in the row in which it ends, next to the lane that it reaches, so that no two labels can
- * meet.
- * @param width in pixels; it grows if words and lanes would have no room
+ * Lays out a diagram. Each row is as high as its text. A message's label goes in the row where the message
+ * ends, next to the receiving lane, so labels cannot overlap.
+ * @param width in pixels; it grows if the text and the lanes do not fit
  */
 export function layoutDiagram(diagram: MessageDiagram, width: number): DiagramLayout {
   const { lanes, moments, arrows } = diagram
@@ -162,7 +161,7 @@ function lookOf(kind: MomentLine['kind']): Run['look'] {
   }
 }
 
-/** Runs broken into lines between words. */
+/** Wraps runs of text at spaces. */
 function wrappedRuns(runs: readonly Run[], width: number): Run[][] {
   const most = Math.max(8, Math.floor(width / letterWidth))
   const lines: Run[][] = [[]]
@@ -200,7 +199,7 @@ function placeArrow(
   const sentY = arrow.sent === undefined ? undefined : moments[arrow.sent]?.y
   const endY = arrow.ended === undefined ? undefined : moments[arrow.ended]?.y
   if (endY === undefined) {
-    // In flight: only the beginning of its way is drawn.
+    // A message in flight is drawn as a short stub.
     const y = sentY ?? 0
     return { arrow, from: { x: fromX, y }, to: partOf(fromX, y, toX, y + 34, 26), label: undefined }
   }
@@ -225,8 +224,8 @@ function partOf(x: number, y: number, toX: number, toY: number, length: number):
 }
 
 /**
- * Where the label stands: on its line, between the lane that it reaches and the one before. If the
- * line is steep, just above its end.
+ * Positions a label on its arrow, between the receiving lane and its neighbour. If the arrow is steep, the
+ * label goes just above its end.
  */
 function labelOf({ label }: Arrow, from: Point, to: Point, laneGap: number): Box | undefined {
   const width = label.length * labelLetterWidth

@@ -2,7 +2,7 @@ import { element } from './markup.ts'
 import type { MarkKind } from './message-diagram.ts'
 import { distance, type Point } from './svg-layout.ts'
 
-/** The shape of a mark, which shows without colour what happens. */
+/** Each kind of mark has its own shape, so the diagram works without colour. */
 export function markShape(kind: MarkKind, { x, y }: Point): string {
   switch (kind) {
     case 'start':

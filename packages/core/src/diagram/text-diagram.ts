@@ -5,13 +5,13 @@ import { drawArrow, drawMarks, laneRow } from './text-row.ts'
 import { wrappedText } from './wrapped-text.ts'
 
 export interface TextDiagramOptions {
-  /** The most columns of a line; Infinity for no limit. */
+  /** The maximum line length, or Infinity. */
   readonly columns: number
-  /** Draws with nothing but ASCII. */
+  /** Use only ASCII characters. */
   readonly ascii?: boolean
 }
 
-/** The room that words need to be easy to read. */
+/** The width at which the text is comfortable to read. */
 const easyTextWidth = 56
 const narrowestText = 28
 const narrowestLane = 4
@@ -25,14 +25,14 @@ interface Layout {
   /** From lane to lane; 0 if lanes have no room. */
   readonly laneWidth: number
   readonly textWidth: number
-  /** The words stand beside the lanes, or on lines of their own. */
+  /** Whether the text goes beside the lanes, rather than on lines of its own. */
   readonly beside: boolean
 }
 
 /**
- * A diagram as lines of text: a column for each lane, a row for each moment, and beside it what
- * happens in words. A message is drawn in the row in which it ends. The words say when it was sent,
- * unless that was in the row before.
+ * Renders a diagram as text: a column for each lane, a row for each moment, and a description beside each
+ * row. A message is drawn in the row where it ends. The description says when it was sent, unless that was
+ * the previous row.
  */
 export function textDiagram(diagram: MessageDiagram, options: TextDiagramOptions): string[] {
   const layout = layoutOf(diagram, options)
@@ -135,7 +135,7 @@ function timeText(micros: number | undefined): string {
   return micros === undefined ? '' : `${(micros / 1_000_000).toFixed(6)} s`
 }
 
-/** What stands before the lanes. */
+/** The columns to the left of the lanes. */
 function margin({ numberWidth, timeWidth }: Layout, number = '', time = ''): string {
   const clock = timeWidth === 0 ? '' : `${time.padStart(timeWidth)}${' '.repeat(gap)}`
   return `${number.padStart(numberWidth)}${' '.repeat(gap)}${clock}`

@@ -1,7 +1,7 @@
 import { visibleText } from '../model/visible-text.ts'
 import type { MarkKind } from './message-diagram.ts'
 
-/** What a drawing is made of, each character one column wide. */
+/** The characters of a text diagram. Each is one column wide. */
 export interface Pen {
   readonly lane: string
   readonly downLane: string
@@ -15,7 +15,7 @@ export interface Pen {
   readonly toItself: string
   readonly lost: string
   readonly omitted: string
-  /** Writes words with the characters that the pen has. */
+  /** Converts text to this character set. */
   words(text: string): string
   readonly marks: { readonly [K in MarkKind]: string }
 }

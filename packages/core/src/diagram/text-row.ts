@@ -12,7 +12,7 @@ function columnOf(lane: number, { laneWidth }: LaneColumns): number {
   return lane * laneWidth + Math.floor((laneWidth - 1) / 2)
 }
 
-/** The lanes of one row, as they run through it. */
+/** A row that contains only the lanes. */
 export function laneRow(
   columns: LaneColumns,
   pen: Pen,
@@ -55,7 +55,7 @@ function writeLabel(row: string[], label: string, lane: number, { laneWidth }: L
   for (const [i, character] of [...label].entries()) row[start + i] = character
 }
 
-/** Draws the marks of lanes: on the lane or, if that place is taken, beside it. */
+/** Draws each mark on its lane or, if that column is taken, next to it. */
 export function drawMarks(
   row: string[],
   marks: readonly Mark[],

@@ -2,8 +2,8 @@ import { Experiment, type Plan } from '../experiments/index.ts'
 import type { Output } from '../model/output.ts'
 
 /**
- * A run that keeps, for some of its events, what a trace leaves out: what was received, and what
- * nodes put out. Its maker advances the experiment, as far as the last of these events.
+ * A run that keeps what a trace omits for some chosen events: what was received, and the nodes' outputs.
+ * The caller advances the experiment to the last of these events.
  */
 export class WatchedRun {
   readonly experiment: Experiment

@@ -1,6 +1,6 @@
 /**
- * Breaks a text into lines of at most `width` characters: between words but not at a no-break space,
- * and within a word that is longer.
+ * Wraps text at `width` characters. It breaks at spaces, except no-break spaces, and splits words that are
+ * too long.
  */
 export function wrappedText(text: string, width: number): string[] {
   const lines: string[] = []

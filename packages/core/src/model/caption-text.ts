@@ -1,7 +1,7 @@
 import type { NodeId } from './identity.ts'
 import type { FaultState } from './presentation.ts'
 
-/** What the sentences of all protocols are made of, so that they read alike. */
+/** Helpers that the captions of all protocols share, so that they read alike. */
 
 const numberWords = [
   'none',
@@ -19,7 +19,7 @@ const numberWords = [
   'twelve',
 ]
 
-/** How many: `two`, `none`, `31`. In words, so that nobody takes it for the name of a node. */
+/** A count in words, so that it is not mistaken for a node id: `two`, `none`, `31`. */
 export function howMany(count: number): string {
   return numberWords[count] ?? String(count)
 }
@@ -35,12 +35,11 @@ export function listText(parts: readonly string[]): string {
   return `${parts.slice(0, -1).join(', ')} and ${parts.at(-1)}`
 }
 
-/** As the first word of a sentence. */
 export function capital(text: string): string {
   return text.charAt(0).toUpperCase() + text.slice(1)
 }
 
-/** The nodes that a node can talk with now, itself among them: those of its side that are up and run. */
+/** The nodes that a node can currently reach, including itself: those on its side that are neither down nor paused. */
 export function reachedBy(node: NodeId, { sides, down, paused }: FaultState): NodeId[] {
   const reached = new Set([node])
   for (const side of sides) if (side.includes(node)) for (const other of side) reached.add(other)

@@ -3,7 +3,7 @@ import { campaignScenario, Experiment, planOf } from '../experiments/index.ts'
 import { catalogue } from './catalogue.ts'
 import { CaptionedRun } from './testing/captioned-run.ts'
 
-/** So much fits beside a node, on a cell, in a line and in the sentence above the picture. */
+/** The longest texts that fit in the lab's layout. */
 const most = { role: 24, message: 100, title: 70, reason: 260 }
 
 test.each(catalogue.filter(({ presentation }) => presentation !== undefined))(

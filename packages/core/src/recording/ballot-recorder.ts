@@ -7,13 +7,13 @@ interface Ballot extends RecordedBallot {
   readonly accepted: BallotMoment[]
 }
 
-/** Keeps who has promised each ballot, and accepted in it. */
+/** Records which nodes promised each ballot, and which accepted a value in it. */
 export class BallotRecorder {
   readonly #ballots = new Map<number, Ballot>()
 
   look(node: NodeId, glance: BallotSummary, atMicros: Micros): void {
     const { accepted, promised } = glance
-    // The promise that comes with an acceptance was never given by itself.
+    // Accepting a ballot implies a promise, but the node never sent that promise separately.
     if (promised > 0 && accepted?.ballot !== promised) {
       note(this.#ballot(promised, glance).promised, node, atMicros)
     }

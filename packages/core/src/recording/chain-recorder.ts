@@ -3,22 +3,22 @@ import { rosenfeldProbability } from '../experiments/reproduction/nakamoto/doubl
 import type { BlockSummary, ChainSummary, Micros, NodeId } from '../model/index.ts'
 import type { RecordedBlock, RecordedChain, RecordedTip, ReversalRisk } from './family-recording.ts'
 
-/** A window begins with so many blocks before the tips of the nodes. */
+/** How many blocks before the nodes' tips a window starts with. */
 const blocksBefore = 24
-/** The depths for which a film says how likely a reversal is. */
+/** The greatest confirmation depth for which the probability of a reversal is computed. */
 const deepest = 12
-/** The attacker that people fear, where nobody attacks. */
+/** The hash power of the hypothetical attacker that is assumed when no node attacks. */
 const defaultShare = 0.1
 
-/** Who has how much of the hash power, and who attacks. */
+/** Each node's share of the hash power, and the nodes that attack. */
 export type Miners = Pick<Plan, 'byzantine' | 'hashShares'>
 
-/** Films the tree of blocks, and where each node stands in it. */
+/** Records the tree of blocks, and each node's tip. */
 export class ChainRecorder {
   readonly #nameOf: (id: string) => string
   readonly #hashShares: readonly number[]
   readonly #risk: ReversalRisk
-  /** Who found a block, and when, of the whole run. */
+  /** The miner and the time of each block, across all windows. */
   readonly #found = new Map<
     string,
     { readonly miner: NodeId | undefined; readonly atMicros: Micros }
@@ -26,7 +26,7 @@ export class ChainRecorder {
   readonly #last: ChainSummary[] = []
   #blocks: RecordedBlock[] = []
   #tips: RecordedTip[][] = []
-  /** By id, the place of a block. */
+  /** Maps a block's id to its index in `#blocks`. */
   readonly #places = new Map<string, number>()
 
   constructor(plan: Miners, nameOf: (id: string) => string) {
@@ -67,7 +67,10 @@ export class ChainRecorder {
     this.#tips[node]?.push({ atMicros, ...places })
   }
 
-  /** The place of a block. If it is new, so are maybe some before it: whoever has it first has found it. */
+  /**
+   * Returns a block's index, after adding it and any unknown ancestors. The first node to have a block is
+   * its miner.
+   */
   #place(block: BlockSummary, node: NodeId, atMicros: Micros): number {
     const added: BlockSummary[] = []
     const limit = this.#blocks.length === 0 ? blocksBefore : Number.POSITIVE_INFINITY

@@ -31,8 +31,9 @@ import type {
 import { hueOf, outputTitle, turnOf } from './step-words.ts'
 
 /**
- * A counterexample as a film. The explorer knows no time, so each step takes one second.
- * @throws RangeError if its steps do not break its property
+ * Converts a counterexample to a recording. The model checker has no notion of time, so each step takes one
+ * second.
+ * @throws RangeError if its steps do not violate its property
  */
 export function recordCounterexample(
   found: Counterexample,
@@ -73,7 +74,7 @@ export function recordCounterexample(
   }
 }
 
-/** A reference model is no protocol, and declares no looks. */
+/** A reference model is not a protocol, so it has no presentation. */
 const modelPresentation: Presentation = {
   summary: () => ({ standing: 'follows', role: '' }),
   message: () => ({ sense: 'carries', text: '' }),
@@ -96,7 +97,10 @@ class PathRecorder {
   readonly #messages: RecordedMessage[] = []
   readonly #marks: RecordedMark[] = []
   readonly #told: Recording['told'][number][] = []
-  /** The places of the messages in flight, by what they say. The first sent is the first to arrive. */
+  /**
+   * The indexes of the messages in flight, keyed by content. Identical messages arrive in the order they
+   * were sent.
+   */
   readonly #inFlight = new Map<string, number[]>()
 
   constructor(options: ExploreOptions, opening: Nodes, endMicros: Micros) {
@@ -175,7 +179,7 @@ class PathRecorder {
     return this.#nodes[node]?.glances.at(-1)?.glance
   }
 
-  /** Notes what all nodes look like. Returns the changed fields of each. */
+  /** Records the state of every node, and returns the fields that changed in each. */
   #look(nodes: Nodes, atMicros: Micros): RecordedChange[][] {
     const all = [...this.#nodes.keys()]
     const down = all.filter((id) => !nodes.has(id))
@@ -205,7 +209,7 @@ class PathRecorder {
       kind: wordsOf(message).label,
       glance: { sense: 'beat', period: hueOf(this.#summaryOf(from)), text: viewText(message) },
       sentMicros,
-      // Unless a step takes it, it is still on its way at the end.
+      // Unless a step delivers or drops it, it is still in flight at the end.
       arrivesMicros: 2 * this.#endMicros,
       lost: undefined,
       name: '',
@@ -217,7 +221,7 @@ class PathRecorder {
 
   #arrive(envelope: EnvelopeView, isLost: boolean, arrivesMicros: Micros): number {
     const key = JSON.stringify([envelope.from, envelope.to, envelope.message])
-    // What no step has sent was on its way from the start.
+    // A message that no step sent was already in flight in the initial state.
     if (!this.#inFlight.get(key)?.length) this.#send(envelope, 0)
     const place = this.#inFlight.get(key)?.shift() as number
     const message = this.#messages[place] as RecordedMessage

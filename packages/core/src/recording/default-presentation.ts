@@ -2,7 +2,7 @@ import { viewText } from '../experiments/words/view-words.ts'
 import type { NodeSummary, Presentation, Protocol } from '../model/index.ts'
 import type { Type } from '../model/schema/type.ts'
 
-/** What a protocol looks like that does not say so itself: its roles, and its messages in full. */
+/** The presentation of a protocol that declares none: it shows each node's role, and each message in full. */
 export function defaultPresentation(protocol: Protocol): Presentation {
   const { leader, node } = protocol
   const messages = node.schema.message as unknown as Type<unknown>

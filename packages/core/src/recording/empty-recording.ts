@@ -1,6 +1,6 @@
 import type { Recording } from './recording.ts'
 
-/** A film in which nothing happens. */
+/** A recording with no nodes and no steps. */
 export const emptyRecording: Recording = {
   protocol: { name: '', title: '', family: '', shape: 'none', attacks: [] },
   scenario: undefined,

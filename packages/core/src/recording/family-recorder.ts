@@ -5,7 +5,7 @@ import type { FamilyRecording } from './family-recording.ts'
 import { HearsayRecorder } from './hearsay-recorder.ts'
 import { VoteRecorder } from './vote-recorder.ts'
 
-/** Films what a protocol declares beside glances and logs: votes, ballots, hearsay, the tree of blocks. */
+/** Records the optional parts of a presentation: votes, ballots, relayed orders and the tree of blocks. */
 export class FamilyRecorder {
   readonly #presentation: Presentation
   readonly #votes: readonly VoteRecorder[] | undefined
@@ -23,14 +23,14 @@ export class FamilyRecorder {
       presentation.chain && new ChainRecorder(plan, presentation.blockName ?? ((id) => id))
   }
 
-  /** Begins a window. */
+  /** Starts a new window. */
   begin(atMicros: Micros): void {
     for (const votes of this.#votes ?? []) votes.begin(atMicros)
     for (const hearsay of this.#hearsay ?? []) hearsay.begin(atMicros)
     this.#chain?.begin(atMicros)
   }
 
-  /** Notes what has changed of a node that is up. */
+  /** Records what has changed in a node that is up. */
   look(id: NodeId, node: AnyNode, atMicros: Micros): void {
     const { ballot, chain, relayedOrders, votes } = this.#presentation
     if (votes) this.#votes?.[id]?.look(votes(node), atMicros)

@@ -3,7 +3,7 @@ import { planOf, type Scenario } from '../experiments/index.ts'
 import { Recorder } from './recorder.ts'
 import type { Recording } from './recording.ts'
 
-/** The windows of a run. */
+/** Records a run, and returns its windows. */
 function filmed(scenario: Scenario, eventsInWindow?: number): Recording[] {
   const recorder = new Recorder(planOf(scenario), eventsInWindow ? { eventsInWindow } : {})
   const films: Recording[] = []

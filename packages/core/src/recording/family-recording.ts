@@ -1,21 +1,18 @@
 import type { Micros, NodeId, VotesSummary } from '../model/index.ts'
 
-/**
- * What a film has beside glances and logs, for protocols that declare more of their looks. Of each part,
- * undefined where the protocol has nothing of the kind.
- */
+/** The data that only some families of protocols have. A part is undefined if the presentation does not declare it. */
 export interface FamilyRecording {
-  /** By node: the votes on one decision, each time that they have changed for this node. */
+  /** For each node, the votes on a decision, recorded each time they change. */
   readonly votes?: readonly (readonly RecordedVotes[])[] | undefined
   /** The ballots so far, the lowest first. */
   readonly ballots?: readonly RecordedBallot[] | undefined
-  /** By node: what it was told, as it came. A later item replaces the one of the same path. */
+  /** For each node, the orders that it received, oldest first. A later item replaces one with the same path. */
   readonly hearsay?: readonly (readonly RecordedHearsay[])[] | undefined
   readonly chain?: RecordedChain | undefined
   readonly history?: HistoryRecording | undefined
 }
 
-/** The operations of a recorded history. Its processes take the place of nodes. */
+/** The operations of a client history. It has processes instead of nodes. */
 export interface HistoryRecording {
   readonly processes: readonly string[]
   readonly operations: readonly HistoryOperation[]
@@ -26,11 +23,11 @@ export interface HistoryOperation {
   /** `read → 3`. */
   readonly text: string
   readonly callMicros: Micros
-  /** Undefined if it was not answered within the film. */
+  /** Undefined if the operation did not return within the recording. */
   readonly returnMicros: Micros | undefined
-  /** Its number in the order that was found, from 1. */
+  /** Its position in the linearization that was found, counted from 1. */
   readonly number: number | undefined
-  /** Whether it fits into no order. */
+  /** Whether this is the operation that cannot be linearized. */
   readonly isUnplaced: boolean
 }
 
@@ -43,13 +40,13 @@ export interface RecordedBallot {
   readonly number: number
   readonly proposer: NodeId
   readonly needed: number
-  /** What was accepted in it, if anything was. */
+  /** The value that was accepted in this ballot, if any. */
   readonly value: string | undefined
   readonly promised: readonly BallotMoment[]
   readonly accepted: readonly BallotMoment[]
 }
 
-/** When a node promised a ballot, or accepted in it. */
+/** When a node promised or accepted a ballot. */
 export interface BallotMoment {
   readonly node: NodeId
   readonly atMicros: Micros
@@ -62,12 +59,12 @@ export interface RecordedHearsay {
   readonly taken: string | undefined
 }
 
-/** The tree of blocks. Blocks are named by their places in `blocks`, where parents come before their children. */
+/** The tree of blocks. A block is identified by its index in `blocks`, where parents come before their children. */
 export interface RecordedChain {
   readonly blocks: readonly RecordedBlock[]
-  /** By node. */
+  /** One list for each node. */
   readonly tips: readonly (readonly RecordedTip[])[]
-  /** By node: its share of the hash power. */
+  /** Each node's share of the hash power. */
   readonly hashShares: readonly number[]
   readonly risk: ReversalRisk
 }
@@ -76,7 +73,7 @@ export interface RecordedBlock {
   /** `4e77`. */
   readonly name: string
   readonly height: number
-  /** Undefined for the first one that the film has. */
+  /** Undefined for the oldest block in the window. */
   readonly parent: number | undefined
   readonly miner: NodeId | undefined
   readonly foundMicros: Micros
@@ -84,18 +81,21 @@ export interface RecordedBlock {
 
 export interface RecordedTip {
   readonly atMicros: Micros
-  /** Where its chain ends. */
+  /** The last block of its chain. */
   readonly tip: number
-  /** What it mines on: another block than the tip where it does so in secret. Undefined for one that mines not. */
+  /**
+   * The block that it is extending. This differs from the tip if it mines in secret, and is undefined if it
+   * does not mine.
+   */
   readonly minesOn: number | undefined
 }
 
-/** How likely it is that an attacker undoes a payment. */
+/** The probability that an attacker reverses a payment. */
 export interface ReversalRisk {
   /** The attacker's share of the hash power. */
   readonly share: number
-  /** Whether somebody in this run has that share and attacks; else it is an example. */
+  /** Whether the run really has such an attacker. Otherwise the share is only an example. */
   readonly isReal: boolean
-  /** By the number of blocks from the one with the payment on. */
+  /** Indexed by the number of confirmations. */
   readonly byDepth: readonly number[]
 }

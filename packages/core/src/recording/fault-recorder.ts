@@ -9,7 +9,7 @@ type Open = { -readonly [K in keyof FaultInterval]: FaultInterval[K] } & {
   readonly action: FaultAction
 }
 
-/** The faults of a run so far, each with the time at which it ended or will. */
+/** Records the faults of a run, each with the time at which it ended or will end. */
 export class FaultRecorder {
   readonly #all: Open[] = []
   readonly #nodes: readonly NodeId[]
@@ -18,7 +18,7 @@ export class FaultRecorder {
     this.#nodes = nodes
   }
 
-  /** Notes what has struck since the last call, given everything that has struck. Returns what is new. */
+  /** Takes all faults injected so far, and records and returns the new ones. */
   note(strikes: readonly Strike[]): readonly Strike[] {
     const latest = strikes.slice(this.#all.length)
     for (const strike of latest) {
@@ -38,7 +38,7 @@ export class FaultRecorder {
     return latest
   }
 
-  /** A fault may end others before their time. */
+  /** A heal or a restart ends earlier faults ahead of their schedule. */
   #end(action: FaultAction, nodes: readonly NodeId[], atMicros: Micros): void {
     for (const fault of this.lasting(atMicros)) {
       const isHealed = action.kind === 'heal' && networkFaults.includes(fault.action.kind)
@@ -50,7 +50,7 @@ export class FaultRecorder {
     }
   }
 
-  /** Everything was healed for good. */
+  /** Ends every fault that is still in effect. */
   endAll(atMicros: Micros): void {
     for (const fault of this.lasting(atMicros)) fault.endMicros = atMicros
   }
@@ -59,7 +59,7 @@ export class FaultRecorder {
     return this.#all.filter(({ endMicros }) => endMicros === undefined || endMicros > atMicros)
   }
 
-  /** What the world has noted of a fault, in plain words. */
+  /** Converts a fault's trace entry to a step title. */
   titleOf(noted: string): string {
     if (noted === 'heal for good') return 'everything is healed'
     const end = 'end of '
@@ -69,12 +69,12 @@ export class FaultRecorder {
     return isEnd ? `over: ${text}` : text
   }
 
-  /** Whether any cut is in force. */
+  /** Whether the network is partitioned at this time. */
   isCut(atMicros: Micros): boolean {
     return this.lasting(atMicros).some(({ sides }) => sides.length > 0)
   }
 
-  /** Those of a window. */
+  /** The faults that overlap a window. */
   between(fromMicros: Micros, toMicros: Micros): FaultInterval[] {
     return this.#all
       .filter(

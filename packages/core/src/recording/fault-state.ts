@@ -2,8 +2,9 @@ import type { NodeId, FaultState } from '../model/index.ts'
 import type { World } from '../simulator/world.ts'
 
 /**
- * What the nodes of a world cannot know of it, and who watches can.
- * @param isCut whether any link may be cut: to look for sides takes long where there are many nodes
+ * The faults that are currently in effect in a simulated world.
+ * @param isCut pass false if no link is cut, because finding the partitions is slow when there are many
+ * nodes
  */
 export function faultStateOf(world: World, isCut = true): FaultState {
   const { hosts, options, nowMicros } = world
@@ -17,7 +18,7 @@ export function faultStateOf(world: World, isCut = true): FaultState {
   }
 }
 
-/** The groups of nodes that reach each other, both ways. They may overlap. */
+/** The groups of nodes that can reach each other in both directions. Groups may overlap. */
 function sidesOf({ hosts, network }: World): readonly (readonly NodeId[])[] {
   const nodes = hosts.map(({ self }) => self)
   const sides = new Map<string, readonly NodeId[]>()

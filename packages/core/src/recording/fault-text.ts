@@ -4,7 +4,7 @@ import type { Strike } from '../simulator/faults/fault-driver.ts'
 import { formatDuration, formatShare } from '../simulator/faults/units.ts'
 import type { MessageName } from '../simulator/in-flight/message-name.ts'
 
-/** What a fault does, in a few plain words: `cut 0 1 from 2 3 4`, `crash 1`. */
+/** A short description of a fault: `partition 0 1 from 2 3 4`, `crash 1`. */
 export function faultText(strike: Strike): string {
   const { action, nodes } = strike
   const whom = nodes.length === 0 ? 'nobody' : listText(nodes.map(String))

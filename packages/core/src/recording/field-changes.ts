@@ -4,7 +4,7 @@ import type { Type } from '../model/schema/type.ts'
 import type { RecordedChange } from './recording.ts'
 import { shownSizeOf, sizeText, valueText } from './value-text.ts'
 
-/** What is kept of a collection that is shown by its size alone. To copy it at each step would take too long. */
+/** Replaces a collection of which only the size is shown. Copying the collection at every step would be too slow. */
 class Counted {
   readonly size: number
 
@@ -13,19 +13,19 @@ class Counted {
   }
 }
 
-/** Tells what each step of one node changed. */
+/** Computes which fields of a node changed in each step. */
 export class FieldChanges {
-  /** By field: its value at the last call, and the text of that if it was needed. */
+  /** For each field, its value at the last call, and that value as text if it has been formatted. */
   #kept: unknown[] | undefined = undefined
   #texts: (string | undefined)[] = []
 
-  /** The node is gone: the next one is another. */
+  /** Call this when the node crashes: after a restart it is a new object. */
   forget(): void {
     this.#kept = undefined
     this.#texts = []
   }
 
-  /** What has changed since the last call. What would read the same is left out. */
+  /** The fields that have changed since the last call, except those whose text is the same. */
   since(node: AnyNode): RecordedChange[] {
     const { names, types } = (node.constructor as unknown as AnyNodeClass).state
     const fields = node as unknown as FieldObject

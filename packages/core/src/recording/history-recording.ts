@@ -11,22 +11,23 @@ import { type Caption, type Micros, microsPerSecond } from '../model/index.ts'
 import { emptyRecording } from './empty-recording.ts'
 import type { RecordedVerdict, Recording, RecordingStep } from './recording.ts'
 
-/** A recorded history, and what the check found. */
+/** A client history, and the result of its linearizability check. */
 export interface CheckedHistory {
   /** For each command that was checked, the recorded operation that it comes from. */
   readonly origins: ReadonlyMap<unknown, RecordedOperation>
   readonly parts: readonly HistoryPart<unknown, unknown>[]
   readonly outcome:
     | LinearizabilityVerdict<unknown, unknown>
-    /** The check ended before it knew which operation fails. */
+    /** The check stopped before it identified the failing operation. */
     | { readonly verdict: 'violated'; readonly part: string; readonly unplaced: undefined }
 }
 
 const mostOperations = 200
 
 /**
- * One part of a history as a film: the operations up to the one that fits into no order, or else the first
- * ones. Each call and each answer is a step of one second.
+ * Converts one partition of a history to a recording. It contains the operations up to the one that cannot
+ * be linearized or, if there is none, the first operations. Each call and each return is a step of one
+ * second.
  */
 export function recordHistory(checked: CheckedHistory): Recording {
   const { part, order, unplaced, status, told } = findingOf(checked)
@@ -117,14 +118,14 @@ function recordedOf(
   return operations.flatMap(({ command }) => origins.get(command) ?? [])
 }
 
-/** A call or an answer. */
+/** The call or the return of an operation. */
 interface Edge {
   readonly operation: RecordedOperation
   readonly isAnswer: boolean
   readonly place: number
 }
 
-/** A call comes before an answer of the same time: the two operations overlap. */
+/** A call sorts before a return with the same timestamp, because the two operations overlap. */
 function edgesOf(operations: readonly RecordedOperation[]): Edge[] {
   const calls = operations.map((operation) => ({
     operation,

@@ -1,12 +1,15 @@
 import type { LogCell, LogSummary, Micros } from '../model/index.ts'
 import type { RecordedLog } from './recording.ts'
 
-/** Of a longer log, a window begins with so many of its last entries. */
+/** A window starts with at most this many entries from the end of the log. */
 const maxEntries = 24
-/** So many entries after the committed ones are compared at each step, and all of them when the log grows otherwise than at its end. */
+/**
+ * How many uncommitted entries are compared at each step. All are compared if the log changes other than by
+ * appending.
+ */
 const fewEntries = 32
 
-/** Films the log of one node, as changes. */
+/** Records one node's log as a sequence of changes. */
 export class LogChanges {
   filmed: RecordedLog[] = []
   #cells = new Map<number, LogCell>()
@@ -14,7 +17,7 @@ export class LogChanges {
   #lastIndex = 0
   #committedIndex = 0
 
-  /** Begins a window with the log as it is. */
+  /** Starts a new window with the current log. */
   begin(log: LogSummary | undefined, atMicros: Micros): void {
     // A node that is down keeps the log that it had.
     const shown = log ?? this.#known()
@@ -38,11 +41,11 @@ export class LogChanges {
     }
   }
 
-  /** Notes what has changed since the last look. */
+  /** Records what has changed since the last call. */
   look(log: LogSummary, atMicros: Micros): void {
     const firstIndex = Math.max(log.firstIndex, Math.min(this.#firstIndex, log.lastIndex + 1))
     const { lastIndex, committedIndex } = log
-    // A snapshot may have taken the place of entries that this node never had.
+    // A snapshot may have replaced entries that this node never had.
     const keep = Math.max(firstIndex - 1, this.#unchangedUpTo(log, firstIndex))
     const isSame =
       keep === this.#lastIndex &&
@@ -62,7 +65,7 @@ export class LogChanges {
     this.filmed.push({ atMicros, firstIndex, keep, added, committedIndex })
   }
 
-  /** The last entry up to which the log is as it was. What was committed does not change. */
+  /** The index up to which the log is unchanged. Committed entries are assumed not to change. */
   #unchangedUpTo(log: LogSummary, firstIndex: number): number {
     const end = Math.min(this.#lastIndex, log.lastIndex)
     const start = Math.max(firstIndex, Math.min(this.#committedIndex, end) + 1)

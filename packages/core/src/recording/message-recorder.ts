@@ -4,22 +4,22 @@ import type { Strike } from '../simulator/faults/fault-driver.ts'
 import { formatMessageName } from '../simulator/in-flight/message-name.ts'
 import type { RecordedMessage } from './recording.ts'
 
-/** A message that is on its way. */
+/** A message in flight. */
 interface Open {
   readonly content: unknown
   filmed: { -readonly [K in keyof RecordedMessage]: RecordedMessage[K] }
-  /** Its place in the present window. */
+  /** Its index in the current window. */
   place: number
 }
 
-/** Films the messages of a run. A window begins with those that are on their way. */
+/** Records the messages of a run. A window starts with the messages that are in flight. */
 export class MessageRecorder {
   filmed: RecordedMessage[] = []
   readonly #type: AnyNodeClass['schema']['message']
   readonly #presentation: Presentation
   /** By receiver. */
   readonly #open = new Map<NodeId, Open[]>()
-  /** A broadcast sends one object to all: it is looked at once. */
+  /** The last summary is cached, because a broadcast sends the same object to every node. */
   #glanced: { readonly message: unknown; readonly glance: MessageSummary } | undefined
 
   constructor({ schema }: AnyNodeClass, presentation: Presentation) {
@@ -38,8 +38,8 @@ export class MessageRecorder {
   }
 
   /**
-   * The network has taken a message.
-   * @returns its place; undefined for what a node sends to itself
+   * Records a message that the network has accepted.
+   * @returns its index, or undefined if a node sent it to itself
    */
   take(taken: Taken): number | undefined {
     const { from, to, message, lostBecause } = taken
@@ -65,12 +65,12 @@ export class MessageRecorder {
     return place
   }
 
-  /** A node has received a message. Returns its place; undefined if it is not known. */
+  /** Records a delivery. Returns the message's index, or undefined if the message is unknown. */
   receive(from: NodeId, to: NodeId, message: unknown, atMicros: Micros): number | undefined {
     return this.#close(from, to, message, atMicros)?.place
   }
 
-  /** A message was lost on its way. One that the network never took is not known yet. */
+  /** Records the loss of a message in flight. A message that the network refused is not known here yet. */
   lose(from: NodeId, to: NodeId, message: unknown, atMicros: Micros): void {
     const one = this.#close(from, to, message, atMicros)
     if (one) one.filmed.lost = 'loss'
@@ -85,7 +85,7 @@ export class MessageRecorder {
     return one
   }
 
-  /** A hand has reached for a message on its way. What it made late or early is known once that arrives. */
+  /** Records an intervention that delayed, delivered or duplicated a message in flight. */
   reached({ action, arrivesMicros }: Strike): void {
     if (arrivesMicros === undefined || !('message' in action)) return
     const { to } = action.message
@@ -100,7 +100,7 @@ export class MessageRecorder {
     }
   }
 
-  /** Forgets the messages that have arrived while nobody was filming. */
+  /** Forgets the messages that arrived while the recorder was skipping. */
   forgetArrived(nowMicros: Micros): void {
     for (const [node, open] of this.#open)
       this.#open.set(
@@ -109,7 +109,7 @@ export class MessageRecorder {
       )
   }
 
-  /** A node is down, or was until now: what has arrived meanwhile is lost. */
+  /** Marks as lost the messages that reached a node while it was down. */
   wasDown(node: NodeId, nowMicros: Micros): void {
     const open = this.#open.get(node)
     if (!open) return

@@ -8,7 +8,7 @@ import type { RecordedChange, RecordedNodeState } from './recording.ts'
 
 type Shown = Pick<RecordedNodeState, 'glance' | 'twin'>
 
-/** Films one node: what it looks like, its log, and what each step changes. */
+/** Records one node: its summary, its log, and the fields that each step changes. */
 export class NodeRecorder {
   glances: RecordedNodeState[] = []
   readonly log = new LogChanges()
@@ -17,7 +17,7 @@ export class NodeRecorder {
   readonly #presentation: Presentation
   readonly #fields = new FieldChanges()
   #last: Shown = { glance: undefined }
-  /** The same as text, to compare the next one with. */
+  /** `#last` as JSON, for comparison with the next summary. */
   #text = ''
 
   constructor(world: World, id: NodeId, presentation: Presentation) {
@@ -30,12 +30,12 @@ export class NodeRecorder {
     return this.#host.self
   }
 
-  /** What it looks like now. */
+  /** The node's latest summary. */
   get glance(): NodeSummary | undefined {
     return this.glances.at(-1)?.glance
   }
 
-  /** The records that its disk has, or is writing. */
+  /** The position of its disk, including writes in progress. */
   get written(): number {
     return this.#host.disk.position
   }
@@ -44,7 +44,7 @@ export class NodeRecorder {
     return this.#host.node === undefined
   }
 
-  /** Begins a window. */
+  /** Starts a new window. */
   begin(atMicros: Micros): void {
     const last = this.glances.at(-1)
     this.glances = []
@@ -54,7 +54,7 @@ export class NodeRecorder {
     this.look(atMicros)
   }
 
-  /** Notes what has changed since the last look, and returns the changed fields. */
+  /** Records what has changed since the last call, and returns the changed fields. */
   look(atMicros: Micros): RecordedChange[] {
     const { node, paused } = this.#host
     const condition = node === undefined ? 'down' : paused ? 'paused' : 'up'
@@ -82,7 +82,7 @@ export class NodeRecorder {
     return this.#fields.since(node)
   }
 
-  /** What it does in place of following the protocol, if it does not. */
+  /** The node's Byzantine strategy, if one is active. */
   #lies(atMicros: Micros): string | undefined {
     const strategy = this.#world.options.byzantine.get(this.id)
     if (!strategy) return undefined
@@ -90,7 +90,7 @@ export class NodeRecorder {
     return sinceMicros <= atMicros ? formatStrategy(lie) : undefined
   }
 
-  /** What is shown of it. As long as that stays the same it is the same object, which takes no more memory. */
+  /** The summaries of the node and its twin. Returns the same object while they are unchanged, to save memory. */
   #shown(): Shown {
     const { summary: lookAt } = this.#presentation
     const glance = this.#host.node && lookAt(this.#host.node)
@@ -107,7 +107,7 @@ export class NodeRecorder {
   }
 
   #add(glance: RecordedNodeState): void {
-    // What happens at one time is seen at once.
+    // Keep only the last of several changes at the same instant.
     if (this.glances.length > 1 && this.glances.at(-1)?.atMicros === glance.atMicros)
       this.glances.pop()
     this.glances.push(glance)

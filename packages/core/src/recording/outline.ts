@@ -1,7 +1,7 @@
 import type { Micros, NodeId, Period } from '../model/index.ts'
 import type { FaultInterval, RecordedMark, Recording } from './recording.ts'
 
-/** A run at a glance: who led, what broke and what was achieved. It stays small however long the run is. */
+/** An overview of a run: its leaders, faults and commits. It stays small however long the run is. */
 export interface Outline {
   readonly reigns: readonly Reign[]
   readonly faults: readonly FaultInterval[]
@@ -15,7 +15,7 @@ export interface Reign {
   readonly period: Period | undefined
 }
 
-/** An outline tells so many parts of a run apart. */
+/** An outline divides a run into this many intervals. */
 const resolution = 400
 
 /**

@@ -14,22 +14,22 @@ import { entries, eventTitle, hueOf, outputTitle, turnOf } from './step-words.ts
 import { Support } from './support.ts'
 import { verdictsAtEnd, verdictsSoFar } from './verdicts.ts'
 
-/** A page unpacks and shows a window of so many events without a wait that anyone notices. */
+/** The lab can decompress and draw a window of this many events without a noticeable delay. */
 export const defaultEventsInWindow = 2_000
 
-/** In a network of more nodes than this, the sentence is not made anew at each step. */
+/** With more nodes than this, the caption is not recomputed at every step. */
 const nodesPerSentence = 16
 
 export interface RecorderOptions {
-  /** A window is full with so many events, or a few more. */
+  /** A window ends after this many events, or a few more (default: 2,000). */
   readonly eventsInWindow?: number
 }
 
 type Step = Omit<RecordingStep, 'sent'> & { readonly sent: number[] }
 
 /**
- * Films a run, window by window. It is the run that the command line does: to be filmed changes nothing
- * of it.
+ * Records a simulated run, one window at a time. Recording does not affect the run, so it has the same
+ * trace hash as on the command line.
  */
 export class Recorder {
   readonly experiment: Experiment
@@ -41,24 +41,24 @@ export class Recorder {
   readonly #support = new Support()
   #faultState: FaultState
 
-  // What the world has told since the last look.
+  // What the simulator has reported since the last observation.
   readonly #contents = new Map<number, unknown>()
   #taken: Taken[] = []
   readonly #outputs = new Map<number, Output[]>()
 
-  /** How many events were looked at. */
+  /** How many trace events have been processed. */
   #seen = 0
   #committedIndex = 0
   #isSkipping = false
 
-  // The present window.
+  // The current window.
   #fromMicros: Micros = 0
   readonly #eventsInWindow: number
   #windowEnd = 0
   #steps: Step[] = []
   #marks: RecordedMark[] = []
   #told: (Caption & { readonly atMicros: Micros })[] = []
-  /** By event, the place of its step. */
+  /** Maps a trace event to the index of its step. */
   readonly #places = new Map<number, number>()
 
   constructor(plan: Plan, options: RecorderOptions = {}) {
@@ -70,7 +70,7 @@ export class Recorder {
       recordTrace: true,
       recordCauses: true,
       onContent: (event, content) => {
-        // A fault comes as text. Faults are followed even while the camera skips.
+        // The content of a fault is a string. Faults are tracked even while skipping.
         if (!this.#isSkipping || typeof content === 'string') this.#contents.set(event, content)
       },
       onTaken: (taken) => this.#taken.push(taken),
@@ -91,8 +91,8 @@ export class Recorder {
   }
 
   /**
-   * Goes on by at most so many events.
-   * @returns true once the window is full or the run is over: then `film` has it
+   * Advances the run by at most `maxEvents` events.
+   * @returns true if the window is full or the run is over; then call `takeWindow`
    */
   advance(maxEvents: number): boolean {
     const { experiment } = this
@@ -107,8 +107,8 @@ export class Recorder {
   }
 
   /**
-   * Runs on by so many events without filming them, which is many times faster. A new window begins there.
-   * It lacks what only the past can tell, such as who found a block.
+   * Advances the run without recording, which is many times faster, and starts a new window there. That
+   * window lacks information that depends on the skipped events, such as who mined a block.
    */
   skip(events: number): void {
     const { experiment } = this
@@ -130,7 +130,7 @@ export class Recorder {
     this.#begin(world.nowMicros)
   }
 
-  /** The window as far as it has come. The next one begins. */
+  /** Returns the current window, and starts the next one. */
   film(): Recording {
     const { experiment } = this
     const { plan, world, isOver } = experiment
@@ -161,7 +161,7 @@ export class Recorder {
 
   #begin(atMicros: Micros): void {
     this.#fromMicros = atMicros
-    // Windows end at the same events, wherever filming began.
+    // Windows end at the same events, no matter where recording started.
     const windows = Math.floor(this.experiment.world.trace.length / this.#eventsInWindow)
     this.#windowEnd = (windows + 1) * this.#eventsInWindow
     this.#steps = []
@@ -175,7 +175,7 @@ export class Recorder {
     this.#tell(atMicros)
   }
 
-  /** Films what has happened since the last look: one step of one node, or a fault with all that it does. */
+  /** Records what has happened since the last call: one step of one node, or a fault and its effects. */
   #look(): void {
     const { trace, nowMicros } = this.experiment.world
     const events: TraceEvent[] = []
@@ -185,7 +185,7 @@ export class Recorder {
       else this.#messages.lose(event.peer, event.node, this.#contents.get(event.event), nowMicros)
     }
     if (events.some(({ kind }) => kind === 'fault')) this.#noteFaults()
-    // Where a node has taken several steps at once, what they changed is seen after the last.
+    // If a node took several steps at once, all the changes are attributed to the last one.
     const last = new Map(events.map((event) => [event.node, event.event]))
     for (const event of events) this.#film(event, last.get(event.node) === event.event)
     for (const taken of this.#taken) this.#take(taken)
@@ -266,7 +266,7 @@ export class Recorder {
     return eventTitle(event, content, message || '', plan, world.options.clients)
   }
 
-  /** The events that one rests on. A timeout rests on none: it is what did not happen that counts. */
+  /** The events that caused this one. A timeout has none, because it is caused by the absence of events. */
   #becauseOf({ event, kind, node }: TraceEvent, isTurn: boolean): number[] {
     const sentIn = this.experiment.world.causes?.of(event) ?? noEvent
     const wrote = kind === 'durable' ? this.#support.writingOf(node) : undefined
@@ -274,7 +274,7 @@ export class Recorder {
     return [...(direct === noEvent ? [] : [direct]), ...(isTurn ? this.#support.of(node) : [])]
   }
 
-  /** The places of the steps of events, as far as they are in this window. */
+  /** The step indexes of those events that are in this window. */
   #placesOf(events: readonly number[]): number[] {
     return events.flatMap((event) => this.#places.get(event) ?? [])
   }
@@ -306,7 +306,7 @@ export class Recorder {
     const told = this.#presentation.caption(this.experiment.world.alive(), this.#faultState)
     const last = this.#told.at(-1)
     if (last?.title === told.title && last.reason === told.reason) return
-    // What happens at one time is told at once.
+    // Keep only the last of several changes at the same instant.
     if (last?.atMicros === atMicros) this.#told.pop()
     this.#told.push({ atMicros, title: told.title, reason: told.reason })
   }

@@ -10,14 +10,15 @@ import type {
 import type { FamilyRecording } from './family-recording.ts'
 
 /**
- * A window of a run, as plain data. A page moves a cursor through it: to look back, to step and to play
- * simulates nothing. All lists are in the order of time, and all places are indexes of these lists.
+ * A window of a run, as plain data. A viewer moves a cursor through it, so stepping and rewinding need no
+ * simulation. Every list is in chronological order, and items refer to each other by their indexes in these
+ * lists.
  */
 export interface Recording {
   readonly protocol: RecordedProtocol
   /**
-   * The scenario as it ran, with all that chaos drew. A counterexample and a history have none. They have no
-   * time either: there, one second stands for one step.
+   * The scenario that ran, including the settings that chaos drew. Undefined for a counterexample or a
+   * history. Those have no time either, so one second represents one step.
    */
   readonly scenario: Scenario | undefined
   readonly nodes: number
@@ -25,20 +26,20 @@ export interface Recording {
   readonly toMicros: Micros
   /** Whether the run has ended by `toMicros`. */
   readonly isOver: boolean
-  /** When the run has ended, or will at the latest: the length of its axis of time. */
+  /** The end of the time axis: when the run ended, or the latest that it can end. */
   readonly endMicros: Micros
   readonly steps: readonly RecordingStep[]
   readonly messages: readonly RecordedMessage[]
-  /** By node. The first is what it was at `fromMicros`. */
+  /** One list for each node, which starts with its state at `fromMicros`. */
   readonly glances: readonly (readonly RecordedNodeState[])[]
-  /** By node; empty where the protocol has no log. */
+  /** One list for each node; empty if the protocol has no log. */
   readonly logs: readonly (readonly RecordedLog[])[]
   readonly family: FamilyRecording
   readonly told: readonly (Caption & { readonly atMicros: Micros })[]
   readonly faults: readonly FaultInterval[]
   readonly marks: readonly RecordedMark[]
   readonly verdicts: readonly RecordedVerdict[]
-  /** Of the whole run; empty until it is over. */
+  /** The hash of the whole run; empty until the run is over. */
   readonly traceHash: string
 }
 
@@ -49,7 +50,7 @@ export interface RecordedProtocol {
   readonly shape: 'decision' | 'log' | 'chain' | 'none'
   /** The name of the planted bug, if the nodes run one. */
   readonly bug?: string
-  /** The names of its own attacks. */
+  /** The names of the protocol's attacks. */
   readonly attacks: readonly string[]
 }
 
@@ -58,20 +59,20 @@ export interface RecordingStep {
   /** Its number in the trace. */
   readonly event: number
   readonly atMicros: Micros
-  /** Undefined for what happens to the network. */
+  /** Undefined for a network event. */
   readonly node: NodeId | undefined
-  /** In plain words: `4 leads term 2`. */
+  /** A short description: `4 leads term 2`. */
   readonly title: string
-  /** The places of the steps that it rests on, the nearest cause first. */
+  /** The indexes of the steps that caused it, the most direct cause first. */
   readonly because: readonly number[]
   readonly changes: readonly RecordedChange[]
-  /** The place of the message that arrived, if one did. */
+  /** The index of the message that was delivered, if any. */
   readonly received: number | undefined
-  /** The places of the messages that it sent. */
+  /** The indexes of the messages that it sent. */
   readonly sent: readonly number[]
 }
 
-/** A field of a node that a step changed, both values as short text. */
+/** A field that a step changed, with its old and new values as short text. */
 export interface RecordedChange {
   readonly field: string
   readonly before: string
@@ -81,11 +82,11 @@ export interface RecordedChange {
 export interface RecordedMessage {
   readonly from: NodeId
   readonly to: NodeId
-  /** As the protocol calls it: `appendEntries`. */
+  /** The protocol's name for it: `appendEntries`. */
   readonly kind: string
   readonly glance: MessageSummary
   readonly sentMicros: Micros
-  /** When it arrives, or would have: it is lost if `lost` says why. */
+  /** When it arrives or, if it is lost, when it would have arrived. */
   readonly arrivesMicros: Micros
   readonly lost: 'cut' | 'loss' | 'down' | undefined
   /** How an intervention names it: `1>0:requestVote#2@152ms`. */
@@ -97,9 +98,9 @@ export interface RecordedNodeState {
   readonly condition: 'up' | 'down' | 'paused'
   /** Undefined while it is down. */
   readonly glance: NodeSummary | undefined
-  /** The glance of the other copy, for a node that is two. */
+  /** The summary of the second copy, if the node runs as twins. */
   readonly twin?: NodeSummary | undefined
-  /** When the timer that its glance names was set, and when it is due. */
+  /** When the timer named in its summary was set, and when it expires. */
   readonly timer: { readonly setMicros: Micros; readonly dueMicros: Micros } | undefined
   readonly lies: string | undefined
 }
@@ -116,17 +117,17 @@ export interface RecordedLog {
 export interface FaultInterval {
   /** As in the scenario: `partition:0,1|2,3,4@2.2s+3s`. */
   readonly spec: string
-  /** In plain words: `cut 0 1 from 2 3 4`. */
+  /** A short description: `partition 0 1 from 2 3 4`. */
   readonly text: string
   readonly atMicros: Micros
-  /** Undefined: it lasts. */
+  /** Undefined if the fault never ends. */
   readonly endMicros: Micros | undefined
   readonly nodes: readonly NodeId[]
-  /** For a cut: the groups that do not reach each other. */
+  /** For a partition: the groups of nodes that cannot reach each other. */
   readonly sides: readonly (readonly NodeId[])[]
 }
 
-/** Something worth going to. */
+/** A notable event that a viewer can jump to. */
 export interface RecordedMark {
   readonly atMicros: Micros
   readonly kind: 'elected' | 'stands' | 'committed' | 'decided' | 'block' | 'client'
@@ -137,12 +138,12 @@ export interface RecordedMark {
   readonly step: number
 }
 
-/** What is known of a property from a time on. */
+/** The status of a property from `atMicros` on. */
 export interface RecordedVerdict {
   readonly property: string
   readonly atMicros: Micros
   readonly status: 'held' | 'pending' | 'inconclusive' | 'violated'
-  /** The assumption or the limit, or what was violated, in a line. */
+  /** One line that describes the violation, or the assumption or limit that prevented a verdict. */
   readonly detail: string
   /** The events that show a violation, by their numbers in the trace. */
   readonly events: readonly number[]

@@ -4,19 +4,19 @@ import { defaultEventsInWindow, Recorder, type RecorderOptions } from './recorde
 import type { Recording } from './recording.ts'
 import { Survey } from './survey.ts'
 
-/** To run without filming is about this many times faster. */
+/** Roughly how many times faster a run is when it is not recorded. */
 const skippingSpeed = 8
 
 /**
- * A run whose windows can be asked for in any order. The camera skips ahead to a later window. For an earlier
- * one the run is done again from its start.
+ * A recording whose windows can be requested in any order. The recorder skips forward to reach a later
+ * window, and replays the run from the start to reach an earlier one.
  */
 export class SeekableRecording {
   readonly survey: Survey
   readonly #plan: Plan
   readonly #eventsInWindow: number
   #recorder: Recorder | undefined
-  /** Where the camera's window begins. */
+  /** The start of the recorder's current window. */
   #fromMicros: Micros = 0
 
   constructor(plan: Plan, { eventsInWindow = defaultEventsInWindow }: RecorderOptions = {}) {
@@ -25,7 +25,7 @@ export class SeekableRecording {
     this.survey = new Survey(plan, eventsInWindow)
   }
 
-  /** How far the work on the window with this moment is, from 0 to 1. */
+  /** The progress towards the window that contains this time, from 0 to 1. */
   shareDone(atMicros: Micros): number {
     const recordedMicros = this.#recorder?.experiment.world.nowMicros ?? 0
     const doneMicros = Math.min(atMicros, this.survey.nowMicros) + recordedMicros
@@ -33,9 +33,10 @@ export class SeekableRecording {
   }
 
   /**
-   * Works on the window that has a moment, or on the last one if the run ends before.
-   * @param maxEvents it returns after the time that so many take to film
-   * @returns undefined until the window is there
+   * Does some of the work for the window that contains `atMicros`, or for the last window if the run ends
+   * earlier.
+   * @param maxEvents limits the call to about the time that recording this many events takes
+   * @returns the window, or undefined if more calls are needed
    */
   advance(atMicros: Micros, maxEvents: number): Recording | undefined {
     const window = this.survey.windowAt(atMicros)
@@ -49,7 +50,7 @@ export class SeekableRecording {
     }
     const recorder = this.#recorder
     const { world } = recorder.experiment
-    // The window before is filmed too, to learn when timers were set and who has voted.
+    // Record the previous window too, to learn when timers were set and who has voted.
     const ahead = (window - 1) * this.#eventsInWindow - world.trace.length
     if (ahead > 0 && !this.showsWholePast) {
       recorder.skip(Math.min(ahead, maxEvents * skippingSpeed))
@@ -63,12 +64,12 @@ export class SeekableRecording {
     return film.isOver || atMicros < film.toMicros ? film : undefined
   }
 
-  /** Frees the memory of the run so far. The next window is filmed from the start. */
+  /** Frees the run's memory. The next request replays it from the start. */
   rewind(): void {
     this.#recorder = undefined
   }
 
-  /** Blocks and ballots are drawn with their whole past, so the camera must see all of it. */
+  /** Blocks and ballots are drawn with their whole history, so the recorder cannot skip events. */
   get showsWholePast(): boolean {
     const { presentation } = this.#plan.protocol
     return Boolean(presentation?.chain ?? presentation?.ballot)

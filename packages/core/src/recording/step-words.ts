@@ -9,9 +9,9 @@ import type { Type } from '../model/schema/type.ts'
 import type { TraceEvent } from '../simulator/trace.ts'
 
 /**
- * What happened in an event, in plain words: `4 hears from 2: votes for it in term 2`.
- * @param content what was received, as the world tells it
- * @param message what a received message says
+ * The title of an event: `4 receives from 2: votes for it in term 2`.
+ * @param content what the node received
+ * @param message the summary of the received message
  */
 export function eventTitle(
   { kind, node, peer, detail }: TraceEvent,
@@ -46,7 +46,7 @@ export function eventTitle(
   }
 }
 
-/** What a client asks for: `put k2 = v5`. */
+/** A client's request as text: `put k2 = v5`. */
 function requestText(type: Type<unknown>, command: unknown): string {
   const body = Object.values(command as object).find((value) => value instanceof Uint8Array)
   return body ? commandWords(toHex(body)).replace(/^'(.*)'$/, '$1') : viewText(type.view(command))
@@ -61,13 +61,13 @@ function answer({ outcome }: Reply, client: string): string {
   }
 }
 
-/** A change of a node that is worth a title, and may be worth a mark. */
+/** A change of role or leader. It becomes the step's title, and possibly a mark. */
 export interface Turn {
   readonly text: string
   readonly mark: 'elected' | 'stands' | undefined
 }
 
-/** The turn that a step has brought: `4 leads term 2`. */
+/** The role change that a step caused, if any: `4 leads term 2`. */
 export function turnOf(
   node: NodeId,
   before: NodeSummary | undefined,
@@ -91,7 +91,7 @@ export function turnOf(
   return { text: `${node} follows ${after.follows}`, mark: undefined }
 }
 
-/** What a node has concluded in a step, for its title; undefined if nothing. */
+/** A title for what a node committed, decided or mined in a step; undefined if there is nothing. */
 export function outputTitle(node: NodeId, outputs: readonly Output[]): string | undefined {
   const committed = outputs.filter((output) => output.kind === 'committed')
   const [first] = committed

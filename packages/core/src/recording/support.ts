@@ -1,20 +1,20 @@
 import type { NodeId, NodeSummary } from '../model/index.ts'
 
-/** Who has agreed to what one node asks for, and in which events the node heard of it. */
+/** The votes that one node has collected, each with the event in which it arrived. */
 interface Agreed {
   readonly what: string
   readonly heard: Map<NodeId, number>
 }
 
 /**
- * Remembers what a step may rest on besides the message that it received: an election rests on all of its
- * votes, and what a disk has on the step that wrote it.
+ * Tracks the indirect causes of steps: an election is caused by all of its votes, and a completed disk
+ * write by the step that started it.
  */
 export class Support {
   readonly #agreed = new Map<NodeId, Agreed>()
   readonly #wrote = new Map<NodeId, { readonly event: number; readonly position: number }>()
 
-  /** A node has taken a step: what it looked like before, and does now. */
+  /** Updates a node's votes from its summary after a step. */
   stepped(node: NodeId, event: number, glance: NodeSummary | undefined): void {
     const { tally, period } = glance ?? {}
     if (!tally) {
@@ -30,7 +30,7 @@ export class Support {
     for (const from of tally.from) if (!agreed.heard.has(from)) agreed.heard.set(from, event)
   }
 
-  /** The events in which a node heard of those who agree with it, the latest first. */
+  /** The events in which a node received its current votes, the latest first. */
   of(node: NodeId): number[] {
     const events = [...(this.#agreed.get(node)?.heard.values() ?? [])]
     return [...new Set(events)].sort((left, right) => right - left)

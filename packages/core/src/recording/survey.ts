@@ -4,25 +4,25 @@ import type { LatencyRange } from '../simulator/index.ts'
 import type { RecordedVerdict } from './recording.ts'
 import { verdictsAtEnd } from './verdicts.ts'
 
-/** What is known of a whole run. */
+/** The results of a complete run. */
 export interface Outcome {
   readonly report: RunReport
   readonly endMicros: Micros
   readonly verdicts: readonly RecordedVerdict[]
   readonly latency: readonly LatencyRange[]
-  /** How the number of decisions grew. Of a long run, these are samples. */
+  /** The number of decisions over time. It is sampled in a long run. */
   readonly growth: readonly { readonly atMicros: Micros; readonly decisions: number }[]
 }
 
 const maxSamples = 1_000
 
-/** Does a run without filming it, to learn quickly how it ends and when each window begins. */
+/** Simulates a run without recording it, to learn quickly how it ends and when each window starts. */
 export class Survey {
   /** Undefined until the run is over. */
   outcome: Outcome | undefined
-  /** How far it has come. */
+  /** The virtual time that the pass has reached. */
   nowMicros: Micros = 0
-  /** It is let go at the end: a long run holds much memory. */
+  /** Released at the end, because a long run holds a lot of memory. */
   #experiment: Experiment | undefined
   readonly #eventsInWindow: number
   readonly #windowStarts: Micros[] = [0]
@@ -34,7 +34,7 @@ export class Survey {
     this.#eventsInWindow = eventsInWindow
   }
 
-  /** Goes on by about so many events, or works on the verdict. */
+  /** Advances by about this many events or, once the run is over, works on the verdict. */
   advance(events: number): void {
     const experiment = this.#experiment
     if (!experiment) return
@@ -57,7 +57,7 @@ export class Survey {
     }
   }
 
-  /** The number of the window that has a moment; undefined until the survey has passed it. */
+  /** The index of the window that contains this time; undefined until the pass has got that far. */
   windowAt(atMicros: Micros): number | undefined {
     if (!this.outcome && this.nowMicros <= atMicros) return undefined
     return this.#windowStarts.findLastIndex((start) => start <= atMicros)

@@ -36,7 +36,7 @@ function listText(size: number, values: Iterable<unknown>): string {
   return (values instanceof Set ? elements.sort((a, b) => a - b) : elements).join(' ')
 }
 
-/** The size of a collection of which `valueText` is sure to show no more. */
+/** A collection's size, if that is all that `valueText` would show of it. */
 export function shownSizeOf(value: unknown): number | undefined {
   if (Array.isArray(value)) {
     const { length } = value
@@ -54,7 +54,7 @@ export function sizeText(size: number): string {
 
 function shortened(whole: string): string {
   if (whole === '') return 'none'
-  // Eight digits tell hashes apart, once the zeros of a proof of work are left out.
+  // Eight digits distinguish hashes, once the leading zeros of a proof of work are removed.
   const text = whole.replace(
     /[0-9a-f]{64,}/g,
     (hash) => `${(hash.replace(/^0+/, '') || hash).slice(0, 8)}…`,

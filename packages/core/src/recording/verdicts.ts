@@ -3,7 +3,7 @@ import { propertiesOf } from '../experiments/properties.ts'
 import { greatestOf } from '../model/index.ts'
 import type { RecordedVerdict } from './recording.ts'
 
-/** What is known of a run's properties while it goes on. Some take long to check: that is done at its end. */
+/** The verdicts while a run is in progress. Properties that are slow to check are checked only at the end. */
 export function verdictsSoFar({ plan }: Experiment): RecordedVerdict[] {
   const begin = { atMicros: 0, events: [], moments: [] }
   const own = propertiesOf(plan).map(({ property, kind }) =>
@@ -26,7 +26,7 @@ export function verdictsSoFar({ plan }: Experiment): RecordedVerdict[] {
   ]
 }
 
-/** What is known of a run's properties once it is over, and since when. */
+/** The verdicts of a finished run, each with the time from which it applies. */
 export function verdictsAtEnd(experiment: Experiment): RecordedVerdict[] {
   const { trace, nowMicros } = experiment.world
   const momentOf = (event: number) => trace.at(event).timeMicros
@@ -37,7 +37,7 @@ export function verdictsAtEnd(experiment: Experiment): RecordedVerdict[] {
     const at = moments.length > 0 ? greatestOf(moments) : nowMicros
     const before = { property, atMicros: 0, events: [], moments: [] }
     const end = { property, atMicros: at, status, detail, events, moments }
-    // What held to the end held all the time.
+    // A safety property that holds at the end held throughout.
     if (kind === 'safety' && status === 'held') return [{ ...end, atMicros: 0 }]
     return kind === 'safety'
       ? [{ ...before, status: 'held', detail: '' } as const, end]

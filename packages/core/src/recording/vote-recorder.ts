@@ -1,20 +1,20 @@
 import type { Micros, VotesSummary } from '../model/index.ts'
 import type { RecordedVotes } from './family-recording.ts'
 
-/** Films the votes that one node hears. What has not changed is the same object, which takes no more memory. */
+/** Records the votes that one node receives. Unchanged phases share one object, to save memory. */
 export class VoteRecorder {
   filmed: RecordedVotes[] = []
-  /** By the subject's number, with its text to compare. */
+  /** The latest votes on each subject, with their JSON for comparison. */
   readonly #known = new Map<number, { readonly text: string; readonly votes: VotesSummary }>()
 
-  /** Begins a window with what is known. */
+  /** Starts a new window with the votes received so far. */
   begin(atMicros: Micros): void {
     this.filmed = [...this.#known.values()].map(({ votes }) => ({ atMicros, votes }))
   }
 
   look(glances: readonly VotesSummary[], atMicros: Micros): void {
     for (const glance of glances) this.#note(glance, atMicros)
-    // What a node does not show any more is over.
+    // Forget the decisions that the node no longer reports.
     const oldest = glances[0]?.subject.number ?? 0
     for (const number of this.#known.keys()) if (number < oldest) this.#known.delete(number)
   }
@@ -30,7 +30,7 @@ export class VoteRecorder {
   }
 }
 
-/** The new votes, with what an earlier glance of the same period had and this one leaves out. */
+/** The new votes, plus the phases that they omit but an earlier summary of the same period had. */
 function merged(before: VotesSummary, now: VotesSummary): VotesSummary {
   if (before.period.number !== now.period.number) return now
   const phases = before.phases.map((old) => {

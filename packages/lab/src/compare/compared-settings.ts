@@ -6,7 +6,7 @@ import { type Setting, settingsOf, textOf } from '../setting-texts.ts'
 export const minCompared = 2
 export const maxCompared = 4
 
-/** One node of four is cut off. All three go on, each at its own price. */
+/** One node of four is isolated. All three protocols keep going, at different costs. */
 export const firstComparison = settingsOf(
   'compare=raft,pbft,hotstuff&fault=partition:0|1,2,3@2.2s+3s',
 )
@@ -28,7 +28,7 @@ export function settingsFor(
   shape: RecordedProtocol['shape'],
   common: readonly Setting[],
 ): Setting[] {
-  // With its usual pace, a chain would find no block in the seconds that the others need.
+  // With its default block interval, a chain would mine no block in the few seconds that the others need.
   const own = shape === 'chain' ? settingsOf('param=targetSpacingSeconds=1') : calmSettings(shape)
   return [
     ['protocol', protocol],

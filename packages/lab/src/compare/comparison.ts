@@ -16,12 +16,12 @@ export interface Column {
   readonly run: Run
 }
 
-/** Soon after the faults that the sentence offers have struck. */
+/** Shortly after the preset faults are injected. */
 const startMicros = 4_500_000
 
-/** Several runs in one world, with one cursor and one hand. */
+/** Several runs under the same conditions, with a shared cursor and shared fault injection. */
 export class Comparison {
-  /** It has the cursor, and the steps of all runs. The runs' own players follow it. */
+  /** Holds the cursor and the steps of all runs. Each run's own player follows it. */
   readonly player = new Player()
   readonly columns = signal<readonly Column[]>([])
   readonly edits: Edits
@@ -76,7 +76,7 @@ export class Comparison {
   }
 }
 
-/** The time that all windows have in common, with every step in it. */
+/** The interval that all current windows cover, with the steps of all runs. */
 function merged(players: readonly Player[]): Recording {
   const films = players.map(({ film }) => film.value)
   const open = films.filter(({ isOver }) => !isOver)

@@ -12,7 +12,7 @@ const figures: { readonly [title: string]: (report: RunReport) => string } = {
     latencyMs ? `${rounded(latencyMs.max)} ms` : '–',
 }
 
-/** What each run came to at its end. */
+/** The final results of each run. */
 export function Results({ columns }: { readonly columns: readonly Column[] }) {
   const reports = columns.map(({ run }) => run.outcome.value?.report)
   return (

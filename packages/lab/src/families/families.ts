@@ -3,21 +3,18 @@ import type { ComponentType } from 'preact'
 import { lazy } from '../page/lazy.tsx'
 import type { FamilyProps } from './reel.ts'
 
-/**
- * What the main screen shows of a family of protocols beside the network and the logs. Each part is loaded
- * when it is needed.
- */
+/** The views that are specific to one family of protocols. Each is downloaded on demand. */
 export interface Family {
   /** The title of its tab. */
   readonly title: string
   readonly View: ComponentType<FamilyProps>
-  /** What stands in the place of the logs, if anything does. */
+  /** A view that replaces the logs. */
   readonly Aside?: ComponentType<FamilyProps>
 }
 
 const votes: Family = { title: 'Votes', View: lazy(() => import('./votes/votes-view.tsx')) }
 
-/** With liars the question is what they can bring about. */
+/** With Byzantine nodes, also show which values can still reach a quorum. */
 const votesWithByzantineNodes: Family = {
   ...votes,
   Aside: lazy(() => import('./votes/who-can-win.tsx')),
@@ -39,7 +36,7 @@ const history: Family = {
   Aside: lazy(() => import('./history/order-found.tsx')),
 }
 
-/** The family that a film has data for; undefined where the network and the logs say all. */
+/** The family that a recording has data for; undefined if the network and the logs are enough. */
 export function familyOf({ family, glances }: Recording): Family | undefined {
   if (family?.votes) {
     return glances.some((list) => list.at(-1)?.lies !== undefined) ? votesWithByzantineNodes : votes

@@ -9,7 +9,7 @@ import { settingsOf, textOf } from '../setting-texts.ts'
 import { type Challenge, challenges, judged } from './challenges.ts'
 import { Contents } from './contents.tsx'
 
-/** The main screen with a task. The address has the moves, so a solution can be shared. */
+/** The main screen with a task. The address contains the user's moves, so a solution can be shared. */
 export default function ChallengeScreen({ address }: { readonly address: PageAddress }) {
   const wanted = textOf(address.settings, 'challenge')
   const challenge = challenges.find(({ name }) => name === wanted)

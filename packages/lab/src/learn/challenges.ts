@@ -1,7 +1,7 @@
 import type { RunReport } from '@quorate/core/experiments'
 import { fragmentOf, type Setting, settingsOf } from '../setting-texts.ts'
 
-/** A run that the reader must break by hand. The checkers say whether they did. */
+/** A run that the reader must break by injecting faults. The checkers decide whether they succeeded. */
 export interface Challenge {
   /** Its name in the page's address: `#challenge=undecided`. */
   readonly name: string
@@ -13,7 +13,7 @@ export interface Challenge {
   /** As in the page's address. */
   readonly scenario: string
   readonly startSeconds: number
-  /** The settings that the reader may add, as they stand in an address. */
+  /** Matches the settings that the reader may add, as written in an address. */
   readonly moves: RegExp
   isWon(report: RunReport): boolean
 }
@@ -57,12 +57,12 @@ export const challenges: readonly Challenge[] = [
   },
 ]
 
-/** Whether a property broke, within the protocol's assumptions or outside of them. */
+/** Whether a property was violated, even if the run exceeds the protocol's assumptions. */
 function breaks({ properties }: RunReport, property: string): boolean {
   return properties.some(({ name, witness }) => name === property && witness)
 }
 
-/** How an attempt stands. */
+/** The status of an attempt. */
 export function judged(
   challenge: Challenge,
   settings: readonly Setting[],

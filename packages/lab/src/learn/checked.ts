@@ -4,16 +4,16 @@ import { protocolNamed } from '@quorate/core/protocols'
 import { scenarioOf, settingsOf } from '../scenario-address.ts'
 import type { Check } from './lesson.ts'
 
-/** What came of a check. */
+/** The result of a check. */
 export interface Checked {
-  /** Whether it came out as the lesson says. */
+  /** Whether the result matches the lesson's claim. */
   readonly isConfirmed: boolean
-  /** How much was looked at: `1,240 states`, `512 events`. */
+  /** The number of states explored, or of events simulated. */
   readonly states?: number
   readonly events?: number
 }
 
-/** Does a check, anew. It takes up to some seconds. */
+/** Runs a check, which can take a few seconds. */
 export function checked(check: Check): Checked {
   return check.kind === 'run' ? run(check) : everyOrder(check)
 }

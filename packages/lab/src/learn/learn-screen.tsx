@@ -31,7 +31,7 @@ export default function LearnScreen({ address }: { readonly address: PageAddress
   )
 }
 
-/** The idea, the scene and the question. On a phone they stand in this order. */
+/** The idea, the scene and the question, in the order in which a phone shows them. */
 function LessonPage({ lesson }: { readonly lesson: Lesson }) {
   const { title, idea, scene, question, claim, page } = lesson
   const settings = settingsOf(scene.scenario)
@@ -40,7 +40,7 @@ function LessonPage({ lesson }: { readonly lesson: Lesson }) {
   const { run, edits } = session
   const reset = () => edits.change(settings, askMicros)
   const showAnswer = async () => {
-    // The question is about the scene as it was, whatever the reader has done to it since.
+    // The question is about the original scene, so discard the reader's changes.
     reset()
     await run.filmed()
     run.player.playTo(

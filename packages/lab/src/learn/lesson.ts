@@ -1,6 +1,6 @@
 /**
- * A lesson: one idea, a question whose answer a real run shows, and a claim that the checkers confirm. It
- * is data. In its texts, `*so*` is stressed and `` `so` `` is written by a machine.
+ * A lesson: one idea, a question that a real run answers, and a claim that the checkers confirm. In its
+ * texts, `*x*` marks emphasis and `` `x` `` marks code.
  */
 export interface Lesson {
   /** Its name in the page's address: `#learn=raft`. */
@@ -34,7 +34,7 @@ export interface Question {
   readonly answer: string
   /** Why, once the reader has seen it. */
   readonly because: string
-  /** On the button that goes on with the run: `Heal and see`. */
+  /** The label of the button that continues the run: `Heal and see`. */
   readonly action: string
 }
 
@@ -45,7 +45,7 @@ export interface Claim {
 }
 
 export type Check =
-  /** Every order of events in a small world of a protocol: nothing is violated. */
+  /** Model-checks one of a protocol's worlds, and expects no violation. */
   | {
       readonly kind: 'every-order'
       readonly protocol: string
@@ -54,7 +54,7 @@ export type Check =
       /** What was tried, in a sentence. */
       readonly text: string
     }
-  /** One run, and what the checkers find in it. */
+  /** Simulates one run, and expects this verdict. */
   | {
       readonly kind: 'run'
       readonly scenario: string

@@ -17,7 +17,7 @@ function filmOf({ scenario }: Scene): Recording {
   return recorder.film()
 }
 
-/** What has happened by the time that the reader is asked, or by the time of the answer. */
+/** The state of a scene at one time. */
 class Moment {
   readonly film: Recording
   readonly micros: number
@@ -27,7 +27,7 @@ class Moment {
     this.micros = seconds * 1_000_000
   }
 
-  /** The value that a field of this node has got, as text. */
+  /** The latest value of a node's field, as text. */
   field(node: number, name: string): string | undefined {
     return this.film.steps
       .filter((step) => step.node === node && step.atMicros <= this.micros)
@@ -65,7 +65,7 @@ class Moment {
   }
 }
 
-/** What each lesson tells of its scene, as the run shows it: when the reader is asked, and then. */
+/** Checks each lesson's description of its scene, at the time of the question and at the time of the answer. */
 const shown: { readonly [lesson: string]: (asked: Moment, then: Moment) => void } = {
   clocks(asked, then) {
     expect([asked.field(1, 'clock'), then.field(1, 'clock')]).toEqual(['4', '7'])

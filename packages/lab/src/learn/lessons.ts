@@ -12,7 +12,7 @@ import { pbft } from './lessons/pbft.ts'
 import { raft } from './lessons/raft.ts'
 import { silence } from './lessons/silence.ts'
 
-/** All lessons, in the order of the guide: each trusts less than the one before it. */
+/** All lessons, in the order of the guide: each assumes less than the previous one. */
 export const lessons: readonly Lesson[] = [
   clocks,
   silence,

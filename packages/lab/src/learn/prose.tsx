@@ -1,4 +1,4 @@
-/** The text of a lesson, with its stress and its code. */
+/** Renders a lesson's text, with its emphasis and code. */
 export function Prose({ text }: { readonly text: string }) {
   return text.split(/(\*[^*]+\*|`[^`]+`)/).map((part, place) => {
     if (place % 2 === 0) return part

@@ -6,14 +6,14 @@ import { visit } from './visit.ts'
 
 const OpenedFilm = lazy(() => import('./opened/opened-film.tsx'))
 
-/** The screens beside the main one, by the word of the address that leads to each. */
+/** The other screens, keyed by the address setting that selects each. */
 const screens = {
   compare: lazy(() => import('../compare/compare-screen.tsx')),
   learn: lazy(() => import('../learn/learn-screen.tsx')),
   challenge: lazy(() => import('../learn/challenge-screen.tsx')),
 }
 
-/** Chooses the screen. Each visit gets a new one. */
+/** Chooses the screen. Each navigation creates a new one. */
 export function App() {
   const shown = visit.value
   if (!shown)

@@ -2,13 +2,13 @@ import type { Caption } from '@quorate/core/model'
 import type { RecordedVerdict, Recording } from '@quorate/core/recording'
 
 /**
- * The caption of a moment. A protocol's own captions explain it by its guarantees, such as "no other
- * value can win". Those are false in a run that has a planted bug or violates a property, so such a
- * run shows only what happens, and after the violation, what broke. The captions of a chain promise
- * nothing and describe attacks too, so they are always shown.
- * @param told the protocol's own caption
- * @param violations those of the whole run, earliest first
- * @param past how many of them have happened by this moment
+ * The caption to display. A protocol's captions explain events by its guarantees, such as "no other value
+ * can win". Those are false in a run that has a planted bug or violates a property, so such a run shows
+ * only the title and, after the violation, the violated property. A chain's captions promise nothing and
+ * describe attacks too, so they are always shown.
+ * @param caption the protocol's caption
+ * @param violations all violations of the run, earliest first
+ * @param past how many of them have happened so far
  */
 export function captionOf(
   told: Caption | undefined,

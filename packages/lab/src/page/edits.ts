@@ -6,11 +6,11 @@ import type { Player } from './player.ts'
 
 type Settings = readonly Setting[]
 
-/** The settings of a scenario and every change to them, which can be undone. */
+/** A scenario's settings, with undo and redo. */
 export class Edits {
   readonly player: Player
   readonly settings: Signal<Settings>
-  /** The settings before these, and those that were undone. */
+  /** The undo stack and the redo stack. */
   readonly earlier: Signal<readonly Settings[]> = signal([])
   readonly later: Signal<readonly Settings[]> = signal([])
   private readonly onChange: (address: PageAddress) => void
@@ -26,7 +26,7 @@ export class Edits {
     return { settings: this.settings.peek(), atMicros: Math.floor(this.player.cursorMicros.peek()) }
   }
 
-  /** Changes the scenario and shows this moment. Without one, it shows where something happens. */
+  /** Changes the scenario, and shows the given time or else the first interesting event. */
   change(settings: Settings, atMicros?: Micros): void {
     this.earlier.value = [...this.earlier.peek(), this.settings.peek()]
     this.later.value = []

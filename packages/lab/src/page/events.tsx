@@ -8,7 +8,7 @@ import { useRoving } from './use-roving.ts'
 const before = 60
 const after = 40
 
-/** The steps around the cursor as a table: what the diagram shows, in words. */
+/** A table of the steps around the cursor: the text equivalent of the space-time diagram. */
 export default function Events({ player }: { readonly player: Player }) {
   const { steps } = player.film.value
   const latest = useComputed(() => placeAt(player.film.value.steps, player.shownMicros.value))

@@ -1,14 +1,14 @@
 import type { LogCell, Micros } from '@quorate/core/model'
 import type { FaultInterval, RecordedLog, Recording } from '@quorate/core/recording'
 
-/** What a film says of one moment. Its lists are in the order of time, so each is searched by halving. */
+/** Queries on a recording at one point in time. Its lists are chronological, so they use binary search. */
 
-/** The place of the last item at or before this time; -1 if there is none. */
+/** The index of the last item at or before this time, or -1. */
 export function placeAt(list: readonly { readonly atMicros: Micros }[], micros: Micros): number {
   return lastPlace(list.length, (place) => (list[place]?.atMicros ?? 0) <= micros)
 }
 
-/** The last place of those for which this holds: it must hold for a first part of them only. */
+/** Binary search for the last index that satisfies `holds`, which must be true for a prefix only. */
 export function lastPlace(length: number, holds: (place: number) => boolean): number {
   let low = 0
   let high = length
@@ -20,7 +20,7 @@ export function lastPlace(length: number, holds: (place: number) => boolean): nu
   return low - 1
 }
 
-/** The messages that are on their way: sent, and neither arrived nor quite gone. */
+/** The indexes of the messages in flight. */
 export function inFlightAt({ messages }: Recording, micros: Micros): number[] {
   const places: number[] = []
   messages.forEach(({ sentMicros, arrivesMicros }, place) => {
@@ -29,7 +29,7 @@ export function inFlightAt({ messages }: Recording, micros: Micros): number[] {
   return places
 }
 
-/** Whether a window has a moment. The last window has all that come after its start. */
+/** Whether a window contains a time. The last window extends for ever. */
 export function hasMoment(
   { fromMicros, toMicros, isOver }: Pick<Recording, 'fromMicros' | 'toMicros' | 'isOver'>,
   micros: Micros,
@@ -45,7 +45,7 @@ export interface LogAt {
   cell(index: number): LogCell | undefined
 }
 
-/** The log after the change at this place. */
+/** The log after the change with this index. */
 export function logAt(changes: readonly RecordedLog[], place: number): LogAt | undefined {
   const latest = changes[place]
   if (!latest) return undefined
@@ -63,7 +63,7 @@ export function logAt(changes: readonly RecordedLog[], place: number): LogAt | u
   }
 }
 
-/** The latest cut of the network that is in force. */
+/** The latest partition that is in effect. */
 export function cutAt({ faults }: Recording, micros: Micros): FaultInterval | undefined {
   return faults.findLast(
     ({ sides, atMicros, endMicros = Number.POSITIVE_INFINITY }) =>
@@ -71,7 +71,7 @@ export function cutAt({ faults }: Recording, micros: Micros): FaultInterval | un
   )
 }
 
-/** Where faults begin and end, up to a moment, in the order of time. */
+/** The starts and ends of faults up to a given time, in chronological order. */
 export function faultEdges(
   faults: readonly FaultInterval[],
   toMicros: Micros,

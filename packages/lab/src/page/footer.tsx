@@ -2,7 +2,7 @@ import type { Player } from './player.ts'
 import { Scrubber } from './scrubber.tsx'
 import { Transport } from './transport.tsx'
 
-/** The controls of the cursor. */
+/** The playback controls. */
 export function Footer({ player }: { readonly player: Player }) {
   return (
     <footer>

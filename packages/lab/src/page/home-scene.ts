@@ -1,8 +1,8 @@
 import type { Setting } from '../setting-texts.ts'
 
 /**
- * What the lab opens on: the leader is cut off with one other node, and for half a second there are two
- * leaders. Its film is made when the page is built, so that something moves before the simulator is there.
+ * The opening scene: the leader and one follower are partitioned from the rest, and for half a second there
+ * are two leaders. It is recorded at build time, so it plays before the simulator has loaded.
  */
 export const homeScene: readonly Setting[] = [
   ['protocol', 'raft'],

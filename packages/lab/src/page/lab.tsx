@@ -36,7 +36,7 @@ function sessionAt(address: PageAddress): Session {
   return session
 }
 
-/** The home scene was filmed when the page was built, so it plays before the simulator is loaded. */
+/** The opening scene is recorded at build time, so it plays before the simulator has loaded. */
 async function playHome({ run, edits }: Session): Promise<void> {
   const film = await (await fetch('home-film.json')).json()
   if (edits.settings.peek() !== homeScene) return

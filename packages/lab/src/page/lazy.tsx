@@ -2,7 +2,7 @@ import { signal } from '@preact/signals'
 import type { ComponentType, FunctionComponent } from 'preact'
 import { complain } from './visit.ts'
 
-/** A part of the page that is downloaded when it is first shown. */
+/** A component that is downloaded when it is first rendered. */
 export function lazy<Props extends object>(
   load: () => Promise<{ readonly default: ComponentType<Props> }>,
 ): FunctionComponent<Props> {

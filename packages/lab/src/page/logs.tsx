@@ -6,7 +6,7 @@ import type { Player } from './player.ts'
 
 const maxRows = 7
 
-/** The end of every node's log, side by side: who has what, and what is committed. */
+/** The tails of the nodes' logs side by side, with the committed entries marked. */
 export function Logs({ player, columns }: { readonly player: Player; readonly columns: number }) {
   const places = useComputed(() =>
     player.film.value.logs

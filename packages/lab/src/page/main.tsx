@@ -6,7 +6,7 @@ import { complain, followAddress, openFile } from './visit.ts'
 const follow = () => void followAddress().catch(complain)
 
 window.addEventListener('hashchange', follow)
-// The browser ignores a link to the present address, but a file may be shown in its place.
+// The browser ignores a link to the current URL, but the page may be showing a file instead.
 document.addEventListener('click', ({ target }) => {
   const link = (target as Element).closest('a')
   if (link?.href === location.href) follow()

@@ -4,7 +4,7 @@ import { placeAt } from './film-at.ts'
 import type { Player } from './player.ts'
 import { violationsOf } from './violations.ts'
 
-/** What is happening at the cursor, in a plain sentence or two. */
+/** The caption at the cursor. */
 export function Moment({ player }: { readonly player: Player }) {
   const place = useComputed(() => placeAt(player.film.value.told, player.shownMicros.value))
   const violations = violationsOf(player.verdicts.value)

@@ -3,29 +3,29 @@ import type { RecordedMessage, Recording } from '@quorate/core/recording'
 import { lastPlace } from './film-at.ts'
 
 /**
- * Time as it is drawn and played. Messages take a millisecond in one network and a second in another,
- * and between them there may be silence for hours. So a usual message has the same length in every
- * film, and silence has at most that of a message.
+ * Maps virtual time to display time. A message takes a millisecond on one network and a second on another,
+ * and a run may be idle for hours. So a typical message has the same length in every recording, and idle
+ * periods are shortened to about that length.
  */
 export interface Pace {
-  /** How long a usual message takes: the unit of drawn time. */
+  /** The latency of a typical message, which is the unit of display time. */
   readonly flightMicros: Micros
-  /** The drawn time of a moment, in flights since the film began. */
+  /** Converts virtual time to display time, counted from the start of the window. */
   drawnAt(micros: Micros): number
   microsAt(drawn: number): Micros
 }
 
 const maxSilence = 1.5
-/** For a film that has steps and no time. */
+/** The unit for a recording that has steps but no time. */
 const stepsPerFlight = 1.5
 
-/** @param keptMicros the flight of the window before. It stays if it nearly fits, so that scale and speed do not jitter. */
+/** @param keptMicros the previous window's unit. It is kept if it is close, so that scale and speed do not jitter. */
 export function paceOf(film: Recording, keptMicros = 0): Pace {
   const defaultMicros = film.scenario ? typicalFlight(film.messages) : stepsPerFlight * 1e6
   const flightMicros =
     Math.abs(defaultMicros - keptMicros) < keptMicros / 4 ? keptMicros : defaultMicros
   const maxMicros = flightMicros * maxSilence
-  /** Where silence ends, and how much had been left out by then. */
+  /** The end of each idle period, and the total time skipped up to there. */
   const ends: Micros[] = [film.fromMicros]
   const leftOut: Micros[] = [0]
   let earlier = film.fromMicros
@@ -45,7 +45,7 @@ export function paceOf(film: Recording, keptMicros = 0): Pace {
       const place = lastPlace(ends.length, (at) => (ends[at] as Micros) <= micros)
       const here = micros - film.fromMicros - (leftOut[Math.max(0, place)] ?? 0)
       const next = ends[place + 1]
-      // In silence, time stands still once the drawn part of it is over.
+      // Display time stops once the visible part of an idle period is over.
       const most =
         next === undefined ? here : next - film.fromMicros - (leftOut[place + 1] as Micros)
       return Math.min(here, most) / flightMicros
@@ -61,7 +61,7 @@ export function paceOf(film: Recording, keptMicros = 0): Pace {
   }
 }
 
-/** What nine of ten messages do not exceed. */
+/** The 90th percentile of message latency. */
 function typicalFlight(messages: readonly RecordedMessage[]): Micros {
   const flights = messages.map(({ sentMicros, arrivesMicros }) => arrivesMicros - sentMicros)
   flights.sort((one, other) => one - other)

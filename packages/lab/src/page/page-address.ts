@@ -3,7 +3,7 @@ import { checkPageSettings, momentOf } from '../address-settings.ts'
 import { fragmentOf, type Setting, settingsOf } from '../setting-texts.ts'
 import { exactText } from './time-text.ts'
 
-/** What an address says: a scenario, and the moment that is looked at. */
+/** The contents of an address: a scenario, and the cursor position. */
 export interface PageAddress {
   readonly settings: readonly Setting[]
   readonly atMicros?: Micros | undefined
@@ -21,10 +21,10 @@ export function writeAddress({ settings, atMicros }: PageAddress): string {
   return `#${fragmentOf([...settings, ...at])}`
 }
 
-/** Whether the lab is a part of somebody else's page. */
+/** Whether the lab is embedded in another page. */
 export const isEmbedded = new URLSearchParams(location.search).get('embed') === '1'
 
-/** Puts a changed scenario into the browser's address. An embedded lab leaves its host's Back button alone. */
+/** Writes a changed scenario to the URL. An embedded lab adds no entries to its host's history. */
 export function rememberAddress(address: PageAddress): void {
   history[isEmbedded ? 'replaceState' : 'pushState'](null, '', writeAddress(address))
 }

@@ -13,19 +13,16 @@ import { cutAt, hasMoment, inFlightAt, placeAt } from './film-at.ts'
 import { nodeOrder } from './node-order.ts'
 import { paceOf } from './pace.ts'
 
-/** What the hand is on: a node, or the place of a message. */
+/** The selection: a node, or the index of a message. */
 type Held =
   | { readonly kind: 'node'; readonly node: NodeId }
   | { readonly kind: 'message'; readonly message: number }
 
-/** How far the cursor moves in a second, in the lengths of a usual message, at the speed 1. */
+/** The playback rate at speed 1, in typical message latencies per second. */
 const flightsPerSecond = 0.75
 const tickMs = 66
 
-/**
- * A film and the moment of it that is being looked at. Every view of a film reads this one cursor. To move
- * it simulates nothing.
- */
+/** A recording and a cursor into it. All views read this one cursor, and moving it simulates nothing. */
 export class Player {
   readonly film = signal(emptyRecording)
   readonly cursorMicros = signal<Micros>(0)
@@ -34,25 +31,25 @@ export class Player {
   readonly held: Signal<Held | undefined>
   /** In a comparison: the player whose cursor this one follows. */
   readonly leader: Player | undefined
-  /** What is known of the whole run, of which the film may be one window. */
+  /** The results of the whole run. The recording may be only one of its windows. */
   readonly whole = signal<Outcome | undefined>(undefined)
-  /** Of a long run: the part that is filmed so far. */
+  /** For a long run: the part that has been recorded so far. */
   readonly packed = signal<{ readonly outline: Outline; readonly toMicros: Micros } | undefined>(
     undefined,
   )
-  /** The event that somebody has chosen. It may be in a window that has not come yet. */
+  /** The event that the user has chosen. Its window may not have arrived yet. */
   private readonly chosenEvent = signal<number | undefined>(undefined)
 
   private lastShownMicros: Micros = 0
-  /** The cursor, as long as this film has it. While another window is on its way, the views stand still. */
+  /** The cursor, while it is inside the current window. The views freeze until the next window arrives. */
   readonly shownMicros = computed(() => {
     const now = this.cursorMicros.value
     if (hasMoment(this.film.value, now)) this.lastShownMicros = now
     return this.lastShownMicros
   })
-  /** While it plays: the cursor as it was a few frames ago. */
+  /** During playback: the cursor, updated only every few frames. */
   private readonly tickMicros = signal<Micros>(0)
-  /** The cursor for digits and dials. Nobody can read them in every frame, and each change costs a repaint. */
+  /** The cursor for clocks and timer arcs. Nobody can read them at the frame rate, and each change costs a repaint. */
   readonly readMicros = computed(
     () => (this.isPlaying.value ? this.tickMicros : this.cursorMicros).value,
   )
@@ -71,9 +68,9 @@ export class Player {
   })
   readonly cut = computed(() => cutAt(this.film.value, this.shownMicros.value))
   readonly order = computed(() => nodeOrder(this.film.value.nodes, this.cut.value))
-  /** The groups of nodes that reach each other: one, if the network is whole. */
+  /** The groups of nodes that can reach each other. There is one unless the network is partitioned. */
   readonly sides = computed(() => this.cut.value?.sides ?? [this.order.value])
-  /** By node. Each has its own signal, so that only a node that changes is drawn anew. */
+  /** The state of each node at the cursor. Each has its own signal, so only nodes that change are redrawn. */
   readonly glances = computed(() =>
     this.film.value.glances.map((list) =>
       computed(() => list[Math.max(0, placeAt(list, this.shownMicros.value))]),
@@ -84,12 +81,12 @@ export class Player {
     const { marks } = this.film.value
     return marks[placeAt(marks, this.shownMicros.value)]
   })
-  /** The place of the chosen step; -1 if there is none. */
+  /** The index of the chosen step, or -1. */
   private readonly chosenStep = computed(() => {
     const chosen = this.chosenEvent.value
     return this.film.value.steps.findIndex(({ event }) => event === chosen)
   })
-  /** The place of the chosen step, or else of the latest that matters. */
+  /** The index of the chosen step or, if there is none, of the latest notable one. */
   readonly shownStep = computed(() => {
     if (this.chosenStep.value >= 0) return this.chosenStep.value
     const marked = this.isTimed.value ? this.latestMark.value?.step : undefined
@@ -114,7 +111,7 @@ export class Player {
     return [...marks, ...others].sort((one, other) => one.atMicros - other.atMicros)
   })
 
-  /** For views that change only with a step: this cursor stands still between steps. */
+  /** For views that change only at a step: this cursor does not move between steps. */
   readonly reel = {
     film: this.film,
     cursorMicros: computed(() => {
@@ -123,9 +120,9 @@ export class Player {
     }),
   }
 
-  /** Called when the cursor has left this film: another window of the run has it. */
+  /** Called when the cursor leaves the current window. */
   onOutside: () => void = () => {}
-  /** Where playing ends; undefined: at the end of the run. */
+  /** Where playback stops; undefined means the end of the run. */
   private untilMicros: Micros | undefined
   private haste = 1
   private frame = 0
@@ -135,14 +132,14 @@ export class Player {
     this.held = leader?.held ?? signal(undefined)
   }
 
-  /** Shows another film: another window, or that of a changed scenario. */
+  /** Shows another window, or the recording of a changed scenario. */
   show(film: Recording, cursorMicros = this.cursorMicros.peek()): void {
     const held = this.held.peek()
     const before = this.film.peek()
     batch(() => {
       this.film.value = film
       this.cursorMicros.value = film.isOver ? Math.min(film.toMicros, cursorMicros) : cursorMicros
-      // In another window, or in another past, the same place has another message.
+      // In another window or another run, the same index refers to a different message.
       const isGone =
         held?.kind === 'message'
           ? film.messages[held.message]?.name !== before.messages[held.message]?.name
@@ -151,7 +148,7 @@ export class Player {
     })
   }
 
-  /** The next film will be of another run. */
+  /** Call this before showing a different run. */
   forgetRun(): void {
     this.flightMicros = 0
     this.whole.value = undefined
@@ -173,13 +170,13 @@ export class Player {
     this.goTo(atMicros, greatestOf(events, -1))
   }
 
-  /** Goes to the step at this place, and keeps it chosen. */
+  /** Moves to the step with this index, and keeps it chosen. */
   choose(place: number): void {
     const step = this.film.peek().steps[place]
     if (step) this.goTo(step.atMicros, step.event)
   }
 
-  /** Goes one step on, or back. */
+  /** Moves one step forward or back. */
   step(by: 1 | -1): void {
     const { steps, fromMicros, toMicros } = this.film.peek()
     const now = this.cursorMicros.peek()
@@ -190,7 +187,7 @@ export class Player {
     else this.goTo(by > 0 ? toMicros : fromMicros - 1)
   }
 
-  /** Goes to the next thing that matters, or the one before. */
+  /** Moves to the next or the previous mark. */
   stepMark(by: 1 | -1): void {
     const marks = this.marks.peek()
     const now = this.cursorMicros.peek()
@@ -222,7 +219,10 @@ export class Player {
     if (mark) this.playTo(mark.atMicros, 2)
   }
 
-  /** Plays up to this moment, in so many seconds at most. It jumps if the way is far or motion is not wanted. */
+  /**
+   * Plays up to this time, taking at most `maxSeconds`. It jumps instead if the time is in another window,
+   * or if the user prefers reduced motion.
+   */
   playTo(micros: Micros, maxSeconds: number): void {
     this.pause()
     if (wantsNoMotion() || !hasMoment(this.film.peek(), micros)) {
@@ -240,12 +240,12 @@ export class Player {
     this.chosenEvent.value = undefined
     this.tickMicros.value = this.cursorMicros.peek()
     this.isPlaying.value = true
-    // Where motion is not wanted, the run is shown as one still picture a second.
+    // With reduced motion, draw only one frame per second.
     const minMs = wantsNoMotion() ? 1_000 : 0
     let earlier = performance.now()
     const draw = (now: number) => {
       if (now - earlier > minMs) {
-        // A hidden tab gets no frames. It goes on where it was.
+        // A hidden tab gets no frames, so limit the step to resume near where it stopped.
         this.move(Math.min(1, (now - earlier) / 1000))
         if (Math.floor(now / tickMs) !== Math.floor(earlier / tickMs))
           this.tickMicros.value = this.cursorMicros.peek()
@@ -257,7 +257,7 @@ export class Player {
   }
 
   private move(seconds: number): void {
-    // The next window is on its way.
+    // The next window has not arrived yet.
     if (!hasMoment(this.film.peek(), this.cursorMicros.peek())) return
     const { drawnAt, microsAt } = this.pace.peek()
     const flights = seconds * flightsPerSecond * this.speed.peek() * this.haste
@@ -270,7 +270,7 @@ export class Player {
     else this.look()
   }
 
-  /** Asks for another window of the run, if the cursor has left this one. */
+  /** Requests another window if the cursor has left this one. */
   private look(): void {
     if (!hasMoment(this.film.peek(), this.cursorMicros.peek())) this.onOutside()
   }

@@ -21,7 +21,7 @@ const ShrunkBeside = lazy(() => import('./shrunk-beside.tsx'))
 
 interface Props {
   readonly run: Run
-  /** Left out where the run cannot be changed. */
+  /** Omitted if the run is read-only. */
   readonly hand?: Hand
   /** On a phone the scenario has no room in the top row, and gets a tab. */
   readonly sentence?: ComponentChildren
@@ -108,7 +108,7 @@ function OneColumn({ run: { player }, hand, sentence }: Props) {
   )
 }
 
-/** The diagrams of a run. What is special to its protocol comes first. */
+/** The diagram tabs of a run. The protocol's own view comes first. */
 export function diagramTabs(player: Player): Tab[] {
   const film = player.film.value
   const family = familyOf(film)

@@ -8,17 +8,17 @@ import { hasMoment } from './film-at.ts'
 import { Player } from './player.ts'
 import { startWorker } from './workers.ts'
 
-/** The packed windows of all runs on the page take at most this. It is enough for a million events. */
+/** The memory limit for the compressed windows of all runs on the page. It is enough for a million events. */
 const maxPackedBytes = 64_000_000
 
-/** A run on the page. It has a worker film it, and gives its player the window that the cursor is in. */
+/** A run on the page. It has a worker record the run, and gives its player the window that contains the cursor. */
 export class Run {
   readonly player: Player
-  /** Whether the player has a film, of this run or of the one before. */
+  /** Whether the player has a recording, of this run or of the previous one. */
   readonly isReady = signal(false)
-  /** Whether the page waits for the worker to film a window. */
+  /** Whether the page is waiting for the worker to record a window. */
   readonly isBusy = signal(false)
-  /** How much of the worker's present job is done, from 0 to 1. */
+  /** The progress of the worker's current job, from 0 to 1. */
   readonly share = signal(0)
   /** Why the scenario cannot be run. */
   readonly refusal = signal<string | undefined>(undefined)
@@ -30,9 +30,9 @@ export class Run {
   private settings: readonly Setting[] = []
   private windows: PackedFilm[] = []
   private isUnpacking = false
-  /** Whether the player still has the film of the run before. */
+  /** Whether the player still has the previous run's recording. */
   private isStale = false
-  /** Where the run has put the cursor. It may move it again until the user does. */
+  /** The cursor position that was chosen automatically. It may be chosen again until the user moves the cursor. */
   private suggestedMicros: Micros | undefined
 
   /** @param runsOnPage how many runs share the page's memory */
@@ -42,7 +42,7 @@ export class Run {
     this.player.onOutside = () => void this.followCursor()
   }
 
-  /** Films a scenario and shows this moment. Without one, it shows where something happens. */
+  /** Records a scenario, and shows the given time or else the first interesting event. */
   start(settings: readonly Setting[], atMicros: Micros | undefined): void {
     this.number += 1
     this.settings = settings
@@ -59,7 +59,7 @@ export class Run {
     })
   }
 
-  /** Shows a film that needs no worker. */
+  /** Shows an existing recording, without a worker. */
   show(film: Recording, atMicros = startOf(film)): void {
     batch(() => {
       this.player.show(film, atMicros)
@@ -67,7 +67,7 @@ export class Run {
     })
   }
 
-  /** Resolves once the window that was asked for has come. */
+  /** Resolves when the requested window has arrived. */
   async filmed(): Promise<void> {
     let stop = () => {}
     await new Promise<void>((resolve) => {
@@ -160,7 +160,7 @@ function isViolated({ status }: RecordedVerdict): boolean {
   return status === 'violated'
 }
 
-/** Where a film is first looked at: where it went wrong, or where something is first achieved. */
+/** The initial cursor position: the first violation or else the first commit, decision or block. */
 function startOf({ verdicts, marks, steps, scenario, toMicros }: Recording): Micros {
   const achieved = marks.find(({ kind }) => ['committed', 'decided', 'block'].includes(kind))
   const early = scenario && steps[Math.min(40, steps.length - 1)]

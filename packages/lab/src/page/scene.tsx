@@ -7,7 +7,7 @@ import { Ring } from './network/ring.tsx'
 import type { Player } from './player.ts'
 import { isNarrow } from './viewport.ts'
 
-/** The moment at the cursor: a sentence, the network, and what the nodes hold. */
+/** The state at the cursor: the caption, the network, and the nodes' logs. */
 export function Scene({
   player,
   hand,

@@ -16,7 +16,7 @@ const keyShares: { readonly [key: string]: number } = {
 }
 
 /**
- * The whole run in one line: who led, what was broken, what was committed, and where the cursor is.
+ * The timeline of the whole run: leaders, faults, commits and the cursor.
  * @param shown the run that is drawn, if several share the cursor of `player`
  */
 export function Scrubber({
@@ -75,7 +75,7 @@ function Slider({ player }: { readonly player: Player }) {
     const end = Math.max(1, player.endMicros.value)
     if (!handle.current || !input.current) return
     handle.current.style.translate = `${(100 * now) / end}cqi`
-    // The input is not seen. To set it in every frame would only cost time.
+    // The input is invisible, so updating it in every frame would only waste time.
     if (player.isPlaying.value) return
     input.current.max = String(end)
     input.current.value = String(Math.round(now))
@@ -110,7 +110,7 @@ interface PartProps {
   readonly at: (micros: Micros) => string
 }
 
-/** Who led, and when. Two who lead at once are drawn one under the other. */
+/** The leaders over time. Two simultaneous leaders are drawn in separate rows. */
 function Reigns({ outline: { reigns }, at, endMicros }: PartProps) {
   let until = 0
   let row = 1

@@ -10,7 +10,7 @@ import { useShortcuts } from './use-shortcuts.ts'
 import { useTask } from './use-task.ts'
 import type { TaskResult } from './workers.ts'
 
-/** A violated run, and beside it the smallest run found that breaks the same property. */
+/** A failing run next to its shrunk version: the smallest run found that violates the same property. */
 export default function ShrunkBeside({
   player,
   scenario,

@@ -2,7 +2,7 @@ import type { RecordedMessage, Recording, RecordingStep } from '@quorate/core/re
 import type { Player } from './player.ts'
 import { seconds } from './time-text.ts'
 
-/** What the chosen step changed, what it rests on, and what it sent. */
+/** The chosen step's causes, its changes, and the messages that it sent. */
 export function StepDetails({ player }: { readonly player: Player }) {
   const film = player.film.value
   const place = player.shownStep.value

@@ -2,7 +2,7 @@ import type { Micros } from '@quorate/core/model'
 
 const micros = 1_000_000
 
-/** A time for people: `3.7900 s`, or `2:53:12` where a run takes hours. */
+/** Formats a time: `3.7900 s`, or `2:53:12` in a long run. */
 export function seconds(atMicros: Micros, digits: number): string {
   return `${clockText(atMicros, digits)}${atMicros < 600 * micros ? ' s' : ''}`
 }
@@ -26,7 +26,7 @@ export function exactText(atMicros: Micros): string {
   return `${Number((atMicros / micros).toFixed(6))}s`
 }
 
-/** 1, 2 or 5 with zeros: the next at or above this. */
+/** Rounds up to 1, 2 or 5 times a power of ten. */
 export function roundStep(micros: number): number {
   const power = 10 ** Math.floor(Math.log10(micros))
   const factor = [1, 2, 5, 10].find((one) => one * power >= micros) ?? 10

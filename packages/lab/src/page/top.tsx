@@ -8,7 +8,7 @@ const links = { Lab: '#', Compare: '#compare', Learn: '#learn' } as const
 
 interface Props {
   readonly screen: keyof typeof links
-  /** What is shared. Left out where no address can show it. */
+  /** The address that Share copies. Omitted if the screen has no address. */
   readonly address?: () => PageAddress
   readonly children?: ComponentChildren
 }

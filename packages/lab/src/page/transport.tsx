@@ -4,7 +4,7 @@ import { ChoiceWord } from './scenario/word.tsx'
 import { seconds } from './time-text.ts'
 import { isNarrow } from './viewport.ts'
 
-/** The clock, and the keys that move it. */
+/** The clock and the playback buttons. */
 export function Transport({ player }: { readonly player: Player }) {
   const isPlaying = player.isPlaying.value
   return (
@@ -74,7 +74,7 @@ function Speed({ player }: { readonly player: Player }) {
   )
 }
 
-/** How fast the cursor moves where there is no silence: `1/20 of real time`. */
+/** The playback speed outside idle periods: `1/20 of real time`. */
 function speedText(flightMicros: number, speed: number): string {
   const real = (flightMicros * 0.75 * speed) / 1_000_000
   const factor = real >= 0.95 ? rounded(real) : `1/${rounded(1 / real)}`
@@ -93,11 +93,11 @@ const goals: readonly { readonly kind: RecordedMark['kind']; readonly text: stri
   { kind: 'elected', text: 'a new leader' },
 ]
 
-/** Plays until something happens. What never happens in this film is not offered. */
+/** Buttons that play until an event of some kind. Kinds that never occur in this run are not offered. */
 function Until({ player }: { readonly player: Player }) {
   const offered = goals.filter(({ kind }) => player.marks.value.some((mark) => mark.kind === kind))
   if (offered.length === 0) return null
-  // It depends on the marks passed alone, not on every move of the cursor.
+  // Depend only on the marks passed, so that this is not re-rendered whenever the cursor moves.
   const latest = player.latestMicros.value
   const marks = player.marks.value
   return (

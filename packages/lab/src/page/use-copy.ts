@@ -1,6 +1,6 @@
 import { type ReadonlySignal, useSignal } from '@preact/signals'
 
-/** How it went the last time: it is said for two seconds. */
+/** The result of the last copy, which is shown for two seconds. */
 export type Copied = 'not yet' | 'copied' | 'refused'
 
 /** Puts text on the clipboard. */

@@ -1,6 +1,6 @@
 import { useLayoutEffect, useState } from 'preact/hooks'
 
-/** Makes something once for a component, and closes it when the component goes. */
+/** Creates a resource once for a component, and closes it on unmount. */
 export function useOwned<Owned extends { close(): void }>(make: () => Owned): Owned {
   const [owned] = useState(make)
   useLayoutEffect(() => () => owned.close(), [owned])

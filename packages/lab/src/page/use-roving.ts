@@ -9,11 +9,11 @@ const steps: { readonly [key: string]: number } = {
 }
 
 /**
- * Makes the buttons of a diagram one stop of the Tab key: the arrow keys go from one to the next.
- * @param selector which buttons
+ * A roving tabindex: a group of buttons is one Tab stop, and the arrow keys move within it.
+ * @param selector selects the buttons
  */
 export function useRoving(group: RefObject<HTMLElement | null>, selector: string): void {
-  // After each drawing: buttons come and go with the cursor.
+  // Runs after every render, because buttons appear and disappear as the cursor moves.
   useLayoutEffect(() => {
     const buttons = buttonsIn(group.current, selector)
     const current = buttons.find((button) => button.tabIndex === 0 && button.dataset.stop === '')

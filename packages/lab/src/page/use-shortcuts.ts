@@ -2,10 +2,10 @@ import { useLayoutEffect } from 'preact/hooks'
 import type { Edits } from './edits.ts'
 import type { Player } from './player.ts'
 
-/** The players on the screen. The keys move the one that came last. */
+/** The players on the screen. The keys control the one that was mounted last. */
 const players: Player[] = []
 
-/** The keys that work wherever the focus is, unless a control has its own use for them. */
+/** Global keyboard shortcuts. A focused control keeps the keys that it uses itself. */
 export function useShortcuts(player: Player, edits?: Edits): void {
   useLayoutEffect(() => {
     const listen = (event: KeyboardEvent) => {

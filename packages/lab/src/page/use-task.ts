@@ -3,7 +3,7 @@ import { errorText } from '../error-text.ts'
 import type { Tasks } from '../worker/tasks.ts'
 import { doTask, type TaskInput, type TaskResult } from './workers.ts'
 
-/** Does a task for as long as a component is shown. It has neither result nor error until it is done. */
+/** Runs a task, and cancels it on unmount. The result and the error are undefined until it finishes. */
 export function useTask<Task extends keyof Tasks>(task: Task, input: TaskInput<Task>) {
   const [state, setState] = useState<{ result?: TaskResult<Task>; error?: string }>({})
   useEffect(() => {

@@ -1,6 +1,6 @@
 import type { RecordedVerdict } from '@quorate/core/recording'
 
-/** A tick holds, a dotted ring is open, a boxed cross is violated. */
+/** A tick means held, a dotted ring means undecided, and a boxed cross means violated. */
 export function VerdictMark({ status }: { readonly status: RecordedVerdict['status'] }) {
   if (status === 'held')
     return (

@@ -9,14 +9,14 @@ import { VerdictMark } from './verdict-mark.tsx'
 import { isNarrow } from './viewport.ts'
 import { violationsOf } from './violations.ts'
 
-/** The strip always has room for so many names. If more properties hold, it also shows their count. */
+/** This many property names always fit. If more properties hold, their count is shown too. */
 const namedOnAnyScreen = 3
 
 const Report = lazy(() => import('./report/report.tsx'))
 
 /**
- * What holds at the cursor. A violation turns the strip, names its events, and leads there.
- * @param children what else can be done about a violation
+ * The verdicts at the cursor. A violation turns the strip red, and links to its events.
+ * @param children more actions to offer for a violation
  */
 export function VerdictStrip({
   run,
@@ -175,7 +175,7 @@ function Violated({
   )
 }
 
-/** When something last became known. The strip is drawn anew only when the cursor passes such a moment. */
+/** The time of the latest verdict change. The strip is redrawn only when the cursor passes one. */
 function latestVerdictMicros({ verdicts, cursorMicros }: Player): number {
   const now = cursorMicros.value
   return verdicts.value.reduce(

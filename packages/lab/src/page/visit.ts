@@ -5,12 +5,12 @@ import { textOf } from '../setting-texts.ts'
 import { type PageAddress, readAddress, writeAddress } from './page-address.ts'
 import { doTask } from './workers.ts'
 
-/** What the page shows: what an address says, or the film of a file. */
+/** What the page shows: an address, or the recording of an opened file. */
 export const visit = signal<
   PageAddress | { readonly name: string; readonly film: Recording } | undefined
 >(undefined)
 
-/** A line under the top row: what is being opened, or why it cannot be. */
+/** The status line under the header: a file that is being opened, or an error. */
 export const notice = signal<{ readonly text: string; readonly isError: boolean } | undefined>(
   undefined,
 )
@@ -23,7 +23,7 @@ export function complain(error: unknown): void {
   notice.value = { text: errorText(error), isError: true }
 }
 
-/** Shows what the browser's address says. */
+/** Shows the screen that the browser's URL selects. */
 export async function followAddress(): Promise<void> {
   opening.abort()
   notice.value = undefined
@@ -52,7 +52,7 @@ async function servedFile(path: string): Promise<File> {
   return new File([await response.blob()], name)
 }
 
-/** Opens a trace, a scenario, a counterexample or a history. If it cannot, the page stays as it is. */
+/** Opens a trace, a scenario, a counterexample or a history. On failure, the current screen stays. */
 export async function openFile(
   file: File,
   entry: 'pushState' | 'replaceState' = 'pushState',

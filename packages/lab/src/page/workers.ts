@@ -9,7 +9,7 @@ export function startWorker(onError: (message: string) => void): Worker {
   return worker
 }
 
-/** Does a task in a worker of its own. If it is aborted, the promise is never settled. */
+/** Runs a task in a new worker. If it is aborted, the promise never settles. */
 export function doTask<Task extends keyof Tasks>(
   task: Task,
   input: TaskInput<Task>,

@@ -1,25 +1,25 @@
 /**
- * What `quorate lab` serves beside the page's own files. Paths are relative to the page, and a part of
- * the address may name them: `#file=opened/run.trace`.
+ * The paths of the extra files that `quorate lab` serves. They are relative to the page, and an address can
+ * refer to them: `#file=opened/run.trace`.
  */
 
 /**
- * A trace, a counterexample or a scenario, which the page opens as if it were dropped on it.
- * What would need an escape in an address is left out of its name.
+ * The path of a trace, a counterexample or a scenario, which the page opens as if it had been dropped on
+ * it. Characters that would need escaping in a URL are replaced.
  */
 export function openedPath(name: string): string {
   return `opened/${name.replace(/[^\w.-]+/g, '-')}`
 }
 
 /**
- * The program of a protocol in a file. A scenario names such a protocol by its file, in the address too:
+ * The path of a user's protocol. A scenario or an address refers to it by its file name:
  * `#protocol=./my-protocol.ts&nodes=5`.
  */
 export function ownProgramPath(file: string): string {
   return `own/${encodeURIComponent(file)}`
 }
 
-/** What a protocol in a file may import in the browser: `quorate` and these parts of it. */
+/** The entry points of `quorate` that a user's protocol can import in the browser. */
 export const libraryParts = ['', '/checkers', '/machines', '/model', '/protocols'] as const
 
 export type LibraryPart = (typeof libraryParts)[number]

@@ -2,8 +2,8 @@ import { gzipSync } from 'node:zlib'
 import type { Browser } from 'playwright-core'
 
 /**
- * What the home scene downloads, in bytes after gzip. The worker is held back until the picture has moved, to
- * see what that picture needs.
+ * The gzipped size in bytes of what the opening scene downloads. The worker is blocked until the picture
+ * moves, to measure what the first picture needs.
  */
 export async function downloadSizes(browser: Browser, url: string) {
   const context = await browser.newContext()

@@ -3,7 +3,7 @@ import type { Locator, Page } from 'playwright-core'
 
 type Role = Parameters<Page['getByRole']>[0]
 
-/** Somebody who uses the page by its visible labels, with the mouse or with the keyboard alone. */
+/** A simulated user, who operates the page by its visible labels with either the mouse or the keyboard. */
 export class Visitor {
   readonly page: Page
   private readonly way: 'mouse' | 'keyboard'
@@ -17,7 +17,7 @@ export class Visitor {
     return new URL(this.page.url()).hash
   }
 
-  /** Waits until the page waits for nothing. */
+  /** Waits until the page is idle. */
   async settle(): Promise<void> {
     await this.page.locator('body:has(main):not(:has([aria-busy=true]))').waitFor()
   }
@@ -57,7 +57,7 @@ export class Visitor {
     await this.settle()
   }
 
-  /** What axe finds on the screen, and whether the page is wider than its window. */
+  /** The accessibility violations that axe finds, plus one if the page scrolls sideways. */
   async barriers(): Promise<string[]> {
     if (await this.page.evaluate(() => !('axe' in globalThis))) await this.page.evaluate(axe.source)
     return await this.page.evaluate(async () => {

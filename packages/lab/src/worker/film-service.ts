@@ -7,8 +7,8 @@ import { loadAnyProtocol } from './load-any-protocol.ts'
 import type { FilmAnswer, FilmNews, FilmRequest } from './messages.ts'
 
 /**
- * Answers the page's requests for films. The simulator and the protocols run unchanged, so a run has the same
- * trace hash as on the command line.
+ * Handles the page's requests for recordings. The simulator and the protocols run unchanged, so a run has
+ * the same trace hash as on the command line.
  */
 export class FilmService {
   /** Only the latest request matters. */
@@ -53,7 +53,7 @@ export class FilmService {
 
 const channel = new MessageChannel()
 
-/** Lets new requests in. A timer would wait 4 ms each time. */
+/** Yields to the event loop, so that new requests are received. A timer would wait 4 ms each time. */
 function requestsHandled(): Promise<unknown> {
   return new Promise((resolve) => {
     channel.port1.onmessage = resolve

@@ -6,17 +6,17 @@ import type { FilmNews } from './messages.ts'
 
 const eventsPerSlice = 500
 const surveyedPerSlice = 5_000
-/** The page draws its scrubber anew for each batch. */
+/** Windows are sent in batches, because the page redraws its scrubber for each message. */
 const windowsPerBatch = 32
-/** A jump unpacks one window, so a short one makes it quicker. */
+/** A jump decompresses one window, so short windows make jumps faster. */
 const eventsInShortWindow = 250
 
 /**
- * The work on one run, in slices and in the order of need: the window that the page waits for, then the
- * verdict of the whole run, then every window of a long run, packed, so that the page can go anywhere at once.
+ * Records one run in short slices, most urgent work first: the window that the page is waiting for, then
+ * the verdict, then all windows of a long run in compressed form, so that the page can jump anywhere.
  */
 export class Filming {
-  /** The moment that the page waits for. */
+  /** The time whose window the page is waiting for. */
   wantedMicros: Micros | undefined
   private readonly plan: Plan
   private readonly run: SeekableRecording
@@ -63,7 +63,10 @@ export class Filming {
     this.tell({ kind: 'outcome', outcome })
   }
 
-  /** Each window begins with all nodes, blocks and ballots. Where these are many, short windows would mostly repeat them. */
+  /**
+   * Each window starts with all nodes, blocks and ballots. If there are many, short windows would mostly
+   * repeat them.
+   */
   private get hasShortWindows(): boolean {
     const events = this.run.survey.outcome?.report.metrics.events ?? 0
     return events > 20_000 && this.plan.nodes <= 16 && !this.run.showsWholePast

@@ -3,18 +3,18 @@ import type { Outcome, Outline, Recording } from '@quorate/core/recording'
 import type { PackedFilm } from '../packed-film.ts'
 import type { Setting } from '../setting-texts.ts'
 
-/** The page asks for the window of a run that has a moment. A new run replaces the one before. */
+/** Requests the window of a run that contains `atMicros`. A new run cancels the previous one. */
 export interface FilmRequest {
   readonly run: number
   readonly settings: readonly Setting[]
   readonly atMicros: Micros
-  /** How much memory the packed windows of this run may take. */
+  /** The memory limit for this run's compressed windows. */
   readonly maxBytes: number
 }
 
-/** What the worker tells the page of a run. */
+/** What the worker reports to the page about a run. */
 export type FilmNews =
-  /** How much of the work that the page waits for is done, from 0 to 1. */
+  /** The progress of the work that the page is waiting for, from 0 to 1. */
   | { readonly kind: 'progress'; readonly share: number }
   | { readonly kind: 'window'; readonly film: Recording }
   | { readonly kind: 'outcome'; readonly outcome: Outcome }

@@ -19,7 +19,7 @@ import { exactSettings } from '../scenario-settings.ts'
 import type { Setting } from '../setting-texts.ts'
 import { loadAnyProtocol } from './load-any-protocol.ts'
 
-/** A trace and a scenario are runs, which can be changed. A counterexample and a history can only be watched. */
+/** A trace or a scenario opens as an editable run. A counterexample or a history is read-only. */
 export type Opened = { readonly settings: readonly Setting[] } | { readonly film: Recording }
 
 /** @throws Error with one line that says what is wrong with the file */
@@ -61,7 +61,7 @@ async function counterexample(text: string): Promise<Opened> {
   return { film: recordCounterexample(found, replayCounterexample(found)) }
 }
 
-/** A search that needs more is for the command line. */
+/** Larger linearizability checks must use the command line. */
 const limits = { maxStates: 2_000_000, maxBytes: 64_000_000 }
 
 function history(text: string): Opened {

@@ -6,7 +6,7 @@ import { settingsOf, textOf } from '../setting-texts.ts'
 import { loadAnyProtocol } from './load-any-protocol.ts'
 import { openedFile } from './opened-file.ts'
 
-/** Work with one result. Each task gets a worker of its own, which the page ends if it stops waiting. */
+/** One-off jobs. Each runs in its own worker, which the page terminates to cancel it. */
 export const tasks = {
   open: openedFile,
 

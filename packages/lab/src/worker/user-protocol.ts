@@ -8,8 +8,8 @@ import { registerProtocolFile } from '@quorate/core/user-protocols'
 import { type LibraryPart, ownProgramPath } from '../served/served-files.ts'
 
 /**
- * The parts of the library that protocols in files import. They get those that this worker runs with:
- * what `quorate lab` serves under `quorate` asks for them here.
+ * The entry points that a user's protocol can import. It must share this worker's copy of the library, so
+ * the `quorate` modules that `quorate lab` serves get their exports from here.
  */
 const library: { readonly [part in LibraryPart]: object } = {
   '': core,
@@ -27,7 +27,7 @@ const loaded = new Set<string>()
  */
 export async function loadUserProtocol(file: string): Promise<void> {
   if (loaded.has(file)) return
-  // It may build on any protocol of the catalogue.
+  // The user's protocol may extend any protocol in the catalogue.
   for (const known of protocols.protocolNames) await protocols.loadProtocol(known)
   Object.assign(globalThis, { quorateLibrary: (part: LibraryPart) => library[part] })
   // The worker is one folder below the page.

@@ -10,7 +10,7 @@ import type {
   Presentation,
 } from '../../model/index.ts'
 
-/** A real run as its protocol's looks tell it, event by event. */
+/** Simulates a run, and collects the captions that the protocol's presentation gives it. */
 export class CaptionedRun {
   /** The sentences in their order, each with the time from which it was true. */
   readonly sentences: (Caption & { readonly atMicros: Micros })[] = []
@@ -54,7 +54,10 @@ export class CaptionedRun {
     this.lookAtAll()
   }
 
-  /** Looks only read a node. @throws Error if one has changed what it looked at */
+  /**
+   * A presentation must only read a node.
+   * @throws Error if it changes one
+   */
   private lookAtAll(): void {
     const { presentation } = this
     const nodes = this.experiment.world.alive()

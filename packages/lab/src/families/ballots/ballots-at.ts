@@ -1,11 +1,11 @@
 import type { Micros, NodeId } from '@quorate/core/model'
 import type { RecordedBallot } from '@quorate/core/recording'
 
-/** A ballot as it stands at one moment. */
+/** The state of a ballot at one time. */
 export interface BallotAt extends Omit<RecordedBallot, 'promised' | 'accepted'> {
   readonly promised: readonly NodeId[]
   readonly accepted: readonly NodeId[]
-  /** The earlier ballot whose value it had to take, and who told of it. */
+  /** The earlier ballot whose value it had to adopt, and the acceptors that reported it. */
   readonly bound: { readonly ballot: number; readonly by: readonly NodeId[] } | undefined
 }
 
@@ -21,7 +21,8 @@ export function ballotsAt(ballots: readonly RecordedBallot[], micros: Micros): B
     const promised = by(ballot.promised)
     const accepted = by(ballot.accepted)
     if (promised.length + accepted.length === 0) continue
-    // Who promised and had accepted in an earlier ballot told of it: the highest of these binds.
+    // A promise reports the value that the acceptor accepted earlier. The highest such ballot determines
+    // the value.
     const before = begun.findLast((earlier) =>
       earlier.accepted.some((node) => hadAccepted(ballots, earlier.number, ballot, node)),
     )

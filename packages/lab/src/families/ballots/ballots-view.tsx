@@ -4,12 +4,12 @@ import '../family.css'
 import './ballots.css'
 import { type BallotAt, ballotsAt } from './ballots-at.ts'
 
-/** So many ballots are shown, the last ones. */
+/** Only this many of the latest ballots are shown. */
 const maxBallots = 8
 
 /**
- * Who promised each ballot, and who accepted in it. Any two majorities share a node: so a later ballot
- * hears of what was chosen in an earlier one.
+ * Shows which nodes promised and accepted each ballot. Any two majorities intersect, so a later ballot
+ * learns of a value that an earlier one chose.
  */
 export default function BallotsView({ reel }: FamilyProps) {
   const micros = reel.cursorMicros.value

@@ -10,7 +10,7 @@ const columnWidth = 74
 const rowHeight = 66
 const blockWidth = 56
 
-/** The tree of blocks: the chain, forks, what is stale and what is hidden; and how safe a payment is. */
+/** The tree of blocks, with its forks, stale blocks and private branches, and the risk that a payment is reversed. */
 export default function BlockTree({ reel }: FamilyProps) {
   const width = useSignal(600)
   const element = useRef<HTMLElement>(null)
@@ -31,7 +31,7 @@ export default function BlockTree({ reel }: FamilyProps) {
       Math.max(3, Math.floor((width.value - 30) / columnWidth)),
     ),
   )
-  /** The height of the block whose payments are looked at. */
+  /** The height of the block whose reversal risk is shown. */
   const payment = useSignal<number | undefined>(undefined)
   const at = chain.value
   if (!at) return <p class="key">There is no block yet.</p>
@@ -84,7 +84,10 @@ export default function BlockTree({ reel }: FamilyProps) {
   )
 }
 
-/** Where an attacker's branch begins, for that is where it pays; else a few blocks back. */
+/**
+ * The height at which an attacker's branch starts, because its payment is there; otherwise a few blocks
+ * below the tip.
+ */
 function defaultPayment({ blocks, tip }: ChainAt): number {
   const hidden = blocks.filter(({ state }) => state === 'hidden').map(({ height }) => height)
   return Math.max(1, Math.min(tip.height, hidden.length > 0 ? Math.min(...hidden) : tip.height - 2))
@@ -169,7 +172,7 @@ function noteOn({ miner, state, tipOf }: BlockAt): string {
   return state === 'fork' ? `${tipOf.length} ${tipOf.length === 1 ? 'node' : 'nodes'}` : 'stale'
 }
 
-/** What stands under the end of each branch. */
+/** The label under the tip of each branch. */
 function Notes({ at, left }: { readonly at: ChainAt; readonly left: (height: number) => number }) {
   const ends = at.blocks.filter(
     (block) => block.state !== 'chain' && !at.blocks.some(({ parent }) => parent === block.place),

@@ -3,16 +3,19 @@ import type { RecordedBlock, RecordedChain, Recording } from '@quorate/core/reco
 import { type Tone, toneOf } from '../../page/period-tone.ts'
 import { latestAt } from '../reel.ts'
 
-/** A block as it stands at one moment. */
+/** The state of a block at one time. */
 export interface BlockAt extends RecordedBlock {
   readonly place: number
-  /** `chain`: the longest chain has it. `fork`: some do, on a branch of their own. `hidden`: nobody but the miner knows of it. `stale`: nobody builds on it. */
+  /**
+   * `chain`: in the longest chain. `fork`: on a competing branch that some nodes follow. `hidden`: known
+   * only to its miner. `stale`: abandoned.
+   */
   readonly state: 'chain' | 'fork' | 'hidden' | 'stale'
   /** In which row it is drawn: 0 for the chain. */
   readonly row: number
   /** The nodes whose chain ends in it. */
   readonly tipOf: readonly NodeId[]
-  /** Its colour: the nodes whose chain ends in it have the same in the network. */
+  /** Its colour, which is shared by the nodes in the ring that have it as their tip. */
   readonly tone: Tone
 }
 
@@ -25,13 +28,13 @@ export interface Work {
 
 export interface ChainAt {
   readonly blocks: readonly BlockAt[]
-  /** The end of the longest chain that is not hidden; of two, the one that more nodes have. */
+  /** The tip of the longest public chain. Ties go to the one that more nodes follow. */
   readonly tip: BlockAt
   readonly works: readonly Work[]
   readonly rows: number
 }
 
-/** The tree of blocks at this time: its last `heights` heights. */
+/** The top `heights` levels of the tree of blocks at this time. */
 export function chainAt(film: Recording, micros: Micros, heights: number): ChainAt | undefined {
   const { chain } = film.family
   if (!chain) return undefined
@@ -105,14 +108,14 @@ function heightOf(blocks: readonly RecordedBlock[], place: number): number {
   return blocks[place]?.height ?? 0
 }
 
-/** The places of a block and of all before it. */
+/** The indexes of a block and its ancestors. */
 function branchOf(blocks: readonly RecordedBlock[], tip: number): Set<number> {
   const branch = new Set<number>()
   for (let at: number | undefined = tip; at !== undefined; at = blocks[at]?.parent) branch.add(at)
   return branch
 }
 
-/** Every branch beside the chain gets a row of its own, as far up as there is room. */
+/** Assigns each side branch the first row that is free. */
 function rowsOf({ blocks }: RecordedChain, shown: readonly number[], main: ReadonlySet<number>) {
   const rows = new Map<number, number>()
   /** By row, the heights that are taken. */

@@ -5,7 +5,7 @@ const chart = { width: 420, height: 130 }
 /** The least probability on the axis: 0.01%. */
 const floor = 1e-4
 
-/** How likely it is that the payments of a block are undone, by what the block has behind it. */
+/** The probability that a block's payments are reversed, by the number of confirmations. */
 export function Reversal({
   reel,
   at,
@@ -79,7 +79,7 @@ export function Reversal({
   )
 }
 
-/** The chance that a hidden branch still gets ahead: with each block that it lacks, it is less by the same factor. */
+/** The probability that a private branch catches up. Each block that it is behind reduces this by the same factor. */
 function chanceSeen({ blocks, tip }: ChainAt, share: number): number | undefined {
   const hidden = blocks.filter(({ state }) => state === 'hidden')
   if (hidden.length === 0) return undefined

@@ -5,7 +5,7 @@ import '../family.css'
 import './hearsay.css'
 import { type Saying, sayingsAt } from './sayings.ts'
 
-/** What one general was told, by whom, and what it makes of it: the tree of who said what of whom. */
+/** The tree of relayed orders that one general has received, and the majority that it computes at each level. */
 export default function HearsayView({ reel }: FamilyProps) {
   const chosen = useSignal<NodeId | undefined>(undefined)
   const film = reel.film.value

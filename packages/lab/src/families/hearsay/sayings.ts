@@ -1,17 +1,17 @@
 import type { Micros, NodeId } from '@quorate/core/model'
 import type { RecordedHearsay } from '@quorate/core/recording'
 
-/** What was said along one path, and what others say of it. */
+/** The order received along one path, and the other generals' reports of it. */
 export interface Saying extends Omit<RecordedHearsay, 'atMicros'> {
   readonly repeated: readonly Saying[]
 }
 
-/** The sayings of a moment as a tree: under each, what others say of it. */
+/** The orders received by this time, as a tree in which each path is a child of its prefix. */
 export function sayingsAt(hearsay: readonly RecordedHearsay[], micros: Micros): Saying[] {
   const latest = new Map<string, RecordedHearsay>()
   for (const item of hearsay) {
     if (item.atMicros > micros) break
-    // Signed orders may come along one path, and differ.
+    // With signed messages, different orders can arrive along the same path.
     latest.set(`${item.path.join()} ${item.path.length === 1 ? item.said : ''}`, item)
   }
   const items = [...latest.values()].sort(

@@ -3,7 +3,7 @@ import './history.css'
 
 const maxRows = 10
 
-/** The end of the order that explains the answers, as far as the cursor has come. */
+/** The last operations of the linearization, up to the cursor. */
 export default function OrderFound({ reel }: FamilyProps) {
   const { processes = [], operations = [] } = reel.film.value.family.history ?? {}
   const now = reel.cursorMicros.value

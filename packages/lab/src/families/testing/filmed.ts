@@ -1,7 +1,7 @@
 import { planOf, type Scenario } from '@quorate/core/experiments'
 import { Recorder, type Recording } from '@quorate/core/recording'
 
-/** The film of a whole run. */
+/** Records a whole run. */
 export function filmed(scenario: Scenario): Recording {
   const recorder = new Recorder(planOf(scenario))
   while (!recorder.advance(10_000));

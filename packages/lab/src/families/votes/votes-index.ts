@@ -2,7 +2,7 @@ import type { Micros, NodeId, VotesSummary } from '@quorate/core/model'
 import type { RecordedVotes } from '@quorate/core/recording'
 import { latestAt } from '../reel.ts'
 
-/** A vote for nothing, and one whose value is not known. */
+/** The labels of a nil vote, and of a vote whose value is unknown. */
 const noValues = ['nil', '?']
 
 /** How a value is shown: as one letter in its own colour. */
@@ -17,9 +17,9 @@ const letters = 'abcdefghijklmnopqrstuvwxyz'
 /** Neighbours in this order are easy to tell apart. */
 const tones = ['t1', 't5', 't2', 't3', 't4']
 
-/** The votes of a film by what they are about, so that any moment of any decision is found at once. */
+/** Indexes a recording's votes by subject, for fast lookup of any decision at any time. */
 export class VotesIndex {
-  /** What there are votes on, in ascending order. */
+  /** The subjects that have votes, in ascending order. */
   readonly subjects: readonly number[]
   readonly #bySubject = new Map<number, RecordedVotes[][]>()
 
@@ -39,7 +39,7 @@ export class VotesIndex {
     this.subjects = [...this.#bySubject.keys()].sort((left, right) => left - right)
   }
 
-  /** What most nodes vote on at this time. */
+  /** The subject that most nodes are voting on at this time. */
   subjectAt(micros: Micros): number | undefined {
     let latest: number | undefined
     for (const subject of this.subjects.toReversed()) {
@@ -51,12 +51,12 @@ export class VotesIndex {
     return latest
   }
 
-  /** By node: the votes as it had heard them by then. */
+  /** For each node, the votes that it had received by this time. */
   at(subject: number, micros: Micros): (VotesSummary | undefined)[] {
     return (this.#bySubject.get(subject) ?? []).map((list) => latestAt(list, micros)?.votes)
   }
 
-  /** The values that anybody votes for, each with a letter that it keeps. */
+  /** The values that receive votes, each with a letter that does not change over time. */
   valuesOf(subject: number): ReadonlyMap<string, Value> {
     const lists = this.#bySubject.get(subject) ?? []
     const all = lists.flat().sort((left, right) => left.atMicros - right.atMicros)
@@ -91,7 +91,7 @@ export class VotesIndex {
   }
 }
 
-/** What a speaker said in a phase, as one node has heard it. */
+/** One sender's vote in a phase, as one node received it. */
 export function saidIn(
   votes: VotesSummary | undefined,
   phase: string,
@@ -101,7 +101,7 @@ export function saidIn(
   return heard?.said[heard.speakers.indexOf(speaker)]
 }
 
-/** What one node said in a phase, as each other heard it: a liar may have said more than one thing. */
+/** One node's votes in a phase, with the nodes that received each. A Byzantine node may have sent several. */
 export function saidBy(
   speaker: NodeId,
   phase: string,

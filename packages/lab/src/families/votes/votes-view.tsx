@@ -9,13 +9,13 @@ import { saidBy, type Value, VotesIndex } from './votes-index.ts'
 type Values = ReadonlyMap<string, Value>
 
 const maxRows = 10
-/** Of more voters than this, only the count is shown. */
+/** With more voters than this, only the count is shown. */
 const maxSlots = 13
 
-/** Who voted for what, phase by phase, as each node has heard it. */
+/** Shows the votes that each node has received, phase by phase. */
 export default function VotesView({ reel }: FamilyProps) {
   const index = useComputed(() => new VotesIndex(reel.film.value.family.votes ?? []))
-  /** The decision that somebody has chosen; undefined: the one that the cursor is at. */
+  /** The decision that the user has chosen; undefined to follow the cursor. */
   const chosen = useSignal<number | undefined>(undefined)
   const subject = useComputed(() => chosen.value ?? index.value.subjectAt(reel.cursorMicros.value))
   const values = useComputed(() => index.value.valuesOf(subject.value ?? 0))
@@ -128,7 +128,7 @@ function phaseOf(votes: VotesSummary | undefined, name: string): VotingPhase | u
   return votes?.phases.find((phase) => phase.name === name)
 }
 
-/** A text in which values are called by their letters. */
+/** Replaces a value in a text with its letter. */
 function meant(text: string, values: Values): string {
   for (const { letter, meaning } of values.values()) {
     if (text.includes(` ${meaning} `)) return text.replace(meaning, letter)
@@ -184,12 +184,12 @@ function PhaseHead({
   )
 }
 
-/** A step changes one cell. The others are not drawn anew. */
+/** Memoised, because a step changes only one cell. */
 function SamePhase({ phase, values }: Parameters<typeof Phase>[0]) {
   return useMemo(() => <Phase phase={phase} values={values} />, [phase, values])
 }
 
-/** One phase as one node has heard it: a place for each voter, and how many agree. */
+/** One phase at one node: a slot for each voter, and the count for the leading value. */
 function Phase({
   phase,
   values,
@@ -234,7 +234,7 @@ function Phase({
   )
 }
 
-/** What a node that lies has told the others. */
+/** The votes that a Byzantine node has sent, and to whom. */
 function Faces({
   said,
   values,

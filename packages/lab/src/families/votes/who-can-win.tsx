@@ -4,7 +4,7 @@ import { type FamilyProps, latestAt } from '../reel.ts'
 import './votes.css'
 import { saidBy, saidIn, VotesIndex } from './votes-index.ts'
 
-/** Why at most one value can gather a quorum: who has spoken for each, and who still could. */
+/** Shows why at most one value can reach a quorum: who has voted for each value, and who still could. */
 export default function WhoCanWin({ reel }: FamilyProps) {
   const index = useComputed(() => new VotesIndex(reel.film.value.family.votes ?? []))
   const subject = useComputed(() => index.value.subjectAt(reel.cursorMicros.value))
@@ -21,7 +21,7 @@ export default function WhoCanWin({ reel }: FamilyProps) {
   const supporters = new Map<string, NodeId[]>()
   for (const node of voters) {
     const heard = saidBy(node, phase.name, rows)
-    // What an honest one has said, it knows before others hear it.
+    // An honest node knows its own vote before the others receive it.
     const own = liars.includes(node) ? undefined : saidIn(rows[node], phase.name, node)
     for (const value of new Set([...heard.keys(), ...(own === undefined ? [] : [own])])) {
       if (/^(nil|\?)$/.test(value)) continue

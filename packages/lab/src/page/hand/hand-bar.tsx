@@ -3,13 +3,13 @@ import type { NodeId } from '@quorate/core/model'
 import { useLayoutEffect, useRef, useState } from 'preact/hooks'
 import type { Hand } from './hand.ts'
 
-/** What is in the hand, and what can be done with it, by the words on the buttons. */
+/** The selected object, and the actions on it, keyed by button label. */
 interface Offer {
   readonly subject: string
   readonly actions: { readonly [text: string]: () => void }
 }
 
-/** What can be done to the node or the message that is in the hand, or else to the network. */
+/** The actions on the selected node or message or, if nothing is selected, on the network. */
 export function HandBar({
   hand,
   prompt = 'Pick a node or a message, or draw a cut.',
@@ -20,7 +20,7 @@ export function HandBar({
   const { player } = hand.edits
   const held = player.held.value
   const [byzantineNode, setByzantine] = useState<typeof held>(undefined)
-  // A message that has arrived is out of reach.
+  // A message that has arrived can no longer be changed.
   const message = useComputed(() => {
     const { value } = player.held
     const isFlying = value?.kind === 'message' && player.inFlight.value.includes(value.message)
@@ -49,7 +49,7 @@ export function HandBar({
 function Buttons({ subject, actions }: Offer) {
   const bar = useRef<HTMLFieldSetElement>(null)
   const hadFocus = bar.current?.contains(document.activeElement)
-  // A button that was pressed often goes away. The keyboard stays in the bar.
+  // The pressed button often disappears, so keep the keyboard focus in the bar.
   useLayoutEffect(() => {
     if (hadFocus && document.activeElement === document.body)
       bar.current?.querySelector('button')?.focus()
@@ -102,7 +102,7 @@ function networkOffer(hand: Hand, subject: string): Offer {
   }
 }
 
-/** Heals the network, or cuts a minority off. */
+/** Heals the network, or partitions off a minority. */
 function cutAction(hand: Hand): Offer['actions'] {
   const { sides, order } = hand.edits.player
   if (sides.value.length > 1) return { 'heal the network': () => hand.heal() }

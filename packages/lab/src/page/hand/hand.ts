@@ -4,10 +4,10 @@ import type { Setting } from '../../setting-texts.ts'
 import type { Edits } from '../edits.ts'
 import { exactText } from '../time-text.ts'
 
-/** The name of the setting for what somebody does by hand. */
+/** The setting that holds the faults that the user injects. */
 const byHand = 'intervene'
 
-/** What a hand can do to a run at the cursor. Each is one more text in the scenario. */
+/** Manual fault injection at the cursor. Each action adds a setting to the scenario. */
 export class Hand {
   readonly edits: Edits
 
@@ -40,13 +40,14 @@ export class Hand {
     this.strike('heal')
   }
 
-  /** From now on the node follows this strategy. More may lie than the protocol tolerates: then it shows. */
+  /** Makes a node Byzantine from now on. The user may exceed the protocol's fault tolerance, to see what breaks. */
   lie(node: NodeId, strategy: string): void {
     const atMicros = this.nextMicros
     const lies: Setting = ['byzantine', `${node}=${strategy}@${exactText(atMicros)}`]
     const given = this.edits.settings.peek()
     const { glances } = this.edits.player.film.peek()
-    // Chaos draws liars only if none is named. Those that it drew must stay, or the past would change.
+    // Chaos draws Byzantine nodes only if none is specified. Keep those that it drew, or the past would
+    // change.
     const drawn = given.some(([name]) => name === 'byzantine')
       ? []
       : glances.flatMap(([first], byzantineNode): Setting[] =>
@@ -60,7 +61,7 @@ export class Hand {
     this.edits.change([...settings, lies, ...allowed], atMicros)
   }
 
-  /** All is drawn anew from now on. */
+  /** Changes all random choices from now on. */
   otherLuck(): void {
     const earlier = this.edits.settings.peek().filter(([, text]) => text.startsWith('reseed:'))
     this.strike(`reseed:${earlier.length + 1}`)
@@ -74,7 +75,7 @@ export class Hand {
     this.strike(`deliver:${name}`)
   }
 
-  /** Lets a message take twice as long. */
+  /** Doubles a message's latency. */
   delay({ name, sentMicros, arrivesMicros }: RecordedMessage): void {
     this.strike(`hold:${name}`, exactText(arrivesMicros - sentMicros))
   }
@@ -83,12 +84,12 @@ export class Hand {
     this.strike(`repeat:${name}`)
   }
 
-  /** The setting that gives a fault or a lie; undefined if chaos drew it. */
+  /** The setting that specifies a fault or a Byzantine strategy; undefined if chaos drew it. */
   settingOf(spec: string): Setting | undefined {
     return this.edits.settings.value.findLast(([, text]) => inMicros(text) === inMicros(spec))
   }
 
-  /** Takes back one thing that was done, wherever it stands. */
+  /** Removes one fault, wherever it is in the run. */
   takeBack(spec: string): void {
     const { settings, atMicros } = this.edits.address
     const given = this.settingOf(spec)
@@ -103,8 +104,8 @@ export class Hand {
   }
 
   /**
-   * Something strikes right after the cursor, so that all that is past stays as it was.
-   * @param lasts how long; for good, if it is left out
+   * Injects a fault just after the cursor, so that the past is unchanged.
+   * @param lasts its duration (default: permanent)
    */
   private strike(what: string, lasts?: string): void {
     const { settings } = this.edits
@@ -117,7 +118,7 @@ export class Hand {
 
 const unitMicros: { readonly [unit: string]: number } = { us: 1, ms: 1e3, s: 1e6, m: 6e7, h: 36e8 }
 
-/** A fault with its times in one unit: `2.2s` and `2200ms` are the same. */
+/** Normalises the times in a fault to microseconds, so that `2.2s` equals `2200ms`. */
 function inMicros(spec: string): string {
   return spec.replace(/([\d.]+)(us|ms|s|m|h)\b/g, (_, number: string, unit: string) =>
     String(Math.round(Number(number) * (unitMicros[unit] ?? 1))),

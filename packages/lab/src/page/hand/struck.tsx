@@ -2,7 +2,7 @@ import type { Edits } from '../edits.ts'
 import { clockText } from '../time-text.ts'
 import type { Hand } from './hand.ts'
 
-/** All that breaks in this run, in the order of time. */
+/** The run's faults, in chronological order. */
 export function Struck({ hand }: { readonly hand: Hand }) {
   const { player, settings } = hand.edits
   const { faults } = player.outline.value

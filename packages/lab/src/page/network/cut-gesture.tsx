@@ -2,7 +2,7 @@ import type { NodeId } from '@quorate/core/model'
 import { useState } from 'preact/hooks'
 import type { Line, Point, RingGeometry } from './ring-geometry.ts'
 
-/** Lets somebody draw a line across the ring: it cuts the network between the nodes on its two sides. */
+/** Lets the user drag a line across the ring, which partitions the network along it. */
 export function CutGesture({
   order,
   geometry,
@@ -47,7 +47,10 @@ export function CutGesture({
   )
 }
 
-/** The nodes on each side of a line; undefined if all are on one, or the line is but a slip of the hand. */
+/**
+ * The nodes on each side of a line; undefined if all are on one side, or if the line is too short to be
+ * deliberate.
+ */
 function sidesOf(
   { from, to }: Line,
   order: readonly NodeId[],

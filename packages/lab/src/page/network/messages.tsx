@@ -12,7 +12,7 @@ interface Props {
   readonly geometry: RingGeometry
 }
 
-/** The messages that are on their way at the cursor. They move in every frame, so they are on a canvas. */
+/** The messages in flight at the cursor. They move in every frame, so they are drawn on a canvas. */
 export function Messages({ player, geometry }: Props) {
   const canvas = useRef<HTMLCanvasElement>(null)
   const inks = useInks()
@@ -42,7 +42,7 @@ export function Messages({ player, geometry }: Props) {
   )
 }
 
-/** A button on each message, which takes it into the hand. */
+/** A button on each message, which selects it. */
 function Grips({ player, geometry }: Props) {
   const grips = useRef<HTMLDivElement>(null)
   useRoving(grips, '.grip')

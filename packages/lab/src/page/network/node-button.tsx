@@ -7,10 +7,10 @@ import type { Player } from '../player.ts'
 import { NodeMark } from './node-mark.tsx'
 import type { Point, RingGeometry } from './ring-geometry.ts'
 
-/** In a larger ring, the words beside the nodes would cover each other. */
+/** In a larger ring, the nodes' labels would overlap. */
 export const maxWithWords = 10
 
-/** A node of the ring: a button that takes it into the hand. */
+/** A node in the ring: a button that selects it. */
 export function NodeButton({
   player,
   node,
@@ -52,7 +52,7 @@ export function NodeButton({
   )
 }
 
-/** The part of its timer that is left, as an arc that runs out. */
+/** The time left on the node's timer, as a shrinking arc. */
 function TimeLeft({
   player,
   at,
@@ -64,7 +64,7 @@ function TimeLeft({
 }) {
   const { setMicros = 0, dueMicros = 0 } = at?.timer ?? {}
   const round = 2 * Math.PI * radius
-  // In whole pixels, so that it is not drawn anew in every frame.
+  // Rounded to whole pixels, so that it is not redrawn in every frame.
   const left = useMemo(
     () =>
       computed(() => {
@@ -88,7 +88,7 @@ function TimeLeft({
   )
 }
 
-/** Beside a node: what it does, its term, and how many it reaches or who has agreed. */
+/** A node's label: its role, its term, and how many nodes it reaches or has votes from. */
 function NodeWords({
   player,
   node,
@@ -126,7 +126,7 @@ function besideOf({ x, y }: Point): string {
   return x < -1 ? 'left' : 'right'
 }
 
-/** One dot for each node: filled for those that a leader reaches, or that have agreed. */
+/** One dot per node, filled for those that a leader reaches or that have voted. */
 function Pips({
   player,
   node,

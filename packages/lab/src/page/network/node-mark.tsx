@@ -2,8 +2,8 @@ import type { RecordedNodeState } from '@quorate/core/recording'
 import { toneOf } from '../period-tone.ts'
 
 /**
- * A node as it stands: filled leads, outlined follows, dashed stands for office, crossed is down, and two
- * halves are a node that lies.
+ * A node's symbol. A leader is filled, a follower is outlined, a candidate is dashed, a crashed node is
+ * crossed out, and a Byzantine node is split in two.
  */
 export function NodeMark({
   name,

@@ -12,14 +12,14 @@ import {
   type RingGeometry,
 } from './ring-geometry.ts'
 
-/** More messages than this are drawn as dots, and cannot be taken into the hand. */
+/** With more messages than this, they are drawn as dots and cannot be selected. */
 export const maxArrows = 100
-/** Of more messages than this, an even sample is drawn. */
+/** With more messages than this, only an even sample is drawn. */
 const maxDots = 1_000
-/** With more messages than this, the way ahead of each is left out. */
+/** With more messages than this, their remaining paths are not drawn. */
 const maxWays = 12
 
-/** Draws the messages that are on their way, around a centre at 0, 0. */
+/** Draws the messages in flight, with the ring centred on the origin. */
 export function paintFlights(
   pen: CanvasRenderingContext2D,
   player: Player,
@@ -69,7 +69,7 @@ function paintLine(
   pen.stroke()
 }
 
-/** Where a message is on its way, and whether it is already lost there. */
+/** The current position of a message, and whether it has been lost by now. */
 export function flightOf(
   { from, to, sentMicros, arrivesMicros, lost }: RecordedMessage,
   now: number,

@@ -5,7 +5,7 @@ export interface Point {
   readonly y: number
 }
 
-/** Where the nodes of a ring stand, around a centre at 0, 0. */
+/** The positions of the nodes on a ring that is centred on the origin. */
 export interface RingGeometry {
   readonly radius: number
   readonly nodeRadius: number
@@ -26,7 +26,7 @@ export function ringGeometry(order: readonly NodeId[], radius: number): RingGeom
   return { radius, nodeRadius, placeOf: (node) => points.get(node) ?? { x: 0, y: 0 } }
 }
 
-/** A point of a circle, this part of a turn clockwise from the top. */
+/** The point on a circle at this fraction of a turn, clockwise from the top. */
 function onCircle(turn: number, radius: number): Point {
   const angle = turn * 2 * Math.PI
   return { x: Math.sin(angle) * radius, y: -Math.cos(angle) * radius }
@@ -37,7 +37,7 @@ export interface Line {
   readonly to: Point
 }
 
-/** The lines that part the sides of a cut network: one around each side but the largest. */
+/** The lines that separate the sides of a partition: one for each side except the largest. */
 export function cutLines(
   sides: readonly (readonly NodeId[])[],
   { radius, placeOf }: RingGeometry,
@@ -69,7 +69,7 @@ function lineBeside(side: readonly Point[], all: readonly Point[], radius: numbe
   return { from: at(-half), to: at(half) }
 }
 
-/** How far along the way from one point to another a line is crossed, from 0 to 1; undefined if it is not. */
+/** Where a segment crosses a line, from 0 to 1; undefined if it does not. */
 export function crossing(from: Point, to: Point, line: Line): number | undefined {
   const side = ({ x, y }: Point) =>
     (line.to.x - line.from.x) * (y - line.from.y) - (line.to.y - line.from.y) * (x - line.from.x)
@@ -78,7 +78,7 @@ export function crossing(from: Point, to: Point, line: Line): number | undefined
   return before * after < 0 ? before / (before - after) : undefined
 }
 
-/** The way of a message, from rim to rim, a little to its right so that answers do not cover it. */
+/** A message's path between the rims of two nodes, offset to the right so that replies do not cover it. */
 export function messageWay(from: Point, to: Point, gap: number): Line {
   const length = Math.hypot(to.x - from.x, to.y - from.y) || 1
   const along = { x: (to.x - from.x) / length, y: (to.y - from.y) / length }

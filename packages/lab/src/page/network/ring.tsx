@@ -9,12 +9,13 @@ import { Messages } from './messages.tsx'
 import { maxWithWords, NodeButton } from './node-button.tsx'
 import { cutLines, type RingGeometry, ringGeometry } from './ring-geometry.ts'
 
-/** The room around the ring for its nodes and their words, in pixels. */
+/** The margin around the ring for the nodes and their labels, in pixels. */
 const room = { beside: 96, above: 52 }
 
 /**
- * The network as a ring: each node with its role, messages on their way, and a cut as one dashed line.
- * @param hand cuts the network when somebody draws a line across the ring
+ * The network as a ring: the nodes with their roles, the messages in flight, and a partition as a dashed
+ * line.
+ * @param hand partitions the network when the user drags a line across the ring
  */
 export function Ring({
   player,

@@ -15,7 +15,7 @@ export interface Figure {
   readonly note?: string
 }
 
-/** The figures of a run, the most important ones first. */
+/** The metrics of a run, the most important first. */
 export function figuresOf(report: RunReport): readonly Figure[] {
   const { metrics, virtualSeconds, chain, decided = [], byzantine = [] } = report
   const what = chain ? 'block' : 'decision'

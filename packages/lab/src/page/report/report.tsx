@@ -13,7 +13,7 @@ import { useCopy } from '../use-copy.ts'
 import { VerdictMark } from '../verdict-mark.tsx'
 import { figuresOf } from './figures.ts'
 
-/** What came out at the end of the whole run: properties, figures, and the command that gives it again. */
+/** The report of a finished run: its properties, its metrics, and the command that reproduces it. */
 export default function Report({ run }: { readonly run: Run }) {
   const ended = run.outcome.value
   if (!ended)
@@ -73,7 +73,7 @@ function Figures({ report }: { readonly report: RunReport }) {
   )
 }
 
-/** How long clients waited for answers: a bar for each range of time. */
+/** A histogram of client latency. */
 function Latency({ ranges }: { readonly ranges: readonly LatencyRange[] }) {
   const most = greatestOf(ranges.map(({ count }) => count))
   return (
@@ -116,7 +116,7 @@ function Again({ report }: { readonly report: RunReport }) {
   )
 }
 
-/** What the protocol promises, and what its planted bug is. */
+/** The protocol's guarantees, and its planted bug if it has one. */
 function About({ report }: { readonly report: RunReport }) {
   const [, bugName] = report.protocol.split('+')
   const protocol = listedProtocol(report.protocol)

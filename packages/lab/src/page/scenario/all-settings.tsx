@@ -10,7 +10,7 @@ import { useLayoutEffect, useRef } from 'preact/hooks'
 import type { Setting as GivenSetting } from '../../setting-texts.ts'
 import type { Edits } from '../edits.ts'
 
-/** Every setting of a scenario as a form: those of the command line, with the same names. */
+/** A form with every scenario setting, named as on the command line. */
 export default function AllSettings({
   edits,
   onClose,
@@ -114,7 +114,7 @@ function Control({
   return <input {...common} defaultValue={texts[0] ?? ''} />
 }
 
-/** The settings of the form, without empty ones. A list has one a line. */
+/** The form's non-empty settings. A list has one value per line. */
 function settingsIn(form: FormData): GivenSetting[] {
   return [...form].flatMap(([name, value]): GivenSetting[] => {
     if (typeof value !== 'string' || value.trim() === '') return []

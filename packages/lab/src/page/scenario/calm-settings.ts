@@ -8,7 +8,7 @@ const calm: { readonly [shape in RecordedProtocol['shape']]: string } = {
   none: 'network=wan&for=7s',
 }
 
-/** Settings under which the eye can follow a protocol. The command line's defaults put it under full load. */
+/** Settings with a load that is light enough to watch. The command line's defaults apply full load. */
 export function calmSettings(shape: RecordedProtocol['shape']): Setting[] {
   return settingsOf(calm[shape])
 }

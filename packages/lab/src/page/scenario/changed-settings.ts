@@ -1,6 +1,6 @@
 import type { Setting } from '../../setting-texts.ts'
 
-/** The settings with another value for this one, in its place; without it, if the text is empty. */
+/** Replaces one setting in its position, or removes it if the text is empty. */
 export function withSetting(
   settings: readonly Setting[],
   name: string,

@@ -2,7 +2,7 @@ import { settingsIn } from '../../scenario-settings.ts'
 import type { Edits } from '../edits.ts'
 import { isNarrow } from '../viewport.ts'
 
-/** Says which settings chaos has drawn. In the first version it drew faults alone, so an old link may mean that. */
+/** Lists the settings that chaos drew. In the first release chaos drew only faults, so an old link may expect that. */
 export default function DrawnNote({ edits }: { readonly edits: Edits }) {
   const { scenario } = edits.player.film.value
   const given = edits.settings.value

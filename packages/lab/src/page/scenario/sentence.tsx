@@ -30,7 +30,10 @@ export function Sentence({ edits }: { readonly edits: Edits }) {
   )
 }
 
-/** A new protocol starts afresh: it may not have these faults and parameters. A planted bug needs chaos to show. */
+/**
+ * A new protocol gets new settings, because the old faults and parameters may not apply. A planted bug
+ * needs chaos to show up.
+ */
 function firstSettings(variant: string): Setting[] {
   const rest: Setting[] = variant.includes('+')
     ? [['chaos', '']]
@@ -55,7 +58,7 @@ export function WorldWords({
   )
   const trouble = troubleIn(settings, troubles)
   const chooseNodes = (text: string) => {
-    // Faults name nodes, so they are made anew for the new number.
+    // Faults refer to nodes, so regenerate them for the new node count.
     const same = troublesFor(shape, Math.min(10_000, Number(text) || 0)).find(
       (one) => one.text === trouble,
     )

@@ -1,16 +1,16 @@
 import type { RecordedProtocol } from '@quorate/core/recording'
 import type { Setting } from '../../setting-texts.ts'
 
-/** What may go wrong in a run, as words of the scenario's sentence and as its settings. */
+/** A choice of faults: its text in the scenario's sentence, and its settings. */
 export interface Trouble {
   readonly text: string
   readonly settings: readonly Setting[]
 }
 
-/** The settings that say what goes wrong. */
+/** The settings that specify faults. */
 const troubling = ['fault', 'chaos', 'intervene', 'byzantine', 'allow-excess-faults']
 
-/** What can be chosen for a protocol of this shape: each strikes while something is going on. */
+/** The presets for a protocol of this shape. Each is timed to hit while the protocol is active. */
 export function troublesFor(shape: RecordedProtocol['shape'], nodes: number): readonly Trouble[] {
   const { at, lasts } = times[shape]
   const all = Array.from({ length: nodes }, (_, node) => node)
@@ -41,7 +41,7 @@ const times: {
   chain: { at: '20m', lasts: '30m' },
 }
 
-/** What goes wrong in these settings, in words. */
+/** Describes the faults in these settings. */
 export function troubleIn(settings: readonly Setting[], known: readonly Trouble[]): string {
   const here = settings.filter(([name]) => troubling.includes(name))
   const same = known.find(
@@ -58,7 +58,7 @@ export function troubleIn(settings: readonly Setting[], known: readonly Trouble[
   return length === 1 ? 'one thing breaks' : `${length} things break`
 }
 
-/** The settings with another trouble in place of theirs. */
+/** Replaces the faults in these settings with a preset. */
 export function withTrouble(settings: readonly Setting[], trouble: Trouble): readonly Setting[] {
   return [...settings.filter(([name]) => !troubling.includes(name)), ...trouble.settings]
 }

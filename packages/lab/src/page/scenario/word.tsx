@@ -1,7 +1,7 @@
 import type { ComponentChildren } from 'preact'
 import { useLayoutEffect, useRef } from 'preact/hooks'
 
-/** A word of the scenario's sentence that is a control: one of several. */
+/** A word in the scenario's sentence that is a drop-down list. */
 export function ChoiceWord({
   name,
   text,
@@ -10,7 +10,7 @@ export function ChoiceWord({
   children,
 }: {
   readonly name: string
-  /** The choice as it stands in the sentence. */
+  /** The choice as it appears in the sentence. */
   readonly text: string
   readonly value: string
   readonly onChoose: (value: string) => void
@@ -33,7 +33,7 @@ export function ChoiceWord({
   )
 }
 
-/** A word that is a number. It counts once the focus leaves it, or with Enter. */
+/** A word that is a number field. It takes effect on Enter, or when it loses focus. */
 export function NumberWord({
   name,
   value,
@@ -48,7 +48,7 @@ export function NumberWord({
     if (input.current)
       input.current.style.inlineSize = `${Math.max(1, input.current.value.length)}ch`
   }
-  // Only another value replaces what somebody is typing.
+  // Overwrite what the user is typing only when the value changes.
   useLayoutEffect(() => {
     if (input.current) input.current.value = value
     fit()

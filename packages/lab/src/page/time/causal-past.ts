@@ -1,13 +1,10 @@
 import { addAll } from '@quorate/core/model'
 import type { Recording } from '@quorate/core/recording'
 
-/** Where every message answers another, the past has no end. The nearest part is enough. */
+/** If every message is a reply to another, the causal chain goes back to the start. The recent part is enough. */
 const mostMessages = 40
 
-/**
- * The messages that a step rests on: those that led to it, back to where a node last acted by itself, because
- * its time was up or a client asked.
- */
+/** The messages in a step's causal past, back to the nearest timeout or client request. */
 export function causalPast({ steps }: Recording, step: number): ReadonlySet<number> {
   const messages = new Set<number>()
   const seen = new Set<number>()

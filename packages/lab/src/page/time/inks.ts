@@ -15,7 +15,7 @@ const names = [
   'violation',
 ] as const
 
-/** The colours of the style sheet, as a canvas takes them: light or dark, as the page is. */
+/** The style sheet's colours, resolved for the current light or dark scheme so that a canvas can use them. */
 export type Inks = { readonly [name in (typeof names)[number] | Tone]: string }
 
 export function inksOf(element: Element): Inks {

@@ -2,7 +2,7 @@ import { NodeMark } from '../network/node-mark.tsx'
 import type { Player } from '../player.ts'
 import type { Lanes } from './lanes.ts'
 
-/** The nodes over their lanes, as they stand at the cursor. */
+/** The nodes' symbols above their lanes, in their state at the cursor. */
 export function LaneHeads({ player, lanes }: { readonly player: Player; readonly lanes: Lanes }) {
   const order = player.order.value
   const radius = Math.min(12, ((lanes.right - lanes.left) / order.length) * 0.4)

@@ -6,9 +6,9 @@ export interface Lanes {
   readonly left: number
   readonly right: number
   xOf(node: NodeId): number
-  /** The line between the sides of a cut: undefined if it does not part these nodes. */
+  /** The x of the partition line between two nodes; undefined if they are on the same side. */
   cutBetween(fault: FaultInterval, from: NodeId, to: NodeId): number | undefined
-  /** All lines of a cut. */
+  /** The x of every line of a partition. */
   cutsOf(fault: FaultInterval): readonly number[]
 }
 
@@ -23,7 +23,7 @@ export function lanesOf(
   const xOf = (node: NodeId) => left + (places.get(node) ?? 0) * gap
   const sideOf = ({ sides }: FaultInterval, node: NodeId) =>
     sides.findIndex((side) => side.includes(node))
-  /** The places after which another side begins. */
+  /** The indexes of the lanes after which another side starts. */
   const borders = (fault: FaultInterval) =>
     order
       .slice(1)

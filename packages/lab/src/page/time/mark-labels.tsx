@@ -15,10 +15,10 @@ interface Label {
   readonly step: number | undefined
 }
 
-/** Labels need this much room. Of two that are closer, the weightier stays. */
+/** The height of a label. If two labels would overlap, the more important one is kept. */
 const lineHeight = 16
 
-/** Beside the diagram: what happened there. A label leads to its step. */
+/** The event labels beside the diagram. Clicking one selects its step. */
 export function MarkLabels({
   player,
   plate,
@@ -36,7 +36,7 @@ export function MarkLabels({
     [labels, player],
   ).value
   const first = labels.findIndex(({ y }) => y > top)
-  // Keys count from the first label that was shown of this window. So a jump to another uses the same buttons.
+  // Keys count from the first label shown in this window, so a jump to another window reuses the buttons.
   const origin = useMemo(() => first, [labels])
   if (plate.labelX >= plate.width) return null
   return (

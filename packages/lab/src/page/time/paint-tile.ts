@@ -12,7 +12,7 @@ import { causalPast } from './causal-past.ts'
 import type { Inks } from './inks.ts'
 import type { Lanes } from './lanes.ts'
 
-/** What the space-time diagram is drawn from. It does not depend on the cursor, so a drawn tile stays. */
+/** The inputs for painting the space-time diagram. They do not depend on the cursor, so painted tiles can be kept. */
 export interface Plate {
   readonly film: Recording
   readonly lanes: Lanes
@@ -24,14 +24,14 @@ export interface Plate {
   readonly width: number
   yOf(micros: Micros): number
   microsAt(y: number): Micros
-  /** How long this many pixels are, where there is no silence. */
+  /** The virtual time that this many pixels represent, outside idle periods. */
   microsIn(pixels: number): Micros
 }
 
-/** What lies so many pixels outside a tile may reach into it. */
+/** Shapes up to this many pixels outside a tile can extend into it. */
 const reach = 20
 
-/** Draws the part of the diagram from this height on, so many pixels high. */
+/** Paints one horizontal strip of the diagram. */
 export function paintTile(
   pen: CanvasRenderingContext2D,
   plate: Plate,
@@ -51,7 +51,7 @@ export function paintTile(
   pen.restore()
 }
 
-/** Of more messages in a tile than this, an even sample is drawn: they would only cover each other. */
+/** With more messages in a tile than this, only an even sample is drawn, because they would cover each other. */
 const mostMessages = 600
 
 /** Whether `paintChosen` may draw anything between two heights. */
@@ -68,7 +68,7 @@ export function showsChosen(
   return broken.length > 0 || (yOf(first) < bottom + reach && yOf(last) > top - reach)
 }
 
-/** Draws what the chosen step rests on, a ring around it, and the steps of a violation. */
+/** Highlights the chosen step, its causal past, and the steps of a violation. */
 export function paintChosen(
   pen: CanvasRenderingContext2D,
   plate: Plate,

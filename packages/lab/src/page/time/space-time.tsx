@@ -11,17 +11,17 @@ import { scaleOf, TimeLabels } from './time-labels.tsx'
 import { useInks } from './use-inks.ts'
 import { useSize } from './use-size.ts'
 
-/** The height of a usual message, from its sending to its arrival, in pixels. */
+/** The height in pixels of a typical message, from send to delivery. */
 const flightHeight = 62
 const tileHeight = 256
 /** Room above the beginning and under the end. */
 const headroom = 24
-/** Where the cursor stands, as a part of the height, while there is enough before and after it. */
+/** The cursor's position as a fraction of the height, except near the start and the end. */
 const cursorShare = 0.74
 
 /**
- * The space-time diagram: a lane for each node, time downwards. It is drawn in tiles that stay; to move the
- * cursor only shifts them, and a pale sheet covers the future.
+ * The space-time diagram: a lane for each node, with time running down. It is painted in tiles, so moving
+ * the cursor only scrolls them. A translucent overlay covers the future.
  */
 export function SpaceTime({ player }: { readonly player: Player }) {
   const view = useRef<HTMLDivElement>(null)
@@ -46,7 +46,6 @@ export function SpaceTime({ player }: { readonly player: Player }) {
   )
 }
 
-/** All that the tiles are painted from. */
 function usePlate(player: Player, width: number): Plate | undefined {
   const film = player.film.value
   const pace = player.pace.value
@@ -73,7 +72,7 @@ function usePlate(player: Player, width: number): Plate | undefined {
   }, [film, pace, order, inks, width, verdicts])
 }
 
-/** Where the cursor is in the diagram, and where the part that is seen begins. */
+/** The y of the cursor, and of the top of the visible part. */
 function scrollOf(plate: Plate, cursorMicros: number, height: number) {
   const end = plate.yOf(plate.film.toMicros)
   const y = Math.max(0, Math.min(end, plate.yOf(cursorMicros)))
@@ -116,7 +115,7 @@ function Scrolled({
   )
   useRoving(labels, '.mark-label')
   const count = Math.ceil(height / tileHeight) + 1
-  // A new canvas is costly, so each stays in its place and takes every `count`th tile.
+  // Creating a canvas is expensive, so each one is reused for every `count`th tile.
   const tiles = Array.from(
     { length: count },
     (_, place) => place + count * Math.ceil((first.value - place) / count),
@@ -158,7 +157,7 @@ function Scrolled({
   )
 }
 
-/** The chosen step has tiles of its own, so that to choose another does not paint all messages again. */
+/** The chosen step has its own layer of tiles, so choosing another does not repaint all messages. */
 function Tile({
   plate,
   top,

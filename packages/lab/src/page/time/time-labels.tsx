@@ -3,7 +3,7 @@ import type { Plate } from './paint-tile.ts'
 
 const maxApart = 44
 
-/** The times beside the lanes: round ones, as far apart as a line of text needs. */
+/** The time axis: round times, spaced so that their labels do not overlap. */
 export function TimeLabels({
   plate,
   top,

@@ -11,7 +11,7 @@ import {
 } from '../../../model/index.ts'
 import { type BenOr, type BenOrMessage, bits, countOf, type Tally } from '../ben-or.ts'
 
-/** For both protocols of the paper: they differ in how many messages are enough. */
+/** Shared by the paper's two protocols, which differ only in their thresholds. */
 export const benOrPresentation: Presentation<BenOr> = { summary, message, votes, caption }
 
 function summary(node: BenOr): NodeSummary {
@@ -41,7 +41,7 @@ function message(message: unknown): MessageSummary {
   return { sense: 'gives', period: round, text: `${text} in round ${round}` }
 }
 
-/** The present round: how often each value was reported and proposed. The node keeps no more than that. */
+/** How often each value was reported and proposed in the current round. The node keeps nothing more. */
 function votes(node: BenOr): VotesSummary[] {
   const { decided, decidedRound, proposed, round, phase } = node
   if (round === 0) return []

@@ -4,7 +4,7 @@ import { commander, type Generals } from '../byzantine-generals.ts'
 
 type Lieutenant = readonly [id: NodeId, node: Generals]
 
-/** What is happening now, as somebody sees who knows the traitors. */
+/** The caption, from the view of an observer who knows which generals are traitors. */
 export function generalsCaption(
   nodes: ReadonlyMap<NodeId, Generals>,
   { byzantine }: FaultState,

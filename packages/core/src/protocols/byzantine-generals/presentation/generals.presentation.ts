@@ -31,7 +31,7 @@ export const signedPresentation: Presentation<SignedGenerals> = {
   caption: generalsCaption,
 }
 
-/** @param heard what a lieutenant has heard of the order */
+/** @param heard the order that a lieutenant has received */
 function summary(node: Generals, heard: string | undefined): NodeSummary {
   const { decision, isCommander, order, round } = node
   const period = { name: 'round', number: round }
@@ -50,7 +50,7 @@ function summary(node: Generals, heard: string | undefined): NodeSummary {
 function message(given: unknown): MessageSummary {
   const told = given as GeneralsMessage
   const path = told.kind === 'oral' ? told.path : signers(told.chain)
-  // The last of the path is the one who speaks.
+  // The last general in the path is the sender.
   const [teller, ...before] = path.slice(0, -1).reverse()
   const { order } = told
   if (teller === undefined) return { sense: 'carries', period: 0, text: `orders to ${order}` }
@@ -62,7 +62,7 @@ function message(given: unknown): MessageSummary {
   return { sense: 'gives', period: path.length - 1, text }
 }
 
-/** Every path along which this lieutenant is told something (§3). */
+/** Every path along which this lieutenant receives an order (§3). */
 function oralHearsay(node: OralGenerals): RelayedOrderSummary[] {
   if (node.isCommander) return []
   const { nodes, self } = node.host
@@ -80,7 +80,7 @@ function oralHearsay(node: OralGenerals): RelayedOrderSummary[] {
   return hearsay
 }
 
-/** The orders with the commander's signature that it has seen (§4). Who passed them on is not kept. */
+/** The orders signed by the commander that this lieutenant has seen (§4). It does not keep who relayed them. */
 function signedHearsay({ decision, seen }: SignedGenerals): RelayedOrderSummary[] {
   return [...seen].map((said) => ({ path: [commander], said, taken: decision }))
 }

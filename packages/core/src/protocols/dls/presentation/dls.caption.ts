@@ -4,7 +4,7 @@ import { type Caption, type FaultState, greatestOf, type NodeId } from '../../..
 import type { Dls } from '../dls.ts'
 import { coordinatorOf, phaseOf, stepOf } from '../phase.ts'
 
-/** What is happening now, as somebody sees who watches all processors, and knows which of them lie. */
+/** The caption, from the view of an observer who knows which processors are Byzantine. */
 export function dlsCaption(nodes: ReadonlyMap<NodeId, Dls>, faults: FaultState): Caption {
   const { byzantine } = faults
   const honest = [...nodes].filter(([id]) => !byzantine.includes(id))

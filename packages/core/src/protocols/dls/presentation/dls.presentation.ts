@@ -73,7 +73,7 @@ function listed({ everything, values }: AcceptableList): string {
   return values.length === 0 ? 'no value' : values.map(plainValueText).join(' or ')
 }
 
-/** The present phase, as its coordinator counts it, and as the others see it: by their lock alone. */
+/** The current phase. Only the coordinator counts messages; the other processors know just their own lock. */
 function votes(node: Dls): VotesSummary[] {
   const { decision, host, locks, phase, round } = node
   if (round === 0) return []

@@ -16,7 +16,7 @@ export const detectorPresentation: Presentation<FailureDetector> = {
     caption(nodes, faults, 'Whoever is heard again is trusted again, and given more time.'),
 }
 
-/** The same for the perfect detector, which never takes a suspicion back. */
+/** The perfect detector differs in that it never revokes a suspicion. */
 export const perfectDetectorPresentation: Presentation<FailureDetector> = {
   ...detectorPresentation,
   caption: (nodes, faults) =>

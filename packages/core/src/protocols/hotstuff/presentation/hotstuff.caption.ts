@@ -5,8 +5,8 @@ import type { HotStuff } from '../hotstuff.ts'
 type Replica = readonly [id: NodeId, node: HotStuff]
 
 /**
- * What is happening now, as somebody sees who watches all nodes, and knows which of them lie. Views pass
- * quickly, so it speaks of one only where something went wrong in it.
+ * The caption, from the view of an observer who knows which nodes are Byzantine. Views pass quickly, so it
+ * mentions a view only if something went wrong in it.
  */
 export function hotStuffCaption(nodes: ReadonlyMap<NodeId, HotStuff>, faults: FaultState): Caption {
   const { byzantine, paused } = faults
@@ -54,10 +54,10 @@ function givenUp(
   }
 }
 
-/** So many turns of a leader are looked back on. */
+/** How many of a leader's past turns are searched for equivocation. */
 const lastTurns = 8
 
-/** A leader that has proposed different blocks in one of its last turns. */
+/** The caption for a leader that equivocated in one of its recent turns. */
 function twoBlocks(
   present: number,
   able: readonly Replica[],

@@ -2,7 +2,7 @@ import { batchCell } from '../../../machines/command-cell.ts'
 import type { MessageSummary } from '../../../model/index.ts'
 import type { HotStuffMessage } from '../hotstuff.messages.ts'
 
-/** What a message of HotStuff means, and what it says in a line. */
+/** Summarises a HotStuff message. */
 export function hotStuffMessageSummary(given: unknown): MessageSummary {
   const message = given as HotStuffMessage
   switch (message.kind) {

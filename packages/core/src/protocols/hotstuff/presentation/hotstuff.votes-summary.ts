@@ -5,8 +5,8 @@ import type { Block } from '../hotstuff.messages.ts'
 import type { HotStuff } from '../hotstuff.ts'
 
 /**
- * The blocks that are not final yet, and the last one that is. The votes for the two blocks after it are
- * the second and the third phase of a block: that is what makes HotStuff chained.
+ * The uncommitted blocks, and the last committed one. In Chained HotStuff, the votes for the next two
+ * blocks serve as a block's second and third phases.
  */
 export function hotStuffVotes(node: HotStuff): VotesSummary[] {
   const votes: VotesSummary[] = []
@@ -68,7 +68,7 @@ function directChild(node: HotStuff, { id, view }: Block): Block | undefined {
   return next && equalBytes(next.justify.block, id) ? next : undefined
 }
 
-/** Whose votes for a block are known here: from its certificate, or because they are collected here. */
+/** The known voters for a block: from its quorum certificate, or from the votes that this node is collecting. */
 function votersFor(node: HotStuff, { id, view }: Block): NodeId[] {
   const certificates = [node.genericQC, node.lockedQC, node.tree.get(view + 1)?.justify]
   const certificate = certificates.find((known) => known && equalBytes(known.block, id))

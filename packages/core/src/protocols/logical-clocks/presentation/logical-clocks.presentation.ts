@@ -30,7 +30,7 @@ export const vectorPresentation: Presentation<VectorClocks> = {
     }),
 }
 
-/** @param whole what there is to tell while all hear each other */
+/** @param whole the caption to use while the network is not partitioned */
 function caption(
   nodes: ReadonlyMap<NodeId, AnyNode>,
   { sides }: FaultState,

@@ -43,7 +43,7 @@ function summary(node: MultiPaxos): NodeSummary {
   }
 }
 
-/** Who has answered one of a leader's last rounds of heartbeats. */
+/** The nodes that acknowledged one of the leader's recent heartbeat rounds. */
 function answering({ acknowledgedRound, round, host }: MultiPaxos): NodeId[] {
   const lately = Math.max(1, round - 2)
   return host.nodes.filter((id) => (acknowledgedRound[id] ?? 0) >= lately)

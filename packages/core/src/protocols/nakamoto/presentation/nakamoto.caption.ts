@@ -5,8 +5,8 @@ import { SecretBranch } from '../checks/attacks/secret-branch.ts'
 import type { Nakamoto } from '../nakamoto.ts'
 
 /**
- * What is happening now, as somebody sees who watches all nodes, and knows which of them attack. It does
- * not count the nodes that a block has reached: that changes with every step.
+ * The caption, from the view of an observer who knows which nodes attack. It does not count the nodes that
+ * a block has reached, because that changes with every step.
  */
 export function nakamotoCaption(nodes: ReadonlyMap<NodeId, Nakamoto>, faults: FaultState): Caption {
   const honest = [...nodes].filter(([id]) => !faults.byzantine.includes(id))
@@ -72,10 +72,10 @@ function tellChain(tips: readonly BlockEntry[], any: Nakamoto, { sides }: FaultS
   }
 }
 
-/** A change of the branch is told until so many more blocks have come. */
+/** A reorganisation is mentioned until this many more blocks have been mined. */
 const toldBlocks = 6
 
-/** How many blocks the node has given up at once lately. */
+/** The depth of the node's deepest recent reorganisation. */
 function undoneBlocks(node: Nakamoto, best: BlockEntry): number {
   let most = 0
   for (const id of node.sideBlocks.keys()) {
@@ -86,7 +86,7 @@ function undoneBlocks(node: Nakamoto, best: BlockEntry): number {
   return most
 }
 
-/** What an attacker keeps from all others. */
+/** Describes an attacker's private chain, if there is one. */
 function secretChain(nodes: ReadonlyMap<NodeId, Nakamoto>, best: BlockEntry): string | undefined {
   for (const [id, node] of nodes) {
     if (!(node instanceof SecretBranch) || node.secret.length === 0) continue

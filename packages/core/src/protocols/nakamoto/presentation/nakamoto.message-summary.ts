@@ -2,7 +2,7 @@ import type { MessageSummary } from '../../../model/index.ts'
 import type { NakamotoMessage } from '../nakamoto.messages.ts'
 import { blockName } from './block-name.ts'
 
-/** What a message between miners means, and what it says in a line. */
+/** Summarises a message between miners. */
 export function nakamotoMessageSummary(given: unknown): MessageSummary {
   const message = given as NakamotoMessage
   switch (message.kind) {

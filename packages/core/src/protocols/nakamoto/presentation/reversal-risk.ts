@@ -1,11 +1,11 @@
 import { pow } from '../../../model/exact-math.ts'
 
-/** Terms of a falling series that are a smaller share of the sum than this are ignored. */
+/** Terms of the decreasing series that are a smaller fraction of the sum than this are ignored. */
 const negligible = 1e-18
 
 /**
- * The exact probability that a double spend succeeds (Rosenfeld 2012, section 4): what the attacker
- * finds has a negative binomial distribution.
+ * The exact probability that a double spend succeeds (Rosenfeld 2012, section 4). The number of blocks that
+ * the attacker mines has a negative binomial distribution.
  * @param hashShare q, the attacker's share of the hash power
  * @param confirmations n
  */

@@ -140,7 +140,7 @@ function caption(nodes: ReadonlyMap<NodeId, Paxos>, faults: FaultState): Caption
   }
 }
 
-/** How many of these nodes have accepted in a ballot, or know that it was enough. */
+/** How many of these nodes have accepted this ballot. */
 function acceptors(living: readonly [NodeId, Paxos][], ballot: number): number {
   return living.filter(([, { accepted }]) => accepted?.ballot === ballot).length
 }

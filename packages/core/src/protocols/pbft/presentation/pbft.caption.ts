@@ -5,7 +5,7 @@ import type { Pbft } from '../pbft.ts'
 
 type Replica = readonly [id: NodeId, node: Pbft]
 
-/** What is happening now, as somebody sees who watches all replicas, and knows which of them lie. */
+/** The caption, from the view of an observer who knows which replicas are Byzantine. */
 export function pbftCaption(nodes: ReadonlyMap<NodeId, Pbft>, faults: FaultState): Caption {
   const living = [...nodes].filter(([id]) => !faults.byzantine.includes(id))
   const [first] = living
@@ -65,8 +65,8 @@ function viewChange(
 }
 
 /**
- * The story of a primary that proposes different things under one number, to different replicas. It is told
- * of the last number of which that is seen, for as long as the view lasts.
+ * The caption for a primary that equivocates: it proposes different batches for one sequence number. The
+ * latest such number is reported for as long as the view lasts.
  */
 function twoProposals(members: readonly Replica[], { byzantine }: FaultState): Caption | undefined {
   const [, any] = members[0] as Replica
@@ -92,7 +92,7 @@ function twoProposals(members: readonly Replica[], { byzantine }: FaultState): C
   return undefined
 }
 
-/** Who was proposed the same under a number, the most first; nobody while some were proposed nothing. */
+/** Groups the replicas by the proposal that they received, largest group first. Empty until all have received one. */
 function sidesOf(members: readonly Replica[], sequence: number): NodeId[][] {
   const sides = new Map<string, NodeId[]>()
   for (const [id, node] of members) {

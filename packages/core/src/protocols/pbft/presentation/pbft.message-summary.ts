@@ -2,7 +2,7 @@ import { batchCell } from '../../../machines/command-cell.ts'
 import type { MessageSummary } from '../../../model/index.ts'
 import type { PbftMessage } from '../pbft.messages.ts'
 
-/** What a message of PBFT means, and what it says in a line. */
+/** Summarises a PBFT message. */
 export function pbftMessageSummary(given: unknown): MessageSummary {
   const message = given as PbftMessage
   switch (message.kind) {

@@ -4,7 +4,7 @@ import type { VotesSummary } from '../../../model/index.ts'
 import type { Ballot } from '../pbft.state.ts'
 import type { Pbft } from '../pbft.ts'
 
-/** The numbers that are being voted on, and the one that was executed last. */
+/** The sequence numbers that are being voted on, and the one that was executed last. */
 export function pbftVotes(node: Pbft): VotesSummary[] {
   const votes: VotesSummary[] = []
   for (let sequence = Math.max(1, node.executed); sequence <= node.highest; sequence += 1) {
@@ -14,7 +14,7 @@ export function pbftVotes(node: Pbft): VotesSummary[] {
   return votes
 }
 
-/** The three phases of one sequence number (§4.2), as this replica has heard them. */
+/** The three phases of one sequence number (§4.2), as this replica has seen them. */
 export function votesOn(node: Pbft, sequence: number): VotesSummary | undefined {
   const entry = node.log.get(sequence)
   const ballots = node.ballots.get(sequence)
@@ -43,7 +43,7 @@ export function votesOn(node: Pbft, sequence: number): VotesSummary | undefined 
       {
         name: 'prepare',
         speakers: nodes,
-        // The primary's proposal stands for its prepare.
+        // The primary's pre-prepare counts as its prepare.
         said: nodes.map((id) => (id === primary ? proposed : inView(ballots?.prepares[id]))),
         needed: quorum,
         outcome: isPrepared ? 'prepared' : undefined,

@@ -6,8 +6,8 @@ import type { Raft } from '../raft.ts'
 type Server = readonly [id: NodeId, node: Raft]
 
 /**
- * What is happening now, as somebody sees who watches all servers and the network. It says nothing that
- * changes with each heartbeat or entry.
+ * The caption, from the view of an observer of all servers and the network. It omits anything that changes
+ * with every heartbeat or entry.
  */
 export function raftCaption(nodes: ReadonlyMap<NodeId, Raft>, faults: FaultState): Caption {
   const told = tellHonest([...nodes], faults)
@@ -61,7 +61,7 @@ function twoLeaders(leader: Server, other: Server, faults: FaultState): Caption 
       reason: `Server ${id} commits in term ${currentTerm}. ${stranded(other, faults)}`,
     }
   }
-  // Each reaches the other, so the one of the lower term is about to hear of the higher.
+  // They can reach each other, so the leader of the lower term is about to learn of the higher one.
   const [newer, older] = currentTerm > other[1].currentTerm ? [leader, other] : [other, leader]
   return {
     title: 'Two leaders, for a moment.',
@@ -69,7 +69,7 @@ function twoLeaders(leader: Server, other: Server, faults: FaultState): Caption 
   }
 }
 
-/** About a leader that can commit nothing. */
+/** Describes a leader that cannot commit. */
 function stranded([id, node]: Server, faults: FaultState): string {
   const still = `Server ${id} still leads term ${node.currentTerm}`
   if (faults.paused.includes(id)) return `${still}, as far as it knows: it is paused.`
@@ -83,7 +83,7 @@ function oneLeader([id, leader]: Server, faults: FaultState): Caption {
   return { title, reason: change(leader) ?? underLeader(id, leader, faults) }
 }
 
-/** What a leader does beside its daily work. */
+/** Describes a leadership transfer or a membership change, if one is in progress. */
 function change(leader: Raft): string | undefined {
   if (leader.transfer !== undefined)
     return `It hands over to server ${leader.transfer.to}, and takes no more writes.`

@@ -1,7 +1,7 @@
 import type { MessageSummary } from '../../../model/index.ts'
 import type { RaftMessage } from '../raft.messages.ts'
 
-/** What a message of Raft means, and what it says in a line. */
+/** Summarises a Raft message. */
 export function raftMessageSummary(given: unknown): MessageSummary {
   const message = given as RaftMessage
   const period = message.term

@@ -24,7 +24,7 @@ function summary(node: Raft): NodeSummary {
   const needed = majorityOf(configuration.voters.length)
   switch (node.role) {
     case 'leader': {
-      // Until it has committed something, its votes are all that it knows of the others.
+      // Until it commits an entry, the votes are all that it has received from the others.
       const tally = node.hasCommittedInTerm()
         ? { what: 'answers', from: answering(node), needed }
         : { what: 'votes', from: [...node.votes], needed }
@@ -47,7 +47,7 @@ function summary(node: Raft): NodeSummary {
   }
 }
 
-/** Who has answered one of a leader's last rounds of heartbeats. */
+/** The nodes that acknowledged one of the leader's recent heartbeat rounds. */
 function answering({ acknowledgedRound, members, round }: Raft): NodeId[] {
   const lately = Math.max(1, round - 2)
   return members.filter((id) => (acknowledgedRound[id] ?? 0) >= lately)

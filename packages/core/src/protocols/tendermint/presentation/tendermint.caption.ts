@@ -5,8 +5,8 @@ import type { Tendermint } from '../tendermint.ts'
 type Validator = readonly [id: NodeId, node: Tendermint]
 
 /**
- * What is happening now, as somebody sees who watches all validators, and knows which of them lie. While
- * block follows block it says nothing that changes with each of them.
+ * The caption, from the view of an observer who knows which validators are Byzantine. In the steady state
+ * it does not change from block to block.
  */
 export function tendermintCaption(
   nodes: ReadonlyMap<NodeId, Tendermint>,
@@ -50,7 +50,7 @@ export function tendermintCaption(
   )
 }
 
-/** `three of four`, or where some have more power than others, `more than two thirds of the power`. */
+/** `three of four` or, if validators have unequal voting power, a fraction of the power. */
 function enoughVotes({ host, quorum, totalPower }: Tendermint): string {
   const members = host.nodes.length
   return totalPower === members
@@ -62,7 +62,7 @@ function reachesQuorum(node: Tendermint, reached: readonly NodeId[]): boolean {
   return reached.reduce((power, id) => power + node.powerOf(id), 0) >= node.quorum
 }
 
-/** A proposer that shows one block to some, and another to others. */
+/** The caption for a proposer that equivocates: it sends different blocks to different validators. */
 function twoProposals(
   present: readonly Validator[],
   proposer: NodeId,
@@ -148,7 +148,7 @@ function steady(able: readonly Validator[], enough: string, faults: FaultState):
   const { down, byzantine } = faults
   const title = 'The validators decide block after block.'
   if (byzantine.length > 0) {
-    // Two signed votes or proposals that contradict each other prove it to everybody.
+    // Two conflicting signed votes or proposals are evidence that anyone can verify.
     const isCaught = byzantine.every((byzantineNode) =>
       able.some(([, node]) => node.evidence.has(byzantineNode)),
     )

@@ -2,7 +2,7 @@ import { batchCell } from '../../../machines/command-cell.ts'
 import type { MessageSummary } from '../../../model/index.ts'
 import type { TendermintMessage } from '../tendermint.messages.ts'
 
-/** What a message of Tendermint means, and what it says in a line. */
+/** Summarises a Tendermint message. */
 export function tendermintMessageSummary(given: unknown): MessageSummary {
   const message = given as TendermintMessage
   switch (message.kind) {

@@ -4,16 +4,16 @@ import type { NodeId, ValueMeaning, VotesSummary } from '../../../model/index.ts
 import { Round, type VoteSet } from '../tendermint.state.ts'
 import type { Tendermint } from '../tendermint.ts'
 
-/** How votes for no block are shown. */
+/** The label of a vote for no block. */
 const nil = 'nil'
 
-/** The present round, and the height that was decided last. */
+/** The current round, and the height that was decided last. */
 export function tendermintVotes(node: Tendermint): VotesSummary[] {
   const decided = node.height > node.discarded ? [decidedHeight(node, node.height - 1)] : []
   return node.step === 'newHeight' ? decided : [...decided, presentRound(node)]
 }
 
-/** Who votes: a validator with more power has more votes. */
+/** The voters, each repeated once per unit of voting power. */
 export function voters(node: Tendermint): NodeId[] {
   return node.host.nodes.flatMap((id) => new Array<NodeId>(node.powerOf(id)).fill(id))
 }
@@ -66,7 +66,7 @@ function phase(node: Tendermint, name: 'prevote' | 'precommit', votes: VoteSet) 
   }
 }
 
-/** Of a height that is decided, only its proof is kept: the precommits of the round that decided it. */
+/** For a decided height only the commit certificate is kept: the precommits of the deciding round. */
 function decidedHeight(node: Tendermint, height: number): VotesSummary {
   const { block, certificate } = node.commitAt(height)
   const id = certificate.id as Uint8Array
