@@ -101,8 +101,8 @@ async function measureLongRun(events: number): Promise<void> {
   const { page, tools, threadMs } = await open(
     `#protocol=raft&until=${Math.ceil(events / eventsPerDecision)}`,
   )
-  await page.locator('.unfilmed').waitFor({ state: 'attached' })
-  await page.locator('.unfilmed').waitFor({ state: 'detached' })
+  await page.locator('.unrecorded').waitFor({ state: 'attached' })
+  await page.locator('.unrecorded').waitFor({ state: 'detached' })
   const filmingSeconds = (performance.now() - started) / 1000
   await jump(page, [1])
   print(

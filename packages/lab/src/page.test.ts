@@ -82,7 +82,7 @@ describe.skipIf(!chromiumFound)(`the page in a browser${unlessFound}`, { timeout
         await user.find('4 down').waitFor()
         await user.press('a new leader')
         await user.find(/^\d leads term 3 ?,/).waitFor()
-        await user.press('cut the network')
+        await user.press('partition')
         await user.find('heal the network').waitFor()
         await user.press('Share')
         await user.sees('Link copied')
@@ -101,7 +101,7 @@ describe.skipIf(!chromiumFound)(`the page in a browser${unlessFound}`, { timeout
         expect(await user.read('.struck-list')).not.toContain('drop')
         await user.press('Redo')
         expect(await user.traceHash()).toBe(hashHere(user.fragment))
-        await user.press(/^Take back: drop/)
+        await user.press(/^Remove: drop/)
         expect(user.fragment).not.toContain('intervene')
       })
 
@@ -109,7 +109,7 @@ describe.skipIf(!chromiumFound)(`the page in a browser${unlessFound}`, { timeout
         const user = await open(broken, way)
         const [first = '', last = ''] = (await user.read('.verdicts')).match(/Step \d+/g) ?? []
         await user.press(first)
-        expect(await user.read('.verdicts .all, .where')).toContain(`Breaks later\n${first}\n`)
+        expect(await user.read('.verdicts .all, .where')).toContain(`Violated later\n${first}\n`)
         await user.press('Go there')
         expect(await user.read('.verdicts .all, .where')).toContain(`Violated\n${last}\n`)
         await user.press('Shrink it')
@@ -125,12 +125,12 @@ describe.skipIf(!chromiumFound)(`the page in a browser${unlessFound}`, { timeout
           '#protocol=pbft&nodes=4&network=wan&clients=2&reads=0&allow-excess-faults&byzantine=0=equivocates&byzantine=3=equivocates&at=4s',
           way,
         )
-        await user.sees('outside of what PBFT assumes')
+        await user.sees('beyond what PBFT assumes')
         expect(await user.read('.verdicts')).toMatch(/^Violated.*“state-machine safety”/s)
         expect(await user.barriers()).toEqual([])
       })
 
-      test('protocols side by side share a cursor and a hand', async () => {
+      test('protocols side by side share a cursor and injected faults', async () => {
         const user = await open('#compare=raft,pbft&for=4s&at=2s', way)
         await user.press(/^3 /)
         await user.press('crash')
@@ -156,12 +156,12 @@ describe.skipIf(!chromiumFound)(`the page in a browser${unlessFound}`, { timeout
         expect(await user.barriers()).toEqual([])
       })
 
-      test.runIf(isLong)('a challenge is solved with two liars, and not with one', async () => {
+      test.runIf(isLong)('a challenge is solved with two Byzantine replicas, and not with one', async () => {
         const user = await open('#challenge=liars', way)
         for (const node of [/^0 primary/, /^3 backup/]) {
           expect(await user.read('.task')).not.toContain('Solved')
           await user.press(node)
-          await user.press('let it lie')
+          await user.press('make Byzantine')
           await user.press('equivocates')
         }
         expect(await user.read('.task')).toContain('Solved')
@@ -193,7 +193,7 @@ describe.skipIf(!chromiumFound)(`the page in a browser${unlessFound}`, { timeout
         /^#protocol=multi-paxos&.*think-time=400ms.*intervene=partition:0,1,4%7C2,3@/,
       )
       await page.goBack()
-      await user.sees('cut the network')
+      await user.sees('partition')
     },
   )
 
@@ -250,7 +250,7 @@ describe.skipIf(!chromiumFound)(`the page in a browser${unlessFound}`, { timeout
     }, counterexampleFile())
     await user.sees('Both lead term 1')
     await user.page.keyboard.press('ArrowLeft')
-    expect(await user.read('.verdicts .all, .clock')).toMatch(/^Breaks later\nStep 9/)
+    expect(await user.read('.verdicts .all, .clock')).toMatch(/^Violated later\nStep 9/)
 
     await user.openFile('history.jsonl', historyFile)
     expect(await user.read('.unplaced')).toBe('× read → "<img src=x>"')
@@ -310,9 +310,9 @@ describe.skipIf(!chromiumFound)(`the page in a browser${unlessFound}`, { timeout
         await user.page.getByLabel('Protocol').selectOption(name)
         await user.settle()
         expect(await user.traceHash()).toBe(hashHere(user.fragment))
-        await user.press('other luck')
+        await user.press('reseed')
         await user.page.locator('.node').last().click()
-        for (const action of ['pause', 'crash', 'restart', 'cut off']) await user.press(action)
+        for (const action of ['pause', 'crash', 'restart', 'isolate']) await user.press(action)
         expect(await user.traceHash()).toBe(hashHere(user.fragment))
         expect(await user.barriers()).toEqual([])
       },

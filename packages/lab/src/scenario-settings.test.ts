@@ -13,7 +13,7 @@ test.for([
   expect(scenarioOf(settingsOf(fragmentOf(exactSettings(scenario))))).toEqual(scenario)
 })
 
-test('a hand adds to the interventions of a file', () => {
+test('an injected fault is added to the interventions of a file', () => {
   const given = { event: 9, fault: 'crash:1@0s' }
   const settings = exactSettings({ protocol: 'raft', interventions: [given] })
   expect(scenarioOf([...settings, ['intervene', 'heal@1s']]).interventions).toEqual([

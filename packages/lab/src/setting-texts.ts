@@ -20,7 +20,7 @@ function decoded(text: string): string {
   try {
     return decodeURIComponent(text)
   } catch {
-    throw new RangeError(`the address has '${text}': write a % that is meant as such as %25`)
+    throw new RangeError(`the address has '${text}': write a literal % as %25`)
   }
 }
 

@@ -32,7 +32,7 @@ function buildIfOld(folder: string): void {
   const page = statSync(join(folder, 'index.html'), { throwIfNoEntry: false })
   if (page && page.mtimeMs >= greatestOf(sourceTimes(root))) return
   process.stderr.write(
-    `The lab is ${page ? 'older than its sources' : 'not built yet'}: building it takes some seconds.\n`,
+    `The lab is ${page ? 'older than its sources' : 'not built yet'}: building it takes a few seconds.\n`,
   )
   const vite = join(root, 'node_modules/vite/bin/vite.js')
   const words = [vite, 'build', join(root, 'packages/lab'), '--logLevel', 'error']

@@ -38,7 +38,7 @@ export async function subjectAddress(
   }
   const [flag] = givenWords(flags)
   if (flag !== undefined)
-    throw new UsageError(`${flag}: ${subject} is a ${recorded}, and says everything itself`)
+    throw new UsageError(`${flag}: ${subject} is a ${recorded}, so it takes no scenario flags`)
   if (recorded === 'history')
     return historyAddress(files, await checkHistoryFile(subject, defaultCheck))
   return fileAddress(

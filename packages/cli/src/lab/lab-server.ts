@@ -74,7 +74,7 @@ function refusal(error: NodeJS.ErrnoException, port: number): Error {
   if (error.code === 'EADDRINUSE')
     return new UsageError(`port ${port} is in use: choose another, or leave out --port`)
   if (error.code === 'EACCES')
-    return new UsageError(`port ${port} is not for everyone: choose one above 1023`)
+    return new UsageError(`port ${port} needs special privileges: choose one above 1023`)
   return error
 }
 
@@ -88,9 +88,9 @@ async function answer(
     response
       .writeHead(status, { ...headers, 'content-type': 'text/plain; charset=utf-8' })
       .end(`${text}\n`)
-  if (!isForThisMachine(request)) return void tell(403, 'The lab answers to localhost alone.')
+  if (!isForThisMachine(request)) return void tell(403, 'The lab accepts requests for localhost only.')
   if (request.method !== 'GET' && request.method !== 'HEAD')
-    return void tell(405, 'The lab is only read.')
+    return void tell(405, 'The lab accepts only GET and HEAD.')
   const file = files.get(path)
   if (file === undefined) return void tell(404, 'There is no such file.')
   try {

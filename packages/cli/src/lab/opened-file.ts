@@ -57,7 +57,7 @@ function history(path: string): Recorded {
   } catch (error) {
     if (!(error instanceof HistoryError)) throw error
     throw new UsageError(
-      `${basename(path)} is no trace, counterexample, scenario or history: ${error.message}`,
+      `${basename(path)} is not a trace, counterexample, scenario or history: ${error.message}`,
     )
   }
 }

@@ -56,12 +56,12 @@ function servedImport(files: ServedFiles, file: string, specifier: string): stri
   if (!/^\.\.?\//.test(specifier)) {
     const parts = libraryParts.map((part) => `quorate${part}`).join(', ')
     throw new UsageError(
-      `${file} imports ${specifier}: in the browser a protocol has ${parts} and the files beside it`,
+      `${file} imports ${specifier}: in the browser, a protocol can import only ${parts} and relative paths`,
     )
   }
   const folder = dirname(file)
   const beside = `${folder}/${relative(folder, resolve(folder, specifier))}`
-  if (!existsSync(beside)) throw new UsageError(`${file} imports ${specifier}, which is not there`)
+  if (!existsSync(beside)) throw new UsageError(`${file} imports ${specifier}, which does not exist`)
   serveOwnProgram(files, beside)
   return ownProgramPath(beside)
 }

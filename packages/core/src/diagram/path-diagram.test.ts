@@ -132,6 +132,6 @@ describe('the diagram of a path', () => {
     const options = { nodeClass: VotesTwice, nodes: 2, invariants: [], bounds: { timeouts: 1 } }
     const { steps } = replay(options, [{ kind: 'timeout', node: 0, timer: 'stand' }])
     const { moments } = diagramOfPath({ title: '', nodes: 2, steps, lasso: 0 })
-    expect(moments[1]?.notes[0]?.text).toBe('from here on the same steps come again, for ever')
+    expect(moments[1]?.notes[0]?.text).toBe('the steps from here on repeat for ever')
   })
 })

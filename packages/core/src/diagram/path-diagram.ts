@@ -33,9 +33,9 @@ function openingText(opening: Opening = 'started'): string {
   return `every node has started, and then came an opening of ${count}`
 }
 
-function liesOf({ twins, attackers }: DrawnPath, node: NodeId): string | undefined {
-  if (twins?.includes(node)) return 'lies: twins'
-  return attackers?.includes(node) ? 'lies: an attack' : undefined
+function byzantineNote({ twins, attackers }: DrawnPath, node: NodeId): string | undefined {
+  if (twins?.includes(node)) return 'Byzantine: twins'
+  return attackers?.includes(node) ? 'Byzantine: attack' : undefined
 }
 
 /**
@@ -44,7 +44,7 @@ function liesOf({ twins, attackers }: DrawnPath, node: NodeId): string | undefin
  * delivered in the order they were sent.
  */
 export function diagramOfPath(path: DrawnPath): MessageDiagram {
-  const lanes = Array.from({ length: path.nodes }, (_, node) => laneOf(node, liesOf(path, node)))
+  const lanes = Array.from({ length: path.nodes }, (_, node) => laneOf(node, byzantineNote(path, node)))
   const builder = new DiagramBuilder(lanes)
   builder.begin(0)
   for (const lane of lanes.keys()) builder.mark(lane, 'start', '')
@@ -57,7 +57,7 @@ export function diagramOfPath(path: DrawnPath): MessageDiagram {
     if (now !== '' && now !== said) builder.note('narration', now)
     said = now
     if (i === path.lasso)
-      builder.note('violation', 'from here on the same steps come again, for ever')
+      builder.note('violation', 'the steps from here on repeat for ever')
   }
   if (path.violation) {
     for (const node of new Set(path.violation.nodes)) builder.mark(node, 'violation', '')
@@ -113,7 +113,7 @@ function addEvent(builder: DiagramBuilder, step: Step): void {
     case 'mine':
       return builder.mark(step.node, 'mined', `finds a block${drawn}`)
     case 'sync':
-      return builder.mark(step.node, 'durable', `has its oldest write on disk${drawn}`)
+      return builder.mark(step.node, 'durable', `syncs its oldest write to disk${drawn}`)
     case 'crash': {
       const survivors =
         step.survivors === 0 ? '' : `; ${step.survivors} of its unfinished writes survive`

@@ -140,7 +140,7 @@ describe('the diagram of a violated run', () => {
     )
   })
 
-  test('marks the lanes of those who lie', () => {
+  test('marks the lanes of Byzantine nodes', () => {
     const { lanes } = diagramOfRun(
       run({ protocol: 'pbft', nodes: 4, for: '50ms', byzantine: ['3=twins'] }),
     )

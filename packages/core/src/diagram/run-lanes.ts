@@ -34,7 +34,7 @@ export class RunLanes {
     const lanes = ascending(nodes).map((node, place) => {
       this.#nodes.set(node, place)
       const strategy = plan.byzantine.get(node)
-      return laneOf(node, strategy && `lies: ${formatStrategy(strategy)}`)
+      return laneOf(node, strategy && `Byzantine: ${formatStrategy(strategy)}`)
     })
     const shared = asking.size > maxClientLanes
     for (const [client, number] of [...asking].sort(([left], [right]) => left - right)) {

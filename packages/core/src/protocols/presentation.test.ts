@@ -7,7 +7,7 @@ import { CaptionedRun } from './testing/captioned-run.ts'
 const most = { role: 24, message: 100, title: 70, reason: 260 }
 
 test.each(catalogue.filter(({ presentation }) => presentation !== undefined))(
-  '$name says what fits the page, in whole sentences, whatever happens',
+  '$name has captions that are whole sentences and fit the page',
   ({ name }) => {
     const run = new CaptionedRun(campaignScenario(name, 1)).until(5_000)
     for (const { title, reason } of run.sentences) {

@@ -192,7 +192,7 @@ class PathRecorder {
         condition: node ? 'up' : 'down',
         glance: node && this.#presentation.summary(node),
         timer: undefined,
-        lies: this.#byzantine.includes(id) ? 'lies' : undefined,
+        lies: this.#byzantine.includes(id) ? 'Byzantine' : undefined,
       })
       if (!node) return []
       if (this.#presentation.log) log.look(this.#presentation.log(node), atMicros)
@@ -233,19 +233,19 @@ class PathRecorder {
 function titleOf(step: Step): string {
   switch (step.kind) {
     case 'deliver':
-      return `${step.to} hears from ${step.from}: ${viewText(step.message)}`
+      return `${step.to} receives from ${step.from}: ${viewText(step.message)}`
     case 'lose':
       return `${wordsOf(step.message).label} from ${step.from} to ${step.to} is lost`
     case 'duplicate':
-      return `${wordsOf(step.message).label} from ${step.from} to ${step.to} is doubled`
+      return `${wordsOf(step.message).label} from ${step.from} to ${step.to} is duplicated`
     case 'timeout':
-      return `the ${step.timer} timer of ${step.node} goes off`
+      return `the ${step.timer} timer of ${step.node} expires`
     case 'propose':
       return `a client asks ${step.node}: ${viewText(step.command)}`
     case 'mine':
       return `${step.node} finds a block`
     case 'sync':
-      return `${step.node} has its oldest write on disk`
+      return `${step.node} syncs its oldest write to disk`
     case 'crash':
       return `${step.node} crashes`
     case 'restart':

@@ -27,7 +27,7 @@ test('the votes of a height stay whole after it is decided', () => {
   expect(film?.family.ballots).toBeUndefined()
 })
 
-test('of each ballot it is known who promised it, and who accepted in it', () => {
+test('each ballot records who promised and who accepted it', () => {
   const scenario = {
     protocol: 'paxos',
     network: 'wan',
@@ -105,7 +105,7 @@ test('every window has the blocks that its chains end in, with who found them', 
   expect(secret.some(({ minesOn, tip }) => minesOn !== tip)).toBe(true)
 })
 
-test('what a general was told is filmed as it comes', () => {
+test('the orders that a general receives are recorded as they arrive', () => {
   const [film] = filmed({
     protocol: 'byzantine-generals',
     nodes: 4,

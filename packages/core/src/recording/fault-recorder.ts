@@ -66,7 +66,7 @@ export class FaultRecorder {
     const isEnd = noted.startsWith(end)
     const spec = isEnd ? noted.slice(end.length) : noted.split(' ')[0]
     const text = this.#all.findLast((fault) => fault.spec === spec)?.text ?? noted
-    return isEnd ? `over: ${text}` : text
+    return isEnd ? `end of: ${text}` : text
   }
 
   /** Whether the network is partitioned at this time. */

@@ -10,11 +10,11 @@ export function faultText(strike: Strike): string {
   const whom = nodes.length === 0 ? 'nobody' : listText(nodes.map(String))
   switch (action.kind) {
     case 'partition':
-      return `cut ${action.groups.map(side).join(' from ')}`
+      return `partition ${action.groups.map(side).join(' from ')}`
     case 'cut':
-      return `cut the way from ${side(action.from)} to ${side(action.to)}`
+      return `cut the link from ${side(action.from)} to ${side(action.to)}`
     case 'isolate':
-      return `cut off ${whom}`
+      return `isolate ${whom}`
     case 'reset':
       return `reset the connections of ${whom}`
     case 'redeliver':
@@ -28,9 +28,9 @@ export function faultText(strike: Strike): string {
     case 'loss':
       return `lose ${formatShare(action.probability)} of all messages`
     case 'duplicate':
-      return `double ${formatShare(action.probability)} of all messages`
+      return `duplicate ${formatShare(action.probability)} of all messages`
     case 'reorder':
-      return `let ${formatShare(action.probability)} of all messages be overtaken`
+      return `reorder ${formatShare(action.probability)} of all messages`
     case 'delay':
       return `delay all messages by ${formatDuration(action.extraMicros)}`
     case 'slow':
@@ -38,13 +38,13 @@ export function faultText(strike: Strike): string {
     case 'disk-slow':
       return `slow the disk of ${whom} down ${action.factor} times`
     case 'disk-lies':
-      return `let the disk of ${whom} lie`
+      return `make the disk of ${whom} ignore fsync`
     case 'disk-loss':
       return `crash ${whom} and lose the disk`
     case 'disk-corrupt':
       return `crash ${whom} and corrupt the disk`
     case 'clock':
-      return `set the clock of ${whom} by ${formatDuration(action.jumpMicros)}`
+      return `shift the clock of ${whom} by ${formatDuration(action.jumpMicros)}`
     case 'drift':
       return `let the clock of ${whom} drift`
     case 'drop':
@@ -54,9 +54,9 @@ export function faultText(strike: Strike): string {
     case 'hold':
       return `delay ${messageText(action.message)} by ${formatDuration(strike.forMicros ?? 0)}`
     case 'repeat':
-      return `double ${messageText(action.message)}`
+      return `duplicate ${messageText(action.message)}`
     case 'reseed':
-      return 'other luck from here on'
+      return 'reseed from here on'
   }
 }
 

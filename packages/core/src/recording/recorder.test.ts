@@ -30,19 +30,19 @@ test.each([
   { protocol: 'pbft', byzantine: ['0=twins'], network: 'wan', for: '2s' },
   { protocol: 'nakamoto', nodes: 10, until: 3 },
   { protocol: 'ben-or', seed: 3 },
-] satisfies Scenario[])('a run is the same whether it is filmed or not: $protocol', (scenario) => {
+] satisfies Scenario[])('recording does not change a run: $protocol', (scenario) => {
   const { world } = new Experiment(planOf(scenario)).complete()
   expect(filmOf(scenario).traceHash).toBe(world.trace.hash)
 })
 
-test('an election names what it rests on: its votes, and what brought them', () => {
+test('the causes of an election are its votes', () => {
   const elected = film.marks.find(({ text }) => text === '4 leads term 2')
   const step = stepAt(elected?.step)
   expect(step?.changes).toContainEqual({ field: 'votes', before: '3 4', after: '2 3 4' })
   expect(step?.because.map((place) => stepAt(place)?.title)).toEqual([
-    '2 hears from 4: asks for a vote in term 2',
-    '4 hears from 3: votes for it in term 2',
-    '4 has on disk what it wrote',
+    '2 receives from 4: asks for a vote in term 2',
+    '4 receives from 3: votes for it in term 2',
+    '4 syncs its writes to disk',
   ])
 })
 
@@ -58,7 +58,7 @@ test('messages end where they are received, or say why they are not', () => {
   expect(new Set(crossing.map(({ lost }) => lost))).toEqual(new Set(['cut']))
 })
 
-test('who is down receives nothing, and has no glance', () => {
+test('a node that is down receives nothing, and has no summary', () => {
   const { messages, glances } = filmOf({
     ...cutOff,
     for: '3s',
@@ -74,7 +74,7 @@ test('who is down receives nothing, and has no glance', () => {
   expect(later.every(({ lost }) => lost === 'down')).toBe(true)
 })
 
-test('a message that a hand has reached for arrives as it was made to', () => {
+test('a message that is dropped, delivered, delayed or duplicated is recorded accordingly', () => {
   const crossing = ({ from, to, sentMicros }: RecordedMessage) =>
     from === 1 && to === 4 && sentMicros < 2_000_000
   const [first, second, third, fourth] = film.messages.filter(crossing)
@@ -98,7 +98,7 @@ test('a message that a hand has reached for arrives as it was made to', () => {
   expect(named(fourth)).toHaveLength(2)
 })
 
-test('a node that begins to lie is shown as such from then on, both of its faces', () => {
+test('a node that turns Byzantine is recorded as such from then on, with its twin', () => {
   const { glances, told } = filmOf({
     ...cutOff,
     faults: [],
@@ -131,7 +131,7 @@ test('the changes of the logs give the logs', () => {
   })
 })
 
-test('a long run is filmed in windows, which go on where the one before ended', () => {
+test('a long run is recorded in consecutive windows', () => {
   const scenario: Scenario = { ...cutOff, for: '20s', faults: [] }
   const recorder = new Recorder(planOf(scenario), { eventsInWindow: 600 })
   const films: Recording[] = []
@@ -169,7 +169,7 @@ test('any window of a long run can be asked for, in any order', () => {
   expect(windowAt(12)).toEqual(third)
 })
 
-test('a window is the same whether the camera has skipped to it or filmed all before it', () => {
+test('a window is the same whether the recorder skipped to it or recorded everything before it', () => {
   const plan = planOf({ ...cutOff, for: '20s', faults: ['crash:1@3s+2s', 'isolate:0@4s'] })
   const options = { eventsInWindow: 300 }
   const run = new SeekableRecording(plan, options)

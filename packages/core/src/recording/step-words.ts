@@ -25,11 +25,11 @@ export function eventTitle(
     case 'start':
       return `${node} starts`
     case 'deliver':
-      return `${node} hears from ${peer}: ${message}`
+      return `${node} receives from ${peer}: ${message}`
     case 'timeout':
-      return `the ${schema.timers[detail]} timer of ${node} goes off`
+      return `the ${schema.timers[detail]} timer of ${node} expires`
     case 'durable':
-      return `${node} has on disk what it wrote`
+      return `${node} syncs its writes to disk`
     case 'propose':
       return `${client} asks ${node}: ${requestText(schema.command as unknown as Type<unknown>, content)}`
     case 'reply':
@@ -55,7 +55,7 @@ function requestText(type: Type<unknown>, command: unknown): string {
 function answer({ outcome }: Reply, client: string): string {
   if (outcome.kind === 'refused') return `refuses ${client}: ${outcome.reason}`
   try {
-    return `tells ${client} ${answerText(decodeResult(outcome.result))}`
+    return `replies to ${client}: ${answerText(decodeResult(outcome.result))}`
   } catch {
     return `answers ${client}`
   }

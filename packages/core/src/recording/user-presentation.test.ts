@@ -27,7 +27,7 @@ function filmed(protocol: ProtocolDeclaration<FirstCome>) {
   return recorder.film()
 }
 
-test('a protocol of one’s own is drawn as it says', () => {
+test('a user’s protocol is recorded with its presentation', () => {
   const film = filmed({ ...declaration, presentation })
   expect(film.glances[1]?.at(-1)?.glance).toEqual({ standing: 'decided', role: 'knows it' })
   expect(film.told).toEqual([
@@ -36,7 +36,7 @@ test('a protocol of one’s own is drawn as it says', () => {
   expect(film.messages[0]?.glance.text).toBe('asks node 0')
 })
 
-test('one that says nothing is drawn by its roles', () => {
+test('a protocol without a presentation is recorded by its roles', () => {
   const film = filmed({ ...declaration, name: 'first-come-plain' })
   expect(film.glances[1]?.at(-1)?.glance).toEqual({ standing: 'follows', role: 'node' })
   expect(film.told[0]?.title).toBe('3 nodes are up.')

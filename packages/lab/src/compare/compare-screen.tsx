@@ -77,7 +77,7 @@ function SideBySide({ address }: { readonly address: PageAddress }) {
         <div class="controls shared">
           <Transport player={player} />
           <div class="heading">
-            <HandBar hand={hand} prompt="Pick a node: it breaks in every run." />
+            <HandBar hand={hand} prompt="Pick a node. A fault applies to every run." />
             <UndoRedo edits={edits} />
           </div>
         </div>

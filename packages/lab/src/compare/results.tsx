@@ -5,10 +5,10 @@ import type { Column } from './comparison.ts'
 
 const figures: { readonly [title: string]: (report: RunReport) => string } = {
   decisions: ({ metrics, chain }) => `${whole(metrics.decisions)}${chain ? ' blocks' : ''}`,
-  'messages each': ({ metrics: { messagesPerDecision: each } }) =>
+  'messages per decision': ({ metrics: { messagesPerDecision: each } }) =>
     each === null ? '–' : rounded(each),
-  'median wait': ({ metrics: { latencyMs } }) => (latencyMs ? `${rounded(latencyMs.p50)} ms` : '–'),
-  'longest wait': ({ metrics: { latencyMs } }) =>
+  'median latency': ({ metrics: { latencyMs } }) => (latencyMs ? `${rounded(latencyMs.p50)} ms` : '–'),
+  'maximum latency': ({ metrics: { latencyMs } }) =>
     latencyMs ? `${rounded(latencyMs.max)} ms` : '–',
 }
 

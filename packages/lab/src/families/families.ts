@@ -22,7 +22,7 @@ const votesWithByzantineNodes: Family = {
 
 const ballots: Family = { title: 'Ballots', View: lazy(() => import('./ballots/ballots-view.tsx')) }
 
-const hearsay: Family = { title: 'Hearsay', View: lazy(() => import('./hearsay/hearsay-view.tsx')) }
+const hearsay: Family = { title: 'Orders', View: lazy(() => import('./hearsay/hearsay-view.tsx')) }
 
 const chain: Family = {
   title: 'Blocks',

@@ -4,7 +4,7 @@ import { expect, test } from 'vitest'
 import { scenarioOf, settingsOf } from '../scenario-address.ts'
 import { type Challenge, challenges, judged } from './challenges.ts'
 
-const [undecided, liars, doubleSpend] = challenges as [Challenge, Challenge, Challenge]
+const [undecided, byzantine, doubleSpend] = challenges as [Challenge, Challenge, Challenge]
 
 function attempt(challenge: Challenge, moves: string) {
   const settings = settingsOf(challenge.scenario + moves)
@@ -36,10 +36,10 @@ test('Paxos stays undecided if a few accepts are dropped; to crash it is against
   expect(attempt(undecided, '&intervene=crash:all@1ms')).toBe('foul')
 })
 
-test('two liars break PBFT, and one does not', () => {
+test('two Byzantine replicas break PBFT, and one does not', () => {
   const first = '&byzantine=0=equivocates@0.5s'
-  expect(attempt(liars, first)).toBe('open')
-  expect(attempt(liars, `${first}&byzantine=2=equivocates@0.5s`)).toBe('won')
+  expect(attempt(byzantine, first)).toBe('open')
+  expect(attempt(byzantine, `${first}&byzantine=2=equivocates@0.5s`)).toBe('won')
 })
 
 test('the double spend succeeds as the hint says', () => {

@@ -23,7 +23,7 @@ export const challenges: readonly Challenge[] = [
     name: 'undecided',
     title: 'Keep Paxos undecided',
     task: 'Nobody may decide in the first 0.3 s. You may touch only messages.',
-    hint: 'A value is chosen once two of three accept it. Pick each “accept” before it arrives, and drop it. Then step on to the next.',
+    hint: 'A value is chosen once two of three accept it. Pick each “accept” before it arrives, and drop it. Then step forward to the next one.',
     moral: 'You could go on for ever. That is the theorem of Fischer, Lynch and Paterson.',
     scenario: 'protocol=paxos&nodes=3&network=wan&seed=1&param=proposers=2&for=300ms',
     startSeconds: 0.0675,
@@ -32,11 +32,11 @@ export const challenges: readonly Challenge[] = [
   },
   {
     name: 'liars',
-    title: 'Break agreement with f + 1 liars',
-    task: 'Four replicas of PBFT tolerate one liar. Make two honest ones commit different things.',
-    hint: 'Pick the primary, let it lie, and choose “equivocates”. It needs one accomplice who does the same.',
+    title: 'Break agreement with f + 1 Byzantine nodes',
+    task: 'Four PBFT replicas tolerate one Byzantine fault. Make two honest replicas commit different requests.',
+    hint: 'Pick the primary, make it Byzantine, and choose “equivocates”. It needs one accomplice who does the same.',
     moral:
-      'Two quorums of three share two replicas. If both lie, nothing holds the quorums together.',
+      'Two quorums of three share two replicas. If both are Byzantine, no honest replica connects the quorums.',
     scenario:
       'protocol=pbft&nodes=4&network=wan&seed=1&clients=2&reads=0&think-time=250ms&for=4s&allow-excess-faults',
     startSeconds: 0.5,
@@ -46,9 +46,9 @@ export const challenges: readonly Challenge[] = [
   {
     name: 'double-spend',
     title: 'Double spend with 30% of the hash power',
-    task: 'Node 0 mines in secret. Help it undo a payment that has three confirmations. You may cut the network or try other luck.',
-    hint: 'The curve under the blocks gives the attacker’s odds. Press “other luck” until they come true.',
-    moral: 'A minority needs only luck. More confirmations make it rarer, never impossible.',
+    task: 'Node 0 mines in secret. Help it undo a payment that has three confirmations. You may partition the network or reseed the run.',
+    hint: 'The curve under the blocks gives the attacker’s odds. Press “reseed” until the attack succeeds.',
+    moral: 'A minority can win by chance. More confirmations make that less likely, but never impossible.',
     scenario:
       'protocol=nakamoto&nodes=4&network=lan&seed=3&byzantine=0=double-spend&hash-power=30,30,20,20&param=attackConfirmations=3&param=confirmations=3&workload=payments&clients=4&until=30',
     startSeconds: 40,

@@ -80,7 +80,7 @@ export function faultEdges(
     .flatMap(({ text, atMicros, endMicros = atMicros, sides }) => [
       { atMicros, text },
       ...(endMicros > atMicros
-        ? [{ atMicros: endMicros, text: sides.length > 1 ? 'healed' : `over: ${text}` }]
+        ? [{ atMicros: endMicros, text: sides.length > 1 ? 'healed' : `end of: ${text}` }]
         : []),
     ])
     .filter(({ atMicros }) => atMicros <= toMicros)

@@ -114,7 +114,7 @@ export function diagramTabs(player: Player): Tab[] {
   const family = familyOf(film)
   const time = {
     title: isNarrow.value ? 'Time' : 'Space-time',
-    legend: 'strong: what the chosen step rests on',
+    legend: 'bold: the causes of the chosen step',
     panel: <SpaceTime player={player} />,
   }
   return [

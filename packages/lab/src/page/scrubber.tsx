@@ -49,8 +49,8 @@ export function Scrubber({
         <Faults {...parts} />
         <Commits {...parts} />
         {packedMicros < shown.endMicros.value && (
-          <div class="unfilmed" style={{ left: parts.at(packedMicros) }}>
-            <span>not filmed yet</span>
+          <div class="unrecorded" style={{ left: parts.at(packedMicros) }}>
+            <span>not recorded yet</span>
           </div>
         )}
         <Ticks {...parts} isTimed={player.isTimed.value} />

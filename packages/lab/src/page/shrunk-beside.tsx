@@ -34,7 +34,7 @@ export default function ShrunkBeside({
           <p class="moment" role="status">
             <b>{error ? 'Cannot shrink:' : 'Shrinking.'}</b>{' '}
             {error ??
-              'Nodes, faults and messages are left out for as long as the same property still breaks.'}
+              'Removing nodes, faults and messages for as long as the same property is still violated.'}
           </p>
         )}
       </section>

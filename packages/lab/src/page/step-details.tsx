@@ -68,7 +68,7 @@ function Changes({ step }: { readonly step: RecordingStep }) {
   )
 }
 
-const lossWords = { cut: 'lost at the cut', loss: 'lost on the way', down: 'nobody there' } as const
+const lossWords = { cut: 'lost to the partition', loss: 'lost in transit', down: 'receiver down' } as const
 
 function Sent({ film, step }: { readonly film: Recording; readonly step: RecordingStep }) {
   if (step.sent.length === 0) return null

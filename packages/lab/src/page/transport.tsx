@@ -26,7 +26,7 @@ export function Transport({ player }: { readonly player: Player }) {
             <path d={isPlaying ? 'M4 3h3v10H4zM9 3h3v10H9z' : 'M4 2.5v11L13 8z'} />
           </svg>
         </button>
-        <button type="button" aria-label="Step on" onClick={() => player.step(1)}>
+        <button type="button" aria-label="Step forward" onClick={() => player.step(1)}>
           <svg aria-hidden="true" viewBox="0 0 16 16">
             <path d="M12 3v10M3 3v10l7-5z" />
           </svg>

@@ -57,7 +57,7 @@ export function VerdictStrip({
           isPast ? (
             'Violated'
           ) : (
-            'Breaks later'
+            'Violated later'
           )
         ) : (
           'Held so far'
@@ -65,7 +65,7 @@ export function VerdictStrip({
       </p>
       {outside && broken && (
         <small class="outside" title={outside.join('\n')}>
-          outside of what {player.film.value.protocol.title} assumes
+          beyond what {player.film.value.protocol.title} assumes
         </small>
       )}
       {refusal ? (

@@ -48,7 +48,7 @@ async function trace(bytes: Uint8Array): Promise<Opened> {
   await loadAnyProtocol(scenario.protocol)
   if (complete && new Experiment(planOf(scenario)).complete().world.trace.hash !== traceHash) {
     throw new RangeError(
-      'the run is not as it was recorded: another version recorded it, or it was changed',
+      'the replay does not match the trace: another version recorded it, or the file was changed',
     )
   }
   return { settings: exactSettings(scenario) }

@@ -72,8 +72,8 @@ export default function BallotsView({ reel }: FamilyProps) {
       </table>
       {shown.some(({ bound }) => bound) && (
         <p class="key">
-          Circled twice: it had accepted before, and told the new ballot of it. Any two majorities
-          share a node, so what is chosen is always told.
+          Circled twice: it reported an earlier accepted value to the new ballot. Any two majorities
+          share a node, so a chosen value is always reported.
         </p>
       )}
     </section>

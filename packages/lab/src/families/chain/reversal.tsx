@@ -37,7 +37,7 @@ export function Reversal({
         </div>
         {seen !== undefined && (
           <div class="fault">
-            <dt>as its hidden branch stands now</dt>
+            <dt>given the current length of its private branch</dt>
             <dd>{percent(seen)}</dd>
           </div>
         )}

@@ -18,9 +18,9 @@ export default function HearsayView({ reel }: FamilyProps) {
   return (
     <section class="family hearsay" aria-labelledby="hearsay-title">
       <div class="heading">
-        <h2 id="hearsay-title">What general {listener} was told</h2>
+        <h2 id="hearsay-title">Orders received by general {listener}</h2>
         <fieldset>
-          <legend class="unseen">Whose ears</legend>
+          <legend class="unseen">General</legend>
           {listeners.map((node) => (
             <button
               key={node}
@@ -38,7 +38,7 @@ export default function HearsayView({ reel }: FamilyProps) {
         </fieldset>
       </div>
       {sayings.length === 0 ? (
-        <p class="key">Nothing has come yet.</p>
+        <p class="key">No order has arrived yet.</p>
       ) : (
         <Sayings sayings={sayings} isLiar={isLiar} />
       )}

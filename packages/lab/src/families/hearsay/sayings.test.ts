@@ -2,7 +2,7 @@ import { expect, test } from 'vitest'
 import { filmed } from '../testing/filmed.ts'
 import { sayingsAt } from './sayings.ts'
 
-test('what others say of an order stands under it', () => {
+test('relayed copies of an order are its children in the tree', () => {
   const film = filmed({
     protocol: 'byzantine-generals',
     nodes: 4,

@@ -12,14 +12,14 @@ export default function OrderFound({ reel }: FamilyProps) {
     .sort((one, other) => (one.number ?? Infinity) - (other.number ?? Infinity))
   return (
     <section class="order-found" aria-labelledby="order-title">
-      <h2 id="order-title">The order that was found</h2>
+      <h2 id="order-title">The linearization found</h2>
       <ul>
         {rows.slice(-maxRows).map(({ number, text, process, isUnplaced, callMicros }) => (
           <li key={callMicros} class={isUnplaced ? 'broken' : ''}>
             <b>{number ?? '×'}</b>
             <span>
               {text}
-              {isUnplaced && ' fits nowhere'}
+              {isUnplaced && ' cannot be linearized'}
             </span>
             <small>process {processes[process]}</small>
           </li>

@@ -25,7 +25,7 @@ test('what is voted on at a time is what most nodes vote on', () => {
   expect([100, 180, 399].map((durationMs) => index.subjectAt(durationMs * 1000))).toEqual([1, 2, 4])
 })
 
-test('what a liar said is known from those who heard it', () => {
+test('the votes of a Byzantine node are known from their receivers', () => {
   const letterOf = (value: string) => index.valuesOf(2).get(value)?.letter
   const said = saidBy(0, 'pre-prepare', index.at(2, 180_000))
   expect([...said].map(([value, nodes]) => [letterOf(value), nodes])).toEqual([

@@ -91,7 +91,7 @@ export default function VotesView({ reel }: FamilyProps) {
                 <th scope="row">
                   {node}
                   {at?.condition !== 'up' && <small>{at?.condition}</small>}
-                  {at?.lies && <small class="fault">lies</small>}
+                  {at?.lies && <small class="fault">Byzantine</small>}
                 </th>
                 {latest.phases.map(({ name }) => (
                   <td key={name}>
@@ -168,7 +168,7 @@ function PhaseHead({
       <b>{name}</b>
       <small>
         {isVote
-          ? `takes ${needed} of ${speakers.length || nodes}`
+          ? `needs ${needed} of ${speakers.length || nodes}`
           : isLast
             ? 'final'
             : `by ${speakers[0]}`}
@@ -251,7 +251,7 @@ function Faces({
           </i>
         ))}
       </span>
-      {said.size > 1 && <b class="fault">two faces</b>}
+      {said.size > 1 && <b class="fault">equivocates</b>}
       {[...said].map(([value, listeners]) => (
         <span key={value}>
           <b>{values.get(value)?.letter}</b> to {listeners.join(' ')}

@@ -32,7 +32,7 @@ export default function WhoCanWin({ reel }: FamilyProps) {
   if (sides.length === 0) return null
   return (
     <section class="sides" aria-labelledby="sides-title">
-      <h2 id="sides-title">{sides.length === 1 ? 'Who has spoken for it' : 'Who can win'}</h2>
+      <h2 id="sides-title">{sides.length === 1 ? 'Who has voted for it' : 'Who can win'}</h2>
       <ul>
         {sides.map(([value, nodes]) => {
           const shown = values.value.get(value)
@@ -86,7 +86,7 @@ function reason(
   all: number,
 ): string {
   if (nodes.length >= needed || spent.length === 0 || all - spent.length >= needed) {
-    return `${nodes.join(' ')} ${nodes.length === 1 ? 'has' : 'have'} spoken for it`
+    return `${nodes.join(' ')} ${nodes.length === 1 ? 'has' : 'have'} voted for it`
   }
-  return `${spent.join(' ')} ${spent.length === 1 ? 'has' : 'have'} spoken for another`
+  return `${spent.join(' ')} ${spent.length === 1 ? 'has' : 'have'} voted for another`
 }

@@ -5,7 +5,7 @@ export const coins: Lesson = {
   subject: 'Ben-Or',
   title: 'When in doubt, toss a coin',
   idea: [
-    'Bad luck can keep a fixed procedure from ever deciding. Then let the procedure not be fixed.',
+    'Unlucky timing can keep a deterministic protocol from ever deciding. So let the protocol be random.',
     'In the protocol of Ben-Or, everybody holds 0 or 1, and there are rounds. In each, all tell each other what they hold. Whoever sees that a majority holds one value proposes it, and whoever sees enough such proposals decides.',
     'There are no clocks and no time-outs in it. Messages may take as long as they like.',
   ],

@@ -20,11 +20,11 @@ export const generals: Lesson = {
     choices: ['It attacks, as ordered', 'It retreats', 'It finds out who lies'],
     answer: 'It retreats',
     because:
-      'One says this, the other that, and either may be the liar. It cannot tell, and falls back on what was agreed for such a case: retreat. The commander attacks alone.',
+      'One says this, the other that, and either may be the traitor. It cannot tell, and falls back on what was agreed for such a case: retreat. The commander attacks alone.',
     action: 'Hear what they decide',
   },
   claim: {
-    text: 'With one liar, three are too few, and four are enough.',
+    text: 'With one traitor, three are too few, and four are enough.',
     checks: [
       {
         kind: 'run',

@@ -24,7 +24,7 @@ export const hotstuff: Lesson = {
     action: 'Follow the votes',
   },
   claim: {
-    text: 'A leader with two faces cannot have two different blocks committed.',
+    text: 'A leader that equivocates cannot have two different blocks committed.',
     checks: [
       {
         kind: 'every-order',

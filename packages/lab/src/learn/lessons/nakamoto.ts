@@ -43,7 +43,7 @@ export const nakamoto: Lesson = {
         scenario:
           'protocol=nakamoto&nodes=4&network=lan&seed=15&byzantine=0=double-spend&hash-power=30,30,20,20&param=attackConfirmations=6&param=confirmations=6&workload=payments&clients=4&until=60',
         verdict: 'held',
-        text: 'The same luck, but merchants wait for six: the attacker is never far enough ahead.',
+        text: 'The same seed, but merchants wait for six: the attacker is never far enough ahead.',
       },
     ],
   },

@@ -7,7 +7,7 @@ export const noEnd: Lesson = {
   idea: [
     'The problem is called *consensus*: some servers propose values, and all must decide on the same one. It sounds easy, until you ask that they also finish.',
     'In 1985, Fischer, Lynch and Paterson proved that no fixed procedure can promise both, if one server may crash and messages may take any time. There is always an unlucky order of messages that keeps everything open.',
-    'Here is such bad luck. Each server asks the others for their promise, and each promise cancels the one before. With equal delays, somebody always asks just before another can finish.',
+    'Here is such unlucky timing. Each server asks the others for their promise, and each promise cancels the one before. With equal delays, somebody always asks just before another can finish.',
   ],
   scene: {
     scenario: 'protocol=paxos&nodes=3&seed=1&fault=delay:20ms@0s+60s&param=backoffMs=0&for=2s',

@@ -6,7 +6,7 @@ export const pbft: Lesson = {
   title: 'Who watches the leader?',
   idea: [
     'A leader makes things fast. But what if it is the leader who lies?',
-    'In PBFT, four replicas bear one liar. The leader, here called *primary*, only proposes an order. The others tell each other what they were told, and act once three of four say the same. Any two such groups of three share two replicas, and at least one of them is honest.',
+    'In PBFT, four replicas tolerate one Byzantine node, a node that may lie. The leader, here called *primary*, only proposes an order. The others tell each other what they were told, and act once three of four say the same. Any two such groups of three share two replicas, and at least one of them is honest.',
     'So the primary cannot lie about the order. It can do something meaner: replica 0 serves one client, and acts as if it had never heard the other.',
   ],
   scene: {

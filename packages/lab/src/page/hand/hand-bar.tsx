@@ -12,7 +12,7 @@ interface Offer {
 /** The actions on the selected node or message or, if nothing is selected, on the network. */
 export function HandBar({
   hand,
-  prompt = 'Pick a node or a message, or draw a cut.',
+  prompt = 'Pick a node or a message, or drag a line to partition the network.',
 }: {
   readonly hand: Hand
   readonly prompt?: string
@@ -38,7 +38,7 @@ export function HandBar({
       actions: {
         drop: () => hand.drop(message),
         delay: () => hand.delay(message),
-        double: () => hand.double(message),
+        duplicate: () => hand.duplicate(message),
         'deliver now': () => hand.deliver(message),
       },
     }
@@ -55,7 +55,7 @@ function Buttons({ subject, actions }: Offer) {
       bar.current?.querySelector('button')?.focus()
   })
   return (
-    <fieldset class="hand" aria-label="By hand" ref={bar}>
+    <fieldset class="hand" aria-label="Inject a fault" ref={bar}>
       <span>{subject}</span>
       {Object.entries(actions).map(([text, act]) => (
         <button key={text} type="button" onClick={act}>
@@ -73,8 +73,8 @@ function nodeOffer(hand: Hand, node: NodeId, askHow: () => void): Offer {
   const actions = {
     crash: () => hand.crash(node),
     pause: () => hand.pause(node),
-    'cut off': () => hand.isolate(node),
-    'let it lie': askHow,
+    isolate: () => hand.isolate(node),
+    'make Byzantine': askHow,
     ...cutAction(hand),
   }
   return { subject, actions }
@@ -83,14 +83,14 @@ function nodeOffer(hand: Hand, node: NodeId, askHow: () => void): Offer {
 function lieOffer(hand: Hand, node: NodeId, done: () => void): Offer {
   const { attacks } = hand.edits.player.film.value.protocol
   const actions = ['twins', 'silent', ...attacks].map((strategy) => [
-    strategy === 'twins' ? 'two faces' : strategy.replaceAll('-', ' '),
+    strategy.replaceAll('-', ' '),
     () => {
       done()
       hand.lie(node, strategy)
     },
   ])
   return {
-    subject: `How does node ${node} lie?`,
+    subject: `Byzantine behaviour of node ${node}:`,
     actions: { ...Object.fromEntries(actions), cancel: done },
   }
 }
@@ -98,7 +98,7 @@ function lieOffer(hand: Hand, node: NodeId, done: () => void): Offer {
 function networkOffer(hand: Hand, subject: string): Offer {
   return {
     subject,
-    actions: { ...cutAction(hand), 'other luck': () => hand.otherLuck() },
+    actions: { ...cutAction(hand), 'reseed': () => hand.reseed() },
   }
 }
 
@@ -109,5 +109,5 @@ function cutAction(hand: Hand): Offer['actions'] {
   const nodes = order.value
   if (nodes.length < 2) return {}
   const minority = Math.max(1, Math.ceil(nodes.length / 2) - 1)
-  return { 'cut the network': () => hand.cut([nodes.slice(0, minority), nodes.slice(minority)]) }
+  return { 'partition': () => hand.cut([nodes.slice(0, minority), nodes.slice(minority)]) }
 }

@@ -62,7 +62,7 @@ export class Hand {
   }
 
   /** Changes all random choices from now on. */
-  otherLuck(): void {
+  reseed(): void {
     const earlier = this.edits.settings.peek().filter(([, text]) => text.startsWith('reseed:'))
     this.strike(`reseed:${earlier.length + 1}`)
   }
@@ -80,7 +80,7 @@ export class Hand {
     this.strike(`hold:${name}`, exactText(arrivesMicros - sentMicros))
   }
 
-  double({ name }: RecordedMessage): void {
+  duplicate({ name }: RecordedMessage): void {
     this.strike(`repeat:${name}`)
   }
 

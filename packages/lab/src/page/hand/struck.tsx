@@ -11,13 +11,13 @@ export function Struck({ hand }: { readonly hand: Hand }) {
   return (
     <section class="struck-list" aria-labelledby="struck-title">
       <div class="heading">
-        <h2 id="struck-title">What breaks</h2>
+        <h2 id="struck-title">Faults</h2>
         <UndoRedo edits={hand.edits} />
       </div>
-      {faults.length + lies.length === 0 && <p class="key">Nothing yet.</p>}
+      {faults.length + lies.length === 0 && <p class="key">None yet.</p>}
       <ul>
         {lies.map((spec) => {
-          const text = spec.replace('=', ' lies: ').replace('@', ', from ')
+          const text = spec.replace('=', ' is Byzantine: ').replace('@', ', from ')
           return (
             <li key={spec}>
               {text}
@@ -53,7 +53,7 @@ function TakeBack({
     <button
       type="button"
       class="take-back"
-      aria-label={`Take back: ${text}`}
+      aria-label={`Remove: ${text}`}
       onClick={() => hand.takeBack(spec)}
     >
       ×

@@ -69,7 +69,7 @@ function CutLines({
             <path d={`M${from.x} ${from.y}L${to.x} ${to.y}`} />
             {place === 0 && cut && (
               <text x={high.x} y={high.y - 8} text-anchor={high.x > 0 ? 'end' : 'middle'}>
-                cut at {seconds(cut.atMicros, 2)}
+                partitioned at {seconds(cut.atMicros, 2)}
               </text>
             )}
           </g>

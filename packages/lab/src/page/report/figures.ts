@@ -48,14 +48,14 @@ export function figuresOf(report: RunReport): readonly Figure[] {
           {
             value: timeSpan(Math.round((longestOutageMs ?? 0) * 1000)),
             label: 'longest outage',
-            note: 'without any answer',
+            note: 'with no reply to any client',
           },
         ]
       : []),
     {
       value: whole(messages),
       label: 'messages',
-      note: `${each === null ? '' : `${rounded(each)} a ${what}, `}${byteCount(metrics.bytes)}`,
+      note: `${each === null ? '' : `${rounded(each)} per ${what}, `}${byteCount(metrics.bytes)}`,
     },
     { value: whole(events), label: 'events' },
     ...(faults > 0 ? [{ value: whole(faults), label: 'faults' }] : []),
@@ -84,13 +84,13 @@ function chainFigures(chain: ChainReport): readonly Figure[] {
     { value: counted(chain.maxReorgDepth, 'block'), label: 'deepest reorganisation' },
     {
       value: `${rounded(p50)} s`,
-      label: 'to half of the nodes',
+      label: 'to reach half of the nodes',
       note: `90% in ${rounded(p90)} s, all in ${rounded(p100)} s`,
     },
     {
       value: `${rounded(largest * 100)}%`,
-      label: 'of the chain by one miner',
-      note: `node ${chain.minerShares.indexOf(largest)}, the most`,
+      label: 'mined by the top miner',
+      note: `node ${chain.minerShares.indexOf(largest)}`,
     },
   ]
 }

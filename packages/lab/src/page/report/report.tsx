@@ -17,7 +17,7 @@ import { figuresOf } from './figures.ts'
 export default function Report({ run }: { readonly run: Run }) {
   const ended = run.outcome.value
   if (!ended)
-    return <p role="status">The run goes on to its end: {rounded(run.share.value * 100)}%.</p>
+    return <p role="status">Finishing the run: {rounded(run.share.value * 100)}%.</p>
   const { report, latency } = ended
   return (
     <>
@@ -58,7 +58,7 @@ function Property({ property }: { readonly property: PropertyReport }) {
 function Figures({ report }: { readonly report: RunReport }) {
   return (
     <section aria-labelledby="figures-title">
-      <h2 id="figures-title">Figures</h2>
+      <h2 id="figures-title">Metrics</h2>
       <dl class="figures">
         {figuresOf(report).map(({ value, label, note }) => (
           <div key={`${label} ${value}`}>
@@ -78,7 +78,7 @@ function Latency({ ranges }: { readonly ranges: readonly LatencyRange[] }) {
   const most = greatestOf(ranges.map(({ count }) => count))
   return (
     <section aria-labelledby="latency-title">
-      <h2 id="latency-title">How long clients waited</h2>
+      <h2 id="latency-title">Client latency</h2>
       <table class="latency">
         <tbody>
           {ranges.map(({ fromMicros, toMicros, count }) => (
@@ -110,7 +110,7 @@ function Again({ report }: { readonly report: RunReport }) {
         {copied.value === 'copied' ? 'Copied' : 'Copy the command'}
       </button>
       <p class="key">
-        Trace hash, here and there: <code class="trace-hash">{report.traceHash}</code>
+        Trace hash, the same in both: <code class="trace-hash">{report.traceHash}</code>
       </p>
     </section>
   )

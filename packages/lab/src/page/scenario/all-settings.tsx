@@ -33,7 +33,7 @@ export default function AllSettings({
       >
         <h2 id="settings-title">All settings</h2>
         <p class="key">
-          They are the flags of the command line. What is empty has its usual value.
+          These are the flags of the command line. An empty field has its default value.
         </p>
         <div class="fields">
           {settingFields.map((field) => (
@@ -103,7 +103,7 @@ function Control({
   if (setting.kind === 'choice')
     return (
       <select {...common} value={texts[0] ?? ''}>
-        <option value="">usual</option>
+        <option value="">default</option>
         {setting.choices.map((choice) => (
           <option key={choice}>{choice}</option>
         ))}

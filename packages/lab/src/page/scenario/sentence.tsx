@@ -135,7 +135,7 @@ export function titleOf(variant: string): string {
 }
 
 const networkWords = new Map([
-  ['', 'its usual network'],
+  ['', 'its default network'],
   ['lan', 'one zone'],
   ['zones', 'three zones'],
   ['wan', 'ten cities'],
@@ -144,7 +144,7 @@ const networkWords = new Map([
 
 function NetworkWord({ value, onChoose }: WordProps) {
   const { networks } = catalogue.value
-  const text = networkWords.get(value) ?? 'a network of your own'
+  const text = networkWords.get(value) ?? 'a custom network'
   return (
     <ChoiceWord name="Network" text={text} value={value} onChoose={onChoose}>
       {networks.every(({ name }) => name !== value) && <option value={value}>{text}</option>}

@@ -22,7 +22,7 @@ export function troublesFor(shape: RecordedProtocol['shape'], nodes: number): re
     ...(minority > 0
       ? [
           {
-            text: 'the network is cut',
+            text: 'the network is partitioned',
             settings: [['fault', `partition:${sides}@${at}+${lasts}`]] as const,
           },
         ]
@@ -53,7 +53,7 @@ export function troubleIn(settings: readonly Setting[], known: readonly Trouble[
       }),
   )
   if (same) return same.text
-  if (here.some(([name]) => name === 'chaos')) return 'chaos and more strike'
+  if (here.some(([name]) => name === 'chaos')) return 'chaos and other faults occur'
   const { length } = here.filter(([name]) => name !== 'allow-excess-faults')
   return length === 1 ? 'one thing breaks' : `${length} things break`
 }

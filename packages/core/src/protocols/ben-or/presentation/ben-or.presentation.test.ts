@@ -3,10 +3,10 @@ import { CaptionedRun } from '../../testing/captioned-run.ts'
 import type { BenOr } from '../ben-or.ts'
 import { benOrPresentation } from './ben-or.presentation.ts'
 
-const storyOf = (run: CaptionedRun) =>
+const captionsOf = (run: CaptionedRun) =>
   run.until().sentences.map((told) => `${told.title} ${told.reason}`)
 
-test('a run tells how coins end a tie', () => {
+test('the captions show how coin tosses break a tie', () => {
   const run = new CaptionedRun({ protocol: 'ben-or', nodes: 7, seed: 1 })
   run.until(4)
   const node = run.experiment.world.alive().get(0) as BenOr
@@ -23,35 +23,35 @@ test('a run tells how coins end a tie', () => {
       ],
     ]
   `)
-  expect(storyOf(run)).toMatchInlineSnapshot(`
+  expect(captionsOf(run)).toMatchInlineSnapshot(`
     [
-      "The nodes begin. Each waits for a client that proposes 0 or 1 to it.",
-      "The nodes are split. Some hold 0, some 1. Whoever sees no majority tosses a coin, until enough coins fall alike.",
+      "The nodes are starting. Each waits for a client to propose 0 or 1.",
+      "The nodes are split. Some hold 0 and some hold 1. A node that sees no majority tosses a coin, until enough coins match.",
       "A majority for 1 was seen. Whoever hears of it takes 1 over. Those who do not hear of it toss a coin.",
-      "The nodes are split. Some hold 0, some 1. Whoever sees no majority tosses a coin, until enough coins fall alike.",
-      "All hold 1. Whoever hears it from a majority proposes it, and with enough proposals it is decided.",
+      "The nodes are split. Some hold 0 and some hold 1. A node that sees no majority tosses a coin, until enough coins match.",
+      "All hold 1. A node proposes it once a majority reports it, and enough proposals decide it.",
       "A majority for 1 was seen. Whoever hears of it takes 1 over. Those who do not hear of it toss a coin.",
-      "Decided: 1. One node has seen enough proposals to be sure. All others must follow in the next round.",
+      "Decided: 1. One node has received enough proposals to decide. All the others will decide by the next round.",
       "Decided: 1. Every honest node that is up knows it.",
     ]
   `)
 })
 
-test('a run tells that too few nodes are left', () => {
+test('the caption reports that too few nodes are up', () => {
   const faults = ['crash:0,1,2@1ms']
   const run = new CaptionedRun({ protocol: 'ben-or', nodes: 5, seed: 1, for: '1s', faults })
-  expect(storyOf(run).at(-1)).toBe(
-    'Too many nodes are down. Each waits for three of five in every step, and they do not come back.',
+  expect(captionsOf(run).at(-1)).toBe(
+    'Too many nodes are down. Each waits for three of five in every step, and crashed nodes do not recover.',
   )
 })
 
-test('the Byzantine protocol looks alike, and its byzantine do not count', () => {
+test('the Byzantine variant has the same captions, and ignores Byzantine nodes', () => {
   const run = new CaptionedRun({ protocol: 'ben-or-byzantine', seed: 1, byzantine: ['5=balances'] })
-  expect(storyOf(run)).toMatchInlineSnapshot(`
+  expect(captionsOf(run)).toMatchInlineSnapshot(`
     [
-      "The nodes begin. Each waits for a client that proposes 0 or 1 to it.",
+      "The nodes are starting. Each waits for a client to propose 0 or 1.",
       "A majority for 0 was seen. Whoever hears of it takes 0 over. Those who do not hear of it toss a coin.",
-      "Decided: 0. One node has seen enough proposals to be sure. All others must follow in the next round.",
+      "Decided: 0. One node has received enough proposals to decide. All the others will decide by the next round.",
       "Decided: 0. Every honest node that is up knows it.",
     ]
   `)

@@ -37,7 +37,7 @@ function message(message: unknown): MessageSummary {
   const { kind, round, value } = message as BenOrMessage
   if (kind === 'report')
     return { sense: 'asks', period: round, text: `holds ${value} in round ${round}` }
-  const text = value === undefined ? 'has seen no majority' : `has seen a majority for ${value}`
+  const text = value === undefined ? 'saw no majority' : `has seen a majority for ${value}`
   return { sense: 'gives', period: round, text: `${text} in round ${round}` }
 }
 
@@ -95,14 +95,14 @@ function caption(nodes: ReadonlyMap<NodeId, BenOr>, { byzantine }: FaultState): 
   const honest = [...nodes].filter(([id]) => !byzantine.includes(id)).map(([, node]) => node)
   const [first] = honest
   if (first === undefined)
-    return { title: 'No honest node is up.', reason: 'None of them comes back.' }
+    return { title: 'No honest node is up.', reason: 'Crashed nodes do not recover in this protocol.' }
   const decided = honest.find((node) => node.decided !== undefined)?.decided
   if (decided !== undefined) {
     return {
       title: `Decided: ${decided}.`,
       reason: honest.every((node) => node.decided !== undefined)
         ? 'Every honest node that is up knows it.'
-        : 'One node has seen enough proposals to be sure. All others must follow in the next round.',
+        : 'One node has received enough proposals to decide. All the others will decide by the next round.',
     }
   }
   const members = first.host.nodes.length
@@ -110,7 +110,7 @@ function caption(nodes: ReadonlyMap<NodeId, BenOr>, { byzantine }: FaultState): 
   if (nodes.size < needed) {
     return {
       title: 'Too many nodes are down.',
-      reason: `Each waits for ${howMany(needed)} of ${howMany(members)} in every step, and they do not come back.`,
+      reason: `Each waits for ${howMany(needed)} of ${howMany(members)} in every step, and crashed nodes do not recover.`,
     }
   }
   const round = greatestOf(honest.map((node) => node.round))
@@ -118,27 +118,27 @@ function caption(nodes: ReadonlyMap<NodeId, BenOr>, { byzantine }: FaultState): 
   const proposed = present.find((node) => node.proposed !== undefined)?.proposed
   if (proposed !== undefined) {
     return {
-      title: `A majority for ${proposed} was seen.`,
-      reason: `Whoever hears of it takes ${proposed} over. Those who do not hear of it toss a coin.`,
+      title: `A node saw a majority for ${proposed}.`,
+      reason: `Nodes that receive its proposal adopt ${proposed}. The others toss a coin.`,
     }
   }
   if (round < 2 && honest.some((node) => node.round === 0)) {
     return {
-      title: 'The nodes begin.',
-      reason: 'Each waits for a client that proposes 0 or 1 to it.',
+      title: 'The nodes are starting.',
+      reason: 'Each waits for a client to propose 0 or 1.',
     }
   }
   const values = new Set(honest.filter((node) => node.round > 0).map((node) => node.value))
   const [only] = values
   return values.size === 1
     ? {
-        title: `All hold ${only}.`,
+        title: `All nodes hold ${only}.`,
         reason:
-          'Whoever hears it from a majority proposes it, and with enough proposals it is decided.',
+          'A node proposes it once a majority reports it, and enough proposals decide it.',
       }
     : {
         title: 'The nodes are split.',
         reason:
-          'Some hold 0, some 1. Whoever sees no majority tosses a coin, until enough coins fall alike.',
+          'Some hold 0 and some hold 1. A node that sees no majority tosses a coin, until enough coins match.',
       }
 }

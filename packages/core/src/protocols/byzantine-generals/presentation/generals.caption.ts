@@ -12,7 +12,7 @@ export function generalsCaption(
   const loyal = [...nodes].filter(([id]) => id !== commander && !byzantine.includes(id))
   const [first] = loyal
   if (first === undefined)
-    return { title: 'No loyal lieutenant is left.', reason: 'So nothing is asked of anybody.' }
+    return { title: 'No loyal lieutenant is left.', reason: 'The conditions hold trivially.' }
   const traitor = byzantine.includes(commander)
   const order = nodes.get(commander)?.order
   if (loyal.every(([, { decision }]) => decision !== undefined)) {
@@ -24,8 +24,8 @@ export function generalsCaption(
     return {
       title:
         order === undefined
-          ? 'The commander awaits an order.'
-          : `The commander is to order: ${order}.`,
+          ? 'The commander has not chosen an order yet.'
+          : `The commander is about to order: ${order}.`,
       reason: traitor
         ? 'But the commander is a traitor, and may tell each lieutenant something else.'
         : 'It is sent to every lieutenant when the round ends.',
@@ -37,18 +37,18 @@ export function generalsCaption(
         ? 'The commander is a traitor.'
         : `The commander orders: ${order ?? 'nothing'}.`,
       reason: traitor
-        ? 'Each lieutenant hears an order, but not all need to hear the same.'
-        : 'It goes to every lieutenant. None of them can know yet whether all were told the same.',
+        ? 'Each lieutenant receives an order, but the orders may differ.'
+        : 'It goes to every lieutenant. None of them knows yet whether the others received the same order.',
     }
   }
   const whose = byzantine.filter((id) => id !== commander)
   const lies =
     whose.length === 0
       ? ''
-      : ` ${capital(nodesText(whose, 'traitor'))} ${whose.length === 1 ? 'says what it likes' : 'say what they like'}.`
+      : ` ${capital(nodesText(whose, 'traitor'))} may relay anything.`
   return {
-    title: 'The lieutenants compare what they heard.',
-    reason: `In round ${round} of ${lastRound} each passes on what came in the round before.${lies}`,
+    title: 'The lieutenants compare the orders they received.',
+    reason: `In round ${round} of ${lastRound}, each relays what it received in the previous round.${lies}`,
   }
 }
 
@@ -65,7 +65,7 @@ function decided(
   if (attacking.length > 0 && retreating.length > 0) {
     return {
       title: 'The loyal lieutenants disagree.',
-      reason: `${verb(attacking, 'attack')}, ${verb(retreating, 'retreat')}: ${byzantine.length === 0 ? 'not all messages came in time' : `${traitors} were too many`}.`,
+      reason: `${verb(attacking, 'attack')}, ${verb(retreating, 'retreat')}: ${byzantine.length === 0 ? 'some messages arrived too late' : `${traitors} were too many`}.`,
     }
   }
   const what = attacking.length > 0 ? 'attack' : 'retreat'
@@ -73,13 +73,13 @@ function decided(
   if (order === undefined) {
     return {
       title,
-      reason: 'The commander was a traitor, so any order is right, as long as all obey the same.',
+      reason: 'The commander was a traitor, so either order is correct as long as they all obey the same one.',
     }
   }
   if (order !== what) {
     return {
       title,
-      reason: `But the commander is loyal, and ordered to ${order}: they were misled.`,
+      reason: `But the commander is loyal, and ordered them to ${order}: they were misled.`,
     }
   }
   return {

@@ -3,26 +3,26 @@ import { CaptionedRun } from '../../testing/captioned-run.ts'
 import type { OralGenerals } from '../byzantine-generals.ts'
 import { oralPresentation } from './generals.presentation.ts'
 
-const storyOf = (run: CaptionedRun) =>
+const captionsOf = (run: CaptionedRun) =>
   run.until().sentences.map((told) => `${told.title} ${told.reason}`)
 
-test('a run tells of traitors, and of what they cannot do', () => {
+test('the captions name the traitors', () => {
   const byzantine = ['0=two-orders', '3=relays-opposite']
   expect(
-    storyOf(new CaptionedRun({ protocol: 'byzantine-generals', seed: 1, byzantine })),
+    captionsOf(new CaptionedRun({ protocol: 'byzantine-generals', seed: 1, byzantine })),
   ).toMatchInlineSnapshot(`
     [
-      "The commander awaits an order. But the commander is a traitor, and may tell each lieutenant something else.",
-      "The commander is to order: retreat. But the commander is a traitor, and may tell each lieutenant something else.",
-      "The commander is a traitor. Each lieutenant hears an order, but not all need to hear the same.",
-      "The lieutenants compare what they heard. In round 2 of 3 each passes on what came in the round before. Traitor 3 says what it likes.",
-      "The lieutenants compare what they heard. In round 3 of 3 each passes on what came in the round before. Traitor 3 says what it likes.",
-      "All loyal lieutenants attack. The commander was a traitor, so any order is right, as long as all obey the same.",
+      "The commander has not chosen an order yet. But the commander is a traitor, and may tell each lieutenant something else.",
+      "The commander is about to order: retreat. But the commander is a traitor, and may tell each lieutenant something else.",
+      "The commander is a traitor. Each lieutenant receives an order, but the orders may differ.",
+      "The lieutenants compare the orders they received. In round 2 of 3 each passes on what came in the round before. Traitor 3 says what it likes.",
+      "The lieutenants compare the orders they received. In round 3 of 3 each passes on what came in the round before. Traitor 3 says what it likes.",
+      "All loyal lieutenants attack. The commander was a traitor, so either order is correct as long as they all obey the same one.",
     ]
   `)
 })
 
-test('a lieutenant shows who told it what, and what it makes of that', () => {
+test('a lieutenant shows the orders that it received, and its conclusions', () => {
   const run = new CaptionedRun({
     protocol: 'byzantine-generals',
     nodes: 4,
@@ -59,7 +59,7 @@ test('a lieutenant shows who told it what, and what it makes of that', () => {
   `)
 })
 
-test('a run tells when the traitors are too many', () => {
+test('the caption reports when there are too many traitors', () => {
   const run = new CaptionedRun({
     protocol: 'byzantine-generals',
     nodes: 3,
@@ -68,18 +68,18 @@ test('a run tells when the traitors are too many', () => {
     allowExcessFaults: true,
     parameters: { traitors: 1 },
   })
-  expect(storyOf(run).at(-1)).toMatchInlineSnapshot(
+  expect(captionsOf(run).at(-1)).toMatchInlineSnapshot(
     `"All loyal lieutenants retreat. But the commander is loyal, and ordered to attack: they were misled."`,
   )
 })
 
-test('signed orders look the same', () => {
+test('signed orders have the same captions', () => {
   const run = new CaptionedRun({
     protocol: 'signed-generals',
     seed: 1,
     byzantine: ['0=two-orders'],
   })
-  expect(storyOf(run).at(-1)).toMatchInlineSnapshot(
-    `"All loyal lieutenants retreat. The commander was a traitor, so any order is right, as long as all obey the same."`,
+  expect(captionsOf(run).at(-1)).toMatchInlineSnapshot(
+    `"All loyal lieutenants retreat. The commander was a traitor, so either order is correct as long as they all obey the same one."`,
   )
 })

@@ -53,11 +53,11 @@ function message(given: unknown): MessageSummary {
   // The last general in the path is the sender.
   const [teller, ...before] = path.slice(0, -1).reverse()
   const { order } = told
-  if (teller === undefined) return { sense: 'carries', period: 0, text: `orders to ${order}` }
+  if (teller === undefined) return { sense: 'carries', period: 0, text: `orders it to ${order}` }
   const others = before.map((general) => `, who had it from ${general}`).join('')
   const text =
     told.kind === 'oral'
-      ? `says that ${teller} told it to ${order}${others}`
+      ? `reports that ${teller} ordered it to ${order}${others}`
       : `shows the order to ${order}, signed by ${path.join(', ')}`
   return { sense: 'gives', period: path.length - 1, text }
 }

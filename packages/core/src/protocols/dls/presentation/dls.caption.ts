@@ -18,7 +18,7 @@ export function dlsCaption(nodes: ReadonlyMap<NodeId, Dls>, faults: FaultState):
       title: `Decided: ${plainValueText(decision)}.`,
       reason: honest.every(([, node]) => node.decision !== undefined)
         ? 'Every honest processor that is up knows it.'
-        : 'The others believe it once enough have signed it that one of them must be honest.',
+        : 'The others accept it once it has enough signatures that one must be from an honest processor.',
     }
   }
   const [, any] = first
@@ -26,8 +26,8 @@ export function dlsCaption(nodes: ReadonlyMap<NodeId, Dls>, faults: FaultState):
   const enough = `${howMany(any.listsNeeded)} of ${howMany(members)}`
   if (!honest.some(([id]) => reachedBy(id, faults).length >= any.listsNeeded)) {
     return {
-      title: 'Too few processors reach each other.',
-      reason: `A value needs ${enough} who could accept it, so nothing is decided now, and nothing wrong.`,
+      title: 'Too few processors can reach each other.',
+      reason: `A value must be acceptable to ${enough}, so the decision is delayed, but it cannot be wrong.`,
     }
   }
   const round = greatestOf(honest.map(([, node]) => node.round))
@@ -46,36 +46,36 @@ function phaseCaption(
   const [any] = nodes.values()
   const phase = phaseOf(round)
   const coordinator = coordinatorOf(phase, any?.host.nodes.length ?? 1)
-  const title = `Phase ${phase} belongs to processor ${coordinator}.`
+  const title = `Processor ${coordinator} coordinates phase ${phase}.`
   const fault = down.includes(coordinator)
     ? 'is down'
     : paused.includes(coordinator)
       ? 'is paused'
       : byzantine.includes(coordinator)
-        ? 'is a liar'
+        ? 'is Byzantine'
         : undefined
   if (fault) {
     return {
       title,
-      reason: `It ${fault}, so the phase may come to nothing. The next phase has another coordinator.`,
+      reason: `It ${fault}, so the phase may fail. The next phase has a different coordinator.`,
     }
   }
   const proposal = nodes.get(coordinator)?.proposal
   switch (stepOf(round)) {
     case 'list':
-      return { title, reason: 'Each processor tells it which values it could accept.' }
+      return { title, reason: 'Each processor sends it a list of acceptable values.' }
     case 'lock':
     case 'acknowledge':
       return {
         title,
         reason: proposal
-          ? `As ${enough} could accept ${plainValueText(proposal)}, it asks all to lock that, and decides once enough have.`
-          : `It has not heard of a value that ${enough} could accept, so it proposes nothing.`,
+          ? `Since ${enough} can accept ${plainValueText(proposal)}, it asks everyone to lock that value, and decides once enough have done so.`
+          : `No value is known to be acceptable to ${enough}, so it proposes nothing.`,
       }
     case 'release':
       return {
         title,
-        reason: 'It is over. All show their locks, and a lock gives way to a later one.',
+        reason: 'The phase is ending. The processors exchange their locks, and release any that a later lock supersedes.',
       }
   }
 }

@@ -62,7 +62,7 @@ function message(given: unknown): MessageSummary {
       const [first] = told.announcements
       return {
         sense: 'carries',
-        text: first ? `says: decide ${plainValueText(first.value)}` : 'decides',
+        text: first ? `announces the decision ${plainValueText(first.value)}` : 'decides',
       }
     }
   }

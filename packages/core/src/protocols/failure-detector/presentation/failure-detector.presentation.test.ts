@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest'
 import { CaptionedRun } from '../../testing/captioned-run.ts'
 
-test('a run tells knowledge from mistakes', () => {
+test('the captions distinguish correct from wrong suspicions', () => {
   const run = new CaptionedRun({
     protocol: 'failure-detector',
     seed: 1,
@@ -11,14 +11,14 @@ test('a run tells knowledge from mistakes', () => {
   expect(run.glances.get(0)?.role).toBe('suspects 2')
   expect(run.sentences.map(({ title, reason }) => `${title} ${reason}`)).toMatchInlineSnapshot(`
     [
-      "Nobody is suspected. Every process says again and again that it is alive, and the others listen.",
-      "Process 2 crashed, and not all know it yet. The others suspect it once it has been silent for longer than their time-out.",
-      "Process 2 crashed, and all know it. Whoever is up suspects it, and nobody else is suspected.",
-      "Each side takes the other for dead. The network is cut, and silence does not tell a crashed process from one that cannot be heard.",
-      "Some are suspected wrongly. Silence does not tell a slow process from a crashed one. Whoever is heard again is trusted again, and given more time.",
-      "Process 2 crashed, and all know it. Whoever is up suspects it, and nobody else is suspected.",
-      "Some are suspected wrongly. Silence does not tell a slow process from a crashed one. Whoever is heard again is trusted again, and given more time.",
-      "Process 2 crashed, and all know it. Whoever is up suspects it, and nobody else is suspected.",
+      "Nobody is suspected. Every process sends heartbeats to all the others.",
+      "Process 2 crashed, and not everyone has noticed yet. The others suspect it once it has been silent for longer than their timeout.",
+      "Process 2 crashed, and everyone has noticed. Every live process suspects it, and nobody else is suspected.",
+      "Each side suspects the other. The network is partitioned, and a timeout cannot distinguish a crashed process from an unreachable one.",
+      "Some processes are wrongly suspected. A timeout cannot distinguish a slow process from a crashed one. A process that sends another heartbeat is trusted again, with a longer timeout.",
+      "Process 2 crashed, and everyone has noticed. Every live process suspects it, and nobody else is suspected.",
+      "Some processes are wrongly suspected. A timeout cannot distinguish a slow process from a crashed one. A process that sends another heartbeat is trusted again, with a longer timeout.",
+      "Process 2 crashed, and everyone has noticed. Every live process suspects it, and nobody else is suspected.",
     ]
   `)
 })

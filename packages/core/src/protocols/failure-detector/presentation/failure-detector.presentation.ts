@@ -13,7 +13,7 @@ export const detectorPresentation: Presentation<FailureDetector> = {
   summary,
   message,
   caption: (nodes, faults) =>
-    caption(nodes, faults, 'Whoever is heard again is trusted again, and given more time.'),
+    caption(nodes, faults, 'A process that sends another heartbeat is trusted again, with a longer timeout.'),
 }
 
 /** The perfect detector differs in that it never revokes a suspicion. */
@@ -23,7 +23,7 @@ export const perfectDetectorPresentation: Presentation<FailureDetector> = {
     caption(
       nodes,
       faults,
-      'This detector counts on a network that is never late, and takes nothing back.',
+      'This detector assumes a synchronous network, and never revokes a suspicion.',
     ),
 }
 
@@ -50,32 +50,32 @@ function caption(
   const isWrong = [...nodes.keys()].some((q) => suspectedBy(q) > 0)
   if (isWrong && sides.length > 1) {
     return {
-      title: 'Each side takes the other for dead.',
+      title: 'Each side suspects the other.',
       reason:
-        'The network is cut, and silence does not tell a crashed process from one that cannot be heard.',
+        'The network is partitioned, and a timeout cannot distinguish a crashed process from an unreachable one.',
     }
   }
   if (isWrong) {
     return {
-      title: 'Some are suspected wrongly.',
-      reason: `Silence does not tell a slow process from a crashed one. ${ifWrong}`,
+      title: 'Some processes are wrongly suspected.',
+      reason: `A timeout cannot distinguish a slow process from a crashed one. ${ifWrong}`,
     }
   }
   if (down.length === 0) {
     return {
       title: 'Nobody is suspected.',
-      reason: 'Every process says again and again that it is alive, and the others listen.',
+      reason: 'Every process sends heartbeats to all the others.',
     }
   }
   const unknown = down.filter((q) => suspectedBy(q) < nodes.size)
   const whose = capital(nodesText(unknown.length > 0 ? unknown : down, 'process', 'processes'))
   return unknown.length > 0
     ? {
-        title: `${whose} crashed, and not all know it yet.`,
-        reason: 'The others suspect it once it has been silent for longer than their time-out.',
+        title: `${whose} crashed, and not everyone has noticed yet.`,
+        reason: 'The others suspect it once it has been silent for longer than their timeout.',
       }
     : {
-        title: `${whose} crashed, and all know it.`,
-        reason: 'Whoever is up suspects it, and nobody else is suspected.',
+        title: `${whose} crashed, and everyone has noticed.`,
+        reason: 'Every live process suspects it, and nobody else is suspected.',
       }
 }

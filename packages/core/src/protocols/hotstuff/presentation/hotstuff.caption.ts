@@ -22,8 +22,8 @@ export function hotStuffCaption(nodes: ReadonlyMap<NodeId, HotStuff>, faults: Fa
   )
   if (able.length === 0) {
     return {
-      title: 'No quorum can meet.',
-      reason: `A block needs the votes of ${enough} nodes, and nobody reaches so many.`,
+      title: 'No quorum is reachable.',
+      reason: `A block needs the votes of ${enough} nodes, and no node can reach that many.`,
     }
   }
   const view = greatestOf(able.map(([, node]) => node.curView))
@@ -42,15 +42,15 @@ function givenUp(
   const leader = any.leaderOf(view)
   const next = any.leaderOf(view + 1)
   const state = (id: NodeId) =>
-    down.includes(id) ? 'is down' : byzantine.includes(id) ? 'lies' : 'was too slow'
+    down.includes(id) ? 'is down' : byzantine.includes(id) ? 'is Byzantine' : 'was too slow'
   // The votes for a block go to the next leader alone.
   const hasBlock = able.some(([, node]) => node.tree.has(view))
   const why = hasBlock
     ? `The votes for its block went to node ${next}, which ${state(next)}.`
     : `Its leader, node ${leader}, ${state(leader)}.`
   return {
-    title: `View ${view} came to nothing.`,
-    reason: `${why} Once ${enough} have given up on it, view ${view + 1} begins.`,
+    title: `View ${view} timed out.`,
+    reason: `${why} Once ${enough} have timed out, view ${view + 1} begins.`,
   }
 }
 
@@ -85,12 +85,12 @@ function twoBlocks(
     ).length
     const votes = howMany(any.quorum)
     const end = [
-      `Neither can gather ${votes} votes.`,
-      `Only one of them can gather ${votes} votes.`,
-      `With so many Byzantine nodes, both can gather ${votes} votes.`,
+      `Neither can get ${votes} votes.`,
+      `Only one of them can get ${votes} votes.`,
+      `With this many Byzantine nodes, both can get ${votes} votes.`,
     ][canWin]
     return {
-      title: `Leader ${leader} has two faces.`,
+      title: `Leader ${leader} equivocates.`,
       reason: `In one view it has proposed different blocks to different nodes. ${end}`,
     }
   }
@@ -99,7 +99,7 @@ function twoBlocks(
 
 function steady([id, any]: Replica, faults: FaultState): Caption {
   const { byzantine } = faults
-  const title = 'The nodes take turns to lead, a view each.'
+  const title = 'The nodes take turns leading, one view each.'
   const reached = reachedBy(id, faults)
   const missing = any.host.nodes.filter(
     (node) => !reached.includes(node) && !byzantine.includes(node),
@@ -107,19 +107,19 @@ function steady([id, any]: Replica, faults: FaultState): Caption {
   if (missing.length > 0) {
     return {
       title,
-      reason: `The turn of ${nodesText(missing, 'node')} brings no block, and a block is final only with three in a row.`,
+      reason: `The turn of ${nodesText(missing, 'node')} produces no block, and a commit needs three consecutive blocks.`,
     }
   }
   if (byzantine.length > 0) {
-    const lie = byzantine.length === 1 ? 'lies' : 'lie'
+    const are = byzantine.length === 1 ? 'is' : 'are'
     return {
       title,
-      reason: `${capital(nodesText(byzantine))} ${lie}, and can waste ${byzantine.length === 1 ? 'its turn' : 'their turns'}, but make nothing final that others do not vote for.`,
+      reason: `${capital(nodesText(byzantine))} ${are} Byzantine and can waste ${byzantine.length === 1 ? 'its turn' : 'their turns'}, but cannot commit a block without honest votes.`,
     }
   }
   return {
     title,
     reason:
-      'Each block carries the votes for the one before. With three such blocks in a row, the first is final.',
+      'Each block carries a quorum certificate for its parent. Three consecutive certified blocks commit the first of them.',
   }
 }

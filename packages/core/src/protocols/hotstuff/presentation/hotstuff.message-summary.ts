@@ -16,19 +16,19 @@ export function hotStuffMessageSummary(given: unknown): MessageSummary {
       return { sense: 'gives', period: message.view, text }
     }
     case 'newView':
-      return { sense: 'asks', period: message.view, text: `gives up on view ${message.view}` }
+      return { sense: 'asks', period: message.view, text: `has timed out in view ${message.view}` }
     case 'sync': {
       const { view } = message.justify
       return {
         sense: 'answers',
         period: view,
-        text: `knows the votes for the block of view ${view}`,
+        text: `has a certificate for the block of view ${view}`,
       }
     }
     case 'fetch':
       return { sense: 'asks', text: `asks for the block of view ${message.view}` }
     case 'blocks':
-      return { sense: 'carries', text: 'sends blocks that were missed' }
+      return { sense: 'carries', text: 'sends missing blocks' }
     case 'snapshot':
       return { sense: 'carries', text: `sends the state after block ${message.checkpoint.height}` }
     case 'checkpointVote':

@@ -5,35 +5,35 @@ import { hotStuffPresentation } from './hotstuff.presentation.ts'
 
 const scenario = { protocol: 'hotstuff', network: 'wan', seed: 2, clients: 2, for: '3s' } as const
 
-const storyOf = (run: CaptionedRun) =>
+const captionsOf = (run: CaptionedRun) =>
   run.until().sentences.map((told) => `${told.title} ${told.reason}`)
 
-test('a run tells why a view came to nothing', () => {
+test('the captions explain why a view timed out', () => {
   expect(
-    storyOf(new CaptionedRun({ ...scenario, byzantine: ['3=silent'] })),
+    captionsOf(new CaptionedRun({ ...scenario, byzantine: ['3=silent'] })),
   ).toMatchInlineSnapshot(`
     [
-      "The nodes take turns to lead, a view each. Node 3 lies, and can waste its turn, but make nothing final that others do not vote for.",
-      "View 2 came to nothing. The votes for its block went to node 3, which lies. Once three of four have given up on it, view 3 begins.",
-      "The nodes take turns to lead, a view each. Node 3 lies, and can waste its turn, but make nothing final that others do not vote for.",
-      "View 3 came to nothing. Its leader, node 3, lies. Once three of four have given up on it, view 4 begins.",
-      "The nodes take turns to lead, a view each. Node 3 lies, and can waste its turn, but make nothing final that others do not vote for.",
+      "The nodes take turns leading, one view each. Node 3 lies, and can waste its turn, but cannot commit a block without honest votes.",
+      "View 2 came to nothing. The votes for its block went to node 3, which lies. Once three of four have timed out, view 3 begins.",
+      "The nodes take turns leading, one view each. Node 3 lies, and can waste its turn, but cannot commit a block without honest votes.",
+      "View 3 came to nothing. Its leader, node 3, lies. Once three of four have timed out, view 4 begins.",
+      "The nodes take turns leading, one view each. Node 3 lies, and can waste its turn, but cannot commit a block without honest votes.",
     ]
   `)
 })
 
-test('a run tells of a leader with two faces', () => {
+test('the captions report an equivocating leader', () => {
   expect(
-    storyOf(new CaptionedRun({ ...scenario, byzantine: ['0=equivocates'] })),
+    captionsOf(new CaptionedRun({ ...scenario, byzantine: ['0=equivocates'] })),
   ).toMatchInlineSnapshot(`
     [
-      "The nodes take turns to lead, a view each. Node 0 lies, and can waste its turn, but make nothing final that others do not vote for.",
-      "Leader 0 has two faces. In one view it has proposed different blocks to different nodes. Only one of them can gather three votes.",
-      "The nodes take turns to lead, a view each. Node 0 lies, and can waste its turn, but make nothing final that others do not vote for.",
-      "Leader 0 has two faces. In one view it has proposed different blocks to different nodes. Only one of them can gather three votes.",
-      "The nodes take turns to lead, a view each. Node 0 lies, and can waste its turn, but make nothing final that others do not vote for.",
-      "Leader 0 has two faces. In one view it has proposed different blocks to different nodes. Only one of them can gather three votes.",
-      "The nodes take turns to lead, a view each. Node 0 lies, and can waste its turn, but make nothing final that others do not vote for.",
+      "The nodes take turns leading, one view each. Node 0 lies, and can waste its turn, but cannot commit a block without honest votes.",
+      "Leader 0 equivocates. In one view it has proposed different blocks to different nodes. Only one of them can gather three votes.",
+      "The nodes take turns leading, one view each. Node 0 lies, and can waste its turn, but cannot commit a block without honest votes.",
+      "Leader 0 equivocates. In one view it has proposed different blocks to different nodes. Only one of them can gather three votes.",
+      "The nodes take turns leading, one view each. Node 0 lies, and can waste its turn, but cannot commit a block without honest votes.",
+      "Leader 0 equivocates. In one view it has proposed different blocks to different nodes. Only one of them can gather three votes.",
+      "The nodes take turns leading, one view each. Node 0 lies, and can waste its turn, but cannot commit a block without honest votes.",
     ]
   `)
 })

@@ -21,8 +21,8 @@ function summary(node: HotStuff): NodeSummary {
   const timer = 'view'
   if (node.interrupted) {
     const from = nodes.filter((id) => node.newViews.get(id)?.view === curView)
-    const tally = { what: 'give up too', from, needed: quorum }
-    return { standing: 'stands', role: `gives up on view ${curView}`, period, tally, timer }
+    const tally = { what: 'timeouts', from, needed: quorum }
+    return { standing: 'stands', role: `timed out in view ${curView}`, period, tally, timer }
   }
   const block = node.tree.get(curView)
   const value = block && { value: batchCell(block.requests) }

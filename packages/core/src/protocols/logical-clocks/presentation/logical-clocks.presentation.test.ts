@@ -2,7 +2,7 @@ import { expect, test } from 'vitest'
 import { CaptionedRun } from '../../testing/captioned-run.ts'
 
 test.each(['lamport-clocks', 'vector-clocks'])(
-  '%s tell one thing while nothing breaks',
+  '%s keep one caption while there is no fault',
   (protocol) => {
     const run = new CaptionedRun({
       protocol,
@@ -13,7 +13,7 @@ test.each(['lamport-clocks', 'vector-clocks'])(
     run.until()
     expect(run.sentences.map(({ atMicros, title }) => [atMicros / 1000, title])).toEqual([
       [0, expect.stringMatching(/^Each process counts/)],
-      [1_000, 'The network is cut.'],
+      [1_000, 'The network is partitioned.'],
       [2_000, expect.stringMatching(/^Each process counts/)],
     ])
   },

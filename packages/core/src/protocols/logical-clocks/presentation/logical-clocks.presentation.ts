@@ -6,13 +6,13 @@ export const lamportPresentation: Presentation<LamportClocks> = {
   summary: ({ clock }) => ({ standing: 'follows', role: 'clock', value: String(clock) }),
   message: (message) => ({
     sense: 'carries',
-    text: `was sent at ${(message as LamportMessage).stamp} by the clock of its sender`,
+    text: `sends timestamp ${(message as LamportMessage).stamp}`,
   }),
   caption: (nodes, faults) =>
     caption(nodes, faults, {
       title: 'Each process counts its events.',
       reason:
-        'A message carries the count of its sending, and its receiver counts on from the higher one. So an effect always has a higher stamp than its cause.',
+        'A message carries its sender’s clock, and the receiver advances its own clock past that value. So an effect always has a higher timestamp than its cause.',
     }),
 }
 
@@ -20,13 +20,13 @@ export const vectorPresentation: Presentation<VectorClocks> = {
   summary: ({ now }) => ({ standing: 'follows', role: 'vector', value: now.join(' ') }),
   message: (message) => ({
     sense: 'carries',
-    text: `has seen ${(message as VectorMessage).stamp.join(' ')} events of the processes`,
+    text: `sends the vector ${(message as VectorMessage).stamp.join(' ')}`,
   }),
   caption: (nodes, faults) =>
     caption(nodes, faults, {
-      title: 'Each process counts the events of all.',
+      title: 'Each process counts the events of every process.',
       reason:
-        'A message carries all counts of its sender. Of two stamps one is less only if its event may have caused the other.',
+        'A message carries its sender’s whole vector. One timestamp is less than another only if its event happened before the other.',
     }),
 }
 
@@ -39,8 +39,8 @@ function caption(
   if (nodes.size === 0) return { title: 'Every process is down.', reason: 'So nothing happens.' }
   if (sides.length === 1) return whole
   return {
-    title: 'The network is cut.',
+    title: 'The network is partitioned.',
     reason:
-      'No event on one side can be the cause of one on the other, so nobody can say which of them came first.',
+      'An event on one side cannot cause an event on the other, so such events are concurrent.',
   }
 }

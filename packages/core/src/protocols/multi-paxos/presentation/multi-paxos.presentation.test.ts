@@ -3,7 +3,7 @@ import { CaptionedRun } from '../../testing/captioned-run.ts'
 import type { MultiPaxos } from '../multi-paxos.ts'
 import { multiPaxosPresentation } from './multi-paxos.presentation.ts'
 
-test('a run tells its story in sentences that stay as long as they are true', () => {
+test('a caption stays for as long as it is true', () => {
   const run = new CaptionedRun({
     protocol: 'multi-paxos',
     nodes: 5,
@@ -16,12 +16,12 @@ test('a run tells its story in sentences that stay as long as they are true', ()
 
   run.until(4_200)
   expect(run.now).toBe(
-    'Two leaders, one majority. Node 0 leads ballot 10. Node 2 still leads ballot 7, but reaches two of five: nothing it proposes can be chosen.',
+    'Two leaders, one majority. Node 0 leads ballot 10. Node 2 still leads ballot 7, but can reach only two of five: nothing it proposes can be chosen.',
   )
   const [first, second, third] = run.glances.values()
   expect(first).toMatchObject({ standing: 'leads', period: { name: 'ballot', number: 10 } })
   expect(second).toMatchObject({ standing: 'follows', follows: 2, period: { number: 7 } })
-  expect(third?.tally).toEqual({ what: 'answers', from: [1, 2], needed: 3 })
+  expect(third?.tally).toEqual({ what: 'acknowledgements', from: [1, 2], needed: 3 })
 
   const log = multiPaxosPresentation.log?.(run.experiment.world.alive().get(0) as MultiPaxos)
   expect(log?.committedIndex).toBeGreaterThan(3)
@@ -38,7 +38,7 @@ test('a run tells its story in sentences that stay as long as they are true', ()
       "Two leaders, one majority.",
       "Node 0 leads ballot 10.",
       "Node 0 leads ballot 10.",
-      "Nodes 0 and 2 both ask to lead.",
+      "Nodes 0 and 2 both want to lead.",
       "Node 0 asks to lead.",
       "Node 0 leads ballot 15.",
       "Too many nodes are down.",

@@ -21,7 +21,7 @@ function summary(node: MultiPaxos): NodeSummary {
         standing: 'leads',
         role: 'leads',
         period: { name: 'ballot', number: node.ballot },
-        tally: { what: 'answers', from: answering(node), needed: node.majority },
+        tally: { what: 'acknowledgements', from: answering(node), needed: node.majority },
         timer: 'heartbeat',
       }
     case 'candidate':
@@ -77,7 +77,7 @@ function message(message: unknown): MessageSummary {
     case 'promise': {
       const count = told.pvalues.filter((pvalue) => pvalue !== undefined).length
       const accepted =
-        count === 0 ? 'has accepted nothing new' : `tells ${slots(count)} it accepted`
+        count === 0 ? 'has accepted nothing new' : `reports ${slots(count)} it accepted`
       return {
         sense: 'gives',
         period: told.ballot,
@@ -102,16 +102,16 @@ function message(message: unknown): MessageSummary {
       return {
         sense: 'answers',
         period: told.promised,
-        text: `refuses ballot ${told.ballot}: it has promised ballot ${told.promised}`,
+        text: `rejects ballot ${told.ballot}: it has promised ballot ${told.promised}`,
       }
     case 'lacking':
       return {
         sense: 'asks',
         period: told.ballot,
-        text: `lacks ${range(told.slot, told.through)}`,
+        text: `is missing ${range(told.slot, told.through)}`,
       }
     case 'snapshot':
-      return { sense: 'carries', text: `a piece of the snapshot up to slot ${told.slot}` }
+      return { sense: 'carries', text: `sends a chunk of the snapshot up to slot ${told.slot}` }
     case 'lackingSnapshot':
       return { sense: 'asks', text: `asks for more of the snapshot up to slot ${told.slot}` }
   }
@@ -155,12 +155,12 @@ function caption(nodes: ReadonlyMap<NodeId, MultiPaxos>, faults: FaultState): Ca
   if (stranded) {
     return {
       title: 'The leader has lost its majority.',
-      reason: `${strandedText(stranded, members, faults)} The others will soon miss it.`,
+      reason: `${strandedText(stranded, members, faults)} The others will soon time out.`,
     }
   }
   return {
     title: 'Nobody leads.',
-    reason: 'The first node that hears no leader for long enough begins a ballot of its own.',
+    reason: 'The first node to time out starts a new ballot.',
   }
 }
 
@@ -170,7 +170,7 @@ function strandedText(
   faults: FaultState,
 ): string {
   const reached = reachedBy(id, faults).length
-  return `Node ${id} still leads ballot ${ballot}, but reaches ${howMany(reached)} of ${howMany(members)}: nothing it proposes can be chosen.`
+  return `Node ${id} still leads ballot ${ballot}, but can reach only ${howMany(reached)} of ${howMany(members)}: nothing it proposes can be chosen.`
 }
 
 function withoutMajority(members: number, majority: number, { down }: FaultState): Caption {
@@ -181,20 +181,20 @@ function withoutMajority(members: number, majority: number, { down }: FaultState
         title: 'Too many nodes are down.',
         reason: `${needs}, and ${howMany(up)} ${up === 1 ? 'is' : 'are'} up.`,
       }
-    : { title: 'No side has a majority.', reason: `${needs}, and nobody reaches so many.` }
+    : { title: 'No side has a majority.', reason: `${needs}, and no node can reach that many.` }
 }
 
 function election([first, second]: [NodeId, MultiPaxos][], majority: number): Caption {
   const [id, { ballot }] = first as [NodeId, MultiPaxos]
   if (second !== undefined) {
     return {
-      title: `${capital(nodesText([second[0], id].sort((a, b) => a - b)))} both ask to lead.`,
-      reason: `The higher ballot, ${ballot} of node ${id}, wins where both are heard.`,
+      title: `${capital(nodesText([second[0], id].sort((a, b) => a - b)))} both want to lead.`,
+      reason: `Node ${id} has the higher ballot, ${ballot}, so it wins at any node that receives both.`,
     }
   }
   return {
-    title: `Node ${id} asks to lead.`,
-    reason: `In ballot ${ballot} it needs the promises of ${howMany(majority)}, who also say what they have accepted.`,
+    title: `Node ${id} asks for promises in ballot ${ballot}.`,
+    reason: `It needs promises from ${howMany(majority)} nodes, which also report what they have accepted.`,
   }
 }
 
@@ -221,6 +221,6 @@ function underLeader(
   }
   return {
     title,
-    reason: `It goes on without ${nodesText(missing)}: ${howMany(leader.majority)} of ${howMany(members)} are enough.`,
+    reason: `It continues without ${nodesText(missing)}: ${howMany(leader.majority)} of ${howMany(members)} are enough.`,
   }
 }

@@ -27,14 +27,14 @@ function tellChain(tips: readonly BlockEntry[], any: Nakamoto, { sides }: FaultS
   if (sides.length > 1) {
     return rival
       ? {
-          title: `The cut has made two chains, from block ${forkPoint(best, rival).height + 1} on.`,
+          title: `The partition has split the chain, from block ${forkPoint(best, rival).height + 1} on.`,
           reason:
-            'When the network is whole again, the one with less work is given up, and its payments with it.',
+            'When the partition heals, the branch with less work is abandoned, along with its payments.',
         }
       : {
-          title: 'The network is cut.',
+          title: 'The network is partitioned.',
           reason:
-            'Each side goes on with its own part of the hash power, and soon with a chain of its own.',
+            'Each side keeps mining with its share of the hash power, and will soon have its own chain.',
         }
   }
   if (rival) {
@@ -43,32 +43,32 @@ function tellChain(tips: readonly BlockEntry[], any: Nakamoto, { sides }: FaultS
       ? {
           title: `The chain forks after block ${fork}.`,
           reason:
-            'Two blocks were found at about the same time. Each miner works on the one it heard of first, so the next block decides.',
+            'Two blocks were found at about the same time. Each miner extends the one it received first, so the next block decides.',
         }
       : {
           title: `The fork after block ${fork} is ending.`,
-          reason: 'One branch has more work now. Whoever hears of it leaves the other.',
+          reason: 'One branch has more work now. Each node switches to it on receiving it.',
         }
   }
   if (others.length > 0) {
     return {
-      title: `Block ${height} is on its way.`,
-      reason: 'Each node checks it, and passes it on to its peers.',
+      title: `Block ${height} is propagating.`,
+      reason: 'Each node validates it and relays it to its peers.',
     }
   }
   if (height === 0) {
     return {
-      title: 'There is only the first block yet.',
-      reason: 'The miners search for the next.',
+      title: 'The chain has only the genesis block.',
+      reason: 'The miners are working on the next block.',
     }
   }
   const undone = undoneBlocks(any, best)
   return {
-    title: `All agree up to block ${height}.`,
+    title: `All nodes agree up to block ${height}.`,
     reason:
       undone < 2
-        ? 'The miners search for the next.'
-        : `${capital(howMany(undone))} blocks were undone, for a branch with more work. Payments that are only in them must be mined again.`,
+        ? 'The miners are working on the next block.'
+        : `${capital(howMany(undone))} blocks were replaced by a branch with more work. Payments that were only in those blocks must be mined again.`,
   }
 }
 
@@ -93,9 +93,9 @@ function secretChain(nodes: ReadonlyMap<NodeId, Nakamoto>, best: BlockEntry): st
     const lead = node.secretTip.height - best.height
     const where =
       lead === 0
-        ? 'as long as theirs'
+        ? 'level with the public one'
         : `${howMany(Math.abs(lead))} ${lead > 0 ? 'ahead' : 'behind'}`
-    return `Node ${id} has a secret chain, ${where}.`
+    return `Node ${id} has a private chain, ${where}.`
   }
   return undefined
 }

@@ -7,9 +7,9 @@ export function nakamotoMessageSummary(given: unknown): MessageSummary {
   const message = given as NakamotoMessage
   switch (message.kind) {
     case 'hello':
-      return { sense: 'beat', text: `says hello: its chain ends in ${blockName(message.tip.id)}` }
+      return { sense: 'beat', text: `says hello: its tip is ${blockName(message.tip.id)}` }
     case 'getHeaders':
-      return { sense: 'asks', text: 'asks which blocks it lacks' }
+      return { sense: 'asks', text: 'asks for headers' }
     case 'headers': {
       const last = message.headers.at(-1)
       return {
@@ -20,7 +20,7 @@ export function nakamotoMessageSummary(given: unknown): MessageSummary {
     case 'sendCompact':
       return {
         sense: 'asks',
-        text: `${message.push ? 'wants' : 'no longer wants'} new blocks at once`,
+        text: `${message.push ? 'wants' : 'no longer wants'} new blocks pushed`,
       }
     case 'getData':
       return { sense: 'asks', text: `asks for ${message.blocks.map(blockName).join(', ')}` }
@@ -29,20 +29,20 @@ export function nakamotoMessageSummary(given: unknown): MessageSummary {
     case 'compactBlock':
       return { sense: 'carries', text: `sends block ${blockName(message.compact.header.id)}` }
     case 'getBlockTransactions':
-      return { sense: 'asks', text: `asks for payments of block ${blockName(message.block)}` }
+      return { sense: 'asks', text: `asks for transactions of block ${blockName(message.block)}` }
     case 'blockTransactions':
-      return { sense: 'carries', text: `sends payments of block ${blockName(message.block)}` }
+      return { sense: 'carries', text: `sends transactions of block ${blockName(message.block)}` }
     case 'notFound':
       return { sense: 'answers', text: 'does not have these blocks' }
     case 'inventory':
-      return { sense: 'gives', text: `has ${payments(message.transactions.length)}` }
+      return { sense: 'gives', text: `has ${transactions(message.transactions.length)}` }
     case 'getTransactions':
-      return { sense: 'asks', text: `asks for ${payments(message.transactions.length)}` }
+      return { sense: 'asks', text: `asks for ${transactions(message.transactions.length)}` }
     case 'transaction':
-      return { sense: 'carries', text: 'passes on a payment' }
+      return { sense: 'carries', text: 'relays a transaction' }
   }
 }
 
-function payments(count: number): string {
-  return count === 1 ? 'a payment' : `${count} payments`
+function transactions(count: number): string {
+  return count === 1 ? 'a transaction' : `${count} transactions`
 }

@@ -3,10 +3,10 @@ import { CaptionedRun } from '../../testing/captioned-run.ts'
 import type { Nakamoto } from '../nakamoto.ts'
 import { nakamotoPresentation } from './nakamoto.presentation.ts'
 
-const storyOf = (run: CaptionedRun) =>
+const captionsOf = (run: CaptionedRun) =>
   run.until().sentences.map((told) => `${told.title} ${told.reason}`)
 
-test('a run tells of each block twice, and of what a cut does', () => {
+test('each block gets two captions, and a partition is explained', () => {
   const run = new CaptionedRun({
     protocol: 'nakamoto',
     nodes: 10,
@@ -14,18 +14,18 @@ test('a run tells of each block twice, and of what a cut does', () => {
     faults: ['partition:0,1,2,3|4,5,6,7,8,9@1h+100min'],
     for: '3h',
   })
-  expect(storyOf(run).slice(14)).toMatchInlineSnapshot(`
+  expect(captionsOf(run).slice(14)).toMatchInlineSnapshot(`
     [
-      "All agree up to block 7. The miners search for the next.",
-      "Block 8 is on its way. Each node checks it, and passes it on to its peers.",
-      "All agree up to block 8. The miners search for the next.",
-      "The network is cut. Each side goes on with its own part of the hash power, and soon with a chain of its own.",
-      "The cut has made two chains, from block 9 on. When the network is whole again, the one with less work is given up, and its payments with it.",
+      "All nodes agree up to block 7. The miners are working on the next block.",
+      "Block 8 is on its way. Each node validates it and relays it to its peers.",
+      "All nodes agree up to block 8. The miners are working on the next block.",
+      "The network is partitioned. Each side keeps mining with its share of the hash power, and will soon have its own chain.",
+      "The partition has split the chain, from block 9 on. When the partition heals, the branch with less work is abandoned, along with its payments.",
     ]
   `)
 })
 
-test('a run tells of a secret chain, and of the blocks that it undoes', () => {
+test('the captions report a private chain, and the reorganisation that it causes', () => {
   const run = new CaptionedRun({
     protocol: 'nakamoto',
     nodes: 4,
@@ -40,20 +40,20 @@ test('a run tells of a secret chain, and of the blocks that it undoes', () => {
   const attacker = run.experiment.world.alive().get(0) as Nakamoto
   const chain = nakamotoPresentation.chain?.(attacker)
   expect([chain?.tip.height, chain?.minesOn?.height]).toEqual([13, 19])
-  expect(storyOf(run).slice(-12)).toMatchInlineSnapshot(`
+  expect(captionsOf(run).slice(-12)).toMatchInlineSnapshot(`
     [
-      "All agree up to block 12. Three blocks were undone, for a branch with more work. Payments that are only in them must be mined again. Node 0 has a secret chain, five ahead.",
-      "All agree up to block 12. Three blocks were undone, for a branch with more work. Payments that are only in them must be mined again. Node 0 has a secret chain, six ahead.",
-      "Block 13 is on its way. Each node checks it, and passes it on to its peers. Node 0 has a secret chain, five ahead.",
-      "All agree up to block 13. Three blocks were undone, for a branch with more work. Payments that are only in them must be mined again. Node 0 has a secret chain, five ahead.",
-      "All agree up to block 13. Three blocks were undone, for a branch with more work. Payments that are only in them must be mined again. Node 0 has a secret chain, six ahead.",
-      "Block 14 is on its way. Each node checks it, and passes it on to its peers. Node 0 has a secret chain, five ahead.",
-      "Block 14 is on its way. Each node checks it, and passes it on to its peers.",
-      "All agree up to block 14. The miners search for the next.",
-      "The fork after block 11 is ending. One branch has more work now. Whoever hears of it leaves the other.",
-      "Block 19 is on its way. Each node checks it, and passes it on to its peers.",
-      "All agree up to block 19. Three blocks were undone, for a branch with more work. Payments that are only in them must be mined again.",
-      "Block 20 is on its way. Each node checks it, and passes it on to its peers.",
+      "All nodes agree up to block 12. Three blocks were replaced by a branch with more work. Payments that were only in those blocks must be mined again. Node 0 has a private chain, five ahead.",
+      "All nodes agree up to block 12. Three blocks were replaced by a branch with more work. Payments that were only in those blocks must be mined again. Node 0 has a private chain, six ahead.",
+      "Block 13 is on its way. Each node validates it and relays it to its peers. Node 0 has a private chain, five ahead.",
+      "All nodes agree up to block 13. Three blocks were replaced by a branch with more work. Payments that were only in those blocks must be mined again. Node 0 has a private chain, five ahead.",
+      "All nodes agree up to block 13. Three blocks were replaced by a branch with more work. Payments that were only in those blocks must be mined again. Node 0 has a private chain, six ahead.",
+      "Block 14 is on its way. Each node validates it and relays it to its peers. Node 0 has a private chain, five ahead.",
+      "Block 14 is on its way. Each node validates it and relays it to its peers.",
+      "All nodes agree up to block 14. The miners are working on the next block.",
+      "The fork after block 11 is ending. One branch has more work now. Each node switches to it on receiving it.",
+      "Block 19 is on its way. Each node validates it and relays it to its peers.",
+      "All nodes agree up to block 19. Three blocks were replaced by a branch with more work. Payments that were only in those blocks must be mined again.",
+      "Block 20 is on its way. Each node validates it and relays it to its peers.",
     ]
   `)
 })

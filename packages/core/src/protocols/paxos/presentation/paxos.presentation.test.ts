@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest'
 import { CaptionedRun } from '../../testing/captioned-run.ts'
 
-test('a run tells how a value survives the crash of its proposer', () => {
+test('the captions show how a value survives the crash of its proposer', () => {
   const run = new CaptionedRun({
     protocol: 'paxos',
     network: 'wan',
@@ -22,17 +22,17 @@ test('a run tells how a value survives the crash of its proposer', () => {
   expect(run.messages.get('rejected')).toEqual({
     sense: 'answers',
     period: 11,
-    text: 'refuses ballot 5: it has promised ballot 11',
+    text: 'rejects ballot 5: it has promised ballot 11',
   })
 
   run.until()
   expect(run.sentences.map(({ title, reason }) => `${title} ${reason}`)).toMatchInlineSnapshot(`
     [
-      "Nobody proposes anything. The nodes wait for a client with a value.",
+      "No node is proposing. The nodes wait for a client with a value.",
       "Node 0 asks for promises. Once a majority has promised ballot 5, no older ballot can win any more.",
-      "Nodes 0 and 1 compete. Whoever promises a higher ballot refuses the lower ones, so they stop each other. Random waits let one through.",
-      "Node 1 proposes value 0. It is not its own value: another ballot may have chosen it, so it must be kept.",
-      "Chosen, though nobody knows it yet: value 0. A majority has accepted it in ballot 11: whatever happens now, no other value can win.",
+      "Nodes 0 and 1 compete. An acceptor that promises a higher ballot rejects lower ones, so the proposers preempt each other. Random backoff lets one finish.",
+      "Node 1 proposes value 0. This is not its own value. An earlier ballot may have chosen it, so it must propose it again.",
+      "Chosen, but no node knows it yet: value 0. A majority has accepted it in ballot 11: whatever happens now, no other value can win.",
       "Decided: value 0. A majority has accepted it. The others are about to learn of it.",
       "Decided: value 0. Every node that is up knows it, and it never changes again.",
       "Decided: value 0. A majority has accepted it. The others are about to learn of it.",

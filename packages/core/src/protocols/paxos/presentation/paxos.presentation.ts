@@ -88,7 +88,7 @@ function message(message: unknown): MessageSummary {
       return { sense: 'answers', period: ballot, text }
     }
     case 'rejected': {
-      const text = `refuses ballot ${told.ballot}: it has promised ballot ${told.promised}`
+      const text = `rejects ballot ${told.ballot}: it has promised ballot ${told.promised}`
       return { sense: 'answers', period: told.promised, text }
     }
     case 'enquiry':
@@ -118,13 +118,13 @@ function caption(nodes: ReadonlyMap<NodeId, Paxos>, faults: FaultState): Caption
   if (chosen?.[1].accepted) {
     const { ballot, value } = chosen[1].accepted
     return {
-      title: `Chosen, though nobody knows it yet: ${plainValueText(value)}.`,
+      title: `Chosen, but no node knows it yet: ${plainValueText(value)}.`,
       reason: `A majority has accepted it in ballot ${ballot}: whatever happens now, no other value can win.`,
     }
   }
   if (!living.some(([id]) => reachedBy(id, faults).length >= majority)) {
     return {
-      title: 'Nobody reaches a majority.',
+      title: 'No node can reach a majority.',
       reason: `A ballot needs ${howMany(majority)} of ${members} nodes, so nothing can be chosen now.`,
     }
   }
@@ -135,8 +135,8 @@ function caption(nodes: ReadonlyMap<NodeId, Paxos>, faults: FaultState): Caption
   const reached = reachedBy(proposer[0], faults).length
   if (reached >= majority) return ballotCaption(proposer)
   return {
-    title: `Node ${proposer[0]} asks in vain.`,
-    reason: `It reaches ${howMany(reached)} of ${members} nodes, and no ballot succeeds without ${howMany(majority)}.`,
+    title: `Node ${proposer[0]} cannot reach a majority.`,
+    reason: `It can reach only ${howMany(reached)} of ${members} nodes, and no ballot succeeds without ${howMany(majority)}.`,
   }
 }
 
@@ -166,7 +166,7 @@ function afterDecision(
     ? { title, reason: 'A majority has accepted it. The others are about to learn of it.' }
     : {
         title,
-        reason: `${capital(nodesText(cutOff))} cannot hear of it, and can choose nothing else.`,
+        reason: `${capital(nodesText(cutOff))} cannot learn it yet, but cannot choose another value either.`,
       }
 }
 
@@ -175,27 +175,27 @@ function idleCaption(living: readonly [NodeId, Paxos][]): Caption {
     ? {
         title: 'A ballot was left unfinished.',
         reason:
-          'Its value may have been chosen. Whoever proposes next will hear of it, and must keep it.',
+          'Its value may have been chosen. If so, the next proposer will learn of it and must propose it again.',
       }
-    : { title: 'Nobody proposes anything.', reason: 'The nodes wait for a client with a value.' }
+    : { title: 'No node is proposing.', reason: 'The nodes wait for a client with a value.' }
 }
 
 function duelCaption(proposers: readonly [NodeId, Paxos][]): Caption {
   const who =
     proposers.length === 2 ? capital(nodesText(proposers.map(([id]) => id))) : 'Several nodes'
   return {
-    title: `${who} compete.`,
+    title: `${who} compete as proposers.`,
     reason:
-      'Whoever promises a higher ballot refuses the lower ones, so they stop each other. Random waits let one through.',
+      'An acceptor that promises a higher ballot rejects lower ones, so the proposers preempt each other. Random backoff lets one finish.',
   }
 }
 
 function ballotCaption([id, { ballot, phase, accepted, ownValue }]: [NodeId, Paxos]): Caption {
   if (phase === 'waiting') {
     return {
-      title: `Node ${id} was outrun.`,
+      title: `Node ${id} was preempted.`,
       reason:
-        'A node has promised a higher ballot than its own. It waits for a random time, and tries again.',
+        'An acceptor has promised a higher ballot. The proposer waits for a random time and tries again.',
     }
   }
   if (phase === 'prepare') {
@@ -209,7 +209,7 @@ function ballotCaption([id, { ballot, phase, accepted, ownValue }]: [NodeId, Pax
   return {
     title: `Node ${id} proposes ${value} in ballot ${ballot}.`,
     reason: isBound
-      ? 'It is not its own value: another ballot may have chosen it, so it must be kept.'
+      ? 'This is not its own value. An earlier ballot may have chosen it, so it must propose it again.'
       : `A majority has promised ballot ${ballot}. Once a majority accepts the value too, it is chosen.`,
   }
 }

@@ -22,8 +22,8 @@ export function pbftCaption(nodes: ReadonlyMap<NodeId, Pbft>, faults: FaultState
   )
   if (able.length === 0) {
     return {
-      title: 'No quorum can meet.',
-      reason: `Nothing is executed without the votes of ${enough} replicas, and nobody reaches so many.`,
+      title: 'No quorum is reachable.',
+      reason: `Nothing is executed without the votes of ${enough} replicas, and no node can reach that many.`,
     }
   }
   const settled = able.filter(([, node]) => !node.changing)
@@ -34,8 +34,8 @@ export function pbftCaption(nodes: ReadonlyMap<NodeId, Pbft>, faults: FaultState
   const members = settled.filter(([, node]) => node.view === view)
   const leaving = able.filter(([, node]) => node.changing && node.view > view)
   if (leaving.length > 0) return viewChange(leaving, able, enough, faults)
-  const twoFaces = twoProposals(members, faults)
-  if (twoFaces) return twoFaces
+  const equivocation = twoProposals(members, faults)
+  if (equivocation) return equivocation
   const [, any] = members[0] as Replica
   return inView(view, any, enough, faults)
 }
@@ -54,12 +54,12 @@ function viewChange(
   if (asking.length + byzantine.length < first.quorum && asking.length < able.length) {
     const blame = down.includes(before) ? 'is down' : 'took too long'
     return {
-      title: `${capital(replicas(asking))} ${asking.length === 1 ? 'wants' : 'want'} another primary.`,
-      reason: `Replica ${before} ${blame}. View ${view} begins once ${enough} want it, for some may be wrong, or lie.`,
+      title: `${capital(replicas(asking))} ${asking.length === 1 ? 'requests' : 'request'} a view change.`,
+      reason: `Replica ${before} ${blame}. View ${view} begins once ${enough} request it, because a few could be mistaken or Byzantine.`,
     }
   }
   return {
-    title: `Replica ${primary} is to be the next primary.`,
+    title: `Replica ${primary} will be the next primary.`,
     reason: `It collects what ${enough} replicas have prepared, and proposes that again, so that nothing executed is lost.`,
   }
 }
@@ -80,13 +80,13 @@ function twoProposals(members: readonly Replica[], { byzantine }: FaultState): C
       (side) => side.length + byzantine.length >= any.quorum,
     ).length
     const end = [
-      `Neither can gather ${votes} votes.`,
-      `Only the first can gather ${votes} votes.`,
-      `With so many Byzantine nodes, both can gather ${votes} votes.`,
+      `Neither can get ${votes} votes.`,
+      `Only the first can get ${votes} votes.`,
+      `With this many Byzantine nodes, both can get ${votes} votes.`,
     ][canWin]
     return {
-      title: `Primary ${any.primaryOf(any.view)} has two faces.`,
-      reason: `Under one number it has proposed one thing to ${nodesText(one, 'replica')}, another to ${nodesText(other, 'replica')}. ${end}`,
+      title: `Primary ${any.primaryOf(any.view)} equivocates.`,
+      reason: `For one sequence number, it sent one batch to ${nodesText(one, 'replica')} and another to ${nodesText(other, 'replica')}. ${end}`,
     }
   }
   return undefined
@@ -117,14 +117,14 @@ function inView(view: number, any: Pbft, enough: string, faults: FaultState): Ca
   const reached = reachedBy(primary, faults)
   if (reached.length < any.quorum) {
     return {
-      title: 'The primary is cut off.',
+      title: 'The primary is isolated.',
       reason: `Replica ${primary} reaches ${howMany(reached.length)} of ${howMany(any.host.nodes.length)}. If a request waits for too long, ${next}.`,
     }
   }
   if (byzantine.includes(primary)) {
     return {
-      title: `The primary, replica ${primary}, is a liar.`,
-      reason: `It can hold up requests, but nothing is executed unless ${enough} replicas vote for the same.`,
+      title: `The primary, replica ${primary}, is Byzantine.`,
+      reason: `It can delay requests, but nothing is executed unless ${enough} replicas vote for it.`,
     }
   }
   const title = `Replica ${primary} is the primary of view ${view}.`
@@ -132,18 +132,18 @@ function inView(view: number, any: Pbft, enough: string, faults: FaultState): Ca
   if (missing.length > 0) {
     return {
       title,
-      reason: `It goes on without ${nodesText(missing, 'replica')}: ${enough} votes are enough.`,
+      reason: `It continues without ${nodesText(missing, 'replica')}: ${enough} votes are enough.`,
     }
   }
   if (byzantine.length > 0) {
     return {
       title,
-      reason: `${capital(nodesText(byzantine, 'replica'))} ${byzantine.length === 1 ? 'lies' : 'lie'}, and cannot outvote the others: it takes ${enough}.`,
+      reason: `${capital(nodesText(byzantine, 'replica'))} ${byzantine.length === 1 ? 'is' : 'are'} Byzantine, but cannot outvote the others: a quorum is ${enough}.`,
     }
   }
   return {
     title,
-    reason: `It gives requests their order. Each is executed after two rounds of votes, by ${enough} replicas.`,
+    reason: `It orders the requests. Each is executed after ${enough} replicas have voted for it in two rounds.`,
   }
 }
 

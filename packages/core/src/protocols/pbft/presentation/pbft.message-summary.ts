@@ -8,52 +8,52 @@ export function pbftMessageSummary(given: unknown): MessageSummary {
   switch (message.kind) {
     case 'prePrepare': {
       const { view, sequence } = message.prePrepare
-      const text = `proposes ${batchCell(message.batch.requests)} as number ${sequence}`
+      const text = `proposes ${batchCell(message.batch.requests)} as sequence number ${sequence}`
       return { sense: 'carries', period: view + 1, text }
     }
     case 'prepare': {
-      const text = `accepts the proposal for number ${message.sequence}`
+      const text = `accepts the proposal for sequence number ${message.sequence}`
       return { sense: 'gives', period: message.view + 1, text }
     }
     case 'commit': {
-      const text = `is prepared to execute number ${message.sequence}`
+      const text = `is prepared to execute sequence number ${message.sequence}`
       return { sense: 'gives', period: message.view + 1, text }
     }
     case 'checkpoint':
-      return { sense: 'answers', text: `has this state after number ${message.sequence}` }
+      return { sense: 'answers', text: `has a checkpoint at sequence number ${message.sequence}` }
     case 'viewChange': {
       const { view } = message.viewChange
       return {
         sense: 'asks',
         period: view + 1,
-        text: `wants view ${view}, and tells what it prepared`,
+        text: `requests view ${view}, and reports what it has prepared`,
       }
     }
     case 'newView': {
       const { view } = message.newView
-      return { sense: 'carries', period: view + 1, text: `begins view ${view}, as a quorum wants` }
+      return { sense: 'carries', period: view + 1, text: `starts view ${view}` }
     }
     case 'request':
-      return { sense: 'carries', text: 'passes on what a client asks' }
+      return { sense: 'carries', text: 'forwards a client request' }
     case 'status': {
-      const text = `has executed all up to number ${message.executed}`
+      const text = `has executed up to sequence number ${message.executed}`
       return { sense: 'beat', period: message.view + 1, text }
     }
     case 'batch':
-      return { sense: 'carries', text: `sends what number ${message.sequence} stands for` }
+      return { sense: 'carries', text: `sends the batch with sequence number ${message.sequence}` }
     case 'committed':
       return {
         sense: 'carries',
-        text: `proves that number ${message.certificate.sequence} is final`,
+        text: `proves that sequence number ${message.certificate.sequence} is committed`,
       }
     case 'stable': {
-      const text = `proves that a quorum has executed number ${message.certificate.sequence}`
+      const text = `proves that a quorum has executed sequence number ${message.certificate.sequence}`
       return { sense: 'carries', text }
     }
     case 'fetchState':
-      return { sense: 'asks', text: `asks for the state after number ${message.sequence}` }
+      return { sense: 'asks', text: `asks for the state at sequence number ${message.sequence}` }
     case 'stateParts':
     case 'statePart':
-      return { sense: 'carries', text: `sends of the state after number ${message.sequence}` }
+      return { sense: 'carries', text: `sends part of the state at sequence number ${message.sequence}` }
   }
 }

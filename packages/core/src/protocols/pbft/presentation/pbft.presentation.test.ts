@@ -5,10 +5,10 @@ import { pbftPresentation } from './pbft.presentation.ts'
 
 const scenario = { protocol: 'pbft', network: 'wan', seed: 2, clients: 2, for: '5s' } as const
 
-const storyOf = (run: CaptionedRun) =>
+const captionsOf = (run: CaptionedRun) =>
   run.until().sentences.map((told) => `${told.title} ${told.reason}`)
 
-test('a run tells of a primary with two faces, and of the view change that ends it', () => {
+test('the captions report an equivocating primary, and the view change that replaces it', () => {
   const run = new CaptionedRun({ ...scenario, byzantine: ['0=twins'] })
   run.until(3_680)
   expect(run.glances.get(2)).toMatchObject({
@@ -16,26 +16,26 @@ test('a run tells of a primary with two faces, and of the view change that ends 
     role: 'wants view 1',
     tally: { from: [2], needed: 3 },
   })
-  expect(storyOf(run)).toMatchInlineSnapshot(`
+  expect(captionsOf(run)).toMatchInlineSnapshot(`
     [
-      "The primary, replica 0, is a liar. It can hold up requests, but nothing is executed unless three of four replicas vote for the same.",
-      "Primary 0 has two faces. Under one number it has proposed one thing to replicas 1 and 3, another to replica 2. Only the first can gather three votes.",
-      "Replica 2 wants another primary. Replica 0 took too long. View 1 begins once three of four want it, for some may be wrong, or lie.",
-      "Replica 1 is to be the next primary. It collects what three of four replicas have prepared, and proposes that again, so that nothing executed is lost.",
+      "The primary, replica 0, is Byzantine. It can hold up requests, but nothing is executed unless three of four replicas vote for the same.",
+      "Primary 0 equivocates. Under one number it has proposed one thing to replicas 1 and 3, another to replica 2. Only the first can gather three votes.",
+      "Replica 2 wants another primary. Replica 0 took too long. View 1 begins once three of four request it, because a few could be mistaken or Byzantine.",
+      "Replica 1 will be the next primary. It collects what three of four replicas have prepared, and proposes that again, so that nothing executed is lost.",
       "Replica 1 is the primary of view 1. Replica 0 lies, and cannot outvote the others: it takes three of four.",
     ]
   `)
 })
 
-test('with more byzantine than it bears, a run tells that both faces can win', () => {
+test('with too many Byzantine replicas, the caption says that both proposals can win', () => {
   const byzantine = ['0=equivocates', '1=equivocates']
   const run = new CaptionedRun({ ...scenario, for: '1s', byzantine, allowExcessFaults: true })
-  expect(storyOf(run).at(-1)).toMatch(
-    /With so many Byzantine nodes, both can gather three votes\.$/,
+  expect(captionsOf(run).at(-1)).toMatch(
+    /With this many Byzantine nodes, both can get three votes\.$/,
   )
 })
 
-test('each replica shows the votes that it has heard, phase by phase', () => {
+test('each replica shows the votes that it has received, phase by phase', () => {
   const run = new CaptionedRun({ ...scenario, byzantine: ['0=equivocates'] }).until(150)
   const votesOf = (id: number) => {
     const node = run.experiment.world.alive().get(id) as Pbft

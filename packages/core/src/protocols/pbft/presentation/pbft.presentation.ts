@@ -20,7 +20,7 @@ function summary(node: Pbft): NodeSummary {
   const period = { name: 'view', number: view, hue: view + 1 }
   if (node.changing) {
     const from = node.host.nodes.filter((id) => node.viewChanges[id]?.view === view)
-    const tally = { what: 'want it too', from, needed: quorum }
+    const tally = { what: 'view changes', from, needed: quorum }
     return { standing: 'stands', role: `wants view ${view}`, period, tally, timer }
   }
   const role = node.isPrimary

@@ -30,7 +30,7 @@ export function votesOn(node: Pbft, sequence: number): VotesSummary | undefined 
   const isPrepared = entry?.prepared?.prePrepare.view === view
   const committed = entry?.committed && hashName(entry.committed.digest)
   return {
-    subject: { name: 'number', number: sequence },
+    subject: { name: 'sequence number', number: sequence },
     period: { name: 'view', number: view },
     phases: [
       {

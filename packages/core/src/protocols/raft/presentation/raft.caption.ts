@@ -37,7 +37,7 @@ function tellHonest(living: readonly Server[], faults: FaultState): Caption {
       : standing
   }
   if (other) {
-    const next = able.length > 0 ? ' The others will soon miss it, and elect another.' : ''
+    const next = able.length > 0 ? ' The others will soon time out and elect a new leader.' : ''
     const title = faults.paused.includes(other[0])
       ? 'The leader is paused.'
       : 'The leader has lost its majority.'
@@ -64,18 +64,18 @@ function twoLeaders(leader: Server, other: Server, faults: FaultState): Caption 
   // They can reach each other, so the leader of the lower term is about to learn of the higher one.
   const [newer, older] = currentTerm > other[1].currentTerm ? [leader, other] : [other, leader]
   return {
-    title: 'Two leaders, for a moment.',
-    reason: `Server ${newer[0]} leads term ${newer[1].currentTerm}. Server ${older[0]} still leads term ${older[1].currentTerm}, until it hears of that: those who have will refuse what it sends.`,
+    title: 'Two servers lead, in different terms.',
+    reason: `Server ${newer[0]} leads term ${newer[1].currentTerm}. Server ${older[0]} still leads term ${older[1].currentTerm}, until it learns of the newer term. Servers that know that term reject its messages.`,
   }
 }
 
 /** Describes a leader that cannot commit. */
 function stranded([id, node]: Server, faults: FaultState): string {
   const still = `Server ${id} still leads term ${node.currentTerm}`
-  if (faults.paused.includes(id)) return `${still}, as far as it knows: it is paused.`
+  if (faults.paused.includes(id)) return `${still}, as far as it knows.`
   const { voters } = node.configuration
   const reached = reachedBy(id, faults).filter((other) => voters.includes(other))
-  return `${still}, but reaches ${howMany(reached.length)} of ${howMany(voters.length)}: nothing it writes can commit.`
+  return `${still}, but can reach only ${howMany(reached.length)} of ${howMany(voters.length)}: nothing it writes can commit.`
 }
 
 function oneLeader([id, leader]: Server, faults: FaultState): Caption {
@@ -86,12 +86,12 @@ function oneLeader([id, leader]: Server, faults: FaultState): Caption {
 /** Describes a leadership transfer or a membership change, if one is in progress. */
 function change(leader: Raft): string | undefined {
   if (leader.transfer !== undefined)
-    return `It hands over to server ${leader.transfer.to}, and takes no more writes.`
+    return `It is transferring leadership to server ${leader.transfer.to}, and accepts no more writes.`
   if (leader.isJoint) {
     const { oldVoters, voters } = leader.configuration
-    return `The members change from ${listText(oldVoters.map(String))} to ${listText(voters.map(String))}: until that is committed, both majorities must agree.`
+    return `The membership is changing from ${listText(oldVoters.map(String))} to ${listText(voters.map(String))}: until that is committed, both majorities must agree.`
   }
-  if (leader.change !== undefined) return 'New members catch up with its log, before they may vote.'
+  if (leader.change !== undefined) return 'New members must catch up with its log before they can vote.'
   return undefined
 }
 
@@ -103,12 +103,12 @@ function underLeader(id: NodeId, leader: Raft, faults: FaultState): string {
       ? 'both'
       : `${howMany(majorityOf(voters.length))} of ${howMany(voters.length)}`
   if (!leader.hasCommittedInTerm())
-    return `It begins with an entry of its own: once ${enough} have that, all before it is committed too.`
+    return `It starts with a no-op entry. Once ${enough} have that entry, all earlier entries are committed too.`
   const reached = reachedBy(id, faults)
   const missing = voters.filter((voter) => !reached.includes(voter))
   return missing.length === 0
     ? `A write is committed once ${enough} servers have it on disk.`
-    : `It goes on without ${servers(missing)}: ${enough} are enough.`
+    : `It continues without ${servers(missing)}: ${enough} are enough.`
 }
 
 function election(able: readonly Server[]): Caption | undefined {
@@ -117,20 +117,20 @@ function election(able: readonly Server[]): Caption | undefined {
   if (first && candidates.length > 1) {
     return {
       title: `${capital(servers(candidates.map(([id]) => id)))} compete for votes.`,
-      reason: `Each needs ${votes(first)}. If they split, all wait for a random time and try again.`,
+      reason: `Each needs ${votes(first)}. If the vote splits, they wait for a random time and try again.`,
     }
   }
   if (first) {
     const [id, { currentTerm }] = first
-    const reason = `It needs ${votes(first)} to lead term ${currentTerm}.`
-    return { title: `Server ${id} asks for votes.`, reason }
+    const reason = `It needs ${votes(first)} to become leader.`
+    return { title: `Server ${id} asks for votes in term ${currentTerm}.`, reason }
   }
   const asking = able.filter(([, { role }]) => role === 'preCandidate')
   if (asking.length === 0) return undefined
   const alone = asking.length === 1
   return {
-    title: `${capital(servers(asking.map(([id]) => id)))} ${alone ? 'hears' : 'hear'} no leader.`,
-    reason: `${alone ? 'It asks' : 'Each asks'} who would vote for it, and begins a new term only if a majority would.`,
+    title: `${capital(servers(asking.map(([id]) => id)))} ${alone ? 'starts' : 'start'} a pre-vote.`,
+    reason: `${alone ? 'It asks' : 'Each asks'} who would vote for it, and starts a new term only if a majority would.`,
   }
 }
 
@@ -145,7 +145,7 @@ function nobodyLeads(able: readonly Server[]): Caption {
   return {
     title: isNew ? 'Nobody leads yet.' : 'Nobody leads.',
     reason:
-      'Each server waits for a random time. The first that hears no leader stands for election.',
+      'Each server waits for a random time. The first to time out becomes a candidate.',
   }
 }
 
@@ -156,7 +156,7 @@ function noMajority(living: readonly Server[]): Caption {
   const up = living.filter(([id]) => voters.includes(id)).length
   return {
     title: up < needed ? 'Too many servers are down.' : 'No side has a majority.',
-    reason: `Without ${howMany(needed)} of ${howMany(voters.length)} that reach each other, nobody can be elected and nothing can commit.`,
+    reason: `Without ${howMany(needed)} of ${howMany(voters.length)} that can reach each other, nobody can be elected and nothing can commit.`,
   }
 }
 

@@ -31,20 +31,20 @@ export function raftMessageSummary(given: unknown): MessageSummary {
         ? { sense: 'gives', period, text: `votes for it in term ${period}` }
         : { sense: 'answers', period, text: `does not vote for it in term ${period}` }
     case 'installSnapshot': {
-      const text = `sends a piece of the snapshot up to entry ${message.lastIncludedIndex}`
+      const text = `sends a chunk of the snapshot up to entry ${message.lastIncludedIndex}`
       return { sense: 'carries', period, text }
     }
     case 'installSnapshotReply':
       return { sense: 'answers', period, text: `has ${message.received} bytes of the snapshot` }
     case 'timeoutNow':
-      return { sense: 'asks', period, text: 'asks it to stand for election now' }
+      return { sense: 'asks', period, text: 'asks it to start an election now' }
     case 'readIndex':
-      return { sense: 'asks', period, text: 'asks how new a read must be' }
+      return { sense: 'asks', period, text: 'asks for a read index' }
     case 'readIndexReply':
       return {
         sense: 'answers',
         period,
-        text: `says that a read must see all up to entry ${message.index}`,
+        text: `replies with read index ${message.index}`,
       }
   }
 }
@@ -55,8 +55,8 @@ function rejection({
   conflictTerm,
   conflictIndex,
 }: Extract<RaftMessage, { kind: 'appendEntriesRejected' }>): string {
-  if (prevLogIndex === 0) return `says that it is term ${term} by now`
+  if (prevLogIndex === 0) return `says that the current term is ${term}`
   return conflictTerm === 0
     ? `says that its log ends before entry ${conflictIndex}`
-    : `says that its entry ${prevLogIndex} is of term ${conflictTerm}`
+    : `says that its entry ${prevLogIndex} is from term ${conflictTerm}`
 }

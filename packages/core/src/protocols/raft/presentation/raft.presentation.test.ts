@@ -4,7 +4,7 @@ import { Entry, type RaftMessage } from '../raft.messages.ts'
 import type { Raft } from '../raft.ts'
 import { raftPresentation } from './raft.presentation.ts'
 
-test('a leader that is cut off is told as such, in sentences that last', () => {
+test('the captions report an isolated leader, and do not change with each heartbeat', () => {
   const run = new CaptionedRun({
     protocol: 'raft',
     nodes: 5,
@@ -20,7 +20,7 @@ test('a leader that is cut off is told as such, in sentences that last', () => {
   run.until(3_790)
   const [, first, , third, second] = run.glances.values()
   expect(first).toMatchObject({ standing: 'leads', period: { name: 'term', number: 1 } })
-  expect(first?.tally).toEqual({ what: 'answers', from: [0, 1], needed: 3 })
+  expect(first?.tally).toEqual({ what: 'acknowledgements', from: [0, 1], needed: 3 })
   expect(second).toMatchObject({ standing: 'leads', period: { name: 'term', number: 2 } })
   expect(second?.tally?.from.toSorted()).toEqual([2, 3, 4])
   expect(third).toMatchObject({ role: 'follows', follows: 4, timer: 'election' })
@@ -32,22 +32,22 @@ test('a leader that is cut off is told as such, in sentences that last', () => {
   run.until()
   expect(run.sentences.map(({ title, reason }) => `${title} ${reason}`)).toMatchInlineSnapshot(`
     [
-      "Nobody leads yet. Each server waits for a random time. The first that hears no leader stands for election.",
-      "Server 1 hears no leader. It asks who would vote for it, and begins a new term only if a majority would.",
+      "Nobody leads yet. Each server waits for a random time. The first to time out becomes a candidate.",
+      "Server 1 hears no leader. It asks who would vote for it, and starts a new term only if a majority would.",
       "Server 1 asks for votes. It needs three of five votes to lead term 1.",
       "Server 1 leads term 1. It begins with an entry of its own: once three of five have that, all before it is committed too.",
       "Server 1 leads term 1. A write is committed once three of five servers have it on disk.",
-      "The leader has lost its majority. Server 1 still leads term 1, but reaches two of five: nothing it writes can commit. The others will soon miss it, and elect another.",
-      "Server 4 hears no leader. It asks who would vote for it, and begins a new term only if a majority would. Server 1 still leads term 1, but reaches two of five: nothing it writes can commit.",
+      "The leader has lost its majority. Server 1 still leads term 1, but reaches two of five: nothing it writes can commit. The others will soon time out and elect a new leader.",
+      "Server 4 hears no leader. It asks who would vote for it, and starts a new term only if a majority would. Server 1 still leads term 1, but reaches two of five: nothing it writes can commit.",
       "Server 4 asks for votes. It needs three of five votes to lead term 2. Server 1 still leads term 1, but reaches two of five: nothing it writes can commit.",
       "Two leaders, one majority. Server 4 commits in term 2. Server 1 still leads term 1, but reaches two of five: nothing it writes can commit.",
-      "Server 4 leads term 2. It goes on without servers 0 and 1: three of five are enough.",
+      "Server 4 leads term 2. It continues without servers 0 and 1: three of five are enough.",
       "Server 4 leads term 2. A write is committed once three of five servers have it on disk.",
     ]
   `)
 })
 
-test('changes of the members and transfers are told while they last', () => {
+test('the captions report membership changes and leadership transfers', () => {
   const run = new CaptionedRun({
     protocol: 'raft',
     nodes: 5,
@@ -59,13 +59,13 @@ test('changes of the members and transfers are told while they last', () => {
   }).until(5_000)
   const reasons = run.sentences.map(({ reason }) => reason)
   expect(reasons).toContain(
-    'The members change from 0, 1, 2, 3 and 4 to 0, 1, 3 and 4: until that is committed, both majorities must agree.',
+    'The membership is changing from 0, 1, 2, 3 and 4 to 0, 1, 3 and 4: until that is committed, both majorities must agree.',
   )
-  expect(reasons).toContain('It hands over to server 3, and takes no more writes.')
+  expect(reasons).toContain('It is transferring leadership to server 3, and accepts no more writes.')
   expect(reasons.length).toBeLessThan(20)
 })
 
-test('a paused leader, a liar and a cluster that is down are told', () => {
+test('the captions report a paused leader, a Byzantine server and a cluster that is down', () => {
   const run = new CaptionedRun({
     protocol: 'raft',
     nodes: 5,
@@ -80,7 +80,7 @@ test('a paused leader, a liar and a cluster that is down are told', () => {
   const byzantineNode =
     ' Server 3 does not follow the protocol, and Raft has no defence against that.'
   expect(run.until(2_100).now).toBe(
-    `The leader is paused. Server 0 still leads term 1, as far as it knows: it is paused. The others will soon miss it, and elect another.${byzantineNode}`,
+    `The leader is paused. Server 0 still leads term 1, as far as it knows. The others will soon time out and elect a new leader.${byzantineNode}`,
   )
   expect(run.until().now).toBe(
     `Every server is down. What was committed is safe on their disks.${byzantineNode}`,

@@ -26,7 +26,7 @@ function summary(node: Raft): NodeSummary {
     case 'leader': {
       // Until it commits an entry, the votes are all that it has received from the others.
       const tally = node.hasCommittedInTerm()
-        ? { what: 'answers', from: answering(node), needed }
+        ? { what: 'acknowledgements', from: answering(node), needed }
         : { what: 'votes', from: [...node.votes], needed }
       return { standing: 'leads', role: 'leads', period, tally, timer: 'heartbeat' }
     }

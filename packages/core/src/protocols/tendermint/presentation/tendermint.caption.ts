@@ -27,8 +27,8 @@ export function tendermintCaption(
   )
   if (able.length === 0) {
     return {
-      title: 'No quorum can meet.',
-      reason: `A block needs the votes of ${enough}, and nobody reaches so many. The validators wait, and decide nothing wrong.`,
+      title: 'No quorum is reachable.',
+      reason: `A block needs the votes of ${enough}, and no node can reach that many. The validators wait, so no wrong block is decided.`,
     }
   }
   const height = greatestOf(able.map(([, node]) => node.height))
@@ -41,8 +41,8 @@ export function tendermintCaption(
   const [active] = present
   if (active === undefined) return steady(able, enough, faults)
   const proposer = active[1].proposer(height, round)
-  const twoFaces = present.length === able.length && twoProposals(present, proposer, faults)
-  if (twoFaces) return twoFaces
+  const equivocation = present.length === able.length && twoProposals(present, proposer, faults)
+  if (equivocation) return equivocation
   return (
     laterRound(there, round, proposer, enough, faults) ??
     missingProposer(proposer, active[1], faults) ??
@@ -81,13 +81,13 @@ function twoProposals(
   if (one === undefined || other === undefined) return undefined
   const canWin = [one, other].filter((side) => reachesQuorum(any, [...side, ...byzantine])).length
   const end = [
-    'Neither can gather a quorum.',
-    'Only the first can gather a quorum.',
-    'With so many Byzantine nodes, both can gather a quorum.',
+    'Neither can reach a quorum.',
+    'Only the first can reach a quorum.',
+    'With this many Byzantine nodes, both can reach a quorum.',
   ][canWin]
   return {
-    title: `Proposer ${proposer} has two faces.`,
-    reason: `It showed one block to ${nodesText(one, 'validator')}, another to ${nodesText(other, 'validator')}. ${end}`,
+    title: `Proposer ${proposer} equivocates.`,
+    reason: `It sent one block to ${nodesText(one, 'validator')} and another to ${nodesText(other, 'validator')}. ${end}`,
   }
 }
 
@@ -107,17 +107,17 @@ function laterRound(
   if (isLocked) {
     return {
       title: 'A block is locked.',
-      reason: `In an earlier round ${enough} voted for it, so it may be decided. Whoever saw that votes for no other block, unless as many do.`,
+      reason: `In an earlier round ${enough} voted for it, so it may have been decided. A validator that saw this votes for no other block, unless a later quorum does.`,
     }
   }
   const [, any] = there[0] as Validator
   const before = any.proposer(any.height, round - 1)
-  const fault = down.includes(before) ? 'is down' : byzantine.includes(before) ? 'lies' : undefined
+  const fault = down.includes(before) ? 'is down' : byzantine.includes(before) ? 'is Byzantine' : undefined
   const why = fault
     ? `Validator ${before}, whose turn it was, ${fault}`
-    : `The votes for the block of validator ${before} did not come together in time`
+    : `The block of validator ${before} did not reach a quorum in time`
   return {
-    title: 'Another round, another proposer.',
+    title: 'A new round starts, with a new proposer.',
     reason: `${why}. Now validator ${proposer} proposes.`,
   }
 }
@@ -134,11 +134,11 @@ function missingProposer(
       ? 'paused'
       : reachesQuorum(any, reachedBy(proposer, faults))
         ? undefined
-        : 'cut off'
+        : 'isolated'
   return (
     state && {
       title: `The proposer is ${state}.`,
-      reason: `It is the turn of validator ${proposer}. When time is up the others vote for no block, and the next one proposes.`,
+      reason: `It is validator ${proposer}’s turn. After a timeout the others vote nil, and the next validator proposes.`,
     }
   )
 }
@@ -152,11 +152,11 @@ function steady(able: readonly Validator[], enough: string, faults: FaultState):
     const isCaught = byzantine.every((byzantineNode) =>
       able.some(([, node]) => node.evidence.has(byzantineNode)),
     )
-    const one = isCaught ? 'was caught lying' : 'lies'
-    const more = isCaught ? 'were caught lying' : 'lie'
+    const one = isCaught ? 'was caught equivocating' : 'is Byzantine'
+    const more = isCaught ? 'were caught equivocating' : 'are Byzantine'
     return {
       title,
-      reason: `${capital(nodesText(byzantine, 'validator'))} ${byzantine.length === 1 ? one : more}, and cannot outvote the others: a block needs ${enough}.`,
+      reason: `${capital(nodesText(byzantine, 'validator'))} ${byzantine.length === 1 ? one : more}, but cannot outvote the others: a block needs ${enough}.`,
     }
   }
   const [id = 0] = any.host.nodes.filter((node) => !down.includes(node))
@@ -165,10 +165,10 @@ function steady(able: readonly Validator[], enough: string, faults: FaultState):
   return missing.length > 0 && reachesQuorum(any, reached)
     ? {
         title,
-        reason: `They go on without ${nodesText(missing, 'validator')}: the votes of ${enough} are enough.`,
+        reason: `They continue without ${nodesText(missing, 'validator')}: the votes of ${enough} are enough.`,
       }
     : {
         title,
-        reason: `They take turns to propose. A block is decided after two rounds of votes, each by ${enough}.`,
+        reason: `They take turns proposing. A block is decided after two rounds of votes, each by ${enough}.`,
       }
 }

@@ -13,17 +13,17 @@ export function tendermintMessageSummary(given: unknown): MessageSummary {
     }
     case 'vote': {
       const { height, id, round, type } = message.vote
-      const what = id === undefined ? 'for no block' : 'for the block'
+      const what = id === undefined ? 'nil' : 'for the block'
       return {
         sense: 'gives',
         period: height + 1,
-        text: `${type}s ${what} in height ${height}, round ${round}`,
+        text: `${type}s ${what} at height ${height}, round ${round}`,
       }
     }
     case 'status':
       return { sense: 'beat', period: message.height + 1, text: `is at height ${message.height}` }
     case 'votes':
-      return { sense: 'carries', text: 'passes on votes of others' }
+      return { sense: 'carries', text: 'relays other validators’ votes' }
     case 'certificate': {
       const { height, round, type } = message.certificate
       return {

@@ -20,9 +20,9 @@ test('a run tells of locks, and not of every block', () => {
   expect(run.sentences.map(({ title, reason }) => `${title} ${reason}`)).toMatchInlineSnapshot(`
     [
       "The validators decide block after block. Validator 0 lies, and cannot outvote the others: a block needs three of four.",
-      "A block is locked. In an earlier round three of four voted for it, so it may be decided. Whoever saw that votes for no other block, unless as many do.",
+      "A block is locked. In an earlier round three of four voted for it, so it may have been decided. A validator that saw this votes for no other block, unless a later quorum does.",
       "The validators decide block after block. Validator 0 was caught lying, and cannot outvote the others: a block needs three of four.",
-      "A block is locked. In an earlier round three of four voted for it, so it may be decided. Whoever saw that votes for no other block, unless as many do.",
+      "A block is locked. In an earlier round three of four voted for it, so it may have been decided. A validator that saw this votes for no other block, unless a later quorum does.",
       "The validators decide block after block. Validator 0 was caught lying, and cannot outvote the others: a block needs three of four.",
     ]
   `)
@@ -32,13 +32,13 @@ test('a run tells whose turn was lost', () => {
   const run = new CaptionedRun({ ...scenario, faults: ['crash:0@1s+2s'] }).until()
   expect(run.sentences.map(({ title, reason }) => `${title} ${reason}`)).toMatchInlineSnapshot(`
     [
-      "The validators decide block after block. They take turns to propose. A block is decided after two rounds of votes, each by three of four.",
+      "The validators decide block after block. They take turns proposing. A block is decided after two rounds of votes, each by three of four.",
       "The proposer is down. It is the turn of validator 0. When time is up the others vote for no block, and the next one proposes.",
-      "The validators decide block after block. They go on without validator 0: the votes of three of four are enough.",
+      "The validators decide block after block. They continue without validator 0: the votes of three of four are enough.",
       "The proposer is down. It is the turn of validator 0. When time is up the others vote for no block, and the next one proposes.",
-      "Another round, another proposer. Validator 0, whose turn it was, is down. Now validator 1 proposes.",
-      "The validators decide block after block. They go on without validator 0: the votes of three of four are enough.",
-      "The validators decide block after block. They take turns to propose. A block is decided after two rounds of votes, each by three of four.",
+      "A new round starts, with a new proposer. Validator 0, whose turn it was, is down. Now validator 1 proposes.",
+      "The validators decide block after block. They continue without validator 0: the votes of three of four are enough.",
+      "The validators decide block after block. They take turns proposing. A block is decided after two rounds of votes, each by three of four.",
     ]
   `)
 })
