@@ -103,11 +103,11 @@ async function measureLongRun(events: number): Promise<void> {
   )
   await page.locator('.unrecorded').waitFor({ state: 'attached' })
   await page.locator('.unrecorded').waitFor({ state: 'detached' })
-  const filmingSeconds = (performance.now() - started) / 1000
+  const recordingSeconds = (performance.now() - started) / 1000
   await jump(page, [1])
   print(
-    `filming a run up to ${await page.locator('.where span').first().textContent()}, by the clock`,
-    filmingSeconds,
+    `job a run up to ${await page.locator('.where span').first().textContent()}, by the clock`,
+    recordingSeconds,
     's',
   )
   // The targets are commits, since `jump` needs a step nearby.

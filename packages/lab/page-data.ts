@@ -2,9 +2,9 @@ import { planOf } from '@quorate/core/experiments'
 import { catalogue } from '@quorate/core/protocols'
 import { Recorder } from '@quorate/core/recording'
 import { networkProfiles } from '@quorate/core/simulator'
-import type { Catalogue } from './src/page/catalogue.ts'
-import { homeScene } from './src/page/home-scene.ts'
 import { scenarioOf } from './src/scenario-address.ts'
+import type { Catalogue } from './src/state/catalogue.ts'
+import { homeScene } from './src/state/home-scene.ts'
 
 /**
  * Prints the lab's data files at build time, keyed by name. They let the page list every protocol and play
@@ -29,5 +29,5 @@ const listed: Catalogue = {
 }
 
 process.stdout.write(
-  JSON.stringify({ 'home-film.json': recorder.film(), 'catalogue.json': listed }),
+  JSON.stringify({ 'home-recording.json': recorder.takeWindow(), 'catalogue.json': listed }),
 )

@@ -1,8 +1,8 @@
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { checkPageSettings, momentOf } from './address-settings.ts'
-import { exactText } from './page/time-text.ts'
 import { settingsOf } from './setting-texts.ts'
+import { exactText } from './ui/time-text.ts'
 
 const momentAt = (text: string) => momentOf(settingsOf(`#protocol=raft&at=${text}`))
 
@@ -28,6 +28,7 @@ test.each([
   ['protocol=raft&at=1s&at=2s', 'at is given twice'],
   ['compare=raft,pbft&compare=paxos,raft', 'compare is given twice'],
   ['learn=raft&nodes=7', 'nodes has no effect beside learn'],
+  // oxlint-disable-next-line vocabulary/no-retired-words -- an address
   ['file=opened/a.trace&film=opened/b', 'film has no effect beside file'],
 ])('the address #%s is refused', (fragment, message) => {
   expect(() => checkPageSettings(settingsOf(fragment))).toThrow(message)

@@ -96,9 +96,9 @@ describe.skipIf(!chromiumFound)(`the page in a browser${unlessFound}`, { timeout
         const user = await open('', way)
         await user.press(/from 4 to 2$/)
         await user.press('drop')
-        expect(await user.read('.struck-list')).toContain('drop appendEntries from 4 to 2')
+        expect(await user.read('.fault-list')).toContain('drop appendEntries from 4 to 2')
         await user.press('Undo')
-        expect(await user.read('.struck-list')).not.toContain('drop')
+        expect(await user.read('.fault-list')).not.toContain('drop')
         await user.press('Redo')
         expect(await user.traceHash()).toBe(hashHere(user.fragment))
         await user.press(/^Remove: drop/)
@@ -156,16 +156,20 @@ describe.skipIf(!chromiumFound)(`the page in a browser${unlessFound}`, { timeout
         expect(await user.barriers()).toEqual([])
       })
 
-      test.runIf(isLong)('a challenge is solved with two Byzantine replicas, and not with one', async () => {
-        const user = await open('#challenge=liars', way)
-        for (const node of [/^0 primary/, /^3 backup/]) {
-          expect(await user.read('.task')).not.toContain('Solved')
-          await user.press(node)
-          await user.press('make Byzantine')
-          await user.press('equivocates')
-        }
-        expect(await user.read('.task')).toContain('Solved')
-      })
+      test.runIf(isLong)(
+        'a challenge is solved with two Byzantine replicas, and not with one',
+        async () => {
+          // oxlint-disable-next-line vocabulary/no-retired-words -- an address
+          const user = await open('#challenge=liars', way)
+          for (const node of [/^0 primary/, /^3 backup/]) {
+            expect(await user.read('.task')).not.toContain('Solved')
+            await user.press(node)
+            await user.press('make Byzantine')
+            await user.press('equivocates')
+          }
+          expect(await user.read('.task')).toContain('Solved')
+        },
+      )
     },
   )
 
@@ -202,7 +206,7 @@ describe.skipIf(!chromiumFound)(`the page in a browser${unlessFound}`, { timeout
     async () => {
       const address = '#protocol=raft&network=wan&clients=2&for=70s&fault=crash:leader@60s&at=59s'
       const user = await open(address, 'mouse', { reducedMotion: 'no-preference' })
-      await user.page.locator('.reign').nth(1).waitFor()
+      await user.page.locator('.leader-interval').nth(1).waitFor()
       await user.page.getByRole('slider').fill('5000000')
       await user.page.locator('.where', { hasText: /\d[45]\.\d{4} s$/ }).waitFor()
       await user.press('a new leader')
@@ -272,7 +276,7 @@ describe.skipIf(!chromiumFound)(`the page in a browser${unlessFound}`, { timeout
     expect(await user.page.evaluate(() => history.length)).toBe(entries)
     expect(await user.read('header')).toBe('Quorate\nOpen the full lab')
     const sides = await user.page
-      .locator('.tabs button, .keys button, .hand button')
+      .locator('.tabs button, .keys button, .actions button')
       .evaluateAll((all) =>
         all
           .map((one) => one.getBoundingClientRect())

@@ -43,3 +43,19 @@ function readablyEncoded(text: string): string {
 export function textOf(settings: readonly Setting[], name: string): string | undefined {
   return settings.find(([other]) => other === name)?.[1]
 }
+
+/** Replaces one setting in its position, or removes it if the text is empty. */
+export function withSetting(
+  settings: readonly Setting[],
+  name: string,
+  text: string,
+): readonly Setting[] {
+  const index = settings.findIndex(([other]) => other === name)
+  const changed: readonly Setting[] = text === '' ? [] : [[name, text]]
+  if (index < 0) return [...settings, ...changed]
+  return [
+    ...settings.slice(0, index),
+    ...changed,
+    ...settings.slice(index).filter(([other]) => other !== name),
+  ]
+}

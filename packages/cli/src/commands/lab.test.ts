@@ -165,7 +165,7 @@ describe('what the lab shows is in its address', () => {
     [['moon'], /^quorate: .*moon/],
     [['--nodes', '3'], /^quorate: --nodes 3 of what\?/],
     [['missing.trace'], /^quorate: cannot read 'missing.trace': there is no such file/],
-    [['picture.png'], /^quorate: picture.png is no trace, counterexample, scenario or history/],
+    [['picture.png'], /^quorate: picture.png is not a trace, counterexample, scenario or history/],
     [['raft', '--fault', 'crash:9'], /^quorate: .*crash:9/],
   ] as const)('%s is refused in one line', async ([words, message]) => {
     const folder = temporaryFolder()

@@ -4,7 +4,7 @@ import { planOf, type Scenario } from '@quorate/core/experiments'
 import { recordHistory } from '@quorate/core/recording'
 import { nameOf, type SettingField, settingFields } from '@quorate/core/settings'
 import { protocolFile } from '@quorate/core/user-protocols'
-import { fragmentOf, openedPath, settingsIn } from '@quorate/lab'
+import { fragmentOf, openedPath, recordingSetting, settingsIn } from '@quorate/lab'
 import { checkHistoryFile, defaultCheck } from '../linearizable/check-history.ts'
 import type { HistoryReport } from '../linearizable/history-report.ts'
 import { UsageError } from '../process/exit-codes.ts'
@@ -19,7 +19,7 @@ import {
 import { protocolsNamedBy } from '../user-files/user-protocol.ts'
 import type { ServedFiles } from './lab-server.ts'
 import { recordedIn } from './opened-file.ts'
-import { serveOwnProgram } from './own-programs.ts'
+import { serveUserProtocol } from './user-protocols.ts'
 
 /* Each function returns a URL relative to the lab, and adds the files that the page needs to `files`. */
 
@@ -55,7 +55,7 @@ export function scenarioAddress(files: ServedFiles, scenario: Scenario, isDrawn:
     const content = Buffer.from(JSON.stringify(scenario))
     return fileAddress(files, 'scenario.json', () => content, [scenario.protocol])
   }
-  serveOwnPrograms(files, [scenario.protocol])
+  serveUserProtocols(files, [scenario.protocol])
   return `#${fragmentOf(settingsIn(scenario))}`
 }
 
@@ -66,7 +66,7 @@ export function fileAddress(
   content: () => Uint8Array,
   protocols: readonly string[],
 ): string {
-  serveOwnPrograms(files, protocols)
+  serveUserProtocols(files, protocols)
   const path = openedPath(name)
   files.set(path, content)
   return `#${fragmentOf([['file', path]])}`
@@ -76,13 +76,13 @@ export function fileAddress(
 export function historyAddress(files: ServedFiles, report: HistoryReport): string {
   const path = openedPath(basename(report.file))
   files.set(path, Buffer.from(JSON.stringify(recordHistory(report))))
-  return `#${fragmentOf([['film', path]])}`
+  return `#${fragmentOf([[recordingSetting, path]])}`
 }
 
-function serveOwnPrograms(files: ServedFiles, protocols: readonly string[]): void {
+function serveUserProtocols(files: ServedFiles, protocols: readonly string[]): void {
   for (const name of protocols) {
     const file = protocolFile(name)
-    if (file !== undefined) serveOwnProgram(files, file)
+    if (file !== undefined) serveUserProtocol(files, file)
   }
 }
 

@@ -84,15 +84,16 @@ async function answer(
   response: ServerResponse,
 ): Promise<void> {
   const path = pathOf(request)
-  const tell = (status: number, text: string) =>
+  const reply = (status: number, text: string) =>
     response
       .writeHead(status, { ...headers, 'content-type': 'text/plain; charset=utf-8' })
       .end(`${text}\n`)
-  if (!isForThisMachine(request)) return void tell(403, 'The lab accepts requests for localhost only.')
+  if (!isForThisMachine(request))
+    return void reply(403, 'The lab accepts requests for localhost only.')
   if (request.method !== 'GET' && request.method !== 'HEAD')
-    return void tell(405, 'The lab accepts only GET and HEAD.')
+    return void reply(405, 'The lab accepts only GET and HEAD.')
   const file = files.get(path)
-  if (file === undefined) return void tell(404, 'There is no such file.')
+  if (file === undefined) return void reply(404, 'There is no such file.')
   try {
     const content = typeof file === 'function' ? await file() : file
     // An opened file is always served as data, whatever its extension.
@@ -102,7 +103,7 @@ async function answer(
       .writeHead(200, { ...headers, 'content-type': type, 'content-length': content.length })
       .end(request.method === 'HEAD' ? undefined : content)
   } catch (error) {
-    tell(500, error instanceof Error ? error.message : String(error))
+    reply(500, error instanceof Error ? error.message : String(error))
   }
 }
 

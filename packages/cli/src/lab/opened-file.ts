@@ -9,7 +9,7 @@ import { MemoryLimit } from '../linearizable/memory-limit.ts'
 import { UsageError } from '../process/exit-codes.ts'
 
 /** The largest file that the page can open. */
-const mostBytes = 100_000_000
+const maxBytes = 100_000_000
 
 /** The kinds of file that the lab opens directly. */
 export type Recorded = 'trace' | 'counterexample' | 'history'
@@ -40,12 +40,12 @@ export function recordedIn(path: string): Recorded | undefined {
 function bytesOf(path: string): Buffer {
   try {
     const { size } = statSync(path)
-    if (size <= mostBytes) return readFileSync(path)
+    if (size <= maxBytes) return readFileSync(path)
   } catch (error) {
     throw new UsageError(`cannot read '${path}': ${plainReason(error)}`)
   }
   throw new UsageError(
-    `${path} is too large for the browser, which opens ${mostBytes / 1e6} MB: use quorate replay`,
+    `${path} is too large for the browser, which opens ${maxBytes / 1e6} MB: use quorate replay`,
   )
 }
 

@@ -15,9 +15,13 @@ export interface ShowFlags {
  * @param extraFiles files to serve in addition to the lab's
  * @param address the URL to show, relative to the lab
  */
-export async function showLab(own: ServedFiles, address: string, flags: ShowFlags): Promise<void> {
-  for (const [path, file] of appFiles()) own.set(path, file)
-  const server = await serveLab(own, flags.port ?? 0)
+export async function showLab(
+  extraFiles: ServedFiles,
+  address: string,
+  flags: ShowFlags,
+): Promise<void> {
+  for (const [path, file] of appFiles()) extraFiles.set(path, file)
+  const server = await serveLab(extraFiles, flags.port ?? 0)
   const url = server.url + address
   flags.output.write(`${url}\n`)
   process.stderr.write('The lab is open at this address. Ctrl-C ends it.\n')

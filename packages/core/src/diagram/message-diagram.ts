@@ -23,6 +23,7 @@ export interface Lane {
   readonly note?: string
 }
 
+/** One row of a diagram: a step of one node, or a fault. */
 export interface DiagramMoment {
   /** The number of the step or event, as in `quorate replay`. */
   readonly number: number
@@ -102,38 +103,38 @@ export interface MomentLine {
  */
 export function linesOf(
   diagram: MessageDiagram,
-  place: number,
+  index: number,
   sendings: 'with sendings' | 'without sendings',
 ): MomentLine[] {
-  const moment = diagram.moments[place]
-  if (!moment) throw new RangeError(`no moment ${place}: there are ${diagram.moments.length}`)
+  const moment = diagram.moments[index]
+  if (!moment) throw new RangeError(`no moment ${index}: there are ${diagram.moments.length}`)
   const endings = diagram.arrows
-    .filter((arrow) => arrow.ended === place)
-    .map((arrow) => endingLine(diagram, arrow, place))
+    .filter((arrow) => arrow.ended === index)
+    .map((arrow) => endingLine(diagram, arrow, index))
   const marks = moment.marks.flatMap(({ kind, lane, text }, mark): MomentLine[] => {
     const who = diagram.lanes[lane]?.name ?? ''
     return text === '' ? [] : [{ kind, who, what: text, detail: '', mark }]
   })
   const notes = moment.notes.map(({ kind, text }) => ({ kind, who: '', what: text, detail: '' }))
-  const sent = sendings === 'with sendings' ? sendingLines(diagram, place) : []
+  const sent = sendings === 'with sendings' ? sendingLines(diagram, index) : []
   return [...endings, ...marks, ...sent, ...notes]
 }
 
 /** The lines that describe a moment, as strings. */
-export function momentWords(diagram: MessageDiagram, place: number): string[] {
-  return linesOf(diagram, place, 'with sendings').map(({ who, what, detail, kind }) => {
+export function momentWords(diagram: MessageDiagram, index: number): string[] {
+  return linesOf(diagram, index, 'with sendings').map(({ who, what, detail, kind }) => {
     const text = who === '' ? what : `${who} ${what}`
     const mark = kind === 'violation' ? '× ' : ''
     return mark + (detail === '' ? text : `${text}: ${detail}`)
   })
 }
 
-function endingLine(diagram: MessageDiagram, arrow: Arrow, place: number): MomentLine {
+function endingLine(diagram: MessageDiagram, arrow: Arrow, index: number): MomentLine {
   const { label, detail, fate, copy, fromLane, toLane, sent } = arrow
   const from = whoIs(arrow, diagram.lanes[fromLane])
   const to = whoIs(arrow, diagram.lanes[toLane])
   const again = copy ? ' again' : ''
-  const since = sentText(diagram, sent, place)
+  const since = sentText(diagram, sent, index)
   if (fate === 'lost') {
     const what = `${label} from ${from?.name} to ${to?.name} is lost${since}`
     return { kind: 'loss', who: '', what, detail }
@@ -159,19 +160,19 @@ function receiptText(label: string, from: Lane | undefined, to: Lane | undefined
 }
 
 /** When it was sent, unless that was in the moment before. */
-function sentText({ moments }: MessageDiagram, sent: number | undefined, place: number): string {
+function sentText({ moments }: MessageDiagram, sent: number | undefined, index: number): string {
   if (sent === undefined) return ', sent earlier'
-  return sent >= place - 1 ? '' : `, sent in ${moments[sent]?.number}`
+  return sent >= index - 1 ? '' : `, sent in ${moments[sent]?.number}`
 }
 
 /**
  * One line for each kind of message that is sent in a moment. A request that arrives in the same moment is
  * omitted, because its receipt is already listed.
  */
-function sendingLines({ arrows, lanes }: MessageDiagram, place: number): MomentLine[] {
+function sendingLines({ arrows, lanes }: MessageDiagram, index: number): MomentLine[] {
   const groups = new Map<string, Arrow[]>()
   for (const arrow of arrows) {
-    if (arrow.sent !== place || arrow.ended === place || arrow.copy) continue
+    if (arrow.sent !== index || arrow.ended === index || arrow.copy) continue
     const key = `${arrow.fromLane} ${arrow.label} ${arrow.client}`
     groups.set(key, [...(groups.get(key) ?? []), arrow])
   }
@@ -179,8 +180,8 @@ function sendingLines({ arrows, lanes }: MessageDiagram, place: number): MomentL
     const first = group[0] as Arrow
     const { fromLane, label } = first
     const to = [...new Set(group.map(({ toLane }) => toLane))].sort((left, right) => left - right)
-    const names = to.map((place) => {
-      const lane = whoIs(first, lanes[place])
+    const names = to.map((index) => {
+      const lane = whoIs(first, lanes[index])
       return lane?.role === 'node' ? lane.label : lane?.name
     })
     const answers = lanes[to[0] ?? 0]?.role === 'client'
@@ -217,13 +218,13 @@ export function outagesOf(
   lane: number,
 ): readonly (readonly [from: number, to: number | undefined])[] {
   const outages: [number, number | undefined][] = []
-  for (const [place, { marks }] of moments.entries()) {
+  for (const [index, { marks }] of moments.entries()) {
     for (const mark of marks) {
       const last = outages.at(-1)
       if (mark.lane !== lane) continue
       if (mark.kind === 'crash' && (!last || last[1] !== undefined))
-        outages.push([place, undefined])
-      if (mark.kind === 'restart' && last && last[1] === undefined) last[1] = place
+        outages.push([index, undefined])
+      if (mark.kind === 'restart' && last && last[1] === undefined) last[1] = index
     }
   }
   return outages

@@ -44,7 +44,9 @@ function byzantineNote({ twins, attackers }: DrawnPath, node: NodeId): string | 
  * delivered in the order they were sent.
  */
 export function diagramOfPath(path: DrawnPath): MessageDiagram {
-  const lanes = Array.from({ length: path.nodes }, (_, node) => laneOf(node, byzantineNote(path, node)))
+  const lanes = Array.from({ length: path.nodes }, (_, node) =>
+    laneOf(node, byzantineNote(path, node)),
+  )
   const builder = new DiagramBuilder(lanes)
   builder.begin(0)
   for (const lane of lanes.keys()) builder.mark(lane, 'start', '')
@@ -56,8 +58,7 @@ export function diagramOfPath(path: DrawnPath): MessageDiagram {
     const now = path.narrate?.(replayed.nodes) ?? ''
     if (now !== '' && now !== said) builder.note('narration', now)
     said = now
-    if (i === path.lasso)
-      builder.note('violation', 'the steps from here on repeat for ever')
+    if (i === path.lasso) builder.note('violation', 'the steps from here on repeat for ever')
   }
   if (path.violation) {
     for (const node of new Set(path.violation.nodes)) builder.mark(node, 'violation', '')

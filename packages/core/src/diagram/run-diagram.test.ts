@@ -34,8 +34,8 @@ describe('the diagram of a run', () => {
       const wanted = events.filter((event) => event.kind === kind)
       expect(wanted.length).toBeGreaterThan(0)
       for (const { event } of wanted) {
-        const place = diagram.moments.findIndex(({ number }) => number === event)
-        const ended = diagram.arrows.filter((arrow) => arrow.ended === place)
+        const index = diagram.moments.findIndex(({ number }) => number === event)
+        const ended = diagram.arrows.filter((arrow) => arrow.ended === index)
         expect(ended.map((arrow) => arrow.fate)).toEqual([fate])
       }
     }
@@ -68,7 +68,7 @@ describe('the diagram of a run', () => {
   })
 
   test('says what messages, requests and faults say', () => {
-    const words = diagram.moments.flatMap((_, place) => momentWords(diagram, place))
+    const words = diagram.moments.flatMap((_, index) => momentWords(diagram, index))
     const text = words.join('\n').replaceAll('\u00a0', ' ')
     expect(text).toMatch(/node \d receives requestVote from \d.*: term 1, lastLogIndex 0/)
     expect(text).toMatch(/node \d is asked (?:write|read) by client \d+: body '(?:put|get) k\d+/)
@@ -144,6 +144,9 @@ describe('the diagram of a violated run', () => {
     const { lanes } = diagramOfRun(
       run({ protocol: 'pbft', nodes: 4, for: '50ms', byzantine: ['3=twins'] }),
     )
-    expect(lanes[3]).toMatchObject({ name: 'node 3', note: expect.stringMatching(/^lies: twins/) })
+    expect(lanes[3]).toMatchObject({
+      name: 'node 3',
+      note: expect.stringMatching(/^Byzantine: twins/),
+    })
   })
 })

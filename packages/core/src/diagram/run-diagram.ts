@@ -21,6 +21,7 @@ import {
 } from './shown-events.ts'
 import { WatchedRun } from './watched-run.ts'
 
+/** Selects the events of a run to draw. */
 export interface RunDiagramOptions {
   /** The events to draw (default: the causes of the violation or, if there is none, the last events). */
   readonly shown?: ShownEvents
@@ -52,8 +53,8 @@ export function eventsToDraw(
   if (shown?.kind === 'range') return selectRange(shown, experiment.world.trace.length, most)
   const recorded = experiment.world.causes && experiment.world.trace.recorded
   const { world } = recorded ? experiment : recordedAgain(experiment)
-  const usual = () => defaultEvents(world.trace.length, brokenIn(experiment), most)
-  return selectEvents(world, shown ?? usual(), most)
+  const byDefault = () => defaultEvents(world.trace.length, brokenIn(experiment), most)
+  return selectEvents(world, shown ?? byDefault(), most)
 }
 
 /**
@@ -174,7 +175,7 @@ class RunDrawing {
       case 'timeout':
         return builder.mark(lane, 'timeout', `times out (${this.#plan.node.schema.timers[detail]})`)
       case 'durable':
-        return builder.mark(lane, 'durable', 'has what it wrote on its disk')
+        return builder.mark(lane, 'durable', 'syncs its writes to disk')
       case 'mined':
         return builder.mark(lane, 'mined', 'finds a block')
       case 'crash':

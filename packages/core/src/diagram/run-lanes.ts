@@ -31,8 +31,8 @@ export class RunLanes {
     if (plan.nodes <= maxIdleNodes) {
       for (let node = 0; node < plan.nodes; node += 1) nodes.add(node)
     }
-    const lanes = ascending(nodes).map((node, place) => {
-      this.#nodes.set(node, place)
+    const lanes = ascending(nodes).map((node, index) => {
+      this.#nodes.set(node, index)
       const strategy = plan.byzantine.get(node)
       return laneOf(node, strategy && `Byzantine: ${formatStrategy(strategy)}`)
     })

@@ -72,10 +72,10 @@ describe.each(samples)('the layout of %s', (_, diagram) => {
 
   test('puts the marks of one lane below each other, each beside its words', () => {
     const { moments } = layoutDiagram(diagram, 880)
-    for (const [place, { marks }] of diagram.moments.entries()) {
-      const { markYs = [], row } = moments[place] ?? {}
-      const places = marks.map(({ lane }, i) => `${lane} ${markYs[i]}`)
-      expect(new Set(places).size).toBe(places.length)
+    for (const [index, { marks }] of diagram.moments.entries()) {
+      const { markYs = [], row } = moments[index] ?? {}
+      const indexes = marks.map(({ lane }, i) => `${lane} ${markYs[i]}`)
+      expect(new Set(indexes).size).toBe(indexes.length)
       for (const y of markYs) {
         expect(y).toBeGreaterThan(row?.y ?? 0)
         expect(y).toBeLessThan((row?.y ?? 0) + (row?.height ?? 0) - 8)
@@ -109,8 +109,8 @@ describe.each(samples)('the layout of %s', (_, diagram) => {
       .replace(/<[^>]*>/g, '')
       .replaceAll('&quot;', '"')
       .replace(/\s/g, '')
-    for (const [place] of diagram.moments.entries()) {
-      for (const { who, what } of linesOf(diagram, place, 'without sendings')) {
+    for (const [index] of diagram.moments.entries()) {
+      for (const { who, what } of linesOf(diagram, index, 'without sendings')) {
         expect(text.includes((who + what).replace(/\s/g, '')), what).toBe(true)
       }
     }

@@ -10,6 +10,7 @@ import {
 } from './svg-layout.ts'
 import { arrowHead, circle, cross, markShape, near, path } from './svg-marks.ts'
 
+/** Options for `svgDiagram`. */
 export interface SvgDiagramOptions {
   /** The width in pixels (default: 880; 350 suits a phone). It grows if the lanes and the text need more room. */
   readonly width?: number
@@ -33,11 +34,11 @@ export function svgDiagram(diagram: MessageDiagram, options: SvgDiagramOptions =
     element('title', {}, escaped(diagram.title)),
     element('desc', {}, escaped(descriptionOf(diagram))),
     ...(style === undefined ? [] : [element('style', {}, style)]),
-    ...layout.moments.map((placed, place) => rowBackground(diagram, layout, placed, place)),
+    ...layout.moments.map((placed, index) => rowBackground(diagram, layout, placed, index)),
     ...diagram.lanes.map((_, lane) => laneLine(diagram, layout, lane)),
     ...layout.arrows.map((placed) => arrowLine(placed)),
     ...diagram.lanes.map((_, lane) => laneHead(diagram, layout, lane)),
-    ...layout.moments.map((placed, place) => momentGroup(diagram, layout, placed, place)),
+    ...layout.moments.map((placed, index) => momentGroup(diagram, layout, placed, index)),
   ]
   return element(
     'svg',
@@ -64,21 +65,21 @@ function rowBackground(
   { moments, arrows }: MessageDiagram,
   { lanes, wordsLeft, width }: DiagramLayout,
   { row, y }: PlacedMoment,
-  place: number,
+  index: number,
 ): string {
-  const moment = moments[place]
+  const moment = moments[index]
   const broken = moment?.notes.some(({ kind }) => kind === 'violation')
   const box = { x: 0, y: row.y, width, height: row.height }
   const look = broken ? 'row broken' : 'row'
   const lane =
     moment?.marks.find(({ text }) => text !== '')?.lane ??
-    arrows.find(({ ended, fate }) => ended === place && fate === 'delivered')?.toLane
+    arrows.find(({ ended, fate }) => ended === index && fate === 'delivered')?.toLane
   const x = lane === undefined ? undefined : lanes[lane]
   const rule =
     x === undefined
       ? ''
       : element('line', { class: 'rule', x1: x, x2: wordsLeft - 8, y1: y, y2: y })
-  return element('rect', { ...box, class: look, 'data-moment': place }) + rule
+  return element('rect', { ...box, class: look, 'data-moment': index }) + rule
 }
 
 function laneLine(diagram: MessageDiagram, layout: DiagramLayout, lane: number): string {
@@ -98,9 +99,9 @@ function laneLine(diagram: MessageDiagram, layout: DiagramLayout, lane: number):
   return parts.join('')
 }
 
-function laneHead({ lanes }: MessageDiagram, layout: DiagramLayout, place: number): string {
-  const { label, name, role, note } = lanes[place] as MessageDiagram['lanes'][number]
-  const x = layout.lanes[place] as number
+function laneHead({ lanes }: MessageDiagram, layout: DiagramLayout, index: number): string {
+  const { label, name, role, note } = lanes[index] as MessageDiagram['lanes'][number]
+  const x = layout.lanes[index] as number
   const shape =
     role === 'node'
       ? circle('ring', { x, y: 28 }, 12)
@@ -150,14 +151,14 @@ function momentGroup(
   diagram: MessageDiagram,
   layout: DiagramLayout,
   { y, row, lines, markYs }: PlacedMoment,
-  place: number,
+  index: number,
 ): string {
-  const moment = diagram.moments[place] as MessageDiagram['moments'][number]
+  const moment = diagram.moments[index] as MessageDiagram['moments'][number]
   const time =
     moment.timeMicros === undefined ? '' : `${(moment.timeMicros / 1_000_000).toFixed(4)} s`
   const timeX = 8 * String(diagram.moments.at(-1)?.number ?? 0).length + 12
   const kinds = layout.arrows
-    .filter(({ arrow, label }) => label && arrow.ended === place)
+    .filter(({ arrow, label }) => label && arrow.ended === index)
     .map(({ arrow, label }) => {
       const x = (label?.x ?? 0) + (label?.width ?? 0) / 2
       const at = { class: 'kind', x, y: (label?.y ?? 0) + 11, 'text-anchor': 'middle' }
@@ -175,7 +176,7 @@ function momentGroup(
     ...marksOf(moment.marks, layout, markYs),
     ...words,
   ]
-  return element('g', { class: 'moment', 'data-moment': place }, content.join(''))
+  return element('g', { class: 'moment', 'data-moment': index }, content.join(''))
 }
 
 function omission({ lanes, wordsLeft }: DiagramLayout, count: number, top: number): string {

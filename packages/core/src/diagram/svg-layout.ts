@@ -84,22 +84,22 @@ export function layoutDiagram(diagram: MessageDiagram, width: number): DiagramLa
   const timed = moments.some(({ timeMicros }) => timeMicros !== undefined)
   const numbers = 8 * String(moments.at(-1)?.number ?? 0).length + 14 + (timed ? 66 : 0)
   const gaps = Math.max(1, lanes.length - 1)
-  const longest =
+  const maxLabelWidth =
     greatestOf(
       arrows.map(({ label }) => label.length),
       0,
     ) * labelLetterWidth
   const narrow = width < 560
   const spare = width - numbers - laneMargin - 28 - (narrow ? narrowestWords : easyWords)
-  const wanted = narrow ? 44 : Math.min(150, Math.max(56, longest + 2 * labelMargin + 2))
+  const wanted = narrow ? 44 : Math.min(150, Math.max(56, maxLabelWidth + 2 * labelMargin + 2))
   const laneGap = Math.max(narrowestLaneGap, Math.min(wanted, spare / gaps))
   const laneXs = lanes.map((_, lane) => numbers + laneMargin + lane * laneGap)
   const wordsLeft = (laneXs.at(-1) ?? numbers) + (narrow ? 18 : 28)
   const whole = Math.max(width, wordsLeft + narrowestWords)
-  const placed = placeMoments(diagram, wordsLeft, whole)
-  const last = placed.at(-1)
+  const rows = layoutMoments(diagram, wordsLeft, whole)
+  const last = rows.at(-1)
   const bottom = (last ? last.row.y + last.row.height : headHeight) + 14
-  const layout = { lanes: laneXs, laneGap, moments: placed }
+  const layout = { lanes: laneXs, laneGap, moments: rows }
   return {
     ...layout,
     width: whole,
@@ -107,16 +107,16 @@ export function layoutDiagram(diagram: MessageDiagram, width: number): DiagramLa
     top: headHeight - 8,
     bottom,
     wordsLeft,
-    arrows: arrows.map((arrow) => placeArrow(arrow, layout)),
+    arrows: arrows.map((arrow) => layoutArrow(arrow, layout)),
   }
 }
 
-function placeMoments(diagram: MessageDiagram, left: number, right: number): PlacedMoment[] {
+function layoutMoments(diagram: MessageDiagram, left: number, right: number): PlacedMoment[] {
   let top = headHeight
-  return diagram.moments.map((moment, place) => {
+  return diagram.moments.map((moment, index) => {
     if (moment.omittedBefore !== undefined) top += omissionHeight
     const y = top + markAt
-    const all = linesOf(diagram, place, 'without sendings')
+    const all = linesOf(diagram, index, 'without sendings')
     const wrapped = all.map((line) => wrappedRuns(runsOf(line), right - left))
     const lines = wrapped.flat().map((runs, i) => {
       const letters = runs.reduce((sum, { text }) => sum + text.length, 0)
@@ -163,12 +163,12 @@ function lookOf(kind: MomentLine['kind']): Run['look'] {
 
 /** Wraps runs of text at spaces. */
 function wrappedRuns(runs: readonly Run[], width: number): Run[][] {
-  const most = Math.max(8, Math.floor(width / letterWidth))
+  const maxLetters = Math.max(8, Math.floor(width / letterWidth))
   const lines: Run[][] = [[]]
   let used = 0
   for (const { look, text } of runs) {
-    for (const word of text.split(' ').flatMap((long) => piecesOf(long, most))) {
-      if (used > 0 && used + 1 + word.length > most) {
+    for (const word of text.split(' ').flatMap((long) => piecesOf(long, maxLetters))) {
+      if (used > 0 && used + 1 + word.length > maxLetters) {
         lines.push([])
         used = 0
       }
@@ -183,13 +183,13 @@ function wrappedRuns(runs: readonly Run[], width: number): Run[][] {
   return lines
 }
 
-function piecesOf(word: string, most: number): string[] {
+function piecesOf(word: string, maxLetters: number): string[] {
   const pieces: string[] = []
-  for (let at = 0; at < word.length; at += most) pieces.push(word.slice(at, at + most))
+  for (let at = 0; at < word.length; at += maxLetters) pieces.push(word.slice(at, at + maxLetters))
   return pieces
 }
 
-function placeArrow(
+function layoutArrow(
   arrow: Arrow,
   { lanes, laneGap, moments }: Pick<DiagramLayout, 'lanes' | 'laneGap' | 'moments'>,
 ): PlacedArrow {

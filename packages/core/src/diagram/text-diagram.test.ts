@@ -86,7 +86,7 @@ Still on the way:
     })
 
     test(`of ${name} loses no word, however narrow`, () => {
-      const said = diagram.moments.flatMap((_, place) => momentWords(diagram, place))
+      const said = diagram.moments.flatMap((_, index) => momentWords(diagram, index))
       for (const columns of widths) {
         const text = lettersIn(textDiagram(diagram, { columns }).join(''))
         for (const words of said) {

@@ -1,9 +1,9 @@
 import { addAll, greatestOf } from '../model/index.ts'
 import { inFlightLines, type MessageDiagram, momentWords, outagesOf } from './message-diagram.ts'
-import { asciiPen, boxPen, type Pen } from './text-pen.ts'
+import { asciiGlyphs, boxGlyphs, type Glyphs } from './text-glyphs.ts'
 import { drawArrow, drawMarks, laneRow } from './text-row.ts'
-import { wrappedText } from './wrapped-text.ts'
 
+/** Options for `textDiagram`. */
 export interface TextDiagramOptions {
   /** The maximum line length, or Infinity. */
   readonly columns: number
@@ -19,7 +19,7 @@ const widestLane = 24
 const gap = 2
 
 interface Layout {
-  readonly pen: Pen
+  readonly glyphs: Glyphs
   readonly numberWidth: number
   readonly timeWidth: number
   /** From lane to lane; 0 if lanes have no room. */
@@ -37,22 +37,23 @@ interface Layout {
 export function textDiagram(diagram: MessageDiagram, options: TextDiagramOptions): string[] {
   const layout = layoutOf(diagram, options)
   const { columns } = options
-  const { pen, laneWidth } = layout
+  const { glyphs, laneWidth } = layout
   const outages = diagram.lanes.map((_, lane) => outagesOf(diagram, lane))
   const lines = laneWidth === 0 ? [] : [headOf(diagram, layout)]
-  for (const [place, moment] of diagram.moments.entries()) {
+  for (const [index, moment] of diagram.moments.entries()) {
     if (moment.omittedBefore !== undefined) {
-      addAll(lines, wrappedText(`${pen.omitted} ${moment.omittedBefore} left out`, columns))
+      addAll(lines, wrappedText(`${glyphs.omitted} ${moment.omittedBefore} left out`, columns))
     }
-    const isDown = (lane: number): boolean => isDownAt(outages[lane] ?? [], place)
-    addAll(lines, momentLines(diagram, layout, place, isDown))
+    const isDown = (lane: number): boolean => isDownAt(outages[lane] ?? [], index)
+    addAll(lines, momentLines(diagram, layout, index, isDown))
   }
   const flying = inFlightLines(diagram)
   if (flying.length > 0) {
     addAll(lines, wrappedText('Still on the way:', columns))
-    for (const text of flying) addAll(lines, indented(pen.words(text), columns))
+    for (const text of flying) addAll(lines, indented(glyphs.words(text), columns))
   }
-  if (diagram.omitted !== undefined) addAll(lines, wrappedText(pen.words(diagram.omitted), columns))
+  if (diagram.omitted !== undefined)
+    addAll(lines, wrappedText(glyphs.words(diagram.omitted), columns))
   return lines
 }
 
@@ -60,27 +61,27 @@ export function textDiagram(diagram: MessageDiagram, options: TextDiagramOptions
 function momentLines(
   diagram: MessageDiagram,
   layout: Layout,
-  place: number,
+  index: number,
   isDown: (lane: number) => boolean,
 ): string[] {
-  const { pen, laneWidth, textWidth, beside } = layout
-  const moment = diagram.moments[place] as MessageDiagram['moments'][number]
-  const words = momentWords(diagram, place).map((text) => pen.words(text))
+  const { glyphs, laneWidth, textWidth, beside } = layout
+  const moment = diagram.moments[index] as MessageDiagram['moments'][number]
+  const words = momentWords(diagram, index).map((text) => glyphs.words(text))
   const before = margin(layout, String(moment.number), timeText(moment.timeMicros))
   const columns = { lanes: diagram.lanes.length, laneWidth }
-  const row = laneWidth === 0 ? [] : laneRow(columns, pen, isDown)
+  const row = laneWidth === 0 ? [] : laneRow(columns, glyphs, isDown)
   if (laneWidth > 0) {
     for (const arrow of diagram.arrows) {
-      if (arrow.ended === place) drawArrow(row, arrow, columns, pen)
+      if (arrow.ended === index) drawArrow(row, arrow, columns, glyphs)
     }
-    drawMarks(row, moment.marks, columns, pen)
+    drawMarks(row, moment.marks, columns, glyphs)
   }
   const texts = words.flatMap((text) => wrappedText(text, textWidth))
   if (!beside) {
     const drawn = (before + row.join('')).trimEnd()
     return [drawn, ...words.flatMap((text) => indented(text, textWidth + 2 * gap))]
   }
-  const rest = laneRow(columns, pen, isDown).join('')
+  const rest = laneRow(columns, glyphs, isDown).join('')
   const rows = Math.max(1, texts.length)
   return Array.from({ length: rows }, (_, i) => {
     const lanes = i === 0 ? before + row.join('') : margin(layout) + rest
@@ -95,9 +96,9 @@ function indented(text: string, columns: number): string[] {
 
 function isDownAt(
   outages: readonly (readonly [number, number | undefined])[],
-  place: number,
+  index: number,
 ): boolean {
-  return outages.some(([from, to]) => place >= from && (to === undefined || place < to))
+  return outages.some(([from, to]) => index >= from && (to === undefined || index < to))
 }
 
 function layoutOf(diagram: MessageDiagram, { columns, ascii }: TextDiagramOptions): Layout {
@@ -107,15 +108,15 @@ function layoutOf(diagram: MessageDiagram, { columns, ascii }: TextDiagramOption
   const timeWidth = timed
     ? greatestOf(moments.map(({ timeMicros }) => timeText(timeMicros).length))
     : 0
-  const pen = ascii ? asciiPen : boxPen
+  const glyphs = ascii ? asciiGlyphs : boxGlyphs
   const left = numberWidth + gap + (timed ? timeWidth + gap : 0)
-  const longestLabel = greatestOf(
+  const maxLabelLength = greatestOf(
     arrows.map(({ label }) => label.length),
     0,
   )
-  const wanted = Math.min(widestLane, Math.max(longestLabel + 4, 8))
+  const wanted = Math.min(widestLane, Math.max(maxLabelLength + 4, 8))
   const spare = columns - left - gap
-  const common = { pen, numberWidth, timeWidth }
+  const common = { glyphs, numberWidth, timeWidth }
   // Arrows have labels if that leaves enough room for the words beside them.
   for (const [laneWidth, text] of [
     [wanted, easyTextWidth],
@@ -149,4 +150,26 @@ function headOf({ lanes }: MessageDiagram, layout: Layout): string {
     return (' '.repeat(before) + text).padEnd(laneWidth).slice(0, laneWidth)
   })
   return (margin(layout) + cells.join('')).trimEnd()
+}
+
+/**
+ * Wraps text at `width` characters. It breaks at spaces, except no-break spaces, and splits words that are
+ * too long.
+ */
+function wrappedText(text: string, width: number): string[] {
+  const lines: string[] = []
+  let line = ''
+  for (const word of text.split(' ')) {
+    if (line !== '' && line.length + 1 + word.length > width) {
+      lines.push(line)
+      line = ''
+    }
+    line = line === '' ? word : `${line} ${word}`
+    while (line.length > width) {
+      lines.push(line.slice(0, width))
+      line = line.slice(width)
+    }
+  }
+  lines.push(line)
+  return lines.map((one) => one.replaceAll('\u00a0', ' '))
 }

@@ -1,5 +1,5 @@
 import type { Arrow, Mark } from './message-diagram.ts'
-import type { Pen } from './text-pen.ts'
+import type { Glyphs } from './text-glyphs.ts'
 
 /** The columns of the lanes, from where lanes begin. */
 export interface LaneColumns {
@@ -15,22 +15,22 @@ function columnOf(lane: number, { laneWidth }: LaneColumns): number {
 /** A row that contains only the lanes. */
 export function laneRow(
   columns: LaneColumns,
-  pen: Pen,
+  glyphs: Glyphs,
   isDown: (lane: number) => boolean,
 ): string[] {
   const row = new Array<string>(columns.lanes * columns.laneWidth).fill(' ')
   for (let lane = 0; lane < columns.lanes; lane += 1) {
-    row[columnOf(lane, columns)] = isDown(lane) ? pen.downLane : pen.lane
+    row[columnOf(lane, columns)] = isDown(lane) ? glyphs.downLane : glyphs.lane
   }
   return row
 }
 
 /** Draws a message that ends in this row, from its sender's lane to where it ends. */
-export function drawArrow(row: string[], arrow: Arrow, columns: LaneColumns, pen: Pen): void {
+export function drawArrow(row: string[], arrow: Arrow, columns: LaneColumns, glyphs: Glyphs): void {
   const from = columnOf(arrow.fromLane, columns)
   const to = columnOf(arrow.toLane, columns)
   if (from === to) {
-    row[to] = pen.toItself
+    row[to] = glyphs.toItself
     return
   }
   const right = to > from
@@ -40,10 +40,10 @@ export function drawArrow(row: string[], arrow: Arrow, columns: LaneColumns, pen
   const end = lost ? from + step * Math.max(2, columns.laneWidth >> 1) : to
   for (let at = from + step; at !== end; at += step) {
     const isLane = row[at] !== ' '
-    row[at] = isLane ? pen.crossing : arrow.copy ? pen.copyLine : pen.line
+    row[at] = isLane ? glyphs.crossing : arrow.copy ? glyphs.copyLine : glyphs.line
   }
-  row[from] = right ? pen.tailRight : pen.tailLeft
-  row[end] = lost ? pen.lost : right ? pen.headRight : pen.headLeft
+  row[from] = right ? glyphs.tailRight : glyphs.tailLeft
+  row[end] = lost ? glyphs.lost : right ? glyphs.headRight : glyphs.headLeft
   if (!lost) writeLabel(row, arrow.label, right ? to - columns.laneWidth : to, columns)
 }
 
@@ -60,15 +60,15 @@ export function drawMarks(
   row: string[],
   marks: readonly Mark[],
   columns: LaneColumns,
-  pen: Pen,
+  glyphs: Glyphs,
 ): void {
   for (const { lane, kind } of marks) {
     const at = columnOf(lane, columns)
-    const taken = row[at] !== pen.lane && row[at] !== pen.downLane
-    if (!taken) row[at] = pen.marks[kind]
+    const taken = row[at] !== glyphs.lane && row[at] !== glyphs.downLane
+    if (!taken) row[at] = glyphs.marks[kind]
     else {
-      const free = [at + 1, at - 1, at + 2, at - 2].find((place) => row[place] === ' ')
-      row[free ?? at] = pen.marks[kind]
+      const free = [at + 1, at - 1, at + 2, at - 2].find((index) => row[index] === ' ')
+      row[free ?? at] = glyphs.marks[kind]
     }
   }
 }

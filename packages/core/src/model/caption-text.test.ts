@@ -1,20 +1,20 @@
 import { expect, test } from 'vitest'
-import { capital, howMany, listText, nodesText, reachedBy } from './caption-text.ts'
+import { capitalize, listText, nodesText, numberInWords, reachableFrom } from './caption-text.ts'
 
 test('counts are words, so that they are not taken for names of nodes', () => {
-  expect([0, 1, 12, 13].map(howMany)).toEqual(['none', 'one', 'twelve', '13'])
+  expect([0, 1, 12, 13].map(numberInWords)).toEqual(['none', 'one', 'twelve', '13'])
 })
 
 test('nodes are listed as people list them', () => {
   expect(nodesText([4])).toBe('node 4')
-  expect(capital(nodesText([1, 3]))).toBe('Nodes 1 and 3')
+  expect(capitalize(nodesText([1, 3]))).toBe('Nodes 1 and 3')
   expect(nodesText([0, 1, 2], 'replica')).toBe('replicas 0, 1 and 2')
   expect(listText([])).toBe('')
 })
 
 test('a node reaches those of its sides that are up and run', () => {
   const whole = { sides: [[0, 1, 2, 3, 4]], down: [1], paused: [3], byzantine: [] }
-  expect(reachedBy(0, whole)).toEqual([0, 2, 4])
+  expect(reachableFrom(0, whole)).toEqual([0, 2, 4])
   const bridged = {
     ...whole,
     sides: [
@@ -23,6 +23,6 @@ test('a node reaches those of its sides that are up and run', () => {
     ],
     paused: [],
   }
-  expect(reachedBy(4, bridged)).toEqual([2, 3, 4])
-  expect(reachedBy(2, bridged)).toEqual([0, 2, 3, 4])
+  expect(reachableFrom(4, bridged)).toEqual([2, 3, 4])
+  expect(reachableFrom(2, bridged)).toEqual([0, 2, 3, 4])
 })

@@ -20,7 +20,7 @@ const numberWords = [
 ]
 
 /** A count in words, so that it is not mistaken for a node id: `two`, `none`, `31`. */
-export function howMany(count: number): string {
+export function numberInWords(count: number): string {
   return numberWords[count] ?? String(count)
 }
 
@@ -35,12 +35,12 @@ export function listText(parts: readonly string[]): string {
   return `${parts.slice(0, -1).join(', ')} and ${parts.at(-1)}`
 }
 
-export function capital(text: string): string {
+export function capitalize(text: string): string {
   return text.charAt(0).toUpperCase() + text.slice(1)
 }
 
 /** The nodes that a node can currently reach, including itself: those on its side that are neither down nor paused. */
-export function reachedBy(node: NodeId, { sides, down, paused }: FaultState): NodeId[] {
+export function reachableFrom(node: NodeId, { sides, down, paused }: FaultState): NodeId[] {
   const reached = new Set([node])
   for (const side of sides) if (side.includes(node)) for (const other of side) reached.add(other)
   return [...reached]

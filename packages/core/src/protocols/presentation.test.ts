@@ -7,10 +7,10 @@ import { CaptionedRun } from './testing/captioned-run.ts'
 const most = { role: 24, message: 100, title: 70, reason: 260 }
 
 test.each(catalogue.filter(({ presentation }) => presentation !== undefined))(
-  '$name has captions that are whole sentences and fit the page',
+  '$name has captions that are whole captions and fit the page',
   ({ name }) => {
     const run = new CaptionedRun(campaignScenario(name, 1)).until(5_000)
-    for (const { title, reason } of run.sentences) {
+    for (const { title, reason } of run.captions) {
       expect(title).toMatch(/^[A-Z].*\.$/)
       expect(reason).toMatch(/^[A-Z].*\.$/)
       expect(`${title} ${reason}`).not.toMatch(/undefined|NaN|\bnull\b| {2}|\.\./)
@@ -22,7 +22,7 @@ test.each(catalogue.filter(({ presentation }) => presentation !== undefined))(
       expect(text).not.toMatch(/undefined|NaN|\.$/)
       expect(text.length).toBeLessThanOrEqual(most.message)
     }
-    for (const { role } of run.glances.values()) {
+    for (const { role } of run.summaries.values()) {
       expect(role.length).toBeLessThanOrEqual(most.role)
     }
   },

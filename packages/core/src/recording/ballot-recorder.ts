@@ -11,19 +11,19 @@ interface Ballot extends RecordedBallot {
 export class BallotRecorder {
   readonly #ballots = new Map<number, Ballot>()
 
-  look(node: NodeId, glance: BallotSummary, atMicros: Micros): void {
-    const { accepted, promised } = glance
+  observe(node: NodeId, summary: BallotSummary, atMicros: Micros): void {
+    const { accepted, promised } = summary
     // Accepting a ballot implies a promise, but the node never sent that promise separately.
     if (promised > 0 && accepted?.ballot !== promised) {
-      note(this.#ballot(promised, glance).promised, node, atMicros)
+      note(this.#ballot(promised, summary).promised, node, atMicros)
     }
     if (!accepted) return
-    const ballot = this.#ballot(accepted.ballot, glance)
+    const ballot = this.#ballot(accepted.ballot, summary)
     ballot.value = accepted.value
     note(ballot.accepted, node, atMicros)
   }
 
-  get filmed(): RecordedBallot[] {
+  get recorded(): RecordedBallot[] {
     const ballots = [...this.#ballots.values()].sort((left, right) => left.number - right.number)
     return ballots.map((ballot) => ({
       ...ballot,

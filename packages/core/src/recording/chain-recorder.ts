@@ -6,7 +6,7 @@ import type { RecordedBlock, RecordedChain, RecordedTip, ReversalRisk } from './
 /** How many blocks before the nodes' tips a window starts with. */
 const blocksBefore = 24
 /** The greatest confirmation depth for which the probability of a reversal is computed. */
-const deepest = 12
+const maxDepth = 12
 /** The hash power of the hypothetical attacker that is assumed when no node attacks. */
 const defaultShare = 0.1
 
@@ -27,7 +27,7 @@ export class ChainRecorder {
   #blocks: RecordedBlock[] = []
   #tips: RecordedTip[][] = []
   /** Maps a block's id to its index in `#blocks`. */
-  readonly #places = new Map<string, number>()
+  readonly #indexes = new Map<string, number>()
 
   constructor(plan: Miners, nameOf: (id: string) => string) {
     this.#nameOf = nameOf
@@ -39,18 +39,18 @@ export class ChainRecorder {
   begin(atMicros: Micros): void {
     this.#blocks = []
     this.#tips = this.#hashShares.map(() => [])
-    this.#places.clear()
+    this.#indexes.clear()
     for (const [node, chain] of this.#last.entries()) this.#note(node, chain, atMicros)
   }
 
-  look(node: NodeId, chain: ChainSummary, atMicros: Micros): void {
+  observe(node: NodeId, chain: ChainSummary, atMicros: Micros): void {
     const last = this.#last[node]
     if (last?.tip === chain.tip && last.minesOn === chain.minesOn) return
     this.#last[node] = chain
     this.#note(node, chain, atMicros)
   }
 
-  get filmed(): RecordedChain {
+  get recorded(): RecordedChain {
     return {
       blocks: this.#blocks,
       tips: this.#tips,
@@ -60,22 +60,22 @@ export class ChainRecorder {
   }
 
   #note(node: NodeId, { minesOn, tip }: ChainSummary, atMicros: Micros): void {
-    const places = {
-      tip: this.#place(tip, node, atMicros),
-      minesOn: minesOn && this.#place(minesOn, node, atMicros),
+    const indexes = {
+      tip: this.#indexOf(tip, node, atMicros),
+      minesOn: minesOn && this.#indexOf(minesOn, node, atMicros),
     }
-    this.#tips[node]?.push({ atMicros, ...places })
+    this.#tips[node]?.push({ atMicros, ...indexes })
   }
 
   /**
    * Returns a block's index, after adding it and any unknown ancestors. The first node to have a block is
    * its miner.
    */
-  #place(block: BlockSummary, node: NodeId, atMicros: Micros): number {
+  #indexOf(block: BlockSummary, node: NodeId, atMicros: Micros): number {
     const added: BlockSummary[] = []
     const limit = this.#blocks.length === 0 ? blocksBefore : Number.POSITIVE_INFINITY
     let next: BlockSummary | undefined = block
-    while (next && !this.#places.has(next.id) && added.length < limit) {
+    while (next && !this.#indexes.has(next.id) && added.length < limit) {
       added.push(next)
       next = next.parent
     }
@@ -85,23 +85,23 @@ export class ChainRecorder {
         found = { miner: height === 0 ? undefined : node, atMicros }
         this.#found.set(id, found)
       }
-      this.#places.set(id, this.#blocks.length)
+      this.#indexes.set(id, this.#blocks.length)
       this.#blocks.push({
         name: this.#nameOf(id),
         height,
-        parent: parent && this.#places.get(parent.id),
+        parent: parent && this.#indexes.get(parent.id),
         miner: found.miner,
         foundMicros: found.atMicros,
       })
     }
-    return this.#places.get(block.id) as number
+    return this.#indexes.get(block.id) as number
   }
 }
 
 function riskOf({ byzantine, hashShares }: Miners): ReversalRisk {
   const real = [...byzantine.keys()].reduce((sum, node) => sum + (hashShares[node] ?? 0), 0)
   const share = real > 0 ? real : defaultShare
-  const byDepth = Array.from({ length: deepest + 1 }, (_, depth) =>
+  const byDepth = Array.from({ length: maxDepth + 1 }, (_, depth) =>
     rosenfeldProbability(share, depth),
   )
   return { share, isReal: real > 0, byDepth }

@@ -10,7 +10,7 @@ import { catalogue } from '../protocols/index.ts'
 import { recordCounterexample } from './counterexample-recording.ts'
 
 test.for(catalogue.filter(({ worlds }) => worlds?.length))(
-  'a path of $name becomes a film',
+  'a path of $name becomes a recording',
   (protocol) => {
     const world = protocol.worlds?.[0] as CheckWorld
     const broken = { nodes: [], message: 'far enough' }
@@ -29,12 +29,12 @@ test.for(catalogue.filter(({ worlds }) => worlds?.length))(
     const replay = replayCounterexample(found)
     expect(() => recordCounterexample(found, replay)).toThrow('short holds at the end')
 
-    const film = recordCounterexample(found, { ...replay, broken })
+    const recording = recordCounterexample(found, { ...replay, broken })
     expect(steps.length).toBeGreaterThan(0)
-    expect(film.steps).toHaveLength(steps.length + 1)
-    expect(film.verdicts.at(-1)).toMatchObject({ status: 'violated', events: [steps.length] })
-    for (const { received, node, atMicros } of film.steps)
+    expect(recording.steps).toHaveLength(steps.length + 1)
+    expect(recording.verdicts.at(-1)).toMatchObject({ status: 'violated', events: [steps.length] })
+    for (const { received, node, atMicros } of recording.steps)
       if (received !== undefined)
-        expect(film.messages[received]).toMatchObject({ to: node, arrivesMicros: atMicros })
+        expect(recording.messages[received]).toMatchObject({ to: node, arrivesMicros: atMicros })
   },
 )

@@ -15,7 +15,6 @@ import type {
   Step,
 } from '../model-checker/index.ts'
 import { defaultPresentation } from './default-presentation.ts'
-import { emptyRecording } from './empty-recording.ts'
 import { FamilyRecorder } from './family-recorder.ts'
 import { FieldChanges } from './field-changes.ts'
 import { LogChanges } from './log-changes.ts'
@@ -28,7 +27,8 @@ import type {
   Recording,
   RecordingStep,
 } from './recording.ts'
-import { hueOf, outputTitle, turnOf } from './step-words.ts'
+import { emptyRecording } from './recording.ts'
+import { hueOf, outputTitle, roleChangeOf } from './step-titles.ts'
 
 /**
  * Converts a counterexample to a recording. The model checker has no notion of time, so each step takes one
@@ -53,7 +53,7 @@ export function recordCounterexample(
   const cycle = lasso === undefined ? '' : `; the steps from ${lasso + 1} on repeat for ever`
   return {
     ...emptyRecording,
-    ...recorder.filmed,
+    ...recorder.recorded,
     protocol: options.protocol
       ? recordedProtocol(options.protocol, bug?.name)
       : { ...emptyRecording.protocol, title: found.protocol },
@@ -89,14 +89,14 @@ class PathRecorder {
   readonly #endMicros: Micros
   readonly #family: FamilyRecorder
   readonly #nodes: readonly {
-    readonly glances: RecordedNodeState[]
+    readonly nodeStates: RecordedNodeState[]
     readonly log: LogChanges
     readonly fields: FieldChanges
   }[]
   readonly #steps: RecordingStep[] = []
   readonly #messages: RecordedMessage[] = []
   readonly #marks: RecordedMark[] = []
-  readonly #told: Recording['told'][number][] = []
+  readonly #captions: Recording['captions'][number][] = []
   /**
    * The indexes of the messages in flight, keyed by content. Identical messages arrive in the order they
    * were sent.
@@ -111,7 +111,7 @@ class PathRecorder {
     this.#byzantine = [...twins, ...attackers].map(({ node }) => node)
     this.#endMicros = endMicros
     this.#nodes = Array.from({ length: nodes }, () => ({
-      glances: [],
+      nodeStates: [],
       log: new LogChanges(),
       fields: new FieldChanges(),
     }))
@@ -120,31 +120,31 @@ class PathRecorder {
       { nodes, hashShares, byzantine: new Map() },
       this.#presentation,
     )
-    this.#look(opening, 0)
+    this.#observe(opening, 0)
     this.#steps.push({
       event: 0,
       atMicros: 0,
       node: undefined,
       title: 'every node has started',
-      because: [],
+      causes: [],
       changes: [],
       received: undefined,
       sent: [],
     })
   }
 
-  get filmed(): Pick<
+  get recorded(): Pick<
     Recording,
-    'steps' | 'messages' | 'marks' | 'told' | 'glances' | 'logs' | 'family'
+    'steps' | 'messages' | 'marks' | 'captions' | 'nodeStates' | 'logs' | 'family'
   > {
     return {
       steps: this.#steps,
       messages: this.#messages,
       marks: this.#marks,
-      told: this.#told,
-      glances: this.#nodes.map(({ glances }) => glances),
-      logs: this.#nodes.map(({ log }) => log.filmed),
-      family: this.#family.filmed,
+      captions: this.#captions,
+      nodeStates: this.#nodes.map(({ nodeStates }) => nodeStates),
+      logs: this.#nodes.map(({ log }) => log.recorded),
+      family: this.#family.recorded,
     }
   }
 
@@ -153,61 +153,61 @@ class PathRecorder {
     const atMicros = event * microsPerSecond
     const node = 'node' in step ? step.node : step.to
     const before = this.#summaryOf(node)
-    const changes = this.#look(nodes, atMicros)[node] ?? []
+    const changes = this.#observe(nodes, atMicros)[node] ?? []
     const isArrival = step.kind === 'deliver' || step.kind === 'lose'
     const received = isArrival ? this.#arrive(step, step.kind === 'lose', atMicros) : undefined
     const message = this.#messages[received ?? -1]
-    const turn = turnOf(node, before, this.#summaryOf(node))
+    const change = roleChangeOf(node, before, this.#summaryOf(node))
     const concluded = outputTitle(node, outputs)
-    const title = turn?.text ?? concluded ?? titleOf(step)
+    const title = change?.text ?? concluded ?? titleOf(step)
     this.#steps.push({
       event,
       atMicros,
       node,
       title,
-      because: message ? [message.sentMicros / microsPerSecond] : [],
+      causes: message ? [message.sentMicros / microsPerSecond] : [],
       changes,
       received,
       sent: (step.kind === 'duplicate' ? [step] : sent).map((one) => this.#send(one, atMicros)),
     })
-    const kind = turn?.mark ?? (concluded ? 'decided' : undefined)
+    const kind = change?.mark ?? (concluded ? 'decided' : undefined)
     const period = hueOf(this.#summaryOf(node))
     if (kind) this.#marks.push({ atMicros, kind, node, period, text: title, step: event })
   }
 
   #summaryOf(node: NodeId) {
-    return this.#nodes[node]?.glances.at(-1)?.glance
+    return this.#nodes[node]?.nodeStates.at(-1)?.summary
   }
 
   /** Records the state of every node, and returns the fields that changed in each. */
-  #look(nodes: Nodes, atMicros: Micros): RecordedChange[][] {
+  #observe(nodes: Nodes, atMicros: Micros): RecordedChange[][] {
     const all = [...this.#nodes.keys()]
     const down = all.filter((id) => !nodes.has(id))
     const faultState = { sides: [all], down, paused: [], byzantine: this.#byzantine }
-    this.#told.push({ atMicros, ...this.#presentation.caption(nodes, faultState) })
-    return this.#nodes.map(({ glances, log, fields }, id) => {
+    this.#captions.push({ atMicros, ...this.#presentation.caption(nodes, faultState) })
+    return this.#nodes.map(({ nodeStates, log, fields }, id) => {
       const node = nodes.get(id)
-      glances.push({
+      nodeStates.push({
         atMicros,
         condition: node ? 'up' : 'down',
-        glance: node && this.#presentation.summary(node),
+        summary: node && this.#presentation.summary(node),
         timer: undefined,
-        lies: this.#byzantine.includes(id) ? 'Byzantine' : undefined,
+        byzantineStrategy: this.#byzantine.includes(id) ? 'Byzantine' : undefined,
       })
       if (!node) return []
-      if (this.#presentation.log) log.look(this.#presentation.log(node), atMicros)
-      this.#family.look(id, node, atMicros)
+      if (this.#presentation.log) log.observe(this.#presentation.log(node), atMicros)
+      this.#family.observe(id, node, atMicros)
       return fields.since(node)
     })
   }
 
   #send({ from, to, message }: EnvelopeView, sentMicros: Micros): number {
-    const place = this.#messages.length
+    const index = this.#messages.length
     this.#messages.push({
       from,
       to,
       kind: wordsOf(message).label,
-      glance: { sense: 'beat', period: hueOf(this.#summaryOf(from)), text: viewText(message) },
+      summary: { sense: 'beat', period: hueOf(this.#summaryOf(from)), text: viewText(message) },
       sentMicros,
       // Unless a step delivers or drops it, it is still in flight at the end.
       arrivesMicros: 2 * this.#endMicros,
@@ -215,18 +215,18 @@ class PathRecorder {
       name: '',
     })
     const key = JSON.stringify([from, to, message])
-    this.#inFlight.set(key, [...(this.#inFlight.get(key) ?? []), place])
-    return place
+    this.#inFlight.set(key, [...(this.#inFlight.get(key) ?? []), index])
+    return index
   }
 
   #arrive(envelope: EnvelopeView, isLost: boolean, arrivesMicros: Micros): number {
     const key = JSON.stringify([envelope.from, envelope.to, envelope.message])
     // A message that no step sent was already in flight in the initial state.
     if (!this.#inFlight.get(key)?.length) this.#send(envelope, 0)
-    const place = this.#inFlight.get(key)?.shift() as number
-    const message = this.#messages[place] as RecordedMessage
-    this.#messages[place] = { ...message, arrivesMicros, lost: isLost ? 'loss' : undefined }
-    return place
+    const index = this.#inFlight.get(key)?.shift() as number
+    const message = this.#messages[index] as RecordedMessage
+    this.#messages[index] = { ...message, arrivesMicros, lost: isLost ? 'loss' : undefined }
+    return index
   }
 }
 

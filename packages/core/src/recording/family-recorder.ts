@@ -2,14 +2,14 @@ import type { AnyNode, Micros, NodeId, Presentation } from '../model/index.ts'
 import { BallotRecorder } from './ballot-recorder.ts'
 import { ChainRecorder, type Miners } from './chain-recorder.ts'
 import type { FamilyRecording } from './family-recording.ts'
-import { HearsayRecorder } from './hearsay-recorder.ts'
+import { RelayedOrderRecorder } from './relayed-order-recorder.ts'
 import { VoteRecorder } from './vote-recorder.ts'
 
 /** Records the optional parts of a presentation: votes, ballots, relayed orders and the tree of blocks. */
 export class FamilyRecorder {
   readonly #presentation: Presentation
   readonly #votes: readonly VoteRecorder[] | undefined
-  readonly #hearsay: readonly HearsayRecorder[] | undefined
+  readonly #relayedOrders: readonly RelayedOrderRecorder[] | undefined
   readonly #ballots: BallotRecorder | undefined
   readonly #chain: ChainRecorder | undefined
 
@@ -17,7 +17,7 @@ export class FamilyRecorder {
     const nodes = Array.from({ length: plan.nodes })
     this.#presentation = presentation
     this.#votes = presentation.votes && nodes.map(() => new VoteRecorder())
-    this.#hearsay = presentation.relayedOrders && nodes.map(() => new HearsayRecorder())
+    this.#relayedOrders = presentation.relayedOrders && nodes.map(() => new RelayedOrderRecorder())
     this.#ballots = presentation.ballot && new BallotRecorder()
     this.#chain =
       presentation.chain && new ChainRecorder(plan, presentation.blockName ?? ((id) => id))
@@ -26,25 +26,25 @@ export class FamilyRecorder {
   /** Starts a new window. */
   begin(atMicros: Micros): void {
     for (const votes of this.#votes ?? []) votes.begin(atMicros)
-    for (const hearsay of this.#hearsay ?? []) hearsay.begin(atMicros)
+    for (const relayedOrders of this.#relayedOrders ?? []) relayedOrders.begin(atMicros)
     this.#chain?.begin(atMicros)
   }
 
   /** Records what has changed in a node that is up. */
-  look(id: NodeId, node: AnyNode, atMicros: Micros): void {
+  observe(id: NodeId, node: AnyNode, atMicros: Micros): void {
     const { ballot, chain, relayedOrders, votes } = this.#presentation
-    if (votes) this.#votes?.[id]?.look(votes(node), atMicros)
-    if (relayedOrders) this.#hearsay?.[id]?.look(relayedOrders(node), atMicros)
-    if (ballot) this.#ballots?.look(id, ballot(node), atMicros)
-    if (chain) this.#chain?.look(id, chain(node), atMicros)
+    if (votes) this.#votes?.[id]?.observe(votes(node), atMicros)
+    if (relayedOrders) this.#relayedOrders?.[id]?.observe(relayedOrders(node), atMicros)
+    if (ballot) this.#ballots?.observe(id, ballot(node), atMicros)
+    if (chain) this.#chain?.observe(id, chain(node), atMicros)
   }
 
-  get filmed(): FamilyRecording {
+  get recorded(): FamilyRecording {
     return {
-      votes: this.#votes?.map(({ filmed }) => filmed),
-      hearsay: this.#hearsay?.map(({ filmed }) => filmed),
-      ballots: this.#ballots?.filmed,
-      chain: this.#chain?.filmed,
+      votes: this.#votes?.map(({ recorded }) => recorded),
+      relayedOrders: this.#relayedOrders?.map(({ recorded }) => recorded),
+      ballots: this.#ballots?.recorded,
+      chain: this.#chain?.recorded,
     }
   }
 }

@@ -4,19 +4,25 @@ import { Recorder } from './recorder.ts'
 import type { Recording } from './recording.ts'
 
 /** Records a run, and returns its windows. */
-function filmed(scenario: Scenario, eventsInWindow?: number): Recording[] {
+function recordRun(scenario: Scenario, eventsInWindow?: number): Recording[] {
   const recorder = new Recorder(planOf(scenario), eventsInWindow ? { eventsInWindow } : {})
-  const films: Recording[] = []
-  while (films.at(-1)?.isOver !== true) {
+  const recordings: Recording[] = []
+  while (recordings.at(-1)?.isOver !== true) {
     while (!recorder.advance(1_000));
-    films.push(recorder.film())
+    recordings.push(recorder.takeWindow())
   }
-  return films
+  return recordings
 }
 
 test('the votes of a height stay whole after it is decided', () => {
-  const [film] = filmed({ protocol: 'tendermint', network: 'wan', seed: 2, for: '1s', clients: 2 })
-  const heights = film?.family.votes?.[1]?.filter(({ votes }) => votes.subject.number === 0)
+  const [recording] = recordRun({
+    protocol: 'tendermint',
+    network: 'wan',
+    seed: 2,
+    for: '1s',
+    clients: 2,
+  })
+  const heights = recording?.family.votes?.[1]?.filter(({ votes }) => votes.subject.number === 0)
   const phases = heights?.at(-1)?.votes.phases.map(({ name, outcome }) => `${name}: ${outcome}`)
   expect(phases).toEqual([
     'propose: valid',
@@ -24,7 +30,7 @@ test('the votes of a height stay whole after it is decided', () => {
     'precommit: precommit quorum',
     'decide: decided',
   ])
-  expect(film?.family.ballots).toBeUndefined()
+  expect(recording?.family.ballots).toBeUndefined()
 })
 
 test('each ballot records who promised and who accepted it', () => {
@@ -35,8 +41,8 @@ test('each ballot records who promised and who accepted it', () => {
     clients: 2,
     parameters: { backoffMs: 300 },
   }
-  const [film] = filmed({ ...scenario, faults: ['crash:0@130ms+2s'] })
-  const ballots = film?.family.ballots?.map(({ accepted, promised, ...ballot }) => ({
+  const [recording] = recordRun({ ...scenario, faults: ['crash:0@130ms+2s'] })
+  const ballots = recording?.family.ballots?.map(({ accepted, promised, ...ballot }) => ({
     ...ballot,
     promised: promised.map(({ node }) => node),
     accepted: accepted.map(({ node }) => node),
@@ -89,32 +95,32 @@ test('every window has the blocks that its chains end in, with who found them', 
     hashPower: [60, 20, 20, 0],
     parameters: { attackConfirmations: 3 },
   }
-  const films = filmed({ ...scenario, ...attack }, 150)
-  expect(films.length).toBeGreaterThan(2)
-  for (const { family } of films) {
+  const recordings = recordRun({ ...scenario, ...attack }, 150)
+  expect(recordings.length).toBeGreaterThan(2)
+  for (const { family } of recordings) {
     const { blocks = [], tips = [], risk } = family.chain ?? {}
     expect(tips.map(([first]) => blocks[first?.tip ?? -1]?.height)).not.toContain(undefined)
-    for (const [place, { height, parent }] of blocks.entries()) {
+    for (const [index, { height, parent }] of blocks.entries()) {
       if (parent === undefined) continue
-      expect(parent).toBeLessThan(place)
+      expect(parent).toBeLessThan(index)
       expect(blocks[parent]?.height).toBe(height - 1)
     }
     expect(risk).toMatchObject({ isReal: true, share: 0.6 })
   }
-  const secret = films.flatMap(({ family }) => family.chain?.tips[0] ?? [])
+  const secret = recordings.flatMap(({ family }) => family.chain?.tips[0] ?? [])
   expect(secret.some(({ minesOn, tip }) => minesOn !== tip)).toBe(true)
 })
 
 test('the orders that a general receives are recorded as they arrive', () => {
-  const [film] = filmed({
+  const [recording] = recordRun({
     protocol: 'byzantine-generals',
     nodes: 4,
     seed: 2,
     byzantine: ['3=relays-opposite'],
   })
-  const told = film?.family.hearsay?.[1]?.filter(({ said }) => said !== undefined)
+  const orders = recording?.family.relayedOrders?.[1]?.filter(({ said }) => said !== undefined)
   expect(
-    told?.map(({ path, said, taken }) => [path.join(' says '), said, taken]),
+    orders?.map(({ path, said, taken }) => [path.join(' says '), said, taken]),
   ).toMatchInlineSnapshot(`
     [
       [

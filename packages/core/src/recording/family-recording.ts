@@ -7,7 +7,7 @@ export interface FamilyRecording {
   /** The ballots so far, the lowest first. */
   readonly ballots?: readonly RecordedBallot[] | undefined
   /** For each node, the orders that it received, oldest first. A later item replaces one with the same path. */
-  readonly hearsay?: readonly (readonly RecordedHearsay[])[] | undefined
+  readonly relayedOrders?: readonly (readonly RecordedOrder[])[] | undefined
   readonly chain?: RecordedChain | undefined
   readonly history?: HistoryRecording | undefined
 }
@@ -18,6 +18,7 @@ export interface HistoryRecording {
   readonly operations: readonly HistoryOperation[]
 }
 
+/** One operation of a client history. */
 export interface HistoryOperation {
   readonly process: number
   /** `read → 3`. */
@@ -31,11 +32,13 @@ export interface HistoryOperation {
   readonly isUnplaced: boolean
 }
 
+/** The votes that a node had received on one decision at `atMicros`. */
 export interface RecordedVotes {
   readonly atMicros: Micros
   readonly votes: VotesSummary
 }
 
+/** A ballot, with the nodes that promised and accepted it. */
 export interface RecordedBallot {
   readonly number: number
   readonly proposer: NodeId
@@ -52,7 +55,8 @@ export interface BallotMoment {
   readonly atMicros: Micros
 }
 
-export interface RecordedHearsay {
+/** The order that a node had received along one relay path at `atMicros`. */
+export interface RecordedOrder {
   readonly atMicros: Micros
   readonly path: readonly NodeId[]
   readonly said: string | undefined
@@ -69,6 +73,7 @@ export interface RecordedChain {
   readonly risk: ReversalRisk
 }
 
+/** A block in the tree. */
 export interface RecordedBlock {
   /** `4e77`. */
   readonly name: string
@@ -79,6 +84,7 @@ export interface RecordedBlock {
   readonly foundMicros: Micros
 }
 
+/** A node's position in the tree of blocks from `atMicros` on. */
 export interface RecordedTip {
   readonly atMicros: Micros
   /** The last block of its chain. */

@@ -1,4 +1,4 @@
-import type { NodeId, FaultState } from '../model/index.ts'
+import type { FaultState, NodeId } from '../model/index.ts'
 import type { World } from '../simulator/world.ts'
 
 /**

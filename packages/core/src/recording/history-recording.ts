@@ -8,8 +8,8 @@ import {
 } from '../checkers/index.ts'
 import { counted } from '../experiments/index.ts'
 import { type Caption, type Micros, microsPerSecond } from '../model/index.ts'
-import { emptyRecording } from './empty-recording.ts'
 import type { RecordedVerdict, Recording, RecordingStep } from './recording.ts'
+import { emptyRecording } from './recording.ts'
 
 /** A client history, and the result of its linearizability check. */
 export interface CheckedHistory {
@@ -22,7 +22,7 @@ export interface CheckedHistory {
     | { readonly verdict: 'violated'; readonly part: string; readonly unplaced: undefined }
 }
 
-const mostOperations = 200
+const maxOperations = 200
 
 /**
  * Converts one partition of a history to a recording. It contains the operations up to the one that cannot
@@ -30,15 +30,15 @@ const mostOperations = 200
  * second.
  */
 export function recordHistory(checked: CheckedHistory): Recording {
-  const { part, order, unplaced, status, told } = findingOf(checked)
+  const { part, order, unplaced, status, caption } = findingOf(checked)
   const all = recordedOf(checked, part?.operations ?? [])
   const last = unplaced?.return ?? Number.POSITIVE_INFINITY
   const near = unplaced
-    ? all.filter(({ call }) => call <= last).slice(-mostOperations)
-    : all.slice(0, mostOperations)
+    ? all.filter(({ call }) => call <= last).slice(-maxOperations)
+    : all.slice(0, maxOperations)
   const shown = [...new Set(unplaced ? [...near, unplaced] : near)]
   const processes = [...new Set(shown.map(({ process }) => process))]
-  const edges = edgesOf(shown).filter(({ place }) => place <= last)
+  const edges = edgesOf(shown).filter(({ time }) => time <= last)
   const microsOf = (operation: RecordedOperation | undefined, isAnswer: boolean) => {
     const step = edges.findIndex(
       (edge) => edge.operation === operation && edge.isAnswer === isAnswer,
@@ -66,7 +66,7 @@ export function recordHistory(checked: CheckedHistory): Recording {
     endMicros,
     steps: edges.map(stepOf),
     family: { history: { processes, operations } },
-    told: [{ atMicros: 0, title: told.title, reason: told.reason + scope }],
+    captions: [{ atMicros: 0, title: caption.title, reason: caption.reason + scope }],
     verdicts: verdictsOf(status, unplaced, moments),
   }
 }
@@ -76,38 +76,38 @@ interface Finding {
   readonly order: readonly RecordedOperation[]
   readonly unplaced?: RecordedOperation
   readonly status: RecordedVerdict['status']
-  readonly told: Caption
+  readonly caption: Caption
 }
 
 function findingOf(checked: CheckedHistory): Finding {
   const { outcome, parts, origins } = checked
   const [first] = parts
   if (outcome.verdict === 'inconclusive') {
-    const told = { title: 'No verdict.', reason: `The check gave up: ${outcome.reason}.` }
-    return { part: first, order: [], status: 'inconclusive', told }
+    const caption = { title: 'No verdict.', reason: `The check gave up: ${outcome.reason}.` }
+    return { part: first, order: [], status: 'inconclusive', caption }
   }
   if (outcome.verdict === 'linearizable') {
     const order = outcome.orders.find(({ name }) => name === first?.name)?.order ?? []
-    const told = {
+    const caption = {
       title: 'Linearizable.',
       reason: 'One order of the operations explains every answer.',
     }
-    return { part: first, order: recordedOf(checked, order), status: 'held', told }
+    return { part: first, order: recordedOf(checked, order), status: 'held', caption }
   }
   const part = parts.find(({ name }) => name === outcome.part)
   const title = 'Not linearizable:'
   if (!outcome.unplaced) {
-    const told = { title, reason: 'the check ended before it found the operation that fails.' }
-    return { part, order: [], status: 'violated', told }
+    const caption = { title, reason: 'the check ended before it found the operation that fails.' }
+    return { part, order: [], status: 'violated', caption }
   }
   const unplaced = origins.get(outcome.unplaced.command) as RecordedOperation
-  const told = { title, reason: `${unplacedText(unplaced, outcome)}.` }
+  const caption = { title, reason: `${unplacedText(unplaced, outcome)}.` }
   return {
     part,
     order: recordedOf(checked, outcome.longestOrder),
     unplaced,
     status: 'violated',
-    told,
+    caption,
   }
 }
 
@@ -122,7 +122,7 @@ function recordedOf(
 interface Edge {
   readonly operation: RecordedOperation
   readonly isAnswer: boolean
-  readonly place: number
+  readonly time: number
 }
 
 /** A call sorts before a return with the same timestamp, because the two operations overlap. */
@@ -130,12 +130,12 @@ function edgesOf(operations: readonly RecordedOperation[]): Edge[] {
   const calls = operations.map((operation) => ({
     operation,
     isAnswer: false,
-    place: operation.call,
+    time: operation.call,
   }))
   const answers = operations.flatMap((operation) =>
-    operation.return === undefined ? [] : [{ operation, isAnswer: true, place: operation.return }],
+    operation.return === undefined ? [] : [{ operation, isAnswer: true, time: operation.return }],
   )
-  return [...calls, ...answers].sort((one, other) => one.place - other.place)
+  return [...calls, ...answers].sort((one, other) => one.time - other.time)
 }
 
 function stepOf(
@@ -150,7 +150,7 @@ function stepOf(
     atMicros: event * microsPerSecond,
     node: undefined,
     title: `process ${process} ${verb} ${operationText(operation)} (line ${line})`,
-    because: isAnswer ? [edges.findIndex((edge) => edge.operation === operation)] : [],
+    causes: isAnswer ? [edges.findIndex((edge) => edge.operation === operation)] : [],
     changes: [],
     received: undefined,
     sent: [],

@@ -11,7 +11,7 @@ const fewEntries = 32
 
 /** Records one node's log as a sequence of changes. */
 export class LogChanges {
-  filmed: RecordedLog[] = []
+  recorded: RecordedLog[] = []
   #cells = new Map<number, LogCell>()
   #firstIndex = 1
   #lastIndex = 0
@@ -21,17 +21,17 @@ export class LogChanges {
   begin(log: LogSummary | undefined, atMicros: Micros): void {
     // A node that is down keeps the log that it had.
     const shown = log ?? this.#known()
-    this.filmed = []
+    this.recorded = []
     if (!shown) return
     this.#cells = new Map()
     this.#firstIndex = Math.max(shown.firstIndex, shown.lastIndex - maxEntries + 1)
     this.#lastIndex = this.#firstIndex - 1
     this.#committedIndex = 0
-    this.look(shown, atMicros)
+    this.observe(shown, atMicros)
   }
 
   #known(): LogSummary | undefined {
-    if (this.filmed.length === 0) return undefined
+    if (this.recorded.length === 0) return undefined
     const cells = this.#cells
     return {
       firstIndex: this.#firstIndex,
@@ -42,7 +42,7 @@ export class LogChanges {
   }
 
   /** Records what has changed since the last call. */
-  look(log: LogSummary, atMicros: Micros): void {
+  observe(log: LogSummary, atMicros: Micros): void {
     const firstIndex = Math.max(log.firstIndex, Math.min(this.#firstIndex, log.lastIndex + 1))
     const { lastIndex, committedIndex } = log
     // A snapshot may have replaced entries that this node never had.
@@ -52,7 +52,7 @@ export class LogChanges {
       lastIndex === keep &&
       committedIndex === this.#committedIndex &&
       firstIndex === this.#firstIndex
-    if (isSame && this.filmed.length > 0) return
+    if (isSame && this.recorded.length > 0) return
     const added: LogCell[] = []
     for (let index = keep + 1; index <= lastIndex; index += 1) {
       const cell = log.cell(index)
@@ -62,7 +62,7 @@ export class LogChanges {
     this.#firstIndex = firstIndex
     this.#lastIndex = lastIndex
     this.#committedIndex = committedIndex
-    this.filmed.push({ atMicros, firstIndex, keep, added, committedIndex })
+    this.recorded.push({ atMicros, firstIndex, keep, added, committedIndex })
   }
 
   /** The index up to which the log is unchanged. Committed entries are assumed not to change. */

@@ -7,20 +7,20 @@ import type { RecordedMessage } from './recording.ts'
 /** A message in flight. */
 interface Open {
   readonly content: unknown
-  filmed: { -readonly [K in keyof RecordedMessage]: RecordedMessage[K] }
+  recorded: { -readonly [K in keyof RecordedMessage]: RecordedMessage[K] }
   /** Its index in the current window. */
-  place: number
+  index: number
 }
 
 /** Records the messages of a run. A window starts with the messages that are in flight. */
 export class MessageRecorder {
-  filmed: RecordedMessage[] = []
+  recorded: RecordedMessage[] = []
   readonly #type: AnyNodeClass['schema']['message']
   readonly #presentation: Presentation
   /** By receiver. */
   readonly #open = new Map<NodeId, Open[]>()
   /** The last summary is cached, because a broadcast sends the same object to every node. */
-  #glanced: { readonly message: unknown; readonly glance: MessageSummary } | undefined
+  #lastSummary: { readonly message: unknown; readonly summary: MessageSummary } | undefined
 
   constructor({ schema }: AnyNodeClass, presentation: Presentation) {
     this.#type = schema.message
@@ -28,11 +28,11 @@ export class MessageRecorder {
   }
 
   begin(): void {
-    this.filmed = []
+    this.recorded = []
     for (const [, open] of [...this.#open].sort(([one], [other]) => one - other)) {
       for (const one of open) {
-        one.filmed = { ...one.filmed }
-        one.place = this.filmed.push(one.filmed) - 1
+        one.recorded = { ...one.recorded }
+        one.index = this.recorded.push(one.recorded) - 1
       }
     }
   }
@@ -45,43 +45,43 @@ export class MessageRecorder {
     const { from, to, message, lostBecause } = taken
     if (from === to) return undefined
     const kind = this.#type.kinds[this.#type.kindOf(message as never)] as string
-    const filmed: RecordedMessage = {
+    const recorded: RecordedMessage = {
       from,
       to,
       kind,
-      glance: this.#summaryOf(message),
+      summary: this.#summaryOf(message),
       sentMicros: taken.leavesMicros,
       arrivesMicros: taken.arrivesMicros,
       lost: lostBecause === 'not lost' ? undefined : lostBecause,
       name: formatMessageName(taken.name),
     }
-    const place = this.filmed.push(filmed) - 1
-    if (filmed.lost === undefined) {
+    const index = this.recorded.push(recorded) - 1
+    if (recorded.lost === undefined) {
       const open = this.#open.get(to)
-      const one = { content: message, filmed, place }
+      const one = { content: message, recorded, index }
       if (open) open.push(one)
       else this.#open.set(to, [one])
     }
-    return place
+    return index
   }
 
   /** Records a delivery. Returns the message's index, or undefined if the message is unknown. */
   receive(from: NodeId, to: NodeId, message: unknown, atMicros: Micros): number | undefined {
-    return this.#close(from, to, message, atMicros)?.place
+    return this.#close(from, to, message, atMicros)?.index
   }
 
   /** Records the loss of a message in flight. A message that the network refused is not known here yet. */
   lose(from: NodeId, to: NodeId, message: unknown, atMicros: Micros): void {
     const one = this.#close(from, to, message, atMicros)
-    if (one) one.filmed.lost = 'loss'
+    if (one) one.recorded.lost = 'loss'
   }
 
   #close(from: NodeId, to: NodeId, message: unknown, atMicros: Micros): Open | undefined {
     const open = this.#open.get(to)
-    const at = open?.findIndex((one) => one.content === message && one.filmed.from === from) ?? -1
+    const at = open?.findIndex((one) => one.content === message && one.recorded.from === from) ?? -1
     if (!open || at < 0) return undefined
     const [one] = open.splice(at, 1) as [Open]
-    one.filmed.arrivesMicros = atMicros
+    one.recorded.arrivesMicros = atMicros
     return one
   }
 
@@ -91,12 +91,12 @@ export class MessageRecorder {
     const { to } = action.message
     const name = formatMessageName(action.message)
     const open = this.#open.get(to)
-    const one = open?.find(({ filmed }) => filmed.name === name)
+    const one = open?.find(({ recorded }) => recorded.name === name)
     if (!open || !one) return
-    if (action.kind !== 'repeat') one.filmed.arrivesMicros = arrivesMicros
+    if (action.kind !== 'repeat') one.recorded.arrivesMicros = arrivesMicros
     else {
-      const filmed = { ...one.filmed, arrivesMicros }
-      open.push({ content: one.content, filmed, place: this.filmed.push(filmed) - 1 })
+      const recorded = { ...one.recorded, arrivesMicros }
+      open.push({ content: one.content, recorded, index: this.recorded.push(recorded) - 1 })
     }
   }
 
@@ -105,7 +105,7 @@ export class MessageRecorder {
     for (const [node, open] of this.#open)
       this.#open.set(
         node,
-        open.filter(({ filmed }) => filmed.arrivesMicros >= nowMicros),
+        open.filter(({ recorded }) => recorded.arrivesMicros >= nowMicros),
       )
   }
 
@@ -113,18 +113,18 @@ export class MessageRecorder {
   wasDown(node: NodeId, nowMicros: Micros): void {
     const open = this.#open.get(node)
     if (!open) return
-    for (const { filmed } of open) if (filmed.arrivesMicros <= nowMicros) filmed.lost = 'down'
+    for (const { recorded } of open) if (recorded.arrivesMicros <= nowMicros) recorded.lost = 'down'
     this.#open.set(
       node,
-      open.filter(({ filmed }) => filmed.lost === undefined),
+      open.filter(({ recorded }) => recorded.lost === undefined),
     )
   }
 
   #summaryOf(message: unknown): MessageSummary {
-    const known = this.#glanced
-    if (known && known.message === message) return known.glance
-    const glance = this.#presentation.message(message)
-    this.#glanced = { message, glance }
-    return glance
+    const known = this.#lastSummary
+    if (known && known.message === message) return known.summary
+    const summary = this.#presentation.message(message)
+    this.#lastSummary = { message, summary }
+    return summary
   }
 }

@@ -6,17 +6,17 @@ import { FieldChanges } from './field-changes.ts'
 import { LogChanges } from './log-changes.ts'
 import type { RecordedChange, RecordedNodeState } from './recording.ts'
 
-type Shown = Pick<RecordedNodeState, 'glance' | 'twin'>
+type Shown = Pick<RecordedNodeState, 'summary' | 'twin'>
 
 /** Records one node: its summary, its log, and the fields that each step changes. */
 export class NodeRecorder {
-  glances: RecordedNodeState[] = []
+  nodeStates: RecordedNodeState[] = []
   readonly log = new LogChanges()
   readonly #world: World
   readonly #host: SimulatedNode
   readonly #presentation: Presentation
   readonly #fields = new FieldChanges()
-  #last: Shown = { glance: undefined }
+  #last: Shown = { summary: undefined }
   /** `#last` as JSON, for comparison with the next summary. */
   #text = ''
 
@@ -31,8 +31,8 @@ export class NodeRecorder {
   }
 
   /** The node's latest summary. */
-  get glance(): NodeSummary | undefined {
-    return this.glances.at(-1)?.glance
+  get summary(): NodeSummary | undefined {
+    return this.nodeStates.at(-1)?.summary
   }
 
   /** The position of its disk, including writes in progress. */
@@ -46,70 +46,70 @@ export class NodeRecorder {
 
   /** Starts a new window. */
   begin(atMicros: Micros): void {
-    const last = this.glances.at(-1)
-    this.glances = []
-    if (last) this.glances.push({ ...last, atMicros })
+    const last = this.nodeStates.at(-1)
+    this.nodeStates = []
+    if (last) this.nodeStates.push({ ...last, atMicros })
     const { node } = this.#host
     this.log.begin(node && this.#presentation.log?.(node), atMicros)
-    this.look(atMicros)
+    this.observe(atMicros)
   }
 
   /** Records what has changed since the last call, and returns the changed fields. */
-  look(atMicros: Micros): RecordedChange[] {
+  observe(atMicros: Micros): RecordedChange[] {
     const { node, paused } = this.#host
     const condition = node === undefined ? 'down' : paused ? 'paused' : 'up'
     const shown = this.#shown()
-    const { timer: name } = shown.glance ?? {}
+    const { timer: name } = shown.summary ?? {}
     const dueMicros = name === undefined ? undefined : this.#host.timers.dueMicros(name)
-    const lies = this.#lies(atMicros)
-    const last = this.glances.at(-1)
+    const byzantineStrategy = this.#strategyAt(atMicros)
+    const last = this.nodeStates.at(-1)
     if (
       last?.timer?.dueMicros !== dueMicros ||
       last?.condition !== condition ||
-      last?.lies !== lies ||
+      last?.byzantineStrategy !== byzantineStrategy ||
       shown !== this.#last
     ) {
       this.#last = shown
       const timer = dueMicros === undefined ? undefined : this.#timerOf(last, atMicros, dueMicros)
-      this.#add({ atMicros, condition, ...shown, timer, lies })
+      this.#add({ atMicros, condition, ...shown, timer, byzantineStrategy })
     }
     if (!node) {
       this.#fields.forget()
       return []
     }
     const log = this.#presentation.log?.(node)
-    if (log) this.log.look(log, atMicros)
+    if (log) this.log.observe(log, atMicros)
     return this.#fields.since(node)
   }
 
   /** The node's Byzantine strategy, if one is active. */
-  #lies(atMicros: Micros): string | undefined {
+  #strategyAt(atMicros: Micros): string | undefined {
     const strategy = this.#world.options.byzantine.get(this.id)
     if (!strategy) return undefined
-    const { sinceMicros = 0, ...lie } = strategy
-    return sinceMicros <= atMicros ? formatStrategy(lie) : undefined
+    const { sinceMicros = 0, ...active } = strategy
+    return sinceMicros <= atMicros ? formatStrategy(active) : undefined
   }
 
   /** The summaries of the node and its twin. Returns the same object while they are unchanged, to save memory. */
   #shown(): Shown {
-    const { summary: lookAt } = this.#presentation
-    const glance = this.#host.node && lookAt(this.#host.node)
+    const { summary: summaryOf } = this.#presentation
+    const summary = this.#host.node && summaryOf(this.#host.node)
     const [, second] = this.#world.copiesOf(this.id)
-    const twin = second?.node && lookAt(second.node)
-    const text = JSON.stringify([glance, twin])
+    const twin = second?.node && summaryOf(second.node)
+    const text = JSON.stringify([summary, twin])
     if (text === this.#text) return this.#last
     this.#text = text
-    return twin ? { glance, twin } : { glance }
+    return twin ? { summary, twin } : { summary }
   }
 
   #timerOf(last: RecordedNodeState | undefined, setMicros: Micros, dueMicros: Micros) {
     return last?.timer?.dueMicros === dueMicros ? last.timer : { setMicros, dueMicros }
   }
 
-  #add(glance: RecordedNodeState): void {
+  #add(state: RecordedNodeState): void {
     // Keep only the last of several changes at the same instant.
-    if (this.glances.length > 1 && this.glances.at(-1)?.atMicros === glance.atMicros)
-      this.glances.pop()
-    this.glances.push(glance)
+    if (this.nodeStates.length > 1 && this.nodeStates.at(-1)?.atMicros === state.atMicros)
+      this.nodeStates.pop()
+    this.nodeStates.push(state)
   }
 }

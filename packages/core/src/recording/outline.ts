@@ -3,12 +3,15 @@ import type { FaultInterval, RecordedMark, Recording } from './recording.ts'
 
 /** An overview of a run: its leaders, faults and commits. It stays small however long the run is. */
 export interface Outline {
-  readonly reigns: readonly Reign[]
+  readonly leaders: readonly LeaderInterval[]
   readonly faults: readonly FaultInterval[]
   readonly marks: readonly Omit<RecordedMark, 'step'>[]
 }
 
-export interface Reign {
+type Outlined = Pick<Recording, 'nodeStates' | 'marks' | 'faults' | 'toMicros'>
+
+/** A period during which a node was the leader. */
+export interface LeaderInterval {
   readonly node: NodeId
   readonly fromMicros: Micros
   readonly toMicros: Micros
@@ -22,16 +25,16 @@ const resolution = 400
  * The outline of a run up to the end of a window.
  * @param before the outline of the windows before it
  */
-export function outlineOf(film: Recording, endMicros: Micros, before?: Outline): Outline {
+export function outlineOf(recording: Outlined, endMicros: Micros, before?: Outline): Outline {
   const partOf = (micros: Micros) => Math.floor((micros / Math.max(1, endMicros)) * resolution)
-  const achieved = film.marks.filter(({ kind }) => kind !== 'client' && kind !== 'stands')
+  const achieved = recording.marks.filter(({ kind }) => kind !== 'client' && kind !== 'stands')
   return {
-    reigns: lastOfEach(
-      reignsOf(film, before?.reigns ?? []),
+    leaders: lastOfEach(
+      leadersOf(recording, before?.leaders ?? []),
       ({ fromMicros, toMicros }) => `${partOf(fromMicros)} ${partOf(toMicros)}`,
     ),
     faults: lastOfEach(
-      [...(before?.faults ?? []), ...film.faults],
+      [...(before?.faults ?? []), ...recording.faults],
       ({ spec, atMicros }) => `${spec} ${atMicros}`,
     ),
     marks: lastOfEach(
@@ -45,19 +48,19 @@ function lastOfEach<Item>(items: readonly Item[], keyOf: (item: Item) => string)
   return [...new Map(items.map((item) => [keyOf(item), item])).values()]
 }
 
-function reignsOf(film: Recording, before: readonly Reign[]): Reign[] {
-  const reigns = [...before]
-  for (const [node, glances] of film.glances.entries()) {
-    let latest = reigns.findLastIndex((reign) => reign.node === node)
-    for (const [place, { atMicros, glance }] of glances.entries()) {
-      if (glance?.standing !== 'leads') continue
-      const { period } = glance
-      const toMicros = glances[place + 1]?.atMicros ?? film.toMicros
-      const reign = reigns[latest]
-      if (reign?.toMicros === atMicros && reign.period?.number === period?.number)
-        reigns[latest] = { ...reign, toMicros }
-      else latest = reigns.push({ node, fromMicros: atMicros, toMicros, period }) - 1
+function leadersOf(recording: Outlined, before: readonly LeaderInterval[]): LeaderInterval[] {
+  const leaders = [...before]
+  for (const [node, nodeStates] of recording.nodeStates.entries()) {
+    let latest = leaders.findLastIndex((interval) => interval.node === node)
+    for (const [index, { atMicros, summary }] of nodeStates.entries()) {
+      if (summary?.standing !== 'leads') continue
+      const { period } = summary
+      const toMicros = nodeStates[index + 1]?.atMicros ?? recording.toMicros
+      const interval = leaders[latest]
+      if (interval?.toMicros === atMicros && interval.period?.number === period?.number)
+        leaders[latest] = { ...interval, toMicros }
+      else latest = leaders.push({ node, fromMicros: atMicros, toMicros, period }) - 1
     }
   }
-  return reigns.sort((one, other) => one.fromMicros - other.fromMicros)
+  return leaders.sort((one, other) => one.fromMicros - other.fromMicros)
 }

@@ -15,14 +15,14 @@ const cutOff: Scenario = {
   faults: ['partition:0,1|2,3,4@2.2s+3s'],
 }
 
-function filmOf(scenario: Scenario): Recording {
+function recordingOf(scenario: Scenario): Recording {
   const recorder = new Recorder(planOf(scenario))
   while (!recorder.advance(100));
-  return recorder.film()
+  return recorder.takeWindow()
 }
 
-const film = filmOf(cutOff)
-const stepAt = (place: number | undefined) => film.steps[place ?? -1]
+const recording = recordingOf(cutOff)
+const stepAt = (index: number | undefined) => recording.steps[index ?? -1]
 
 test.each([
   cutOff,
@@ -32,14 +32,14 @@ test.each([
   { protocol: 'ben-or', seed: 3 },
 ] satisfies Scenario[])('recording does not change a run: $protocol', (scenario) => {
   const { world } = new Experiment(planOf(scenario)).complete()
-  expect(filmOf(scenario).traceHash).toBe(world.trace.hash)
+  expect(recordingOf(scenario).traceHash).toBe(world.trace.hash)
 })
 
 test('the causes of an election are its votes', () => {
-  const elected = film.marks.find(({ text }) => text === '4 leads term 2')
+  const elected = recording.marks.find(({ text }) => text === '4 leads term 2')
   const step = stepAt(elected?.step)
   expect(step?.changes).toContainEqual({ field: 'votes', before: '3 4', after: '2 3 4' })
-  expect(step?.because.map((place) => stepAt(place)?.title)).toEqual([
+  expect(step?.causes.map((index) => stepAt(index)?.title)).toEqual([
     '2 receives from 4: asks for a vote in term 2',
     '4 receives from 3: votes for it in term 2',
     '4 syncs its writes to disk',
@@ -47,11 +47,11 @@ test('the causes of an election are its votes', () => {
 })
 
 test('messages end where they are received, or say why they are not', () => {
-  for (const { received, node, atMicros } of film.steps) {
+  for (const { received, node, atMicros } of recording.steps) {
     if (received === undefined) continue
-    expect(film.messages[received]).toMatchObject({ to: node, arrivesMicros: atMicros })
+    expect(recording.messages[received]).toMatchObject({ to: node, arrivesMicros: atMicros })
   }
-  const crossing = film.messages.filter(
+  const crossing = recording.messages.filter(
     ({ from, to, sentMicros }) =>
       from < 2 !== to < 2 && sentMicros > 2_200_000 && sentMicros < 5.2e6,
   )
@@ -59,15 +59,15 @@ test('messages end where they are received, or say why they are not', () => {
 })
 
 test('a node that is down receives nothing, and has no summary', () => {
-  const { messages, glances } = filmOf({
+  const { messages, nodeStates } = recordingOf({
     ...cutOff,
     for: '3s',
     faults: ['crash:1@2s'],
   })
-  expect(glances[1]?.at(-1)).toMatchObject({
+  expect(nodeStates[1]?.at(-1)).toMatchObject({
     atMicros: 2_000_000,
     condition: 'down',
-    glance: undefined,
+    summary: undefined,
   })
   const later = messages.filter(({ to, arrivesMicros }) => to === 1 && arrivesMicros > 2_000_000)
   expect(later.length).toBeGreaterThan(0)
@@ -77,10 +77,10 @@ test('a node that is down receives nothing, and has no summary', () => {
 test('a message that is dropped, delivered, delayed or duplicated is recorded accordingly', () => {
   const crossing = ({ from, to, sentMicros }: RecordedMessage) =>
     from === 1 && to === 4 && sentMicros < 2_000_000
-  const [first, second, third, fourth] = film.messages.filter(crossing)
+  const [first, second, third, fourth] = recording.messages.filter(crossing)
   const at = (message: RecordedMessage | undefined) =>
     `${message?.name}@${(message?.sentMicros ?? 0) + 100}us`
-  const { messages } = filmOf({
+  const { messages } = recordingOf({
     ...cutOff,
     for: '3s',
     interventions: [
@@ -99,20 +99,22 @@ test('a message that is dropped, delivered, delayed or duplicated is recorded ac
 })
 
 test('a node that turns Byzantine is recorded as such from then on, with its twin', () => {
-  const { glances, told } = filmOf({
+  const { nodeStates, captions } = recordingOf({
     ...cutOff,
     faults: [],
     for: '3s',
     byzantine: ['3=twins@2s'],
     allowExcessFaults: true,
   })
-  const first = glances[3]?.find(({ lies }) => lies !== undefined)
+  const first = nodeStates[3]?.find(({ byzantineStrategy }) => byzantineStrategy !== undefined)
   expect(first).toMatchObject({
     atMicros: 2_000_000,
-    lies: 'twins:500ms',
+    byzantineStrategy: 'twins:500ms',
     twin: { period: { number: 1 } },
   })
-  expect(told.find(({ reason }) => reason.includes('does not follow'))?.atMicros).toBe(2_000_000)
+  expect(captions.find(({ reason }) => reason.includes('does not follow'))?.atMicros).toBe(
+    2_000_000,
+  )
 })
 
 test('the changes of the logs give the logs', () => {
@@ -120,7 +122,7 @@ test('the changes of the logs give the logs', () => {
   while (!recorder.advance(100));
   const { presentation } = recorder.experiment.plan.protocol
   const nodes = recorder.experiment.world.alive()
-  recorder.film().logs.forEach((changes, id) => {
+  recorder.takeWindow().logs.forEach((changes, id) => {
     const texts: string[] = []
     for (const { keep, added } of changes)
       texts.splice(keep, texts.length, ...added.map(({ text }) => text))
@@ -134,19 +136,24 @@ test('the changes of the logs give the logs', () => {
 test('a long run is recorded in consecutive windows', () => {
   const scenario: Scenario = { ...cutOff, for: '20s', faults: [] }
   const recorder = new Recorder(planOf(scenario), { eventsInWindow: 600 })
-  const films: Recording[] = []
+  const recordings: Recording[] = []
   do {
     while (!recorder.advance(500));
-    films.push(recorder.film())
-  } while (!films.at(-1)?.isOver)
-  expect(films.length).toBeGreaterThan(2)
-  films.slice(1).forEach((film, i) => {
-    expect(film.fromMicros).toBe(films[i]?.toMicros)
-    expect(film.glances[1]?.[0]).toMatchObject({ atMicros: film.fromMicros, condition: 'up' })
+    recordings.push(recorder.takeWindow())
+  } while (!recordings.at(-1)?.isOver)
+  expect(recordings.length).toBeGreaterThan(2)
+  recordings.slice(1).forEach((recording, i) => {
+    expect(recording.fromMicros).toBe(recordings[i]?.toMicros)
+    expect(recording.nodeStates[1]?.[0]).toMatchObject({
+      atMicros: recording.fromMicros,
+      condition: 'up',
+    })
   })
-  const events = films.flatMap(({ steps }) => steps.map(({ event }) => event))
+  const events = recordings.flatMap(({ steps }) => steps.map(({ event }) => event))
   expect(events).toEqual([...new Set(events)].toSorted((a, b) => a - b))
-  expect(films.at(-1)?.traceHash).toBe(new Experiment(planOf(scenario)).complete().world.trace.hash)
+  expect(recordings.at(-1)?.traceHash).toBe(
+    new Experiment(planOf(scenario)).complete().world.trace.hash,
+  )
 })
 
 test('any window of a long run can be asked for, in any order', () => {
@@ -154,9 +161,9 @@ test('any window of a long run can be asked for, in any order', () => {
     eventsInWindow: 500,
   })
   const windowAt = (seconds: number) => {
-    let film: Recording | undefined
-    while (!film) film = run.advance(seconds * 1_000_000, 300)
-    return film
+    let recording: Recording | undefined
+    while (!recording) recording = run.advance(seconds * 1_000_000, 300)
+    return recording
   }
   const first = windowAt(0)
   const third = windowAt(12)
@@ -176,10 +183,10 @@ test('a window is the same whether the recorder skipped to it or recorded everyt
   let skipped: Recording | undefined
   while (!skipped) skipped = run.advance(18_000_000, 50)
   const recorder = new Recorder(plan, options)
-  let filmed: Recording
+  let recorded: Recording
   do {
     recorder.advance(Number.POSITIVE_INFINITY)
-    filmed = recorder.film()
-  } while (filmed.toMicros <= 18_000_000)
-  expect(skipped).toEqual(filmed)
+    recorded = recorder.takeWindow()
+  } while (recorded.toMicros <= 18_000_000)
+  expect(skipped).toEqual(recorded)
 })

@@ -2,6 +2,7 @@ import { Experiment, type Plan } from '../experiments/index.ts'
 import type { Caption, FaultState, Micros, NodeId, Output, Presentation } from '../model/index.ts'
 import { noEvent, type Taken } from '../simulator/causes.ts'
 import type { TraceEvent } from '../simulator/trace.ts'
+import { CauseTracker } from './cause-tracker.ts'
 import { defaultPresentation } from './default-presentation.ts'
 import { FamilyRecorder } from './family-recorder.ts'
 import { FaultRecorder } from './fault-recorder.ts'
@@ -10,16 +11,16 @@ import { MessageRecorder } from './message-recorder.ts'
 import { NodeRecorder } from './node-recorder.ts'
 import { recordedProtocol } from './recorded-protocol.ts'
 import type { RecordedMark, Recording, RecordingStep } from './recording.ts'
-import { entries, eventTitle, hueOf, outputTitle, turnOf } from './step-words.ts'
-import { Support } from './support.ts'
+import { entries, eventTitle, hueOf, outputTitle, roleChangeOf } from './step-titles.ts'
 import { verdictsAtEnd, verdictsSoFar } from './verdicts.ts'
 
 /** The lab can decompress and draw a window of this many events without a noticeable delay. */
 export const defaultEventsInWindow = 2_000
 
 /** With more nodes than this, the caption is not recomputed at every step. */
-const nodesPerSentence = 16
+const maxNodesForEveryCaption = 16
 
+/** Options for `Recorder` and `SeekableRecording`. */
 export interface RecorderOptions {
   /** A window ends after this many events, or a few more (default: 2,000). */
   readonly eventsInWindow?: number
@@ -38,7 +39,7 @@ export class Recorder {
   readonly #messages: MessageRecorder
   readonly #faults: FaultRecorder
   readonly #family: FamilyRecorder
-  readonly #support = new Support()
+  readonly #causes = new CauseTracker()
   #faultState: FaultState
 
   // What the simulator has reported since the last observation.
@@ -57,9 +58,9 @@ export class Recorder {
   #windowEnd = 0
   #steps: Step[] = []
   #marks: RecordedMark[] = []
-  #told: (Caption & { readonly atMicros: Micros })[] = []
+  #captions: (Caption & { readonly atMicros: Micros })[] = []
   /** Maps a trace event to the index of its step. */
-  readonly #places = new Map<number, number>()
+  readonly #stepIndexes = new Map<number, number>()
 
   constructor(plan: Plan, options: RecorderOptions = {}) {
     this.#eventsInWindow = options.eventsInWindow ?? defaultEventsInWindow
@@ -87,7 +88,7 @@ export class Recorder {
     this.#faults = new FaultRecorder(world.hosts.map(({ self }) => self))
     this.#faultState = faultStateOf(world, false)
     this.#begin(0)
-    this.#look()
+    this.#observe()
   }
 
   /**
@@ -101,7 +102,7 @@ export class Recorder {
     let isOver = experiment.isOver
     while (!isOver && trace.length < end) {
       isOver = experiment.advance(1)
-      this.#look()
+      this.#observe()
     }
     return isOver || trace.length >= this.#windowEnd
   }
@@ -131,12 +132,12 @@ export class Recorder {
   }
 
   /** Returns the current window, and starts the next one. */
-  film(): Recording {
+  takeWindow(): Recording {
     const { experiment } = this
     const { plan, world, isOver } = experiment
     const { nowMicros } = world
     for (const { id, isDown } of this.#nodes) if (isDown) this.#messages.wasDown(id, nowMicros)
-    const film: Recording = {
+    const recording: Recording = {
       protocol: recordedProtocol(plan.protocol, plan.mutant?.name),
       scenario: plan.scenario,
       nodes: plan.nodes,
@@ -145,18 +146,18 @@ export class Recorder {
       isOver,
       endMicros: isOver ? nowMicros : Math.max(nowMicros, plan.endMicros),
       steps: this.#steps,
-      messages: this.#messages.filmed,
-      glances: this.#nodes.map(({ glances }) => glances),
-      logs: this.#nodes.map(({ log }) => log.filmed),
-      family: this.#family.filmed,
-      told: this.#told,
+      messages: this.#messages.recorded,
+      nodeStates: this.#nodes.map(({ nodeStates }) => nodeStates),
+      logs: this.#nodes.map(({ log }) => log.recorded),
+      family: this.#family.recorded,
+      captions: this.#captions,
       faults: this.#faults.between(this.#fromMicros, nowMicros),
       marks: this.#marks,
       verdicts: isOver ? verdictsAtEnd(experiment) : verdictsSoFar(experiment),
       traceHash: isOver ? world.trace.hash : '',
     }
     this.#begin(nowMicros)
-    return film
+    return recording
   }
 
   #begin(atMicros: Micros): void {
@@ -166,17 +167,17 @@ export class Recorder {
     this.#windowEnd = (windows + 1) * this.#eventsInWindow
     this.#steps = []
     this.#marks = []
-    this.#places.clear()
+    this.#stepIndexes.clear()
     this.#messages.begin()
     for (const node of this.#nodes) node.begin(atMicros)
     this.#family.begin(atMicros)
-    for (const [id, node] of this.experiment.world.alive()) this.#family.look(id, node, atMicros)
-    this.#told = []
-    this.#tell(atMicros)
+    for (const [id, node] of this.experiment.world.alive()) this.#family.observe(id, node, atMicros)
+    this.#captions = []
+    this.#updateCaption(atMicros)
   }
 
   /** Records what has happened since the last call: one step of one node, or a fault and its effects. */
-  #look(): void {
+  #observe(): void {
     const { trace, nowMicros } = this.experiment.world
     const events: TraceEvent[] = []
     for (; this.#seen < trace.length; this.#seen += 1) {
@@ -187,13 +188,14 @@ export class Recorder {
     if (events.some(({ kind }) => kind === 'fault')) this.#noteFaults()
     // If a node took several steps at once, all the changes are attributed to the last one.
     const last = new Map(events.map((event) => [event.node, event.event]))
-    for (const event of events) this.#film(event, last.get(event.node) === event.event)
+    for (const event of events) this.#recordStep(event, last.get(event.node) === event.event)
     for (const taken of this.#taken) this.#take(taken)
     this.#taken = []
     this.#contents.clear()
     this.#outputs.clear()
     const { length } = this.#nodes
-    if (length <= nodesPerSentence || this.#steps.length % length === 0) this.#tell(nowMicros)
+    if (length <= maxNodesForEveryCaption || this.#steps.length % length === 0)
+      this.#updateCaption(nowMicros)
   }
 
   #noteOutput(event: number, output: Output): void {
@@ -213,13 +215,13 @@ export class Recorder {
     for (const strike of this.#faults.note(faults.strikes)) this.#messages.reached(strike)
     if ([...this.#contents.values()].includes('heal for good')) this.#faults.endAll(nowMicros)
     this.#faultState = faultStateOf(world, this.#faults.isCut(nowMicros))
-    for (const node of this.#nodes) node.look(nowMicros)
+    for (const node of this.#nodes) node.observe(nowMicros)
   }
 
-  #film(traced: TraceEvent, isLast: boolean): void {
+  #recordStep(traced: TraceEvent, isLast: boolean): void {
     const { event, kind, timeMicros: atMicros } = traced
-    const place = this.#steps.length
-    this.#places.set(event, place)
+    const index = this.#steps.length
+    this.#stepIndexes.set(event, index)
     const content = this.#contents.get(event)
     if (kind === 'fault') {
       const title = this.#faults.titleOf(String(content))
@@ -228,7 +230,7 @@ export class Recorder {
         atMicros,
         node: undefined,
         title,
-        because: [],
+        causes: [],
         changes: [],
         received: undefined,
         sent: [],
@@ -240,19 +242,20 @@ export class Recorder {
     if (kind === 'crash' || kind === 'restart') this.#messages.wasDown(id, atMicros)
     const received =
       kind === 'deliver' ? this.#messages.receive(peer, id, content, atMicros) : undefined
-    const before = node.glance
-    const changes = isLast && kind !== 'reply' ? node.look(atMicros) : []
+    const before = node.summary
+    const changes = isLast && kind !== 'reply' ? node.observe(atMicros) : []
     const { node: state } = this.experiment.world.hostOf(id)
-    if (state && isLast) this.#family.look(id, state, atMicros)
+    if (state && isLast) this.#family.observe(id, state, atMicros)
     const outputs = this.#outputs.get(event) ?? []
-    const turn = turnOf(id, before, node.glance)
-    const title = turn?.text ?? outputTitle(id, outputs) ?? this.#titleOf(traced, content, received)
-    const because = this.#placesOf(this.#becauseOf(traced, turn !== undefined))
-    this.#steps.push({ event, atMicros, node: id, title, because, changes, received, sent: [] })
-    this.#support.stepped(id, event, node.glance)
-    this.#support.wrote(id, event, node.written)
-    const mark = { atMicros, node: id, period: hueOf(node.glance), step: place }
-    if (turn?.mark) this.#marks.push({ ...mark, kind: turn.mark, text: turn.text })
+    const change = roleChangeOf(id, before, node.summary)
+    const title =
+      change?.text ?? outputTitle(id, outputs) ?? this.#titleOf(traced, content, received)
+    const causes = this.#stepIndexesOf(this.#causesOf(traced, change !== undefined))
+    this.#steps.push({ event, atMicros, node: id, title, causes, changes, received, sent: [] })
+    this.#causes.stepped(id, event, node.summary)
+    this.#causes.wrote(id, event, node.written)
+    const mark = { atMicros, node: id, period: hueOf(node.summary), step: index }
+    if (change?.mark) this.#marks.push({ ...mark, kind: change.mark, text: change.text })
     if (kind === 'propose') this.#marks.push({ ...mark, kind: 'client', text: title })
     this.#markOutputs(mark, outputs)
   }
@@ -262,21 +265,21 @@ export class Recorder {
     const message =
       received === undefined
         ? event.kind === 'deliver' && this.#presentation.message(content).text
-        : this.#messages.filmed[received]?.glance.text
+        : this.#messages.recorded[received]?.summary.text
     return eventTitle(event, content, message || '', plan, world.options.clients)
   }
 
   /** The events that caused this one. A timeout has none, because it is caused by the absence of events. */
-  #becauseOf({ event, kind, node }: TraceEvent, isTurn: boolean): number[] {
+  #causesOf({ event, kind, node }: TraceEvent, isRoleChange: boolean): number[] {
     const sentIn = this.experiment.world.causes?.of(event) ?? noEvent
-    const wrote = kind === 'durable' ? this.#support.writingOf(node) : undefined
+    const wrote = kind === 'durable' ? this.#causes.writingOf(node) : undefined
     const direct = wrote ?? sentIn
-    return [...(direct === noEvent ? [] : [direct]), ...(isTurn ? this.#support.of(node) : [])]
+    return [...(direct === noEvent ? [] : [direct]), ...(isRoleChange ? this.#causes.of(node) : [])]
   }
 
   /** The step indexes of those events that are in this window. */
-  #placesOf(events: readonly number[]): number[] {
-    return events.flatMap((event) => this.#places.get(event) ?? [])
+  #stepIndexesOf(events: readonly number[]): number[] {
+    return events.flatMap((event) => this.#stepIndexes.get(event) ?? [])
   }
 
   #markOutputs(mark: Omit<RecordedMark, 'kind' | 'text'>, outputs: readonly Output[]): void {
@@ -296,18 +299,18 @@ export class Recorder {
   }
 
   #take(taken: Taken): void {
-    const place = this.#messages.take(taken)
-    if (place === undefined) return
-    const step = this.#places.get(taken.sentIn)
-    if (step !== undefined) this.#steps[step]?.sent.push(place)
+    const index = this.#messages.take(taken)
+    if (index === undefined) return
+    const step = this.#stepIndexes.get(taken.sentIn)
+    if (step !== undefined) this.#steps[step]?.sent.push(index)
   }
 
-  #tell(atMicros: Micros): void {
-    const told = this.#presentation.caption(this.experiment.world.alive(), this.#faultState)
-    const last = this.#told.at(-1)
-    if (last?.title === told.title && last.reason === told.reason) return
+  #updateCaption(atMicros: Micros): void {
+    const caption = this.#presentation.caption(this.experiment.world.alive(), this.#faultState)
+    const last = this.#captions.at(-1)
+    if (last?.title === caption.title && last.reason === caption.reason) return
     // Keep only the last of several changes at the same instant.
-    if (last?.atMicros === atMicros) this.#told.pop()
-    this.#told.push({ atMicros, title: told.title, reason: told.reason })
+    if (last?.atMicros === atMicros) this.#captions.pop()
+    this.#captions.push({ atMicros, title: caption.title, reason: caption.reason })
   }
 }

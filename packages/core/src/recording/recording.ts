@@ -31,11 +31,11 @@ export interface Recording {
   readonly steps: readonly RecordingStep[]
   readonly messages: readonly RecordedMessage[]
   /** One list for each node, which starts with its state at `fromMicros`. */
-  readonly glances: readonly (readonly RecordedNodeState[])[]
+  readonly nodeStates: readonly (readonly RecordedNodeState[])[]
   /** One list for each node; empty if the protocol has no log. */
   readonly logs: readonly (readonly RecordedLog[])[]
   readonly family: FamilyRecording
-  readonly told: readonly (Caption & { readonly atMicros: Micros })[]
+  readonly captions: readonly (Caption & { readonly atMicros: Micros })[]
   readonly faults: readonly FaultInterval[]
   readonly marks: readonly RecordedMark[]
   readonly verdicts: readonly RecordedVerdict[]
@@ -43,6 +43,7 @@ export interface Recording {
   readonly traceHash: string
 }
 
+/** The protocol that was recorded. */
 export interface RecordedProtocol {
   readonly name: string
   readonly title: string
@@ -64,7 +65,7 @@ export interface RecordingStep {
   /** A short description: `4 leads term 2`. */
   readonly title: string
   /** The indexes of the steps that caused it, the most direct cause first. */
-  readonly because: readonly number[]
+  readonly causes: readonly number[]
   readonly changes: readonly RecordedChange[]
   /** The index of the message that was delivered, if any. */
   readonly received: number | undefined
@@ -79,12 +80,13 @@ export interface RecordedChange {
   readonly after: string
 }
 
+/** A message between two nodes. */
 export interface RecordedMessage {
   readonly from: NodeId
   readonly to: NodeId
   /** The protocol's name for it: `appendEntries`. */
   readonly kind: string
-  readonly glance: MessageSummary
+  readonly summary: MessageSummary
   readonly sentMicros: Micros
   /** When it arrives or, if it is lost, when it would have arrived. */
   readonly arrivesMicros: Micros
@@ -93,16 +95,18 @@ export interface RecordedMessage {
   readonly name: string
 }
 
+/** A node's state from `atMicros` on. */
 export interface RecordedNodeState {
   readonly atMicros: Micros
   readonly condition: 'up' | 'down' | 'paused'
   /** Undefined while it is down. */
-  readonly glance: NodeSummary | undefined
+  readonly summary: NodeSummary | undefined
   /** The summary of the second copy, if the node runs as twins. */
   readonly twin?: NodeSummary | undefined
   /** When the timer named in its summary was set, and when it expires. */
   readonly timer: { readonly setMicros: Micros; readonly dueMicros: Micros } | undefined
-  readonly lies: string | undefined
+  /** Its Byzantine strategy, while one is active. */
+  readonly byzantineStrategy: string | undefined
 }
 
 /** A change of a log: entries up to `keep` stay, and `added` follow. */
@@ -114,6 +118,7 @@ export interface RecordedLog {
   readonly committedIndex: number
 }
 
+/** A fault, and when it was in effect. */
 export interface FaultInterval {
   /** As in the scenario: `partition:0,1|2,3,4@2.2s+3s`. */
   readonly spec: string
@@ -149,4 +154,25 @@ export interface RecordedVerdict {
   readonly events: readonly number[]
   /** When each of them happened. */
   readonly moments: readonly Micros[]
+}
+
+/** A recording with no nodes and no steps. */
+export const emptyRecording: Recording = {
+  protocol: { name: '', title: '', family: '', shape: 'none', attacks: [] },
+  scenario: undefined,
+  nodes: 0,
+  fromMicros: 0,
+  toMicros: 0,
+  isOver: true,
+  endMicros: 0,
+  steps: [],
+  messages: [],
+  nodeStates: [],
+  logs: [],
+  family: {},
+  captions: [],
+  faults: [],
+  marks: [],
+  verdicts: [],
+  traceHash: '',
 }

@@ -1,8 +1,8 @@
 import type { Plan } from '../experiments/index.ts'
 import type { Micros } from '../model/index.ts'
+import { FirstPass } from './first-pass.ts'
 import { defaultEventsInWindow, Recorder, type RecorderOptions } from './recorder.ts'
 import type { Recording } from './recording.ts'
-import { Survey } from './survey.ts'
 
 /** Roughly how many times faster a run is when it is not recorded. */
 const skippingSpeed = 8
@@ -12,7 +12,7 @@ const skippingSpeed = 8
  * window, and replays the run from the start to reach an earlier one.
  */
 export class SeekableRecording {
-  readonly survey: Survey
+  readonly firstPass: FirstPass
   readonly #plan: Plan
   readonly #eventsInWindow: number
   #recorder: Recorder | undefined
@@ -22,13 +22,13 @@ export class SeekableRecording {
   constructor(plan: Plan, { eventsInWindow = defaultEventsInWindow }: RecorderOptions = {}) {
     this.#plan = plan
     this.#eventsInWindow = eventsInWindow
-    this.survey = new Survey(plan, eventsInWindow)
+    this.firstPass = new FirstPass(plan, eventsInWindow)
   }
 
   /** The progress towards the window that contains this time, from 0 to 1. */
   shareDone(atMicros: Micros): number {
     const recordedMicros = this.#recorder?.experiment.world.nowMicros ?? 0
-    const doneMicros = Math.min(atMicros, this.survey.nowMicros) + recordedMicros
+    const doneMicros = Math.min(atMicros, this.firstPass.nowMicros) + recordedMicros
     return Math.min(1, doneMicros / Math.max(1, 2 * atMicros))
   }
 
@@ -39,9 +39,9 @@ export class SeekableRecording {
    * @returns the window, or undefined if more calls are needed
    */
   advance(atMicros: Micros, maxEvents: number): Recording | undefined {
-    const window = this.survey.windowAt(atMicros)
+    const window = this.firstPass.windowAt(atMicros)
     if (window === undefined) {
-      this.survey.advance(maxEvents * skippingSpeed)
+      this.firstPass.advance(maxEvents * skippingSpeed)
       return undefined
     }
     if (!this.#recorder || atMicros < this.#fromMicros) {
@@ -58,10 +58,10 @@ export class SeekableRecording {
       return undefined
     }
     if (!recorder.advance(maxEvents)) return undefined
-    const film = recorder.film()
-    this.#fromMicros = film.toMicros
-    if (film.isOver) this.rewind()
-    return film.isOver || atMicros < film.toMicros ? film : undefined
+    const recording = recorder.takeWindow()
+    this.#fromMicros = recording.toMicros
+    if (recording.isOver) this.rewind()
+    return recording.isOver || atMicros < recording.toMicros ? recording : undefined
   }
 
   /** Frees the run's memory. The next request replays it from the start. */

@@ -21,24 +21,27 @@ const presentation: Presentation<FirstCome> = {
   caption: () => ({ title: 'Node 0 chooses.', reason: 'All others ask it.' }),
 }
 
-function filmed(protocol: ProtocolDeclaration<FirstCome>) {
+function recordRun(protocol: ProtocolDeclaration<FirstCome>) {
   const recorder = new Recorder(planOf({ protocol: defineProtocol(protocol), seed: 1 }))
   while (!recorder.advance(1_000));
-  return recorder.film()
+  return recorder.takeWindow()
 }
 
 test('a user’s protocol is recorded with its presentation', () => {
-  const film = filmed({ ...declaration, presentation })
-  expect(film.glances[1]?.at(-1)?.glance).toEqual({ standing: 'decided', role: 'knows it' })
-  expect(film.told).toEqual([
+  const recording = recordRun({ ...declaration, presentation })
+  expect(recording.nodeStates[1]?.at(-1)?.summary).toEqual({
+    standing: 'decided',
+    role: 'knows it',
+  })
+  expect(recording.captions).toEqual([
     { atMicros: 0, title: 'Node 0 chooses.', reason: 'All others ask it.' },
   ])
-  expect(film.messages[0]?.glance.text).toBe('asks node 0')
+  expect(recording.messages[0]?.summary.text).toBe('asks node 0')
 })
 
 test('a protocol without a presentation is recorded by its roles', () => {
-  const film = filmed({ ...declaration, name: 'first-come-plain' })
-  expect(film.glances[1]?.at(-1)?.glance).toEqual({ standing: 'follows', role: 'node' })
-  expect(film.told[0]?.title).toBe('3 nodes are up.')
-  expect(film.family.votes).toBeUndefined()
+  const recording = recordRun({ ...declaration, name: 'first-come-plain' })
+  expect(recording.nodeStates[1]?.at(-1)?.summary).toEqual({ standing: 'follows', role: 'node' })
+  expect(recording.captions[0]?.title).toBe('3 nodes are up.')
+  expect(recording.family.votes).toBeUndefined()
 })

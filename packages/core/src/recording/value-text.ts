@@ -6,7 +6,7 @@ import type { Type } from '../model/schema/type.ts'
 /** A longer list is shown by its length alone. */
 const maxElements = 12
 /** A larger value is shown by its size alone. */
-const mostBytes = 1_000
+const maxBytes = 1_000
 const maxText = 60
 
 /** The value of a node's field as short text: `3`, `none`, `2 3 4`, `5 entries`. */
@@ -20,12 +20,12 @@ export function valueText(type: Type<unknown>, value: unknown): string {
   if (value instanceof Set) return listText(value.size, value)
   if (value instanceof Map) return sizeText(value.size)
   const size = type.size(value)
-  return size > mostBytes ? `${size} bytes` : shortened(viewText(type.view(value)))
+  return size > maxBytes ? `${size} bytes` : shortened(viewText(type.view(value)))
 }
 
 function bytesText(bytes: Uint8Array): string {
   if (bytes.length === 0) return 'none'
-  return bytes.length > mostBytes ? `${bytes.length} bytes` : hexText(toHex(bytes))
+  return bytes.length > maxBytes ? `${bytes.length} bytes` : hexText(toHex(bytes))
 }
 
 /** Numbers are shown as they are: most are nodes, or a number for each node. */

@@ -3,30 +3,30 @@ import type { RecordedVotes } from './family-recording.ts'
 
 /** Records the votes that one node receives. Unchanged phases share one object, to save memory. */
 export class VoteRecorder {
-  filmed: RecordedVotes[] = []
+  recorded: RecordedVotes[] = []
   /** The latest votes on each subject, with their JSON for comparison. */
   readonly #known = new Map<number, { readonly text: string; readonly votes: VotesSummary }>()
 
   /** Starts a new window with the votes received so far. */
   begin(atMicros: Micros): void {
-    this.filmed = [...this.#known.values()].map(({ votes }) => ({ atMicros, votes }))
+    this.recorded = [...this.#known.values()].map(({ votes }) => ({ atMicros, votes }))
   }
 
-  look(glances: readonly VotesSummary[], atMicros: Micros): void {
-    for (const glance of glances) this.#note(glance, atMicros)
+  observe(summaries: readonly VotesSummary[], atMicros: Micros): void {
+    for (const summary of summaries) this.#note(summary, atMicros)
     // Forget the decisions that the node no longer reports.
-    const oldest = glances[0]?.subject.number ?? 0
+    const oldest = summaries[0]?.subject.number ?? 0
     for (const number of this.#known.keys()) if (number < oldest) this.#known.delete(number)
   }
 
-  #note(glance: VotesSummary, atMicros: Micros): void {
-    const { number } = glance.subject
-    const text = JSON.stringify(glance)
+  #note(summary: VotesSummary, atMicros: Micros): void {
+    const { number } = summary.subject
+    const text = JSON.stringify(summary)
     const known = this.#known.get(number)
     if (known?.text === text) return
-    const votes = known ? merged(known.votes, glance) : glance
+    const votes = known ? merged(known.votes, summary) : summary
     this.#known.set(number, { text, votes })
-    this.filmed.push({ atMicros, votes })
+    this.recorded.push({ atMicros, votes })
   }
 }
 

@@ -1,17 +1,17 @@
-import { catalogue } from '../page/catalogue.ts'
-import { HandBar } from '../page/hand/hand-bar.tsx'
-import { UndoRedo } from '../page/hand/struck.tsx'
+import { ActionBar } from '../page/action-bar.tsx'
+import { UndoRedo } from '../page/fault-list.tsx'
 import { Moment } from '../page/moment.tsx'
 import { Ring } from '../page/network/ring.tsx'
-import { type PageAddress, writeAddress } from '../page/page-address.ts'
-import { withSetting } from '../page/scenario/changed-settings.ts'
 import { ProtocolWord, WorldWords } from '../page/scenario/sentence.tsx'
 import { Scrubber } from '../page/scrubber.tsx'
 import { Top } from '../page/top.tsx'
 import { Transport } from '../page/transport.tsx'
-import { useOwned } from '../page/use-owned.ts'
 import { useShortcuts } from '../page/use-shortcuts.ts'
-import { isNarrow } from '../page/viewport.ts'
+import { withSetting } from '../setting-texts.ts'
+import { catalogue } from '../state/catalogue.ts'
+import { type PageAddress, writeAddress } from '../state/page-address.ts'
+import { useOwned } from '../ui/use-owned.ts'
+import { isNarrow } from '../ui/viewport.ts'
 import './compare.css'
 import { comparedIn, firstComparison, maxCompared, minCompared } from './compared-settings.ts'
 import { type Column, Comparison } from './comparison.ts'
@@ -40,7 +40,7 @@ export default function CompareScreen({ address }: { readonly address: PageAddre
 
 function SideBySide({ address }: { readonly address: PageAddress }) {
   const comparison = useOwned(() => new Comparison(address))
-  const { edits, player, hand } = comparison
+  const { edits, player, injector } = comparison
   const columns = comparison.columns.value
   const names = columns.map(({ protocol }) => protocol)
   const next = ['raft', 'pbft', 'nakamoto', 'hotstuff'].find((name) => !names.includes(name))
@@ -64,8 +64,8 @@ function SideBySide({ address }: { readonly address: PageAddress }) {
       <main class="compare">
         {isNarrow.value && sentence}
         <div class="compared">
-          {columns.map((column, place) => (
-            <OneProtocol key={column.run} comparison={comparison} column={column} place={place} />
+          {columns.map((column, index) => (
+            <OneProtocol key={column.run} comparison={comparison} column={column} index={index} />
           ))}
         </div>
         <div class="totals">
@@ -77,7 +77,7 @@ function SideBySide({ address }: { readonly address: PageAddress }) {
         <div class="controls shared">
           <Transport player={player} />
           <div class="heading">
-            <HandBar hand={hand} prompt="Pick a node. A fault applies to every run." />
+            <ActionBar injector={injector} prompt="Pick a node. A fault applies to every run." />
             <UndoRedo edits={edits} />
           </div>
         </div>
@@ -94,26 +94,26 @@ function compare({ edits }: Comparison, names: readonly string[]): void {
 function OneProtocol({
   comparison,
   column,
-  place,
+  index,
 }: {
   readonly comparison: Comparison
   readonly column: Column
-  readonly place: number
+  readonly index: number
 }) {
   const { protocol, run, settings } = column
   const names = comparedIn(comparison.edits.settings.value)
   const refusal = run.refusal.value
   return (
     <section
-      aria-label={`Run ${place + 1}`}
+      aria-label={`Run ${index + 1}`}
       aria-busy={!refusal && (run.isBusy.value || !run.outcome.value)}
     >
       <div class="heading">
         <div class="name">
           <ProtocolWord
-            name={`Protocol ${place + 1}`}
+            name={`Protocol ${index + 1}`}
             value={protocol}
-            onChoose={(chosen) => compare(comparison, names.with(place, chosen))}
+            onChoose={(chosen) => compare(comparison, names.with(index, chosen))}
           />
         </div>
         <button
@@ -127,7 +127,7 @@ function OneProtocol({
           <button
             type="button"
             class="link"
-            onClick={() => compare(comparison, names.toSpliced(place, 1))}
+            onClick={() => compare(comparison, names.toSpliced(index, 1))}
           >
             Remove
           </button>
@@ -140,7 +140,7 @@ function OneProtocol({
       ) : (
         <>
           <Moment player={run.player} />
-          <Ring player={run.player} hand={comparison.hand} />
+          <Ring player={run.player} injector={comparison.injector} />
           <Scrubber player={comparison.player} shown={run.player} />
         </>
       )}

@@ -1,7 +1,6 @@
 import type { RecordedProtocol } from '@quorate/core/recording'
-import { calmSettings } from '../page/scenario/calm-settings.ts'
-import { withSetting } from '../page/scenario/changed-settings.ts'
-import { type Setting, settingsOf, textOf } from '../setting-texts.ts'
+import { lightLoadSettings } from '../page/scenario/light-load.ts'
+import { type Setting, settingsOf, textOf, withSetting } from '../setting-texts.ts'
 
 export const minCompared = 2
 export const maxCompared = 4
@@ -29,7 +28,8 @@ export function settingsFor(
   common: readonly Setting[],
 ): Setting[] {
   // With its default block interval, a chain would mine no block in the few seconds that the others need.
-  const own = shape === 'chain' ? settingsOf('param=targetSpacingSeconds=1') : calmSettings(shape)
+  const own =
+    shape === 'chain' ? settingsOf('param=targetSpacingSeconds=1') : lightLoadSettings(shape)
   return [
     ['protocol', protocol],
     ...withDefaults(withSetting(common, 'compare', ''), own),

@@ -1,13 +1,13 @@
 import { batch, effect, signal, untracked } from '@preact/signals'
 import { greatestOf, leastOf } from '@quorate/core/model'
 import { emptyRecording, type Recording } from '@quorate/core/recording'
-import { listedProtocol } from '../page/catalogue.ts'
-import { Edits } from '../page/edits.ts'
-import { Hand } from '../page/hand/hand.ts'
-import { type PageAddress, rememberAddress } from '../page/page-address.ts'
-import { Player } from '../page/player.ts'
-import { Run } from '../page/run.ts'
 import type { Setting } from '../setting-texts.ts'
+import { listedProtocol } from '../state/catalogue.ts'
+import { Edits } from '../state/edits.ts'
+import { FaultInjector } from '../state/fault-injector.ts'
+import { type PageAddress, rememberAddress } from '../state/page-address.ts'
+import { Player } from '../state/player.ts'
+import { Run } from '../state/run.ts'
 import { comparedIn, maxCompared, settingsFor, withDefaultWorld } from './compared-settings.ts'
 
 export interface Column {
@@ -25,7 +25,7 @@ export class Comparison {
   readonly player = new Player()
   readonly columns = signal<readonly Column[]>([])
   readonly edits: Edits
-  readonly hand: Hand
+  readonly injector: FaultInjector
   private readonly stops: readonly (() => void)[]
 
   constructor(address: PageAddress) {
@@ -35,7 +35,7 @@ export class Comparison {
       rememberAddress(changed)
       batch(() => this.start(changed))
     })
-    this.hand = new Hand(this.edits)
+    this.injector = new FaultInjector(this.edits)
     this.start({ ...address, settings })
     this.stops = [
       effect(() => {
@@ -63,8 +63,8 @@ export class Comparison {
     for (const { run } of before.slice(protocols.length)) run.close()
     this.player.pause()
     this.player.cursorMicros.value = atMicros
-    this.columns.value = protocols.map((protocol, place) => {
-      const run = before[place]?.run ?? new Run(new Player(this.player), maxCompared)
+    this.columns.value = protocols.map((protocol, index) => {
+      const run = before[index]?.run ?? new Run(new Player(this.player), maxCompared)
       const settings = settingsFor(
         protocol,
         listedProtocol(protocol)?.shape ?? 'none',
@@ -78,14 +78,14 @@ export class Comparison {
 
 /** The interval that all current windows cover, with the steps of all runs. */
 function merged(players: readonly Player[]): Recording {
-  const films = players.map(({ film }) => film.value)
-  const open = films.filter(({ isOver }) => !isOver)
-  const longest = films.reduce((one, other) => (other.endMicros > one.endMicros ? other : one))
+  const recordings = players.map(({ recording }) => recording.value)
+  const open = recordings.filter(({ isOver }) => !isOver)
+  const longest = recordings.reduce((one, other) => (other.endMicros > one.endMicros ? other : one))
   const endMicros = greatestOf(players.map((player) => player.endMicros.value))
-  const fromMicros = greatestOf(films.map((film) => film.fromMicros))
-  const toMicros = leastOf([endMicros, ...open.map((film) => film.toMicros)])
-  const steps = films
-    .flatMap((film) => film.steps)
+  const fromMicros = greatestOf(recordings.map((recording) => recording.fromMicros))
+  const toMicros = leastOf([endMicros, ...open.map((recording) => recording.toMicros)])
+  const steps = recordings
+    .flatMap((recording) => recording.steps)
     .filter(({ atMicros }) => fromMicros <= atMicros && atMicros <= toMicros)
     .sort((one, other) => one.atMicros - other.atMicros)
     .map((step, event) => ({ ...step, event }))

@@ -2,12 +2,12 @@ import type { Outcome } from '@quorate/core/recording'
 import { useLayoutEffect, useRef } from 'preact/hooks'
 import Plot from 'uplot'
 import 'uplot/dist/uPlot.min.css'
-import { latestAt } from '../families/reel.ts'
-import { toneOf } from '../page/period-tone.ts'
+import { latestAt } from '../families/playback.ts'
 import { titleOf } from '../page/scenario/sentence.tsx'
-import type { Inks } from '../page/time/inks.ts'
-import { useInks } from '../page/time/use-inks.ts'
-import { useSize } from '../page/time/use-size.ts'
+import type { Palette } from '../ui/palette.ts'
+import { usePalette } from '../ui/palette.ts'
+import { toneOf } from '../ui/period-tone.ts'
+import { useSize } from '../ui/use-size.ts'
 import type { Column } from './comparison.ts'
 
 /** The lines differ in more than colour. */
@@ -17,12 +17,12 @@ const dashes = [[], [7, 3], [2, 2], [9, 3, 2, 3]]
 export function Growth({ columns }: { readonly columns: readonly Column[] }) {
   const frame = useRef<HTMLDivElement>(null)
   const size = useSize(frame)
-  const inks = useInks()
+  const palette = usePalette()
   const growths = columns.map(({ run }) => run.outcome.value?.growth ?? [])
   useLayoutEffect(() => {
     if (!frame.current || size.width === 0) return undefined
     const plot = new Plot(
-      { ...size, ...optionsOf(growths.length, inks) },
+      { ...size, ...optionsOf(growths.length, palette) },
       dataOf(growths),
       frame.current,
     )
@@ -32,10 +32,10 @@ export function Growth({ columns }: { readonly columns: readonly Column[] }) {
     <section class="growth" aria-labelledby="growth-title">
       <div class="heading">
         <h2 id="growth-title">Decisions so far</h2>
-        {columns.map(({ protocol, run }, place) => (
-          <p key={run} class={`key ${toneOf(place + 1)}`}>
+        {columns.map(({ protocol, run }, index) => (
+          <p key={run} class={`key ${toneOf(index + 1)}`}>
             <svg aria-hidden="true" width="22" height="8">
-              <path d="M0 4h22" stroke-dasharray={dashes[place]?.join(' ')} />
+              <path d="M0 4h22" stroke-dasharray={dashes[index]?.join(' ')} />
             </svg>{' '}
             {titleOf(protocol)}
           </p>
@@ -61,11 +61,11 @@ function dataOf(growths: readonly Outcome['growth'][]): Plot.AlignedData {
   ]
 }
 
-function optionsOf(lines: number, inks: Inks): Omit<Plot.Options, 'width' | 'height'> {
+function optionsOf(lines: number, palette: Palette): Omit<Plot.Options, 'width' | 'height'> {
   const axis = {
-    stroke: inks['ink-3'],
+    stroke: palette['ink-3'],
     ticks: { show: false },
-    grid: { stroke: inks.rule, width: 1 },
+    grid: { stroke: palette.rule, width: 1 },
   }
   const paths = Plot.paths.stepped?.({ align: 1 })
   return {
@@ -83,8 +83,8 @@ function optionsOf(lines: number, inks: Inks): Omit<Plot.Options, 'width' | 'hei
     ],
     series: [
       {},
-      ...dashes.slice(0, lines).map((dash, place) => ({
-        stroke: inks[toneOf(place + 1)],
+      ...dashes.slice(0, lines).map((dash, index) => ({
+        stroke: palette[toneOf(index + 1)],
         width: 2,
         dash: dash.map((length) => length * devicePixelRatio),
         points: { show: false },

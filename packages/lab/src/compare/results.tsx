@@ -1,13 +1,14 @@
 import { type RunReport, rounded, whole } from '@quorate/core/experiments'
 import { titleOf } from '../page/scenario/sentence.tsx'
-import { VerdictMark } from '../page/verdict-mark.tsx'
+import { VerdictMark } from '../ui/verdict-mark.tsx'
 import type { Column } from './comparison.ts'
 
 const figures: { readonly [title: string]: (report: RunReport) => string } = {
   decisions: ({ metrics, chain }) => `${whole(metrics.decisions)}${chain ? ' blocks' : ''}`,
   'messages per decision': ({ metrics: { messagesPerDecision: each } }) =>
     each === null ? '–' : rounded(each),
-  'median latency': ({ metrics: { latencyMs } }) => (latencyMs ? `${rounded(latencyMs.p50)} ms` : '–'),
+  'median latency': ({ metrics: { latencyMs } }) =>
+    latencyMs ? `${rounded(latencyMs.p50)} ms` : '–',
   'maximum latency': ({ metrics: { latencyMs } }) =>
     latencyMs ? `${rounded(latencyMs.max)} ms` : '–',
 }
@@ -30,8 +31,8 @@ export function Results({ columns }: { readonly columns: readonly Column[] }) {
       <tbody>
         <tr>
           <th scope="row">verdict</th>
-          {reports.map((report, place) => (
-            <td key={place} title={report?.because}>
+          {reports.map((report, index) => (
+            <td key={index} title={report?.because}>
               {report && <VerdictMark status={report.verdict} />} {report?.verdict}
             </td>
           ))}
@@ -39,8 +40,8 @@ export function Results({ columns }: { readonly columns: readonly Column[] }) {
         {Object.entries(figures).map(([title, textOf]) => (
           <tr key={title}>
             <th scope="row">{title}</th>
-            {reports.map((report, place) => (
-              <td key={place}>{report && textOf(report)}</td>
+            {reports.map((report, index) => (
+              <td key={index}>{report && textOf(report)}</td>
             ))}
           </tr>
         ))}

@@ -1,7 +1,7 @@
 import type { Recording } from '@quorate/core/recording'
 import type { ComponentType } from 'preact'
-import { lazy } from '../page/lazy.tsx'
-import type { FamilyProps } from './reel.ts'
+import { lazy } from '../ui/lazy.tsx'
+import type { FamilyProps } from './playback.ts'
 
 /** The views that are specific to one family of protocols. Each is downloaded on demand. */
 export interface Family {
@@ -22,7 +22,10 @@ const votesWithByzantineNodes: Family = {
 
 const ballots: Family = { title: 'Ballots', View: lazy(() => import('./ballots/ballots-view.tsx')) }
 
-const hearsay: Family = { title: 'Orders', View: lazy(() => import('./hearsay/hearsay-view.tsx')) }
+const relayedOrders: Family = {
+  title: 'Orders',
+  View: lazy(() => import('./relayed-orders/relayed-orders-view.tsx')),
+}
 
 const chain: Family = {
   title: 'Blocks',
@@ -37,12 +40,14 @@ const history: Family = {
 }
 
 /** The family that a recording has data for; undefined if the network and the logs are enough. */
-export function familyOf({ family, glances }: Recording): Family | undefined {
+export function familyOf({ family, nodeStates }: Recording): Family | undefined {
   if (family?.votes) {
-    return glances.some((list) => list.at(-1)?.lies !== undefined) ? votesWithByzantineNodes : votes
+    return nodeStates.some((list) => list.at(-1)?.byzantineStrategy !== undefined)
+      ? votesWithByzantineNodes
+      : votes
   }
   if (family.history) return history
   if (family?.ballots) return ballots
-  if (family?.hearsay) return hearsay
+  if (family?.relayedOrders) return relayedOrders
   return family?.chain ? chain : undefined
 }

@@ -1,11 +1,10 @@
 import { useState } from 'preact/hooks'
-import { type PageAddress, rememberAddress } from '../page/page-address.ts'
 import { RunViews } from '../page/run-views.tsx'
-import { withSetting } from '../page/scenario/changed-settings.ts'
-import { Session } from '../page/session.ts'
 import { Top } from '../page/top.tsx'
-import { useOwned } from '../page/use-owned.ts'
-import { settingsOf, textOf } from '../setting-texts.ts'
+import { settingsOf, textOf, withSetting } from '../setting-texts.ts'
+import { type PageAddress, rememberAddress } from '../state/page-address.ts'
+import { Session } from '../state/session.ts'
+import { useOwned } from '../ui/use-owned.ts'
 import { type Challenge, challenges, judged } from './challenges.ts'
 import { Contents } from './contents.tsx'
 
@@ -33,7 +32,7 @@ function Attempt({
     settings: [['challenge', name], ...settings],
     atMicros,
   })
-  const { run, edits, hand } = useOwned(() => {
+  const { run, edits, injector } = useOwned(() => {
     const settings = withSetting(address.settings, 'challenge', '')
     return new Session(settings.length > 0 ? { ...address, settings } : start, (changed) =>
       rememberAddress(named(changed)),
@@ -53,7 +52,7 @@ function Attempt({
           Challenge {challenges.indexOf(challenge) + 1} of {challenges.length}: <b>{title}</b>
         </p>
       </Top>
-      <RunViews run={run} hand={hand}>
+      <RunViews run={run} injector={injector}>
         <section
           class={text === moral ? 'note-row task solved' : 'note-row task'}
           aria-label="Challenge"

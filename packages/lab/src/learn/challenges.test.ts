@@ -24,7 +24,7 @@ test('Paxos stays undecided if a few accepts are dropped; to crash it is against
   for (let drops = 0; drops < 8 && attempt(undecided, moves) === 'open'; drops += 1) {
     const recorder = new Recorder(planOf(scenarioOf(settingsOf(undecided.scenario + moves))))
     recorder.advance(Number.POSITIVE_INFINITY)
-    const { marks, messages } = recorder.film()
+    const { marks, messages } = recorder.takeWindow()
     const decidedMicros = marks.find(({ kind }) => kind === 'decided')?.atMicros ?? 0
     const accept = messages.findLast(
       ({ kind, lost, arrivesMicros }) =>

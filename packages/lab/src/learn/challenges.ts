@@ -31,6 +31,7 @@ export const challenges: readonly Challenge[] = [
     isWon: ({ metrics }) => metrics.decisions === 0,
   },
   {
+    // oxlint-disable-next-line vocabulary/no-retired-words -- an address
     name: 'liars',
     title: 'Break agreement with f + 1 Byzantine nodes',
     task: 'Four PBFT replicas tolerate one Byzantine fault. Make two honest replicas commit different requests.',
@@ -48,7 +49,8 @@ export const challenges: readonly Challenge[] = [
     title: 'Double spend with 30% of the hash power',
     task: 'Node 0 mines in secret. Help it undo a payment that has three confirmations. You may partition the network or reseed the run.',
     hint: 'The curve under the blocks gives the attacker’s odds. Press “reseed” until the attack succeeds.',
-    moral: 'A minority can win by chance. More confirmations make that less likely, but never impossible.',
+    moral:
+      'A minority can win by chance. More confirmations make that less likely, but never impossible.',
     scenario:
       'protocol=nakamoto&nodes=4&network=lan&seed=3&byzantine=0=double-spend&hash-power=30,30,20,20&param=attackConfirmations=3&param=confirmations=3&workload=payments&clients=4&until=30',
     startSeconds: 40,

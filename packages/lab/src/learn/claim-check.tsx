@@ -1,7 +1,8 @@
 import { useState } from 'preact/hooks'
 import { useTask } from '../page/use-task.ts'
-import { VerdictMark } from '../page/verdict-mark.tsx'
-import type { Check, Claim } from './lesson.ts'
+import { VerdictMark } from '../ui/verdict-mark.tsx'
+import type { Check } from '../worker/check-claim.ts'
+import type { Claim } from './lesson.ts'
 
 /** What a lesson claims. The reader can have the checkers confirm it, in the browser. */
 export function ClaimCheck({ claim }: { readonly claim: Claim }) {

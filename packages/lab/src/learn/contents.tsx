@@ -20,11 +20,11 @@ export function Contents({ missing }: { readonly missing: string | undefined }) 
           prediction. A real run gives the answer.
         </p>
         <ol>
-          {lessons.map(({ name, subject, title }, place) => (
+          {lessons.map(({ name, subject, title }, index) => (
             <li key={name}>
               <a href={`#learn=${name}`}>
                 <small>
-                  {place + 1} · {subject}
+                  {index + 1} · {subject}
                 </small>{' '}
                 <b>{title}</b>
               </a>

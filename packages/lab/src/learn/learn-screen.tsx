@@ -1,13 +1,13 @@
 import { Footer } from '../page/footer.tsx'
-import { type PageAddress, writeAddress } from '../page/page-address.ts'
 import { diagramTabs } from '../page/run-views.tsx'
 import { Scene } from '../page/scene.tsx'
-import { Session } from '../page/session.ts'
-import { Tabs } from '../page/tabs.tsx'
 import { Top } from '../page/top.tsx'
-import { useOwned } from '../page/use-owned.ts'
 import { useShortcuts } from '../page/use-shortcuts.ts'
 import { settingsOf, textOf } from '../setting-texts.ts'
+import { type PageAddress, writeAddress } from '../state/page-address.ts'
+import { Session } from '../state/session.ts'
+import { Tabs } from '../ui/tabs.tsx'
+import { useOwned } from '../ui/use-owned.ts'
 import { ClaimCheck } from './claim-check.tsx'
 import { Contents } from './contents.tsx'
 import type { Lesson } from './lesson.ts'
@@ -42,7 +42,7 @@ function LessonPage({ lesson }: { readonly lesson: Lesson }) {
   const showAnswer = async () => {
     // The question is about the original scene, so discard the reader's changes.
     reset()
-    await run.filmed()
+    await run.windowReady()
     run.player.playTo(
       Math.min(Math.round(scene.answerSeconds * 1e6), run.player.endMicros.peek()),
       5,
@@ -80,14 +80,14 @@ function LessonPage({ lesson }: { readonly lesson: Lesson }) {
 function Numbers({ lesson }: { readonly lesson: Lesson }) {
   return (
     <nav class="numbers" aria-label="Lessons">
-      {lessons.map(({ name, subject }, place) => (
+      {lessons.map(({ name, subject }, index) => (
         <a
           key={name}
           href={`#learn=${name}`}
           title={subject}
           aria-current={name === lesson.name ? 'page' : undefined}
         >
-          {place + 1}
+          {index + 1}
         </a>
       ))}
     </nav>
@@ -95,7 +95,7 @@ function Numbers({ lesson }: { readonly lesson: Lesson }) {
 }
 
 function Stage({
-  session: { run, edits, hand },
+  session: { run, edits, injector },
   onReset,
 }: {
   readonly session: Session
@@ -127,7 +127,7 @@ function Stage({
           <Tabs
             label="Views"
             tabs={[
-              { title: 'Network', panel: <Scene player={player} hand={hand} /> },
+              { title: 'Network', panel: <Scene player={player} injector={injector} /> },
               ...diagramTabs(player),
             ]}
           />

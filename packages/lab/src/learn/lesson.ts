@@ -1,3 +1,5 @@
+import type { Check } from '../worker/check-claim.ts'
+
 /**
  * A lesson: one idea, a question that a real run answers, and a claim that the checkers confirm. In its
  * texts, `*x*` marks emphasis and `` `x` `` marks code.
@@ -43,23 +45,3 @@ export interface Claim {
   readonly text: string
   readonly checks: readonly Check[]
 }
-
-export type Check =
-  /** Model-checks one of a protocol's worlds, and expects no violation. */
-  | {
-      readonly kind: 'every-order'
-      readonly protocol: string
-      /** One of the protocol's own worlds. */
-      readonly world: string
-      /** What was tried, in a sentence. */
-      readonly text: string
-    }
-  /** Simulates one run, and expects this verdict. */
-  | {
-      readonly kind: 'run'
-      readonly scenario: string
-      readonly verdict: 'held' | 'violated' | 'inconclusive'
-      /** The property that is violated, or cannot be shown. */
-      readonly property?: string
-      readonly text: string
-    }

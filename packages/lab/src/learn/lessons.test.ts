@@ -3,41 +3,41 @@ import { planOf } from '@quorate/core/experiments'
 import { Recorder, type Recording } from '@quorate/core/recording'
 import { describe, expect, test } from 'vitest'
 import { scenarioOf, settingsOf } from '../scenario-address.ts'
-import { checked } from './checked.ts'
+import { checkClaim } from '../worker/check-claim.ts'
 import type { Scene } from './lesson.ts'
 import { lessons } from './lessons.ts'
 
 const guide = new URL('../../../../docs/', import.meta.url)
 
-function filmOf({ scenario }: Scene): Recording {
+function recordingOf({ scenario }: Scene): Recording {
   const recorder = new Recorder(planOf(scenarioOf(settingsOf(scenario))), {
     eventsInWindow: Number.POSITIVE_INFINITY,
   })
   recorder.advance(Number.POSITIVE_INFINITY)
-  return recorder.film()
+  return recorder.takeWindow()
 }
 
 /** The state of a scene at one time. */
 class Moment {
-  readonly film: Recording
+  readonly recording: Recording
   readonly micros: number
 
-  constructor(film: Recording, seconds: number) {
-    this.film = film
+  constructor(recording: Recording, seconds: number) {
+    this.recording = recording
     this.micros = seconds * 1_000_000
   }
 
   /** The latest value of a node's field, as text. */
   field(node: number, name: string): string | undefined {
-    return this.film.steps
+    return this.recording.steps
       .filter((step) => step.node === node && step.atMicros <= this.micros)
       .flatMap(({ changes }) => changes)
       .findLast(({ field }) => field === name)?.after
   }
 
   get leaders(): number[] {
-    return this.film.glances.flatMap((list, node) => {
-      const last = list.findLast(({ atMicros }) => atMicros <= this.micros)?.glance
+    return this.recording.nodeStates.flatMap((list, node) => {
+      const last = list.findLast(({ atMicros }) => atMicros <= this.micros)?.summary
       return last?.standing === 'leads' ? [node] : []
     })
   }
@@ -47,7 +47,7 @@ class Moment {
   }
 
   marks(kind: string): string[] {
-    return this.film.marks
+    return this.recording.marks
       .filter((mark) => mark.kind === kind && mark.atMicros <= this.micros)
       .map(({ text }) => text)
   }
@@ -55,7 +55,7 @@ class Moment {
   /** The log of this node, as it is drawn. */
   log(node: number): string[] {
     let cells: string[] = []
-    for (const { atMicros, firstIndex, keep, added } of this.film.logs[node] ?? [])
+    for (const { atMicros, firstIndex, keep, added } of this.recording.logs[node] ?? [])
       if (atMicros <= this.micros)
         cells = [
           ...cells.slice(0, keep - firstIndex + 1),
@@ -75,11 +75,11 @@ const shown: { readonly [lesson: string]: (asked: Moment, then: Moment) => void 
       [0, 1, 2, 3, 4].map((node) => moment.field(node, 'suspects'))
     expect(new Set(suspects(asked).flatMap((text = '') => text.match(/\d/g) ?? [])).size).toBe(5)
     expect(suspects(then)).toEqual(Array(5).fill('none'))
-    expect(then.film.glances.flat().every(({ condition }) => condition === 'up')).toBe(true)
+    expect(then.recording.nodeStates.flat().every(({ condition }) => condition === 'up')).toBe(true)
   },
   'no-end'(_, then) {
     expect(then.decisions).toEqual([])
-    expect(then.film.messages.filter(({ lost }) => lost)).toEqual([])
+    expect(then.recording.messages.filter(({ lost }) => lost)).toEqual([])
   },
   paxos(asked, then) {
     expect(asked.decisions).toEqual(['3 decides value 0', '4 decides value 0'])
@@ -114,7 +114,7 @@ const shown: { readonly [lesson: string]: (asked: Moment, then: Moment) => void 
     expect(then.decisions).toContain('0 decides attack')
   },
   'bad-weather'(asked, then) {
-    const first = then.film.marks.find(({ kind }) => kind === 'decided')
+    const first = then.recording.marks.find(({ kind }) => kind === 'decided')
     expect(asked.decisions).toEqual([])
     expect(first?.atMicros).toBeGreaterThan(5_000_000)
     expect(new Set(then.decisions.map((text) => text.slice(1)))).toEqual(
@@ -127,14 +127,14 @@ const shown: { readonly [lesson: string]: (asked: Moment, then: Moment) => void 
   },
   hotstuff(asked, then) {
     expect(asked.leaders).toEqual([1])
-    const votes = then.film.messages.filter(
+    const votes = then.recording.messages.filter(
       ({ kind, sentMicros }) => kind === 'vote' && sentMicros < then.micros - 2_000,
     )
     expect(new Set(votes.map(({ to }) => to))).toEqual(new Set([2]))
   },
   nakamoto(asked, then) {
     expect(asked.marks('block')).toContain('3 finds block 10')
-    const undone = then.film.verdicts.find(({ status }) => status === 'violated')
+    const undone = then.recording.verdicts.find(({ status }) => status === 'violated')
     expect(undone?.atMicros).toBeGreaterThan(asked.micros)
   },
 }
@@ -146,14 +146,17 @@ test('there are twelve lessons, each with its own name', () => {
 
 describe.for(lessons)('the lesson $name', ({ name, scene, question, claim, page }) => {
   test('tells what its scene shows', () => {
-    const film = filmOf(scene)
+    const recording = recordingOf(scene)
     expect(scene.askSeconds).toBeLessThan(scene.answerSeconds)
-    expect(scene.askSeconds * 1_000_000).toBeLessThan(film.toMicros)
-    shown[name]?.(new Moment(film, scene.askSeconds), new Moment(film, scene.answerSeconds))
+    expect(scene.askSeconds * 1_000_000).toBeLessThan(recording.toMicros)
+    shown[name]?.(
+      new Moment(recording, scene.askSeconds),
+      new Moment(recording, scene.answerSeconds),
+    )
   })
 
   test.for(claim.checks)('$text', (check) => {
-    expect(checked(check)).toMatchObject({ isConfirmed: true })
+    expect(checkClaim(check)).toMatchObject({ isConfirmed: true })
   })
 
   test('has its answer among the choices, and its page in the guide', () => {

@@ -9,7 +9,7 @@ const paxos: Recording['protocol'] = {
   shape: 'decision',
   attacks: [],
 }
-const told = { title: 'A value is chosen.', reason: 'No other value can win.' }
+const caption = { title: 'A value is chosen.', reason: 'No other value can win.' }
 const violations = ['promises kept', 'agreement'].map(
   (property): RecordedVerdict => ({
     property,
@@ -22,14 +22,16 @@ const violations = ['promises kept', 'agreement'].map(
 )
 
 test('a guarantee is shown only if the run has no planted bug and violates nothing', () => {
-  expect(captionOf(told, paxos, [], 0)).toEqual(told)
-  expect(captionOf(told, paxos, violations, 0)).toEqual({ title: told.title, reason: '' })
-  expect(captionOf(told, { ...paxos, bug: 'forgets' }, [], 0).reason).toBe(
+  expect(captionOf(caption, paxos, [], 0)).toEqual(caption)
+  expect(captionOf(caption, paxos, violations, 0)).toEqual({ title: caption.title, reason: '' })
+  expect(captionOf(caption, { ...paxos, bug: 'forgets' }, [], 0).reason).toBe(
     'This Paxos has the planted bug forgets.',
   )
 })
 
 test('after a violation the caption names the latest one', () => {
-  expect(captionOf(told, paxos, violations, 1).title).toBe('The run has violated “promises kept”.')
-  expect(captionOf(told, paxos, violations, 2).title).toBe('The run has violated “agreement”.')
+  expect(captionOf(caption, paxos, violations, 1).title).toBe(
+    'The run has violated “promises kept”.',
+  )
+  expect(captionOf(caption, paxos, violations, 2).title).toBe('The run has violated “agreement”.')
 })

@@ -11,12 +11,12 @@ import type { RecordedVerdict, Recording } from '@quorate/core/recording'
  * @param past how many of them have happened so far
  */
 export function captionOf(
-  told: Caption | undefined,
+  caption: Caption | undefined,
   { title: protocol, bug, shape }: Recording['protocol'],
   violations: readonly RecordedVerdict[],
   past: number,
 ): Caption {
-  const { title = '', reason = '' } = told ?? {}
+  const { title = '', reason = '' } = caption ?? {}
   if (shape === 'chain' && bug === undefined) return { title, reason }
   const planted = bug === undefined ? '' : `This ${protocol} has the planted bug ${bug}.`
   const latest = violations[past - 1]

@@ -1,17 +1,17 @@
 import { useComputed } from '@preact/signals'
 import { useLayoutEffect, useRef } from 'preact/hooks'
-import { placeAt } from './film-at.ts'
-import type { Player } from './player.ts'
-import { clockText } from './time-text.ts'
-import { useRoving } from './use-roving.ts'
+import type { Player } from '../state/player.ts'
+import { indexAt } from '../ui/recording-at.ts'
+import { clockText } from '../ui/time-text.ts'
+import { useRoving } from '../ui/use-roving.ts'
 
 const before = 60
 const after = 40
 
 /** A table of the steps around the cursor: the text equivalent of the space-time diagram. */
 export default function Events({ player }: { readonly player: Player }) {
-  const { steps } = player.film.value
-  const latest = useComputed(() => placeAt(player.film.value.steps, player.shownMicros.value))
+  const { steps } = player.recording.value
+  const latest = useComputed(() => indexAt(player.recording.value.steps, player.shownMicros.value))
   const first = Math.max(0, latest.value - before)
   const shown = steps.slice(first, latest.value + after)
   const isTimed = player.isTimed.value
@@ -32,17 +32,17 @@ export default function Events({ player }: { readonly player: Player }) {
         </thead>
         <tbody>
           {shown.map(({ event, atMicros, node, title, changes }, at) => {
-            const place = first + at
+            const index = first + at
             return (
               <tr
                 key={event}
-                class={place > latest.value ? 'later' : place === latest.value ? 'now' : ''}
-                aria-current={place === player.shownStep.value ? 'step' : undefined}
+                class={index > latest.value ? 'later' : index === latest.value ? 'now' : ''}
+                aria-current={index === player.shownStep.value ? 'step' : undefined}
               >
                 <td>{isTimed ? clockText(atMicros, 4) : event}</td>
                 <td>{node}</td>
                 <td>
-                  <button type="button" onClick={() => player.choose(place)}>
+                  <button type="button" onClick={() => player.choose(index)}>
                     {title}
                   </button>
                   {changes.length > 0 && (

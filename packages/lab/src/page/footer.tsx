@@ -1,4 +1,4 @@
-import type { Player } from './player.ts'
+import type { Player } from '../state/player.ts'
 import { Scrubber } from './scrubber.tsx'
 import { Transport } from './transport.tsx'
 

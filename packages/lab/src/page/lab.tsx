@@ -1,27 +1,27 @@
-import { homeMicros, homeScene, homeStartMicros } from './home-scene.ts'
-import { lazy } from './lazy.tsx'
-import { type PageAddress, rememberAddress } from './page-address.ts'
+import { homeMicros, homeScene, homeStartMicros } from '../state/home-scene.ts'
+import { type PageAddress, rememberAddress } from '../state/page-address.ts'
+import { Session } from '../state/session.ts'
+import { lazy } from '../ui/lazy.tsx'
+import { showError } from '../ui/notice.ts'
+import { useOwned } from '../ui/use-owned.ts'
+import { isNarrow } from '../ui/viewport.ts'
 import { RunViews } from './run-views.tsx'
 import { Sentence } from './scenario/sentence.tsx'
-import { Session } from './session.ts'
 import { Top } from './top.tsx'
-import { useOwned } from './use-owned.ts'
-import { isNarrow } from './viewport.ts'
-import { complain } from './visit.ts'
 
 const DrawnNote = lazy(() => import('./scenario/drawn-note.tsx'))
 
 /** The main screen: a scenario, and every view of its run. */
 export function Lab({ address }: { readonly address: PageAddress }) {
-  const { run, edits, hand } = useOwned(() => sessionAt(address))
+  const { run, edits, injector } = useOwned(() => sessionAt(address))
   const sentence = <Sentence edits={edits} />
   return (
     <>
       <Top screen="Lab" address={() => edits.address}>
         {!isNarrow.value && sentence}
       </Top>
-      <RunViews run={run} hand={hand} sentence={sentence}>
-        {run.player.film.value.scenario?.chaos && <DrawnNote edits={edits} />}
+      <RunViews run={run} injector={injector} sentence={sentence}>
+        {run.player.recording.value.scenario?.chaos && <DrawnNote edits={edits} />}
       </RunViews>
     </>
   )
@@ -32,14 +32,14 @@ function sessionAt(address: PageAddress): Session {
   if (address.atMicros !== undefined)
     return new Session({ ...address, settings: homeScene }, rememberAddress)
   const session = new Session({ settings: homeScene, atMicros: homeStartMicros }, rememberAddress)
-  playHome(session).catch(complain)
+  playHome(session).catch(showError)
   return session
 }
 
 /** The opening scene is recorded at build time, so it plays before the simulator has loaded. */
 async function playHome({ run, edits }: Session): Promise<void> {
-  const film = await (await fetch('home-film.json')).json()
+  const recording = await (await fetch('home-recording.json')).json()
   if (edits.settings.peek() !== homeScene) return
-  if (!run.isReady.peek()) run.show(film, homeStartMicros)
+  if (!run.isReady.peek()) run.show(recording, homeStartMicros)
   run.player.playTo(homeMicros, 5)
 }

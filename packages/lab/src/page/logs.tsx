@@ -1,30 +1,30 @@
 import { useComputed } from '@preact/signals'
 import { greatestOf, type LogCell, type NodeId } from '@quorate/core/model'
-import { type LogAt, logAt, placeAt } from './film-at.ts'
-import { toneOf } from './period-tone.ts'
-import type { Player } from './player.ts'
+import type { Player } from '../state/player.ts'
+import { toneOf } from '../ui/period-tone.ts'
+import { indexAt, type LogAt, logAt } from '../ui/recording-at.ts'
 
 const maxRows = 7
 
 /** The tails of the nodes' logs side by side, with the committed entries marked. */
 export function Logs({ player, columns }: { readonly player: Player; readonly columns: number }) {
-  const places = useComputed(() =>
-    player.film.value.logs
+  const positions = useComputed(() =>
+    player.recording.value.logs
       .slice(0, maxRows)
-      .map((log) => placeAt(log, player.shownMicros.value))
+      .map((log) => indexAt(log, player.shownMicros.value))
       .join(),
   )
-  const at = places.value.split(',')
-  const logs = player.film.value.logs
+  const at = positions.value.split(',')
+  const logs = player.recording.value.logs
     .slice(0, maxRows)
     .map((log, node) => logAt(log, Number(at[node])))
   const last = greatestOf([columns, ...logs.map((log) => log?.lastIndex ?? 0)])
-  const indexes = Array.from({ length: columns }, (_, place) => last - columns + 1 + place)
+  const indexes = Array.from({ length: columns }, (_, index) => last - columns + 1 + index)
   return (
     <section class="logs" aria-labelledby="logs-title">
       <div class="heading">
         <h2 id="logs-title">
-          Logs{player.film.value.nodes > maxRows && ` of 0 to ${maxRows - 1}`}
+          Logs{player.recording.value.nodes > maxRows && ` of 0 to ${maxRows - 1}`}
         </h2>
         <p class="key">underlined: committed</p>
         <p class="key">dashed: not yet</p>
@@ -77,7 +77,7 @@ function LogRow({
   const isCut =
     above !== undefined &&
     !player.sides.value.some((side) => side.includes(above) && side.includes(node))
-  const leads = player.glances.value[node]?.value?.glance?.standing === 'leads'
+  const leads = player.nodeStates.value[node]?.value?.summary?.standing === 'leads'
   return (
     <tr class={isCut ? 'cut' : ''}>
       <th scope="row" class={leads ? 'leads' : ''}>

@@ -1,12 +1,13 @@
 import { useComputed } from '@preact/signals'
+import type { Player } from '../state/player.ts'
+import { indexAt, violationsOf } from '../ui/recording-at.ts'
 import { captionOf } from './caption.ts'
-import { placeAt } from './film-at.ts'
-import type { Player } from './player.ts'
-import { violationsOf } from './violations.ts'
 
 /** The caption at the cursor. */
 export function Moment({ player }: { readonly player: Player }) {
-  const place = useComputed(() => placeAt(player.film.value.told, player.shownMicros.value))
+  const index = useComputed(() =>
+    indexAt(player.recording.value.captions, player.shownMicros.value),
+  )
   const violations = violationsOf(player.verdicts.value)
   const past = useComputed(
     () =>
@@ -14,8 +15,8 @@ export function Moment({ player }: { readonly player: Player }) {
         ({ atMicros }) => atMicros <= player.cursorMicros.value,
       ).length,
   )
-  const { told, protocol } = player.film.value
-  const { title, reason } = captionOf(told[place.value], protocol, violations, past.value)
+  const { captions, protocol } = player.recording.value
+  const { title, reason } = captionOf(captions[index.value], protocol, violations, past.value)
   return (
     <p class="moment">
       <b>{title}</b> {reason}

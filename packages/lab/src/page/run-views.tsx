@@ -2,19 +2,19 @@ import type { Scenario } from '@quorate/core/experiments'
 import type { ComponentChildren } from 'preact'
 import { useState } from 'preact/hooks'
 import { familyOf } from '../families/families.ts'
+import type { FaultInjector } from '../state/fault-injector.ts'
+import type { Player } from '../state/player.ts'
+import type { Run } from '../state/run.ts'
+import { lazy } from '../ui/lazy.tsx'
+import { type Tab, Tabs } from '../ui/tabs.tsx'
+import { isNarrow } from '../ui/viewport.ts'
+import { FaultList } from './fault-list.tsx'
 import { Footer } from './footer.tsx'
-import type { Hand } from './hand/hand.ts'
-import { Struck } from './hand/struck.tsx'
-import { lazy } from './lazy.tsx'
-import type { Player } from './player.ts'
-import type { Run } from './run.ts'
 import { Scene } from './scene.tsx'
+import { SpaceTime } from './space-time/space-time.tsx'
 import { StepDetails } from './step-details.tsx'
-import { type Tab, Tabs } from './tabs.tsx'
-import { SpaceTime } from './time/space-time.tsx'
 import { useShortcuts } from './use-shortcuts.ts'
 import { VerdictStrip } from './verdict-strip.tsx'
-import { isNarrow } from './viewport.ts'
 
 const Events = lazy(() => import('./events.tsx'))
 const ShrunkBeside = lazy(() => import('./shrunk-beside.tsx'))
@@ -22,7 +22,7 @@ const ShrunkBeside = lazy(() => import('./shrunk-beside.tsx'))
 interface Props {
   readonly run: Run
   /** Omitted if the run is read-only. */
-  readonly hand?: Hand
+  readonly injector?: FaultInjector
   /** On a phone the scenario has no room in the top row, and gets a tab. */
   readonly sentence?: ComponentChildren
   /** Notes under the verdict. */
@@ -31,13 +31,13 @@ interface Props {
 
 /** One run, one cursor, and every view of it. */
 export function RunViews(props: Props) {
-  const { run, hand, children } = props
+  const { run, injector, children } = props
   const { player } = run
   const [shrunk, setShrunk] = useState<Scenario | undefined>(undefined)
   const scenario = run.outcome.value?.report.scenario
   const isBeside = scenario !== undefined && shrunk === scenario
   const Columns = isNarrow.value ? OneColumn : ThreeColumns
-  useShortcuts(player, hand?.edits)
+  useShortcuts(player, injector?.edits)
   return (
     <>
       <VerdictStrip run={run}>
@@ -66,28 +66,28 @@ export function RunViews(props: Props) {
   )
 }
 
-function ThreeColumns({ run: { player }, hand }: Props) {
+function ThreeColumns({ run: { player }, injector }: Props) {
   return (
     <main class="columns">
       <div class="scene">
-        <Scene player={player} hand={hand} />
+        <Scene player={player} injector={injector} />
       </div>
       <div class="middle">
         <Tabs label="The run" tabs={diagramTabs(player)} />
       </div>
       <div class="drawer">
         <StepDetails player={player} />
-        {hand && <Struck hand={hand} />}
+        {injector && <FaultList injector={injector} />}
       </div>
     </main>
   )
 }
 
-function OneColumn({ run: { player }, hand, sentence }: Props) {
-  const setup = hand && (
+function OneColumn({ run: { player }, injector, sentence }: Props) {
+  const setup = injector && (
     <>
       {sentence}
-      <Struck hand={hand} />
+      <FaultList injector={injector} />
     </>
   )
   return (
@@ -96,8 +96,8 @@ function OneColumn({ run: { player }, hand, sentence }: Props) {
         label="Views"
         tabs={[
           {
-            title: player.film.value.nodes > 0 ? 'Network' : 'Verdict',
-            panel: <Scene player={player} hand={hand} />,
+            title: player.recording.value.nodes > 0 ? 'Network' : 'Verdict',
+            panel: <Scene player={player} injector={injector} />,
           },
           ...diagramTabs(player),
           { title: 'Step', panel: <StepDetails player={player} /> },
@@ -110,16 +110,16 @@ function OneColumn({ run: { player }, hand, sentence }: Props) {
 
 /** The diagram tabs of a run. The protocol's own view comes first. */
 export function diagramTabs(player: Player): Tab[] {
-  const film = player.film.value
-  const family = familyOf(film)
+  const recording = player.recording.value
+  const family = familyOf(recording)
   const time = {
     title: isNarrow.value ? 'Time' : 'Space-time',
     legend: 'bold: the causes of the chosen step',
     panel: <SpaceTime player={player} />,
   }
   return [
-    ...(family ? [{ title: family.title, panel: <family.View reel={player.reel} /> }] : []),
-    ...(film.nodes > 0 ? [time] : []),
+    ...(family ? [{ title: family.title, panel: <family.View playback={player.playback} /> }] : []),
+    ...(recording.nodes > 0 ? [time] : []),
     { title: 'Events', panel: <Events player={player} /> },
   ]
 }

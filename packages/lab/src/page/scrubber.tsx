@@ -2,10 +2,10 @@ import { useSignalEffect } from '@preact/signals'
 import type { Micros } from '@quorate/core/model'
 import type { Outline } from '@quorate/core/recording'
 import { useRef } from 'preact/hooks'
-import { faultEdges } from './film-at.ts'
-import { toneOf } from './period-tone.ts'
-import type { Player } from './player.ts'
-import { clockText, roundStep, seconds } from './time-text.ts'
+import type { Player } from '../state/player.ts'
+import { toneOf } from '../ui/period-tone.ts'
+import { faultEdges } from '../ui/recording-at.ts'
+import { clockText, roundStep, seconds } from '../ui/time-text.ts'
 
 /** How far a key moves the slider, as a share of the run. */
 const keyShares: { readonly [key: string]: number } = {
@@ -28,7 +28,7 @@ export function Scrubber({
 }) {
   const outline = shown.outline.value
   const endMicros = Math.max(1, player.endMicros.value)
-  const packedMicros = shown.packed.value?.toMicros ?? endMicros
+  const recordedMicros = shown.recordedPart.value?.toMicros ?? endMicros
   const violated = shown.verdicts.value.find(({ status }) => status === 'violated')
   const parts = {
     outline,
@@ -38,18 +38,18 @@ export function Scrubber({
   return (
     <div class="scrubber">
       <div class="row-names" aria-hidden="true">
-        <span>{outline.reigns.length > 0 && 'leader'}</span>
+        <span>{outline.leaders.length > 0 && 'leader'}</span>
         <span>{outline.faults.length > 0 && 'faults'}</span>
         <span>
           {achievements[outline.marks.find(({ kind }) => kind !== 'elected')?.kind ?? '']}
         </span>
       </div>
       <div class="track">
-        <Reigns {...parts} />
+        <LeaderIntervals {...parts} />
         <Faults {...parts} />
         <Commits {...parts} />
-        {packedMicros < shown.endMicros.value && (
-          <div class="unrecorded" style={{ left: parts.at(packedMicros) }}>
+        {recordedMicros < shown.endMicros.value && (
+          <div class="unrecorded" style={{ left: parts.at(recordedMicros) }}>
             <span>not recorded yet</span>
           </div>
         )}
@@ -111,17 +111,17 @@ interface PartProps {
 }
 
 /** The leaders over time. Two simultaneous leaders are drawn in separate rows. */
-function Reigns({ outline: { reigns }, at, endMicros }: PartProps) {
+function LeaderIntervals({ outline: { leaders }, at, endMicros }: PartProps) {
   let until = 0
   let row = 1
-  return reigns.map(({ node, fromMicros, toMicros, period }, place) => {
+  return leaders.map(({ node, fromMicros, toMicros, period }, index) => {
     row = fromMicros < until ? 1 - row : 0
     until = Math.max(until, toMicros)
-    const room = (reigns[place + 1]?.fromMicros ?? endMicros) - fromMicros
+    const room = (leaders[index + 1]?.fromMicros ?? endMicros) - fromMicros
     return (
       <div
-        key={place}
-        class={`reign ${toneOf(period)} row-${row}`}
+        key={index}
+        class={`leader-interval ${toneOf(period)} row-${row}`}
         style={{ left: at(fromMicros), width: at(toMicros - fromMicros) }}
       >
         {room > 0.09 * endMicros && (
@@ -150,10 +150,10 @@ function Commits({ outline: { marks }, endMicros }: PartProps) {
 
 function Faults({ outline: { faults }, at, endMicros }: PartProps) {
   const edges = faultEdges(faults, endMicros)
-  return edges.map(({ atMicros, text }, place) => {
-    const room = (edges[place + 1]?.atMicros ?? endMicros) - atMicros
+  return edges.map(({ atMicros, text }, index) => {
+    const room = (edges[index + 1]?.atMicros ?? endMicros) - atMicros
     return (
-      <div key={place} class="struck" style={{ left: at(atMicros), maxWidth: at(room) }}>
+      <div key={index} class="struck" style={{ left: at(atMicros), maxWidth: at(room) }}>
         {room > 0.05 * endMicros && <span>{text}</span>}
       </div>
     )
@@ -165,9 +165,9 @@ function Ticks({ at, endMicros, isTimed }: PartProps & { readonly isTimed: boole
   const unit = isTimed ? ([3_600e6, 60e6].find((micros) => endMicros >= 10 * micros) ?? 1) : 1e6
   const step = roundStep(endMicros / unit / 9) * unit
   const digits = Math.max(0, 6 - Math.floor(Math.log10(step)))
-  return Array.from({ length: Math.floor(endMicros / step) + 1 }, (_, place) => (
-    <span key={place} class="tick" style={{ left: at(place * step) }}>
-      {isTimed ? (place === 0 ? '0 s' : clockText(place * step, digits)) : (place * step) / unit}
+  return Array.from({ length: Math.floor(endMicros / step) + 1 }, (_, index) => (
+    <span key={index} class="tick" style={{ left: at(index * step) }}>
+      {isTimed ? (index === 0 ? '0 s' : clockText(index * step, digits)) : (index * step) / unit}
     </span>
   ))
 }

@@ -1,14 +1,14 @@
 import type { Scenario } from '@quorate/core/experiments'
+import { writeAddress } from '../state/page-address.ts'
+import type { Player } from '../state/player.ts'
+import { Session } from '../state/session.ts'
+import type { TaskResult } from '../state/workers.ts'
+import { Tabs } from '../ui/tabs.tsx'
+import { useOwned } from '../ui/use-owned.ts'
 import { Footer } from './footer.tsx'
-import { writeAddress } from './page-address.ts'
-import type { Player } from './player.ts'
 import { diagramTabs } from './run-views.tsx'
-import { Session } from './session.ts'
-import { Tabs } from './tabs.tsx'
-import { useOwned } from './use-owned.ts'
 import { useShortcuts } from './use-shortcuts.ts'
 import { useTask } from './use-task.ts'
-import type { TaskResult } from './workers.ts'
 
 /** A failing run next to its shrunk version: the smallest run found that violates the same property. */
 export default function ShrunkBeside({

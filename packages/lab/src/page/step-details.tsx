@@ -1,42 +1,42 @@
 import type { RecordedMessage, Recording, RecordingStep } from '@quorate/core/recording'
-import type { Player } from './player.ts'
-import { seconds } from './time-text.ts'
+import type { Player } from '../state/player.ts'
+import { seconds } from '../ui/time-text.ts'
 
 /** The chosen step's causes, its changes, and the messages that it sent. */
 export function StepDetails({ player }: { readonly player: Player }) {
-  const film = player.film.value
-  const place = player.shownStep.value
-  const step = film.steps[place]
+  const recording = player.recording.value
+  const index = player.shownStep.value
+  const step = recording.steps[index]
   if (!step) return null
   return (
     // biome-ignore lint/a11y/noNoninteractiveTabindex: it scrolls, also by keyboard
     <section class="step" aria-labelledby="step-title" tabIndex={0}>
       <p class="where">
         <span>Step {step.event}</span>
-        {film.scenario && <span>{seconds(step.atMicros, 4)}</span>}
+        {recording.scenario && <span>{seconds(step.atMicros, 4)}</span>}
       </p>
       <h2 id="step-title">{step.title}</h2>
-      <Because player={player} step={step} />
+      <Causes player={player} step={step} />
       <Changes step={step} />
-      <Sent film={film} step={step} />
+      <Sent recording={recording} step={step} />
     </section>
   )
 }
 
-function Because({ player, step }: { readonly player: Player; readonly step: RecordingStep }) {
-  const { steps } = player.film.value
-  const causes = step.because.slice(0, 3).flatMap((place) => {
-    const cause = steps[place]
-    return cause ? [{ place, cause }] : []
+function Causes({ player, step }: { readonly player: Player; readonly step: RecordingStep }) {
+  const { steps } = player.recording.value
+  const causes = step.causes.slice(0, 3).flatMap((index) => {
+    const cause = steps[index]
+    return cause ? [{ index, cause }] : []
   })
   if (causes.length === 0) return null
   return (
     <>
       <h3>Because</h3>
       <ul>
-        {causes.map(({ place, cause }) => (
-          <li key={place}>
-            <button type="button" class="link" onClick={() => player.choose(place)}>
+        {causes.map(({ index, cause }) => (
+          <li key={index}>
+            <button type="button" class="link" onClick={() => player.choose(index)}>
               {cause.title}
             </button>
           </li>
@@ -68,12 +68,22 @@ function Changes({ step }: { readonly step: RecordingStep }) {
   )
 }
 
-const lossWords = { cut: 'lost to the partition', loss: 'lost in transit', down: 'receiver down' } as const
+const lossWords = {
+  cut: 'lost to the partition',
+  loss: 'lost in transit',
+  down: 'receiver down',
+} as const
 
-function Sent({ film, step }: { readonly film: Recording; readonly step: RecordingStep }) {
+function Sent({
+  recording,
+  step,
+}: {
+  readonly recording: Recording
+  readonly step: RecordingStep
+}) {
   if (step.sent.length === 0) return null
-  const sent = step.sent.map((place) => film.messages[place] as RecordedMessage)
-  const groups = Map.groupBy(sent, ({ glance, lost }) => `${lost ?? ''} ${glance.text}`)
+  const sent = step.sent.map((index) => recording.messages[index] as RecordedMessage)
+  const groups = Map.groupBy(sent, ({ summary, lost }) => `${lost ?? ''} ${summary.text}`)
   return (
     <>
       <h3>Sent</h3>
@@ -86,7 +96,7 @@ function Sent({ film, step }: { readonly film: Recording; readonly step: Recordi
                 {others.length > 9
                   ? `${others.length + 1} nodes`
                   : [first, ...others].map(({ to }) => to).join(', ')}
-                : {first.glance.text}
+                : {first.summary.text}
               </span>
               {first.lost && <span class="fault">{lossWords[first.lost]}</span>}
             </li>

@@ -1,8 +1,8 @@
 import type { ComponentChildren } from 'preact'
-import { OpenButton } from './opened/open-button.tsx'
-import { isEmbedded, type PageAddress, writeAddress } from './page-address.ts'
-import { useCopy } from './use-copy.ts'
-import { notice } from './visit.ts'
+import { openFile } from '../state/navigation.ts'
+import { isEmbedded, type PageAddress, writeAddress } from '../state/page-address.ts'
+import { notice } from '../ui/notice.ts'
+import { useCopy } from '../ui/use-copy.ts'
 
 const links = { Lab: '#', Compare: '#compare', Learn: '#learn' } as const
 
@@ -88,5 +88,23 @@ function Share({ address }: { readonly address: () => PageAddress }) {
     >
       <span aria-live="polite">{words[copied.value]}</span>
     </button>
+  )
+}
+
+function OpenButton() {
+  return (
+    <label class="open-file">
+      Open
+      <input
+        type="file"
+        aria-label="Open a trace, scenario, counterexample or history"
+        onChange={({ currentTarget: input }) => {
+          const file = input.files?.[0]
+          if (file) void openFile(file)
+          // Allows the user to choose the same file again, after changing it.
+          input.value = ''
+        }}
+      />
+    </label>
   )
 }

@@ -1,8 +1,8 @@
 import type { RecordedMark } from '@quorate/core/recording'
-import type { Player } from './player.ts'
+import type { Player } from '../state/player.ts'
+import { seconds } from '../ui/time-text.ts'
+import { isNarrow } from '../ui/viewport.ts'
 import { ChoiceWord } from './scenario/word.tsx'
-import { seconds } from './time-text.ts'
-import { isNarrow } from './viewport.ts'
 
 /** The clock and the playback buttons. */
 export function Transport({ player }: { readonly player: Player }) {
@@ -53,7 +53,7 @@ function Clock({ player }: { readonly player: Player }) {
 const speeds = [0.25, 0.5, 1, 2, 5, 10, 50, 200]
 
 function Speed({ player }: { readonly player: Player }) {
-  const { flightMicros } = player.pace.value
+  const { flightMicros } = player.timeScale.value
   return (
     <div class="speed">
       <ChoiceWord
@@ -103,9 +103,9 @@ function Until({ player }: { readonly player: Player }) {
   return (
     <p class="until">
       play until{' '}
-      {offered.map(({ kind, text }, place) => (
+      {offered.map(({ kind, text }, index) => (
         <span key={kind}>
-          {place > 0 && ', '}
+          {index > 0 && ', '}
           <button
             type="button"
             class="link"

@@ -1,6 +1,6 @@
 import { useLayoutEffect } from 'preact/hooks'
-import type { Edits } from './edits.ts'
-import type { Player } from './player.ts'
+import type { Edits } from '../state/edits.ts'
+import type { Player } from '../state/player.ts'
 
 /** The players on the screen. The keys control the one that was mounted last. */
 const players: Player[] = []
@@ -49,6 +49,6 @@ const actions: { readonly [key: string]: (player: Player, isShifted: boolean) =>
   Home: (player) => player.goTo(0),
   End: (player) => player.goTo(player.endMicros.peek()),
   Escape: (player) => {
-    player.held.value = undefined
+    player.selection.value = undefined
   },
 }

@@ -1,7 +1,7 @@
 import { useEffect, useState } from 'preact/hooks'
 import { errorText } from '../error-text.ts'
+import { doTask, type TaskInput, type TaskResult } from '../state/workers.ts'
 import type { Tasks } from '../worker/tasks.ts'
-import { doTask, type TaskInput, type TaskResult } from './workers.ts'
 
 /** Runs a task, and cancels it on unmount. The result and the error are undefined until it finishes. */
 export function useTask<Task extends keyof Tasks>(task: Task, input: TaskInput<Task>) {

@@ -2,12 +2,12 @@ import { useComputed } from '@preact/signals'
 import type { RecordedVerdict } from '@quorate/core/recording'
 import type { ComponentChildren } from 'preact'
 import { useState } from 'preact/hooks'
-import { lazy } from './lazy.tsx'
-import type { Player } from './player.ts'
-import type { Run } from './run.ts'
-import { VerdictMark } from './verdict-mark.tsx'
-import { isNarrow } from './viewport.ts'
-import { violationsOf } from './violations.ts'
+import type { Player } from '../state/player.ts'
+import type { Run } from '../state/run.ts'
+import { lazy } from '../ui/lazy.tsx'
+import { violationsOf } from '../ui/recording-at.ts'
+import { VerdictMark } from '../ui/verdict-mark.tsx'
+import { isNarrow } from '../ui/viewport.ts'
 
 /** This many property names always fit. If more properties hold, their count is shown too. */
 const namedOnAnyScreen = 3
@@ -38,7 +38,8 @@ export function VerdictStrip({
   const outside = run.outcome.value?.report.outside
   const isPast = broken !== undefined && broken.atMicros <= knownMicros
   const refusal = run.refusal.value
-  const isOpenEnded = player.film.value.scenario !== undefined && !run.outcome.value && !refusal
+  const isOpenEnded =
+    player.recording.value.scenario !== undefined && !run.outcome.value && !refusal
   return (
     <section
       class={`verdicts${isPast || refusal ? ' violated' : ''}`}
@@ -65,7 +66,7 @@ export function VerdictStrip({
       </p>
       {outside && broken && (
         <small class="outside" title={outside.join('\n')}>
-          beyond what {player.film.value.protocol.title} assumes
+          beyond what {player.recording.value.protocol.title} assumes
         </small>
       )}
       {refusal ? (
@@ -80,7 +81,7 @@ export function VerdictStrip({
       ) : (
         <Held verdicts={[...known.values()]} />
       )}
-      {player.film.value.scenario && !refusal && (
+      {player.recording.value.scenario && !refusal && (
         <button
           type="button"
           class="link more"

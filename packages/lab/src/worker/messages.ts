@@ -1,10 +1,10 @@
 import type { Micros } from '@quorate/core/model'
 import type { Outcome, Outline, Recording } from '@quorate/core/recording'
-import type { PackedFilm } from '../packed-film.ts'
 import type { Setting } from '../setting-texts.ts'
+import type { CompressedWindow } from './compressed-window.ts'
 
 /** Requests the window of a run that contains `atMicros`. A new run cancels the previous one. */
-export interface FilmRequest {
+export interface WindowRequest {
   readonly run: number
   readonly settings: readonly Setting[]
   readonly atMicros: Micros
@@ -13,14 +13,18 @@ export interface FilmRequest {
 }
 
 /** What the worker reports to the page about a run. */
-export type FilmNews =
+export type RunUpdate =
   /** The progress of the work that the page is waiting for, from 0 to 1. */
   | { readonly kind: 'progress'; readonly share: number }
-  | { readonly kind: 'window'; readonly film: Recording }
+  | { readonly kind: 'window'; readonly recording: Recording }
   | { readonly kind: 'outcome'; readonly outcome: Outcome }
   /** The next windows of a long run, and its outline so far. */
-  | { readonly kind: 'packed'; readonly windows: readonly PackedFilm[]; readonly outline: Outline }
+  | {
+      readonly kind: 'compressed'
+      readonly windows: readonly CompressedWindow[]
+      readonly outline: Outline
+    }
   /** One line that says why the scenario cannot be run. */
   | { readonly kind: 'refused'; readonly message: string }
 
-export type FilmAnswer = FilmNews & { readonly run: number }
+export type WorkerMessage = RunUpdate & { readonly run: number }

@@ -20,7 +20,7 @@ import type { Setting } from '../setting-texts.ts'
 import { loadAnyProtocol } from './load-any-protocol.ts'
 
 /** A trace or a scenario opens as an editable run. A counterexample or a history is read-only. */
-export type Opened = { readonly settings: readonly Setting[] } | { readonly film: Recording }
+export type Opened = { readonly settings: readonly Setting[] } | { readonly recording: Recording }
 
 /** @throws Error with one line that says what is wrong with the file */
 export async function openedFile(file: Blob): Promise<Opened> {
@@ -58,7 +58,7 @@ async function counterexample(text: string): Promise<Opened> {
   const found = decodeCounterexample(text)
   if (!referenceModels.some(({ name }) => name === found.protocol))
     await loadAnyProtocol(found.protocol)
-  return { film: recordCounterexample(found, replayCounterexample(found)) }
+  return { recording: recordCounterexample(found, replayCounterexample(found)) }
 }
 
 /** Larger linearizability checks must use the command line. */
@@ -73,7 +73,7 @@ function history(text: string): Opened {
       recorded: origins,
     } = objectHistory(guessedObject(recorded), recorded, {})
     const outcome = checkLinearizability(history, model, limits)
-    return { film: recordHistory({ origins, parts: model.partition(history), outcome }) }
+    return { recording: recordHistory({ origins, parts: model.partition(history), outcome }) }
   } catch (error) {
     if (!(error instanceof HistoryError)) throw error
     throw new RangeError(`not a trace, counterexample, scenario or history: ${error.message}`)

@@ -1,8 +1,7 @@
 import { type Scenario, Shrinking, sizeText } from '@quorate/core/experiments'
-import { checked } from '../learn/checked.ts'
-import type { Check } from '../learn/lesson.ts'
 import { exactSettings } from '../scenario-settings.ts'
 import { settingsOf, textOf } from '../setting-texts.ts'
+import { type Check, checkClaim } from './check-claim.ts'
 import { loadAnyProtocol } from './load-any-protocol.ts'
 import { openedFile } from './opened-file.ts'
 
@@ -27,7 +26,7 @@ export const tasks = {
     const name =
       check.kind === 'run' ? textOf(settingsOf(check.scenario), 'protocol') : check.protocol
     await loadAnyProtocol(name ?? '')
-    return checked(check)
+    return checkClaim(check)
   },
 }
 

@@ -5,7 +5,7 @@ import * as machines from '@quorate/core/machines'
 import * as model from '@quorate/core/model'
 import * as protocols from '@quorate/core/protocols'
 import { registerProtocolFile } from '@quorate/core/user-protocols'
-import { type LibraryPart, ownProgramPath } from '../served/served-files.ts'
+import { type LibraryPart, userProtocolPath } from '../served-files.ts'
 
 /**
  * The entry points that a user's protocol can import. It must share this worker's copy of the library, so
@@ -31,7 +31,7 @@ export async function loadUserProtocol(file: string): Promise<void> {
   for (const known of protocols.protocolNames) await protocols.loadProtocol(known)
   Object.assign(globalThis, { quorateLibrary: (part: LibraryPart) => library[part] })
   // The worker is one folder below the page.
-  const url = new URL(`../${ownProgramPath(file)}`, location.href)
+  const url = new URL(`../${userProtocolPath(file)}`, location.href)
   try {
     registerProtocolFile(file, await import(/* @vite-ignore */ url.href))
   } catch (error) {

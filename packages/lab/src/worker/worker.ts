@@ -3,13 +3,13 @@
  * tasks on demand.
  */
 import { errorText } from '../error-text.ts'
-import { FilmService } from './film-service.ts'
-import type { FilmRequest } from './messages.ts'
+import type { WindowRequest } from './messages.ts'
+import { RecordingService } from './recording-service.ts'
 import type { TaskRequest } from './tasks.ts'
 
-const service = new FilmService()
+const service = new RecordingService()
 
-self.addEventListener('message', ({ data }: MessageEvent<FilmRequest | TaskRequest>) => {
+self.addEventListener('message', ({ data }: MessageEvent<WindowRequest | TaskRequest>) => {
   if ('task' in data) void runTask(data)
   else void service.take(data)
 })

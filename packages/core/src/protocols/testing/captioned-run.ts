@@ -12,8 +12,8 @@ import type {
 
 /** Simulates a run, and collects the captions that the protocol's presentation gives it. */
 export class CaptionedRun {
-  /** The sentences in their order, each with the time from which it was true. */
-  readonly sentences: (Caption & { readonly atMicros: Micros })[] = []
+  /** The captions in their order, each with the time from which it was true. */
+  readonly captions: (Caption & { readonly atMicros: Micros })[] = []
   /** Of each kind of message that arrived, what the first one said. */
   readonly messages: Map<string, MessageSummary> = new Map()
   readonly experiment: Experiment
@@ -47,10 +47,10 @@ export class CaptionedRun {
   }
 
   private listen(): void {
-    const told = this.presentation.caption(this.experiment.world.alive(), this.faultState)
-    const last = this.sentences.at(-1)
-    if (told.title === last?.title && told.reason === last.reason) return
-    this.sentences.push({ atMicros: this.experiment.world.nowMicros, ...told })
+    const caption = this.presentation.caption(this.experiment.world.alive(), this.faultState)
+    const last = this.captions.at(-1)
+    if (caption.title === last?.title && caption.reason === last.reason) return
+    this.captions.push({ atMicros: this.experiment.world.nowMicros, ...caption })
     this.lookAtAll()
   }
 
@@ -80,11 +80,11 @@ export class CaptionedRun {
 
   /** What is true now, in one line. */
   get now(): string {
-    const { title, reason } = this.sentences.at(-1) as Caption
+    const { title, reason } = this.captions.at(-1) as Caption
     return `${title} ${reason}`
   }
 
-  get glances(): Map<NodeId, NodeSummary> {
+  get summaries(): Map<NodeId, NodeSummary> {
     const { world } = this.experiment
     return new Map([...world.alive()].map(([id, node]) => [id, this.presentation.summary(node)]))
   }

@@ -1,9 +1,9 @@
 import { expect, test } from 'vitest'
-import { filmed } from '../testing/filmed.ts'
+import { recordRun } from '../testing/record-run.ts'
 import { ballotsAt } from './ballots-at.ts'
 
 test('a ballot is bound by what those who promised it had accepted', () => {
-  const film = filmed({
+  const recording = recordRun({
     protocol: 'paxos',
     network: 'wan',
     seed: 5,
@@ -11,7 +11,7 @@ test('a ballot is bound by what those who promised it had accepted', () => {
     parameters: { backoffMs: 300 },
     faults: ['crash:0@130ms+2s'],
   })
-  const ballots = film.family.ballots ?? []
+  const ballots = recording.family.ballots ?? []
   expect(ballotsAt(ballots, 100_000).map(({ number, value }) => [number, value])).toEqual([
     [5, 'value 0'],
     [11, undefined],

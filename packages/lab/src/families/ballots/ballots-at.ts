@@ -27,14 +27,15 @@ export function ballotsAt(ballots: readonly RecordedBallot[], micros: Micros): B
       earlier.accepted.some((node) => hadAccepted(ballots, earlier.number, ballot, node)),
     )
     const value = accepted.length > 0 ? ballot.value : undefined
-    const tellers =
+    const reporters =
       before?.accepted.filter((node) => hadAccepted(ballots, before.number, ballot, node)) ?? []
     begun.push({
       ...ballot,
       value,
       promised,
       accepted,
-      bound: before && value === before.value ? { ballot: before.number, by: tellers } : undefined,
+      bound:
+        before && value === before.value ? { ballot: before.number, by: reporters } : undefined,
     })
   }
   return begun

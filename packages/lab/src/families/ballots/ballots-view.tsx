@@ -1,5 +1,5 @@
 import type { NodeId } from '@quorate/core/model'
-import { type FamilyProps, latestAt } from '../reel.ts'
+import { type FamilyProps, latestAt } from '../playback.ts'
 import '../family.css'
 import './ballots.css'
 import { type BallotAt, ballotsAt } from './ballots-at.ts'
@@ -11,11 +11,11 @@ const maxBallots = 8
  * Shows which nodes promised and accepted each ballot. Any two majorities intersect, so a later ballot
  * learns of a value that an earlier one chose.
  */
-export default function BallotsView({ reel }: FamilyProps) {
-  const micros = reel.cursorMicros.value
-  const film = reel.film.value
-  const ballots = ballotsAt(film.family.ballots ?? [], micros)
-  const nodes = Array.from({ length: film.nodes }, (_, node) => node)
+export default function BallotsView({ playback }: FamilyProps) {
+  const micros = playback.cursorMicros.value
+  const recording = playback.recording.value
+  const ballots = ballotsAt(recording.family.ballots ?? [], micros)
+  const nodes = Array.from({ length: recording.nodes }, (_, node) => node)
   const values = [...new Set(ballots.flatMap(({ value }) => value ?? []))]
   const toneOf = (value: string | undefined) =>
     value === undefined ? '' : ['t1', 't5', 't2', 't3', 't4'][values.indexOf(value) % 5]
@@ -38,7 +38,7 @@ export default function BallotsView({ reel }: FamilyProps) {
               )}
             </th>
             {nodes.map((node) => {
-              const at = latestAt(film.glances[node] ?? [], micros)
+              const at = latestAt(recording.nodeStates[node] ?? [], micros)
               return (
                 <th key={node} scope="col" class={at?.condition === 'down' ? 'down' : ''}>
                   {node}
@@ -60,7 +60,7 @@ export default function BallotsView({ reel }: FamilyProps) {
               </th>
               {nodes.map((node) => (
                 <td key={node} class={ballot.bound?.by.includes(node) ? 'meets' : ''}>
-                  <Place ballot={ballot} node={node} />
+                  <BallotCell ballot={ballot} node={node} />
                 </td>
               ))}
               <td>
@@ -80,12 +80,12 @@ export default function BallotsView({ reel }: FamilyProps) {
   )
 }
 
-function Place({ ballot, node }: { readonly ballot: BallotAt; readonly node: NodeId }) {
+function BallotCell({ ballot, node }: { readonly ballot: BallotAt; readonly node: NodeId }) {
   const accepted = ballot.accepted.includes(node)
   const promised = ballot.promised.includes(node)
   const state = accepted ? 'accepted' : promised ? 'promised' : 'silent'
   return (
-    <span class={`place ${state}`}>
+    <span class={`ballot-cell ${state}`}>
       <span class="unseen">{state}</span>
     </span>
   )

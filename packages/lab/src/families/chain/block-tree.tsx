@@ -1,6 +1,6 @@
 import { useComputed, useSignal } from '@preact/signals'
 import { useLayoutEffect, useRef } from 'preact/hooks'
-import type { FamilyProps } from '../reel.ts'
+import type { FamilyProps } from '../playback.ts'
 import '../family.css'
 import './chain.css'
 import { type BlockAt, type ChainAt, chainAt } from './chain-at.ts'
@@ -11,7 +11,7 @@ const rowHeight = 66
 const blockWidth = 56
 
 /** The tree of blocks, with its forks, stale blocks and private branches, and the risk that a payment is reversed. */
-export default function BlockTree({ reel }: FamilyProps) {
+export default function BlockTree({ playback }: FamilyProps) {
   const width = useSignal(600)
   const element = useRef<HTMLElement>(null)
   useLayoutEffect(() => {
@@ -26,8 +26,8 @@ export default function BlockTree({ reel }: FamilyProps) {
   const columns = Math.max(3, Math.floor((width.value - 30) / columnWidth))
   const chain = useComputed(() =>
     chainAt(
-      reel.film.value,
-      reel.cursorMicros.value,
+      playback.recording.value,
+      playback.cursorMicros.value,
       Math.max(3, Math.floor((width.value - 30) / columnWidth)),
     ),
   )
@@ -63,12 +63,12 @@ export default function BlockTree({ reel }: FamilyProps) {
         </ol>
         <svg aria-hidden="true">
           {at.blocks.map((block) => (
-            <Link key={block.place} block={block} at={at} left={left} />
+            <Link key={block.index} block={block} at={at} left={left} />
           ))}
         </svg>
         {at.blocks.map((block) => (
           <Block
-            key={block.place}
+            key={block.index}
             block={block}
             left={left(block.height)}
             isPaid={block.state === 'chain' && block.height === paid}
@@ -79,7 +79,7 @@ export default function BlockTree({ reel }: FamilyProps) {
         ))}
         <Notes at={at} left={left} />
       </div>
-      <Reversal reel={reel} at={at} paid={paid} />
+      <Reversal playback={playback} at={at} paid={paid} />
     </section>
   )
 }
@@ -103,7 +103,7 @@ function Link({
   readonly left: (height: number) => number
 }) {
   if (block.parent === undefined) return null
-  const parent = at.blocks.find(({ place }) => place === block.parent)
+  const parent = at.blocks.find(({ index }) => index === block.parent)
   const to = { x: left(block.height), y: rowMiddle(block.row) }
   const from = { x: to.x - columnWidth + blockWidth, y: rowMiddle(parent?.row ?? block.row) }
   const half = (to.x - from.x) / 2
@@ -175,13 +175,13 @@ function noteOn({ miner, state, tipOf }: BlockAt): string {
 /** The label under the tip of each branch. */
 function Notes({ at, left }: { readonly at: ChainAt; readonly left: (height: number) => number }) {
   const ends = at.blocks.filter(
-    (block) => block.state !== 'chain' && !at.blocks.some(({ parent }) => parent === block.place),
+    (block) => block.state !== 'chain' && !at.blocks.some(({ parent }) => parent === block.index),
   )
   return (
     <>
       {ends.map((block) => (
         <small
-          key={block.place}
+          key={block.index}
           class={`note ${block.state === 'hidden' ? 'fault' : ''}`}
           style={{ left: `${left(block.height)}px`, top: `${rowMiddle(block.row) + 17}px` }}
         >

@@ -1,11 +1,11 @@
 import { expect, test } from 'vitest'
-import { filmed } from '../testing/filmed.ts'
+import { recordRun } from '../testing/record-run.ts'
 import { chainAt } from './chain-at.ts'
 
 const minutes = 60_000_000
 
 test('a hidden branch has a row of its own, and its miners work on it', () => {
-  const film = filmed({
+  const recording = recordRun({
     protocol: 'nakamoto',
     nodes: 10,
     seed: 18,
@@ -14,7 +14,7 @@ test('a hidden branch has a row of its own, and its miners work on it', () => {
     hashPower: [30, 14, 12, 10, 9, 8, 6, 5, 4, 2],
     parameters: { attackConfirmations: 3 },
   })
-  const at = chainAt(film, 92 * minutes, 5)
+  const at = chainAt(recording, 92 * minutes, 5)
   expect(at?.tip).toMatchObject({ height: 10, state: 'chain', row: 0 })
   expect(at?.works.map(({ on, share }) => [on.state, Math.round(100 * share)])).toEqual([
     ['chain', 70],
@@ -26,14 +26,14 @@ test('a hidden branch has a row of its own, and its miners work on it', () => {
 })
 
 test('while the network is cut, each side has a chain, and one of them is the fork', () => {
-  const film = filmed({
+  const recording = recordRun({
     protocol: 'nakamoto',
     nodes: 10,
     seed: 2,
     faults: ['partition:0,1,2,3|4,5,6,7,8,9@1h+5h'],
     for: '5h',
   })
-  const at = chainAt(film, film.toMicros, 9)
+  const at = chainAt(recording, recording.toMicros, 9)
   const forks = at?.blocks.filter(({ state, tipOf }) => state === 'fork' && tipOf.length > 0)
   expect(forks).toMatchObject([{ tipOf: [0, 1, 2, 3], row: 1 }])
   // Every other node is on the chain, at its end or one block before.

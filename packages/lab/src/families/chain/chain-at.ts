@@ -1,11 +1,11 @@
 import type { Micros, NodeId } from '@quorate/core/model'
-import type { RecordedBlock, RecordedChain, Recording } from '@quorate/core/recording'
-import { type Tone, toneOf } from '../../page/period-tone.ts'
-import { latestAt } from '../reel.ts'
+import type { RecordedBlock, RecordedChain, RecordedTip, Recording } from '@quorate/core/recording'
+import { type Tone, toneOf } from '../../ui/period-tone.ts'
+import { isByzantineAt, latestAt } from '../playback.ts'
 
 /** The state of a block at one time. */
 export interface BlockAt extends RecordedBlock {
-  readonly place: number
+  readonly index: number
   /**
    * `chain`: in the longest chain. `fork`: on a competing branch that some nodes follow. `hidden`: known
    * only to its miner. `stale`: abandoned.
@@ -35,17 +35,22 @@ export interface ChainAt {
 }
 
 /** The top `heights` levels of the tree of blocks at this time. */
-export function chainAt(film: Recording, micros: Micros, heights: number): ChainAt | undefined {
-  const { chain } = film.family
+export function chainAt(
+  recording: Recording,
+  micros: Micros,
+  heights: number,
+): ChainAt | undefined {
+  const { chain } = recording.family
   if (!chain) return undefined
   const { blocks, hashShares } = chain
-  const isLiar = (node: NodeId) => latestAt(film.glances[node] ?? [], micros)?.lies !== undefined
-  const stands = chain.tips.map((tips) => latestAt(tips, micros))
+  const positions = chain.tips.map((tips) => latestAt(tips, micros))
   const tipOf = new Map<number, NodeId[]>()
-  for (const [node, stand] of stands.entries()) {
-    if (stand) tipOf.set(stand.tip, [...(tipOf.get(stand.tip) ?? []), node])
+  for (const [node, position] of positions.entries()) {
+    if (position) tipOf.set(position.tip, [...(tipOf.get(position.tip) ?? []), node])
   }
-  const honest = [...tipOf].filter(([, nodes]) => nodes.some((node) => !isLiar(node)))
+  const honest = [...tipOf].filter(([, nodes]) =>
+    nodes.some((node) => !isByzantineAt(recording, node, micros)),
+  )
   const [best] = honest.sort(
     ([one, ones], [other, others]) =>
       heightOf(blocks, other) - heightOf(blocks, one) || others.length - ones.length,
@@ -55,57 +60,66 @@ export function chainAt(film: Recording, micros: Micros, heights: number): Chain
   const forks = new Set(honest.flatMap(([tip]) => [...branchOf(blocks, tip)]))
   const known = new Set([...tipOf.keys()].flatMap((tip) => [...branchOf(blocks, tip)]))
   const hidden = new Set(
-    stands.flatMap((stand) =>
-      stand?.minesOn === undefined ? [] : [...branchOf(blocks, stand.minesOn)],
+    positions.flatMap((position) =>
+      position?.minesOn === undefined ? [] : [...branchOf(blocks, position.minesOn)],
     ),
   )
-  const seen = blocks.flatMap((block, place) => (block.foundMicros <= micros ? [place] : []))
-  const highest = seen.reduce((most, place) => Math.max(most, heightOf(blocks, place)), 0)
-  const shown = seen.filter((place) => heightOf(blocks, place) > highest - heights)
-  const stateOf = (place: number): BlockAt['state'] =>
-    main.has(place)
+  const seen = blocks.flatMap((block, index) => (block.foundMicros <= micros ? [index] : []))
+  const highest = seen.reduce((most, index) => Math.max(most, heightOf(blocks, index)), 0)
+  const shown = seen.filter((index) => heightOf(blocks, index) > highest - heights)
+  const stateOf = (index: number): BlockAt['state'] =>
+    main.has(index)
       ? 'chain'
-      : forks.has(place)
+      : forks.has(index)
         ? 'fork'
-        : hidden.has(place) && !known.has(place)
+        : hidden.has(index) && !known.has(index)
           ? 'hidden'
           : 'stale'
   const rows = rowsOf(chain, shown, main)
   const all = new Map(
-    shown.map((place): [number, BlockAt] => [
-      place,
+    shown.map((index): [number, BlockAt] => [
+      index,
       {
-        ...(blocks[place] as RecordedBlock),
-        place,
-        state: stateOf(place),
-        row: rows.get(place) ?? 0,
-        tipOf: tipOf.get(place) ?? [],
-        tone: toneOf(Number.parseInt(blocks[place]?.name ?? '0', 16)),
+        ...(blocks[index] as RecordedBlock),
+        index,
+        state: stateOf(index),
+        row: rows.get(index) ?? 0,
+        tipOf: tipOf.get(index) ?? [],
+        tone: toneOf(Number.parseInt(blocks[index]?.name ?? '0', 16)),
       },
     ]),
   )
-  const works = new Map<number, NodeId[]>()
-  for (const [node, stand] of stands.entries()) {
-    const on = stand?.minesOn
-    if (on !== undefined && (hashShares[node] ?? 0) > 0)
-      works.set(on, [...(works.get(on) ?? []), node])
-  }
   return {
     blocks: [...all.values()],
     tip: all.get(best[0]) as BlockAt,
-    works: [...works]
-      .flatMap(([place, miners]) => {
-        const on = all.get(place)
-        const share = miners.reduce((sum, node) => sum + (hashShares[node] ?? 0), 0)
-        return on ? [{ on, miners, share }] : []
-      })
-      .sort((left, right) => right.share - left.share),
+    works: worksOf(positions, hashShares, all),
     rows: 1 + [...rows.values()].reduce((most, row) => Math.max(most, row), 0),
   }
 }
 
-function heightOf(blocks: readonly RecordedBlock[], place: number): number {
-  return blocks[place]?.height ?? 0
+/** Groups the miners by the block that they extend, largest share first. */
+function worksOf(
+  positions: readonly (RecordedTip | undefined)[],
+  hashShares: readonly number[],
+  all: ReadonlyMap<number, BlockAt>,
+): Work[] {
+  const works = new Map<number, NodeId[]>()
+  for (const [node, position] of positions.entries()) {
+    const on = position?.minesOn
+    if (on !== undefined && (hashShares[node] ?? 0) > 0)
+      works.set(on, [...(works.get(on) ?? []), node])
+  }
+  return [...works]
+    .flatMap(([index, miners]) => {
+      const on = all.get(index)
+      const share = miners.reduce((sum, node) => sum + (hashShares[node] ?? 0), 0)
+      return on ? [{ on, miners, share }] : []
+    })
+    .sort((left, right) => right.share - left.share)
+}
+
+function heightOf(blocks: readonly RecordedBlock[], index: number): number {
+  return blocks[index]?.height ?? 0
 }
 
 /** The indexes of a block and its ancestors. */
@@ -120,17 +134,17 @@ function rowsOf({ blocks }: RecordedChain, shown: readonly number[], main: Reado
   const rows = new Map<number, number>()
   /** By row, the heights that are taken. */
   const taken: Set<number>[] = [new Set()]
-  for (const place of shown) {
-    if (main.has(place)) {
-      rows.set(place, 0)
+  for (const index of shown) {
+    if (main.has(index)) {
+      rows.set(index, 0)
       continue
     }
-    const { height, parent } = blocks[place] as RecordedBlock
+    const { height, parent } = blocks[index] as RecordedBlock
     const before = parent === undefined ? 0 : (rows.get(parent) ?? 0)
     let row = Math.max(1, before)
     while (taken[row]?.has(height)) row += 1
     taken[row] = (taken[row] ?? new Set()).add(height)
-    rows.set(place, row)
+    rows.set(index, row)
   }
   return rows
 }

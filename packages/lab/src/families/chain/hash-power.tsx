@@ -1,12 +1,14 @@
 import { useComputed } from '@preact/signals'
-import type { FamilyProps } from '../reel.ts'
+import type { FamilyProps } from '../playback.ts'
 import './chain.css'
 import { chainAt, type Work } from './chain-at.ts'
 
 /** The hash power of the miners, by the block that each builds on. */
-export default function HashPower({ reel }: FamilyProps) {
-  const chain = useComputed(() => chainAt(reel.film.value, reel.cursorMicros.value, 12))
-  const shares = reel.film.value.family.chain?.hashShares ?? []
+export default function HashPower({ playback }: FamilyProps) {
+  const chain = useComputed(() =>
+    chainAt(playback.recording.value, playback.cursorMicros.value, 12),
+  )
+  const shares = playback.recording.value.family.chain?.hashShares ?? []
   const at = chain.value
   if (!at) return null
   return (
@@ -18,7 +20,7 @@ export default function HashPower({ reel }: FamilyProps) {
       <ul>
         {at.works.map((work) => (
           <li
-            key={work.on.place}
+            key={work.on.index}
             class={`${work.on.tone} ${work.on.state}`}
             style={{ flexGrow: 100 * work.share }}
           >

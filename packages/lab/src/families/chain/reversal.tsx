@@ -1,4 +1,4 @@
-import type { Reel } from '../reel.ts'
+import type { Playback } from '../playback.ts'
 import type { ChainAt } from './chain-at.ts'
 
 const chart = { width: 420, height: 130 }
@@ -7,15 +7,15 @@ const floor = 1e-4
 
 /** The probability that a block's payments are reversed, by the number of confirmations. */
 export function Reversal({
-  reel,
+  playback,
   at,
   paid,
 }: {
-  readonly reel: Reel
+  readonly playback: Playback
   readonly at: ChainAt
   readonly paid: number
 }) {
-  const risk = reel.film.value.family.chain?.risk
+  const risk = playback.recording.value.family.chain?.risk
   if (!risk || at.tip.height === 0) return null
   const { byDepth, isReal, share } = risk
   const depth = at.tip.height - paid + 1

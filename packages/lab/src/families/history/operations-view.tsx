@@ -1,5 +1,5 @@
 import { useLayoutEffect, useRef } from 'preact/hooks'
-import type { FamilyProps } from '../reel.ts'
+import type { FamilyProps } from '../playback.ts'
 import '../family.css'
 import './history.css'
 
@@ -7,10 +7,10 @@ import './history.css'
 const stepHeight = 26
 
 /** A history: a lane for each process, time downwards, and a bar from each call to its answer. */
-export default function OperationsView({ reel }: FamilyProps) {
-  const { family, endMicros } = reel.film.value
+export default function OperationsView({ playback }: FamilyProps) {
+  const { family, endMicros } = playback.recording.value
   const { processes = [], operations = [] } = family.history ?? {}
-  const now = reel.cursorMicros.value
+  const now = playback.cursorMicros.value
   const cursor = useRef<HTMLDivElement>(null)
   const pixels = (micros: number) => `${(micros / 1e6) * stepHeight}px`
   useLayoutEffect(() => {

@@ -1,12 +1,12 @@
-import type { FamilyProps } from '../reel.ts'
+import type { FamilyProps } from '../playback.ts'
 import './history.css'
 
 const maxRows = 10
 
 /** The last operations of the linearization, up to the cursor. */
-export default function OrderFound({ reel }: FamilyProps) {
-  const { processes = [], operations = [] } = reel.film.value.family.history ?? {}
-  const now = reel.cursorMicros.value
+export default function OrderFound({ playback }: FamilyProps) {
+  const { processes = [], operations = [] } = playback.recording.value.family.history ?? {}
+  const now = playback.cursorMicros.value
   const rows = operations
     .filter(({ number, isUnplaced, callMicros }) => (number || isUnplaced) && callMicros <= now)
     .sort((one, other) => (one.number ?? Infinity) - (other.number ?? Infinity))

@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest'
-import { filmed } from '../testing/filmed.ts'
+import { recordRun } from '../testing/record-run.ts'
 import { saidBy, VotesIndex } from './votes-index.ts'
 
-const film = filmed({
+const recording = recordRun({
   protocol: 'pbft',
   network: 'wan',
   seed: 2,
@@ -10,7 +10,7 @@ const film = filmed({
   for: '400ms',
   byzantine: ['0=equivocates'],
 })
-const index = new VotesIndex(film.family.votes ?? [])
+const index = new VotesIndex(recording.family.votes ?? [])
 
 test('values have letters, in the order in which they come up, and keep them', () => {
   const named = [...index.valuesOf(2).values()].filter(({ tone }) => tone !== 'none')

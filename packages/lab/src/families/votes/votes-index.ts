@@ -1,6 +1,6 @@
 import type { Micros, NodeId, VotesSummary } from '@quorate/core/model'
 import type { RecordedVotes } from '@quorate/core/recording'
-import { latestAt } from '../reel.ts'
+import { latestAt } from '../playback.ts'
 
 /** The labels of a nil vote, and of a vote whose value is unknown. */
 const noValues = ['nil', '?']
@@ -26,14 +26,14 @@ export class VotesIndex {
   /** @param votes by node */
   constructor(votes: readonly (readonly RecordedVotes[])[]) {
     for (const [node, list] of votes.entries()) {
-      for (const filmed of list) {
-        const { number } = filmed.votes.subject
+      for (const recorded of list) {
+        const { number } = recorded.votes.subject
         let lists = this.#bySubject.get(number)
         if (!lists) {
           lists = votes.map(() => [])
           this.#bySubject.set(number, lists)
         }
-        lists[node]?.push(filmed)
+        lists[node]?.push(recorded)
       }
     }
     this.subjects = [...this.#bySubject.keys()].sort((left, right) => left - right)
@@ -79,11 +79,11 @@ export class VotesIndex {
           meaning: value === 'nil' ? 'nothing' : 'no value',
         },
       ]),
-      ...named.map((value, place): [string, Value] => [
+      ...named.map((value, index): [string, Value] => [
         value,
         {
-          letter: areShort ? value : (letters[place % letters.length] as string),
-          tone: tones[place % tones.length] as string,
+          letter: areShort ? value : (letters[index % letters.length] as string),
+          tone: tones[index % tones.length] as string,
           meaning: meanings.get(value) ?? value,
         },
       ]),

@@ -1,7 +1,7 @@
 import { useComputed, useSignal } from '@preact/signals'
 import type { NodeId, VotesSummary, VotingPhase } from '@quorate/core/model'
 import { useMemo } from 'preact/hooks'
-import { type FamilyProps, latestAt } from '../reel.ts'
+import { type FamilyProps, latestAt } from '../playback.ts'
 import '../family.css'
 import './votes.css'
 import { saidBy, type Value, VotesIndex } from './votes-index.ts'
@@ -13,21 +13,22 @@ const maxRows = 10
 const maxSlots = 13
 
 /** Shows the votes that each node has received, phase by phase. */
-export default function VotesView({ reel }: FamilyProps) {
-  const index = useComputed(() => new VotesIndex(reel.film.value.family.votes ?? []))
+export default function VotesView({ playback }: FamilyProps) {
+  const { recording, cursorMicros } = playback
+  const index = useComputed(() => new VotesIndex(recording.value.family.votes ?? []))
   /** The decision that the user has chosen; undefined to follow the cursor. */
   const chosen = useSignal<number | undefined>(undefined)
-  const subject = useComputed(() => chosen.value ?? index.value.subjectAt(reel.cursorMicros.value))
+  const subject = useComputed(() => chosen.value ?? index.value.subjectAt(cursorMicros.value))
   const values = useComputed(() => index.value.valuesOf(subject.value ?? 0))
   const number = subject.value
-  const rows = number === undefined ? [] : index.value.at(number, reel.cursorMicros.value)
+  const rows = number === undefined ? [] : index.value.at(number, cursorMicros.value)
   const first = rows.find((votes) => votes !== undefined)
   if (number === undefined || !first) return <p class="key">Nobody has voted yet.</p>
   const shown = rows.slice(0, maxRows)
   const { subjects } = index.value
-  const place = subjects.indexOf(number)
+  const position = subjects.indexOf(number)
   const go = (step: number) => {
-    chosen.value = subjects[place + step]
+    chosen.value = subjects[position + step]
   }
   // Nodes may be in different rounds: the last one is shown.
   const latest = rows.reduce(
@@ -48,10 +49,10 @@ export default function VotesView({ reel }: FamilyProps) {
             </p>
           )}
         <p class="turn">
-          <button type="button" disabled={place <= 0} onClick={() => go(-1)}>
+          <button type="button" disabled={position <= 0} onClick={() => go(-1)}>
             earlier
           </button>
-          <button type="button" disabled={place >= subjects.length - 1} onClick={() => go(1)}>
+          <button type="button" disabled={position >= subjects.length - 1} onClick={() => go(1)}>
             later
           </button>
           {chosen.value !== undefined && (
@@ -85,18 +86,18 @@ export default function VotesView({ reel }: FamilyProps) {
         </thead>
         <tbody>
           {shown.map((votes, node) => {
-            const at = latestAt(reel.film.value.glances[node] ?? [], reel.cursorMicros.value)
+            const at = latestAt(recording.value.nodeStates[node] ?? [], cursorMicros.value)
             return (
               <tr key={node} class={at?.condition === 'down' ? 'down' : ''}>
                 <th scope="row">
                   {node}
                   {at?.condition !== 'up' && <small>{at?.condition}</small>}
-                  {at?.lies && <small class="fault">Byzantine</small>}
+                  {at?.byzantineStrategy && <small class="fault">Byzantine</small>}
                 </th>
                 {latest.phases.map(({ name }) => (
                   <td key={name}>
-                    {at?.lies ? (
-                      <Faces said={saidBy(node, name, rows)} values={values.value} />
+                    {at?.byzantineStrategy ? (
+                      <ByzantineVotes said={saidBy(node, name, rows)} values={values.value} />
                     ) : (
                       <SamePhase phase={phaseOf(votes, name)} values={values.value} />
                     )}
@@ -175,8 +176,8 @@ function PhaseHead({
       </small>
       {isVote && speakers.length > 0 && speakers.length <= maxSlots && (
         <span class="slots names" aria-hidden="true">
-          {speakers.map((speaker, place) => (
-            <i key={place}>{speaker}</i>
+          {speakers.map((speaker, index) => (
+            <i key={index}>{speaker}</i>
           ))}
         </span>
       )}
@@ -207,12 +208,12 @@ function Phase({
     <>
       <span class="slots" aria-hidden="true">
         {said.length <= maxSlots &&
-          said.map((value, place) => {
+          said.map((value, index) => {
             const shown = value === undefined ? undefined : values.get(value)
             const state = !shown ? 'empty' : value === most?.[0] ? 'with' : 'against'
             return (
               <i
-                key={place}
+                key={index}
                 class={`${shown?.tone ?? ''} ${state} ${outcome && state === 'with' ? 'won' : ''}`}
               >
                 {shown?.letter}
@@ -235,7 +236,7 @@ function Phase({
 }
 
 /** The votes that a Byzantine node has sent, and to whom. */
-function Faces({
+function ByzantineVotes({
   said,
   values,
 }: {
@@ -245,8 +246,8 @@ function Faces({
   return (
     <>
       <span class="slots" aria-hidden="true">
-        {[...said.keys()].map((value, place) => (
-          <i key={value} class={`${values.get(value)?.tone} ${place === 0 ? 'with' : 'against'}`}>
+        {[...said.keys()].map((value, index) => (
+          <i key={value} class={`${values.get(value)?.tone} ${index === 0 ? 'with' : 'against'}`}>
             {values.get(value)?.letter}
           </i>
         ))}

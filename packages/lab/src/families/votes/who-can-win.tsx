@@ -1,28 +1,30 @@
 import { useComputed } from '@preact/signals'
 import type { NodeId, VotesSummary } from '@quorate/core/model'
-import { type FamilyProps, latestAt } from '../reel.ts'
+import { type FamilyProps, latestAt } from '../playback.ts'
 import './votes.css'
 import { saidBy, saidIn, VotesIndex } from './votes-index.ts'
 
 /** Shows why at most one value can reach a quorum: who has voted for each value, and who still could. */
-export default function WhoCanWin({ reel }: FamilyProps) {
-  const index = useComputed(() => new VotesIndex(reel.film.value.family.votes ?? []))
-  const subject = useComputed(() => index.value.subjectAt(reel.cursorMicros.value))
+export default function WhoCanWin({ playback }: FamilyProps) {
+  const index = useComputed(() => new VotesIndex(playback.recording.value.family.votes ?? []))
+  const subject = useComputed(() => index.value.subjectAt(playback.cursorMicros.value))
   const values = useComputed(() => index.value.valuesOf(subject.value ?? 0))
   if (subject.value === undefined) return null
-  const rows = index.value.at(subject.value, reel.cursorMicros.value)
+  const rows = index.value.at(subject.value, playback.cursorMicros.value)
   const phase = votingPhase(rows)
   if (!phase) return null
   const { needed, speakers } = phase
   const voters = [...new Set(speakers)]
-  const liars = voters.filter(
-    (node) => latestAt(reel.film.value.glances[node] ?? [], reel.cursorMicros.value)?.lies,
+  const byzantineNodes = voters.filter(
+    (node) =>
+      latestAt(playback.recording.value.nodeStates[node] ?? [], playback.cursorMicros.value)
+        ?.byzantineStrategy,
   )
   const supporters = new Map<string, NodeId[]>()
   for (const node of voters) {
     const heard = saidBy(node, phase.name, rows)
     // An honest node knows its own vote before the others receive it.
-    const own = liars.includes(node) ? undefined : saidIn(rows[node], phase.name, node)
+    const own = byzantineNodes.includes(node) ? undefined : saidIn(rows[node], phase.name, node)
     for (const value of new Set([...heard.keys(), ...(own === undefined ? [] : [own])])) {
       if (/^(nil|\?)$/.test(value)) continue
       supporters.set(value, [...(supporters.get(value) ?? []), node])
@@ -39,7 +41,7 @@ export default function WhoCanWin({ reel }: FamilyProps) {
           const spent = voters.filter(
             (node) =>
               !nodes.includes(node) &&
-              !liars.includes(node) &&
+              !byzantineNodes.includes(node) &&
               sides.some(([other, others]) => other !== value && others.includes(node)),
           )
           return (

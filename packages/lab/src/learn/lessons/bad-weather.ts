@@ -36,7 +36,7 @@ export const badWeather: Lesson = {
         text: 'The run of this lesson: nobody decides before 5 s, and all decide on the same value after it.',
       },
       {
-        kind: 'every-order',
+        kind: 'model-check',
         protocol: 'dls',
         world: 'two processors of different minds, four rounds',
         text: 'Two that want different things, through four rounds: every order of events was tried.',

@@ -26,7 +26,7 @@ export const clocks: Lesson = {
     text: 'A cause always has a smaller number than its effect.',
     checks: [
       {
-        kind: 'every-order',
+        kind: 'model-check',
         protocol: 'lamport-clocks',
         world: 'two processes, three steps, a message lost and one repeated',
         text: 'Two processes take three steps, one message is lost and one comes twice: every order of events was tried.',

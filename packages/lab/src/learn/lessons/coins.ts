@@ -26,7 +26,7 @@ export const coins: Lesson = {
     text: 'Coins decide how long it takes. They cannot make two nodes decide differently.',
     checks: [
       {
-        kind: 'every-order',
+        kind: 'model-check',
         protocol: 'ben-or',
         world: 'two against one, the first round, a crash',
         text: 'Two against one, a crash, and both sides of every coin: every order of events was tried.',

@@ -35,7 +35,7 @@ export const generals: Lesson = {
         text: 'Three generals, one of whom lies: the loyal ones do different things.',
       },
       {
-        kind: 'every-order',
+        kind: 'model-check',
         protocol: 'byzantine-generals',
         world: 'four generals, a lieutenant a traitor who says anything',
         text: 'Four generals, one of whom says whatever it likes to anyone: every lie was tried.',

@@ -27,8 +27,9 @@ export const hotstuff: Lesson = {
     text: 'A leader that equivocates cannot have two different blocks committed.',
     checks: [
       {
-        kind: 'every-order',
+        kind: 'model-check',
         protocol: 'hotstuff',
+        // oxlint-disable-next-line vocabulary/no-retired-words -- the name of a world
         world: 'four nodes, the first leader with two faces, two requests',
         text: 'Four nodes, the first leader of which shows a different face to some: every order of events was tried.',
       },

@@ -27,7 +27,7 @@ export const multiPaxos: Lesson = {
     text: 'An entry that is committed stays where it is, whoever leads.',
     checks: [
       {
-        kind: 'every-order',
+        kind: 'model-check',
         protocol: 'multi-paxos',
         world: 'two nodes, two leaders, a write, a crash',
         text: 'Two leaders, a write and a crash: every order of events was tried.',

@@ -26,7 +26,7 @@ export const paxos: Lesson = {
     text: 'Two nodes never decide on different values.',
     checks: [
       {
-        kind: 'every-order',
+        kind: 'model-check',
         protocol: 'paxos',
         world: 'one proposer, a crash, a message lost',
         text: 'Three nodes, a crash and a lost message: every order of events was tried.',

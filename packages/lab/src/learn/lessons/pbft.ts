@@ -31,7 +31,7 @@ export const pbft: Lesson = {
     text: 'A new primary takes over all that was ordered before, and loses nothing.',
     checks: [
       {
-        kind: 'every-order',
+        kind: 'model-check',
         protocol: 'pbft',
         world: 'four replicas, a view change: a primary that is silent from the start',
         text: 'Four replicas replace a silent primary: every order of events was tried.',

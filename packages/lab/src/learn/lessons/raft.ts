@@ -31,7 +31,7 @@ export const raft: Lesson = {
     text: 'Two leaders never share a term.',
     checks: [
       {
-        kind: 'every-order',
+        kind: 'model-check',
         protocol: 'raft',
         world: 'two election timeouts',
         text: 'Three servers, two of which may stand for election: every order of events was tried.',

@@ -33,7 +33,7 @@ export const silence: Lesson = {
         text: 'The same run, in which process 1 does crash at 5 s: all others come to know it, and suspect nobody else.',
       },
       {
-        kind: 'every-order',
+        kind: 'model-check',
         protocol: 'failure-detector',
         world: 'two processes, a crash, five ticks',
         text: 'Two processes and a crash: every order of events was tried.',

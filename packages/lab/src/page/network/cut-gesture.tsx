@@ -54,11 +54,11 @@ export function CutGesture({
 function sidesOf(
   { from, to }: Line,
   order: readonly NodeId[],
-  { placeOf, radius }: RingGeometry,
+  { positionOf, radius }: RingGeometry,
 ): readonly (readonly NodeId[])[] | undefined {
   if (Math.hypot(to.x - from.x, to.y - from.y) < radius * 0.6) return undefined
   const isLeft = (node: NodeId) => {
-    const { x, y } = placeOf(node)
+    const { x, y } = positionOf(node)
     return (to.x - from.x) * (y - from.y) - (to.y - from.y) * (x - from.x) > 0
   }
   const left = order.filter(isLeft)

@@ -1,9 +1,9 @@
 import { effect } from '@preact/signals'
 import type { RecordedMessage } from '@quorate/core/recording'
 import { useLayoutEffect, useRef } from 'preact/hooks'
-import type { Player } from '../player.ts'
-import { useInks } from '../time/use-inks.ts'
-import { useRoving } from '../use-roving.ts'
+import type { Player } from '../../state/player.ts'
+import { usePalette } from '../../ui/palette.ts'
+import { useRoving } from '../../ui/use-roving.ts'
 import { flightOf, maxArrows, paintFlights } from './paint-flights.ts'
 import { cutLines, type RingGeometry } from './ring-geometry.ts'
 
@@ -15,15 +15,15 @@ interface Props {
 /** The messages in flight at the cursor. They move in every frame, so they are drawn on a canvas. */
 export function Messages({ player, geometry }: Props) {
   const canvas = useRef<HTMLCanvasElement>(null)
-  const inks = useInks()
+  const palette = usePalette()
   const width = 2 * geometry.radius + 8
   const pixels = Math.round(width * devicePixelRatio)
   const paint = () => {
-    const pen = canvas.current?.getContext('2d')
-    if (!pen) return
-    pen.reset()
-    pen.setTransform(pixels / width, 0, 0, pixels / width, pixels / 2, pixels / 2)
-    paintFlights(pen, player, geometry, inks)
+    const ctx = canvas.current?.getContext('2d')
+    if (!ctx) return
+    ctx.reset()
+    ctx.setTransform(pixels / width, 0, 0, pixels / width, pixels / 2, pixels / 2)
+    paintFlights(ctx, player, geometry, palette)
   }
   useLayoutEffect(() => effect(paint))
   return (
@@ -36,24 +36,24 @@ export function Messages({ player, geometry }: Props) {
         style={{ width: `${width}px` }}
       />
       {!player.isPlaying.value && !player.leader && player.isTimed.value && (
-        <Grips player={player} geometry={geometry} />
+        <MessageButtons player={player} geometry={geometry} />
       )}
     </>
   )
 }
 
 /** A button on each message, which selects it. */
-function Grips({ player, geometry }: Props) {
-  const grips = useRef<HTMLDivElement>(null)
-  useRoving(grips, '.grip')
+function MessageButtons({ player, geometry }: Props) {
+  const buttons = useRef<HTMLDivElement>(null)
+  useRoving(buttons, '.grip')
   const cuts = cutLines(player.sides.value, geometry)
-  const held = player.held.value
+  const selection = player.selection.value
   const flying = player.inFlight.value
   return (
-    <div ref={grips}>
+    <div ref={buttons}>
       {flying.length <= maxArrows &&
-        flying.map((place, rank) => {
-          const message = player.film.value.messages[place] as RecordedMessage
+        flying.map((index, rank) => {
+          const message = player.recording.value.messages[index] as RecordedMessage
           if (message.lost === 'cut') return null
           const { at } = flightOf(message, player.shownMicros.value, cuts, geometry)
           return (
@@ -61,12 +61,12 @@ function Grips({ player, geometry }: Props) {
               key={rank}
               type="button"
               class="grip"
-              title={message.glance.text}
-              aria-label={`${message.glance.text}, from ${message.from} to ${message.to}`}
-              aria-pressed={held?.kind === 'message' && held.message === place}
+              title={message.summary.text}
+              aria-label={`${message.summary.text}, from ${message.from} to ${message.to}`}
+              aria-pressed={selection?.kind === 'message' && selection.message === index}
               style={{ translate: `${at.x}px ${at.y}px` }}
               onClick={() => {
-                player.held.value = { kind: 'message', message: place }
+                player.selection.value = { kind: 'message', message: index }
               }}
             />
           )

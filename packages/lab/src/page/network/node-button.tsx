@@ -2,13 +2,13 @@ import { computed } from '@preact/signals'
 import type { NodeId } from '@quorate/core/model'
 import type { RecordedNodeState } from '@quorate/core/recording'
 import { useMemo } from 'preact/hooks'
-import { toneOf } from '../period-tone.ts'
-import type { Player } from '../player.ts'
+import type { Player } from '../../state/player.ts'
+import { toneOf } from '../../ui/period-tone.ts'
 import { NodeMark } from './node-mark.tsx'
 import type { Point, RingGeometry } from './ring-geometry.ts'
 
 /** In a larger ring, the nodes' labels would overlap. */
-export const maxWithWords = 10
+export const maxLabelledNodes = 10
 
 /** A node in the ring: a button that selects it. */
 export function NodeButton({
@@ -20,33 +20,33 @@ export function NodeButton({
   readonly node: NodeId
   readonly geometry: RingGeometry
 }) {
-  const place = geometry.placeOf(node)
+  const point = geometry.positionOf(node)
   const { nodeRadius } = geometry
-  const at = player.glances.value[node]?.value
-  const held = player.held.value
-  const isHeld = held?.kind === 'node' && held.node === node
+  const at = player.nodeStates.value[node]?.value
+  const selection = player.selection.value
+  const isSelected = selection?.kind === 'node' && selection.node === node
   const half = nodeRadius + 7
   return (
     <button
       type="button"
       class="node"
-      aria-pressed={isHeld}
+      aria-pressed={isSelected}
       data-node={node}
-      style={{ translate: `${place.x}px ${place.y}px`, '--half': `${half}px` }}
+      style={{ translate: `${point.x}px ${point.y}px`, '--half': `${half}px` }}
       onClick={() => {
-        player.held.value = isHeld ? undefined : { kind: 'node', node }
+        player.selection.value = isSelected ? undefined : { kind: 'node', node }
       }}
     >
       <svg aria-hidden="true">
         {nodeRadius >= 15 && <TimeLeft player={player} at={at} radius={nodeRadius + 5} />}
         <NodeMark name={String(node)} at={at} radius={nodeRadius} />
-        {isHeld && <circle class="held" r={nodeRadius + 9} />}
+        {isSelected && <circle class="selected" r={nodeRadius + 9} />}
       </svg>
       <span class="unseen">{node} </span>
-      {player.order.value.length <= maxWithWords ? (
-        <NodeWords player={player} node={node} at={at} place={place} />
+      {player.order.value.length <= maxLabelledNodes ? (
+        <NodeLabel player={player} node={node} at={at} point={point} />
       ) : (
-        <span class="unseen">{at?.glance?.role ?? 'down'}</span>
+        <span class="unseen">{at?.summary?.role ?? 'down'}</span>
       )}
     </button>
   )
@@ -89,33 +89,33 @@ function TimeLeft({
 }
 
 /** A node's label: its role, its term, and how many nodes it reaches or has votes from. */
-function NodeWords({
+function NodeLabel({
   player,
   node,
   at,
-  place,
+  point,
 }: {
   readonly player: Player
   readonly node: NodeId
   readonly at: RecordedNodeState | undefined
-  readonly place: Point
+  readonly point: Point
 }) {
-  const { glance, condition, lies } = at ?? {}
-  const period = glance?.period
+  const { summary, condition, byzantineStrategy } = at ?? {}
+  const period = summary?.period
   const periodText = ` ${period?.name} ${period?.number}`
-  const role = (condition === 'up' ? glance?.role : condition) ?? ''
+  const role = (condition === 'up' ? summary?.role : condition) ?? ''
   return (
-    <span class={`words ${besideOf(place)}`}>
-      <span class={glance?.standing === 'leads' ? 'role leads' : 'role'}>
+    <span class={`words ${besideOf(point)}`}>
+      <span class={summary?.standing === 'leads' ? 'role leads' : 'role'}>
         {role.endsWith(periodText) ? role.slice(0, -periodText.length) : role}
       </span>
       {period && condition !== 'down' && (
         <span class={`period ${toneOf(period)}`}>{periodText} </span>
       )}
-      {glance?.value &&
-        player.film.value.protocol.shape !== 'log' &&
-        !glance.role.includes(glance.value) && <span> {glance.value}</span>}
-      {lies && <span class="lie"> {lies}</span>}
+      {summary?.value &&
+        player.recording.value.protocol.shape !== 'log' &&
+        !summary.role.includes(summary.value) && <span> {summary.value}</span>}
+      {byzantineStrategy && <span class="strategy"> {byzantineStrategy}</span>}
       {condition === 'up' && <Pips player={player} node={node} at={at} />}
     </span>
   )
@@ -136,29 +136,29 @@ function Pips({
   readonly node: NodeId
   readonly at: RecordedNodeState | undefined
 }) {
-  const { glance } = at ?? {}
-  const { nodes } = player.film.value
-  if (!glance || nodes > 9) return null
-  const tone = toneOf(glance.period)
+  const { summary } = at ?? {}
+  const { nodes } = player.recording.value
+  if (!summary || nodes > 9) return null
+  const tone = toneOf(summary.period)
   const reached =
-    glance.tally?.from.length ??
-    (glance.standing === 'leads'
+    summary.tally?.from.length ??
+    (summary.standing === 'leads'
       ? player.sides.value
           .find((side) => side.includes(node))
-          ?.filter((other) => player.glances.value[other]?.value?.condition !== 'down').length
+          ?.filter((other) => player.nodeStates.value[other]?.value?.condition !== 'down').length
       : undefined)
   if (reached === undefined) return null
-  const title = glance.tally
-    ? `, ${reached} of ${glance.tally.needed} ${glance.tally.what}`
+  const title = summary.tally
+    ? `, ${reached} of ${summary.tally.needed} ${summary.tally.what}`
     : `, reaches ${reached} of ${nodes}`
   return (
     <>
       <svg aria-hidden="true" class={`pips ${tone}`} width={nodes * 9} height="9">
-        {Array.from({ length: nodes }, (_, place) => (
+        {Array.from({ length: nodes }, (_, index) => (
           <circle
-            key={place}
-            class={place < reached ? 'full' : ''}
-            cx={place * 9 + 4.5}
+            key={index}
+            class={index < reached ? 'full' : ''}
+            cx={index * 9 + 4.5}
             cy="4.5"
             r="3"
           />

@@ -1,5 +1,5 @@
 import type { RecordedNodeState } from '@quorate/core/recording'
-import { toneOf } from '../period-tone.ts'
+import { toneOf } from '../../ui/period-tone.ts'
 
 /**
  * A node's symbol. A leader is filled, a follower is outlined, a candidate is dashed, a crashed node is
@@ -14,19 +14,19 @@ export function NodeMark({
   readonly at: RecordedNodeState | undefined
   readonly radius: number
 }) {
-  const tone = toneOf(at?.glance?.period)
-  const standing = at?.condition === 'down' ? 'down' : (at?.glance?.standing ?? 'follows')
+  const tone = toneOf(at?.summary?.period)
+  const standing = at?.condition === 'down' ? 'down' : (at?.summary?.standing ?? 'follows')
   const arm = radius * 0.42
   return (
-    <g class={`mark ${standing} ${tone}${at?.lies ? ' lies' : ''}`}>
+    <g class={`mark ${standing} ${tone}${at?.byzantineStrategy ? ' byzantine' : ''}`}>
       <circle class="body" r={radius} />
       {standing === 'down' ? (
         <path class="cross" d={`M${-arm} ${-arm}L${arm} ${arm}M${arm} ${-arm}L${-arm} ${arm}`} />
       ) : (
         <>
-          {at?.lies && (
+          {at?.byzantineStrategy && (
             <path
-              class="other-face"
+              class="second-half"
               d={`M0 ${-radius}a${radius} ${radius} 0 0 1 0 ${2 * radius}`}
             />
           )}

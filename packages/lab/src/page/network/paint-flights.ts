@@ -1,8 +1,8 @@
 import type { RecordedMessage } from '@quorate/core/recording'
-import { toneOf } from '../period-tone.ts'
-import type { Player } from '../player.ts'
-import type { Inks } from '../time/inks.ts'
-import { paintHead, paintLoss } from '../time/paint-tile.ts'
+import type { Player } from '../../state/player.ts'
+import type { Palette } from '../../ui/palette.ts'
+import { toneOf } from '../../ui/period-tone.ts'
+import { paintHead, paintLoss } from '../space-time/paint-tile.ts'
 import {
   crossing,
   cutLines,
@@ -21,52 +21,52 @@ const maxWays = 12
 
 /** Draws the messages in flight, with the ring centred on the origin. */
 export function paintFlights(
-  pen: CanvasRenderingContext2D,
+  ctx: CanvasRenderingContext2D,
   player: Player,
   geometry: RingGeometry,
-  inks: Inks,
+  palette: Palette,
 ): void {
-  const { messages, nodes } = player.film.value
+  const { messages, nodes } = player.recording.value
   const flying = player.inFlight.value
   const cuts = cutLines(player.sides.value, geometry)
   const every = Math.ceil(flying.length / maxDots)
-  for (const place of flying) {
-    if (place % every !== 0) continue
-    const message = messages[place] as RecordedMessage
+  for (const index of flying) {
+    if (index % every !== 0) continue
+    const message = messages[index] as RecordedMessage
     const { way, at, turn, isLost } = flightOf(message, player.shownMicros.value, cuts, geometry)
-    const ink = inks[toneOf(message.glance.period)]
-    pen.fillStyle = isLost ? inks.fault : ink
+    const ink = palette[toneOf(message.summary.period)]
+    ctx.fillStyle = isLost ? palette.fault : ink
     if (flying.length > maxArrows || nodes > 20) {
-      pen.fillRect(at.x - 1.5, at.y - 1.5, 3, 3)
+      ctx.fillRect(at.x - 1.5, at.y - 1.5, 3, 3)
       continue
     }
-    pen.save()
-    if (!isLost && flying.length <= maxWays) paintLine(pen, way.to, at, inks.lane, [1.5, 4])
-    paintLine(pen, way.from, at, ink, [])
-    if (isLost) paintLoss(pen, inks.fault, at.x, at.y, new Map())
+    ctx.save()
+    if (!isLost && flying.length <= maxWays) paintLine(ctx, way.to, at, palette.lane, [1.5, 4])
+    paintLine(ctx, way.from, at, ink, [])
+    if (isLost) paintLoss(ctx, palette.fault, at.x, at.y, new Map())
     else {
-      pen.translate(at.x, at.y)
-      pen.rotate(turn)
-      pen.scale(1.4, 1.4)
-      paintHead(pen, message.glance.sense, inks.paper)
+      ctx.translate(at.x, at.y)
+      ctx.rotate(turn)
+      ctx.scale(1.4, 1.4)
+      paintHead(ctx, message.summary.sense, palette.paper)
     }
-    pen.restore()
+    ctx.restore()
   }
 }
 
 function paintLine(
-  pen: CanvasRenderingContext2D,
+  ctx: CanvasRenderingContext2D,
   from: Point,
   to: Point,
   ink: string,
   dash: number[],
 ): void {
-  pen.strokeStyle = ink
-  pen.setLineDash(dash)
-  pen.beginPath()
-  pen.moveTo(from.x, from.y)
-  pen.lineTo(to.x, to.y)
-  pen.stroke()
+  ctx.strokeStyle = ink
+  ctx.setLineDash(dash)
+  ctx.beginPath()
+  ctx.moveTo(from.x, from.y)
+  ctx.lineTo(to.x, to.y)
+  ctx.stroke()
 }
 
 /** The current position of a message, and whether it has been lost by now. */
@@ -74,9 +74,9 @@ export function flightOf(
   { from, to, sentMicros, arrivesMicros, lost }: RecordedMessage,
   now: number,
   cuts: readonly Line[],
-  { placeOf, nodeRadius }: RingGeometry,
+  { positionOf, nodeRadius }: RingGeometry,
 ) {
-  const way = messageWay(placeOf(from), placeOf(to), nodeRadius + 9)
+  const way = messageWay(positionOf(from), positionOf(to), nodeRadius + 9)
   const share = Math.min(1, (now - sentMicros) / Math.max(1, arrivesMicros - sentMicros))
   const wall = cuts.map((cut) => crossing(way.from, way.to, cut)).find((cut) => cut !== undefined)
   const end = lost === undefined || lost === 'down' ? 1 : (wall ?? 0.5)

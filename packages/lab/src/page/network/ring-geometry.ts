@@ -9,7 +9,7 @@ export interface Point {
 export interface RingGeometry {
   readonly radius: number
   readonly nodeRadius: number
-  placeOf(node: NodeId): Point
+  positionOf(node: NodeId): Point
 }
 
 const maxNodeRadius = 25
@@ -23,7 +23,7 @@ export function ringGeometry(order: readonly NodeId[], radius: number): RingGeom
     Math.max(3, (Math.PI * radius * covered) / order.length),
   )
   const points = new Map(order.map((node, turn) => [node, onCircle(turn / order.length, radius)]))
-  return { radius, nodeRadius, placeOf: (node) => points.get(node) ?? { x: 0, y: 0 } }
+  return { radius, nodeRadius, positionOf: (node) => points.get(node) ?? { x: 0, y: 0 } }
 }
 
 /** The point on a circle at this fraction of a turn, clockwise from the top. */
@@ -40,12 +40,12 @@ export interface Line {
 /** The lines that separate the sides of a partition: one for each side except the largest. */
 export function cutLines(
   sides: readonly (readonly NodeId[])[],
-  { radius, placeOf }: RingGeometry,
+  { radius, positionOf }: RingGeometry,
 ): Line[] {
   if (sides.length < 2) return []
   const [, ...smaller] = [...sides].sort((one, other) => other.length - one.length)
-  const all = sides.flat().map(placeOf)
-  return smaller.map((side) => lineBeside(side.map(placeOf), all, radius))
+  const all = sides.flat().map(positionOf)
+  return smaller.map((side) => lineBeside(side.map(positionOf), all, radius))
 }
 
 /** The line midway between some points of a ring and the others. */

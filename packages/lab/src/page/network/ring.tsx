@@ -1,12 +1,12 @@
 import { useMemo, useRef } from 'preact/hooks'
-import type { Hand } from '../hand/hand.ts'
-import type { Player } from '../player.ts'
-import { useSize } from '../time/use-size.ts'
-import { seconds } from '../time-text.ts'
-import { useRoving } from '../use-roving.ts'
+import type { FaultInjector } from '../../state/fault-injector.ts'
+import type { Player } from '../../state/player.ts'
+import { seconds } from '../../ui/time-text.ts'
+import { useRoving } from '../../ui/use-roving.ts'
+import { useSize } from '../../ui/use-size.ts'
 import { CutGesture } from './cut-gesture.tsx'
 import { Messages } from './messages.tsx'
-import { maxWithWords, NodeButton } from './node-button.tsx'
+import { maxLabelledNodes, NodeButton } from './node-button.tsx'
 import { cutLines, type RingGeometry, ringGeometry } from './ring-geometry.ts'
 
 /** The margin around the ring for the nodes and their labels, in pixels. */
@@ -15,19 +15,19 @@ const room = { beside: 96, above: 52 }
 /**
  * The network as a ring: the nodes with their roles, the messages in flight, and a partition as a dashed
  * line.
- * @param hand partitions the network when the user drags a line across the ring
+ * @param injector partitions the network when the user drags a line across the ring
  */
 export function Ring({
   player,
-  hand,
+  injector,
 }: {
   readonly player: Player
-  readonly hand: Hand | undefined
+  readonly injector: FaultInjector | undefined
 }) {
   const order = player.order.value
   const ring = useRef<HTMLFieldSetElement>(null)
   const { width, height } = useSize(ring)
-  const { beside, above } = order.length > maxWithWords ? { beside: 30, above: 32 } : room
+  const { beside, above } = order.length > maxLabelledNodes ? { beside: 30, above: 32 } : room
   const radius = Math.max(56, Math.floor(Math.min(width / 2 - beside, height / 2 - above)))
   const geometry = useMemo(() => ringGeometry(order, radius), [order, radius])
   useRoving(ring, '.node')
@@ -41,7 +41,9 @@ export function Ring({
       <svg aria-hidden="true" class="lines">
         <circle class="orbit" r={radius} />
       </svg>
-      {hand && <CutGesture order={order} geometry={geometry} onCut={(sides) => hand.cut(sides)} />}
+      {injector && (
+        <CutGesture order={order} geometry={geometry} onCut={(sides) => injector.cut(sides)} />
+      )}
       <CutLines player={player} geometry={geometry} />
       <Messages player={player} geometry={geometry} />
       {order.map((node) => (
@@ -62,12 +64,12 @@ function CutLines({
   const cut = player.cut.value
   return (
     <svg aria-hidden="true" class="lines">
-      {lines.map(({ from, to }, place) => {
+      {lines.map(({ from, to }, index) => {
         const [high] = from.y < to.y ? [from] : [to]
         return (
-          <g key={place} class="cut">
+          <g key={index} class="cut">
             <path d={`M${from.x} ${from.y}L${to.x} ${to.y}`} />
-            {place === 0 && cut && (
+            {index === 0 && cut && (
               <text x={high.x} y={high.y - 8} text-anchor={high.x > 0 ? 'end' : 'middle'}>
                 partitioned at {seconds(cut.atMicros, 2)}
               </text>

@@ -7,17 +7,16 @@ import {
 } from '@quorate/core/experiments'
 import { greatestOf } from '@quorate/core/model'
 import type { LatencyRange } from '@quorate/core/simulator'
-import { listedProtocol } from '../catalogue.ts'
-import type { Run } from '../run.ts'
-import { useCopy } from '../use-copy.ts'
-import { VerdictMark } from '../verdict-mark.tsx'
+import { listedProtocol } from '../../state/catalogue.ts'
+import type { Run } from '../../state/run.ts'
+import { useCopy } from '../../ui/use-copy.ts'
+import { VerdictMark } from '../../ui/verdict-mark.tsx'
 import { figuresOf } from './figures.ts'
 
 /** The report of a finished run: its properties, its metrics, and the command that reproduces it. */
 export default function Report({ run }: { readonly run: Run }) {
   const ended = run.outcome.value
-  if (!ended)
-    return <p role="status">Finishing the run: {rounded(run.share.value * 100)}%.</p>
+  if (!ended) return <p role="status">Finishing the run: {rounded(run.share.value * 100)}%.</p>
   const { report, latency } = ended
   return (
     <>
@@ -36,7 +35,7 @@ export default function Report({ run }: { readonly run: Run }) {
       </section>
       <Figures report={report} />
       {latency.length > 0 && <Latency ranges={latency} />}
-      <Again report={report} />
+      <ReplayCommand report={report} />
       <About report={report} />
     </>
   )
@@ -98,7 +97,7 @@ function Latency({ ranges }: { readonly ranges: readonly LatencyRange[] }) {
   )
 }
 
-function Again({ report }: { readonly report: RunReport }) {
+function ReplayCommand({ report }: { readonly report: RunReport }) {
   const [copied, copy] = useCopy()
   return (
     <section aria-labelledby="command-title">

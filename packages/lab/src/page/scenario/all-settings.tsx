@@ -8,7 +8,7 @@ import {
 } from '@quorate/core/settings'
 import { useLayoutEffect, useRef } from 'preact/hooks'
 import type { Setting as GivenSetting } from '../../setting-texts.ts'
-import type { Edits } from '../edits.ts'
+import type { Edits } from '../../state/edits.ts'
 
 /** A form with every scenario setting, named as on the command line. */
 export default function AllSettings({

@@ -1,10 +1,10 @@
 import { settingsIn } from '../../scenario-settings.ts'
-import type { Edits } from '../edits.ts'
-import { isNarrow } from '../viewport.ts'
+import type { Edits } from '../../state/edits.ts'
+import { isNarrow } from '../../ui/viewport.ts'
 
 /** Lists the settings that chaos drew. In the first release chaos drew only faults, so an old link may expect that. */
 export default function DrawnNote({ edits }: { readonly edits: Edits }) {
-  const { scenario } = edits.player.film.value
+  const { scenario } = edits.player.recording.value
   const given = edits.settings.value
   const has = (name: string) => given.some(([other]) => other === name)
   const drawn = settingsIn(scenario ?? {}).filter(([name, text]) =>

@@ -1,12 +1,11 @@
 import type { RecordedProtocol } from '@quorate/core/recording'
 import { useState } from 'preact/hooks'
-import { type Setting, textOf } from '../../setting-texts.ts'
-import { catalogue, listedProtocol } from '../catalogue.ts'
-import type { Edits } from '../edits.ts'
-import { lazy } from '../lazy.tsx'
-import { calmSettings } from './calm-settings.ts'
-import { withSetting } from './changed-settings.ts'
-import { troubleIn, troublesFor, withTrouble } from './trouble.ts'
+import { type Setting, textOf, withSetting } from '../../setting-texts.ts'
+import { catalogue, listedProtocol } from '../../state/catalogue.ts'
+import type { Edits } from '../../state/edits.ts'
+import { lazy } from '../../ui/lazy.tsx'
+import { faultPresetsFor, faultsText, withFaultPreset } from './fault-presets.ts'
+import { lightLoadSettings } from './light-load.ts'
 import { ChoiceWord, NumberWord } from './word.tsx'
 
 const AllSettings = lazy(() => import('./all-settings.tsx'))
@@ -21,7 +20,7 @@ export function Sentence({ edits }: { readonly edits: Edits }) {
         value={textOf(edits.settings.value, 'protocol') ?? ''}
         onChoose={(chosen) => edits.change(firstSettings(chosen))}
       />
-      <WorldWords edits={edits} shape={edits.player.film.value.protocol.shape} />
+      <WorldWords edits={edits} shape={edits.player.recording.value.protocol.shape} />
       <button type="button" class="shown" aria-haspopup="dialog" onClick={() => setOpen(true)}>
         All settings
       </button>
@@ -37,7 +36,7 @@ export function Sentence({ edits }: { readonly edits: Edits }) {
 function firstSettings(variant: string): Setting[] {
   const rest: Setting[] = variant.includes('+')
     ? [['chaos', '']]
-    : calmSettings(listedProtocol(variant)?.shape ?? 'none')
+    : lightLoadSettings(listedProtocol(variant)?.shape ?? 'none')
   return [['protocol', variant], ...rest]
 }
 
@@ -50,19 +49,19 @@ export function WorldWords({
   readonly shape: RecordedProtocol['shape']
 }) {
   const settings = edits.settings.value
-  const { nodes, scenario } = edits.player.film.value
+  const { nodes, scenario } = edits.player.recording.value
   const choose = (name: string) => (text: string) => edits.change(withSetting(settings, name, text))
-  const troubles = troublesFor(
+  const presets = faultPresetsFor(
     shape,
     Number(textOf(settings, 'nodes') ?? nodes) === nodes ? nodes : 0,
   )
-  const trouble = troubleIn(settings, troubles)
+  const preset = faultsText(settings, presets)
   const chooseNodes = (text: string) => {
     // Faults refer to nodes, so regenerate them for the new node count.
-    const same = troublesFor(shape, Math.min(10_000, Number(text) || 0)).find(
-      (one) => one.text === trouble,
+    const same = faultPresetsFor(shape, Math.min(10_000, Number(text) || 0)).find(
+      (one) => one.text === preset,
     )
-    edits.change(withSetting(same ? withTrouble(settings, same) : settings, 'nodes', text))
+    edits.change(withSetting(same ? withFaultPreset(settings, same) : settings, 'nodes', text))
   }
   const drawn = typeof scenario?.network === 'string' ? scenario.network : ''
   return (
@@ -78,15 +77,15 @@ export function WorldWords({
       <span>, while </span>
       <ChoiceWord
         name="What goes wrong"
-        text={trouble}
-        value={trouble}
+        text={preset}
+        value={preset}
         onChoose={(text) => {
-          const chosen = troubles.find((known) => known.text === text)
-          if (chosen) edits.change(withTrouble(settings, chosen))
+          const chosen = presets.find((known) => known.text === text)
+          if (chosen) edits.change(withFaultPreset(settings, chosen))
         }}
       >
-        {troubles.every(({ text }) => text !== trouble) && <option>{trouble}</option>}
-        {troubles.map(({ text }) => (
+        {presets.every(({ text }) => text !== preset) && <option>{preset}</option>}
+        {presets.map(({ text }) => (
           <option key={text}>{text}</option>
         ))}
       </ChoiceWord>

@@ -4,7 +4,7 @@ import type { BenOr } from '../ben-or.ts'
 import { benOrPresentation } from './ben-or.presentation.ts'
 
 const captionsOf = (run: CaptionedRun) =>
-  run.until().sentences.map((told) => `${told.title} ${told.reason}`)
+  run.until().captions.map((caption) => `${caption.title} ${caption.reason}`)
 
 test('the captions show how coin tosses break a tie', () => {
   const run = new CaptionedRun({ protocol: 'ben-or', nodes: 7, seed: 1 })
@@ -27,10 +27,10 @@ test('the captions show how coin tosses break a tie', () => {
     [
       "The nodes are starting. Each waits for a client to propose 0 or 1.",
       "The nodes are split. Some hold 0 and some hold 1. A node that sees no majority tosses a coin, until enough coins match.",
-      "A majority for 1 was seen. Whoever hears of it takes 1 over. Those who do not hear of it toss a coin.",
+      "A node saw a majority for 1. Nodes that receive its proposal adopt 1. The others toss a coin.",
       "The nodes are split. Some hold 0 and some hold 1. A node that sees no majority tosses a coin, until enough coins match.",
-      "All hold 1. A node proposes it once a majority reports it, and enough proposals decide it.",
-      "A majority for 1 was seen. Whoever hears of it takes 1 over. Those who do not hear of it toss a coin.",
+      "All nodes hold 1. A node proposes it once a majority reports it, and enough proposals decide it.",
+      "A node saw a majority for 1. Nodes that receive its proposal adopt 1. The others toss a coin.",
       "Decided: 1. One node has received enough proposals to decide. All the others will decide by the next round.",
       "Decided: 1. Every honest node that is up knows it.",
     ]
@@ -50,7 +50,7 @@ test('the Byzantine variant has the same captions, and ignores Byzantine nodes',
   expect(captionsOf(run)).toMatchInlineSnapshot(`
     [
       "The nodes are starting. Each waits for a client to propose 0 or 1.",
-      "A majority for 0 was seen. Whoever hears of it takes 0 over. Those who do not hear of it toss a coin.",
+      "A node saw a majority for 0. Nodes that receive its proposal adopt 0. The others toss a coin.",
       "Decided: 0. One node has received enough proposals to decide. All the others will decide by the next round.",
       "Decided: 0. Every honest node that is up knows it.",
     ]

@@ -1,4 +1,4 @@
-import { howMany } from '../../../model/caption-text.ts'
+import { numberInWords } from '../../../model/caption-text.ts'
 import {
   type Caption,
   type FaultState,
@@ -95,7 +95,10 @@ function caption(nodes: ReadonlyMap<NodeId, BenOr>, { byzantine }: FaultState): 
   const honest = [...nodes].filter(([id]) => !byzantine.includes(id)).map(([, node]) => node)
   const [first] = honest
   if (first === undefined)
-    return { title: 'No honest node is up.', reason: 'Crashed nodes do not recover in this protocol.' }
+    return {
+      title: 'No honest node is up.',
+      reason: 'Crashed nodes do not recover in this protocol.',
+    }
   const decided = honest.find((node) => node.decided !== undefined)?.decided
   if (decided !== undefined) {
     return {
@@ -110,7 +113,7 @@ function caption(nodes: ReadonlyMap<NodeId, BenOr>, { byzantine }: FaultState): 
   if (nodes.size < needed) {
     return {
       title: 'Too many nodes are down.',
-      reason: `Each waits for ${howMany(needed)} of ${howMany(members)} in every step, and crashed nodes do not recover.`,
+      reason: `Each waits for ${numberInWords(needed)} of ${numberInWords(members)} in every step, and crashed nodes do not recover.`,
     }
   }
   const round = greatestOf(honest.map((node) => node.round))
@@ -133,8 +136,7 @@ function caption(nodes: ReadonlyMap<NodeId, BenOr>, { byzantine }: FaultState): 
   return values.size === 1
     ? {
         title: `All nodes hold ${only}.`,
-        reason:
-          'A node proposes it once a majority reports it, and enough proposals decide it.',
+        reason: 'A node proposes it once a majority reports it, and enough proposals decide it.',
       }
     : {
         title: 'The nodes are split.',

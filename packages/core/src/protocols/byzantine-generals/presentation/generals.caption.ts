@@ -1,4 +1,4 @@
-import { capital, howMany, nodesText } from '../../../model/caption-text.ts'
+import { capitalize, nodesText, numberInWords } from '../../../model/caption-text.ts'
 import type { Caption, FaultState, NodeId } from '../../../model/index.ts'
 import { commander, type Generals } from '../byzantine-generals.ts'
 
@@ -42,13 +42,11 @@ export function generalsCaption(
     }
   }
   const whose = byzantine.filter((id) => id !== commander)
-  const lies =
-    whose.length === 0
-      ? ''
-      : ` ${capital(nodesText(whose, 'traitor'))} may relay anything.`
+  const traitors =
+    whose.length === 0 ? '' : ` ${capitalize(nodesText(whose, 'traitor'))} may relay anything.`
   return {
     title: 'The lieutenants compare the orders they received.',
-    reason: `In round ${round} of ${lastRound}, each relays what it received in the previous round.${lies}`,
+    reason: `In round ${round} of ${lastRound}, each relays what it received in the previous round.${traitors}`,
   }
 }
 
@@ -61,7 +59,7 @@ function decided(
   const choosing = (what: string) =>
     loyal.filter(([, { decision }]) => decision === what).map(([id]) => id)
   const [attacking, retreating] = [choosing('attack'), choosing('retreat')]
-  const traitors = `${howMany(byzantine.length)} ${byzantine.length === 1 ? 'traitor' : 'traitors'}`
+  const traitors = `${numberInWords(byzantine.length)} ${byzantine.length === 1 ? 'traitor' : 'traitors'}`
   if (attacking.length > 0 && retreating.length > 0) {
     return {
       title: 'The loyal lieutenants disagree.',
@@ -73,7 +71,8 @@ function decided(
   if (order === undefined) {
     return {
       title,
-      reason: 'The commander was a traitor, so either order is correct as long as they all obey the same one.',
+      reason:
+        'The commander was a traitor, so either order is correct as long as they all obey the same one.',
     }
   }
   if (order !== what) {
@@ -92,5 +91,5 @@ function decided(
 }
 
 function verb(ids: readonly NodeId[], what: string): string {
-  return `${capital(nodesText(ids, 'general'))} ${what}${ids.length === 1 ? 's' : ''}`
+  return `${capitalize(nodesText(ids, 'general'))} ${what}${ids.length === 1 ? 's' : ''}`
 }

@@ -4,7 +4,7 @@ import type { OralGenerals } from '../byzantine-generals.ts'
 import { oralPresentation } from './generals.presentation.ts'
 
 const captionsOf = (run: CaptionedRun) =>
-  run.until().sentences.map((told) => `${told.title} ${told.reason}`)
+  run.until().captions.map((caption) => `${caption.title} ${caption.reason}`)
 
 test('the captions name the traitors', () => {
   const byzantine = ['0=two-orders', '3=relays-opposite']
@@ -15,8 +15,8 @@ test('the captions name the traitors', () => {
       "The commander has not chosen an order yet. But the commander is a traitor, and may tell each lieutenant something else.",
       "The commander is about to order: retreat. But the commander is a traitor, and may tell each lieutenant something else.",
       "The commander is a traitor. Each lieutenant receives an order, but the orders may differ.",
-      "The lieutenants compare the orders they received. In round 2 of 3 each passes on what came in the round before. Traitor 3 says what it likes.",
-      "The lieutenants compare the orders they received. In round 3 of 3 each passes on what came in the round before. Traitor 3 says what it likes.",
+      "The lieutenants compare the orders they received. In round 2 of 3, each relays what it received in the previous round. Traitor 3 may relay anything.",
+      "The lieutenants compare the orders they received. In round 3 of 3, each relays what it received in the previous round. Traitor 3 may relay anything.",
       "All loyal lieutenants attack. The commander was a traitor, so either order is correct as long as they all obey the same one.",
     ]
   `)
@@ -69,7 +69,7 @@ test('the caption reports when there are too many traitors', () => {
     parameters: { traitors: 1 },
   })
   expect(captionsOf(run).at(-1)).toMatchInlineSnapshot(
-    `"All loyal lieutenants retreat. But the commander is loyal, and ordered to attack: they were misled."`,
+    `"All loyal lieutenants retreat. But the commander is loyal, and ordered them to attack: they were misled."`,
   )
 })
 

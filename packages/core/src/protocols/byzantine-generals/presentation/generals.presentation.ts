@@ -20,14 +20,14 @@ import { generalsCaption } from './generals.caption.ts'
 export const oralPresentation: Presentation<OralGenerals> = {
   summary: (node) => summary(node, node.heard.get(pathNumber([commander], 0))),
   message,
-  relayedOrders: oralHearsay,
+  relayedOrders: oralOrders,
   caption: generalsCaption,
 }
 
 export const signedPresentation: Presentation<SignedGenerals> = {
   summary: (node) => summary(node, [...node.seen].join(' and ')),
   message,
-  relayedOrders: signedHearsay,
+  relayedOrders: signedOrders,
   caption: generalsCaption,
 }
 
@@ -48,27 +48,27 @@ function summary(node: Generals, heard: string | undefined): NodeSummary {
 }
 
 function message(given: unknown): MessageSummary {
-  const told = given as GeneralsMessage
-  const path = told.kind === 'oral' ? told.path : signers(told.chain)
+  const content = given as GeneralsMessage
+  const path = content.kind === 'oral' ? content.path : signers(content.chain)
   // The last general in the path is the sender.
   const [teller, ...before] = path.slice(0, -1).reverse()
-  const { order } = told
+  const { order } = content
   if (teller === undefined) return { sense: 'carries', period: 0, text: `orders it to ${order}` }
   const others = before.map((general) => `, who had it from ${general}`).join('')
   const text =
-    told.kind === 'oral'
+    content.kind === 'oral'
       ? `reports that ${teller} ordered it to ${order}${others}`
       : `shows the order to ${order}, signed by ${path.join(', ')}`
   return { sense: 'gives', period: path.length - 1, text }
 }
 
 /** Every path along which this lieutenant receives an order (§3). */
-function oralHearsay(node: OralGenerals): RelayedOrderSummary[] {
+function oralOrders(node: OralGenerals): RelayedOrderSummary[] {
   if (node.isCommander) return []
   const { nodes, self } = node.host
-  const hearsay: RelayedOrderSummary[] = []
+  const orders: RelayedOrderSummary[] = []
   const add = (path: RelayPath): void => {
-    hearsay.push({
+    orders.push({
       path,
       said: node.heard.get(pathNumber(path, nodes.length)),
       taken: node.decision === undefined ? undefined : node.obtained(path),
@@ -77,10 +77,10 @@ function oralHearsay(node: OralGenerals): RelayedOrderSummary[] {
     for (const next of nextHands(path, self, nodes.length)) add([...path, next])
   }
   add([commander])
-  return hearsay
+  return orders
 }
 
 /** The orders signed by the commander that this lieutenant has seen (§4). It does not keep who relayed them. */
-function signedHearsay({ decision, seen }: SignedGenerals): RelayedOrderSummary[] {
+function signedOrders({ decision, seen }: SignedGenerals): RelayedOrderSummary[] {
   return [...seen].map((said) => ({ path: [commander], said, taken: decision }))
 }

@@ -1,5 +1,5 @@
 import { plainValueText } from '../../../checkers/value-text.ts'
-import { howMany, reachedBy } from '../../../model/caption-text.ts'
+import { numberInWords, reachableFrom } from '../../../model/caption-text.ts'
 import { type Caption, type FaultState, greatestOf, type NodeId } from '../../../model/index.ts'
 import type { Dls } from '../dls.ts'
 import { coordinatorOf, phaseOf, stepOf } from '../phase.ts'
@@ -23,8 +23,8 @@ export function dlsCaption(nodes: ReadonlyMap<NodeId, Dls>, faults: FaultState):
   }
   const [, any] = first
   const members = any.host.nodes.length
-  const enough = `${howMany(any.listsNeeded)} of ${howMany(members)}`
-  if (!honest.some(([id]) => reachedBy(id, faults).length >= any.listsNeeded)) {
+  const enough = `${numberInWords(any.listsNeeded)} of ${numberInWords(members)}`
+  if (!honest.some(([id]) => reachableFrom(id, faults).length >= any.listsNeeded)) {
     return {
       title: 'Too few processors can reach each other.',
       reason: `A value must be acceptable to ${enough}, so the decision is delayed, but it cannot be wrong.`,
@@ -75,7 +75,8 @@ function phaseCaption(
     case 'release':
       return {
         title,
-        reason: 'The phase is ending. The processors exchange their locks, and release any that a later lock supersedes.',
+        reason:
+          'The phase is ending. The processors exchange their locks, and release any that a later lock supersedes.',
       }
   }
 }

@@ -35,31 +35,31 @@ function summary(node: Dls): NodeSummary {
 }
 
 function message(given: unknown): MessageSummary {
-  const told = given as DlsMessage
-  switch (told.kind) {
+  const content = given as DlsMessage
+  switch (content.kind) {
     case 'claim':
-      return { sense: 'beat', text: `is ready for round ${told.claim.round}` }
+      return { sense: 'beat', text: `is ready for round ${content.claim.round}` }
     case 'tick':
       return { sense: 'beat', text: 'shows that the next round has begun' }
     case 'list': {
-      const text = `could accept ${listed(told.list)}`
-      return { sense: 'gives', period: told.list.phase, text }
+      const text = `could accept ${listed(content.list)}`
+      return { sense: 'gives', period: content.list.phase, text }
     }
     case 'lock': {
-      const text = `asks to lock ${plainValueText(told.lock.value)}`
-      return { sense: 'carries', period: told.lock.phase, text }
+      const text = `asks to lock ${plainValueText(content.lock.value)}`
+      return { sense: 'carries', period: content.lock.phase, text }
     }
     case 'acknowledge': {
-      const text = `has locked ${plainValueText(told.value)}`
-      return { sense: 'gives', period: told.phase, text }
+      const text = `has locked ${plainValueText(content.value)}`
+      return { sense: 'gives', period: content.phase, text }
     }
     case 'release': {
-      const locks = told.locks.map(({ value }) => plainValueText(value))
+      const locks = content.locks.map(({ value }) => plainValueText(value))
       const text = locks.length === 0 ? 'has no lock' : `is locked on ${locks.join(' and ')}`
-      return { sense: 'answers', period: told.phase, text }
+      return { sense: 'answers', period: content.phase, text }
     }
     case 'decide': {
-      const [first] = told.announcements
+      const [first] = content.announcements
       return {
         sense: 'carries',
         text: first ? `announces the decision ${plainValueText(first.value)}` : 'decides',

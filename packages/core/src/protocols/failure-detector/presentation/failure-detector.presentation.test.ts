@@ -8,8 +8,8 @@ test('the captions distinguish correct from wrong suspicions', () => {
     faults: ['crash:2@1s', 'partition:0,1|3,4@3s+1s', 'delay:300ms@6s+1s'],
     for: '9s',
   }).until()
-  expect(run.glances.get(0)?.role).toBe('suspects 2')
-  expect(run.sentences.map(({ title, reason }) => `${title} ${reason}`)).toMatchInlineSnapshot(`
+  expect(run.summaries.get(0)?.role).toBe('suspects 2')
+  expect(run.captions.map(({ title, reason }) => `${title} ${reason}`)).toMatchInlineSnapshot(`
     [
       "Nobody is suspected. Every process sends heartbeats to all the others.",
       "Process 2 crashed, and not everyone has noticed yet. The others suspect it once it has been silent for longer than their timeout.",

@@ -1,4 +1,4 @@
-import { capital, nodesText } from '../../../model/caption-text.ts'
+import { capitalize, nodesText } from '../../../model/caption-text.ts'
 import type {
   Caption,
   FaultState,
@@ -13,7 +13,11 @@ export const detectorPresentation: Presentation<FailureDetector> = {
   summary,
   message,
   caption: (nodes, faults) =>
-    caption(nodes, faults, 'A process that sends another heartbeat is trusted again, with a longer timeout.'),
+    caption(
+      nodes,
+      faults,
+      'A process that sends another heartbeat is trusted again, with a longer timeout.',
+    ),
 }
 
 /** The perfect detector differs in that it never revokes a suspicion. */
@@ -68,7 +72,7 @@ function caption(
     }
   }
   const unknown = down.filter((q) => suspectedBy(q) < nodes.size)
-  const whose = capital(nodesText(unknown.length > 0 ? unknown : down, 'process', 'processes'))
+  const whose = capitalize(nodesText(unknown.length > 0 ? unknown : down, 'process', 'processes'))
   return unknown.length > 0
     ? {
         title: `${whose} crashed, and not everyone has noticed yet.`,

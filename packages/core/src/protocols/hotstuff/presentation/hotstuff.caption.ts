@@ -1,4 +1,10 @@
-import { capital, hashName, howMany, nodesText, reachedBy } from '../../../model/caption-text.ts'
+import {
+  capitalize,
+  hashName,
+  nodesText,
+  numberInWords,
+  reachableFrom,
+} from '../../../model/caption-text.ts'
 import { type Caption, type FaultState, greatestOf, type NodeId } from '../../../model/index.ts'
 import type { HotStuff } from '../hotstuff.ts'
 
@@ -16,9 +22,9 @@ export function hotStuffCaption(nodes: ReadonlyMap<NodeId, HotStuff>, faults: Fa
     return { title: 'No honest node is up.', reason: 'What was executed is safe on their disks.' }
   }
   const { quorum, host } = first[1]
-  const enough = `${howMany(quorum)} of ${howMany(host.nodes.length)}`
+  const enough = `${numberInWords(quorum)} of ${numberInWords(host.nodes.length)}`
   const able = living.filter(
-    ([id]) => !paused.includes(id) && reachedBy(id, faults).length >= quorum,
+    ([id]) => !paused.includes(id) && reachableFrom(id, faults).length >= quorum,
   )
   if (able.length === 0) {
     return {
@@ -83,7 +89,7 @@ function twoBlocks(
     const canWin = [one, other].filter(
       (side) => side.length + byzantine.length >= any.quorum,
     ).length
-    const votes = howMany(any.quorum)
+    const votes = numberInWords(any.quorum)
     const end = [
       `Neither can get ${votes} votes.`,
       `Only one of them can get ${votes} votes.`,
@@ -100,7 +106,7 @@ function twoBlocks(
 function steady([id, any]: Replica, faults: FaultState): Caption {
   const { byzantine } = faults
   const title = 'The nodes take turns leading, one view each.'
-  const reached = reachedBy(id, faults)
+  const reached = reachableFrom(id, faults)
   const missing = any.host.nodes.filter(
     (node) => !reached.includes(node) && !byzantine.includes(node),
   )
@@ -114,7 +120,7 @@ function steady([id, any]: Replica, faults: FaultState): Caption {
     const are = byzantine.length === 1 ? 'is' : 'are'
     return {
       title,
-      reason: `${capital(nodesText(byzantine))} ${are} Byzantine and can waste ${byzantine.length === 1 ? 'its turn' : 'their turns'}, but cannot commit a block without honest votes.`,
+      reason: `${capitalize(nodesText(byzantine))} ${are} Byzantine and can waste ${byzantine.length === 1 ? 'its turn' : 'their turns'}, but cannot commit a block without honest votes.`,
     }
   }
   return {

@@ -6,18 +6,18 @@ import { hotStuffPresentation } from './hotstuff.presentation.ts'
 const scenario = { protocol: 'hotstuff', network: 'wan', seed: 2, clients: 2, for: '3s' } as const
 
 const captionsOf = (run: CaptionedRun) =>
-  run.until().sentences.map((told) => `${told.title} ${told.reason}`)
+  run.until().captions.map((caption) => `${caption.title} ${caption.reason}`)
 
 test('the captions explain why a view timed out', () => {
   expect(
     captionsOf(new CaptionedRun({ ...scenario, byzantine: ['3=silent'] })),
   ).toMatchInlineSnapshot(`
     [
-      "The nodes take turns leading, one view each. Node 3 lies, and can waste its turn, but cannot commit a block without honest votes.",
-      "View 2 came to nothing. The votes for its block went to node 3, which lies. Once three of four have timed out, view 3 begins.",
-      "The nodes take turns leading, one view each. Node 3 lies, and can waste its turn, but cannot commit a block without honest votes.",
-      "View 3 came to nothing. Its leader, node 3, lies. Once three of four have timed out, view 4 begins.",
-      "The nodes take turns leading, one view each. Node 3 lies, and can waste its turn, but cannot commit a block without honest votes.",
+      "The nodes take turns leading, one view each. Node 3 is Byzantine and can waste its turn, but cannot commit a block without honest votes.",
+      "View 2 timed out. The votes for its block went to node 3, which is Byzantine. Once three of four have timed out, view 3 begins.",
+      "The nodes take turns leading, one view each. Node 3 is Byzantine and can waste its turn, but cannot commit a block without honest votes.",
+      "View 3 timed out. Its leader, node 3, is Byzantine. Once three of four have timed out, view 4 begins.",
+      "The nodes take turns leading, one view each. Node 3 is Byzantine and can waste its turn, but cannot commit a block without honest votes.",
     ]
   `)
 })
@@ -27,13 +27,13 @@ test('the captions report an equivocating leader', () => {
     captionsOf(new CaptionedRun({ ...scenario, byzantine: ['0=equivocates'] })),
   ).toMatchInlineSnapshot(`
     [
-      "The nodes take turns leading, one view each. Node 0 lies, and can waste its turn, but cannot commit a block without honest votes.",
-      "Leader 0 equivocates. In one view it has proposed different blocks to different nodes. Only one of them can gather three votes.",
-      "The nodes take turns leading, one view each. Node 0 lies, and can waste its turn, but cannot commit a block without honest votes.",
-      "Leader 0 equivocates. In one view it has proposed different blocks to different nodes. Only one of them can gather three votes.",
-      "The nodes take turns leading, one view each. Node 0 lies, and can waste its turn, but cannot commit a block without honest votes.",
-      "Leader 0 equivocates. In one view it has proposed different blocks to different nodes. Only one of them can gather three votes.",
-      "The nodes take turns leading, one view each. Node 0 lies, and can waste its turn, but cannot commit a block without honest votes.",
+      "The nodes take turns leading, one view each. Node 0 is Byzantine and can waste its turn, but cannot commit a block without honest votes.",
+      "Leader 0 equivocates. In one view it has proposed different blocks to different nodes. Only one of them can get three votes.",
+      "The nodes take turns leading, one view each. Node 0 is Byzantine and can waste its turn, but cannot commit a block without honest votes.",
+      "Leader 0 equivocates. In one view it has proposed different blocks to different nodes. Only one of them can get three votes.",
+      "The nodes take turns leading, one view each. Node 0 is Byzantine and can waste its turn, but cannot commit a block without honest votes.",
+      "Leader 0 equivocates. In one view it has proposed different blocks to different nodes. Only one of them can get three votes.",
+      "The nodes take turns leading, one view each. Node 0 is Byzantine and can waste its turn, but cannot commit a block without honest votes.",
     ]
   `)
 })

@@ -11,7 +11,7 @@ test.each(['lamport-clocks', 'vector-clocks'])(
       for: '3s',
     })
     run.until()
-    expect(run.sentences.map(({ atMicros, title }) => [atMicros / 1000, title])).toEqual([
+    expect(run.captions.map(({ atMicros, title }) => [atMicros / 1000, title])).toEqual([
       [0, expect.stringMatching(/^Each process counts/)],
       [1_000, 'The network is partitioned.'],
       [2_000, expect.stringMatching(/^Each process counts/)],

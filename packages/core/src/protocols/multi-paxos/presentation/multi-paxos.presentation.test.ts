@@ -18,7 +18,7 @@ test('a caption stays for as long as it is true', () => {
   expect(run.now).toBe(
     'Two leaders, one majority. Node 0 leads ballot 10. Node 2 still leads ballot 7, but can reach only two of five: nothing it proposes can be chosen.',
   )
-  const [first, second, third] = run.glances.values()
+  const [first, second, third] = run.summaries.values()
   expect(first).toMatchObject({ standing: 'leads', period: { name: 'ballot', number: 10 } })
   expect(second).toMatchObject({ standing: 'follows', follows: 2, period: { number: 7 } })
   expect(third?.tally).toEqual({ what: 'acknowledgements', from: [1, 2], needed: 3 })
@@ -28,18 +28,18 @@ test('a caption stays for as long as it is true', () => {
   expect(log?.cell(1)).toEqual({ period: 7, text: expect.stringMatching(/^\S{2,8}$/) })
 
   run.until()
-  expect(run.sentences.map(({ title }) => title)).toMatchInlineSnapshot(`
+  expect(run.captions.map(({ title }) => title)).toMatchInlineSnapshot(`
     [
       "Nobody leads.",
-      "Node 2 asks to lead.",
+      "Node 2 asks for promises in ballot 7.",
       "Node 2 leads ballot 7.",
       "The leader has lost its majority.",
-      "Node 0 asks to lead.",
+      "Node 0 asks for promises in ballot 10.",
       "Two leaders, one majority.",
       "Node 0 leads ballot 10.",
       "Node 0 leads ballot 10.",
       "Nodes 0 and 2 both want to lead.",
-      "Node 0 asks to lead.",
+      "Node 0 asks for promises in ballot 15.",
       "Node 0 leads ballot 15.",
       "Too many nodes are down.",
     ]

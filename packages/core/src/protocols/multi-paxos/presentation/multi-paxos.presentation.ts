@@ -1,5 +1,5 @@
 import { commandCell } from '../../../machines/command-cell.ts'
-import { capital, howMany, nodesText, reachedBy } from '../../../model/caption-text.ts'
+import { capitalize, nodesText, numberInWords, reachableFrom } from '../../../model/caption-text.ts'
 import type {
   Caption,
   FaultState,
@@ -66,54 +66,54 @@ function cell(node: MultiPaxos, slot: number): LogCell {
 }
 
 function message(message: unknown): MessageSummary {
-  const told = message as MultiPaxosMessage
-  switch (told.kind) {
+  const content = message as MultiPaxosMessage
+  switch (content.kind) {
     case 'prepare':
       return {
         sense: 'asks',
-        period: told.ballot,
-        text: `asks for a promise to accept nothing older than ballot ${told.ballot}`,
+        period: content.ballot,
+        text: `asks for a promise to accept nothing older than ballot ${content.ballot}`,
       }
     case 'promise': {
-      const count = told.pvalues.filter((pvalue) => pvalue !== undefined).length
+      const count = content.pvalues.filter((pvalue) => pvalue !== undefined).length
       const accepted =
         count === 0 ? 'has accepted nothing new' : `reports ${slots(count)} it accepted`
       return {
         sense: 'gives',
-        period: told.ballot,
-        text: `promises ballot ${told.ballot}, and ${accepted}`,
+        period: content.ballot,
+        text: `promises ballot ${content.ballot}, and ${accepted}`,
       }
     }
     case 'accept':
-      return told.pvalues.length === 0
-        ? { sense: 'beat', period: told.ballot, text: `still leads ballot ${told.ballot}` }
+      return content.pvalues.length === 0
+        ? { sense: 'beat', period: content.ballot, text: `still leads ballot ${content.ballot}` }
         : {
             sense: 'carries',
-            period: told.ballot,
-            text: `proposes ${range(told.slot, told.slot + told.pvalues.length - 1)} in ballot ${told.ballot}`,
+            period: content.ballot,
+            text: `proposes ${range(content.slot, content.slot + content.pvalues.length - 1)} in ballot ${content.ballot}`,
           }
     case 'accepted':
       return {
         sense: 'answers',
-        period: told.ballot,
-        text: `has accepted all slots up to ${told.through}`,
+        period: content.ballot,
+        text: `has accepted all slots up to ${content.through}`,
       }
     case 'rejected':
       return {
         sense: 'answers',
-        period: told.promised,
-        text: `rejects ballot ${told.ballot}: it has promised ballot ${told.promised}`,
+        period: content.promised,
+        text: `rejects ballot ${content.ballot}: it has promised ballot ${content.promised}`,
       }
     case 'lacking':
       return {
         sense: 'asks',
-        period: told.ballot,
-        text: `is missing ${range(told.slot, told.through)}`,
+        period: content.ballot,
+        text: `is missing ${range(content.slot, content.through)}`,
       }
     case 'snapshot':
-      return { sense: 'carries', text: `sends a chunk of the snapshot up to slot ${told.slot}` }
+      return { sense: 'carries', text: `sends a chunk of the snapshot up to slot ${content.slot}` }
     case 'lackingSnapshot':
-      return { sense: 'asks', text: `asks for more of the snapshot up to slot ${told.slot}` }
+      return { sense: 'asks', text: `asks for more of the snapshot up to slot ${content.slot}` }
   }
 }
 
@@ -122,7 +122,7 @@ function range(first: number, last: number): string {
 }
 
 function slots(count: number): string {
-  return count === 1 ? 'one slot that' : `${howMany(count)} slots that`
+  return count === 1 ? 'one slot that' : `${numberInWords(count)} slots that`
 }
 
 function caption(nodes: ReadonlyMap<NodeId, MultiPaxos>, faults: FaultState): Caption {
@@ -133,7 +133,7 @@ function caption(nodes: ReadonlyMap<NodeId, MultiPaxos>, faults: FaultState): Ca
   }
   const { majority, host } = first[1]
   const members = host.nodes.length
-  const hasMajority = (id: NodeId) => reachedBy(id, faults).length >= majority
+  const hasMajority = (id: NodeId) => reachableFrom(id, faults).length >= majority
   if (!living.some(([id]) => hasMajority(id))) return withoutMajority(members, majority, faults)
 
   const byBallot = (role: MultiPaxos['role']) =>
@@ -146,7 +146,7 @@ function caption(nodes: ReadonlyMap<NodeId, MultiPaxos>, faults: FaultState): Ca
   if (leader && stranded) {
     return {
       title: 'Two leaders, one majority.',
-      reason: `${capital(nodesText([leader[0]]))} leads ballot ${leader[1].ballot}. ${strandedText(stranded, members, faults)}`,
+      reason: `${capitalize(nodesText([leader[0]]))} leads ballot ${leader[1].ballot}. ${strandedText(stranded, members, faults)}`,
     }
   }
   if (leader) return underLeader(leader, members, faults)
@@ -169,17 +169,17 @@ function strandedText(
   members: number,
   faults: FaultState,
 ): string {
-  const reached = reachedBy(id, faults).length
-  return `Node ${id} still leads ballot ${ballot}, but can reach only ${howMany(reached)} of ${howMany(members)}: nothing it proposes can be chosen.`
+  const reached = reachableFrom(id, faults).length
+  return `Node ${id} still leads ballot ${ballot}, but can reach only ${numberInWords(reached)} of ${numberInWords(members)}: nothing it proposes can be chosen.`
 }
 
 function withoutMajority(members: number, majority: number, { down }: FaultState): Caption {
   const up = members - down.length
-  const needs = `A value is chosen once ${howMany(majority)} of ${howMany(members)} nodes have accepted it`
+  const needs = `A value is chosen once ${numberInWords(majority)} of ${numberInWords(members)} nodes have accepted it`
   return up < majority
     ? {
         title: 'Too many nodes are down.',
-        reason: `${needs}, and ${howMany(up)} ${up === 1 ? 'is' : 'are'} up.`,
+        reason: `${needs}, and ${numberInWords(up)} ${up === 1 ? 'is' : 'are'} up.`,
       }
     : { title: 'No side has a majority.', reason: `${needs}, and no node can reach that many.` }
 }
@@ -188,13 +188,13 @@ function election([first, second]: [NodeId, MultiPaxos][], majority: number): Ca
   const [id, { ballot }] = first as [NodeId, MultiPaxos]
   if (second !== undefined) {
     return {
-      title: `${capital(nodesText([second[0], id].sort((a, b) => a - b)))} both want to lead.`,
+      title: `${capitalize(nodesText([second[0], id].sort((a, b) => a - b)))} both want to lead.`,
       reason: `Node ${id} has the higher ballot, ${ballot}, so it wins at any node that receives both.`,
     }
   }
   return {
     title: `Node ${id} asks for promises in ballot ${ballot}.`,
-    reason: `It needs promises from ${howMany(majority)} nodes, which also report what they have accepted.`,
+    reason: `It needs promises from ${numberInWords(majority)} nodes, which also report what they have accepted.`,
   }
 }
 
@@ -211,16 +211,16 @@ function underLeader(
         'First it proposes again what earlier ballots may have chosen, so that nothing chosen is lost.',
     }
   }
-  const reached = reachedBy(id, faults)
+  const reached = reachableFrom(id, faults)
   const missing = leader.host.nodes.filter((node) => !reached.includes(node))
   if (missing.length === 0) {
     return {
       title,
-      reason: `Each write needs one round trip: it is chosen once ${howMany(leader.majority)} of ${howMany(members)} have accepted it.`,
+      reason: `Each write needs one round trip: it is chosen once ${numberInWords(leader.majority)} of ${numberInWords(members)} have accepted it.`,
     }
   }
   return {
     title,
-    reason: `It continues without ${nodesText(missing)}: ${howMany(leader.majority)} of ${howMany(members)} are enough.`,
+    reason: `It continues without ${nodesText(missing)}: ${numberInWords(leader.majority)} of ${numberInWords(members)} are enough.`,
   }
 }

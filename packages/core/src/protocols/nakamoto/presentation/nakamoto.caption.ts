@@ -1,4 +1,4 @@
-import { capital, howMany } from '../../../model/caption-text.ts'
+import { capitalize, numberInWords } from '../../../model/caption-text.ts'
 import type { Caption, FaultState, NodeId } from '../../../model/index.ts'
 import { type BlockEntry, forkPoint } from '../block-index.ts'
 import { SecretBranch } from '../checks/attacks/secret-branch.ts'
@@ -15,19 +15,19 @@ export function nakamotoCaption(nodes: ReadonlyMap<NodeId, Nakamoto>, faults: Fa
     return { title: 'No honest node is up.', reason: 'Their blocks are safe on their disks.' }
   }
   const tips = [...new Set(honest.map(([, node]) => node.tip))].sort(byWork)
-  const told = tellChain(tips, first[1], faults)
+  const caption = chainCaption(tips, first[1], faults)
   const secret = secretChain(nodes, tips[0] as BlockEntry)
-  return secret === undefined ? told : { ...told, reason: `${told.reason} ${secret}` }
+  return secret === undefined ? caption : { ...caption, reason: `${caption.reason} ${secret}` }
 }
 
-function tellChain(tips: readonly BlockEntry[], any: Nakamoto, { sides }: FaultState): Caption {
+function chainCaption(tips: readonly BlockEntry[], any: Nakamoto, { sides }: FaultState): Caption {
   const [best, ...others] = tips as [BlockEntry, ...BlockEntry[]]
   const { height } = best
-  const rival = others.find((tip) => !best.descendsFrom(tip))
+  const competitor = others.find((tip) => !best.descendsFrom(tip))
   if (sides.length > 1) {
-    return rival
+    return competitor
       ? {
-          title: `The partition has split the chain, from block ${forkPoint(best, rival).height + 1} on.`,
+          title: `The partition has split the chain, from block ${forkPoint(best, competitor).height + 1} on.`,
           reason:
             'When the partition heals, the branch with less work is abandoned, along with its payments.',
         }
@@ -37,9 +37,9 @@ function tellChain(tips: readonly BlockEntry[], any: Nakamoto, { sides }: FaultS
             'Each side keeps mining with its share of the hash power, and will soon have its own chain.',
         }
   }
-  if (rival) {
-    const fork = forkPoint(best, rival).height
-    return best.chainWork === rival.chainWork
+  if (competitor) {
+    const fork = forkPoint(best, competitor).height
+    return best.chainWork === competitor.chainWork
       ? {
           title: `The chain forks after block ${fork}.`,
           reason:
@@ -68,19 +68,19 @@ function tellChain(tips: readonly BlockEntry[], any: Nakamoto, { sides }: FaultS
     reason:
       undone < 2
         ? 'The miners are working on the next block.'
-        : `${capital(howMany(undone))} blocks were replaced by a branch with more work. Payments that were only in those blocks must be mined again.`,
+        : `${capitalize(numberInWords(undone))} blocks were replaced by a branch with more work. Payments that were only in those blocks must be mined again.`,
   }
 }
 
 /** A reorganisation is mentioned until this many more blocks have been mined. */
-const toldBlocks = 6
+const reorgCaptionBlocks = 6
 
 /** The depth of the node's deepest recent reorganisation. */
 function undoneBlocks(node: Nakamoto, best: BlockEntry): number {
   let most = 0
   for (const id of node.sideBlocks.keys()) {
     const stale = node.entry(id)
-    if (best.height - stale.height >= toldBlocks) continue
+    if (best.height - stale.height >= reorgCaptionBlocks) continue
     most = Math.max(most, stale.height - forkPoint(best, stale).height)
   }
   return most
@@ -94,7 +94,7 @@ function secretChain(nodes: ReadonlyMap<NodeId, Nakamoto>, best: BlockEntry): st
     const where =
       lead === 0
         ? 'level with the public one'
-        : `${howMany(Math.abs(lead))} ${lead > 0 ? 'ahead' : 'behind'}`
+        : `${numberInWords(Math.abs(lead))} ${lead > 0 ? 'ahead' : 'behind'}`
     return `Node ${id} has a private chain, ${where}.`
   }
   return undefined

@@ -4,7 +4,7 @@ import type { Nakamoto } from '../nakamoto.ts'
 import { nakamotoPresentation } from './nakamoto.presentation.ts'
 
 const captionsOf = (run: CaptionedRun) =>
-  run.until().sentences.map((told) => `${told.title} ${told.reason}`)
+  run.until().captions.map((caption) => `${caption.title} ${caption.reason}`)
 
 test('each block gets two captions, and a partition is explained', () => {
   const run = new CaptionedRun({
@@ -17,7 +17,7 @@ test('each block gets two captions, and a partition is explained', () => {
   expect(captionsOf(run).slice(14)).toMatchInlineSnapshot(`
     [
       "All nodes agree up to block 7. The miners are working on the next block.",
-      "Block 8 is on its way. Each node validates it and relays it to its peers.",
+      "Block 8 is propagating. Each node validates it and relays it to its peers.",
       "All nodes agree up to block 8. The miners are working on the next block.",
       "The network is partitioned. Each side keeps mining with its share of the hash power, and will soon have its own chain.",
       "The partition has split the chain, from block 9 on. When the partition heals, the branch with less work is abandoned, along with its payments.",
@@ -44,16 +44,16 @@ test('the captions report a private chain, and the reorganisation that it causes
     [
       "All nodes agree up to block 12. Three blocks were replaced by a branch with more work. Payments that were only in those blocks must be mined again. Node 0 has a private chain, five ahead.",
       "All nodes agree up to block 12. Three blocks were replaced by a branch with more work. Payments that were only in those blocks must be mined again. Node 0 has a private chain, six ahead.",
-      "Block 13 is on its way. Each node validates it and relays it to its peers. Node 0 has a private chain, five ahead.",
+      "Block 13 is propagating. Each node validates it and relays it to its peers. Node 0 has a private chain, five ahead.",
       "All nodes agree up to block 13. Three blocks were replaced by a branch with more work. Payments that were only in those blocks must be mined again. Node 0 has a private chain, five ahead.",
       "All nodes agree up to block 13. Three blocks were replaced by a branch with more work. Payments that were only in those blocks must be mined again. Node 0 has a private chain, six ahead.",
-      "Block 14 is on its way. Each node validates it and relays it to its peers. Node 0 has a private chain, five ahead.",
-      "Block 14 is on its way. Each node validates it and relays it to its peers.",
+      "Block 14 is propagating. Each node validates it and relays it to its peers. Node 0 has a private chain, five ahead.",
+      "Block 14 is propagating. Each node validates it and relays it to its peers.",
       "All nodes agree up to block 14. The miners are working on the next block.",
       "The fork after block 11 is ending. One branch has more work now. Each node switches to it on receiving it.",
-      "Block 19 is on its way. Each node validates it and relays it to its peers.",
+      "Block 19 is propagating. Each node validates it and relays it to its peers.",
       "All nodes agree up to block 19. Three blocks were replaced by a branch with more work. Payments that were only in those blocks must be mined again.",
-      "Block 20 is on its way. Each node validates it and relays it to its peers.",
+      "Block 20 is propagating. Each node validates it and relays it to its peers.",
     ]
   `)
 })

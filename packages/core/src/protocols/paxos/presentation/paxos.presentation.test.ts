@@ -12,13 +12,13 @@ test('the captions show how a value survives the crash of its proposer', () => {
   })
 
   run.until(110)
-  expect(run.glances.get(1)).toMatchObject({
+  expect(run.summaries.get(1)).toMatchObject({
     standing: 'stands',
     period: { name: 'ballot', number: 11 },
     tally: { what: 'promises', needed: 3 },
   })
   run.until(250)
-  expect(run.glances.get(1)).toMatchObject({ standing: 'decided', value: 'value 0' })
+  expect(run.summaries.get(1)).toMatchObject({ standing: 'decided', value: 'value 0' })
   expect(run.messages.get('rejected')).toEqual({
     sense: 'answers',
     period: 11,
@@ -26,12 +26,12 @@ test('the captions show how a value survives the crash of its proposer', () => {
   })
 
   run.until()
-  expect(run.sentences.map(({ title, reason }) => `${title} ${reason}`)).toMatchInlineSnapshot(`
+  expect(run.captions.map(({ title, reason }) => `${title} ${reason}`)).toMatchInlineSnapshot(`
     [
       "No node is proposing. The nodes wait for a client with a value.",
-      "Node 0 asks for promises. Once a majority has promised ballot 5, no older ballot can win any more.",
-      "Nodes 0 and 1 compete. An acceptor that promises a higher ballot rejects lower ones, so the proposers preempt each other. Random backoff lets one finish.",
-      "Node 1 proposes value 0. This is not its own value. An earlier ballot may have chosen it, so it must propose it again.",
+      "Node 0 asks for promises in ballot 5. Once a majority has promised ballot 5, no older ballot can win any more.",
+      "Nodes 0 and 1 compete as proposers. An acceptor that promises a higher ballot rejects lower ones, so the proposers preempt each other. Random backoff lets one finish.",
+      "Node 1 proposes value 0 in ballot 11. This is not its own value. An earlier ballot may have chosen it, so it must propose it again.",
       "Chosen, but no node knows it yet: value 0. A majority has accepted it in ballot 11: whatever happens now, no other value can win.",
       "Decided: value 0. A majority has accepted it. The others are about to learn of it.",
       "Decided: value 0. Every node that is up knows it, and it never changes again.",

@@ -1,5 +1,5 @@
 import { plainValueText } from '../../../checkers/value-text.ts'
-import { capital, howMany, nodesText, reachedBy } from '../../../model/caption-text.ts'
+import { capitalize, nodesText, numberInWords, reachableFrom } from '../../../model/caption-text.ts'
 import type {
   BallotSummary,
   Caption,
@@ -64,37 +64,37 @@ function proposerOf(ballot: number, { host }: Paxos): NodeId {
 }
 
 function message(message: unknown): MessageSummary {
-  const told = message as PaxosMessage
-  switch (told.kind) {
+  const content = message as PaxosMessage
+  switch (content.kind) {
     case 'prepare': {
-      const text = `asks for a promise to accept nothing older than ballot ${told.ballot}`
-      return { sense: 'asks', period: told.ballot, text }
+      const text = `asks for a promise to accept nothing older than ballot ${content.ballot}`
+      return { sense: 'asks', period: content.ballot, text }
     }
     case 'promise': {
-      const { accepted, ballot } = told
+      const { accepted, ballot } = content
       const before = accepted
         ? `has accepted ${plainValueText(accepted.value)} in ballot ${accepted.ballot}`
         : 'has accepted nothing yet'
       return { sense: 'gives', period: ballot, text: `promises ballot ${ballot}, and ${before}` }
     }
     case 'accept': {
-      const { ballot, value } = told.proposal
+      const { ballot, value } = content.proposal
       const text = `asks to accept ${plainValueText(value)} in ballot ${ballot}`
       return { sense: 'carries', period: ballot, text }
     }
     case 'accepted': {
-      const { ballot, value } = told.proposal
+      const { ballot, value } = content.proposal
       const text = `has accepted ${plainValueText(value)} in ballot ${ballot}`
       return { sense: 'answers', period: ballot, text }
     }
     case 'rejected': {
-      const text = `rejects ballot ${told.ballot}: it has promised ballot ${told.promised}`
-      return { sense: 'answers', period: told.promised, text }
+      const text = `rejects ballot ${content.ballot}: it has promised ballot ${content.promised}`
+      return { sense: 'answers', period: content.promised, text }
     }
     case 'enquiry':
       return { sense: 'asks', text: 'asks what has been accepted' }
     case 'decided':
-      return { sense: 'carries', text: `${plainValueText(told.value)} is decided` }
+      return { sense: 'carries', text: `${plainValueText(content.value)} is decided` }
   }
 }
 
@@ -111,7 +111,7 @@ function caption(nodes: ReadonlyMap<NodeId, Paxos>, faults: FaultState): Caption
   const decision = living.find(([, node]) => node.decision !== undefined)?.[1].decision
   if (decision !== undefined) return afterDecision(plainValueText(decision), living, faults)
 
-  const members = howMany(host.nodes.length)
+  const members = numberInWords(host.nodes.length)
   const chosen = living.find(
     ([, { accepted }]) => accepted && acceptors(living, accepted.ballot) >= majority,
   )
@@ -122,21 +122,21 @@ function caption(nodes: ReadonlyMap<NodeId, Paxos>, faults: FaultState): Caption
       reason: `A majority has accepted it in ballot ${ballot}: whatever happens now, no other value can win.`,
     }
   }
-  if (!living.some(([id]) => reachedBy(id, faults).length >= majority)) {
+  if (!living.some(([id]) => reachableFrom(id, faults).length >= majority)) {
     return {
       title: 'No node can reach a majority.',
-      reason: `A ballot needs ${howMany(majority)} of ${members} nodes, so nothing can be chosen now.`,
+      reason: `A ballot needs ${numberInWords(majority)} of ${members} nodes, so nothing can be chosen now.`,
     }
   }
   const proposers = living.filter(([, node]) => node.phase !== 'idle')
   const [proposer] = proposers
   if (proposer === undefined) return idleCaption(living)
   if (proposers.length > 1) return duelCaption(proposers)
-  const reached = reachedBy(proposer[0], faults).length
+  const reached = reachableFrom(proposer[0], faults).length
   if (reached >= majority) return ballotCaption(proposer)
   return {
     title: `Node ${proposer[0]} cannot reach a majority.`,
-    reason: `It can reach only ${howMany(reached)} of ${members} nodes, and no ballot succeeds without ${howMany(majority)}.`,
+    reason: `It can reach only ${numberInWords(reached)} of ${members} nodes, and no ballot succeeds without ${numberInWords(majority)}.`,
   }
 }
 
@@ -160,13 +160,14 @@ function afterDecision(
     .map(([id]) => id)
     .filter(
       (id) =>
-        !knowing.includes(id) && !reachedBy(id, faults).some((other) => knowing.includes(other)),
+        !knowing.includes(id) &&
+        !reachableFrom(id, faults).some((other) => knowing.includes(other)),
     )
   return cutOff.length === 0
     ? { title, reason: 'A majority has accepted it. The others are about to learn of it.' }
     : {
         title,
-        reason: `${capital(nodesText(cutOff))} cannot learn it yet, but cannot choose another value either.`,
+        reason: `${capitalize(nodesText(cutOff))} cannot learn it yet, but cannot choose another value either.`,
       }
 }
 
@@ -182,7 +183,7 @@ function idleCaption(living: readonly [NodeId, Paxos][]): Caption {
 
 function duelCaption(proposers: readonly [NodeId, Paxos][]): Caption {
   const who =
-    proposers.length === 2 ? capital(nodesText(proposers.map(([id]) => id))) : 'Several nodes'
+    proposers.length === 2 ? capitalize(nodesText(proposers.map(([id]) => id))) : 'Several nodes'
   return {
     title: `${who} compete as proposers.`,
     reason:

@@ -1,4 +1,10 @@
-import { capital, hashName, howMany, nodesText, reachedBy } from '../../../model/caption-text.ts'
+import {
+  capitalize,
+  hashName,
+  nodesText,
+  numberInWords,
+  reachableFrom,
+} from '../../../model/caption-text.ts'
 import type { Caption, FaultState, NodeId } from '../../../model/index.ts'
 import { greatestOf } from '../../../model/index.ts'
 import type { Pbft } from '../pbft.ts'
@@ -16,9 +22,9 @@ export function pbftCaption(nodes: ReadonlyMap<NodeId, Pbft>, faults: FaultState
     }
   }
   const { quorum, host } = first[1]
-  const enough = `${howMany(quorum)} of ${howMany(host.nodes.length)}`
+  const enough = `${numberInWords(quorum)} of ${numberInWords(host.nodes.length)}`
   const able = living.filter(
-    ([id]) => !faults.paused.includes(id) && reachedBy(id, faults).length >= quorum,
+    ([id]) => !faults.paused.includes(id) && reachableFrom(id, faults).length >= quorum,
   )
   if (able.length === 0) {
     return {
@@ -54,7 +60,7 @@ function viewChange(
   if (asking.length + byzantine.length < first.quorum && asking.length < able.length) {
     const blame = down.includes(before) ? 'is down' : 'took too long'
     return {
-      title: `${capital(replicas(asking))} ${asking.length === 1 ? 'requests' : 'request'} a view change.`,
+      title: `${capitalize(replicas(asking))} ${asking.length === 1 ? 'requests' : 'request'} a view change.`,
       reason: `Replica ${before} ${blame}. View ${view} begins once ${enough} request it, because a few could be mistaken or Byzantine.`,
     }
   }
@@ -75,7 +81,7 @@ function twoProposals(members: readonly Replica[], { byzantine }: FaultState): C
   for (let sequence = any.highest; sequence >= first; sequence -= 1) {
     const [one, other] = sidesOf(members, sequence)
     if (one === undefined || other === undefined) continue
-    const votes = howMany(any.quorum)
+    const votes = numberInWords(any.quorum)
     const canWin = [one, other].filter(
       (side) => side.length + byzantine.length >= any.quorum,
     ).length
@@ -114,11 +120,11 @@ function inView(view: number, any: Pbft, enough: string, faults: FaultState): Ca
       reason: `If a client's request waits for too long, ${next}.`,
     }
   }
-  const reached = reachedBy(primary, faults)
+  const reached = reachableFrom(primary, faults)
   if (reached.length < any.quorum) {
     return {
       title: 'The primary is isolated.',
-      reason: `Replica ${primary} reaches ${howMany(reached.length)} of ${howMany(any.host.nodes.length)}. If a request waits for too long, ${next}.`,
+      reason: `Replica ${primary} reaches ${numberInWords(reached.length)} of ${numberInWords(any.host.nodes.length)}. If a request waits for too long, ${next}.`,
     }
   }
   if (byzantine.includes(primary)) {
@@ -138,7 +144,7 @@ function inView(view: number, any: Pbft, enough: string, faults: FaultState): Ca
   if (byzantine.length > 0) {
     return {
       title,
-      reason: `${capital(nodesText(byzantine, 'replica'))} ${byzantine.length === 1 ? 'is' : 'are'} Byzantine, but cannot outvote the others: a quorum is ${enough}.`,
+      reason: `${capitalize(nodesText(byzantine, 'replica'))} ${byzantine.length === 1 ? 'is' : 'are'} Byzantine, but cannot outvote the others: a quorum is ${enough}.`,
     }
   }
   return {

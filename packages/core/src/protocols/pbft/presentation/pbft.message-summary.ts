@@ -54,6 +54,9 @@ export function pbftMessageSummary(given: unknown): MessageSummary {
       return { sense: 'asks', text: `asks for the state at sequence number ${message.sequence}` }
     case 'stateParts':
     case 'statePart':
-      return { sense: 'carries', text: `sends part of the state at sequence number ${message.sequence}` }
+      return {
+        sense: 'carries',
+        text: `sends part of the state at sequence number ${message.sequence}`,
+      }
   }
 }

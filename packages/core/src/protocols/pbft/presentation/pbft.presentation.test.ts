@@ -6,23 +6,23 @@ import { pbftPresentation } from './pbft.presentation.ts'
 const scenario = { protocol: 'pbft', network: 'wan', seed: 2, clients: 2, for: '5s' } as const
 
 const captionsOf = (run: CaptionedRun) =>
-  run.until().sentences.map((told) => `${told.title} ${told.reason}`)
+  run.until().captions.map((caption) => `${caption.title} ${caption.reason}`)
 
 test('the captions report an equivocating primary, and the view change that replaces it', () => {
   const run = new CaptionedRun({ ...scenario, byzantine: ['0=twins'] })
   run.until(3_680)
-  expect(run.glances.get(2)).toMatchObject({
+  expect(run.summaries.get(2)).toMatchObject({
     standing: 'stands',
     role: 'wants view 1',
     tally: { from: [2], needed: 3 },
   })
   expect(captionsOf(run)).toMatchInlineSnapshot(`
     [
-      "The primary, replica 0, is Byzantine. It can hold up requests, but nothing is executed unless three of four replicas vote for the same.",
-      "Primary 0 equivocates. Under one number it has proposed one thing to replicas 1 and 3, another to replica 2. Only the first can gather three votes.",
-      "Replica 2 wants another primary. Replica 0 took too long. View 1 begins once three of four request it, because a few could be mistaken or Byzantine.",
+      "The primary, replica 0, is Byzantine. It can delay requests, but nothing is executed unless three of four replicas vote for it.",
+      "Primary 0 equivocates. For one sequence number, it sent one batch to replicas 1 and 3 and another to replica 2. Only the first can get three votes.",
+      "Replica 2 requests a view change. Replica 0 took too long. View 1 begins once three of four request it, because a few could be mistaken or Byzantine.",
       "Replica 1 will be the next primary. It collects what three of four replicas have prepared, and proposes that again, so that nothing executed is lost.",
-      "Replica 1 is the primary of view 1. Replica 0 lies, and cannot outvote the others: it takes three of four.",
+      "Replica 1 is the primary of view 1. Replica 0 is Byzantine, but cannot outvote the others: a quorum is three of four.",
     ]
   `)
 })

@@ -32,7 +32,7 @@ function summary(node: Pbft): NodeSummary {
   const [, prepare, commit] = votesOn(node, sequence)?.phases ?? []
   const phase = prepare?.outcome === undefined ? prepare : commit
   const name = hashName(proposal.digest)
-  const from = phase?.speakers.filter((_, place) => phase.said[place] === name) ?? []
+  const from = phase?.speakers.filter((_, index) => phase.said[index] === name) ?? []
   const tally = { what: `${phase?.name} ${sequence}`, from, needed: quorum }
   return { ...role, period, tally, value: cell(node, sequence).text, timer }
 }

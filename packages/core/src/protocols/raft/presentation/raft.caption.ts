@@ -1,4 +1,10 @@
-import { capital, howMany, listText, nodesText, reachedBy } from '../../../model/caption-text.ts'
+import {
+  capitalize,
+  listText,
+  nodesText,
+  numberInWords,
+  reachableFrom,
+} from '../../../model/caption-text.ts'
 import type { Caption, FaultState, NodeId } from '../../../model/index.ts'
 import { isQuorum, majorityOf } from '../quorum.ts'
 import type { Raft } from '../raft.ts'
@@ -10,19 +16,19 @@ type Server = readonly [id: NodeId, node: Raft]
  * with every heartbeat or entry.
  */
 export function raftCaption(nodes: ReadonlyMap<NodeId, Raft>, faults: FaultState): Caption {
-  const told = tellHonest([...nodes], faults)
+  const caption = honestCaption([...nodes], faults)
   const { byzantine } = faults
-  if (byzantine.length === 0) return told
-  const who = `${capital(servers(byzantine))} ${byzantine.length === 1 ? 'does' : 'do'} not follow the protocol`
-  return { ...told, reason: `${told.reason} ${who}, and Raft has no defence against that.` }
+  if (byzantine.length === 0) return caption
+  const who = `${capitalize(servers(byzantine))} ${byzantine.length === 1 ? 'does' : 'do'} not follow the protocol`
+  return { ...caption, reason: `${caption.reason} ${who}, and Raft has no defence against that.` }
 }
 
-function tellHonest(living: readonly Server[], faults: FaultState): Caption {
+function honestCaption(living: readonly Server[], faults: FaultState): Caption {
   if (living.length === 0)
     return { title: 'Every server is down.', reason: 'What was committed is safe on their disks.' }
   const awake = living.filter(([id]) => !faults.paused.includes(id))
   const reachesQuorum = ([id, { configuration }]: Server) =>
-    !faults.paused.includes(id) && isQuorum(configuration, new Set(reachedBy(id, faults)))
+    !faults.paused.includes(id) && isQuorum(configuration, new Set(reachableFrom(id, faults)))
   const leaders = living
     .filter(([, { role }]) => role === 'leader')
     .sort(([, left], [, right]) => right.currentTerm - left.currentTerm)
@@ -54,7 +60,7 @@ function twoLeaders(leader: Server, other: Server, faults: FaultState): Caption 
       reason: `Servers ${id} and ${other[0]} both lead term ${currentTerm}. Raft must never allow that.`,
     }
   }
-  const isCutOff = !isQuorum(configuration, new Set(reachedBy(other[0], faults)))
+  const isCutOff = !isQuorum(configuration, new Set(reachableFrom(other[0], faults)))
   if (isCutOff || faults.paused.includes(other[0])) {
     return {
       title: 'Two leaders, one majority.',
@@ -74,8 +80,8 @@ function stranded([id, node]: Server, faults: FaultState): string {
   const still = `Server ${id} still leads term ${node.currentTerm}`
   if (faults.paused.includes(id)) return `${still}, as far as it knows.`
   const { voters } = node.configuration
-  const reached = reachedBy(id, faults).filter((other) => voters.includes(other))
-  return `${still}, but can reach only ${howMany(reached.length)} of ${howMany(voters.length)}: nothing it writes can commit.`
+  const reached = reachableFrom(id, faults).filter((other) => voters.includes(other))
+  return `${still}, but can reach only ${numberInWords(reached.length)} of ${numberInWords(voters.length)}: nothing it writes can commit.`
 }
 
 function oneLeader([id, leader]: Server, faults: FaultState): Caption {
@@ -91,7 +97,8 @@ function change(leader: Raft): string | undefined {
     const { oldVoters, voters } = leader.configuration
     return `The membership is changing from ${listText(oldVoters.map(String))} to ${listText(voters.map(String))}: until that is committed, both majorities must agree.`
   }
-  if (leader.change !== undefined) return 'New members must catch up with its log before they can vote.'
+  if (leader.change !== undefined)
+    return 'New members must catch up with its log before they can vote.'
   return undefined
 }
 
@@ -101,10 +108,10 @@ function underLeader(id: NodeId, leader: Raft, faults: FaultState): string {
   const enough =
     voters.length === 2
       ? 'both'
-      : `${howMany(majorityOf(voters.length))} of ${howMany(voters.length)}`
+      : `${numberInWords(majorityOf(voters.length))} of ${numberInWords(voters.length)}`
   if (!leader.hasCommittedInTerm())
     return `It starts with a no-op entry. Once ${enough} have that entry, all earlier entries are committed too.`
-  const reached = reachedBy(id, faults)
+  const reached = reachableFrom(id, faults)
   const missing = voters.filter((voter) => !reached.includes(voter))
   return missing.length === 0
     ? `A write is committed once ${enough} servers have it on disk.`
@@ -116,7 +123,7 @@ function election(able: readonly Server[]): Caption | undefined {
   const [first] = candidates
   if (first && candidates.length > 1) {
     return {
-      title: `${capital(servers(candidates.map(([id]) => id)))} compete for votes.`,
+      title: `${capitalize(servers(candidates.map(([id]) => id)))} compete for votes.`,
       reason: `Each needs ${votes(first)}. If the vote splits, they wait for a random time and try again.`,
     }
   }
@@ -129,7 +136,7 @@ function election(able: readonly Server[]): Caption | undefined {
   if (asking.length === 0) return undefined
   const alone = asking.length === 1
   return {
-    title: `${capital(servers(asking.map(([id]) => id)))} ${alone ? 'starts' : 'start'} a pre-vote.`,
+    title: `${capitalize(servers(asking.map(([id]) => id)))} ${alone ? 'starts' : 'start'} a pre-vote.`,
     reason: `${alone ? 'It asks' : 'Each asks'} who would vote for it, and starts a new term only if a majority would.`,
   }
 }
@@ -137,15 +144,14 @@ function election(able: readonly Server[]): Caption | undefined {
 function votes([, { configuration }]: Server): string {
   const { voters } = configuration
   if (voters.length === 1) return 'the only vote'
-  return `${howMany(majorityOf(voters.length))} of ${howMany(voters.length)} votes`
+  return `${numberInWords(majorityOf(voters.length))} of ${numberInWords(voters.length)} votes`
 }
 
 function nobodyLeads(able: readonly Server[]): Caption {
   const isNew = able.every(([, { currentTerm }]) => currentTerm === 0)
   return {
     title: isNew ? 'Nobody leads yet.' : 'Nobody leads.',
-    reason:
-      'Each server waits for a random time. The first to time out becomes a candidate.',
+    reason: 'Each server waits for a random time. The first to time out becomes a candidate.',
   }
 }
 
@@ -156,7 +162,7 @@ function noMajority(living: readonly Server[]): Caption {
   const up = living.filter(([id]) => voters.includes(id)).length
   return {
     title: up < needed ? 'Too many servers are down.' : 'No side has a majority.',
-    reason: `Without ${howMany(needed)} of ${howMany(voters.length)} that can reach each other, nobody can be elected and nothing can commit.`,
+    reason: `Without ${numberInWords(needed)} of ${numberInWords(voters.length)} that can reach each other, nobody can be elected and nothing can commit.`,
   }
 }
 

@@ -18,7 +18,7 @@ test('the captions report an isolated leader, and do not change with each heartb
   })
 
   run.until(3_790)
-  const [, first, , third, second] = run.glances.values()
+  const [, first, , third, second] = run.summaries.values()
   expect(first).toMatchObject({ standing: 'leads', period: { name: 'term', number: 1 } })
   expect(first?.tally).toEqual({ what: 'acknowledgements', from: [0, 1], needed: 3 })
   expect(second).toMatchObject({ standing: 'leads', period: { name: 'term', number: 2 } })
@@ -30,17 +30,17 @@ test('the captions report an isolated leader, and do not change with each heartb
   expect(log?.cell(4)).toEqual({ period: 1, text: 'k5=3' })
 
   run.until()
-  expect(run.sentences.map(({ title, reason }) => `${title} ${reason}`)).toMatchInlineSnapshot(`
+  expect(run.captions.map(({ title, reason }) => `${title} ${reason}`)).toMatchInlineSnapshot(`
     [
       "Nobody leads yet. Each server waits for a random time. The first to time out becomes a candidate.",
-      "Server 1 hears no leader. It asks who would vote for it, and starts a new term only if a majority would.",
-      "Server 1 asks for votes. It needs three of five votes to lead term 1.",
-      "Server 1 leads term 1. It begins with an entry of its own: once three of five have that, all before it is committed too.",
+      "Server 1 starts a pre-vote. It asks who would vote for it, and starts a new term only if a majority would.",
+      "Server 1 asks for votes in term 1. It needs three of five votes to become leader.",
+      "Server 1 leads term 1. It starts with a no-op entry. Once three of five have that entry, all earlier entries are committed too.",
       "Server 1 leads term 1. A write is committed once three of five servers have it on disk.",
-      "The leader has lost its majority. Server 1 still leads term 1, but reaches two of five: nothing it writes can commit. The others will soon time out and elect a new leader.",
-      "Server 4 hears no leader. It asks who would vote for it, and starts a new term only if a majority would. Server 1 still leads term 1, but reaches two of five: nothing it writes can commit.",
-      "Server 4 asks for votes. It needs three of five votes to lead term 2. Server 1 still leads term 1, but reaches two of five: nothing it writes can commit.",
-      "Two leaders, one majority. Server 4 commits in term 2. Server 1 still leads term 1, but reaches two of five: nothing it writes can commit.",
+      "The leader has lost its majority. Server 1 still leads term 1, but can reach only two of five: nothing it writes can commit. The others will soon time out and elect a new leader.",
+      "Server 4 starts a pre-vote. It asks who would vote for it, and starts a new term only if a majority would. Server 1 still leads term 1, but can reach only two of five: nothing it writes can commit.",
+      "Server 4 asks for votes in term 2. It needs three of five votes to become leader. Server 1 still leads term 1, but can reach only two of five: nothing it writes can commit.",
+      "Two leaders, one majority. Server 4 commits in term 2. Server 1 still leads term 1, but can reach only two of five: nothing it writes can commit.",
       "Server 4 leads term 2. It continues without servers 0 and 1: three of five are enough.",
       "Server 4 leads term 2. A write is committed once three of five servers have it on disk.",
     ]
@@ -57,11 +57,13 @@ test('the captions report membership changes and leadership transfers', () => {
     chaos: true,
     for: '20s',
   }).until(5_000)
-  const reasons = run.sentences.map(({ reason }) => reason)
+  const reasons = run.captions.map(({ reason }) => reason)
   expect(reasons).toContain(
     'The membership is changing from 0, 1, 2, 3 and 4 to 0, 1, 3 and 4: until that is committed, both majorities must agree.',
   )
-  expect(reasons).toContain('It is transferring leadership to server 3, and accepts no more writes.')
+  expect(reasons).toContain(
+    'It is transferring leadership to server 3, and accepts no more writes.',
+  )
   expect(reasons.length).toBeLessThan(20)
 })
 

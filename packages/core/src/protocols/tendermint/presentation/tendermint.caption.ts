@@ -1,4 +1,10 @@
-import { capital, hashName, howMany, nodesText, reachedBy } from '../../../model/caption-text.ts'
+import {
+  capitalize,
+  hashName,
+  nodesText,
+  numberInWords,
+  reachableFrom,
+} from '../../../model/caption-text.ts'
 import { type Caption, type FaultState, greatestOf, type NodeId } from '../../../model/index.ts'
 import type { Tendermint } from '../tendermint.ts'
 
@@ -23,7 +29,7 @@ export function tendermintCaption(
   }
   const enough = enoughVotes(first[1])
   const able = living.filter(
-    ([id, node]) => !paused.includes(id) && reachesQuorum(node, reachedBy(id, faults)),
+    ([id, node]) => !paused.includes(id) && reachesQuorum(node, reachableFrom(id, faults)),
   )
   if (able.length === 0) {
     return {
@@ -54,7 +60,7 @@ export function tendermintCaption(
 function enoughVotes({ host, quorum, totalPower }: Tendermint): string {
   const members = host.nodes.length
   return totalPower === members
-    ? `${howMany(quorum)} of ${howMany(members)}`
+    ? `${numberInWords(quorum)} of ${numberInWords(members)}`
     : 'more than two thirds of the voting power'
 }
 
@@ -112,7 +118,11 @@ function laterRound(
   }
   const [, any] = there[0] as Validator
   const before = any.proposer(any.height, round - 1)
-  const fault = down.includes(before) ? 'is down' : byzantine.includes(before) ? 'is Byzantine' : undefined
+  const fault = down.includes(before)
+    ? 'is down'
+    : byzantine.includes(before)
+      ? 'is Byzantine'
+      : undefined
   const why = fault
     ? `Validator ${before}, whose turn it was, ${fault}`
     : `The block of validator ${before} did not reach a quorum in time`
@@ -132,7 +142,7 @@ function missingProposer(
     ? 'down'
     : paused.includes(proposer)
       ? 'paused'
-      : reachesQuorum(any, reachedBy(proposer, faults))
+      : reachesQuorum(any, reachableFrom(proposer, faults))
         ? undefined
         : 'isolated'
   return (
@@ -156,11 +166,11 @@ function steady(able: readonly Validator[], enough: string, faults: FaultState):
     const more = isCaught ? 'were caught equivocating' : 'are Byzantine'
     return {
       title,
-      reason: `${capital(nodesText(byzantine, 'validator'))} ${byzantine.length === 1 ? one : more}, but cannot outvote the others: a block needs ${enough}.`,
+      reason: `${capitalize(nodesText(byzantine, 'validator'))} ${byzantine.length === 1 ? one : more}, but cannot outvote the others: a block needs ${enough}.`,
     }
   }
   const [id = 0] = any.host.nodes.filter((node) => !down.includes(node))
-  const reached = reachedBy(id, faults)
+  const reached = reachableFrom(id, faults)
   const missing = any.host.nodes.filter((node) => !reached.includes(node))
   return missing.length > 0 && reachesQuorum(any, reached)
     ? {

@@ -8,7 +8,7 @@ const scenario = { protocol: 'tendermint', network: 'wan', seed: 2, clients: 2, 
 test('a run tells of locks, and not of every block', () => {
   const run = new CaptionedRun({ ...scenario, byzantine: ['0=leaves-some-locked'] })
   run.until(500)
-  expect([...run.glances.values()].map(({ role }) => role)).toMatchInlineSnapshot(`
+  expect([...run.summaries.values()].map(({ role }) => role)).toMatchInlineSnapshot(`
     [
       "prevotes",
       "proposes",
@@ -17,25 +17,25 @@ test('a run tells of locks, and not of every block', () => {
     ]
   `)
   run.until()
-  expect(run.sentences.map(({ title, reason }) => `${title} ${reason}`)).toMatchInlineSnapshot(`
+  expect(run.captions.map(({ title, reason }) => `${title} ${reason}`)).toMatchInlineSnapshot(`
     [
-      "The validators decide block after block. Validator 0 lies, and cannot outvote the others: a block needs three of four.",
+      "The validators decide block after block. Validator 0 is Byzantine, but cannot outvote the others: a block needs three of four.",
       "A block is locked. In an earlier round three of four voted for it, so it may have been decided. A validator that saw this votes for no other block, unless a later quorum does.",
-      "The validators decide block after block. Validator 0 was caught lying, and cannot outvote the others: a block needs three of four.",
+      "The validators decide block after block. Validator 0 was caught equivocating, but cannot outvote the others: a block needs three of four.",
       "A block is locked. In an earlier round three of four voted for it, so it may have been decided. A validator that saw this votes for no other block, unless a later quorum does.",
-      "The validators decide block after block. Validator 0 was caught lying, and cannot outvote the others: a block needs three of four.",
+      "The validators decide block after block. Validator 0 was caught equivocating, but cannot outvote the others: a block needs three of four.",
     ]
   `)
 })
 
 test('a run tells whose turn was lost', () => {
   const run = new CaptionedRun({ ...scenario, faults: ['crash:0@1s+2s'] }).until()
-  expect(run.sentences.map(({ title, reason }) => `${title} ${reason}`)).toMatchInlineSnapshot(`
+  expect(run.captions.map(({ title, reason }) => `${title} ${reason}`)).toMatchInlineSnapshot(`
     [
       "The validators decide block after block. They take turns proposing. A block is decided after two rounds of votes, each by three of four.",
-      "The proposer is down. It is the turn of validator 0. When time is up the others vote for no block, and the next one proposes.",
+      "The proposer is down. It is validator 0’s turn. After a timeout the others vote nil, and the next validator proposes.",
       "The validators decide block after block. They continue without validator 0: the votes of three of four are enough.",
-      "The proposer is down. It is the turn of validator 0. When time is up the others vote for no block, and the next one proposes.",
+      "The proposer is down. It is validator 0’s turn. After a timeout the others vote nil, and the next validator proposes.",
       "A new round starts, with a new proposer. Validator 0, whose turn it was, is down. Now validator 1 proposes.",
       "The validators decide block after block. They continue without validator 0: the votes of three of four are enough.",
       "The validators decide block after block. They take turns proposing. A block is decided after two rounds of votes, each by three of four.",

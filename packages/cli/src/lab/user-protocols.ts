@@ -1,0 +1,81 @@
+import { existsSync } from 'node:fs'
+import { dirname, relative, resolve } from 'node:path'
+import { libraryParts, userProtocolPath } from '@quorate/lab'
+import { init, parse } from 'es-module-lexer'
+import { readText } from '../input/text-file.ts'
+import { UsageError } from '../process/exit-codes.ts'
+import { libraryName } from '../user-files/library-name.ts'
+import { withoutTypes } from '../user-files/without-types.ts'
+import type { ServedFiles } from './lab-server.ts'
+
+/**
+ * Serves a user's protocol file and its imports. The file is read for each request, so reloading the page
+ * picks up edits.
+ * @param file the path as the user typed it: `./my-protocol.ts`
+ */
+export function serveUserProtocol(files: ServedFiles, file: string): void {
+  files.set(decodeURIComponent(userProtocolPath(file)), async () => {
+    await init
+    return Buffer.from(servedModule(files, file))
+  })
+}
+
+/** The module with its types stripped or, if that fails, a module that throws the reason. */
+function servedModule(files: ServedFiles, file: string): string {
+  try {
+    const text = readText(file)
+    return withServedImports(files, file, /\.[cm]?ts$/i.test(file) ? withoutTypes(text) : text)
+  } catch (error) {
+    const reason = error instanceof UsageError ? error.message : `${file}: ${String(error)}`
+    return `throw new RangeError(${JSON.stringify(reason)})\n`
+  }
+}
+
+/** Rewrites each import specifier to the path at which it is served. */
+function withServedImports(files: ServedFiles, file: string, program: string): string {
+  let served = ''
+  let end = 0
+  for (const { n: specifier, s: from, e: to } of parse(program, file)[0]) {
+    if (specifier === undefined) continue
+    const path = `/${servedImport(files, file, specifier)}`
+    // The lexer's range includes the quotes in `import('it')`, but not in `import 'it'`.
+    served += program.slice(end, from) + (/^['"`]/.test(program[from] ?? '') ? `'${path}'` : path)
+    end = to
+  }
+  return served + program.slice(end)
+}
+
+function servedImport(files: ServedFiles, file: string, specifier: string): string {
+  const library = libraryName(specifier)
+  if (library !== undefined) {
+    const part = libraryParts.find(
+      (known) => specifier.replace(/^(@quorate\/core|quorate)/, '') === known,
+    )
+    if (part !== undefined) return serveLibrary(files, part, library)
+  }
+  if (!/^\.\.?\//.test(specifier)) {
+    const parts = libraryParts.map((part) => `quorate${part}`).join(', ')
+    throw new UsageError(
+      `${file} imports ${specifier}: in the browser, a protocol can import only ${parts} and relative paths`,
+    )
+  }
+  const folder = dirname(file)
+  const beside = `${folder}/${relative(folder, resolve(folder, specifier))}`
+  if (!existsSync(beside))
+    throw new UsageError(`${file} imports ${specifier}, which does not exist`)
+  serveUserProtocol(files, beside)
+  return userProtocolPath(beside)
+}
+
+/**
+ * Serves a module that re-exports an entry point of the library. The library itself is in the lab's worker:
+ * see `worker/user-protocol.ts` in the lab.
+ */
+function serveLibrary(files: ServedFiles, part: string, name: string): string {
+  const path = `own/quorate${part}.js`
+  files.set(path, async () => {
+    const names = Object.keys(await import(name)).join(', ')
+    return Buffer.from(`export const { ${names} } = await quorateLibrary('${part}')\n`)
+  })
+  return path
+}

@@ -1,0 +1,81 @@
+import { visibleText } from '../model/visible-text.ts'
+import type { MarkKind } from './message-diagram.ts'
+
+/** The characters of a text diagram. Each is one column wide. */
+export interface Glyphs {
+  readonly lane: string
+  readonly downLane: string
+  readonly line: string
+  readonly copyLine: string
+  readonly crossing: string
+  readonly tailRight: string
+  readonly tailLeft: string
+  readonly headRight: string
+  readonly headLeft: string
+  readonly toItself: string
+  readonly lost: string
+  readonly omitted: string
+  /** Converts text to this character set. */
+  words(text: string): string
+  readonly marks: { readonly [K in MarkKind]: string }
+}
+
+export const boxGlyphs: Glyphs = {
+  lane: '│',
+  downLane: '┊',
+  line: '─',
+  copyLine: '╌',
+  crossing: '┼',
+  tailRight: '├',
+  tailLeft: '┤',
+  headRight: '►',
+  headLeft: '◄',
+  toItself: '↺',
+  lost: '×',
+  omitted: '⋮',
+  words: visibleText,
+  marks: {
+    start: '┬',
+    timeout: '◇',
+    command: '▼',
+    reply: '▲',
+    durable: '▪',
+    mined: '■',
+    crash: '╳',
+    restart: '○',
+    output: '●',
+    violation: '⊠',
+  },
+}
+
+export const asciiGlyphs: Glyphs = {
+  lane: '|',
+  downLane: ':',
+  line: '-',
+  copyLine: '=',
+  crossing: '+',
+  tailRight: '|',
+  tailLeft: '|',
+  headRight: '>',
+  headLeft: '<',
+  toItself: '@',
+  lost: 'x',
+  omitted: ':',
+  words: (text) =>
+    text
+      .replaceAll('×', 'x')
+      .replaceAll('…', '...')
+      .replace(/[^\x20-\x7e\u00a0]/gu, '?'),
+  marks: {
+    start: '+',
+    timeout: 'T',
+    command: 'C',
+    reply: 'A',
+    durable: 'd',
+    mined: '#',
+    crash: 'X',
+    restart: 'o',
+    output: '*',
+    violation: '!',
+  },
+}

@@ -1,0 +1,73 @@
+import { Experiment, type Plan, type RunReport } from '../experiments/index.ts'
+import type { Micros } from '../model/index.ts'
+import type { LatencyRange } from '../simulator/index.ts'
+import type { RecordedVerdict } from './recording.ts'
+import { verdictsAtEnd } from './verdicts.ts'
+
+/** The results of a complete run. */
+export interface Outcome {
+  readonly report: RunReport
+  readonly endMicros: Micros
+  readonly verdicts: readonly RecordedVerdict[]
+  readonly latency: readonly LatencyRange[]
+  /** The number of decisions over time. It is sampled in a long run. */
+  readonly growth: readonly { readonly atMicros: Micros; readonly decisions: number }[]
+}
+
+const maxSamples = 1_000
+
+/** Simulates a run without recording it, to learn quickly how it ends and when each window starts. */
+export class FirstPass {
+  /** Undefined until the run is over. */
+  outcome: Outcome | undefined
+  /** The virtual time that the pass has reached. */
+  nowMicros: Micros = 0
+  /** Released at the end, because a long run holds a lot of memory. */
+  #experiment: Experiment | undefined
+  readonly #eventsInWindow: number
+  readonly #windowStarts: Micros[] = [0]
+  #growth = [{ atMicros: 0, decisions: 0 }]
+  #decisionsPerSample = 1
+
+  constructor(plan: Plan, eventsInWindow: number) {
+    this.#experiment = new Experiment(plan, { recordTrace: true })
+    this.#eventsInWindow = eventsInWindow
+  }
+
+  /** Advances by about this many events or, once the run is over, works on the verdict. */
+  advance(events: number): void {
+    const experiment = this.#experiment
+    if (!experiment) return
+    const { world } = experiment
+    for (let done = 0; done < events && !experiment.isOver; done += 1) {
+      experiment.advance(1)
+      this.nowMicros = world.nowMicros
+      while (world.trace.length >= this.#windowStarts.length * this.#eventsInWindow)
+        this.#windowStarts.push(world.nowMicros)
+      this.#sample(experiment.decisions)
+    }
+    if (!experiment.isOver || !experiment.decide()) return
+    this.#experiment = undefined
+    this.outcome = {
+      report: { ...experiment.report(0) },
+      endMicros: world.nowMicros,
+      verdicts: verdictsAtEnd(experiment),
+      latency: experiment.latency.ranges(),
+      growth: [...this.#growth, { atMicros: world.nowMicros, decisions: experiment.decisions }],
+    }
+  }
+
+  /** The index of the window that contains this time; undefined until the pass has got that far. */
+  windowAt(atMicros: Micros): number | undefined {
+    if (!this.outcome && this.nowMicros <= atMicros) return undefined
+    return this.#windowStarts.findLastIndex((start) => start <= atMicros)
+  }
+
+  #sample(decisions: number): void {
+    if (decisions < (this.#growth.at(-1)?.decisions ?? 0) + this.#decisionsPerSample) return
+    this.#growth.push({ atMicros: this.nowMicros, decisions })
+    if (this.#growth.length < maxSamples) return
+    this.#growth = this.#growth.filter((_, index) => index % 2 === 0)
+    this.#decisionsPerSample *= 2
+  }
+}

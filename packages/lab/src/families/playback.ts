@@ -1,0 +1,27 @@
+import type { ReadonlySignal } from '@preact/signals'
+import type { Micros, NodeId } from '@quorate/core/model'
+import type { Recording } from '@quorate/core/recording'
+import { indexAt } from '../ui/recording-at.ts'
+
+/** A read-only view of a recording and its cursor. */
+export interface Playback {
+  readonly recording: ReadonlySignal<Recording>
+  readonly cursorMicros: ReadonlySignal<Micros>
+}
+
+/** The props of every family view. */
+export interface FamilyProps {
+  readonly playback: Playback
+}
+
+/** The latest item at or before a time. The list must be chronological. */
+export function latestAt<Item extends { readonly atMicros: Micros }>(
+  list: readonly Item[],
+  micros: Micros,
+): Item | undefined {
+  return list[indexAt(list, micros)]
+}
+
+export function isByzantineAt({ nodeStates }: Recording, node: NodeId, micros: Micros): boolean {
+  return latestAt(nodeStates[node] ?? [], micros)?.byzantineStrategy !== undefined
+}

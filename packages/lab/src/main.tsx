@@ -1,0 +1,24 @@
+import { render } from 'preact'
+import { App } from './app.tsx'
+import { loadCatalogue } from './state/catalogue.ts'
+import { followAddress, openFile } from './state/navigation.ts'
+import { showError } from './ui/notice.ts'
+
+const follow = () => void followAddress().catch(showError)
+
+window.addEventListener('hashchange', follow)
+// The browser ignores a link to the current URL, but the page may be showing a file instead.
+document.addEventListener('click', ({ target }) => {
+  const link = (target as Element).closest('a')
+  if (link?.href === location.href) follow()
+})
+document.addEventListener('dragover', (event) => event.preventDefault())
+document.addEventListener('drop', (event) => {
+  event.preventDefault()
+  const file = event.dataTransfer?.files[0]
+  if (file) void openFile(file)
+})
+
+loadCatalogue().catch(showError)
+follow()
+render(<App />, document.body)

@@ -1,0 +1,113 @@
+import { useComputed } from '@preact/signals'
+import type { NodeId } from '@quorate/core/model'
+import { useLayoutEffect, useRef, useState } from 'preact/hooks'
+import type { FaultInjector } from '../state/fault-injector.ts'
+
+/** The selected object, and the actions on it, keyed by button label. */
+interface Offer {
+  readonly subject: string
+  readonly actions: { readonly [text: string]: () => void }
+}
+
+/** The actions on the selected node or message or, if nothing is selected, on the network. */
+export function ActionBar({
+  injector,
+  prompt = 'Pick a node or a message, or drag a line to partition the network.',
+}: {
+  readonly injector: FaultInjector
+  readonly prompt?: string
+}) {
+  const { player } = injector.edits
+  const selection = player.selection.value
+  const [byzantineNode, setByzantine] = useState<typeof selection>(undefined)
+  // A message that has arrived can no longer be changed.
+  const message = useComputed(() => {
+    const { value } = player.selection
+    const isFlying = value?.kind === 'message' && player.inFlight.value.includes(value.message)
+    return isFlying ? player.recording.value.messages[value.message] : undefined
+  }).value
+  let offer = networkOffer(injector, prompt)
+  if (selection?.kind === 'node')
+    offer =
+      selection === byzantineNode
+        ? strategyOffer(injector, selection.node, () => setByzantine(undefined))
+        : nodeOffer(injector, selection.node, () => setByzantine(selection))
+  else if (message) {
+    offer = {
+      subject: `${message.kind} from ${message.from} to ${message.to}:`,
+      actions: {
+        drop: () => injector.drop(message),
+        delay: () => injector.delay(message),
+        duplicate: () => injector.duplicate(message),
+        'deliver now': () => injector.deliver(message),
+      },
+    }
+  }
+  return <Buttons {...offer} />
+}
+
+function Buttons({ subject, actions }: Offer) {
+  const bar = useRef<HTMLFieldSetElement>(null)
+  const hadFocus = bar.current?.contains(document.activeElement)
+  // The pressed button often disappears, so keep the keyboard focus in the bar.
+  useLayoutEffect(() => {
+    if (hadFocus && document.activeElement === document.body)
+      bar.current?.querySelector('button')?.focus()
+  })
+  return (
+    <fieldset class="actions" aria-label="Inject a fault" ref={bar}>
+      <span>{subject}</span>
+      {Object.entries(actions).map(([text, act]) => (
+        <button key={text} type="button" onClick={act}>
+          {text}
+        </button>
+      ))}
+    </fieldset>
+  )
+}
+
+function nodeOffer(injector: FaultInjector, node: NodeId, askHow: () => void): Offer {
+  const subject = `Node ${node}:`
+  if (injector.edits.player.nodeStates.value[node]?.value?.condition === 'down')
+    return { subject, actions: { restart: () => injector.restart(node), ...cutAction(injector) } }
+  const actions = {
+    crash: () => injector.crash(node),
+    pause: () => injector.pause(node),
+    isolate: () => injector.isolate(node),
+    'make Byzantine': askHow,
+    ...cutAction(injector),
+  }
+  return { subject, actions }
+}
+
+function strategyOffer(injector: FaultInjector, node: NodeId, done: () => void): Offer {
+  const { attacks } = injector.edits.player.recording.value.protocol
+  const actions = ['twins', 'silent', ...attacks].map((strategy) => [
+    strategy.replaceAll('-', ' '),
+    () => {
+      done()
+      injector.makeByzantine(node, strategy)
+    },
+  ])
+  return {
+    subject: `Byzantine behaviour of node ${node}:`,
+    actions: { ...Object.fromEntries(actions), cancel: done },
+  }
+}
+
+function networkOffer(injector: FaultInjector, subject: string): Offer {
+  return {
+    subject,
+    actions: { ...cutAction(injector), reseed: () => injector.reseed() },
+  }
+}
+
+/** Heals the network, or partitions off a minority. */
+function cutAction(injector: FaultInjector): Offer['actions'] {
+  const { sides, order } = injector.edits.player
+  if (sides.value.length > 1) return { 'heal the network': () => injector.heal() }
+  const nodes = order.value
+  if (nodes.length < 2) return {}
+  const minority = Math.max(1, Math.ceil(nodes.length / 2) - 1)
+  return { partition: () => injector.cut([nodes.slice(0, minority), nodes.slice(minority)]) }
+}

@@ -1,0 +1,70 @@
+import type { RecordedProtocol } from '@quorate/core/recording'
+import type { Setting } from '../../setting-texts.ts'
+
+/** A choice of faults: its text in the scenario's sentence, and its settings. */
+export interface FaultPreset {
+  readonly text: string
+  readonly settings: readonly Setting[]
+}
+
+/** The settings that specify faults. */
+const faultSettings = ['fault', 'chaos', 'intervene', 'byzantine', 'allow-excess-faults']
+
+/** The presets for a protocol of this shape. Each is timed to hit while the protocol is active. */
+export function faultPresetsFor(
+  shape: RecordedProtocol['shape'],
+  nodes: number,
+): readonly FaultPreset[] {
+  const { at, lasts } = times[shape]
+  const all = Array.from({ length: nodes }, (_, node) => node)
+  const minority = Math.ceil(nodes / 2) - 1
+  const sides = `${all.slice(0, minority).join()}|${all.slice(minority).join()}`
+  return [
+    { text: 'nothing breaks', settings: [] },
+    { text: 'a node crashes', settings: [['fault', `crash:random@${at}+${lasts}`]] },
+    ...(minority > 0
+      ? [
+          {
+            text: 'the network is partitioned',
+            settings: [['fault', `partition:${sides}@${at}+${lasts}`]] as const,
+          },
+        ]
+      : []),
+    { text: 'messages get lost', settings: [['fault', 'loss:10%@0s']] },
+    { text: 'everything goes wrong', settings: [['chaos', '']] },
+  ]
+}
+
+const times: {
+  readonly [shape in RecordedProtocol['shape']]: { readonly at: string; readonly lasts: string }
+} = {
+  log: { at: '2.2s', lasts: '3s' },
+  none: { at: '2.2s', lasts: '3s' },
+  decision: { at: '30ms', lasts: '1s' },
+  chain: { at: '20m', lasts: '30m' },
+}
+
+/** Describes the faults in these settings. */
+export function faultsText(settings: readonly Setting[], known: readonly FaultPreset[]): string {
+  const here = settings.filter(([name]) => faultSettings.includes(name))
+  const same = known.find(
+    (preset) =>
+      preset.settings.length === here.length &&
+      preset.settings.every(([name, text], index) => {
+        const [otherName, otherText] = here[index] ?? []
+        return name === otherName && text === otherText
+      }),
+  )
+  if (same) return same.text
+  if (here.some(([name]) => name === 'chaos')) return 'chaos and other faults occur'
+  const { length } = here.filter(([name]) => name !== 'allow-excess-faults')
+  return length === 1 ? 'one thing breaks' : `${length} things break`
+}
+
+/** Replaces the faults in these settings with a preset. */
+export function withFaultPreset(
+  settings: readonly Setting[],
+  preset: FaultPreset,
+): readonly Setting[] {
+  return [...settings.filter(([name]) => !faultSettings.includes(name)), ...preset.settings]
+}

@@ -1,0 +1,47 @@
+import type { NodeId } from '@quorate/core/model'
+import type { FaultInterval, Recording } from '@quorate/core/recording'
+
+/** Where the lanes of the diagram are, from its left edge, in pixels. */
+export interface Lanes {
+  readonly left: number
+  readonly right: number
+  xOf(node: NodeId): number
+  /** The x of the partition line between two nodes; undefined if they are on the same side. */
+  cutBetween(fault: FaultInterval, from: NodeId, to: NodeId): number | undefined
+  /** The x of every line of a partition. */
+  cutsOf(fault: FaultInterval): readonly number[]
+}
+
+export function lanesOf(
+  recording: Recording,
+  order: readonly NodeId[],
+  left: number,
+  right: number,
+): Lanes {
+  const gap = (right - left) / Math.max(1, order.length - 1)
+  const indexes = new Map(order.map((node, index) => [node, index]))
+  const xOf = (node: NodeId) => left + (indexes.get(node) ?? 0) * gap
+  const sideOf = ({ sides }: FaultInterval, node: NodeId) =>
+    sides.findIndex((side) => side.includes(node))
+  /** The indexes of the lanes after which another side starts. */
+  const borders = (fault: FaultInterval) =>
+    order
+      .slice(1)
+      .flatMap((node, index) =>
+        sideOf(fault, node) === sideOf(fault, order[index] as NodeId) ? [] : [index],
+      )
+  const middle = (index: number) => left + (index + 0.5) * gap
+  return {
+    left,
+    right,
+    xOf,
+    cutsOf: (fault) => (recording.nodes > 1 ? borders(fault).map(middle) : []),
+    cutBetween(fault, from, to) {
+      if (sideOf(fault, from) === sideOf(fault, to)) return undefined
+      const [low, high] = [indexes.get(from) ?? 0, indexes.get(to) ?? 0].toSorted((a, b) => a - b)
+      const crossed = borders(fault).filter((index) => index >= (low ?? 0) && index < (high ?? 0))
+      const index = xOf(from) < xOf(to) ? crossed[0] : crossed.at(-1)
+      return index === undefined ? undefined : middle(index)
+    },
+  }
+}

@@ -1,0 +1,103 @@
+import { computed } from '@preact/signals'
+import type { Micros } from '@quorate/core/model'
+import type { RecordedMark } from '@quorate/core/recording'
+import { useMemo } from 'preact/hooks'
+import type { Player } from '../../state/player.ts'
+import { faultEdges, indexAt } from '../../ui/recording-at.ts'
+import type { DiagramLayout } from './paint-tile.ts'
+
+interface Label {
+  readonly atMicros: Micros
+  readonly y: number
+  readonly text: string
+  readonly kind: RecordedMark['kind'] | 'fault' | 'violation' | 'step'
+  /** The step that it leads to, if it is one. */
+  readonly step: number | undefined
+}
+
+/** The height of a label. If two labels would overlap, the more important one is kept. */
+const lineHeight = 16
+
+/** The event labels beside the diagram. Clicking one selects its step. */
+export function MarkLabels({
+  player,
+  layout,
+  top,
+  height,
+}: {
+  readonly player: Player
+  readonly layout: DiagramLayout
+  readonly top: number
+  readonly height: number
+}) {
+  const labels = useMemo(() => labelsOf(layout), [layout])
+  const latest = useMemo(
+    () => computed(() => labels[indexAt(labels, player.shownMicros.value)]?.atMicros ?? -1),
+    [labels, player],
+  ).value
+  const first = labels.findIndex(({ y }) => y > top)
+  // Keys count from the first label shown in this window, so a jump to another window reuses the buttons.
+  const origin = useMemo(() => first, [labels])
+  if (layout.labelX >= layout.width) return null
+  return (
+    <>
+      {labels
+        .filter(({ y }) => y > top && y < top + height)
+        .map(({ atMicros, y, text, kind, step }, index) => (
+          <button
+            key={first + index - origin}
+            type="button"
+            title={text}
+            class={`mark-label of-${kind}${atMicros > latest ? ' later' : ''}${step === player.shownStep.value ? ' chosen' : ''}`}
+            style={{ top: `${y}px`, left: `${layout.labelX}px` }}
+            onClick={() => (step === undefined ? player.goTo(atMicros) : player.choose(step))}
+          >
+            {text}
+          </button>
+        ))}
+    </>
+  )
+}
+
+const weights: { readonly [kind in Label['kind']]: number } = {
+  violation: 5,
+  elected: 4,
+  decided: 4,
+  fault: 3,
+  stands: 2,
+  block: 2,
+  committed: 1,
+  client: 0,
+  step: -1,
+}
+
+/** In a run as short as this, every step gets a label. */
+const fewSteps = 80
+
+function labelsOf({ recording, broken, yOf }: DiagramLayout): readonly Label[] {
+  const steps = (recording.steps.length <= fewSteps ? recording.steps : broken).map((step) => ({
+    atMicros: step.atMicros,
+    text: step.title,
+    kind: broken.includes(step) ? ('violation' as const) : ('step' as const),
+    step: recording.steps.indexOf(step),
+  }))
+  const faults = faultEdges(recording.faults, recording.toMicros).map((edge) => ({
+    ...edge,
+    kind: 'fault' as const,
+    step: undefined,
+  }))
+  const all = [...recording.marks, ...faults, ...steps].sort(
+    (one, other) => one.atMicros - other.atMicros,
+  )
+  const kept: Label[] = []
+  for (const label of all) {
+    const y = yOf(label.atMicros)
+    const latest = kept.at(-1)
+    if (latest && y - latest.y < lineHeight) {
+      if (weights[latest.kind] >= weights[label.kind]) continue
+      kept.pop()
+    }
+    kept.push({ ...label, y })
+  }
+  return kept
+}

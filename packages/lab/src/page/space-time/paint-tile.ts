@@ -1,0 +1,336 @@
+import type { MessageSummary, Micros, NodeId } from '@quorate/core/model'
+import type {
+  RecordedMark,
+  RecordedMessage,
+  RecordedNodeState,
+  Recording,
+  RecordingStep,
+} from '@quorate/core/recording'
+import type { Palette } from '../../ui/palette.ts'
+import { toneOf } from '../../ui/period-tone.ts'
+import { indexAt, lastIndexWhere } from '../../ui/recording-at.ts'
+import { causalPast } from './causal-past.ts'
+import type { Lanes } from './lanes.ts'
+
+/** The inputs for painting the space-time diagram. They do not depend on the cursor, so painted tiles can be kept. */
+export interface DiagramLayout {
+  readonly recording: Recording
+  readonly lanes: Lanes
+  readonly palette: Palette
+  /** The steps that show a violation. */
+  readonly broken: readonly RecordingStep[]
+  /** Where the labels begin. */
+  readonly labelX: number
+  readonly width: number
+  yOf(micros: Micros): number
+  microsAt(y: number): Micros
+  /** The virtual time that this many pixels represent, outside idle periods. */
+  microsIn(pixels: number): Micros
+}
+
+/** Shapes up to this many pixels outside a tile can extend into it. */
+const reach = 20
+
+/** Paints one horizontal strip of the diagram. */
+export function paintTile(
+  ctx: CanvasRenderingContext2D,
+  layout: DiagramLayout,
+  top: number,
+  height: number,
+): void {
+  const from = layout.microsAt(Math.max(0, top - reach))
+  const to = layout.microsAt(top + height + reach)
+  ctx.save()
+  ctx.translate(0, -top)
+  ctx.lineJoin = 'round'
+  paintMarkLines(ctx, layout, from, to)
+  paintCuts(ctx, layout, from, to)
+  for (let node = 0; node < layout.recording.nodes; node += 1)
+    paintLane(ctx, layout, node, from, to)
+  paintMessages(ctx, layout, from, to)
+  for (const mark of marksIn(layout.recording, from, to)) paintMark(ctx, layout, mark)
+  ctx.restore()
+}
+
+/** With more messages in a tile than this, only an even sample is drawn, because they would cover each other. */
+const maxMessages = 600
+
+/** Whether `paintChosen` may draw anything between two heights. */
+export function showsChosen(
+  { recording, broken, yOf }: DiagramLayout,
+  top: number,
+  bottom: number,
+  chosen: number,
+): boolean {
+  const last = recording.steps[chosen]?.atMicros ?? 0
+  let first = last
+  for (const index of causalPast(recording, chosen))
+    first = Math.min(first, (recording.messages[index] as RecordedMessage).sentMicros)
+  return broken.length > 0 || (yOf(first) < bottom + reach && yOf(last) > top - reach)
+}
+
+/** Highlights the chosen step, its causal past, and the steps of a violation. */
+export function paintChosen(
+  ctx: CanvasRenderingContext2D,
+  layout: DiagramLayout,
+  top: number,
+  chosen: number,
+): void {
+  const { recording, lanes, palette, yOf } = layout
+  ctx.translate(0, -top)
+  for (const index of causalPast(recording, chosen))
+    paintMessage(ctx, layout, recording.messages[index] as RecordedMessage, true, new Map())
+  for (const { node, atMicros } of layout.broken) {
+    if (node === undefined) continue
+    const [x, y] = [lanes.xOf(node), yOf(atMicros)]
+    ctx.fillStyle = palette.violation
+    ctx.fillRect(x - 8, y - 8, 16, 16)
+    paintLoss(ctx, palette.paper, x, y, new Map())
+  }
+  const { node, atMicros = 0 } = recording.steps[chosen] ?? {}
+  if (node === undefined) return
+  ctx.strokeStyle = palette.ink
+  ctx.lineWidth = 1.5
+  ctx.beginPath()
+  ctx.arc(lanes.xOf(node), yOf(atMicros), 12.5, 0, 2 * Math.PI)
+  ctx.stroke()
+}
+
+function marksIn({ marks }: Recording, from: Micros, to: Micros): readonly RecordedMark[] {
+  const first =
+    lastIndexWhere(marks.length, (at) => (marks[at] as RecordedMark).atMicros < from) + 1
+  return marks.slice(first, indexAt(marks, to) + 1)
+}
+
+function paintMarkLines(
+  ctx: CanvasRenderingContext2D,
+  layout: DiagramLayout,
+  from: Micros,
+  to: Micros,
+) {
+  const { lanes, palette, labelX, yOf } = layout
+  ctx.strokeStyle = palette.rule
+  ctx.lineWidth = 1
+  for (const { node, atMicros } of marksIn(layout.recording, from, to)) {
+    const y = Math.round(yOf(atMicros)) + 0.5
+    ctx.beginPath()
+    ctx.moveTo(node === undefined ? lanes.left : lanes.xOf(node), y)
+    ctx.lineTo(labelX - 6, y)
+    ctx.stroke()
+  }
+}
+
+function paintCuts(ctx: CanvasRenderingContext2D, layout: DiagramLayout, from: Micros, to: Micros) {
+  const { recording, lanes, palette, yOf } = layout
+  ctx.strokeStyle = palette.fault
+  ctx.lineWidth = 1.5
+  ctx.setLineDash([6, 4])
+  for (const fault of recording.faults) {
+    const { sides, atMicros, endMicros = recording.toMicros } = fault
+    if (sides.length < 2 || atMicros > to || endMicros < from) continue
+    for (const x of lanes.cutsOf(fault)) {
+      ctx.beginPath()
+      ctx.moveTo(x, yOf(atMicros))
+      ctx.lineTo(x, yOf(endMicros))
+      ctx.stroke()
+    }
+  }
+  ctx.setLineDash([])
+}
+
+const laneWidths = { leads: 6, decided: 4, follows: 1.5, stands: 3.5 } as const
+
+function paintLane(
+  ctx: CanvasRenderingContext2D,
+  { recording, lanes, palette, yOf }: DiagramLayout,
+  node: NodeId,
+  from: Micros,
+  to: Micros,
+) {
+  const nodeStates = recording.nodeStates[node] ?? []
+  const x = lanes.xOf(node)
+  for (let index = Math.max(0, indexAt(nodeStates, from)); index < nodeStates.length; index += 1) {
+    const { atMicros, condition, summary } = nodeStates[index] as RecordedNodeState
+    if (atMicros > to) break
+    const end = nodeStates[index + 1]?.atMicros ?? recording.toMicros
+    const standing = summary?.standing ?? 'follows'
+    const isDown = condition === 'down'
+    ctx.strokeStyle = isDown ? palette.fault : palette[toneOf(summary?.period)]
+    ctx.lineWidth = isDown ? 1.5 : laneWidths[standing]
+    if (isDown) ctx.setLineDash([1.5, 5])
+    else if (condition === 'paused') ctx.setLineDash([8, 6])
+    else if (standing === 'stands') ctx.setLineDash([4, 3])
+    ctx.beginPath()
+    ctx.moveTo(x, yOf(atMicros))
+    ctx.lineTo(x, yOf(end))
+    ctx.stroke()
+    ctx.setLineDash([])
+  }
+}
+
+const strengths: { readonly [sense in MessageSummary['sense']]: number } = {
+  beat: 0.6,
+  carries: 0.85,
+  answers: 0.4,
+  asks: 0.75,
+  gives: 0.75,
+}
+
+function paintMessages(
+  ctx: CanvasRenderingContext2D,
+  layout: DiagramLayout,
+  from: Micros,
+  to: Micros,
+) {
+  const seen = layout.recording.messages.filter(
+    ({ sentMicros, arrivesMicros }) => sentMicros <= to && arrivesMicros >= from,
+  )
+  const every = Math.ceil(seen.length / maxMessages)
+  const crossed = new Map<number, number>()
+  for (let index = 0; index < seen.length; index += every)
+    paintMessage(ctx, layout, seen[index] as RecordedMessage, false, crossed)
+}
+
+function paintMessage(
+  ctx: CanvasRenderingContext2D,
+  layout: DiagramLayout,
+  message: RecordedMessage,
+  isStrong: boolean,
+  crossed: Map<number, number>,
+) {
+  const { lanes, palette, yOf, recording } = layout
+  const { from, to, summary, lost } = message
+  const [x0, y0] = [lanes.xOf(from), yOf(message.sentMicros)]
+  const [x1, y1] = [lanes.xOf(to), yOf(message.arrivesMicros)]
+  const length = Math.hypot(x1 - x0, y1 - y0) || 1
+  const wall = lost === 'cut' ? wallOf(layout, message) : undefined
+  const share =
+    wall !== undefined ? (wall - x0) / (x1 - x0) : lost === 'loss' ? 0.5 : 1 - 5 / length
+  const [x, y] = [x0 + (x1 - x0) * share, y0 + (y1 - y0) * share]
+  const isCrowded = recording.nodes > 20 && !isStrong
+  ctx.strokeStyle = palette[toneOf(summary.period)]
+  ctx.fillStyle = ctx.strokeStyle
+  ctx.globalAlpha = isStrong ? 1 : strengths[summary.sense] * (isCrowded ? 0.4 : 1)
+  ctx.lineWidth = isStrong ? 2.25 : 1.1
+  ctx.beginPath()
+  ctx.moveTo(x0, y0)
+  ctx.lineTo(x, y)
+  ctx.stroke()
+  if (lost === undefined && !isCrowded) {
+    ctx.translate(x, y)
+    ctx.rotate(Math.atan2(y1 - y0, x1 - x0))
+    paintHead(ctx, summary.sense, palette.paper)
+    ctx.rotate(-Math.atan2(y1 - y0, x1 - x0))
+    ctx.translate(-x, -y)
+  }
+  ctx.globalAlpha = 1
+  if (lost !== undefined) paintLoss(ctx, palette.fault, x, y, crossed)
+}
+
+function wallOf({ recording, lanes }: DiagramLayout, { from, to, sentMicros }: RecordedMessage) {
+  for (const fault of recording.faults) {
+    const { atMicros, endMicros = recording.toMicros, sides } = fault
+    if (sides.length < 2 || sentMicros > endMicros) continue
+    if (atMicros - sentMicros > 1_000_000) continue
+    const wall = lanes.cutBetween(fault, from, to)
+    if (wall !== undefined) return wall
+  }
+  return undefined
+}
+
+/** A cross where a message was lost; one for all that are lost close together. */
+export function paintLoss(
+  ctx: CanvasRenderingContext2D,
+  ink: string,
+  x: number,
+  y: number,
+  crossed: Map<number, number>,
+) {
+  const latest = crossed.get(x)
+  if (latest !== undefined && Math.abs(latest - y) < 5) return
+  crossed.set(x, y)
+  ctx.strokeStyle = ink
+  ctx.lineWidth = 1.5
+  ctx.beginPath()
+  ctx.moveTo(x - 3.5, y - 3.5)
+  ctx.lineTo(x + 3.5, y + 3.5)
+  ctx.moveTo(x + 3.5, y - 3.5)
+  ctx.lineTo(x - 3.5, y + 3.5)
+  ctx.stroke()
+}
+
+/** The head of a message, its tip at 0, 0. Its shape says what kind it is. */
+export function paintHead(
+  ctx: CanvasRenderingContext2D,
+  sense: MessageSummary['sense'],
+  paper: string,
+) {
+  ctx.beginPath()
+  if (sense === 'answers') {
+    ctx.moveTo(-5.5, -3.2)
+    ctx.lineTo(0, 0)
+    ctx.lineTo(-5.5, 3.2)
+    ctx.stroke()
+    return
+  }
+  if (sense === 'asks' || sense === 'gives') {
+    ctx.moveTo(0, 0)
+    ctx.lineTo(-4.5, -3.2)
+    ctx.lineTo(-9, 0)
+    ctx.lineTo(-4.5, 3.2)
+    ctx.closePath()
+    if (sense === 'asks') {
+      const ink = ctx.fillStyle
+      ctx.fillStyle = paper
+      ctx.fill()
+      ctx.fillStyle = ink
+      ctx.stroke()
+    } else ctx.fill()
+    return
+  }
+  ctx.moveTo(0, 0)
+  ctx.lineTo(-8, -3.3)
+  ctx.lineTo(-8, 3.3)
+  ctx.closePath()
+  if (sense === 'carries') ctx.rect(-14, -2.4, 4.6, 4.8)
+  ctx.fill()
+}
+
+function paintMark(ctx: CanvasRenderingContext2D, layout: DiagramLayout, mark: RecordedMark) {
+  const { lanes, palette, yOf } = layout
+  const { node, kind, atMicros, period } = mark
+  if (node === undefined) return
+  const [x, y] = [lanes.xOf(node), yOf(atMicros)]
+  const ink = palette[toneOf(period)]
+  ctx.fillStyle = ink
+  ctx.strokeStyle = ink
+  ctx.lineWidth = 2
+  ctx.beginPath()
+  switch (kind) {
+    case 'elected':
+    case 'decided':
+      ctx.arc(x, y, 7.5, 0, 2 * Math.PI)
+      ctx.fill()
+      break
+    case 'stands':
+      ctx.arc(x, y, 6.5, 0, 2 * Math.PI)
+      ctx.fillStyle = palette.paper
+      ctx.fill()
+      ctx.setLineDash([3, 2.2])
+      ctx.stroke()
+      ctx.setLineDash([])
+      break
+    case 'committed':
+    case 'block':
+      ctx.rect(x - 4.5, y - 4.5, 9, 9)
+      ctx.fill()
+      break
+    case 'client':
+      ctx.fillStyle = palette.ink
+      ctx.moveTo(x - 4, y)
+      ctx.lineTo(x - 12, y - 6)
+      ctx.lineTo(x - 14, y)
+      ctx.closePath()
+      ctx.fill()
+  }
+}

@@ -1,0 +1,29 @@
+/**
+ * The paths of the extra files that `quorate lab` serves. They are relative to the page, and an address can
+ * refer to them: `#file=opened/run.trace`.
+ */
+
+/**
+ * The path of a trace, a counterexample or a scenario, which the page opens as if it had been dropped on
+ * it. Characters that would need escaping in a URL are replaced.
+ */
+export function openedPath(name: string): string {
+  return `opened/${name.replace(/[^\w.-]+/g, '-')}`
+}
+
+/**
+ * The path of a user's protocol. A scenario or an address refers to it by its file name:
+ * `#protocol=./my-protocol.ts&nodes=5`.
+ */
+export function userProtocolPath(file: string): string {
+  return `own/${encodeURIComponent(file)}`
+}
+
+/** The entry points of `quorate` that a user's protocol can import in the browser. */
+export const libraryParts = ['', '/checkers', '/machines', '/model', '/protocols'] as const
+
+export type LibraryPart = (typeof libraryParts)[number]
+
+/** The address setting that opens a served recording, instead of a file that the page must check itself. */
+// oxlint-disable-next-line vocabulary/no-retired-words -- an address
+export const recordingSetting = 'film'

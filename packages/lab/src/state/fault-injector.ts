@@ -1,0 +1,128 @@
+import type { Micros, NodeId } from '@quorate/core/model'
+import type { RecordedMessage } from '@quorate/core/recording'
+import type { Setting } from '../setting-texts.ts'
+import { exactText } from '../ui/time-text.ts'
+import type { Edits } from './edits.ts'
+
+/** The setting that holds the faults that the user injects. */
+const interventionSetting = 'intervene'
+
+/** Manual fault injection at the cursor. Each action adds a setting to the scenario. */
+export class FaultInjector {
+  readonly edits: Edits
+
+  constructor(edits: Edits) {
+    this.edits = edits
+  }
+
+  crash(node: NodeId): void {
+    this.inject(`crash:${node}`)
+  }
+
+  restart(node: NodeId): void {
+    this.inject(`restart:${node}`)
+  }
+
+  pause(node: NodeId): void {
+    this.inject(`pause:${node}`, '1s')
+  }
+
+  isolate(node: NodeId): void {
+    this.inject(`isolate:${node}`)
+  }
+
+  cut(sides: readonly (readonly NodeId[])[]): void {
+    const texts = sides.map((side) => [...side].sort((one, other) => one - other).join())
+    this.inject(`partition:${texts.sort().join('|')}`)
+  }
+
+  heal(): void {
+    this.inject('heal')
+  }
+
+  /** Makes a node Byzantine from now on. The user may exceed the protocol's fault tolerance, to see what breaks. */
+  makeByzantine(node: NodeId, strategy: string): void {
+    const atMicros = this.nextMicros
+    const strategySetting: Setting = ['byzantine', `${node}=${strategy}@${exactText(atMicros)}`]
+    const given = this.edits.settings.peek()
+    const { nodeStates } = this.edits.player.recording.peek()
+    // Chaos draws Byzantine nodes only if none is specified. Keep those that it drew, or the past would
+    // change.
+    const drawn = given.some(([name]) => name === 'byzantine')
+      ? []
+      : nodeStates.flatMap(([first], byzantineNode): Setting[] =>
+          first?.byzantineStrategy
+            ? [['byzantine', `${byzantineNode}=${first.byzantineStrategy}`]]
+            : [],
+        )
+    const settings = [...given, ...drawn].filter(
+      ([name, text]) => name !== 'byzantine' || !text.startsWith(`${node}=`),
+    )
+    const isAllowed = settings.some(([name]) => name === 'allow-excess-faults')
+    const allowed: readonly Setting[] = isAllowed ? [] : [['allow-excess-faults', '']]
+    this.edits.change([...settings, strategySetting, ...allowed], atMicros)
+  }
+
+  /** Changes all random choices from now on. */
+  reseed(): void {
+    const earlier = this.edits.settings.peek().filter(([, text]) => text.startsWith('reseed:'))
+    this.inject(`reseed:${earlier.length + 1}`)
+  }
+
+  drop({ name }: RecordedMessage): void {
+    this.inject(`drop:${name}`)
+  }
+
+  deliver({ name }: RecordedMessage): void {
+    this.inject(`deliver:${name}`)
+  }
+
+  /** Doubles a message's latency. */
+  delay({ name, sentMicros, arrivesMicros }: RecordedMessage): void {
+    this.inject(`hold:${name}`, exactText(arrivesMicros - sentMicros))
+  }
+
+  duplicate({ name }: RecordedMessage): void {
+    this.inject(`repeat:${name}`)
+  }
+
+  /** The setting that specifies a fault or a Byzantine strategy; undefined if chaos drew it. */
+  settingOf(spec: string): Setting | undefined {
+    return this.edits.settings.value.findLast(([, text]) => inMicros(text) === inMicros(spec))
+  }
+
+  /** Removes one fault, wherever it is in the run. */
+  remove(spec: string): void {
+    const { settings, atMicros } = this.edits.address
+    const given = this.settingOf(spec)
+    this.edits.change(
+      settings.filter((setting) => setting !== given),
+      atMicros,
+    )
+  }
+
+  private get nextMicros(): Micros {
+    return Math.floor(this.edits.player.cursorMicros.peek()) + 1
+  }
+
+  /**
+   * Injects a fault just after the cursor, so that the past is unchanged.
+   * @param lasts its duration (default: permanent)
+   */
+  private inject(what: string, lasts?: string): void {
+    const { settings } = this.edits
+    const atMicros = this.nextMicros
+    const spec = `${what}@${exactText(atMicros)}${lasts === undefined ? '' : `+${lasts}`}`
+    const given: Setting = [interventionSetting, spec]
+    this.edits.change([...settings.peek(), given], atMicros)
+  }
+}
+
+const unitMicros: { readonly [unit: string]: number } = { us: 1, ms: 1e3, s: 1e6, m: 6e7, h: 36e8 }
+
+/** Normalises the times in a fault to microseconds, so that `2.2s` equals `2200ms`. */
+function inMicros(spec: string): string {
+  return spec.replace(/([\d.]+)(us|ms|s|m|h)\b/g, (_, number: string, unit: string) =>
+    String(Math.round(Number(number) * (unitMicros[unit] ?? 1))),
+  )
+}

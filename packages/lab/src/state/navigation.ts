@@ -1,0 +1,70 @@
+import { signal } from '@preact/signals'
+import type { Recording } from '@quorate/core/recording'
+import { errorText } from '../error-text.ts'
+import { recordingSetting } from '../served-files.ts'
+import { textOf } from '../setting-texts.ts'
+import { notice, showError } from '../ui/notice.ts'
+import { type PageAddress, readAddress, writeAddress } from './page-address.ts'
+import { doTask } from './workers.ts'
+
+/** What the page shows: an address, or the recording of an opened file. */
+export const visit = signal<
+  PageAddress | { readonly name: string; readonly recording: Recording } | undefined
+>(undefined)
+
+const maxFileBytes = 100_000_000
+
+let opening = new AbortController()
+
+/** Shows the screen that the browser's URL selects. */
+export async function followAddress(): Promise<void> {
+  opening.abort()
+  notice.value = undefined
+  const address = readAddress(location.hash)
+  const file = textOf(address.settings, 'file')
+  const path = file ?? textOf(address.settings, recordingSetting)
+  if (path === undefined) {
+    visit.value = address
+    return
+  }
+  const served = await servedFile(path)
+  if (file === undefined)
+    visit.value = { name: served.name, recording: JSON.parse(await served.text()) }
+  else await openFile(served, 'replaceState')
+}
+
+/** A file that `quorate lab FILE` serves beside the page. */
+async function servedFile(path: string): Promise<File> {
+  const [, name] = /^opened\/(?!\.+$)([\w.-]+)$/.exec(path) ?? []
+  if (!name)
+    throw new Error(
+      `the address names the file '${path}', which is not one that quorate lab serves`,
+    )
+  const response = await fetch(path)
+  if (!response.ok)
+    throw new Error(`${name} is not served here: open the file itself, or run quorate lab with it`)
+  return new File([await response.blob()], name)
+}
+
+/** Opens a trace, a scenario, a counterexample or a history. On failure, the current screen stays. */
+export async function openFile(
+  file: File,
+  entry: 'pushState' | 'replaceState' = 'pushState',
+): Promise<void> {
+  const { name, size } = file
+  if (size > maxFileBytes)
+    return showError(
+      `${name} has ${Math.round(size / 1e6)} MB: at most ${maxFileBytes / 1e6} MB are opened here`,
+    )
+  opening.abort()
+  opening = new AbortController()
+  notice.value = { text: `Opening ${name}…`, isError: false }
+  try {
+    const opened = await doTask('open', file, opening.signal)
+    notice.value = undefined
+    if ('settings' in opened) history[entry](null, '', writeAddress(opened))
+    visit.value = 'recording' in opened ? { name, ...opened } : opened
+  } catch (error) {
+    showError(`${name}: ${errorText(error)}`)
+  }
+}

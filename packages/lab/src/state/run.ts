@@ -1,0 +1,168 @@
+import { batch, signal } from '@preact/signals'
+import type { Micros } from '@quorate/core/model'
+import type { Outcome, RecordedVerdict, Recording } from '@quorate/core/recording'
+import type { Setting } from '../setting-texts.ts'
+import { hasMoment } from '../ui/recording-at.ts'
+import { type CompressedWindow, decompress } from '../worker/compressed-window.ts'
+import type { WindowRequest, WorkerMessage } from '../worker/messages.ts'
+import { Player } from './player.ts'
+import { startWorker } from './workers.ts'
+
+/** The memory limit for the compressed windows of all runs on the page. It is enough for a million events. */
+const maxCompressedBytes = 64_000_000
+
+/** A run on the page. It has a worker record the run, and gives its player the window that contains the cursor. */
+export class Run {
+  readonly player: Player
+  /** Whether the player has a recording, of this run or of the previous one. */
+  readonly isReady = signal(false)
+  /** Whether the page is waiting for the worker to record a window. */
+  readonly isBusy = signal(false)
+  /** The progress of the worker's current job, from 0 to 1. */
+  readonly share = signal(0)
+  /** Why the scenario cannot be run. */
+  readonly refusal = signal<string | undefined>(undefined)
+  readonly outcome = signal<Outcome | undefined>(undefined)
+
+  private readonly maxBytes: number
+  private worker: Worker | undefined
+  private number = 0
+  private settings: readonly Setting[] = []
+  private windows: CompressedWindow[] = []
+  private isDecompressing = false
+  /** Whether the player still has the previous run's recording. */
+  private isStale = false
+  /** The cursor position that was chosen automatically. It may be chosen again until the user moves the cursor. */
+  private suggestedMicros: Micros | undefined
+
+  /** @param runsOnPage how many runs share the page's memory */
+  constructor(player = new Player(), runsOnPage = 1) {
+    this.player = player
+    this.maxBytes = maxCompressedBytes / runsOnPage
+    this.player.onOutside = () => void this.followCursor()
+  }
+
+  /** Records a scenario, and shows the given time or else the first interesting event. */
+  start(settings: readonly Setting[], atMicros: Micros | undefined): void {
+    this.number += 1
+    this.settings = settings
+    this.windows = []
+    this.isStale = true
+    this.suggestedMicros = atMicros === undefined ? 0 : undefined
+    batch(() => {
+      this.player.pause()
+      this.player.cursorMicros.value = atMicros ?? 0
+      this.outcome.value = undefined
+      this.refusal.value = undefined
+      this.share.value = 0
+      this.requestWindow()
+    })
+  }
+
+  /** Shows an existing recording, without a worker. */
+  show(recording: Recording, atMicros = startOf(recording)): void {
+    batch(() => {
+      this.player.show(recording, atMicros)
+      this.isReady.value = true
+    })
+  }
+
+  /** Resolves when the requested window has arrived. */
+  async windowReady(): Promise<void> {
+    let stop = () => {}
+    await new Promise<void>((resolve) => {
+      stop = this.isBusy.subscribe((isBusy) => isBusy || resolve())
+    })
+    stop()
+  }
+
+  close(): void {
+    this.player.pause()
+    this.worker?.terminate()
+  }
+
+  private requestWindow(): void {
+    const { number: run, settings, maxBytes } = this
+    if (!this.worker) {
+      this.worker = startWorker((message) => this.refuse(message))
+      this.worker.onmessage = ({ data }) => batch(() => this.receive(data))
+    }
+    this.isBusy.value = true
+    const atMicros = this.player.cursorMicros.peek()
+    this.worker.postMessage({ run, settings, atMicros, maxBytes } satisfies WindowRequest)
+  }
+
+  private async followCursor(): Promise<void> {
+    const { player, number } = this
+    const now = player.cursorMicros.peek()
+    if (this.isDecompressing || hasMoment(player.recording.peek(), now)) return
+    const window = this.windows.find((one) => hasMoment(one, now))
+    if (!window) return this.requestWindow()
+    this.isDecompressing = true
+    const recording = await decompress(window)
+    this.isDecompressing = false
+    if (number === this.number) player.show(recording)
+    // The cursor may have moved on meanwhile.
+    await this.followCursor()
+  }
+
+  private receive(answer: WorkerMessage): void {
+    if (answer.run !== this.number) return
+    switch (answer.kind) {
+      case 'progress':
+        this.share.value = Math.round(answer.share * 100) / 100
+        return
+      case 'window':
+        return this.onWindow(answer.recording)
+      case 'outcome':
+        return this.onOutcome(answer.outcome)
+      case 'compressed':
+        this.windows = [...this.windows, ...answer.windows]
+        this.player.recordedPart.value = {
+          outline: answer.outline,
+          toMicros: this.windows.at(-1)?.toMicros ?? 0,
+        }
+        return
+      case 'refused':
+        return this.refuse(answer.message)
+    }
+  }
+
+  private onWindow(recording: Recording): void {
+    const { player } = this
+    const now = player.cursorMicros.peek()
+    this.isBusy.value = false
+    if (this.isStale) {
+      this.isStale = false
+      player.forgetRun()
+      this.suggestedMicros = now === this.suggestedMicros ? startOf(recording) : undefined
+      this.show(recording, this.suggestedMicros ?? now)
+    } else if (!hasMoment(player.recording.peek(), now)) player.show(recording)
+    void this.followCursor()
+  }
+
+  private onOutcome(outcome: Outcome): void {
+    const { player } = this
+    this.outcome.value = outcome
+    player.whole.value = outcome
+    const violated = outcome.verdicts.find(isViolated)
+    if (violated && player.cursorMicros.peek() === this.suggestedMicros)
+      player.goToViolation(violated)
+  }
+
+  private refuse(message: string): void {
+    this.isBusy.value = false
+    this.refusal.value = message
+  }
+}
+
+function isViolated({ status }: RecordedVerdict): boolean {
+  return status === 'violated'
+}
+
+/** The initial cursor position: the first violation or else the first commit, decision or block. */
+function startOf({ verdicts, marks, steps, scenario, toMicros }: Recording): Micros {
+  const achieved = marks.find(({ kind }) => ['committed', 'decided', 'block'].includes(kind))
+  const early = scenario && steps[Math.min(40, steps.length - 1)]
+  return (verdicts.find(isViolated) ?? achieved ?? early)?.atMicros ?? toMicros
+}

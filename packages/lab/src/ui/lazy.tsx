@@ -1,0 +1,20 @@
+import { signal } from '@preact/signals'
+import type { ComponentType, FunctionComponent } from 'preact'
+import { showError } from './notice.ts'
+
+/** A component that is downloaded when it is first rendered. */
+export function lazy<Props extends object>(
+  load: () => Promise<{ readonly default: ComponentType<Props> }>,
+): FunctionComponent<Props> {
+  const part = signal<ComponentType<Props> | undefined>(undefined)
+  let isAsked = false
+  return (props) => {
+    if (!isAsked)
+      load().then((loaded) => {
+        part.value = loaded.default
+      }, showError)
+    isAsked = true
+    const Part = part.value
+    return Part ? <Part {...props} /> : <span hidden aria-busy="true" />
+  }
+}
