@@ -11,7 +11,7 @@ import { drivers } from './service/drivers.ts'
 
 const keys = 10_000
 /** V8 has finished optimizing the per-call code after about this many calls. */
-const settlingCalls = 20_000
+const warmUpCalls = 20_000
 /** Many short rounds, since the speed of a shared machine changes within seconds. */
 const rounds = 15
 const roundMs = 500
@@ -24,7 +24,7 @@ const print = (line: string) => process.stdout.write(`${line}\n`)
 const row = (...cells: (string | number)[]) => print(`| ${cells.join(' | ')} |`)
 const median = (values: readonly number[]) =>
   values.toSorted((a, b) => a - b)[values.length >> 1] ?? 0
-const beside = ([etcd = 0, ours = 0]: readonly number[]) => [
+const withRatio = ([etcd = 0, ours = 0]: readonly number[]) => [
   Math.round(etcd),
   Math.round(ours),
   (ours / etcd).toFixed(2),
@@ -75,7 +75,7 @@ async function compare(pairings: readonly Pairing[], counts: readonly number[]):
         pairing,
         operation,
         counts[0] as number,
-        pairing[0].name === 'etcd' ? 0 : settlingCalls,
+        pairing[0].name === 'etcd' ? 0 : warmUpCalls,
       )
     }
     for (const clients of counts) {
@@ -88,7 +88,7 @@ async function compare(pairings: readonly Pairing[], counts: readonly number[]):
           result.rounds.push(await load(result.pairing, operation, clients))
       }
       const medians = (figure: 'rate' | 'micros') =>
-        beside(results.map((result) => median(result.rounds.map((round) => round[figure]))))
+        withRatio(results.map((result) => median(result.rounds.map((round) => round[figure]))))
       row(operation, clients, ...medians('micros'), ...medians('rate'))
     }
   }
@@ -120,8 +120,8 @@ async function compareFailover(contenders: readonly Contender[]): Promise<void> 
   }
   print('')
   row(`${kills} leaders killed`, 'etcd, ms', 'Quorate, ms', 'ratio')
-  row('median', ...beside(results.map(({ times }) => median(times))))
-  row('longest', ...beside(results.map(({ times }) => times.reduce((a, b) => Math.max(a, b)))))
+  row('median', ...withRatio(results.map(({ times }) => median(times))))
+  row('longest', ...withRatio(results.map(({ times }) => times.reduce((a, b) => Math.max(a, b)))))
 }
 
 const version = installedEtcdVersion()

@@ -6,7 +6,7 @@ import { ClusterNode, parseNodeOptions } from '@quorate/cluster'
 import { calls, EtcdStore, encodeCall, putRequest } from '@quorate/core/machines/etcd'
 import type { Outcome } from '@quorate/core/model'
 
-/** Put keys, or wait for them, until the store has so many. */
+/** Put keys, or wait for them, until the store has this many. */
 export interface Command {
   readonly kind: 'put' | 'await'
   readonly keys: number
@@ -16,7 +16,7 @@ export interface Command {
 export interface Report {
   readonly processorMs: number
   readonly writtenBytes: number
-  /** The longest turn of the event loop, in the processor time of its thread and by the clock. */
+  /** The longest turn of the event loop, in the processor time of its thread and in wall-clock time. */
   readonly stallMs: number
   readonly stallWallMs: number
   /** The longest turn in which V8 collected garbage. `stallMs` leaves these turns out, `stallWallMs` does not. */

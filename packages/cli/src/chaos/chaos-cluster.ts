@@ -86,7 +86,7 @@ export class ChaosCluster {
   async leader(): Promise<NodeId | undefined> {
     const statuses = await Promise.all(
       this.nodes.map((node) =>
-        Promise.race([this.processes.ask(node, 'status').catch(() => ''), sleep(1_000, '')]),
+        Promise.race([this.processes.sendLine(node, 'status').catch(() => ''), sleep(1_000, '')]),
       ),
     )
     const role = `role=${this.#options.protocol.leader}`
@@ -94,7 +94,7 @@ export class ChaosCluster {
   }
 
   command(node: NodeId, command: NodeCommand): void {
-    this.processes.tell(node, JSON.stringify(command))
+    this.processes.writeStdin(node, JSON.stringify(command))
   }
 
   cut(isCut: (from: NodeId, to: NodeId) => boolean): void {

@@ -17,7 +17,7 @@ createInterface({ input: process.stdin })
   .on('line', (line) => {
     const command = JSON.parse(line) as NodeCommand
     if (command.kind === 'fill') disk.isFull = true
-    else if (command.kind === 'tear') disk.tornShare = command.share
+    else if (command.kind === 'tear') disk.tornFraction = command.share
     else offsetSeconds = command.offsetSeconds
   })
   .on('close', disk.cutPower)

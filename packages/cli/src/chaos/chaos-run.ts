@@ -90,7 +90,7 @@ class ChaosRun {
     await Promise.allSettled(parts)
     await Promise.all(parts)
     if (!signal.aborted && !this.#hasNodeFailed()) await this.#readBack()
-    // Ctrl-C at a terminal ends the nodes too, which is no failure of theirs.
+    // Ctrl-C in a terminal also ends the nodes, which does not count as a node failure.
     if (signal.aborted) this.#result.nodeFailure = undefined
     return this.#result
   }

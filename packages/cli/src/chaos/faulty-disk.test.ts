@@ -18,7 +18,7 @@ test('a write reaches its file when it is synced; not on a full disk, and only i
   await file.write(Buffer.from('efgh'), 4)
   disk.isFull = true
   await expect(file.write(Buffer.from('ijkl'), 8)).rejects.toMatchObject({ code: 'ENOSPC' })
-  disk.tornShare = 0.5
+  disk.tornFraction = 0.5
   await file.close()
   expect(atPowerCuts).toEqual(['abcdef'])
 })

@@ -9,7 +9,7 @@ export class FaultyDisk extends Disk {
   /** While set, every write fails. */
   isFull = false
   /** Once set, only this fraction of the next write reaches its file, and then the power fails. */
-  tornShare: number | undefined
+  tornFraction: number | undefined
   readonly cutPower: () => void
 
   constructor(cutPower: () => void) {
@@ -73,9 +73,12 @@ class CachedFile extends DiskFile {
   #flush(): Promise<void> {
     this.#flushed = this.#flushed.then(async () => {
       for (const { bytes, position } of this.#cached.splice(0)) {
-        const { tornShare } = this.#disk
-        await super.write(bytes.subarray(0, Math.ceil(bytes.length * (tornShare ?? 1))), position)
-        if (tornShare !== undefined) this.#disk.cutPower()
+        const { tornFraction } = this.#disk
+        await super.write(
+          bytes.subarray(0, Math.ceil(bytes.length * (tornFraction ?? 1))),
+          position,
+        )
+        if (tornFraction !== undefined) this.#disk.cutPower()
       }
     })
     return this.#flushed

@@ -112,8 +112,8 @@ export class Client extends Store {
       signals: [],
     }
     try {
-      for await (const piece of streamMessages(this.channel, request)) {
-        yield Buffer.from(snapshotResponse.decode(piece).blob, 'latin1')
+      for await (const chunk of streamMessages(this.channel, request)) {
+        yield Buffer.from(snapshotResponse.decode(chunk).blob, 'latin1')
       }
     } catch (error) {
       throw error instanceof CallError ? finalError('backup', error, false) : error

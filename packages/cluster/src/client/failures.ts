@@ -11,11 +11,11 @@ import {
 /** Classifies the error of one attempt. */
 export type Failure =
   /** The request is invalid or forbidden, so a retry will not help. */
-  | 'wrong'
+  | 'invalid'
   /** The store has exceeded its quota. */
   | 'full'
   /** This attempt did nothing, and a later one may succeed. */
-  | 'not taken'
+  | 'retryable'
   /** This attempt did nothing, because its session has expired. */
   | 'session expired'
   /** This attempt may have taken effect. */
@@ -25,35 +25,35 @@ export function failureOf({ code, message }: CallError): Failure {
   switch (code) {
     case codes.invalidArgument:
     case codes.failedPrecondition:
-      return /not leader|revision of auth store is old/.test(message) ? 'not taken' : 'wrong'
+      return /not leader|revision of auth store is old/.test(message) ? 'retryable' : 'invalid'
     case codes.notFound:
     case codes.permissionDenied:
     case codes.outOfRange:
     case codes.unimplemented:
-      return 'wrong'
+      return 'invalid'
     case codes.resourceExhausted:
-      return message.includes('too many') ? 'not taken' : 'full'
+      return message.includes('too many') ? 'retryable' : 'full'
     case codes.unauthenticated:
-      return 'not taken'
+      return 'retryable'
     case codes.aborted:
       return 'session expired'
     default:
-      return /^etcdserver: (no leader|server stopped)$/.test(message) ? 'not taken' : 'unknown'
+      return /^etcdserver: (no leader|server stopped)$/.test(message) ? 'retryable' : 'unknown'
   }
 }
 
 /**
  * The error that the user gets after the last attempt.
- * @param mayBeDone whether any attempt of it may have taken effect
+ * @param mayHaveApplied whether any attempt of it may have taken effect
  */
-export function finalError(what: string, last: CallError, mayBeDone: boolean): Error {
+export function finalError(what: string, last: CallError, mayHaveApplied: boolean): Error {
   const request = what.length > 80 ? `${what.slice(0, 77)}...` : what
   const reason =
     last.message === refusals.userEmpty[1]
       ? 'this cluster needs a user and a password'
       : last.message.replace(/^etcdserver: (mvcc: )?/, '')
   const options = { cause: last }
-  if (mayBeDone) {
+  if (mayHaveApplied) {
     return new UnknownOutcomeError(
       `it is not known whether '${request}' was done: ${reason}`,
       options,
@@ -61,7 +61,7 @@ export function finalError(what: string, last: CallError, mayBeDone: boolean): E
   }
   const message = `'${request}' was not done: ${reason}`
   if (last.message === refusals.compacted[1]) return new CompactedError(message, options)
-  if (failureOf(last) === 'wrong') return new BadRequestError(message, options)
+  if (failureOf(last) === 'invalid') return new BadRequestError(message, options)
   return new RefusedError(message, options)
 }
 

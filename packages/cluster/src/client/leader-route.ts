@@ -40,9 +40,9 @@ export class LeaderRoute implements Route {
   }
 
   failed(target: Target, error: CallError): Failure {
-    if (this.#login?.renewAfter(error)) return 'not taken'
+    if (this.#login?.renewAfter(error)) return 'retryable'
     const failure = failureOf(error)
-    if (failure !== 'not taken' && failure !== 'unknown') return failure
+    if (failure !== 'retryable' && failure !== 'unknown') return failure
     for (const [endpoint, { link }] of this.#reached) {
       if (link === target) this.#reached.delete(endpoint)
     }
@@ -67,7 +67,7 @@ export class LeaderRoute implements Route {
     })
     this.#choose()
     if (this.#best) return await this.target(deadlineMs - performance.now())
-    const wrong = [...this.#errors.values()].filter((error) => failureOf(error) === 'wrong')
+    const wrong = [...this.#errors.values()].filter((error) => failureOf(error) === 'invalid')
     const reasons = this.#endpoints.map(
       (endpoint) => this.#errors.get(endpoint)?.message ?? `${endpoint.name}: no answer in time`,
     )

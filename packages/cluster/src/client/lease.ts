@@ -12,7 +12,7 @@ import { idText, wholeNumber } from './entries.ts'
 /** The longest delay that `setTimeout` accepts. */
 const maxTimerMs = 2 ** 31 - 1
 /** The holder considers a lease expired slightly early, since its clock may be slower than the leader's. */
-const trustedShare = 0.95
+const safetyFactor = 0.95
 
 /**
  * A lease that sends keep-alives until it is revoked. When it ends, the cluster deletes the keys attached
@@ -71,7 +71,7 @@ export class Lease {
   }
 
   get #lifeMs(): number {
-    return Math.min(1_000 * this.ttlSeconds * trustedShare, maxTimerMs)
+    return Math.min(1_000 * this.ttlSeconds * safetyFactor, maxTimerMs)
   }
 
   async #keepAlive(grantSentMs: number): Promise<void> {

@@ -56,9 +56,9 @@ export class Link {
     this.#batch = new FrameBatch(socket, ClientFrame)
     socket.on('data', (chunk: Buffer) => this.#feed(chunk))
     socket.on('error', ({ code, reason, message }: NodeJS.ErrnoException & { reason?: string }) => {
-      const isOfTls =
+      const isTlsError =
         (socket as TLSSocket).authorizationError || (this.#isNew && code?.startsWith('ERR_SSL_'))
-      if (isOfTls) this.close(`TLS failed: ${reason ?? message}`, codes.permissionDenied)
+      if (isTlsError) this.close(`TLS failed: ${reason ?? message}`, codes.permissionDenied)
       else this.close(code === 'ECONNREFUSED' ? 'nothing listens there' : message)
     })
     socket.on('close', () => this.close(`the connection was closed${this.#isNew ? hint : ''}`))
@@ -89,7 +89,7 @@ export class Link {
   /** Performs the handshake, which must succeed before anything else is sent. */
   async greet(timeoutMs: number, maxAnswerBytes: number): Promise<void> {
     this.#lastId += 1
-    await this.#ask({ kind: 'hello', id: this.#lastId, version: wireVersion }, timeoutMs)
+    await this.#request({ kind: 'hello', id: this.#lastId, version: wireVersion }, timeoutMs)
     this.#decoder.maxBytes = maxAnswerBytes
   }
 
@@ -105,7 +105,10 @@ export class Link {
     { name, needsLeader = false }: CallOptions = {},
   ): Promise<Uint8Array> {
     this.#lastId += 1
-    return this.#ask({ kind: 'call', id: this.#lastId, method, name, needsLeader, body }, timeoutMs)
+    return this.#request(
+      { kind: 'call', id: this.#lastId, method, name, needsLeader, body },
+      timeoutMs,
+    )
   }
 
   /** @throws CallError if the connection is lost */
@@ -133,16 +136,16 @@ export class Link {
     for (const id of [...this.#calls.keys(), ...this.#streams.keys()]) this.#end(id, this.#loss)
   }
 
-  #ask(frame: ClientFrame & { readonly id: number }, timeoutMs: number): Promise<Uint8Array> {
+  #request(frame: ClientFrame & { readonly id: number }, timeoutMs: number): Promise<Uint8Array> {
     if (this.#loss) return Promise.reject(this.#loss)
     this.#batch.add(frame)
-    this.#sweep ??= setInterval(() => this.#giveUpOverdue(), sweepMs)
+    this.#sweep ??= setInterval(() => this.#timeOutOverdue(), sweepMs)
     return new Promise((resolve, reject) => {
       this.#calls.set(frame.id, { deadlineMs: performance.now() + timeoutMs, resolve, reject })
     })
   }
 
-  #giveUpOverdue(): void {
+  #timeOutOverdue(): void {
     const nowMs = performance.now()
     for (const [id, { deadlineMs }] of this.#calls) {
       if (deadlineMs > nowMs) continue

@@ -53,7 +53,7 @@ export async function acquire(
     try {
       lease = await store.lease(ttlSeconds)
       stop.throwIfAborted()
-      const lock = await waitInQueue(store, name, value, lease)
+      const lock = await waitForLock(store, name, value, lease)
       if (lock) return lock
       leave()
     } catch (error) {
@@ -77,7 +77,7 @@ export async function contenders(store: Store, name: string): Promise<Entry[]> {
 }
 
 /** Returns undefined if the contender lost its position in the queue. */
-async function waitInQueue(
+async function waitForLock(
   store: Store,
   name: string,
   value: Value,

@@ -54,7 +54,7 @@ test.each(isLong ? attacks : attacks.slice(0, 1))(
     )
     await expect(clientOf(ports).get('k')).rejects.toThrow('Byzantine')
     await expect((await client.watch('k')).next()).rejects.toThrow('Byzantine')
-    expect(await cluster.ask(1, 'get k')).toMatch(/^error .* Byzantine/)
+    expect(await cluster.sendLine(1, 'get k')).toMatch(/^error .* Byzantine/)
     expect(() => clientOf(ports.slice(1), { keys })).toThrow('the cluster has 4 nodes')
     // Each answer is then signed with another key than the expected one.
     await expect(clientOf(ports.toReversed(), { keys }).delete('none')).rejects.toThrow(

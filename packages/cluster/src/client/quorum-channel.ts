@@ -80,10 +80,10 @@ export class QuorumChannel implements Channel {
     checkSendable(call, deadlineMs)
     const body = Buffer.concat([Uint8Array.of(command), call.request])
     if (body.length > maxSignedBytes) throw finalError(call.what, failures.tooLarge(), false)
-    for (let name = this.#sessions.take(); ; name = this.#sessions.takeNew()) {
-      const verdict = await this.#poll(call, this.#signed(name, body), deadlineMs)
+    for (let requestId = this.#sessions.take(); ; requestId = this.#sessions.takeNew()) {
+      const verdict = await this.#poll(call, this.#signed(requestId, body), deadlineMs)
       if (verdict.kind === 'done') {
-        this.#sessions.release(name)
+        this.#sessions.release(requestId)
         return responseOf(call.what, verdict.result)
       }
       if (verdict.reason === unknownClient) {
@@ -101,11 +101,11 @@ export class QuorumChannel implements Channel {
     for (const endpoint of this.#endpoints) endpoint.close()
   }
 
-  #signed(name: RequestId, body: Uint8Array): Uint8Array {
+  #signed(requestId: RequestId, body: Uint8Array): Uint8Array {
     return encode(SignedCall, {
-      ...name,
+      ...requestId,
       body,
-      signature: this.#keys.sign(signedRequest(name, body)),
+      signature: this.#keys.sign(signedRequest(requestId, body)),
     })
   }
 
@@ -126,7 +126,7 @@ export class QuorumChannel implements Channel {
       }
       const timer = setTimeout(finish, Math.max(0, deadlineMs - performance.now()))
       const asked = this.#endpoints.map(async (endpoint, node) => {
-        const verdict = await this.#ask(endpoint, node, poll)
+        const verdict = await this.#callNode(endpoint, node, poll)
         if (verdict === undefined) return
         poll.verdicts.push(verdict)
         if (poll.verdicts.filter((other) => equalBytes(other, verdict)).length >= this.#needed)
@@ -149,7 +149,7 @@ export class QuorumChannel implements Channel {
   }
 
   /** The verdict that a node has signed; undefined if it gives none. */
-  async #ask(endpoint: Endpoint, node: number, poll: Poll): Promise<Uint8Array | undefined> {
+  async #callNode(endpoint: Endpoint, node: number, poll: Poll): Promise<Uint8Array | undefined> {
     while (!poll.isOver && !this.#isClosed) {
       try {
         const link = await endpoint.link()
@@ -167,7 +167,7 @@ export class QuorumChannel implements Channel {
           endpoint,
           (error as Error).message.slice(0, 200).replaceAll(/\p{Cc}/gu, ' '),
         )
-        if (!(error instanceof CallError) || failureOf(error) === 'wrong') break
+        if (!(error instanceof CallError) || failureOf(error) === 'invalid') break
         await sleep(retryMs, undefined, { ref: false })
       }
     }

@@ -52,29 +52,29 @@ export class RetryingChannel implements Channel {
     const { method, request, effect, what, isLocal } = call
     const { timeoutMs, attemptTimeoutMs } = this.#timeouts
     let waitMs = effect === 'unnamed' ? timeoutMs : attemptTimeoutMs
-    let name = effect === 'write' ? this.#sessions.take() : undefined
-    let mayBeDone = false
+    let requestId = effect === 'write' ? this.#sessions.take() : undefined
+    let mayHaveApplied = false
     for (let attempt = 0; ; attempt += 1) {
       let target: Target | undefined
       try {
         target = await this.#target(deadlineMs)
         const leftMs = deadlineMs - performance.now()
         const response = await target.call(method, request, Math.min(waitMs, leftMs), {
-          name,
+          name: requestId,
           needsLeader: !isLocal,
         })
-        if (name) this.#sessions.release(name)
+        if (requestId) this.#sessions.release(requestId)
         return response
       } catch (error) {
         if (!(error instanceof CallError)) throw error
         const failure = target ? this.#route.failed(target, error) : failureOf(error)
-        if (target && failure === 'unknown' && effect !== 'read') mayBeDone = true
+        if (target && failure === 'unknown' && effect !== 'read') mayHaveApplied = true
         // Without a request id that the cluster remembers, a retry could apply the call twice.
-        const isUnsafe = mayBeDone && (effect === 'unnamed' || failure === 'session expired')
+        const isUnsafe = mayHaveApplied && (effect === 'unnamed' || failure === 'session expired')
         if (isUnsafe || !(await this.#pause(failure, attempt, deadlineMs))) {
-          throw finalError(what, error, mayBeDone)
+          throw finalError(what, error, mayHaveApplied)
         }
-        if (name && failure === 'session expired') name = this.#sessions.takeNew()
+        if (requestId && failure === 'session expired') requestId = this.#sessions.takeNew()
         // The request may simply need longer.
         if (error.code === codes.deadlineExceeded) waitMs *= 2
       }
@@ -107,7 +107,7 @@ export class RetryingChannel implements Channel {
   /** Backs off before the next attempt. Returns false if a retry is pointless. */
   async #pause(failure: Failure, attempt: number, deadlineMs: number): Promise<boolean> {
     const pauseMs = Math.min(10 * attempt, maxPauseMs)
-    if (failure === 'wrong' || failure === 'full' || this.#isClosed) return false
+    if (failure === 'invalid' || failure === 'full' || this.#isClosed) return false
     if (performance.now() + 2 * pauseMs >= deadlineMs) return false
     await sleep(pauseMs)
     return true

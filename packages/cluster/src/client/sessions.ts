@@ -20,8 +20,8 @@ export class Sessions {
   }
 
   /** Frees the session of a request that was answered. One without an answer may still run, and keeps its session. */
-  release(name: RequestId): void {
-    this.#idle.push(name)
+  release(requestId: RequestId): void {
+    this.#idle.push(requestId)
   }
 
   /** A request id in a new session, after one has expired. The idle sessions have probably expired too. */

@@ -85,7 +85,7 @@ export class Watch {
         yield* this.#changesOfOneStream()
       } catch (error) {
         if (error instanceof CallError) {
-          if (failureOf(error) === 'wrong' && !needsLogin.test(error.message))
+          if (failureOf(error) === 'invalid' && !needsLogin.test(error.message))
             throw finalError(this.#what, error, false)
         } else if (!isOutage(error)) throw error
       }

@@ -78,7 +78,7 @@ export class Backend {
    */
   async write({ caller, user }: Call, call: number, request: Uint8Array): Promise<Uint8Array> {
     const { store, scheduler } = this
-    const { connection, name } = caller
+    const { connection, name: requestId } = caller
     if (growingCalls.has(call) && this.exceedsQuota(request.length)) await this.raiseNoSpace()
     const command = { call, request, user: user() }
     const deadlineMs = performance.now() + requestTimeoutMs
@@ -89,7 +89,7 @@ export class Backend {
         if (performance.now() > deadlineMs) throw failures.tooMany()
         weight = request.length + keyBytes * Math.ceil(store.keysTouchedBy(command))
         scheduler.countWrite(connection, weight)
-        return this.proposer.write(encodeCall(command), name)
+        return this.proposer.write(encodeCall(command), requestId)
       })
     } finally {
       scheduler.countWrite(connection, -weight)

@@ -47,7 +47,7 @@ export class EtcdService {
   readonly #queues: LockQueues
   readonly #compactor: Compactor | undefined
   readonly #timers: NodeJS.Timeout[] = []
-  readonly #counted = { calls: [] as CallCounts[], watches: 0, leaderChanges: 0 }
+  readonly #counters = { calls: [] as CallCounts[], watches: 0, leaderChanges: 0 }
   #lastLeader = { term: -1, seenMs: performance.now() }
   #isNotifyPending = false
 
@@ -64,7 +64,7 @@ export class EtcdService {
     this.methods = new Map(
       Object.entries(this.#handlers()).map(([path, handler]) => {
         const counts = new CallCounts(path, handler.kind)
-        this.#counted.calls.push(counts)
+        this.#counters.calls.push(counts)
         return [path, this.#admission.methodOf(handler, counts)]
       }),
     )
@@ -73,7 +73,7 @@ export class EtcdService {
   #handlers(): Handlers {
     const backend = this.#backend
     const countWatches = (change: number) => {
-      this.#counted.watches += change
+      this.#counters.watches += change
     }
     return {
       ...keyValueHandlers(backend),
@@ -150,7 +150,7 @@ export class EtcdService {
   }
 
   /** The health check. Returns why the node cannot serve, or undefined if it is healthy. */
-  async trouble(alarms: 'with alarms' | 'without alarms'): Promise<string | undefined> {
+  async checkHealth(alarms: 'with alarms' | 'without alarms'): Promise<string | undefined> {
     if (this.#admission.state !== 'open') return 'the node is stopping'
     if (this.#backend.nodeStatus.leader === undefined) return 'no leader'
     const read = this.#authenticator.prepare().then(() => this.proposer.barrier())
@@ -166,14 +166,19 @@ export class EtcdService {
     return first && `ALARM ${alarmNames[first.alarm]}`
   }
 
+  /** @deprecated Use `checkHealth`. */
+  trouble(alarms: 'with alarms' | 'without alarms'): Promise<string | undefined> {
+    return this.checkHealth(alarms)
+  }
+
   metrics(): string {
-    return metricsPage(this.#backend, { ...this.#counted, running: this.#admission.running })
+    return metricsPage(this.#backend, { ...this.#counters, running: this.#admission.running })
   }
 
   #checkLeader(): void {
     const { leader, term } = this.#backend.nodeStatus
     if (leader !== undefined) {
-      if (term !== this.#lastLeader.term) this.#counted.leaderChanges += 1
+      if (term !== this.#lastLeader.term) this.#counters.leaderChanges += 1
       this.#lastLeader = { term, seenMs: performance.now() }
     } else if (performance.now() - this.#lastLeader.seenMs > leaderlessMs) {
       for (const stream of this.#admission.streams)

@@ -50,7 +50,7 @@ export class Lessor {
 
   #onLeader(method: string, seconds: (clock: LeaseClock, id: bigint) => number) {
     const { proposer } = this.#backend
-    const ask = proposer.onLeader(method, async (request) => {
+    const callLeader = proposer.onLeader(method, async (request) => {
       const leadership = await this.#claim()
       // A node may be deposed and not know it yet.
       await proposer.barrier()
@@ -60,7 +60,7 @@ export class Lessor {
       })
     })
     return async (id: bigint) =>
-      leaseKeepAliveResponse.decode(await ask(leaseKeepAliveRequest.encode({ ID: id }))).TTL
+      leaseKeepAliveResponse.decode(await callLeader(leaseKeepAliveRequest.encode({ ID: id }))).TTL
   }
 
   #holds({ term, id }: Leadership): boolean {

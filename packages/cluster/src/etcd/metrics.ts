@@ -48,7 +48,7 @@ export class CallCounts {
   }
 }
 
-interface Counted {
+interface Counters {
   readonly calls: readonly CallCounts[]
   readonly running: number
   readonly watches: number
@@ -59,7 +59,7 @@ interface Counted {
  * Metrics in the Prometheus text format. Those that etcd also has use etcd's names, so that its dashboards
  * and alerts work.
  */
-export function metricsPage({ store, nodeStatus, options }: Backend, counted: Counted): string {
+export function metricsPage({ store, nodeStatus, options }: Backend, counters: Counters): string {
   const { user, system } = process.cpuUsage()
   const metric = (type: string, name: string, help: string, samples: readonly string[]) =>
     `# HELP ${name} ${help}\n# TYPE ${name} ${type}\n${samples.map((sample) => `${name}${sample}\n`).join('')}`
@@ -68,22 +68,22 @@ export function metricsPage({ store, nodeStatus, options }: Backend, counted: Co
   const counter = (name: string, help: string, value: number) =>
     metric('counter', name, help, [` ${value}`])
   const { revision, history, leases, sizeBytes, alarms } = store
-  const outcomes = counted.calls.flatMap((counts) => counts.outcomes())
-  const durations = counted.calls.flatMap((counts) => counts.durations())
+  const outcomes = counters.calls.flatMap((counts) => counts.outcomes())
+  const durations = counters.calls.flatMap((counts) => counts.durations())
   return [
     gauge('etcd_server_has_leader', '1 if it knows a leader.', nodeStatus.leader !== undefined),
     gauge('etcd_server_is_leader', '1 if it leads.', nodeStatus.isLeader),
-    counter('etcd_server_leader_changes_seen_total', 'Leaders seen.', counted.leaderChanges),
+    counter('etcd_server_leader_changes_seen_total', 'Leaders seen.', counters.leaderChanges),
     gauge('etcd_server_proposals_applied_total', 'Entries applied.', nodeStatus.applied),
     gauge('etcd_server_quota_backend_bytes', 'The quota.', options.quotaBytes),
     gauge('etcd_mvcc_db_total_size_in_bytes', 'The size that counts for the quota.', sizeBytes),
     gauge('etcd_debugging_mvcc_keys_total', 'Keys.', history.live.count('')),
     gauge('etcd_debugging_mvcc_current_revision', 'The revision.', revision),
     gauge('etcd_debugging_mvcc_compact_revision', 'The last compaction.', history.compacted),
-    gauge('etcd_debugging_mvcc_watcher_total', 'Watches.', counted.watches),
+    gauge('etcd_debugging_mvcc_watcher_total', 'Watches.', counters.watches),
     gauge('quorate_leases', 'Leases.', leases.size),
     gauge('quorate_no_space', '1 if the alarm NOSPACE is raised.', alarms.has(alarmTypes.noSpace)),
-    gauge('quorate_calls_running', 'Calls without an answer yet.', counted.running),
+    gauge('quorate_calls_running', 'Calls without an answer yet.', counters.running),
     metric('counter', 'grpc_server_handled_total', 'Calls that have ended.', outcomes),
     metric('histogram', 'grpc_server_handling_seconds', 'How long calls took.', durations),
     counter('process_cpu_seconds_total', 'Processor time.', (user + system) / 1e6),

@@ -68,7 +68,7 @@ export class Proposer {
     this.#nodeStatus = nodeStatus
     this.#requests = new LeaderRequests(nodeStatus)
     this.#announcement = setTimeout(() => {
-      // A request that is under way may carry the commit index.
+      // A request that is in flight may carry the commit index.
       if (this.#requests.isIdle) this.#announce()
       else this.#announcement.refresh()
     }, announceMs).unref()
@@ -243,7 +243,7 @@ export class Proposer {
       this.#behind.add(waiting)
     }
     this.#peers
-      .ask(attempt.leader, method, body, forwardMs)
+      .call(attempt.leader, method, body, forwardMs)
       .then(take)
       .catch((error: unknown) => {
         if (isAbandoned) return

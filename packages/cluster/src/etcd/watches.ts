@@ -26,7 +26,7 @@ const noWatch = -1
 interface Watch extends WatchCursor {
   readonly id: number
   readonly request: WatchCreateRequest
-  isQuiet: boolean
+  isIdle: boolean
   stopListening?: () => void
 }
 
@@ -93,7 +93,7 @@ export class WatchStream implements StreamSession {
       next,
       prevKv,
       filters,
-      isQuiet: true,
+      isIdle: true,
     }
     this.#watches.set(id, watch)
     this.#behind.add(watch)
@@ -188,7 +188,7 @@ export class WatchStream implements StreamSession {
   }
 
   #sendEvents(watch: Watch, events: readonly Event[]): void {
-    watch.isQuiet = false
+    watch.isIdle = false
     // Some clients resume after the header's revision, so it must not be ahead of the events.
     const about = { header: this.#backend.header(watch.next - 1), watchId: watch.id }
     let start = 0
@@ -208,9 +208,9 @@ export class WatchStream implements StreamSession {
     notifier.notify()
     for (const watch of this.#watches.values()) {
       const isCurrent = !this.#behind.has(watch) && watch.next <= store.revision + 1
-      if (watch.request.progressNotify && watch.isQuiet && isCurrent && !this.#stream.isFull)
+      if (watch.request.progressNotify && watch.isIdle && isCurrent && !this.#stream.isFull)
         this.#send({ watchId: watch.id })
-      watch.isQuiet = true
+      watch.isIdle = true
     }
   }
 

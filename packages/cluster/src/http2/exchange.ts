@@ -13,7 +13,7 @@ export interface Exchange {
 }
 
 export interface ExchangeListener {
-  data(piece: Buffer): void
+  data(chunk: Buffer): void
   /** The request is complete. */
   halfClosed(): void
   drained(): void

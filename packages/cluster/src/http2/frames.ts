@@ -77,10 +77,10 @@ export function frameAt(bytes: Buffer, start: number): Frame | undefined {
   const end = start + headBytes + length
   if (bytes.length < end) return undefined
   const stream = bytes.readInt32BE(start + 5) & maxNumber
-  const isOfConnection =
+  const isConnectionLevel =
     type === frameTypes.settings || type === frameTypes.ping || type === frameTypes.goAway
   const mayBeEither = type === frameTypes.windowUpdate || type > frameTypes.continuation
-  if (!mayBeEither && isOfConnection !== (stream === 0))
+  if (!mayBeEither && isConnectionLevel !== (stream === 0))
     throw new ConnectionError('protocol', `a frame of type ${type} is on stream ${stream}`)
   return {
     type,

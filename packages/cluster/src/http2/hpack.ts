@@ -64,10 +64,10 @@ export class HeaderDecoder {
     return fields
   }
 
-  #literal(isRemembered: boolean): HeaderField {
-    const index = this.#integer(isRemembered ? 6 : 4)
+  #literal(isIndexed: boolean): HeaderField {
+    const index = this.#integer(isIndexed ? 6 : 4)
     const field = [index === 0 ? this.#text() : this.#at(index)[0], this.#text()] as const
-    if (isRemembered) {
+    if (isIndexed) {
       this.#table.unshift(field)
       this.#tableBytes += sizeOf(field)
       this.#evict()

@@ -22,7 +22,7 @@ export function nodeSession(socket: Socket, accept: AcceptExchange): Http2Sessio
     const listener = accept(exchangeOf(stream, headers, unread))
     // A client that goes away resets its stream, and `close` follows.
     stream.on('error', () => {})
-    stream.on('data', (piece: Buffer) => listener.data(piece))
+    stream.on('data', (chunk: Buffer) => listener.data(chunk))
     stream.on('end', () => listener.halfClosed())
     stream.on('drain', () => listener.drained())
     stream.on('close', () => listener.closed())

@@ -3,7 +3,7 @@ import type { HeaderField } from './hpack-tables.ts'
 
 const required = [':method', ':scheme', ':path']
 const pseudoNames = new Set([...required, ':authority'])
-const onlyOfHttp1 = new Set([
+const http1Only = new Set([
   'connection',
   'keep-alive',
   'proxy-connection',
@@ -26,5 +26,5 @@ export function requestFields(list: readonly HeaderField[]): Fields | undefined 
 
 export function isOrdinary([name, value]: HeaderField): boolean {
   if (name === 'te') return value === 'trailers'
-  return /^[!-9;-@[-~]+$/.test(name) && !onlyOfHttp1.has(name) && !/[\0\r\n]/.test(value)
+  return /^[!-9;-@[-~]+$/.test(name) && !http1Only.has(name) && !/[\0\r\n]/.test(value)
 }

@@ -37,7 +37,7 @@ async function startEcho(serve = builtInSession) {
     }
     heard.push(exchange.headers)
     return {
-      data: (piece) => pieces.push(piece),
+      data: (chunk) => pieces.push(chunk),
       halfClosed: () => setImmediate(answer),
       drained() {},
       closed() {},

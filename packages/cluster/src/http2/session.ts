@@ -77,9 +77,9 @@ class Session implements Http2Session {
     })
     this.#output.add(frameTypes.settings, 0, 0, serverSettings)
     this.#output.add(frameTypes.windowUpdate, 0, 0, words(receiveWindowBytes - firstWindowBytes))
-    socket.on('data', (piece: Buffer) => {
+    socket.on('data', (chunk: Buffer) => {
       if (this.#state === 'ended') return
-      this.#input = this.#input.length === 0 ? piece : Buffer.concat([this.#input, piece])
+      this.#input = this.#input.length === 0 ? chunk : Buffer.concat([this.#input, chunk])
       this.#read()
     })
     const end = () => this.#end()
@@ -103,7 +103,7 @@ class Session implements Http2Session {
       const { streamWindow } = this.#sender
       if (this.#hasPreface || this.#takePreface()) this.#takeFrames()
       if (this.#sender.streamWindow !== streamWindow)
-        for (const stream of this.#streams.values()) stream.widen(0)
+        for (const stream of this.#streams.values()) stream.growWindow(0)
       this.#sender.pump()
     } catch (error) {
       const code = error instanceof ConnectionError ? error.code : errorCodes.internal
@@ -136,7 +136,7 @@ class Session implements Http2Session {
   }
 
   #waitForTurn(): void {
-    const goOn = () => {
+    const resume = () => {
       this.#isWaiting = false
       this.#framesLeft = framesPerTurn
       this.#read()
@@ -144,8 +144,8 @@ class Session implements Http2Session {
     }
     this.#isWaiting = true
     this.#socket.pause()
-    if (this.#socket.writableLength > maxUnsentBytes) this.#socket.once('drain', goOn)
-    else setImmediate(goOn)
+    if (this.#socket.writableLength > maxUnsentBytes) this.#socket.once('drain', resume)
+    else setImmediate(resume)
   }
 
   #take(frame: Frame): void {
@@ -263,7 +263,7 @@ class Session implements Http2Session {
       return
     }
     const stream = this.#streamOf(frame)
-    stream?.widen(bytes)
+    stream?.growWindow(bytes)
     if (stream && stream.window > maxNumber) this.#reset(stream.id, errorCodes.flowControl)
   }
 

@@ -82,7 +82,7 @@ export class Stream implements Exchange {
     if (this.#queue.length === 0 && data.length <= this.#roomBytes) return this.#sendData(data)
     this.#queue.push(data)
     this.#countQueued(data.length)
-    this.widen(0)
+    this.growWindow(0)
     this.#sender.pump()
   }
 
@@ -94,7 +94,7 @@ export class Stream implements Exchange {
   }
 
   /** Grows the window, and queues the stream for sending if it has data. */
-  widen(bytes: number): void {
+  growWindow(bytes: number): void {
     this.#credit += bytes
     if (this.#queue.length > 0 && this.window > 0) this.#sender.ready.add(this)
   }
@@ -107,7 +107,7 @@ export class Stream implements Exchange {
     this.#countQueued(-length)
     if (length < data.length) this.#queue[0] = data.subarray(length)
     else this.#queue.shift()
-    if (this.#queue.length > 0) this.widen(0)
+    if (this.#queue.length > 0) this.growWindow(0)
     else this.#emptied()
   }
 

@@ -186,7 +186,7 @@ export class ClusterMembers implements Membership, PeerAuthorizer {
     for (const peer of transport.connected()) {
       // A peer that misses this gets the identity with the next handshake.
       transport.calls
-        .ask(peer, identityMethod, encode(MemberIdentity, identity), changeTimeoutMs)
+        .call(peer, identityMethod, encode(MemberIdentity, identity), changeTimeoutMs)
         .catch(() => {})
     }
   }
@@ -202,7 +202,7 @@ export class ClusterMembers implements Membership, PeerAuthorizer {
   async #change(change: Change): Promise<NodeId> {
     const deadlineMs = performance.now() + changeTimeoutMs
     for (;;) {
-      const answer = decode(Answer, await this.#askLeader(change))
+      const answer = decode(Answer, await this.#sendToLeader(change))
       if (answer.kind === 'done') {
         this.#known.adopt({ ...answer.table, entries: [...answer.table.entries] })
         return answer.node
@@ -214,12 +214,12 @@ export class ClusterMembers implements Membership, PeerAuthorizer {
     }
   }
 
-  async #askLeader(change: Change): Promise<Uint8Array> {
+  async #sendToLeader(change: Change): Promise<Uint8Array> {
     const { host, transport } = this.#parts
     const leader = this.#replicated?.raft.leader ?? host.self
     if (leader === host.self) return await this.#serveChange(change)
     try {
-      return await transport.calls.ask(
+      return await transport.calls.call(
         leader,
         'members.change',
         encode(Change, change),

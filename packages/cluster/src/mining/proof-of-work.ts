@@ -35,7 +35,7 @@ export class ProofOfWork {
     })
   }
 
-  /** May be called from inside a step of the node: the template is asked for after it. */
+  /** May be called from inside a step of the node: the template is requested after the step. */
   mine(nBits: number): void {
     this.#bits = nBits
     this.#requestTemplate()

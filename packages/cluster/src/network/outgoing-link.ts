@@ -43,7 +43,7 @@ export interface OutgoingLinkOptions {
 /** Short frames, such as heartbeats, take far more memory than their bytes. */
 const maxWaitingFrames = 1 << 16
 /** A link that was idle this long flushes at once, since more frames in this turn are unlikely. */
-const quietMs = 0.5
+const idleMs = 0.5
 const firstRetryMs = 20
 const lastRetryMs = 1_000
 
@@ -140,7 +140,7 @@ export class OutgoingLink {
       this.#flush()
     }
     const nowMs = performance.now()
-    if (nowMs - this.#lastFlushMs > quietMs) void Promise.resolve().then(flush)
+    if (nowMs - this.#lastFlushMs > idleMs) void Promise.resolve().then(flush)
     else setImmediate(flush)
     this.#lastFlushMs = nowMs
   }

@@ -54,7 +54,7 @@ export class PeerCalls {
   }
 
   /** @throws PeerCallError at the timeout, as soon as the connection is lost, or if the handler throws */
-  ask(peer: NodeId, method: string, body: Uint8Array, timeoutMs: number): Promise<Uint8Array> {
+  call(peer: NodeId, method: string, body: Uint8Array, timeoutMs: number): Promise<Uint8Array> {
     return new Promise((resolve, reject) => {
       if (!this.#isConnected(peer)) throw new PeerCallError(`node ${peer} is not connected`, false)
       this.#lastCall += 1
@@ -69,6 +69,11 @@ export class PeerCalls {
       this.#waiting.set(call, { peer, end })
       this.#post(peer, { kind: 'request', call, method, body })
     })
+  }
+
+  /** @deprecated Use `call`. */
+  ask(peer: NodeId, method: string, body: Uint8Array, timeoutMs: number): Promise<Uint8Array> {
+    return this.call(peer, method, body, timeoutMs)
   }
 
   /** Takes a frame that begins with `callPrefix`. @throws DecodeError */

@@ -320,13 +320,13 @@ test('a peer of a later version is answered in the version that both speak', asy
 test('a call to a peer is answered, or says whether it was sent', async () => {
   const { ends } = await makeEnds()
   const [{ transport: a }, { transport: b }] = ends
-  const ask = (method: string) => a.calls.ask(1, method, Uint8Array.of(1, 2), 600_000)
+  const call = (method: string) => a.calls.call(1, method, Uint8Array.of(1, 2), 600_000)
   b.calls.serve('reverse', (body) => body.toReversed())
   b.calls.serve('stop', (body) => b.stop().then(() => body))
-  await expect(ask('reverse')).rejects.toMatchObject({ wasSent: false })
+  await expect(call('reverse')).rejects.toMatchObject({ wasSent: false })
   await Promise.all([a.start(), b.start()])
   await until(() => a.connected().length === 1)
-  expect([...(await ask('reverse'))]).toEqual([2, 1])
-  await expect(ask('other')).rejects.toThrow('does not know this call')
-  await expect(ask('stop')).rejects.toMatchObject({ wasSent: true })
+  expect([...(await call('reverse'))]).toEqual([2, 1])
+  await expect(call('other')).rejects.toThrow('does not know this call')
+  await expect(call('stop')).rejects.toMatchObject({ wasSent: true })
 })

@@ -11,11 +11,11 @@ const userCall = 64
  * At these command counts the state is test-serialized, so that a mistake shows long before the first
  * snapshot.
  */
-const trials = new Set([1, 2, 4, 16, 64, 256])
+const trialCounts = new Set([1, 2, 4, 16, 64, 256])
 
 const Settings = struct({ store: bytes, commandsRun: natural, state: bytes })
 
-type Ending = { readonly result: unknown } | { readonly thrown: string }
+type CommandOutcome = { readonly result: unknown } | { readonly thrown: string }
 
 /** @throws BadRequestError */
 export function encodeUserCommand(name: string, operands: readonly unknown[]): Uint8Array {
@@ -24,9 +24,9 @@ export function encodeUserCommand(name: string, operands: readonly unknown[]): U
 
 /** @throws CommandError */
 export function resultOf(body: Uint8Array): unknown {
-  const ending = unpack(body) as Ending
-  if ('thrown' in ending) throw new CommandError(ending.thrown)
-  return ending.result
+  const outcome = unpack(body) as CommandOutcome
+  if ('thrown' in outcome) throw new CommandError(outcome.thrown)
+  return outcome.result
 }
 
 /** Combines the MVCC store and a user's state machine into one, with one log and one snapshot. */
@@ -58,10 +58,10 @@ export class MachineStore<State extends object> extends EtcdStore {
   override apply(command: Uint8Array): Uint8Array {
     if (command[0] !== userCall) return super.apply(command)
     const call = unpack(command.subarray(1)) as { name: string; arguments: unknown[] }
-    const ending = this.#run(call.name, call.arguments)
+    const outcome = this.#run(call.name, call.arguments)
     this.commandsRun += 1
-    if (trials.has(this.commandsRun)) pack(this.state, 'state')
-    return encodeAnswer(this.revision, ending)
+    if (trialCounts.has(this.commandsRun)) pack(this.state, 'state')
+    return encodeAnswer(this.revision, outcome)
   }
 
   protected override settings(): Uint8Array {

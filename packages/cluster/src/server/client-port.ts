@@ -126,7 +126,7 @@ export class ClientPort {
     await once(this.#server, 'listening')
     this.#options.etcd?.start()
     this.#sweep = setInterval(() => {
-      for (const connection of this.#connections) connection.giveUpOverdue(performance.now())
+      for (const connection of this.#connections) connection.timeOutOverdue(performance.now())
     }, sweepMs)
   }
 

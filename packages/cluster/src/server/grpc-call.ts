@@ -104,10 +104,10 @@ export class GrpcCall implements ExchangeListener, MessageStream, Caller {
     this.#exchange.finish(this.#hasBegun ? status : new Map([...responseHeaders, ...status]))
   }
 
-  data(piece: Buffer): void {
+  data(chunk: Buffer): void {
     if (this.#hasEnded) return
     try {
-      this.#split(piece)
+      this.#split(chunk)
     } catch (error) {
       this.end(callErrorOf(error))
     }
@@ -141,10 +141,10 @@ export class GrpcCall implements ExchangeListener, MessageStream, Caller {
     this.#heldBytes = bytes
   }
 
-  #split(piece: Buffer): void {
-    let bytes = piece
+  #split(chunk: Buffer): void {
+    let bytes = chunk
     if (this.#partial?.length) {
-      this.#partial.add(piece)
+      this.#partial.add(chunk)
       if (endOfMessage(this.#partial.bytes, 0) > this.#partial.length) return
       bytes = this.#partial.take()
     }

@@ -18,7 +18,7 @@ const method = fc.constantFrom(
   methods.snapshot,
   'other',
 )
-const name = fc.option(fc.record({ client: fc.maxSafeNat(), sequence: fc.nat(2) }), {
+const requestId = fc.option(fc.record({ client: fc.maxSafeNat(), sequence: fc.nat(2) }), {
   nil: undefined,
 })
 const kind = fc.constantFrom('hello', 'token', 'call', 'open', 'message', 'close')
@@ -28,7 +28,7 @@ const frame = fc
     id,
     body,
     method,
-    name,
+    name: requestId,
     needsLeader: fc.boolean(),
     version: id,
     token: fc.string(),

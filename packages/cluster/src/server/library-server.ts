@@ -165,7 +165,7 @@ class LibraryConnection implements Connection {
   async #call({
     id,
     method: path,
-    name,
+    name: requestId,
     needsLeader,
     body,
   }: Extract<ClientFrame, { kind: 'call' }>): Promise<void> {
@@ -173,7 +173,7 @@ class LibraryConnection implements Connection {
     if (method === undefined) return this.#end(id, unknownMethod(path))
     const listeners: (() => void)[] = []
     const onCancel = (listener: () => void) => void listeners.push(listener)
-    const caller = { connection: this, token: this.#token, name, needsLeader, onCancel }
+    const caller = { connection: this, token: this.#token, name: requestId, needsLeader, onCancel }
     this.#calls.add(listeners)
     this.#callBytes += body.length
     try {

@@ -86,8 +86,8 @@ export class PortMultiplexer {
   #sniff(socket: Socket, info: ClientInfo): void {
     let received: Buffer = Buffer.alloc(0)
     const leave = () => socket.destroy()
-    const onData = (piece: Buffer) => {
-      received = Buffer.concat([received, piece])
+    const onData = (chunk: Buffer) => {
+      received = Buffer.concat([received, chunk])
       const protocol = sniffProtocol(received.toString('latin1', 0, 16))
       if (protocol === undefined) return
       this.#silent.delete(socket)

@@ -41,12 +41,12 @@ export class PartialRequest {
   }
 
   /** @throws CallError */
-  add(piece: Uint8Array): void {
-    this.#budget.hold(this.#connection, piece.length)
-    const needed = this.length + piece.length
+  add(chunk: Uint8Array): void {
+    this.#budget.hold(this.#connection, chunk.length)
+    const needed = this.length + chunk.length
     if (needed > this.#buffer.length)
       this.#buffer = Buffer.concat([this.bytes], Math.max(needed, 2 * this.length))
-    this.#buffer.set(piece, this.length)
+    this.#buffer.set(chunk, this.length)
     this.length = needed
   }
 

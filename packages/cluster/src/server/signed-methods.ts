@@ -36,20 +36,21 @@ export function signedMethods(protocol: Protocol, host: ProcessHost, members: Me
   // A Byzantine node may replay a client's request. Both share one promise, so the replay cannot steal the
   // reply.
   const waiting = new Map<string, Promise<Verdict>>()
-  const judge = async (call: SignedCall): Promise<Verdict> => {
+  const execute = async (call: SignedCall): Promise<Verdict> => {
     const { client, sequence, body, signature } = call
     if (body.length > maxSignedBytes) throw failures.tooLarge()
     if (!host.verify(clientSigner(client), signedRequest(call, body), signature)) {
       return { kind: 'refused', reason: unknownClient }
     }
-    const name = `${client}:${sequence}`
+    const requestId = `${client}:${sequence}`
     const verdict =
-      waiting.get(name) ?? propose(protocol, host, call).finally(() => waiting.delete(name))
-    waiting.set(name, verdict)
+      waiting.get(requestId) ??
+      propose(protocol, host, call).finally(() => waiting.delete(requestId))
+    waiting.set(requestId, verdict)
     return await verdict
   }
   const answer = async (call: Uint8Array) => {
-    const verdict = encode(Verdict, await judge(decode(SignedCall, call)))
+    const verdict = encode(Verdict, await execute(decode(SignedCall, call)))
     return encode(SignedReply, { verdict, signature: host.sign(replyStatement(call, verdict)) })
   }
   return new Map<string, Method>(Object.values(methods).map((path) => [path, closed]))
@@ -65,10 +66,10 @@ function propose(
   host: ProcessHost,
   { client, sequence, body, signature }: SignedCall,
 ): Promise<Verdict> {
-  const name = { client, sequence }
+  const requestId = { client, sequence }
   return new Promise((resolve, reject) => {
     const timer = setTimeout(() => {
-      host.forget(name, answer)
+      host.forget(requestId, answer)
       reject(failures.timedOut())
     }, answerTimeoutMs).unref()
     const answer = (outcome: Outcome) => {
@@ -77,7 +78,7 @@ function propose(
       // Any other refusal is local to this node. The others may still execute the request.
       else reject(new CallError(codes.unavailable, outcome.reason))
     }
-    host.propose(protocol.requests.write?.(body, signature), name, answer)
+    host.propose(protocol.requests.write?.(body, signature), requestId, answer)
   })
 }
 

@@ -54,7 +54,7 @@ export function* verifyingChecksum(
   return [...reader.rest()]
 }
 
-/** The version that the first bytes of a file name; undefined if they are not ours. */
+/** The format version in a file's first bytes; undefined if the magic does not match. */
 export function versionOf(beginning: Uint8Array): number | undefined {
   return Buffer.from(magic).equals(beginning.subarray(0, magic.length))
     ? beginning[magic.length]

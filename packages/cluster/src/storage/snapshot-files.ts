@@ -21,7 +21,7 @@ export interface SnapshotFilesOptions {
  * A snapshot is due once the log has grown by this fraction of the last one's size. This bounds write
  * amplification at about ten, however much data there is. A larger fraction would slow down recovery.
  */
-const logShare = 1 / 10
+const logFraction = 1 / 10
 /** A snapshot this small is written whenever the protocol wants it. */
 const smallBytes = 1 << 20
 /** This much log triggers a snapshot however few entries it has, because the log is also held in memory. */
@@ -55,7 +55,7 @@ export class SnapshotFiles implements SnapshotStore {
 
   isDue(hasEnoughEntries: boolean): boolean {
     if (!hasEnoughEntries && this.loggedBytes < longLogBytes) return false
-    return this.#lastBytes < smallBytes || this.loggedBytes >= logShare * this.#lastBytes
+    return this.#lastBytes < smallBytes || this.loggedBytes >= logFraction * this.#lastBytes
   }
 
   save(head: SnapshotHead): SnapshotHandle {

@@ -9,7 +9,7 @@ interface Tip {
 }
 
 async function askBlock(cluster: Supervisor, node: number, line: string): Promise<Tip | undefined> {
-  const [kind, block = '', height] = (await cluster.ask(node, line)).split(' ')
+  const [kind, block = '', height] = (await cluster.sendLine(node, line)).split(' ')
   return kind === 'ok' ? { block, height: Number(height) } : undefined
 }
 
@@ -63,7 +63,7 @@ test('three processes that mine agree again after a cut is healed, and keep thei
   await Promise.all(all.map((node) => cluster.kill(node)))
   await Promise.all(all.map((node) => cluster.startNode(node)))
   expect(await blocksAt(cluster, all, before + 3)).toEqual(deep)
-  expect(await cluster.ask(0, 'balance 0')).toMatch(/^ok \d+ \d+$/)
+  expect(await cluster.sendLine(0, 'balance 0')).toMatch(/^ok \d+ \d+$/)
 })
 
 test.runIf(process.env.QUORATE_LONG_TESTS)(
@@ -78,15 +78,15 @@ test.runIf(process.env.QUORATE_LONG_TESTS)(
     })
     let receipt = ''
     while (!receipt.startsWith('@9:1 ok ')) {
-      receipt = await cluster.ask(0, '@9:1 pay 1 1000 10')
+      receipt = await cluster.sendLine(0, '@9:1 pay 1 1000 10')
       expect(receipt).toMatch(/^@9:1 (ok|refused|unknown) /)
       await sleep(100)
     }
     expect(receipt).toMatch(/^@9:1 ok [0-9a-f]{64} \d+$/)
     let balance = ''
-    while (balance !== 'ok 1000 1') balance = await cluster.ask(1, 'balance 1')
-    expect(await cluster.ask(0, '@9:1 pay 1 1000 10')).toBe(receipt)
+    while (balance !== 'ok 1000 1') balance = await cluster.sendLine(1, 'balance 1')
+    expect(await cluster.sendLine(0, '@9:1 pay 1 1000 10')).toBe(receipt)
     await blocksAt(cluster, [0, 1], (await heightOf(cluster, 0)) + 2)
-    expect(await cluster.ask(1, 'balance 1')).toBe('ok 1000 1')
+    expect(await cluster.sendLine(1, 'balance 1')).toBe('ok 1000 1')
   },
 )

@@ -22,7 +22,7 @@ async function leaderOf(cluster: Supervisor): Promise<number> {
   for (;;) {
     for (const node of cluster.nodes) {
       if (cluster.processOf(node) === undefined) continue
-      const status = await cluster.ask(node, 'status')
+      const status = await cluster.sendLine(node, 'status')
       if (status.includes(' role=leader ')) return node
     }
     await sleep(20)
@@ -51,7 +51,7 @@ test('three processes keep keys and values for clients, whichever node they ask'
   await expect(client.put('', 'x'.repeat((1 << 20) + 1))).rejects.toThrow(BadRequestError)
   for (const node of cluster.nodes) {
     let answer = 'refused'
-    while (answer.startsWith('refused')) answer = await cluster.ask(node, 'get empty')
+    while (answer.startsWith('refused')) answer = await cluster.sendLine(node, 'get empty')
     expect(answer).toBe('ok full')
   }
 })
@@ -60,12 +60,12 @@ test('a line can be typed by hand, and a wrong one is told what would be right',
   const cluster = await startCluster({ ...threeNodes, parameters: steadyRaft })
   const leader = await leaderOf(cluster)
   const follower = (leader + 1) % 3
-  expect(await cluster.ask(leader, 'put fruit apple')).toBe('ok')
-  expect(await cluster.ask(leader, 'get fruit')).toBe('ok apple')
+  expect(await cluster.sendLine(leader, 'put fruit apple')).toBe('ok')
+  expect(await cluster.sendLine(leader, 'get fruit')).toBe('ok apple')
   const { port } = cluster.clientAddresses[leader] ?? {}
-  const refusal = await cluster.ask(follower, 'put fruit pear')
+  const refusal = await cluster.sendLine(follower, 'put fruit pear')
   expect(refusal).toBe(`refused not-the-leader node=${leader} port=${port}`)
-  const answers = await cluster.ask(
+  const answers = await cluster.sendLine(
     leader,
     'put a b c\nhello\n@x get a\nget 5%\nrange a 0\ncut 1\nget fruit',
   )
@@ -78,7 +78,7 @@ test('a line can be typed by hand, and a wrong one is told what would be right',
     expect.stringMatching(/^error unknown verb 'cut'/),
     'ok apple',
   ])
-  expect(await cluster.ask(leader, 'status')).toMatch(
+  expect(await cluster.sendLine(leader, 'status')).toMatch(
     /^ok node=\d protocol=raft role=leader recorded=\d+ durable=\d+ connected=[\d,]+ dropped=\d+ currentTerm=\d/,
   )
   await expect(cluster.cut(0, 1)).rejects.toThrow(
@@ -89,15 +89,15 @@ test('a line can be typed by hand, and a wrong one is told what would be right',
 test('the same request sent again is done once, even to the next leader', async () => {
   const cluster = await startCluster({ ...threeNodes, parameters: steadyRaft })
   const leader = await leaderOf(cluster)
-  expect(await cluster.ask(leader, '@77:1 create k v')).toBe('@77:1 ok swapped')
-  expect(await cluster.ask(leader, '@77:1 create k v')).toBe('@77:1 ok swapped')
-  expect(await cluster.ask(leader, '@77:2 create k v')).toBe('@77:2 ok unchanged')
+  expect(await cluster.sendLine(leader, '@77:1 create k v')).toBe('@77:1 ok swapped')
+  expect(await cluster.sendLine(leader, '@77:1 create k v')).toBe('@77:1 ok swapped')
+  expect(await cluster.sendLine(leader, '@77:2 create k v')).toBe('@77:2 ok unchanged')
   await cluster.kill(leader)
   const next = await leaderOf(cluster)
   expect(next).not.toBe(leader)
   // The new leader refuses until it has committed an entry of its own term.
   let answer = ''
-  while (!answer.startsWith('@77:2 ok')) answer = await cluster.ask(next, '@77:2 create k v')
+  while (!answer.startsWith('@77:2 ok')) answer = await cluster.sendLine(next, '@77:2 create k v')
   expect(answer).toBe('@77:2 ok unchanged')
 })
 
@@ -108,11 +108,11 @@ test('a leader that is cut off acknowledges nothing, while the others go on with
   const leader = await leaderOf(cluster)
   const others = cluster.nodes.filter((node) => node !== leader)
   for (const other of others) await cluster.cut(leader, other)
-  const atMinority = cluster.ask(leader, 'put k minority')
+  const atMinority = cluster.sendLine(leader, 'put k minority')
   await client.put('k', 'majority')
   for (const other of others) await cluster.heal(leader, other)
   let answer = 'refused'
-  while (!answer.startsWith('ok')) answer = await cluster.ask(leader, 'get k')
+  while (!answer.startsWith('ok')) answer = await cluster.sendLine(leader, 'get k')
   expect(answer).toBe('ok majority')
   await cluster.kill(leader)
   expect(await atMinority).not.toMatch(/^ok/)

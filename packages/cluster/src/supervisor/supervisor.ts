@@ -152,7 +152,7 @@ export class Supervisor {
   }
 
   /** Writes a line to the standard input of a node, for a `program` that reads it. */
-  tell(node: NodeId, line: string): void {
+  writeStdin(node: NodeId, line: string): void {
     this.#children.get(node)?.stdin?.write(`${line}\n`)
   }
 
@@ -207,24 +207,34 @@ export class Supervisor {
 
   /** Cuts the link between two nodes, both ways. Needs `allowFaults`. */
   async cut(a: NodeId, b: NodeId): Promise<void> {
-    await this.#order(a, `cut ${b}`)
-    await this.#order(b, `cut ${a}`)
+    await this.#sendOrThrow(a, `cut ${b}`)
+    await this.#sendOrThrow(b, `cut ${a}`)
   }
 
   async heal(a: NodeId, b: NodeId): Promise<void> {
-    await this.#order(a, `heal ${b}`)
-    await this.#order(b, `heal ${a}`)
+    await this.#sendOrThrow(a, `heal ${b}`)
+    await this.#sendOrThrow(b, `heal ${a}`)
   }
 
   /** Sends one line of the legacy line protocol to a node, and returns its answer. */
-  async ask(node: NodeId, line: string): Promise<string> {
+  async sendLine(node: NodeId, line: string): Promise<string> {
     const socket = createConnection({ host: loopback, port: this.#clientPorts[node] as number })
     socket.end(`${line}\n`)
     return (await text(socket)).trimEnd()
   }
 
-  async #order(node: NodeId, line: string): Promise<void> {
-    const answer = await this.ask(node, line)
+  /** @deprecated Use `sendLine`. */
+  ask(node: NodeId, line: string): Promise<string> {
+    return this.sendLine(node, line)
+  }
+
+  /** @deprecated Use `writeStdin`. */
+  tell(node: NodeId, line: string): void {
+    this.writeStdin(node, line)
+  }
+
+  async #sendOrThrow(node: NodeId, line: string): Promise<void> {
+    const answer = await this.sendLine(node, line)
     if (answer !== 'ok') throw new Error(`node ${node} answered '${line}' with '${answer}'`)
   }
 

@@ -17,7 +17,7 @@ export interface MachineClocks {
 /** The clocks may drift apart by this much without a sleep or a change of the time. */
 const toleranceMs = 100
 /** A safety margin on each measured sleep, which is inexact. A lease that expires too early does no harm. */
-const roughnessMs = 20
+const marginMs = 20
 
 /**
  * Microseconds since 1970 by a clock that never goes back: the machine's time when the process
@@ -54,7 +54,7 @@ export class MonotonicClock {
   }
 
   #noteSleep(sleptMs: number): void {
-    if (sleptMs > this.#sleptMs + toleranceMs) this.#sleptMs = sleptMs + roughnessMs
+    if (sleptMs > this.#sleptMs + toleranceMs) this.#sleptMs = sleptMs + marginMs
   }
 }
 

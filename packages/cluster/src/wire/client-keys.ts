@@ -43,7 +43,7 @@ export function ensureClientKey(directory: string): string {
     const pem = generateKeyPairSync('ed25519').privateKey.export({ type: 'pkcs8', format: 'pem' })
     writeFileSync(path, pem, { mode: 0o600, flag: 'wx', flush: true })
   }
-  const line = bytesOf(readOwnKey(path)).toString('base64url')
+  const line = bytesOf(readClientKey(path)).toString('base64url')
   const list = join(directory, files.clients)
   if (!existsSync(list)) writeFileSync(list, `${line}\n`, { flush: true })
   return line
@@ -52,7 +52,7 @@ export function ensureClientKey(directory: string): string {
 /** @throws NodeKeysError unless the directory has `public-keys` and `client-key.pem` */
 export function readClientKeys(directory: string): ClientKeys {
   const nodeKeys = readKeyList(join(directory, files.nodes))
-  const own = readOwnKey(join(directory, files.own))
+  const own = readClientKey(join(directory, files.own))
   const context = contextOf(nodeKeys)
   const tag = tagOf(own)
   return {
@@ -115,7 +115,7 @@ function tagOf(key: KeyObject): number {
   return bytesOf(key).readUInt8()
 }
 
-function readOwnKey(path: string): KeyObject {
+function readClientKey(path: string): KeyObject {
   return readKeys(path, "a client's private Ed25519 key in PEM", (text) => {
     const key = createPrivateKey(text)
     if (key.asymmetricKeyType !== 'ed25519') throw new TypeError('another kind of key')

@@ -116,7 +116,7 @@ export class ClusterClient {
    * Retries until there is a response. Returns `refused` if the session has expired, in which case nothing
    * was applied.
    */
-  async #request(name: string, words: readonly string[]): Promise<string[]> {
+  async #request(requestId: string, words: readonly string[]): Promise<string[]> {
     const deadlineMs = performance.now() + this.#timeoutMs
     const line = formatLine(words)
     let uncertain = false
@@ -126,7 +126,7 @@ export class ClusterClient {
       // leader is not known yet, or keeps changing.
       if (attempt > 1) await sleep(pauseMs)
       const connection = this.#connected()
-      const answer = await this.#attempt(connection, name, line, deadlineMs)
+      const answer = await this.#attempt(connection, requestId, line, deadlineMs)
       const [kind = '', ...rest] = answer?.split(' ') ?? []
       switch (kind) {
         case 'ok':
@@ -151,14 +151,14 @@ export class ClusterClient {
   /** The node's answer, or undefined if none comes in time. */
   async #attempt(
     connection: NodeConnection,
-    name: string,
+    requestId: string,
     line: string,
     deadlineMs: number,
   ): Promise<string | undefined> {
     return await new Promise((resolve) => {
       const waitMs = Math.min(this.#attemptTimeoutMs, deadlineMs - performance.now())
-      const timer = setTimeout(() => connection.forget(name), Math.max(0, waitMs))
-      connection.ask(name, line, (answer) => {
+      const timer = setTimeout(() => connection.forget(requestId), Math.max(0, waitMs))
+      connection.send(requestId, line, (answer) => {
         clearTimeout(timer)
         resolve(answer)
       })

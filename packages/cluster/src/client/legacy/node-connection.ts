@@ -46,25 +46,25 @@ export class NodeConnection {
   }
 
   /** Sends a line with a request id. `notify` is called once, and never before this returns. */
-  ask(name: string, line: string, notify: ReplyCallback): void {
+  send(requestId: string, line: string, notify: ReplyCallback): void {
     if (this.#isLost) {
       setImmediate(() => notify(undefined))
       return
     }
     if (this.#lines.length === 0) setImmediate(() => this.#flush())
-    this.#lines.push(`${name} ${line}`)
-    this.#waiting.set(name, notify)
+    this.#lines.push(`${requestId} ${line}`)
+    this.#waiting.set(requestId, notify)
   }
 
   /** Stops waiting for the response to this request id. */
-  forget(name: string): void {
-    this.#notify(name, undefined)
+  forget(requestId: string): void {
+    this.#notify(requestId, undefined)
   }
 
   close(): void {
     this.#isLost = true
     this.#socket.destroy()
-    for (const name of this.#waiting.keys()) this.#notify(name, undefined)
+    for (const requestId of this.#waiting.keys()) this.#notify(requestId, undefined)
   }
 
   /** Closes the connection once nobody waits for an answer on it. */
@@ -83,10 +83,10 @@ export class NodeConnection {
     this.#notify(line.slice(0, space), line.slice(space + 1))
   }
 
-  #notify(name: string, answer: string | undefined): void {
-    const notify = this.#waiting.get(name)
+  #notify(requestId: string, answer: string | undefined): void {
+    const notify = this.#waiting.get(requestId)
     if (notify === undefined) return
-    this.#waiting.delete(name)
+    this.#waiting.delete(requestId)
     notify(answer)
     if (this.#closing && this.#waiting.size === 0 && !this.#isLost) this.close()
   }

@@ -44,13 +44,13 @@ export function keyValueHandlers(backend: Backend): Handlers {
       'users',
       transaction,
       transactionResponse,
-      (asked, call, request) => {
-        if (!isReadOnly(asked)) return backend.write(call, calls.transaction, request)
+      (decoded, call, request) => {
+        if (!isReadOnly(decoded)) return backend.write(call, calls.transaction, request)
         const query = () => {
           const question = encodeCall({ call: calls.transaction, request, user: call.user() })
           return backend.withHeader(checkedAnswer(store.query(question)))
         }
-        const reads = [...asked.success, ...asked.failure]
+        const reads = [...decoded.success, ...decoded.failure]
         const mayBeStale =
           reads.length > 0 && reads.every(({ requestRange }) => requestRange?.serializable)
         return mayBeStale ? query() : backend.read(call, query)

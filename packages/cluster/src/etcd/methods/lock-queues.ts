@@ -72,9 +72,9 @@ export class LockQueues {
         compare: [isThere],
         failure: [{ requestPut: { key, value, lease } }],
       })
-      const lasting = { ...call, caller: { connection: detachedConnection } }
+      const detached = { ...call, caller: { connection: detachedConnection } }
       while (reason === undefined) {
-        const { own, ahead } = await this.#backend.read(lasting, () =>
+        const { own, ahead } = await this.#backend.read(detached, () =>
           this.#positionOf(call, name, key),
         )
         if (reason !== undefined) break
@@ -84,7 +84,7 @@ export class LockQueues {
         })
       }
       if (reason.code === codes.canceled)
-        await this.#write(lasting, { success: [{ requestDeleteRange: { key } }] })
+        await this.#write(detached, { success: [{ requestDeleteRange: { key } }] })
       throw reason
     } finally {
       this.#waiting.delete(end)
@@ -142,8 +142,11 @@ export class LockQueues {
     return lease.ID
   }
 
-  async #write(call: Call, asked: { compare?: Compare[]; success?: Change[]; failure?: Change[] }) {
-    const request = transaction.encode(asked as Partial<Transaction>)
+  async #write(
+    call: Call,
+    decoded: { compare?: Compare[]; success?: Change[]; failure?: Change[] },
+  ) {
+    const request = transaction.encode(decoded as Partial<Transaction>)
     return transactionResponse.decode(
       await this.#backend.write(withoutRequestId(call), calls.transaction, request),
     )

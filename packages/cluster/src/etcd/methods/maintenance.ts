@@ -42,11 +42,11 @@ export function maintenanceHandlers(backend: Backend): Handlers {
       'users',
       alarmRequest,
       alarmResponse,
-      (asked, call, request) =>
-        asked.action === alarmActions.get
+      (decoded, call, request) =>
+        decoded.action === alarmActions.get
           ? backend.read(call, () => ({
               header: backend.header(),
-              alarms: store.alarms.answer(asked),
+              alarms: store.alarms.answer(decoded),
             }))
           : backend.write(call, calls.alarm, request),
     ),
@@ -116,8 +116,8 @@ function sendingSnapshot(backend: Backend, stream: MessageStream, { caller }: Ca
   const header = backend.header()
   const blobs = blobsOf(backend.store.pieces())
   let hasEnded = false
-  let goOn = () => {}
-  stream.onDrain(() => goOn())
+  let resume = () => {}
+  stream.onDrain(() => resume())
   const sendOne = () => {
     const { value: blob } = blobs.next()
     if (blob === undefined) stream.end()
@@ -127,7 +127,7 @@ function sendingSnapshot(backend: Backend, stream: MessageStream, { caller }: Ca
     while (!hasEnded) {
       if (stream.isFull)
         await new Promise<void>((resolve) => {
-          goOn = resolve
+          resume = resolve
         })
       await backend.scheduler.run(caller.connection, 'reads', sendOne)
     }
@@ -137,7 +137,7 @@ function sendingSnapshot(backend: Backend, stream: MessageStream, { caller }: Ca
     message: () => (sending ??= sendAll()),
     ended: () => {
       hasEnded = true
-      goOn()
+      resume()
     },
   }
 }

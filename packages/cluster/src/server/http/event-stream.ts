@@ -28,7 +28,7 @@ export function serveEvents(call: HttpCall, service: OptionalService): void {
     if (error) write(`event: error\ndata: ${JSON.stringify({ error: error.message })}\n\n`)
     call.response.end()
   }
-  const tell = ({ header, created, canceled, cancelReason, events }: WatchResponse) => {
+  const onResponse = ({ header, created, canceled, cancelReason, events }: WatchResponse) => {
     const { compacted } = requireService(service).store.history
     const isFromPast = created && startRevision > 0
     if (cancelReason !== '') end(new HttpError(403, cancelReason.replace(/.* desc = /, '')))
@@ -41,7 +41,7 @@ export function serveEvents(call: HttpCall, service: OptionalService): void {
   call.needsLeader = true
   const method = methodAt(service, '/etcdserverpb.Watch/Watch') as StreamMethod
   call
-    .openStream(method, { send: (response) => tell(watchResponse.decode(response)), end })
+    .openStream(method, { send: (response) => onResponse(watchResponse.decode(response)), end })
     .message(watchRequest.encode({ createRequest }))
 }
 

@@ -38,22 +38,22 @@ async function serveStream(call: HttpCall, method: StreamMethod): Promise<void> 
     end,
   })
   const objects = new ObjectEnds()
-  let hasAsked = false
+  let hasRequest = false
   try {
-    await call.readPieces((piece) => {
+    await call.readPieces((chunk) => {
       let start = 0
-      for (const stop of objects.within(piece)) {
+      for (const stop of objects.within(chunk)) {
         if (call.response.writableEnded) return
         handler.message(
-          requestOf(method, Buffer.concat([call.partial.take(), piece.subarray(start, stop)])),
+          requestOf(method, Buffer.concat([call.partial.take(), chunk.subarray(start, stop)])),
         )
-        hasAsked = true
+        hasRequest = true
         start = stop
       }
-      call.partial.add(piece.subarray(start))
+      call.partial.add(chunk.subarray(start))
     })
     const rest = call.partial.take()
-    if (!hasAsked || rest.toString().trim() !== '') handler.message(requestOf(method, rest))
+    if (!hasRequest || rest.toString().trim() !== '') handler.message(requestOf(method, rest))
     handler.halfClosed?.()
   } catch (error) {
     end(callErrorOf(error))
@@ -77,9 +77,9 @@ class ObjectEnds {
   #depth = 0
   #state: 'outside' | 'string' | 'escape' = 'outside'
 
-  within(piece: Buffer): number[] {
+  within(chunk: Buffer): number[] {
     const ends: number[] = []
-    const text = piece.toString('latin1')
+    const text = chunk.toString('latin1')
     for (let index = 0; index < text.length; index += 1)
       if (this.#isEnd(text[index])) ends.push(index + 1)
     return ends

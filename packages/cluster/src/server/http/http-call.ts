@@ -89,12 +89,12 @@ export class HttpCall implements Caller {
   }
 
   /** Streams the body to `take`. If `take` throws, the rest is read and discarded. */
-  readPieces(take: (piece: Buffer) => void): Promise<unknown> {
+  readPieces(take: (chunk: Buffer) => void): Promise<unknown> {
     return new Promise((resolve, reject) => {
-      const listener = (piece: Buffer) => {
+      const listener = (chunk: Buffer) => {
         try {
           if (this.partial.length > maxBodyBytes) throw failures.tooLarge()
-          if (!this.#isClosed) take(piece)
+          if (!this.#isClosed) take(chunk)
         } catch (error) {
           this.request.off('data', listener)
           reject(callErrorOf(error))
@@ -105,7 +105,7 @@ export class HttpCall implements Caller {
   }
 
   async body(): Promise<Buffer> {
-    await this.readPieces((piece) => this.partial.add(piece))
+    await this.readPieces((chunk) => this.partial.add(chunk))
     if (this.#isClosed) throw new CallError(codes.canceled, 'the client has gone')
     return this.partial.take()
   }

@@ -79,7 +79,7 @@ export class HttpServer {
     }
   }
 
-  /** Closes the connections that have no request under way. */
+  /** Closes the connections that have no request in flight. */
   closeIdle(): void {
     this.#server.close()
   }
@@ -123,7 +123,9 @@ export class HttpServer {
   async #health(call: HttpCall): Promise<void> {
     const alarms = call.path === '/health' ? 'with alarms' : 'without alarms'
     const isAliveEnough = call.path === '/livez' || typeof this.#service === 'string'
-    const reason = isAliveEnough ? undefined : await requireService(this.#service).trouble(alarms)
+    const reason = isAliveEnough
+      ? undefined
+      : await requireService(this.#service).checkHealth(alarms)
     call.replyJson(reason ? 503 : 200, { health: String(reason === undefined), reason })
   }
 }

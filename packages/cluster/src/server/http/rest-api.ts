@@ -27,7 +27,12 @@ export async function serveRest(call: HttpCall, service: OptionalService): Promi
   else await get(call, service)
 }
 
-function ask(call: HttpCall, service: OptionalService, name: 'Range' | 'Txn', request: Uint8Array) {
+function callKv(
+  call: HttpCall,
+  service: OptionalService,
+  name: 'Range' | 'Txn',
+  request: Uint8Array,
+) {
   return (methodAt(service, `/etcdserverpb.KV/${name}`) as UnaryMethod).answer(request, call)
 }
 
@@ -40,7 +45,7 @@ async function get(call: HttpCall, service: OptionalService): Promise<void> {
     serializable: isSet(call, 'stale'),
   })
   const { header, kvs, count, more } = rangeResponse.decode(
-    await ask(call, service, 'Range', request),
+    await callKv(call, service, 'Range', request),
   )
   const revision = header?.revision ?? 0
   call.response.setHeader('quorate-revision', revision)
@@ -71,7 +76,7 @@ async function change(call: HttpCall, service: OptionalService, operation: objec
   const compare = [...conditionOf(call, 'if-match'), ...conditionOf(call, 'if-none-match')]
   const request = transaction.encode({ compare, success: [operation as Operation] })
   const { header, succeeded, responses } = transactionResponse.decode(
-    await ask(call, service, 'Txn', request),
+    await callKv(call, service, 'Txn', request),
   )
   if (!succeeded) throw new HttpError(412, 'the condition does not hold, so nothing was changed')
   return { revision: header?.revision, deleted: responses[0]?.responseDeleteRange?.deleted }

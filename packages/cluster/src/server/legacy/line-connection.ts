@@ -110,7 +110,7 @@ export class LineConnection implements LineReader {
   }
 
   /** Times out overdue requests. Their outcome is unknown. */
-  giveUpOverdue(nowMs: number): void {
+  timeOutOverdue(nowMs: number): void {
     for (const pending of this.#pending) {
       if (pending.deadlineMs > nowMs) break
       if (this.#confirmed.has(pending)) continue
@@ -176,26 +176,27 @@ export class LineConnection implements LineReader {
       this.#write(prefix, formatSentence('error', error.message))
       return
     }
-    const { action, name } = request
-    if (action.kind === 'propose') this.#propose(action, name, prefix)
+    const { action, name: requestId } = request
+    if (action.kind === 'propose') this.#propose(action, requestId, prefix)
     else this.#write(prefix, this.#answerHere(action))
   }
 
   #propose(
     action: Extract<Action, { kind: 'propose' }>,
-    name: RequestId | undefined,
+    requestId: RequestId | undefined,
     prefix: string,
   ): void {
     const { host, answerTimeoutMs } = this.#options
     const { question } = action
     const session = action.effect === 'read' ? this.#reader : this.#writer
     const pending: Pending = {
-      request: name ?? nextRequestId(session),
+      request: requestId ?? nextRequestId(session),
       prefix,
       weight: weights[action.effect],
       deadlineMs: performance.now() + answerTimeoutMs,
       answer: (outcome) => {
-        if (name === undefined && isOfExpiredSession(outcome)) this.#proposeAnew(pending, action)
+        if (requestId === undefined && isSessionExpired(outcome))
+          this.#proposeInNewSession(pending, action)
         else if (question && outcome.kind === 'done') {
           this.#confirmed.set(pending, () => action.answer(host.application.query(question)))
           waitForTurn(this)
@@ -204,7 +205,7 @@ export class LineConnection implements LineReader {
     }
     this.#pending.add(pending)
     this.#pendingWeight += pending.weight
-    this.#inOrder = name === undefined
+    this.#inOrder = requestId === undefined
     host.propose(action.command, pending.request, pending.answer)
   }
 
@@ -212,7 +213,7 @@ export class LineConnection implements LineReader {
    * Proposes a line again in a new session, after the old one expired while the connection was idle.
    * This is safe: the line was proposed only once, and was refused.
    */
-  #proposeAnew(pending: Pending, { command }: Extract<Action, { kind: 'propose' }>): void {
+  #proposeInNewSession(pending: Pending, { command }: Extract<Action, { kind: 'propose' }>): void {
     this.#writer = newSession()
     pending.request = nextRequestId(this.#writer)
     // This may be called from inside a step of the node, which must end first.
@@ -279,21 +280,21 @@ export class LineConnection implements LineReader {
 
   #flush(): void {
     if (this.#closed) return
-    let piece = ''
+    let chunk = ''
     for (const answer of this.#answers) {
-      piece += answer
-      if (piece.length < pieceLength) continue
-      this.#socket.write(piece)
-      piece = ''
+      chunk += answer
+      if (chunk.length < pieceLength) continue
+      this.#socket.write(chunk)
+      chunk = ''
     }
-    this.#socket.write(piece)
+    this.#socket.write(chunk)
     this.#answers = []
     this.#answersLength = 0
     this.#takeLines()
   }
 }
 
-function isOfExpiredSession(outcome: Outcome): boolean {
+function isSessionExpired(outcome: Outcome): boolean {
   return outcome.kind === 'refused' && outcome.reason === 'session expired'
 }
 
@@ -329,10 +330,10 @@ function statusWords(protocol: Protocol, host: ProcessHost, transport: Transport
     ['dropped', String(transport.dropped)],
   ]
   const fields = node as unknown as FieldObject
-  for (const name of protocol.node.state.names) {
-    const value = fields[name]
+  for (const field of protocol.node.state.names) {
+    const value = fields[field]
     const isOne = value === null || ['number', 'string', 'boolean', 'bigint'].includes(typeof value)
-    if (isOne && !status.some(([taken]) => taken === name)) status.push([name, String(value)])
+    if (isOne && !status.some(([taken]) => taken === field)) status.push([field, String(value)])
   }
-  return status.map(([name, value]) => `${name}=${value}`)
+  return status.map(([field, value]) => `${field}=${value}`)
 }

@@ -61,10 +61,12 @@ export class LineParser {
     ])
   }
 
-  /** @throws LineError with one line that says what would be right */
+  /** @throws LineError with a message that shows the correct syntax */
   parse(line: string): LineRequest {
     const words = line.split(' ')
-    const name = words[0]?.startsWith('@') ? parseRequestId(words.shift() as string) : undefined
+    const requestId = words[0]?.startsWith('@')
+      ? parseRequestId(words.shift() as string)
+      : undefined
     const [verb = '', ...rest] = words
     const known = this.#verbs.get(verb)
     if (known === undefined) {
@@ -76,7 +78,7 @@ export class LineParser {
       )
     }
     try {
-      return { name, action: known.action(rest.map(unescapeWord)) }
+      return { name: requestId, action: known.action(rest.map(unescapeWord)) }
     } catch (error) {
       if (error instanceof KeyValueFormatError) throw new LineError(error.message)
       throw error

@@ -8,7 +8,7 @@
 /** The maximum length of a line: enough for the store's longest value, even if every byte is escaped. */
 export const maxLineBytes = 4 << 20
 
-/** A line, or a word in it, has a wrong format. The message says what would be right. */
+/** A malformed line or word. The message explains the correct format. */
 export class LineError extends Error {
   override readonly name = 'LineError'
 }
@@ -63,7 +63,7 @@ export function formatSentence(kind: 'error' | 'unknown', sentence: string): str
   return `${kind} ${sentence.replaceAll(/\p{Cc}/gu, ' ')}\n`
 }
 
-/** Cuts a stream of bytes into lines, without the line feed and a carriage return before it. */
+/** Splits a stream of bytes into lines, without the line feed and a carriage return before it. */
 export class LineDecoder {
   readonly #maxBytes: number
   #parts: Buffer[] = []

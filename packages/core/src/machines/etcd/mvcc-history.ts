@@ -121,7 +121,7 @@ export class MvccHistory {
     return this.changes.walk(Math.max(2, revision), -1)
   }
 
-  /** The changes that can still be asked for, as they are now. */
+  /** The uncompacted changes, as of now. */
   kept(): Generator<Change, void> {
     this.sortInherited()
     return this.changes.walk(0, this.compacted)

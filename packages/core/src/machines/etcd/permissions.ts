@@ -62,7 +62,7 @@ export class Permissions {
     const leases = new Set<bigint>()
     this.demandKeys(operation, leases)
     for (const id of leases) {
-      // Checking a key takes less than looking it up.
+      // Checking a key costs less than looking it up.
       cost.touch((this.leases.get(id)?.keys.size ?? 0) / 4)
       this.demandLease('write', id)
     }

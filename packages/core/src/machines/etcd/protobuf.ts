@@ -88,7 +88,7 @@ function insertLength(writer: Writer, start: number): void {
   writer.length += length
 }
 
-/** The writer's buffer, with room for so many more bytes. */
+/** The writer's buffer, with room for `count` more bytes. */
 export function reserve(writer: Writer, count: number): Uint8Array {
   if (writer.length + count > writer.buffer.length) {
     writer.raw(new Uint8Array(count))

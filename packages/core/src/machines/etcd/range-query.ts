@@ -21,10 +21,10 @@ export function checkRevision(history: MvccHistory, { revision }: RangeRequest):
 /** The keys of a range, as they are now or were at a revision that `checkRevision` allows. */
 export function range(history: MvccHistory, request: RangeRequest, cost: Cost): RangeResponse {
   const { limit, countOnly, keysOnly } = request
-  const isWhole =
+  const needsFullScan =
     request.sortTarget !== sortTargets.key || request.sortOrder === sortOrders.descending
   const needed =
-    limit > 0 && !isWhole && !isFiltered(request) ? limit + 1 : Number.POSITIVE_INFINITY
+    limit > 0 && !needsFullScan && !isFiltered(request) ? limit + 1 : Number.POSITIVE_INFINITY
   const { found, count } = find(history, request, countOnly ? 0 : needed, cost)
   if (request.sortTarget === sortTargets.value) for (const { value } of found) cost.compare(value)
   const wanted = countOnly
@@ -78,7 +78,7 @@ function find(
 }
 
 /** The cost of skipping one version, as a fraction of a key lookup. */
-const passingShare = 1 / 4
+const skipCost = 1 / 4
 
 function versionAt(
   history: MvccHistory,
@@ -90,7 +90,7 @@ function versionAt(
   // Replicas remove compacted tombstones at different times, so these must not count.
   if (change && (change.version > 0 || change.modRevision > history.compacted)) cost.touch(1)
   for (; change && change.modRevision > revision; change = history.before(change))
-    cost.touch(passingShare)
+    cost.touch(skipCost)
   return change && change.version > 0 ? change : undefined
 }
 
@@ -98,7 +98,7 @@ function versionAt(
 function addedSince(history: MvccHistory, keys: KeyRange, revision: number, cost: Cost): number {
   let added = 0
   for (const { key, version } of history.from(revision + 1)) {
-    cost.touch(passingShare)
+    cost.touch(skipCost)
     if (version <= 1 && isWithin(key, keys)) added += version === 1 ? 1 : -1
   }
   return added

@@ -23,7 +23,7 @@ const beginning = message({
   leases: list(nested(3, lease)),
 })
 
-/** A group ends once it has so many bytes. */
+/** The size at which a group is full. */
 const groupBytes = 32 << 10
 
 /**

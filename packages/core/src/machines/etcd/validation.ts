@@ -65,7 +65,7 @@ export function checkPut({ key, value, lease, ignoreValue, ignoreLease }: PutReq
 }
 
 /** The literal range. etcd does not treat a zero byte as an open end here, so such a deletion never conflicts. */
-function namedRange(deletion: DeleteRequest): KeyRange {
+function literalRange(deletion: DeleteRequest): KeyRange {
   const { key, rangeEnd } = deletion
   return rangeEnd === '\0' ? { start: key, end: rangeEnd } : rangeOf(deletion)
 }
@@ -82,7 +82,7 @@ interface Changes {
 function changesOf(operations: readonly Operation[]): Changes {
   const puts = new Set<string>()
   const deletions = operations.flatMap(({ requestDeleteRange }) =>
-    requestDeleteRange ? [namedRange(requestDeleteRange)] : [],
+    requestDeleteRange ? [literalRange(requestDeleteRange)] : [],
   )
   const isDeleted = (key: string) => deletions.some((range) => isWithin(key, range))
   for (const { requestTxn } of operations) {
