@@ -9,7 +9,7 @@ import {
   keptAside,
   type ResponseHeader,
 } from '@quorate/core/machines/etcd'
-import type { Protocol } from '@quorate/core/model'
+import type { NodeStatus, Protocol } from '@quorate/core/model'
 import type { ProcessHost } from '../host/process-host.ts'
 import type { Membership } from '../members/membership.ts'
 import type { PeerCalls } from '../network/peer-calls.ts'
@@ -19,7 +19,6 @@ import { ChangeNotifier } from './change-notifier.ts'
 import { FairScheduler } from './fair-scheduler.ts'
 import type { Call } from './handler.ts'
 import { requestTimeoutMs } from './leader-requests.ts'
-import { LiveStatus } from './node-status.ts'
 import { Proposer } from './proposer.ts'
 
 export interface BackendOptions {
@@ -39,7 +38,6 @@ const growingCalls: ReadonlySet<number> = new Set([calls.put, calls.transaction,
 export class Backend {
   readonly options: BackendOptions
   readonly store: EtcdStore
-  readonly nodeStatus: LiveStatus
   readonly proposer: Proposer
   readonly notifier: ChangeNotifier
   readonly scheduler = new FairScheduler()
@@ -50,10 +48,13 @@ export class Backend {
     const { protocol, host, store, peers, members } = options
     this.options = options
     this.store = store
-    this.nodeStatus = new LiveStatus(host)
-    this.proposer = new Proposer(protocol, host, peers, this.nodeStatus)
+    this.proposer = new Proposer(protocol, host, peers)
     this.notifier = new ChangeNotifier(store)
     this.memberId = members.idOf(host.self)
+  }
+
+  get nodeStatus(): NodeStatus {
+    return this.options.host.status
   }
 
   header(revision = this.store.revision): ResponseHeader {

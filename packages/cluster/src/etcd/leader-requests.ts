@@ -1,6 +1,6 @@
 import type { NodeId } from '@quorate/core/model'
+import type { ProcessHost } from '../host/process-host.ts'
 import { type CallError, failures } from '../wire/method.ts'
-import type { LiveStatus } from './node-status.ts'
 
 /** Every request succeeds or fails within this time. */
 export const requestTimeoutMs = 7_000
@@ -44,13 +44,13 @@ interface Request {
 
 /** Retries idempotent requests to the leader until they succeed or time out. */
 export class LeaderRequests {
-  readonly #nodeStatus: LiveStatus
+  readonly #host: ProcessHost
   readonly #waiting = new Set<Request>()
   #timer: NodeJS.Timeout | undefined
   #isStopped = false
 
-  constructor(nodeStatus: LiveStatus) {
-    this.#nodeStatus = nodeStatus
+  constructor(host: ProcessHost) {
+    this.#host = host
   }
 
   /** @throws CallError: `timedOut` if it may have taken effect */
@@ -85,7 +85,7 @@ export class LeaderRequests {
   }
 
   #attempt(request: Request): void {
-    const { leader, term } = this.#nodeStatus
+    const { leader, term } = this.#host.status
     if (leader === undefined) return
     request.abandon?.()
     request.leader = leader
@@ -120,7 +120,7 @@ export class LeaderRequests {
 
   #poll(): void {
     const nowMs = performance.now()
-    const { leader, term } = this.#nodeStatus
+    const { leader, term } = this.#host.status
     let isAnyDue = false
     for (const request of this.#waiting) {
       isAnyDue ||= request.isDue
@@ -134,7 +134,7 @@ export class LeaderRequests {
   #schedulePoll(isAnyDue: boolean): NodeJS.Timeout {
     return setTimeout(
       () => this.#poll(),
-      this.#nodeStatus.isLeader && !isAnyDue ? leaderPollMs : pollMs,
+      this.#host.status.isLeader && !isAnyDue ? leaderPollMs : pollMs,
     )
   }
 

@@ -74,7 +74,7 @@ export function metricsPage({ store, nodeStatus, options }: Backend, counters: C
     gauge('etcd_server_has_leader', '1 if it knows a leader.', nodeStatus.leader !== undefined),
     gauge('etcd_server_is_leader', '1 if it leads.', nodeStatus.isLeader),
     counter('etcd_server_leader_changes_seen_total', 'Leaders seen.', counters.leaderChanges),
-    gauge('etcd_server_proposals_applied_total', 'Entries applied.', nodeStatus.applied),
+    gauge('etcd_server_proposals_applied_total', 'Entries applied.', nodeStatus.appliedIndex),
     gauge('etcd_server_quota_backend_bytes', 'The quota.', options.quotaBytes),
     gauge('etcd_mvcc_db_total_size_in_bytes', 'The size that counts for the quota.', sizeBytes),
     gauge('etcd_debugging_mvcc_keys_total', 'Keys.', history.live.count('')),

@@ -23,7 +23,6 @@ import type { ProcessHost } from '../host/process-host.ts'
 import { PeerCallError, type PeerCalls } from '../network/peer-calls.ts'
 import { CallError, codes, failures } from '../wire/method.ts'
 import { type Attempt, LeaderRequests, requestTimeoutMs } from './leader-requests.ts'
-import type { LiveStatus } from './node-status.ts'
 
 const ForwardedWrite = struct({ client: natural, sequence: natural, command: bytes })
 /** `applied` is the leader's applied index when it replied. */
@@ -49,7 +48,6 @@ export class Proposer {
   readonly #protocol: Protocol
   readonly #host: ProcessHost
   readonly #peers: PeerCalls
-  readonly #nodeStatus: LiveStatus
   readonly #requests: LeaderRequests
   /** The last request id of each idle session. */
   readonly #idle: RequestId[] = []
@@ -61,12 +59,11 @@ export class Proposer {
   readonly #behind = new Set<{ readonly applied: number; release(): void }>()
   readonly #announcement: NodeJS.Timeout
 
-  constructor(protocol: Protocol, host: ProcessHost, peers: PeerCalls, nodeStatus: LiveStatus) {
+  constructor(protocol: Protocol, host: ProcessHost, peers: PeerCalls) {
     this.#protocol = protocol
     this.#host = host
     this.#peers = peers
-    this.#nodeStatus = nodeStatus
-    this.#requests = new LeaderRequests(nodeStatus)
+    this.#requests = new LeaderRequests(host)
     this.#announcement = setTimeout(() => {
       // A request that is in flight may carry the commit index.
       if (this.#requests.isIdle) this.#announce()
@@ -91,10 +88,10 @@ export class Proposer {
 
   /** To be called after the node has applied entries. */
   applied(): void {
-    const { applied, isLeader } = this.#nodeStatus
+    const { appliedIndex, isLeader } = this.#host.status
     if (isLeader) this.#announcement.refresh()
     for (const waiting of this.#behind) {
-      if (waiting.applied > applied) continue
+      if (waiting.applied > appliedIndex) continue
       this.#behind.delete(waiting)
       waiting.release()
     }
@@ -120,7 +117,7 @@ export class Proposer {
       let abandon: (() => void) | undefined
       const forget = this.#propose(read, this.#sessionlessId(), (outcome) => {
         if (outcome.kind === 'done') attempt.done(noBytes)
-        else if (attempt.leader === this.#nodeStatus.self) attempt.refused()
+        else if (attempt.leader === this.#host.self) attempt.refused()
         else abandon = this.#forward('barrier', noBytes, attempt)
       })
       return () => (abandon ?? forget)()
@@ -146,7 +143,7 @@ export class Proposer {
         requestId = newSession()
         attempt.refused()
       }
-      if (attempt.leader !== this.#nodeStatus.self) {
+      if (attempt.leader !== this.#host.self) {
         return this.#forward(
           'write',
           encode(ForwardedWrite, { ...requestId, command }),
@@ -176,7 +173,7 @@ export class Proposer {
     })
     return (body) =>
       this.#requests.run((attempt) => {
-        if (attempt.leader !== this.#nodeStatus.self) return this.#forward(method, body, attempt)
+        if (attempt.leader !== this.#host.self) return this.#forward(method, body, attempt)
         run(body).then(
           (result) => (result ? attempt.done(result) : attempt.refused()),
           () => attempt.lost(),
@@ -214,13 +211,14 @@ export class Proposer {
 
   /** A read triggers a round of heartbeats, which carry the commit index. */
   #announce(): void {
-    if (this.#nodeStatus.isLeader && this.#nextBarrier === undefined) this.barrier().catch(() => {})
+    if (this.#host.status.isLeader && this.#nextBarrier === undefined)
+      this.barrier().catch(() => {})
   }
 
   #serve(method: string, run: (body: Uint8Array) => Promise<Outcome>): void {
     this.#peers.serve(method, async (body) => {
-      const outcome = this.#nodeStatus.isLeader ? await run(body) : notTheLeader
-      const { applied } = this.#nodeStatus
+      const outcome = this.#host.status.isLeader ? await run(body) : notTheLeader
+      const applied = this.#host.status.appliedIndex
       return encode(LeaderReply, outcome.kind === 'done' ? { ...outcome, applied } : outcome)
     })
   }
@@ -237,7 +235,7 @@ export class Proposer {
       if (isAbandoned) return
       const reply = decode(LeaderReply, answer)
       if (reply.kind === 'refused') return refused(reply.reason)
-      if (reply.applied <= this.#nodeStatus.applied) return attempt.done(reply.result)
+      if (reply.applied <= this.#host.status.appliedIndex) return attempt.done(reply.result)
       waiting.applied = reply.applied
       waiting.release = () => attempt.done(reply.result)
       this.#behind.add(waiting)

@@ -7,6 +7,7 @@ import {
   type LogPosition,
   type Micros,
   type NodeId,
+  type NodeStatus,
   type Outcome,
   type Output,
   type ParameterValues,
@@ -146,6 +147,18 @@ export class ProcessHost implements Host<unknown, unknown, string> {
   get node(): AnyNode {
     if (this.#node === undefined) throw new Error('the node has not started')
     return this.#node
+  }
+
+  get protocol(): Protocol {
+    return this.#options.protocol
+  }
+
+  /** The node's current status. If the protocol has no `statusOf`, only a leader knows who leads. */
+  get status(): NodeStatus {
+    const { protocol, node } = this
+    if (protocol.statusOf) return protocol.statusOf(node)
+    const isLeader = protocol.roleOf(node) === protocol.leader
+    return { isLeader, leader: isLeader ? this.self : undefined, term: 0, appliedIndex: 0 }
   }
 
   get isRunning(): boolean {

@@ -1,5 +1,4 @@
 import { setTimeout as sleep } from 'node:timers/promises'
-import { Raft } from '@quorate/core/protocols'
 import type { ProcessHost } from '../host/process-host.ts'
 import type { Transport } from '../network/transport.ts'
 import { internalRequest } from './internal-request.ts'
@@ -13,14 +12,19 @@ const transferTimeoutMs = 2_000
  * connections close.
  */
 export async function transferLeadership(host: ProcessHost, transport: Transport): Promise<void> {
-  const raft = host.node
-  if (!(raft instanceof Raft) || raft.role !== 'leader' || !host.isRunning) return
+  const { protocol } = host
+  if (!protocol.requests.transfer || !protocol.membershipOf || !host.isRunning) return
+  const { isLeader, matchIndex = [] } = host.status
+  if (!isLeader) return
+  const { voters, oldVoters } = protocol.membershipOf(host.node)
   const [to] = transport
     .connected()
-    .filter((peer) => raft.isVoter(peer))
-    .sort((left, right) => (raft.matchIndex[right] ?? 0) - (raft.matchIndex[left] ?? 0))
+    .filter((peer) => voters.includes(peer) || oldVoters.includes(peer))
+    .sort((left, right) => (matchIndex[right] ?? 0) - (matchIndex[left] ?? 0))
   if (to === undefined) return
-  const ended = internalRequest(host, { kind: 'transfer', to }, transferTimeoutMs).then(() => true)
+  const ended = internalRequest(host, protocol.requests.transfer(to), transferTimeoutMs).then(
+    () => true,
+  )
   // The target may be stopping too.
   while (transport.connected().includes(to)) {
     if (await Promise.race([ended, sleep(10)])) return

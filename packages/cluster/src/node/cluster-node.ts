@@ -2,7 +2,6 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import { KeyValueStore } from '@quorate/core/machines'
 import { EtcdStore } from '@quorate/core/machines/etcd'
 import type { Output, ParameterValues } from '@quorate/core/model'
-import { Raft } from '@quorate/core/protocols'
 import type { NodeOptions } from '../config/node-options.ts'
 import { ProcessHost } from '../host/process-host.ts'
 import { loadIdentity, removedError } from '../members/bootstrap.ts'
@@ -139,10 +138,9 @@ export class ClusterNode {
       .finally(() => this.#lock.release())
     await this.#stopped
     if (why === 'removed') throw removedError(host.self)
-    const remedy =
-      host.node instanceof Raft
-        ? 'or with an empty one and --join HOST:PORT of a running peer'
-        : 'or restore the cluster from a backup'
+    const remedy = host.protocol.membershipOf
+      ? 'or with an empty one and --join HOST:PORT of a running peer'
+      : 'or restore the cluster from a backup'
     throw new NotAMemberError(
       `node ${host.self} has run before with other data than ${directory} holds, so it must not vote: start it with its own directory, ${remedy}`,
     )

@@ -2,7 +2,7 @@ import { type Failure, failureOf } from '../client/failures.ts'
 import type { CallOptions, OpenStream, StreamListener } from '../client/link.ts'
 import type { Route, Target } from '../client/retrying-channel.ts'
 import type { EtcdService } from '../etcd/etcd-service.ts'
-import { LiveStatus } from '../etcd/node-status.ts'
+import type { ProcessHost } from '../host/process-host.ts'
 import type { ClusterNode } from '../node/cluster-node.ts'
 import { callOnce } from '../wire/call-once.ts'
 import {
@@ -21,14 +21,14 @@ export const runMethod = 'run'
 /** Routes the library's calls to the node in this process, which forwards them to the leader. */
 export class LocalRoute implements Route, Target {
   readonly #service: EtcdService
-  readonly #nodeStatus: LiveStatus
+  readonly #host: ProcessHost
   readonly #connection: Connection = { unreadBytes: 0, close: () => {} }
   /** How to fail each call that has no answer yet. */
   readonly #waiting = new Set<(error: unknown) => void>()
 
   constructor({ clientSide, host }: ClusterNode) {
     this.#service = clientSide.etcd as EtcdService
-    this.#nodeStatus = new LiveStatus(host)
+    this.#host = host
   }
 
   target(): Target {
@@ -85,7 +85,7 @@ export class LocalRoute implements Route, Target {
 
   async #answer(path: string, body: Uint8Array, options: CallOptions): Promise<Uint8Array> {
     if (path === runMethod) {
-      if (this.#nodeStatus.leader === undefined) throw failures.noLeader()
+      if (this.#host.status.leader === undefined) throw failures.noLeader()
       return (await this.#service.proposer.write(body, options.name)).body
     }
     return await callOnce(this.#service.methods.get(path) as Method, body, {

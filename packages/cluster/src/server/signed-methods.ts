@@ -56,7 +56,7 @@ export function signedMethods(protocol: Protocol, host: ProcessHost, members: Me
   return new Map<string, Method>(Object.values(methods).map((path) => [path, closed]))
     .set(
       methods.status,
-      unary(() => Promise.resolve(statusOf(protocol, host, members))),
+      unary(() => Promise.resolve(statusOf(host, members))),
     )
     .set(signedMethod, unary(answer))
 }
@@ -82,10 +82,8 @@ function propose(
   })
 }
 
-function statusOf(protocol: Protocol, host: ProcessHost, members: Membership): Uint8Array {
-  const summary = protocol.presentation?.summary(host.node)
-  const leader = protocol.roleOf(host.node) === protocol.leader ? host.self : summary?.follows
-  const raftTerm = summary?.period?.number ?? 0
+function statusOf(host: ProcessHost, members: Membership): Uint8Array {
+  const { leader, term: raftTerm } = host.status
   const { revision } = host.application as EtcdStore
   const header = {
     clusterId: members.clusterId,

@@ -66,6 +66,7 @@ export type {
   ExecutedBatches,
   Membership,
   Mutant,
+  NodeStatus,
   Paper,
   Protocol,
   RequestForms,

@@ -113,6 +113,11 @@ export interface Protocol<N extends AnyNode = AnyNode> {
    */
   membershipOf?(node: N): Membership
   /**
+   * A node's leader, term and applied index. A log protocol needs it to serve clients as a process: the
+   * server uses it to forward requests, and reports it in etcd's API.
+   */
+  statusOf?(node: N): NodeStatus
+  /**
    * What its nodes do that faults can wait for. Crashes, restarts, changes of role, and each kind of
    * message and record are triggers without being declared.
    */
@@ -185,6 +190,19 @@ export interface Protocol<N extends AnyNode = AnyNode> {
   variety(draw: Random, settled?: SettledSettings): { readonly [setting: string]: unknown }
   /** @deprecated Use `presentation`. */
   readonly looks?: Looks<N>
+}
+
+/** The status of one node of a log protocol, in Raft's terms. */
+export interface NodeStatus {
+  readonly isLeader: boolean
+  /** The leader as far as this node knows, which may be the node itself. */
+  readonly leader: NodeId | undefined
+  /** The term, ballot, view or height. It never decreases. */
+  readonly term: number
+  /** The index of the last log entry that was applied to the state machine. */
+  readonly appliedIndex: number
+  /** On a leader, the highest index replicated on each node. A leadership transfer picks its target by it. */
+  readonly matchIndex?: readonly number[]
 }
 
 /** Who takes part in a protocol whose members can change. */

@@ -21,6 +21,7 @@ type ResultCheck = (result: unknown) => void
 /** The callbacks of a declaration, and the type of their results. `checkParameters` throws by design. */
 const resultTypes = {
   roleOf: 'string',
+  statusOf: 'object',
   narrate: 'string',
   swarmSettings: 'object',
   triggerSwarmSettings: 'object',

@@ -75,9 +75,9 @@ function statusOf(backend: Backend) {
   const {
     store,
     nodeStatus,
-    options: { members },
+    options: { members, host },
   } = backend
-  const { leader, applied, term, self } = nodeStatus
+  const { leader, appliedIndex, term } = nodeStatus
   const alarms = store.alarms.raised.map(
     ({ memberID, alarm }) => `memberID:${memberID} alarm:${alarmNames[alarm]} `,
   )
@@ -87,11 +87,11 @@ function statusOf(backend: Backend) {
     dbSize: store.sizeBytes,
     dbSizeInUse: store.sizeBytes,
     leader: leader === undefined ? 0n : members.idOf(leader),
-    raftIndex: applied,
-    raftAppliedIndex: applied,
+    raftIndex: appliedIndex,
+    raftAppliedIndex: appliedIndex,
     raftTerm: term,
     errors: leader === undefined ? [failures.noLeader().message, ...alarms] : alarms,
-    isLearner: members.list().some(({ node, isLearner }) => node === self && isLearner),
+    isLearner: members.list().some(({ node, isLearner }) => node === host.self && isLearner),
   }
 }
 

@@ -62,6 +62,13 @@ export const hotstuff = completeProtocol<HotStuff>({
   },
   roleOf: (node) => (node.leaderOf(node.curView) === node.host.self ? 'leader' : 'replica'),
   leader: 'leader',
+  statusOf(node) {
+    const viewLeader = node.leaderOf(node.curView)
+    const isLeader = viewLeader === node.host.self
+    // A replica that has timed out no longer follows the leader of its view.
+    const leader = isLeader || !node.interrupted ? viewLeader : undefined
+    return { isLeader, leader, term: node.curView, appliedIndex: node.lastIndex }
+  },
   checkers: hotStuffCheckers,
   executedBatches: ({ executed, lastIndex }) => ({ batches: executed.height, entries: lastIndex }),
   lemmas: [

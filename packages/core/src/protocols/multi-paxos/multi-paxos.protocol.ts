@@ -52,6 +52,12 @@ export const multiPaxos = completeProtocol<MultiPaxos>({
   clocks: { largestJumpMicros: 60_000_000, largestDriftPpm: 100_000 },
   roleOf: (node) => node.role,
   leader: 'leader',
+  statusOf: (node) => ({
+    isLeader: node.role === 'leader',
+    leader: node.role === 'leader' ? node.host.self : node.leader,
+    term: node.promised,
+    appliedIndex: node.executedSlot,
+  }),
   triggers: multiPaxosTriggers,
   checkers: multiPaxosCheckers,
   lemmas: ['promises kept', 'one value a ballot', 'quorum on disk'],

@@ -65,6 +65,12 @@ export const pbft = completeProtocol<Pbft>({
     return node.isPrimary ? 'primary' : 'backup'
   },
   leader: 'primary',
+  statusOf: (node) => ({
+    isLeader: !node.changing && node.isPrimary,
+    leader: node.changing ? undefined : node.primaryOf(node.view),
+    term: node.view,
+    appliedIndex: node.index,
+  }),
   triggers: pbftTriggers,
   checkers: pbftCheckers,
   executedBatches: ({ executed, index }) => ({ batches: executed, entries: index }),

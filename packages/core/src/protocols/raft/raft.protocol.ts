@@ -69,6 +69,13 @@ export const raft = completeProtocol<Raft>({
     }
   },
   leader: 'leader',
+  statusOf: (node) => ({
+    isLeader: node.role === 'leader',
+    leader: node.role === 'leader' ? node.host.self : node.leader,
+    term: node.currentTerm,
+    appliedIndex: node.lastApplied,
+    matchIndex: node.matchIndex,
+  }),
   membershipOf: (node) => node.configuration,
   triggers: raftTriggers,
   checkers: raftCheckers,

@@ -72,6 +72,13 @@ export const tendermint = completeProtocol<Tendermint>({
   roleOf: (node) =>
     node.proposer(node.height, node.round) === node.host.self ? 'proposer' : 'validator',
   leader: 'proposer',
+  statusOf(node) {
+    const proposer = node.proposer(node.height, node.round)
+    const isLeader = proposer === node.host.self
+    // An idle validator has not begun a round, so it follows nobody.
+    const leader = isLeader || node.step !== 'newHeight' ? proposer : undefined
+    return { isLeader, leader, term: node.height, appliedIndex: node.index }
+  },
   checkers: tendermintCheckers,
   executedBatches: ({ executed, index }) => ({ batches: executed, entries: index }),
   lemmas: [
