@@ -13,7 +13,7 @@ export const testFiles = ['packages/*/{src,bin}/**/*.test.ts', '{bench,scripts,l
 const slowFiles = [
   'scripts/{install,mutation/mutation,api/snapshot,reference/reference}',
   'packages/lab/src/page',
-  'packages/bitcoin/src/{wire/bcoin,model-checker/explorer}',
+  'packages/bitcoin/src/{p2p/bcoin,explorer/explorer}',
   'packages/cli/src/{commands/*,sweep/bullmq/*,service/*-page*,docs-tests/{library-pages,printed-commands},main}',
   'packages/cli/src/{check/depth-first-threads,counterexample/replay-counterexample}',
   'packages/cluster/src/{supervisor/supervisor.*,etcd/differential}',

@@ -3,7 +3,7 @@ import { Credentials } from './http/credentials.ts'
 import { RegtestNode } from './node/regtest-node.ts'
 import type { ChainLog } from './storage/chain-log.ts'
 import type { DataDirectory } from './storage/data-directory.ts'
-import { KeyBook } from './storage/key-book.ts'
+import { KeyBook } from './wallet/wallet-log.ts'
 import { keepOnDisk } from './storage/node-storage.ts'
 import { Wallets } from './wallet/wallets.ts'
 

@@ -3,7 +3,7 @@ import { fromHex, toHex } from '@quorate/core/model'
 import { scriptOfAddress } from '../keys/address.ts'
 import { pathText } from '../keys/extended-key.ts'
 import { inScriptHash, inWitnessScriptHash, outputScript } from '../keys/output-scripts.ts'
-import type { Knowledge } from '../keys/spending-terms.ts'
+import type { Knowledge } from '../keys/spending-conditions.ts'
 import { withChecksum } from './checksum.ts'
 import {
   type DerivedKey,

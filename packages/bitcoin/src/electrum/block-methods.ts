@@ -3,7 +3,7 @@ import { toHex } from '@quorate/core/model'
 import type { BlockEntry } from '@quorate/core/protocols/nakamoto'
 import type { RegtestNode } from '../node/regtest-node.ts'
 import type { RpcMethods } from '../rpc/json-rpc.ts'
-import { RpcError } from '../rpc/rpc-error.ts'
+import { RpcError } from '../rpc-error.ts'
 import type { ElectrumSession } from './electrum-session.ts'
 
 /** One period of difficulty, as clients fetch them. */

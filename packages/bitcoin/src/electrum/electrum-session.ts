@@ -1,8 +1,8 @@
 import { encodeHeader } from '@quorate/core/bitcoin-rules'
 import { toHex } from '@quorate/core/model'
 import type { RegtestNode } from '../node/regtest-node.ts'
-import { RpcError } from '../rpc/rpc-error.ts'
-import type { ScriptLedger } from './script-ledger.ts'
+import { RpcError } from '../rpc-error.ts'
+import type { ScriptLedger } from './script-index.ts'
 
 const maxSubscriptions = 10_000
 

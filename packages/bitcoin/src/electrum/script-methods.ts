@@ -1,6 +1,6 @@
 import type { RpcMethods } from '../rpc/json-rpc.ts'
 import type { RpcArguments } from '../rpc/rpc-arguments.ts'
-import { RpcError } from '../rpc/rpc-error.ts'
+import { RpcError } from '../rpc-error.ts'
 import type { ElectrumSession } from './electrum-session.ts'
 
 const parameters = ['scripthash']

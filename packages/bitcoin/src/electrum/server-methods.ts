@@ -1,5 +1,5 @@
 import type { RpcMethods } from '../rpc/json-rpc.ts'
-import { RpcError } from '../rpc/rpc-error.ts'
+import { RpcError } from '../rpc-error.ts'
 import type { ElectrumSession } from './electrum-session.ts'
 
 /** The versions of the protocol that this server speaks, the newest first. */

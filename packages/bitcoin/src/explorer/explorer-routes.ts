@@ -1,11 +1,10 @@
 import { satoshisPerCoin, type Transaction } from '@quorate/core/bitcoin-rules'
-import { HttpError, type HttpRoute } from '../http/http-door.ts'
-import { readBody } from '../http/request-body.ts'
+import { HttpError, type HttpRoute, readBody } from '../http/http-server.ts'
 import { doubleSpend, payerOf } from '../incidents/double-spend.ts'
 import { AddressError, scriptOfAddress } from '../keys/address.ts'
-import type { RegtestNode } from '../node/regtest-node.ts'
-import { scriptFrom } from '../rpc/decoded.ts'
-import type { Faucet } from '../wallet/faucet.ts'
+import { type RegtestNode } from '../node/regtest-node.ts'
+import { scriptFrom } from '../rpc/argument-decoding.ts'
+import { type Faucet } from '../wallet/faucet.ts'
 import { addressPage } from './address-page.ts'
 import { blockPage } from './block-page.ts'
 import { chainPage } from './chain-page.ts'
@@ -13,6 +12,7 @@ import { documentOf, type Page } from './page.ts'
 import { pageScript } from './page-script.ts'
 import { pageStyle } from './page-style.ts'
 import { paymentPage } from './payment-page.ts'
+
 
 const files = new Map([
   ['/explorer.css', { type: 'text/css', text: pageStyle }],

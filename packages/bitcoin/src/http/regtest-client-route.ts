@@ -1,17 +1,17 @@
-import type { IncomingMessage, ServerResponse } from 'node:http'
+import { type IncomingMessage, type ServerResponse } from 'node:http'
 import { encodeTransaction, type Transaction } from '@quorate/core/bitcoin-rules'
 import { fromHex, toHex } from '@quorate/core/model'
 import { addressOf } from '../keys/address.ts'
-import type { RegtestNode } from '../node/regtest-node.ts'
+import { type RegtestNode } from '../node/regtest-node.ts'
 import { scriptHashOf } from '../node/script-hash.ts'
 import { virtualSize } from '../policy/fees.ts'
-import { scriptFrom, transactionFrom } from '../rpc/decoded.ts'
+import { scriptFrom, transactionFrom } from '../rpc/argument-decoding.ts'
 import { generate } from '../rpc/methods/mining.ts'
 import { sendTransaction } from '../rpc/methods/transactions.ts'
-import { RpcError } from '../rpc/rpc-error.ts'
-import type { Faucet } from '../wallet/faucet.ts'
-import { type HttpRoute, sendText } from './http-door.ts'
-import { readBody } from './request-body.ts'
+import { RpcError } from '../rpc-error.ts'
+import { type Faucet } from '../wallet/faucet.ts'
+import { type HttpRoute, sendText, readBody } from './http-server.ts'
+
 
 /** @param word what the path has in place of `*` */
 type Answer = (url: URL, body: string, word: string) => unknown

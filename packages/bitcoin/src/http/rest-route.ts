@@ -6,7 +6,7 @@ import { headerView } from '../rpc/block-view.ts'
 import { jsonText } from '../rpc/json-text.ts'
 import { scriptView } from '../rpc/script-view.ts'
 import { bitBytes, countedBytes, int32Bytes, int64Bytes, listBytes } from '../wire-bytes.ts'
-import { HttpError, type HttpRoute } from './http-door.ts'
+import { HttpError, type HttpRoute } from './http-server.ts'
 
 /** What a path names, in the formats that it has. */
 interface Resource {

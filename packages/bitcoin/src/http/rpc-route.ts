@@ -1,8 +1,8 @@
-import type { IncomingMessage, ServerResponse } from 'node:http'
-import type { Rpc, RpcContext } from '../rpc/rpc-context.ts'
-import type { Credentials } from './credentials.ts'
-import { type HttpRoute, sendText } from './http-door.ts'
-import { readBody } from './request-body.ts'
+import { type IncomingMessage, type ServerResponse } from 'node:http'
+import { type Rpc, type RpcContext } from '../rpc/rpc-context.ts'
+import { type Credentials } from './credentials.ts'
+import { type HttpRoute, sendText, readBody } from './http-server.ts'
+
 
 /** JSON-RPC over HTTP, with a password as Bitcoin Core has it. */
 export class RpcRoute implements HttpRoute {

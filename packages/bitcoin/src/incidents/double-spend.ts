@@ -1,6 +1,6 @@
 import { Transaction, type TransactionOutput } from '@quorate/core/bitcoin-rules'
-import { noUnlocking } from '../keys/spending-terms.ts'
-import { descendantsOf, feesOf } from '../node/pool-family.ts'
+import { noUnlocking } from '../keys/spending-conditions.ts'
+import { descendantsOf, feesOf } from '../node/mempool-graph.ts'
 import type { RegtestNode } from '../node/regtest-node.ts'
 import { isDust, sumOf, virtualSize } from '../policy/fees.ts'
 import type { Wallet } from '../wallet/wallet.ts'

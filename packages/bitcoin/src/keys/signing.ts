@@ -23,7 +23,7 @@ import {
   termsOf,
   unlockingOf,
   usedSignatures,
-} from './spending-terms.ts'
+} from './spending-conditions.ts'
 
 const { Fn: scalars } = secp256k1.Point
 const der = { prehash: false, format: 'der' } as const

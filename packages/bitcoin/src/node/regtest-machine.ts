@@ -1,37 +1,16 @@
-import {
-  Block,
-  type ChainParameters,
-  type Coin,
-  connectBlock,
-  decodeHeader,
-  disconnectBlock,
-  encodeHeader,
-  merkleRoot,
-  type RuleViolation,
-  regtest,
-  Transaction,
-  withoutHashing,
-} from '@quorate/core/bitcoin-rules'
+import { Block, type ChainParameters, type Coin, connectBlock, decodeHeader, disconnectBlock, encodeHeader, merkleRoot, type RuleViolation, regtest, Transaction, withoutHashing, headerOffset, identifierAt, meetsTarget } from '@quorate/core/bitcoin-rules'
 import { scriptVerifier } from '@quorate/core/bitcoin-rules/script'
-import {
-  acceptBlock,
-  BlockEntry,
-  type BlockOrder,
-  ledgerContext,
-  type MempoolEntry,
-  type MempoolRejection,
-  Nakamoto,
-  offer,
-} from '@quorate/core/protocols/nakamoto'
+import { acceptBlock, BlockEntry, type BlockOrder, ledgerContext, type MempoolEntry, type MempoolRejection, Nakamoto, offer } from '@quorate/core/protocols/nakamoto'
 import { curve } from '../keys/curve.ts'
-import { refuseSpending } from '../policy/pool-policy.ts'
+import { refuseSpending } from '../policy/mempool-policy.ts'
 import { checkStandardTransaction } from '../policy/standard-transaction.ts'
-import { bestPaying } from './block-filling.ts'
-import type { MachineHost } from './machine-host.ts'
+import { bestPaying } from './block-assembly.ts'
+import { type MachineHost } from './machine-host.ts'
 import { machineSeconds } from './node-clock.ts'
-import { parentsFirst } from './pool-family.ts'
-import { findNonce } from './proof-of-work.ts'
-import { isSegwitVotedIn, versionAfter } from './segwit-vote.ts'
+import { parentsFirst } from './mempool-graph.ts'
+import { isSegwitVotedIn, versionAfter } from './segwit-activation.ts'
+import { hash } from 'node:crypto'
+
 
 /** Bitcoin's chain for tests, with Script. The host judges work, as it does for every node. */
 const chain: ChainParameters = { ...withoutHashing(regtest), verifyScripts: scriptVerifier(curve) }
@@ -173,3 +152,16 @@ function forOlderNodes({ transactions }: Block): readonly Transaction[] {
     new Transaction({ version, inputs: plain, outputs: outputs.slice(0, 1), lockTime }),
   )
 }
+
+
+/** Sets the first nonce that proves the work for these 80 bytes: on a test network it takes about two hashes. */
+export function findNonce(header: Uint8Array): void {
+  const view = new DataView(header.buffer, header.byteOffset)
+  const bits = view.getUint32(headerOffset.bits, true)
+  for (let nonce = 0; ; nonce += 1) {
+    view.setUint32(headerOffset.nonce, nonce, true)
+    const digest = hash('sha256', hash('sha256', header, 'buffer'), 'buffer')
+    if (meetsTarget(identifierAt(digest, 0), bits)) return
+  }
+}
+

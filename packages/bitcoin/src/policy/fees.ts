@@ -1,10 +1,7 @@
-import {
-  type TransactionFields,
-  type TransactionOutput,
-  transactionWeight,
-} from '@quorate/core/bitcoin-rules'
+import { type TransactionFields, type TransactionOutput, transactionWeight } from '@quorate/core/bitcoin-rules'
 import { isUnspendable, witnessProgramOf } from '@quorate/core/bitcoin-rules/script'
-import { type PolicyRefusal, refusal } from './refusal.ts'
+import { type PolicyRefusal, refusal } from './rejection.ts'
+
 
 /** The lowest fee that the pool takes: satoshis for 1,000 virtual bytes. */
 export const lowestFeeRate = 100

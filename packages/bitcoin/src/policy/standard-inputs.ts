@@ -1,14 +1,8 @@
-import type { Transaction, TransactionInput, TransactionOutput } from '@quorate/core/bitcoin-rules'
-import {
-  countSignatureOperations,
-  isAnchor,
-  isPayToScriptHash,
-  redeemScriptOf,
-  tapscriptLeaf,
-  witnessProgramOf,
-} from '@quorate/core/bitcoin-rules/script'
+import { type Transaction, type TransactionInput, type TransactionOutput } from '@quorate/core/bitcoin-rules'
+import { countSignatureOperations, isAnchor, isPayToScriptHash, redeemScriptOf, tapscriptLeaf, witnessProgramOf } from '@quorate/core/bitcoin-rules/script'
 import { scriptKind } from '../keys/script-kind.ts'
-import { type PolicyRefusal, refusal } from './refusal.ts'
+import { type PolicyRefusal, refusal } from './rejection.ts'
+
 
 const maxRedeemOperations = 15
 /** Signature checks outside witnesses that a transaction may run (BIP54). */

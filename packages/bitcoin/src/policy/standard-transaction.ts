@@ -1,13 +1,9 @@
-import {
-  checkTransactionAlone,
-  strippedSize,
-  type Transaction,
-  transactionWeight,
-} from '@quorate/core/bitcoin-rules'
+import { checkTransactionAlone, strippedSize, type Transaction, transactionWeight } from '@quorate/core/bitcoin-rules'
 import { isPushOnly } from '@quorate/core/bitcoin-rules/script'
 import { scriptKind } from '../keys/script-kind.ts'
 import { isDust } from './fees.ts'
-import { type PolicyRefusal, refusal } from './refusal.ts'
+import { type PolicyRefusal, refusal } from './rejection.ts'
+
 
 const highestVersion = 3
 const maxWeight = 400_000

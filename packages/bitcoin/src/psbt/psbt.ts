@@ -5,7 +5,7 @@ import {
   WireReader,
 } from '@quorate/core/bitcoin-rules'
 import { DecodeError, fromHex, toHex } from '@quorate/core/model'
-import { isUnlocked } from '../keys/spending-terms.ts'
+import { isUnlocked } from '../keys/spending-conditions.ts'
 import { countedBytes } from '../wire-bytes.ts'
 
 /** Values by their keys in hexadecimal digits. A key is a type, and for some types a public key after it. */

@@ -21,7 +21,7 @@ import {
   type Unlocking,
   unlockingOf,
   usedSignatures,
-} from '../keys/spending-terms.ts'
+} from '../keys/spending-conditions.ts'
 import { countedBytes, int32Bytes, int64Bytes, listBytes } from '../wire-bytes.ts'
 import { type Fields, fieldsOfType, inputField, outputField, type Psbt } from './psbt.ts'
 

@@ -1,5 +1,5 @@
 import { maxMoney } from '@quorate/core/bitcoin-rules'
-import { RpcError } from './rpc-error.ts'
+import { RpcError } from '../rpc-error.ts'
 
 const decimals = 8
 

@@ -8,7 +8,7 @@ import {
 import { hardened } from '../keys/extended-key.ts'
 import { scriptHashOf } from '../node/script-hash.ts'
 import { RpcArguments } from './rpc-arguments.ts'
-import { RpcError } from './rpc-error.ts'
+import { RpcError } from '../rpc-error.ts'
 
 const defaultLastIndex = 999
 /** Deriving so many keys takes seconds. */

@@ -2,7 +2,7 @@ import { DecodeError } from '@quorate/core/model'
 import { DescriptorError } from '../descriptors/key-expression.ts'
 import { AddressError } from '../keys/address.ts'
 import { PrivateKeyError } from '../keys/private-key.ts'
-import { RpcError } from './rpc-error.ts'
+import { RpcError } from '../rpc-error.ts'
 
 /** What went wrong in a method, with the code that Bitcoin Core gives to that kind of error. */
 export function asRpcError(error: unknown): RpcError {

@@ -1,7 +1,7 @@
 import { asRpcError } from './error-translation.ts'
 import { jsonText } from './json-text.ts'
 import { RpcArguments } from './rpc-arguments.ts'
-import { RpcError, rpcCodes } from './rpc-error.ts'
+import { RpcError, rpcCodes } from '../rpc-error.ts'
 
 /** One method, as clients call it. */
 interface RpcMethod<Context> {

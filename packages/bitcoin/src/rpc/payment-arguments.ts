@@ -11,9 +11,9 @@ import { type AddressType, addressTypes } from '../keys/output-scripts.ts'
 import { type Funded, fund, inputOf, sequences } from '../wallet/funding.ts'
 import type { Wallet } from '../wallet/wallet.ts'
 import { satoshisOf } from './amount.ts'
-import { bytesFrom, identifier, scriptFrom } from './decoded.ts'
+import { bytesFrom, identifier, scriptFrom } from './argument-decoding.ts'
 import { RpcArguments } from './rpc-arguments.ts'
-import { RpcError, rpcCodes } from './rpc-error.ts'
+import { RpcError, rpcCodes } from '../rpc-error.ts'
 import { signatureHashes } from './script-text.ts'
 
 /** From `inputs`, `outputs`, `locktime`, `replaceable` and `version`. */

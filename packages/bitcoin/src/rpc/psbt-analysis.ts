@@ -1,4 +1,4 @@
-import { longestUnlocking } from '../keys/spending-terms.ts'
+import { longestUnlocking } from '../keys/spending-conditions.ts'
 import { virtualSize } from '../policy/fees.ts'
 import type { Fields, Psbt } from '../psbt/psbt.ts'
 import { finalUnlocking, isFinal, progressOf, spentOutputsOf } from '../psbt/roles.ts'

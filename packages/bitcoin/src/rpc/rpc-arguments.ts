@@ -1,4 +1,4 @@
-import { RpcError } from './rpc-error.ts'
+import { RpcError } from '../rpc-error.ts'
 
 /** The arguments of one call, by name. They are checked when they are asked for, as Bitcoin Core does. */
 export class RpcArguments {

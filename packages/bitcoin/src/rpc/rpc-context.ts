@@ -3,7 +3,7 @@ import type { Snapshots } from '../snapshots.ts'
 import type { Faucet } from '../wallet/faucet.ts'
 import type { Wallet } from '../wallet/wallet.ts'
 import type { Wallets } from '../wallet/wallets.ts'
-import type { PeerDoor } from '../wire/peer-door.ts'
+import type { PeerDoor } from '../p2p/peer-manager.ts'
 import type { JsonRpc, RpcMethods } from './json-rpc.ts'
 
 /** What the methods work on. */

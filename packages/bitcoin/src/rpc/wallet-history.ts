@@ -5,7 +5,7 @@ import { sumOf } from '../policy/fees.ts'
 import { sequences } from '../wallet/funding.ts'
 import type { Wallet } from '../wallet/wallet.ts'
 import { Amount } from './amount.ts'
-import { RpcError } from './rpc-error.ts'
+import { RpcError } from '../rpc-error.ts'
 import { feeOf } from './transaction-view.ts'
 
 /** @throws RpcError unless the wallet has a part in it */

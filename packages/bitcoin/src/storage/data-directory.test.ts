@@ -39,7 +39,7 @@ test('a chain, its coins and its wallets outlive their node', async () => {
 })
 
 test('after kill -9 the chain opens, with all that was answered', async () => {
-  const program = fileURLToPath(new URL('testing/restless-node.ts', import.meta.url))
+  const program = fileURLToPath(new URL('testing/busy-node.ts', import.meta.url))
   const child = spawn(process.execPath, [...process.execArgv, program, directory], {
     stdio: ['ignore', 'pipe', 'inherit'],
   })

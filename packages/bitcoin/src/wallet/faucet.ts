@@ -1,7 +1,7 @@
 import { subsidyAt, type TransactionOutput } from '@quorate/core/bitcoin-rules'
-import { ancestorsOf } from '../node/pool-family.ts'
+import { ancestorsOf } from '../node/mempool-graph.ts'
 import { sumOf } from '../policy/fees.ts'
-import { RpcError } from '../rpc/rpc-error.ts'
+import { RpcError } from '../rpc-error.ts'
 import type { Wallet, WalletCoin } from './wallet.ts'
 
 /** The faucet mines at most so many blocks for one payment. The reward halves every 150. */

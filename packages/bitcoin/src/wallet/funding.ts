@@ -6,9 +6,9 @@ import {
   type TransactionOutput,
 } from '@quorate/core/bitcoin-rules'
 import type { AddressType } from '../keys/output-scripts.ts'
-import { isUnlocked, longestUnlocking, noUnlocking, termsOf } from '../keys/spending-terms.ts'
+import { isUnlocked, longestUnlocking, noUnlocking, termsOf } from '../keys/spending-conditions.ts'
 import { feeFor, isDust, sumOf, virtualSize } from '../policy/fees.ts'
-import { RpcError } from '../rpc/rpc-error.ts'
+import { RpcError } from '../rpc-error.ts'
 import type { Wallet, WalletCoin } from './wallet.ts'
 
 /** What a payment is to be like. */

@@ -17,7 +17,7 @@ import {
 } from '../keys/extended-key.ts'
 import { type AddressType, addressTypes } from '../keys/output-scripts.ts'
 import { scriptHashOf } from '../node/script-hash.ts'
-import { RpcError } from '../rpc/rpc-error.ts'
+import { RpcError } from '../rpc-error.ts'
 
 /** A script whose coins the wallet counts as its own. */
 export interface OwnScript extends DescribedScript {

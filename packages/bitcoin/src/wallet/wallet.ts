@@ -1,10 +1,11 @@
 import { isMature, type Outpoint, type Transaction } from '@quorate/core/bitcoin-rules'
 import { signed } from '../keys/signing.ts'
-import type { RegtestNode, UnspentOutput } from '../node/regtest-node.ts'
-import { reasonOf } from '../rpc/refusal-reason.ts'
-import { RpcError } from '../rpc/rpc-error.ts'
+import { type RegtestNode, type UnspentOutput } from '../node/regtest-node.ts'
+import { reasonOf } from '../policy/rejection.ts'
+import { RpcError } from '../rpc-error.ts'
 import { fund, type PaymentWish } from './funding.ts'
-import type { OwnScript, WalletKeys } from './wallet-keys.ts'
+import { type OwnScript, type WalletKeys } from './wallet-keys.ts'
+
 
 export interface WalletCoin extends UnspentOutput {
   readonly script: OwnScript

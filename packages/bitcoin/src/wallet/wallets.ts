@@ -1,5 +1,5 @@
 import type { RegtestNode } from '../node/regtest-node.ts'
-import type { KeyBook } from '../storage/key-book.ts'
+import type { KeyBook } from './wallet-log.ts'
 import { Wallet } from './wallet.ts'
 import { type KeyRecord, WalletKeys, type WalletSort } from './wallet-keys.ts'
 

@@ -1,12 +1,15 @@
-import { ChainCheck, type ChainReport, StartError } from '@quorate/bitcoin/verify'
-import type { ChainParameters } from '@quorate/core/bitcoin-rules'
+import { ChainCheck, StartError, type ChainData, chainDataOf, NoChainError, withoutMask } from '@quorate/bitcoin/verify'
+import { type ChainParameters } from '@quorate/core/bitcoin-rules'
 import { whole } from '@quorate/core/experiments'
 import { columnsOf } from '../output/text-layout.ts'
 import { exitCodes, UsageError } from '../process/exit-codes.ts'
-import { type Ended, inSlices } from '../process/until-interrupted.ts'
-import { readChain } from './read-chain.ts'
-import { verifyDocument } from './verify-document.ts'
-import { verifyText } from './verify-text.ts'
+import { inSlices } from '../process/until-interrupted.ts'
+import { verifyDocument, verifyText } from './verify-output.ts'
+import { existsSync, readFileSync } from 'node:fs'
+import { basename, dirname, join } from 'node:path'
+import { plainReason } from '../input/text-file.ts'
+
+
 
 export interface VerifyFlags {
   readonly from?: number
@@ -15,11 +18,6 @@ export interface VerifyFlags {
   readonly json?: boolean
 }
 
-/** What `quorate bitcoin verify` has to tell. */
-export interface Verified extends Ended {
-  readonly file: string
-  readonly report: ChainReport
-}
 
 /** @returns the exit code */
 export async function verify(file: string, flags: VerifyFlags): Promise<number> {
@@ -61,3 +59,30 @@ async function startedCheck(
     throw error
   }
 }
+
+
+/**
+ * The headers or blocks of a file. Bitcoin Core masks its own files: the key is in `xor.dat` beside them.
+ * @param file a path, or - for the standard input
+ * @throws UsageError if it cannot be read, or is no chain
+ */
+function readChain(file: string): ChainData {
+  const bytes = readBytes(file)
+  const key = join(dirname(file), 'xor.dat')
+  const isMasked = /^blk\d+\.dat$/.test(basename(file)) && existsSync(key)
+  try {
+    return chainDataOf(isMasked ? withoutMask(bytes, readBytes(key)) : bytes)
+  } catch (error) {
+    if (error instanceof NoChainError) throw new UsageError(`${file}: ${error.message}`)
+    throw error
+  }
+}
+
+function readBytes(file: string): Uint8Array {
+  try {
+    return readFileSync(file === '-' ? 0 : file)
+  } catch (error) {
+    throw new UsageError(`cannot read '${file}': ${plainReason(error)}`)
+  }
+}
+

@@ -1,5 +1,5 @@
 import type { ChainParameters } from './chain-parameters.ts'
-import { isUnspendable } from './script/locking-script.ts'
+import { isUnspendable } from './script/script-pubkey.ts'
 import type { Outpoint, Transaction, TransactionOutput } from './transaction.ts'
 
 /** An unspent output. Immutable: any number of ledgers may hold it. */

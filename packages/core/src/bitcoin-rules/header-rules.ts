@@ -5,7 +5,7 @@ import type { HeaderHistory } from './header-history.ts'
 import { medianTimePast } from './median-time.ts'
 import { checkDifficulty, requiredBits } from './retarget.ts'
 import { type RuleViolation, violation } from './rule-violation.ts'
-import { checkDifficultyWithin, reachesPeriod } from './started-period.ts'
+import { checkDifficultyWithin, reachesPeriod } from './partial-period.ts'
 
 /**
  * The rules that a header keeps by itself: a target that is allowed, and work to match. Where the

@@ -2,7 +2,7 @@ import type { Block } from './block.ts'
 import { type RuleViolation, violation } from './rule-violation.ts'
 import { scriptErrors } from './script/script-errors.ts'
 import type { ScriptFlags } from './script/script-flags.ts'
-import { maxSignatureCost, signatureCostOf } from './script/signature-operations.ts'
+import { maxSignatureCost, signatureCostOf } from './script/sigop-count.ts'
 import type { VerifyScripts } from './script/verify-scripts.ts'
 import type { Transaction, TransactionOutput } from './transaction.ts'
 

@@ -3,7 +3,7 @@ import { doubleSha256 } from '../model/sha256.ts'
 import { type Coin, coinsOf } from './coins.ts'
 import { type Identifier, identifierAt, nullIdentifier } from './identifier.ts'
 import { ImmutableValue } from './immutable-value.ts'
-import { countSignatureOperations } from './script/signature-operations.ts'
+import { countSignatureOperations } from './script/sigop-count.ts'
 import { WireReader } from './wire-reader.ts'
 import { countedSize, countSize, WireWriter } from './wire-writer.ts'
 

@@ -3,7 +3,7 @@ export * from '../bitcoin-rules/script/index.ts'
 export {
   /** @deprecated Use `legacySighash`. */
   legacySighash as legacyDigest,
-} from '../bitcoin-rules/script/legacy-sighash.ts'
+} from '../bitcoin-rules/script/sighash.ts'
 export {
   /** @deprecated Use `mempoolScriptFlags`. */
   mempoolScriptFlags as poolScriptFlags,
@@ -11,8 +11,8 @@ export {
 export {
   /** @deprecated Use `taprootSighash`. */
   taprootSighash as taprootDigest,
-} from '../bitcoin-rules/script/taproot-sighash.ts'
+} from '../bitcoin-rules/script/sighash.ts'
 export {
   /** @deprecated Use `witnessSighash`. */
   witnessSighash as witnessDigest,
-} from '../bitcoin-rules/script/witness-sighash.ts'
+} from '../bitcoin-rules/script/sighash.ts'

@@ -7,12 +7,12 @@ import { inScriptHash, inWitnessScriptHash, outputScript } from '../../keys/outp
 import { decodePrivateKey } from '../../keys/private-key.ts'
 import { scriptKind } from '../../keys/script-kind.ts'
 import { signerOf, signMessage } from '../../keys/signed-message.ts'
-import { areEqual, dataIn } from '../../keys/spending-terms.ts'
-import { bytesFrom, scriptFrom } from '../decoded.ts'
+import { areEqual, dataIn } from '../../keys/spending-conditions.ts'
+import { bytesFrom, scriptFrom } from '../argument-decoding.ts'
 import { checkedDescriptorFrom, rangeFrom } from '../descriptor-arguments.ts'
 import { addressTypeFrom } from '../payment-arguments.ts'
 import type { Methods } from '../rpc-context.ts'
-import { RpcError } from '../rpc-error.ts'
+import { RpcError } from '../../rpc-error.ts'
 import { addressView, scriptView } from '../script-view.ts'
 
 /** Addresses, scripts, descriptors and signed messages. None of it needs the chain or a wallet. */

@@ -7,13 +7,13 @@ import {
 } from '@quorate/core/bitcoin-rules'
 import { mempoolScriptFlags, signatureCostOf } from '@quorate/core/bitcoin-rules/script'
 import { toHex } from '@quorate/core/model'
-import { feesOf, parentsOf } from '../../node/pool-family.ts'
+import { feesOf, parentsOf } from '../../node/mempool-graph.ts'
 import type { RegtestNode } from '../../node/regtest-node.ts'
-import { versionAfter } from '../../node/segwit-vote.ts'
+import { versionAfter } from '../../node/segwit-activation.ts'
 import { hexOf, targetOf } from '../block-view.ts'
 import { RpcArguments } from '../rpc-arguments.ts'
 import type { Methods } from '../rpc-context.ts'
-import { RpcError } from '../rpc-error.ts'
+import { RpcError } from '../../rpc-error.ts'
 import { transactionHex } from '../transaction-view.ts'
 
 /** Work for a miner of one's own (BIP22). It answers at once: there is no long polling. */

@@ -2,7 +2,7 @@ import fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import { withChecksum } from '../../descriptors/checksum.ts'
 import { type Answer, coin, someone, start, startFunded } from '../../testing/started.ts'
-import type { RpcError } from '../rpc-error.ts'
+import type { RpcError } from '../../rpc-error.ts'
 import { methods } from './index.ts'
 
 // The keys of Bitcoin Core's functional tests, so that its answers are known.

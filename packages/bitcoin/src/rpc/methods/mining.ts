@@ -3,10 +3,10 @@ import { toHex } from '@quorate/core/model'
 import { descriptorOf, isRanged } from '../../descriptors/descriptor.ts'
 import type { RegtestNode } from '../../node/regtest-node.ts'
 import { difficultyOf, hexOf, targetOf } from '../block-view.ts'
-import { blockFrom, scriptFrom, transactionFrom } from '../decoded.ts'
+import { blockFrom, scriptFrom, transactionFrom } from '../argument-decoding.ts'
 import type { RpcArguments } from '../rpc-arguments.ts'
 import type { Methods } from '../rpc-context.ts'
-import { RpcError } from '../rpc-error.ts'
+import { RpcError } from '../../rpc-error.ts'
 import { hashesPerSecond } from './statistics.ts'
 
 /** Six blocks in a row move the time on by a second, and no block may be two hours ahead of the clock. */

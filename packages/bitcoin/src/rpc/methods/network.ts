@@ -1,9 +1,9 @@
 import { identity } from '../../identity.ts'
 import { lowestFeeRate } from '../../policy/fees.ts'
-import type { PeerDoor } from '../../wire/peer-door.ts'
+import type { PeerDoor } from '../../p2p/peer-manager.ts'
 import { Amount } from '../amount.ts'
 import type { Methods } from '../rpc-context.ts'
-import { RpcError } from '../rpc-error.ts'
+import { RpcError } from '../../rpc-error.ts'
 
 /** The network, and what it costs to use it. */
 export const networkMethods: Methods = {

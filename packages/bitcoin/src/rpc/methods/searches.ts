@@ -4,12 +4,12 @@ import type { DescribedScript } from '../../descriptors/descriptor.ts'
 import type { RegtestNode } from '../../node/regtest-node.ts'
 import { scriptHashOf } from '../../node/script-hash.ts'
 import { Amount } from '../amount.ts'
-import { blockNamed, bodyOf, bytesFrom, identifier, outpointFrom } from '../decoded.ts'
+import { blockNamed, bodyOf, bytesFrom, identifier, outpointFrom } from '../argument-decoding.ts'
 import { describedScriptsFrom } from '../descriptor-arguments.ts'
 import { decodeProof, encodeProof } from '../merkle-proof.ts'
 import { RpcArguments } from '../rpc-arguments.ts'
 import type { Methods } from '../rpc-context.ts'
-import { RpcError } from '../rpc-error.ts'
+import { RpcError } from '../../rpc-error.ts'
 
 /** For clients without a wallet here: their coins, and proofs of their transactions. */
 export const searchMethods: Methods = {

@@ -2,9 +2,9 @@ import { subsidyAt, transactionSize, transactionWeight } from '@quorate/core/bit
 import type { BlockEntry } from '@quorate/core/protocols/nakamoto'
 import type { RegtestNode } from '../../node/regtest-node.ts'
 import { sumOf } from '../../policy/fees.ts'
-import { blockNamed, bodyOf } from '../decoded.ts'
+import { blockNamed, bodyOf } from '../argument-decoding.ts'
 import type { Methods } from '../rpc-context.ts'
-import { RpcError } from '../rpc-error.ts'
+import { RpcError } from '../../rpc-error.ts'
 import { feeOf } from '../transaction-view.ts'
 
 /** A month of blocks. */

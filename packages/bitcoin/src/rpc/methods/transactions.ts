@@ -1,16 +1,17 @@
 import { encodeTransaction, type Transaction } from '@quorate/core/bitcoin-rules'
 import { isUnspendable } from '@quorate/core/bitcoin-rules/script'
 import { toHex } from '@quorate/core/model'
-import type { MempoolRejection } from '@quorate/core/protocols/nakamoto'
-import type { RegtestNode } from '../../node/regtest-node.ts'
+import { type MempoolRejection } from '@quorate/core/protocols/nakamoto'
+import { type RegtestNode } from '../../node/regtest-node.ts'
 import { virtualSize } from '../../policy/fees.ts'
 import { Amount, satoshisOf } from '../amount.ts'
-import { draftOrTransactionFrom, identifier, transactionFrom } from '../decoded.ts'
-import { reasonOf } from '../refusal-reason.ts'
-import type { RpcArguments } from '../rpc-arguments.ts'
-import type { Methods } from '../rpc-context.ts'
-import { RpcError } from '../rpc-error.ts'
+import { draftOrTransactionFrom, identifier, transactionFrom } from '../argument-decoding.ts'
+import { reasonOf } from '../../policy/rejection.ts'
+import { type RpcArguments } from '../rpc-arguments.ts'
+import { type Methods } from '../rpc-context.ts'
+import { RpcError } from '../../rpc-error.ts'
 import { feeOf, transactionView } from '../transaction-view.ts'
+
 
 /** Coins per 1,000 bytes. Whoever pays more probably errs. */
 const defaultMaxFeeRate = 0.1

@@ -1,10 +1,10 @@
 import type { BlockEntry } from '@quorate/core/protocols/nakamoto'
 import type { RegtestNode } from '../../node/regtest-node.ts'
 import { tipView } from '../block-view.ts'
-import { identifier } from '../decoded.ts'
+import { identifier } from '../argument-decoding.ts'
 import type { RpcArguments } from '../rpc-arguments.ts'
 import type { Methods } from '../rpc-context.ts'
-import { RpcError } from '../rpc-error.ts'
+import { RpcError } from '../../rpc-error.ts'
 
 /** Calls that answer when the chain has grown. A timeout is in milliseconds; 0 stands for none. */
 export const waitingMethods: Methods = {

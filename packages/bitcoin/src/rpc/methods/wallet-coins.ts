@@ -8,10 +8,10 @@ import type { Wallet, WalletCoin } from '../../wallet/wallet.ts'
 import { privateKeysOf } from '../../wallet/wallet-keys.ts'
 import { Amount, satoshisOf } from '../amount.ts'
 import { tipView } from '../block-view.ts'
-import { outpointFrom, scriptFrom } from '../decoded.ts'
+import { outpointFrom, scriptFrom } from '../argument-decoding.ts'
 import { RpcArguments } from '../rpc-arguments.ts'
 import type { Methods } from '../rpc-context.ts'
-import { RpcError } from '../rpc-error.ts'
+import { RpcError } from '../../rpc-error.ts'
 
 /** What a wallet has. */
 export const walletCoinMethods: Methods = {

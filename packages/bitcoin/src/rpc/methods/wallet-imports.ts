@@ -6,7 +6,7 @@ import { checkedDescriptorFrom, rangeFrom } from '../descriptor-arguments.ts'
 import { asRpcError } from '../error-translation.ts'
 import { RpcArguments } from '../rpc-arguments.ts'
 import type { Methods } from '../rpc-context.ts'
-import { RpcError } from '../rpc-error.ts'
+import { RpcError } from '../../rpc-error.ts'
 import { labelled } from './wallet-addresses.ts'
 
 /** Keys and addresses from elsewhere. A wallet sees their whole history at once. */

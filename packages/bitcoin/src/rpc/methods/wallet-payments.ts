@@ -1,12 +1,12 @@
 import type { Transaction } from '@quorate/core/bitcoin-rules'
-import { noUnlocking } from '../../keys/spending-terms.ts'
-import { childrenOf } from '../../node/pool-family.ts'
+import { noUnlocking } from '../../keys/spending-conditions.ts'
+import { childrenOf } from '../../node/mempool-graph.ts'
 import { lowestFeeRate, sumOf, virtualSize } from '../../policy/fees.ts'
 import { encodePsbt } from '../../psbt/psbt.ts'
 import { freeCoins, fund, inputOf, type PaymentWish, spentBy } from '../../wallet/funding.ts'
 import type { Wallet } from '../../wallet/wallet.ts'
 import { Amount, satoshisOf } from '../amount.ts'
-import { identifier, scriptFrom } from '../decoded.ts'
+import { identifier, scriptFrom } from '../argument-decoding.ts'
 import {
   draftFrom,
   feeRateFrom,
@@ -16,7 +16,7 @@ import {
 } from '../payment-arguments.ts'
 import type { RpcArguments } from '../rpc-arguments.ts'
 import type { Methods } from '../rpc-context.ts'
-import { RpcError } from '../rpc-error.ts'
+import { RpcError } from '../../rpc-error.ts'
 import { completed } from '../signing-result.ts'
 import { feeOf, transactionHex } from '../transaction-view.ts'
 import { walletTransaction } from '../wallet-history.ts'

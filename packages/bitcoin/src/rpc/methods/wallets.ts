@@ -1,8 +1,8 @@
 import { Amount } from '../amount.ts'
 import { tipView } from '../block-view.ts'
-import { loadedWallet } from '../chosen-wallet.ts'
+import { loadedWallet } from '../wallet-selection.ts'
 import type { Methods } from '../rpc-context.ts'
-import { RpcError } from '../rpc-error.ts'
+import { RpcError } from '../../rpc-error.ts'
 
 /** Several wallets in one node, by name. */
 export const walletsMethods: Methods = {

@@ -1,11 +1,12 @@
-import type { Transaction, TransactionOutput } from '../transaction.ts'
-import { Conditions } from './conditions.ts'
-import { fail } from './script-fault.ts'
-import type { ScriptFlags } from './script-flags.ts'
-import { decodeNumber } from './script-number.ts'
-import type { ScriptStack } from './script-stack.ts'
-import type { SharedHashes } from './shared-hashes.ts'
-import type { SignatureCurve } from './signature-curve.ts'
+import { type Transaction, type TransactionOutput } from '../transaction.ts'
+import { fail } from './script-errors.ts'
+import { type ScriptFlags } from './script-flags.ts'
+import { decodeNumber, encodeNumber } from './script-number.ts'
+import { type SharedHashes } from './sighash.ts'
+import { type SignatureCurve } from './signature-curve.ts'
+
+
+
 
 /** The input whose scripts are run, and what its signatures cover. */
 export interface SpendingInput {
@@ -83,3 +84,79 @@ export type Operation = (execution: Execution) => void
 
 /** Operations by their opcodes. */
 export type Operations = { readonly [opcode: number]: Operation }
+
+
+
+const falseItem = new Uint8Array(0)
+const trueItem = Uint8Array.of(1)
+
+/** The stack of a running script. Its items never change: they are replaced. */
+export class ScriptStack {
+  readonly items: Uint8Array[]
+
+  constructor(items: readonly Uint8Array[] = []) {
+    this.items = [...items]
+  }
+
+  get size(): number {
+    return this.items.length
+  }
+
+  push(item: Uint8Array): void {
+    this.items.push(item)
+  }
+
+  pushNumber(value: number): void {
+    this.items.push(encodeNumber(value))
+  }
+
+  pushBoolean(value: boolean): void {
+    this.items.push(value ? trueItem : falseItem)
+  }
+
+  /** Takes away the `count` items on top, and returns them with the uppermost last. */
+  take(count: number): Uint8Array[] {
+    if (this.items.length < count) fail('INVALID_STACK_OPERATION')
+    return this.items.splice(this.items.length - count)
+  }
+
+  pop(): Uint8Array {
+    return this.items.pop() ?? fail('INVALID_STACK_OPERATION')
+  }
+
+  /** The item on top, which stays. */
+  get top(): Uint8Array {
+    return this.items.at(-1) ?? fail('INVALID_STACK_OPERATION')
+  }
+}
+
+/**
+ * The branches of OP_IF that a script is in. An instruction is executed if all of them are taken. Since
+ * a tapscript may nest them without end, no list is searched: the depth of the first that is not taken
+ * tells all there is to know.
+ */
+export class Conditions {
+  depth = 0
+  #firstSkipped: number | undefined
+
+  get allTaken(): boolean {
+    return this.#firstSkipped === undefined
+  }
+
+  enter(taken: boolean): void {
+    this.depth += 1
+    if (!taken && this.allTaken) this.#firstSkipped = this.depth
+  }
+
+  /** OP_ELSE: the other branch of the innermost. */
+  turn(): void {
+    if (this.allTaken) this.#firstSkipped = this.depth
+    else if (this.#firstSkipped === this.depth) this.#firstSkipped = undefined
+  }
+
+  leave(): void {
+    if (this.#firstSkipped === this.depth) this.#firstSkipped = undefined
+    this.depth -= 1
+  }
+}
+

@@ -1,9 +1,9 @@
 /** Bitcoin's Script: what verifies that a transaction may spend its coins, and what its signatures sign. */
 
-export { hashType } from './hash-type.ts'
-export { ripemd160 } from './hashes/ripemd160.ts'
+export { hashType } from './sighash.ts'
+export { ripemd160 } from './hashes.ts'
 export { type Instruction, instructionAt, instructionsOf, isPushOnly } from './instructions.ts'
-export { legacySighash } from './legacy-sighash.ts'
+export { legacySighash } from './sighash.ts'
 export {
   isAnchor,
   isPayToScriptHash,
@@ -15,9 +15,9 @@ export {
   publicKeyHashOf,
   type WitnessProgram,
   witnessProgramOf,
-} from './locking-script.ts'
+} from './script-pubkey.ts'
 export { op } from './opcodes.ts'
-export { hash160 } from './operations/hash-operations.ts'
+export { hash160 } from './hashes.ts'
 export { pushOf } from './pushes.ts'
 export { type ScriptError, scriptErrors } from './script-errors.ts'
 export {
@@ -28,14 +28,14 @@ export {
 } from './script-flags.ts'
 export { decodeNumber, encodeNumber } from './script-number.ts'
 export { scriptVerifier } from './script-verifier.ts'
-export { SharedHashes } from './shared-hashes.ts'
+export { SharedHashes } from './sighash.ts'
 export type { SignatureCurve, TweakedKey } from './signature-curve.ts'
 export {
   countSignatureOperations,
   redeemScriptOf,
   signatureCostOf,
-} from './signature-operations.ts'
+} from './sigop-count.ts'
 export { hashOfBranch, hashOfLeaf, taprootTweak, tapscriptLeaf } from './taproot.ts'
-export { type TaprootSpending, taprootSighash } from './taproot-sighash.ts'
+export { type TaprootSpending, taprootSighash } from './sighash.ts'
 export type { ScriptFailure, VerifyScripts } from './verify-scripts.ts'
-export { witnessSighash } from './witness-sighash.ts'
+export { witnessSighash } from './sighash.ts'

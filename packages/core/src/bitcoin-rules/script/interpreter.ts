@@ -1,7 +1,7 @@
 import { equalBytes } from '../../model/schema/index.ts'
-import type { Execution, Operations } from './execution.ts'
+import { type Execution, type Operations } from './execution.ts'
 import { type Instruction, instructionAt } from './instructions.ts'
-import { maxScript } from './locking-script.ts'
+import { maxScript } from './script-pubkey.ts'
 import { isDisabled, op } from './opcodes.ts'
 import { arithmeticOperations } from './operations/arithmetic-operations.ts'
 import { hashOperations } from './operations/hash-operations.ts'
@@ -9,8 +9,10 @@ import { lockTimeOperations } from './operations/lock-time-operations.ts'
 import { signatureOperations } from './operations/signature-operations.ts'
 import { stackOperations } from './operations/stack-operations.ts'
 import { isShortestPush } from './pushes.ts'
-import { fail } from './script-fault.ts'
+import { fail } from './script-errors.ts'
 import { isTrue } from './script-number.ts'
+
+
 
 /** No item may be larger. */
 export const maxItem = 520
@@ -103,3 +105,15 @@ function takeCondition({ stack, version, flags }: Execution): boolean {
   if (!isMinimal && version === 'witness' && flags.has('MINIMALIF')) fail('MINIMALIF')
   return isTrue(condition)
 }
+
+
+
+/** Runs a script of a witness, which must leave nothing but one item that is true. */
+export function runInWitness(execution: Execution): void {
+  const { stack } = execution
+  if (stack.items.some((item) => item.length > maxItem)) fail('PUSH_SIZE')
+  run(execution)
+  if (stack.size !== 1) fail('CLEANSTACK')
+  if (!isTrue(stack.top)) fail('EVAL_FALSE')
+}
+

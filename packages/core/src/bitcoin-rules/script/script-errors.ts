@@ -1,3 +1,4 @@
+
 /** Why a script fails: Bitcoin Core's names for it, with its texts. */
 export const scriptErrors = {
   UNKNOWN_ERROR: 'unknown error',
@@ -65,3 +66,20 @@ export const scriptErrors = {
 } as const
 
 export type ScriptError = keyof typeof scriptErrors
+
+
+/** Thrown where a script fails, and caught where the whole input is verified (`script-verifier.ts`). */
+export class ScriptFault extends Error {
+  readonly reason: ScriptError
+
+  constructor(reason: ScriptError) {
+    super(reason)
+    this.reason = reason
+  }
+}
+
+/** Ends the script. */
+export function fail(reason: ScriptError): never {
+  throw new ScriptFault(reason)
+}
+

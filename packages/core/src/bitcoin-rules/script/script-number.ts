@@ -1,4 +1,5 @@
-import { fail } from './script-fault.ts'
+import { fail } from './script-errors.ts'
+
 
 /**
  * Numbers on the stack: little-endian, as few bytes as will do, and the highest bit of the last byte is

@@ -1,17 +1,20 @@
 import { equalBytes } from '../../model/schema/index.ts'
-import { Execution, type SpendingInput } from './execution.ts'
+import { Execution, type SpendingInput, ScriptStack } from './execution.ts'
 import { isPushOnly } from './instructions.ts'
-import { run } from './interpreter.ts'
-import { isPayToScriptHash, witnessProgramOf } from './locking-script.ts'
+import { run, runInWitness } from './interpreter.ts'
+import { isPayToScriptHash, witnessProgramOf, isAnchor, payToPublicKeyHash, type WitnessProgram } from './script-pubkey.ts'
 import { pushOf } from './pushes.ts'
-import type { ScriptError } from './script-errors.ts'
-import { fail, ScriptFault } from './script-fault.ts'
+import { type ScriptError, fail, ScriptFault } from './script-errors.ts'
 import { isTrue } from './script-number.ts'
-import { ScriptStack } from './script-stack.ts'
-import { SharedHashes } from './shared-hashes.ts'
-import type { SignatureCurve } from './signature-curve.ts'
-import type { VerifyScripts } from './verify-scripts.ts'
-import { runWitnessProgram } from './witness-program.ts'
+import { SharedHashes } from './sighash.ts'
+import { type SignatureCurve } from './signature-curve.ts'
+import { type VerifyScripts } from './verify-scripts.ts'
+import { sha256 } from '../../model/sha256.ts'
+import { runTaproot } from './taproot.ts'
+
+
+
+
 
 /** Makes the function by which a chain asks Script, from the functions of the curve. */
 export function scriptVerifier(curve: SignatureCurve): VerifyScripts {
@@ -75,3 +78,45 @@ function runToTrue(input: SpendingInput, script: Uint8Array, stack: ScriptStack)
   run(new Execution(input, 'legacy', script, stack))
   if (stack.size === 0 || !isTrue(stack.top)) fail('EVAL_FALSE')
 }
+
+
+
+
+
+/**
+ * Unlocks a witness program with the input's witness (BIP141).
+ * @param inRedeemScript whether the program is the redeem script of a coin, not its locking script
+ */
+function runWitnessProgram(
+  input: SpendingInput,
+  witnessProgram: WitnessProgram,
+  inRedeemScript: boolean,
+): void {
+  const { version, program } = witnessProgram
+  if (version === 0) return runVersion0(input, program)
+  if (version === 1 && program.length === 32 && !inRedeemScript) {
+    if (input.flags.has('TAPROOT')) runTaproot(input, program)
+    return
+  }
+  if (isAnchor(witnessProgram) && !inRedeemScript) return
+  // All others are for later soft forks: anyone can spend them.
+  if (input.flags.has('DISCOURAGE_UPGRADABLE_WITNESS_PROGRAM')) {
+    fail('DISCOURAGE_UPGRADABLE_WITNESS_PROGRAM')
+  }
+}
+
+/** The program is the hash of a key, 20 bytes, or of a script, 32 bytes. */
+function runVersion0(input: SpendingInput, program: Uint8Array): void {
+  const witness = input.transaction.inputs[input.index]?.witness ?? []
+  if (program.length === 20) {
+    if (witness.length !== 2) fail('WITNESS_PROGRAM_MISMATCH')
+    const stack = new ScriptStack(witness)
+    return runInWitness(new Execution(input, 'witness', payToPublicKeyHash(program), stack))
+  }
+  if (program.length !== 32) fail('WITNESS_PROGRAM_WRONG_LENGTH')
+  const script = witness.at(-1) ?? fail('WITNESS_PROGRAM_WITNESS_EMPTY')
+  if (!equalBytes(sha256(script), program)) fail('WITNESS_PROGRAM_MISMATCH')
+  const stack = new ScriptStack(witness.slice(0, -1))
+  runInWitness(new Execution(input, 'witness', script, stack))
+}
+

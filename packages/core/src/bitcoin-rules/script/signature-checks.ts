@@ -1,15 +1,9 @@
-import type { Execution, SpendingInput } from './execution.ts'
-import { hashType } from './hash-type.ts'
-import { legacySighash } from './legacy-sighash.ts'
-import { fail } from './script-fault.ts'
-import {
-  checkKeyEncoding,
-  checkSignatureEncoding,
-  readPublicKey,
-  readSignature,
-} from './signature-encoding.ts'
-import { type TaprootSpending, taprootSighash } from './taproot-sighash.ts'
-import { witnessSighash } from './witness-sighash.ts'
+import { type Execution, type SpendingInput } from './execution.ts'
+import { hashType, legacySighash, type TaprootSpending, taprootSighash, witnessSighash } from './sighash.ts'
+import { fail } from './script-errors.ts'
+import { checkKeyEncoding, checkSignatureEncoding, readPublicKey, readSignature } from './signature-encoding.ts'
+
+
 
 /** A signature check in a tapscript takes as much of the budget as this many bytes of witness give. */
 const costOfCheck = 50

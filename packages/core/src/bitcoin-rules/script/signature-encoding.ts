@@ -1,7 +1,9 @@
 import { fromHex } from '../../model/hex.ts'
-import { hashType } from './hash-type.ts'
-import { fail } from './script-fault.ts'
-import type { ScriptFlags } from './script-flags.ts'
+import { hashType } from './sighash.ts'
+import { fail } from './script-errors.ts'
+import { type ScriptFlags } from './script-flags.ts'
+
+
 
 /**
  * How signatures and keys of before taproot may be written. OpenSSL, which the first version used, took

@@ -1,15 +1,17 @@
 import { digestBytes } from '../../model/sha256.ts'
 import { countedSize, countSize } from '../wire-writer.ts'
-import { Execution, type SpendingInput } from './execution.ts'
+import { Execution, type SpendingInput, ScriptStack } from './execution.ts'
 import { instructionAt } from './instructions.ts'
-import { maxStack } from './interpreter.ts'
+import { maxStack, runInWitness } from './interpreter.ts'
 import { isSuccess } from './opcodes.ts'
-import { runInWitness } from './run-in-witness.ts'
-import { fail } from './script-fault.ts'
-import { ScriptStack } from './script-stack.ts'
+import { fail } from './script-errors.ts'
 import { demandSchnorrSignature } from './signature-checks.ts'
-import { taggedHash } from './tagged-hash.ts'
-import { counted } from './wire-parts.ts'
+import { taggedHash } from './hashes.ts'
+import { counted } from './serialization.ts'
+
+
+
+
 
 /** The last item of a witness that begins with this byte, and is not the only one, is its annex. */
 const annexTag = 0x50

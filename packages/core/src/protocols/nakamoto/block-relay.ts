@@ -18,7 +18,7 @@ import type { Transaction } from '../../bitcoin-rules/transaction.ts'
 import type { NodeId } from '../../model/index.ts'
 import { BlockEntry } from './block-index.ts'
 import { acceptBlock, isEarly } from './chain-selection.ts'
-import { effectsOf } from './coin-keeping.ts'
+import { effectsOf } from './utxo-set.ts'
 import { acceptHeader } from './header-tree.ts'
 import type { Message } from './nakamoto.messages.ts'
 import type { Nakamoto } from './nakamoto.ts'
@@ -29,7 +29,7 @@ import {
   peerOf,
   refuse,
   settleRequest,
-} from './peer-keeping.ts'
+} from './peer-state.ts'
 import {
   downloadWindow,
   fetchFrom,

@@ -11,9 +11,9 @@ import type { Block } from '../../bitcoin-rules/block.ts'
 import type { Identifier } from '../../bitcoin-rules/identifier.ts'
 import type { RuleViolation } from '../../bitcoin-rules/rule-violation.ts'
 import { type BlockEntry, forkPoint } from './block-index.ts'
-import { connectCoins, reconnectCoins } from './coin-keeping.ts'
+import { connectCoins, reconnectCoins } from './utxo-set.ts'
 import type { Nakamoto } from './nakamoto.ts'
-import { blame } from './peer-keeping.ts'
+import { blame } from './peer-state.ts'
 
 /**
  * Takes in a block whose header is known, and changes the active chain if that makes a better one.

@@ -5,7 +5,7 @@
 export { ledgerContext } from './block-effects.ts'
 export { BlockEntry, forkPoint } from './block-index.ts'
 export { acceptBlock } from './chain-selection.ts'
-export { effectsOf } from './coin-keeping.ts'
+export { effectsOf } from './utxo-set.ts'
 export * from './deprecated.ts'
 export { type MempoolRejection, spendable } from './mempool.ts'
 export type { BlockOrder } from './mining.ts'

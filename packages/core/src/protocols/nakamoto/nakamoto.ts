@@ -36,7 +36,7 @@ import {
   reconsider,
   restoreActiveChain,
 } from './chain-selection.ts'
-import { effectsOf, scriptFlagsOf } from './coin-keeping.ts'
+import { effectsOf, scriptFlagsOf } from './utxo-set.ts'
 import { acceptHeader } from './header-tree.ts'
 import {
   addToMempool,
@@ -71,8 +71,8 @@ import {
   releaseRequests,
   settleRequest,
   stopPushing,
-} from './peer-keeping.ts'
-import { refuseReplacement, refuseRivals, rivalsOf } from './replacement.ts'
+} from './peer-state.ts'
+import { refuseReplacement, refuseRivals, rivalsOf } from './replace-by-fee.ts'
 import {
   type AcceptedHeaders,
   askNextForHeaders,

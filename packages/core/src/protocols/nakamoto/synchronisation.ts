@@ -27,7 +27,7 @@ import {
   refuse,
   releaseBlocks,
   settleRequest,
-} from './peer-keeping.ts'
+} from './peer-state.ts'
 
 /** The most headers in one message. */
 export const maxHeaders = 2_000

@@ -11,7 +11,7 @@ import type { MempoolRejection } from './mempool.ts'
 import { poolGrew } from './mining.ts'
 import type { Message } from './nakamoto.messages.ts'
 import type { Nakamoto } from './nakamoto.ts'
-import { armRequestTimer, deadlineOf, peerOf } from './peer-keeping.ts'
+import { armRequestTimer, deadlineOf, peerOf } from './peer-state.ts'
 
 /** The most transactions that one message may name. */
 const maxInventory = 50_000

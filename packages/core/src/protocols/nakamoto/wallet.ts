@@ -17,7 +17,7 @@ import {
 } from '../../bitcoin-rules/transaction.ts'
 import { DecodeError, encode, type NodeId, type RequestId } from '../../model/index.ts'
 import type { BlockEntry } from './block-index.ts'
-import { effectsOf } from './coin-keeping.ts'
+import { effectsOf } from './utxo-set.ts'
 import { spendable, transactionsBetween } from './mempool.ts'
 import { Balance, type Command, Receipt } from './nakamoto.messages.ts'
 import type { Nakamoto } from './nakamoto.ts'

@@ -1,6 +1,7 @@
-import type { Execution, Operation, Operations } from '../execution.ts'
+import { type Execution, type Operation, type Operations } from '../execution.ts'
 import { op } from '../opcodes.ts'
-import { fail } from '../script-fault.ts'
+import { fail } from '../script-errors.ts'
+
 
 /** Replaces the number on top. */
 function unary(compute: (a: number) => number | boolean): Operation {

@@ -1,13 +1,8 @@
+import { hash160, ripemd160, sha1 } from '../hashes.ts'
 import { doubleSha256, sha256 } from '../../../model/sha256.ts'
-import type { Operation, Operations } from '../execution.ts'
-import { ripemd160 } from '../hashes/ripemd160.ts'
-import { sha1 } from '../hashes/sha1.ts'
+import { type Operation, type Operations } from '../execution.ts'
 import { op } from '../opcodes.ts'
 
-/** What keys and scripts are named by: RIPEMD-160 of SHA-256, 20 bytes. */
-export function hash160(bytes: Uint8Array): Uint8Array {
-  return ripemd160(sha256(bytes))
-}
 
 /** Replaces the item on top by its hash. */
 function hashed(hash: (bytes: Uint8Array) => Uint8Array): Operation {

@@ -1,13 +1,9 @@
-import {
-  lockTimeThreshold,
-  relativeLockCountsTime,
-  relativeLockDisabled,
-  relativeLockMask,
-} from '../../lock-time.ts'
+import { lockTimeThreshold, relativeLockCountsTime, relativeLockDisabled, relativeLockMask } from '../../lock-time.ts'
 import { finalSequence, type TransactionInput } from '../../transaction.ts'
-import type { Execution, Operations } from '../execution.ts'
+import { type Execution, type Operations } from '../execution.ts'
 import { op } from '../opcodes.ts'
-import { fail } from '../script-fault.ts'
+import { fail } from '../script-errors.ts'
+
 
 /** Five bytes, so that there are lock times after 2038. */
 const lockTimeBytes = 5

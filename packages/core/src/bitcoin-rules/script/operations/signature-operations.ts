@@ -1,9 +1,10 @@
-import type { Execution, Operations } from '../execution.ts'
+import { type Execution, type Operations } from '../execution.ts'
 import { withoutInstruction } from '../instructions.ts'
 import { op } from '../opcodes.ts'
 import { pushOf } from '../pushes.ts'
-import { fail } from '../script-fault.ts'
+import { fail } from '../script-errors.ts'
 import { checkEcdsaSignature, checkTapscriptSignature } from '../signature-checks.ts'
+
 
 const maxKeys = 20
 

@@ -1,7 +1,8 @@
-import type { Operation, Operations } from '../execution.ts'
+import { type Operation, type Operations } from '../execution.ts'
 import { op } from '../opcodes.ts'
-import { fail } from '../script-fault.ts'
+import { fail } from '../script-errors.ts'
 import { isTrue } from '../script-number.ts'
+
 
 /**
  * What an instruction makes of the items on top of the stack, the uppermost last: `ab` to `ba` swaps

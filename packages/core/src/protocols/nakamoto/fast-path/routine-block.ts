@@ -4,7 +4,7 @@ import { longPastSpacings, restOfBlock } from '../block-relay.ts'
 import { checkHeader } from '../header-tree.ts'
 import type { Message, NakamotoMessage } from '../nakamoto.messages.ts'
 import type { Nakamoto } from '../nakamoto.ts'
-import { requestTimeoutMicros } from '../peer-keeping.ts'
+import { requestTimeoutMicros } from '../peer-state.ts'
 
 /** A valid block that pays only its finder, and what is the same for all nodes that take it. */
 export interface RoutineBlock {

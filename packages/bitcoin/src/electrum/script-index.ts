@@ -1,0 +1,71 @@
+import { hash } from 'node:crypto'
+import type { Identifier, Outpoint, Transaction } from '@quorate/core/bitcoin-rules'
+import type { RegtestNode } from '../node/regtest-node.ts'
+import { scriptHashOf } from '../node/script-hash.ts'
+import { PoolByScript } from './mempool-index.ts'
+
+/** A transaction in the history of a script, as the protocol shows it. */
+export interface HistoryItem {
+  readonly tx_hash: Identifier
+  /** Of its block; 0 while it waits for one, and -1 if it builds on another that waits. */
+  readonly height: number
+  /** In satoshis; only while it waits. */
+  readonly fee?: number
+}
+
+/** What the node knows of each script: the view of the chain that wallets ask for. */
+export class ScriptLedger {
+  readonly #node: RegtestNode
+  readonly #pool: PoolByScript
+
+  constructor(node: RegtestNode) {
+    this.#node = node
+    this.#pool = new PoolByScript(node)
+  }
+
+  /** All transactions that touch the script: those of the chain in its order, then those that wait. */
+  history(scriptHash: string): HistoryItem[] {
+    const confirmed = this.#node.history
+      .ofScript(scriptHash)
+      .map(({ transaction, block }) => ({ tx_hash: transaction.id, height: block.height }))
+    return [...confirmed, ...this.waiting(scriptHash)]
+  }
+
+  /** Those that wait for a block. Those that build on others come last, and names decide in a tie. */
+  waiting(scriptHash: string): HistoryItem[] {
+    const { pool } = this.#node.machine
+    return this.#pool
+      .of(scriptHash)
+      .map(({ transaction, fee }) => ({
+        tx_hash: transaction.id,
+        height: transaction.inputs.some(({ previousId }) => pool.has(previousId)) ? -1 : 0,
+        fee,
+      }))
+      .sort((one, other) => other.height - one.height || (one.tx_hash < other.tx_hash ? -1 : 1))
+  }
+
+  /** Changes whenever the history does; null if there is none. */
+  status(scriptHash: string): string | null {
+    const items = this.history(scriptHash).map((item) => `${item.tx_hash}:${item.height}:`)
+    return items.length === 0 ? null : hash('sha256', items.join(''))
+  }
+
+  /** In satoshis. `unconfirmed` is what the waiting transactions add or take away. */
+  balance(scriptHash: string): { readonly confirmed: number; readonly unconfirmed: number } {
+    const transactions = this.#node.history.ofScript(scriptHash)
+    const confirmed = transactions.reduce(
+      (sum, { transaction }) => sum + this.#unspentOnChain(transaction, scriptHash),
+      0,
+    )
+    const total = this.#node.unspent(scriptHash).reduce((sum, { coin }) => sum + coin.value, 0)
+    return { confirmed, unconfirmed: total - confirmed }
+  }
+
+  #unspentOnChain({ outputs, creates }: Transaction, scriptHash: string): number {
+    const { coins } = this.#node.machine
+    return outputs.reduce((sum, { lockingScript, value }, i) => {
+      const isUnspent = coins.get(creates[i] as Outpoint) !== undefined
+      return isUnspent && scriptHashOf(lockingScript) === scriptHash ? sum + value : sum
+    }, 0)
+  }
+}

@@ -1,0 +1,112 @@
+import { once } from 'node:events'
+import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http'
+import { type AddressInfo } from 'node:net'
+
+
+/** Answers requests whose path begins with `prefix`. */
+export interface HttpRoute {
+  readonly prefix: string
+  /** Left out: any. */
+  readonly method?: string
+  handle(request: IncomingMessage, response: ServerResponse, url: URL): Promise<void>
+}
+
+/** A refusal with its status. Any other error of a route is answered with 400. */
+export class HttpError extends Error {
+  override readonly name = 'HttpError'
+  readonly status: number
+
+  constructor(status: number, message: string) {
+    super(message)
+    this.status = status
+  }
+}
+
+const maxConnections = 1_024
+/** Some routes mine and pay without a password. A page from elsewhere must not make a browser call them. */
+const localOrigin = /^https?:\/\/(localhost|127\.0\.0\.1|\[::1\])(:\d+)?$/
+
+/** The port for HTTP, bound to this machine. The first route with the longest prefix answers. */
+export class HttpDoor {
+  readonly #server: Server
+  readonly #routes: readonly HttpRoute[]
+
+  /**
+   * @param port 0 stands for a free one
+   * @throws the system's error if the port is taken
+   */
+  static async open(port: number, routes: readonly HttpRoute[]): Promise<HttpDoor> {
+    const door = new HttpDoor(routes)
+    door.#server.listen({ host: '127.0.0.1', port })
+    await once(door.#server, 'listening')
+    return door
+  }
+
+  private constructor(routes: readonly HttpRoute[]) {
+    this.#routes = [...routes].sort((one, other) => other.prefix.length - one.prefix.length)
+    this.#server = createServer((request, response) => void this.#answer(request, response))
+    // A test may block this process for seconds. Its idle connections must not be closed under it then.
+    this.#server.keepAliveTimeout = 0
+    this.#server.maxConnections = maxConnections
+  }
+
+  get port(): number {
+    return (this.#server.address() as AddressInfo).port
+  }
+
+  async close(): Promise<void> {
+    const closed = once(this.#server, 'close')
+    this.#server.close()
+    this.#server.closeAllConnections()
+    await closed
+  }
+
+  async #answer(request: IncomingMessage, response: ServerResponse): Promise<void> {
+    try {
+      const { origin } = request.headers
+      if (origin !== undefined && !localOrigin.test(origin))
+        throw new HttpError(403, 'only pages of this machine may call the node')
+      const url = new URL(request.url ?? '/', 'http://127.0.0.1')
+      const route = this.#routes.find(
+        ({ prefix, method = request.method }) =>
+          url.pathname.startsWith(prefix) && method === request.method,
+      )
+      if (route === undefined) sendText(response, 404, 'Not Found')
+      else await route.handle(request, response, url)
+    } catch (error) {
+      // Whoever left in the middle gets no answer.
+      if (response.headersSent || response.destroyed) return void response.destroy()
+      response.setHeader('Connection', 'close')
+      sendText(
+        response,
+        error instanceof HttpError ? error.status : 400,
+        error instanceof Error ? error.message : 'Bad Request',
+      )
+    }
+  }
+}
+
+export function sendText(response: ServerResponse, status: number, text: string): void {
+  response.writeHead(status, {
+    'Content-Type': 'text/plain; charset=utf-8',
+    'X-Content-Type-Options': 'nosniff',
+  })
+  response.end(text)
+}
+
+
+/** A block of 4,000,000 bytes in hexadecimal digits, and room around it. */
+const maxBody = 9_000_000
+
+/** @throws HttpError if it is longer than any correct one */
+export async function readBody(request: IncomingMessage): Promise<string> {
+  const parts: Buffer[] = []
+  let length = 0
+  for await (const part of request) {
+    length += (part as Buffer).length
+    if (length > maxBody) throw new HttpError(413, `a request has at most ${maxBody} bytes`)
+    parts.push(part as Buffer)
+  }
+  return Buffer.concat(parts).toString('utf8')
+}
+

@@ -1,0 +1,114 @@
+import { Block, type Identifier, Transaction } from '@quorate/core/bitcoin-rules'
+import type { BlockEntry } from '@quorate/core/protocols/nakamoto'
+import type { RegtestNode } from '../node/regtest-node.ts'
+import { isSegwitVotedIn } from '../node/segwit-activation.ts'
+import {
+  type ChainRequest,
+  type Item,
+  itemType,
+  maxHeaders,
+  type Version,
+  type WireMessage,
+} from './wire-message.ts'
+
+/** The most blocks that the answer to `getblocks` names. */
+const maxNamedBlocks = 500
+/** These peers ask for witnesses before segwit is voted in, and ban whoever sends them. */
+const countsVotes = /^\/bcoin:v?1\.0\./
+
+/** Answers what one peer asks about the chain and the pool. It changes neither. */
+export class ChainServer {
+  readonly #node: RegtestNode
+  readonly #countsVotes: boolean
+  /** The last block of a full answer to `getblocks`. When the peer asks for it, it is told that there is more. */
+  #lastNamed: Identifier | undefined
+
+  constructor(node: RegtestNode, { agent }: Version) {
+    this.#node = node
+    this.#countsVotes = countsVotes.test(agent)
+  }
+
+  headers(request: ChainRequest): WireMessage {
+    const entries =
+      request.locator.length > 0
+        ? this.#following(request, maxHeaders)
+        : [this.#node.machine.entryOf(request.stop)]
+    return { kind: 'headers', headers: entries.flatMap((entry) => entry?.header ?? []) }
+  }
+
+  blockNames(request: ChainRequest): WireMessage {
+    const entries = this.#following(request, maxNamedBlocks).filter(({ id }) => id !== request.stop)
+    if (entries.length === maxNamedBlocks) this.#lastNamed = entries.at(-1)?.id
+    return blockInventory(entries)
+  }
+
+  *data(items: readonly Item[]): Generator<WireMessage> {
+    const missing: Item[] = []
+    for (const item of items) {
+      const found = this.#find(item)
+      if (found === undefined) missing.push(item)
+      else yield found
+      if (item.id !== this.#lastNamed) continue
+      this.#lastNamed = undefined
+      yield blockInventory([this.#node.tip])
+    }
+    if (missing.length > 0) yield { kind: 'notfound', items: missing }
+  }
+
+  #following({ locator, stop }: ChainRequest, most: number): BlockEntry[] {
+    const { machine } = this.#node
+    const known = locator.flatMap((id) => machine.entryOf(id) ?? [])
+    const common = known.find((entry) => machine.isActive(entry))?.height ?? 0
+    const entries: BlockEntry[] = []
+    while (entries.length < most && entries.at(-1)?.id !== stop) {
+      const next = this.#node.blockAt(common + 1 + entries.length)
+      if (next === undefined) break
+      entries.push(next)
+    }
+    return entries
+  }
+
+  #find({ type, id }: Item): WireMessage | undefined {
+    const { machine } = this.#node
+    const wantsWitness = (type & itemType.witness) !== 0
+    const named = type & ~itemType.witness
+    if (named === itemType.transaction) {
+      const whole = machine.pool.get(id)?.transaction
+      return whole && { kind: 'tx', transaction: wantsWitness ? whole : strippedTransaction(whole) }
+    }
+    const entry =
+      named === itemType.block && !machine.marks.has(id) ? machine.entryOf(id) : undefined
+    const whole = entry && machine.bodyOf(entry)
+    if (entry === undefined || whole === undefined) return undefined
+    const takesWitness = !this.#countsVotes || isSegwitVotedIn(entry.parent ?? entry)
+    return { kind: 'block', block: wantsWitness && takesWitness ? whole : strippedBlock(whole) }
+  }
+}
+
+export function blockInventory(entries: readonly BlockEntry[]): WireMessage {
+  return { kind: 'inv', items: entries.map(({ id }) => ({ type: itemType.block, id })) }
+}
+
+const strippedTransaction = madeOnce(
+  ({ version, inputs, outputs, lockTime }: Transaction) =>
+    new Transaction({
+      version,
+      inputs: inputs.map((input) => ({ ...input, witness: [] })),
+      outputs,
+      lockTime,
+    }),
+)
+
+const strippedBlock = madeOnce(
+  ({ header, transactions }: Block) => new Block(header, transactions.map(strippedTransaction)),
+)
+
+/** A peer that asks for the same block 50,000 times must not get the node to hold as many copies. */
+function madeOnce<T extends object>(make: (whole: T) => T): (whole: T) => T {
+  const made = new WeakMap<T, T>()
+  return (whole) => {
+    const copy = made.get(whole) ?? make(whole)
+    made.set(whole, copy)
+    return copy
+  }
+}

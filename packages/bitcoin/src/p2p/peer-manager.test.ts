@@ -1,0 +1,155 @@
+import { connect } from 'node:net'
+import { Block, nullIdentifier } from '@quorate/core/bitcoin-rules'
+import { DecodeError } from '@quorate/core/model'
+import { describe, expect, test } from 'vitest'
+import { RegtestNode } from '../node/regtest-node.ts'
+import { coin, eventually, someone, start } from '../testing/started.ts'
+import { encodeFrame, FrameReader } from './frames.ts'
+import { peerAddressOf } from './peer-manager.ts'
+import { decodeMessage, encodeMessage, itemType, type WireMessage } from './wire-message.ts'
+
+import fc from 'fast-check'
+
+const miner = new RegtestNode({ seed: 'a peer', time: 1_767_225_600 })
+miner.start()
+const [block, otherBlock] = [miner.makeBlock({}), miner.makeBlock({})]
+const nonce = new Uint8Array(8)
+const genesis = { type: itemType.block, id: miner.tip.id }
+const greeting: WireMessage[] = [
+  {
+    kind: 'version',
+    protocol: 70_016,
+    services: 9,
+    timeSeconds: 1,
+    nonce,
+    agent: '/test/',
+    height: 0,
+    relay: true,
+  },
+  { kind: 'verack' },
+]
+const samples: WireMessage[] = [
+  ...greeting,
+  { kind: 'ping', nonce },
+  { kind: 'inv', items: [genesis] },
+  { kind: 'getdata', items: [genesis] },
+  { kind: 'getheaders', locator: [block.id], stop: nullIdentifier },
+  { kind: 'headers', headers: [block.header] },
+  { kind: 'block', block },
+  ...block.transactions.map((transaction) => ({ kind: 'tx', transaction }) as const),
+]
+
+const bytesOf = (messages: readonly WireMessage[]) =>
+  Buffer.concat(messages.map(encodeMessage).map(encodeFrame))
+const greeted = (bytes: Uint8Array) => Buffer.concat([bytesOf(greeting), bytes])
+const pingWith = (place: number, byte: number) =>
+  bytesOf([{ kind: 'ping', nonce }]).with(place, byte)
+const request = (count: number): WireMessage => ({
+  kind: 'getdata',
+  items: Array(count).fill(genesis),
+})
+
+describe('frames', () => {
+  test('are read again wherever the stream is cut', () => {
+    const stream = bytesOf(samples)
+    fc.assert(
+      fc.property(fc.integer({ min: 1, max: 200 }), (size) => {
+        const reader = new FrameReader()
+        const chunks = Array.from({ length: Math.ceil(stream.length / size) }, (_, i) =>
+          stream.subarray(i * size, (i + 1) * size),
+        )
+        expect(chunks.flatMap((chunk) => [...reader.read(chunk)]).map(decodeMessage)).toEqual(
+          samples,
+        )
+      }),
+    )
+  })
+
+  test('with a changed or cut payload are decoded or refused, and nothing else', () => {
+    fc.assert(
+      fc.property(
+        fc.constantFrom(...samples),
+        fc.nat(),
+        fc.nat(255),
+        fc.nat(400),
+        (message, place, byte, end) => {
+          const { command, payload } = encodeMessage(message)
+          payload[place % payload.length] = byte
+          try {
+            return decodeMessage({ command, payload: payload.subarray(0, end) })?.kind === command
+          } catch (error) {
+            return error instanceof DecodeError
+          }
+        },
+      ),
+      { numRuns: 1_000 },
+    )
+  })
+})
+
+test.for([
+  ['no frame of regtest', () => pingWith(0, 0xf9)],
+  ['ping before version', () => pingWith(0, 0xfa)],
+  ['command is not text', () => greeted(pingWith(12, 1))],
+  ['a frame of 4278190088 bytes', () => greeted(pingWith(19, 255))],
+  ['wrong checksum', () => greeted(pingWith(30, 1))],
+  ['end too early', () => greeted(encodeFrame({ command: 'block', payload: nonce }))],
+  ['a list of 50001 items', () => greeted(bytesOf([request(50_001)]))],
+  [
+    'breaks the rules',
+    () =>
+      greeted(
+        bytesOf([{ kind: 'block', block: new Block(block.header, otherBlock.transactions) }]),
+      ),
+  ],
+  ['does not read', () => greeted(Buffer.concat(Array(300).fill(bytesOf([request(1_000)]))))],
+] as const)('a peer loses its connection, and nobody else does: %s', async ([reason, bytes]) => {
+  const lines: string[] = []
+  const regtest = await start({ seed: 1, log: (line) => lines.push(line) })
+  const friend = await start({ seed: 2, connect: [regtest.peerAddress] })
+  const socket = connect(regtest.peerPort, '127.0.0.1').on('error', () => {})
+  socket.write(bytes())
+  await eventually(() => lines.filter((line) => line.includes('gone'))).toEqual([
+    expect.stringContaining(reason),
+  ])
+  socket.destroy()
+  friend.node.submitBlock(block)
+  await eventually(() => regtest.node.tip.id).toBe(block.id)
+})
+
+test('a payment crosses two connections, although its coins were mined in the same moment', async () => {
+  const middle = await start()
+  const options = { connect: [middle.peerAddress] }
+  const [payer, payee] = [
+    await start({ ...options, seed: 2 }),
+    await start({ ...options, seed: 3 }),
+  ]
+  await eventually(() => middle.rpc('getconnectioncount')).toBe(2)
+  await payer.faucet(someone, coin)
+  await eventually(() => payee.balance(someone)).toBe(coin)
+})
+
+test('JSON-RPC connects nodes, cuts them apart and heals them', async () => {
+  const [one, other] = [await start({ seed: 1 }), await start({ seed: 2 })]
+  await one.rpc('addnode', other.peerAddress, 'add')
+  await expect(one.rpc('addnode', other.peerAddress, 'add')).rejects.toMatchObject({ code: -23 })
+  await eventually(() => one.rpc('getpeerinfo')).toMatchObject([
+    { addr: other.peerAddress, inbound: false },
+  ])
+  await one.rpc('setnetworkactive', false)
+  await one.mine(2)
+  await other.mine(3)
+  await eventually(() => other.rpc('getconnectioncount')).toBe(0)
+  expect(one.height).toBe(2)
+  await one.rpc('setnetworkactive', true)
+  await eventually(() => one.node.tip.id).toBe(other.node.tip.id)
+  await one.rpc('disconnectnode', other.peerAddress)
+  expect(await one.rpc('getconnectioncount')).toBe(0)
+  expect(
+    (await one.rpc<{ totalbytesrecv: number }>('getnettotals')).totalbytesrecv,
+  ).toBeGreaterThan(3 * block.size)
+})
+
+test.for(['', '18444', 'a:0', 'a:65536', 'http://a:1', 'a b:1'])('%j is not an address', (text) => {
+  expect(() => peerAddressOf(text)).toThrow('write HOST:PORT')
+})

@@ -1,0 +1,222 @@
+import { randomBytes } from 'node:crypto'
+import { once } from 'node:events'
+import { type AddressInfo, connect, createServer, type Socket } from 'node:net'
+import { setTimeout as sleep } from 'node:timers/promises'
+import { identity } from '../identity.ts'
+import { type RegtestNode } from '../node/regtest-node.ts'
+import { WireConnection } from './wire-connection.ts'
+import { nonceBytes, type Version } from './wire-message.ts'
+import { WirePeer } from './wire-peer.ts'
+
+
+const maxInbound = 100
+const redialMs = 1_000
+
+type Traffic = Pick<Socket, 'bytesRead' | 'bytesWritten'>
+
+export interface Peer {
+  readonly id: number
+  readonly address: string
+  readonly inbound: boolean
+  readonly sinceSeconds: number
+  readonly connection: WireConnection
+}
+
+/**
+ * The port for other nodes, bound to this machine, and the connections that this node makes. It dials only
+ * the addresses that it is given. Nobody is banned: all peers of a test share one address.
+ */
+export class PeerDoor {
+  readonly #node: RegtestNode
+  readonly #log: (line: string) => void
+  readonly #server = createServer()
+  readonly #nonce = randomBytes(nonceBytes)
+  readonly #peers = new Set<Peer>()
+  /** The addresses that are dialled again whenever their connection ends. */
+  readonly #added = new Map<string, AbortController>()
+  /** Of the connections that are over. */
+  #pastTraffic: Traffic = { bytesRead: 0, bytesWritten: 0 }
+  #nextId = 0
+  #isActive = true
+
+  /** @param log hears who comes, who goes, and why */
+  constructor(node: RegtestNode, log: (line: string) => void = () => {}) {
+    this.#node = node
+    this.#log = log
+    this.#server.maxConnections = maxInbound
+    this.#server.on('connection', (socket) => void this.#accept(socket))
+  }
+
+  /**
+   * @param port 0 stands for a free one
+   * @throws the system's error if the port is taken
+   */
+  async listen(port: number): Promise<void> {
+    await once(this.#server.listen({ host: '127.0.0.1', port }), 'listening')
+  }
+
+  get port(): number {
+    return (this.#server.address() as AddressInfo).port
+  }
+
+  /** The peers that have finished the handshake. */
+  get all(): (Peer & { readonly version: Version })[] {
+    return [...this.#peers].flatMap((peer) => {
+      const { version, socket } = peer.connection
+      return version === undefined || socket.destroyed ? [] : [{ ...peer, version }]
+    })
+  }
+
+  /** Since the start. */
+  get traffic(): Traffic {
+    return Array.from(this.#peers, ({ connection }) => connection.socket).reduce(
+      together,
+      this.#pastTraffic,
+    )
+  }
+
+  get added(): string[] {
+    return [...this.#added.keys()]
+  }
+
+  /** While it is false, the node has no connections. */
+  get isActive(): boolean {
+    return this.#isActive
+  }
+
+  set isActive(isActive: boolean) {
+    this.#isActive = isActive
+    if (!isActive) this.disconnect(() => true)
+  }
+
+  /**
+   * Keeps a connection to this address from now on.
+   * @returns false if it was added before
+   * @throws RangeError if it is no address
+   */
+  add(address: string): boolean {
+    peerAddressOf(address)
+    if (this.#added.has(address)) return false
+    const wish = new AbortController()
+    this.#added.set(address, wish)
+    void this.#keepDialling(address, wish.signal)
+    return true
+  }
+
+  /** Stops dialling an address. A connection that is open stays so. @returns false if it was not added */
+  remove(address: string): boolean {
+    this.#added.get(address)?.abort()
+    return this.#added.delete(address)
+  }
+
+  /**
+   * Connects once, unless there is a connection to this address.
+   * @returns undefined while the network is switched off
+   * @throws RangeError if it is no address
+   */
+  dial(address: string): WireConnection | undefined {
+    const target = peerAddressOf(address)
+    if (!this.#isActive) return undefined
+    const open = [...this.#peers].find(
+      (peer) => peer.address === address && !peer.connection.socket.destroyed,
+    )
+    return open?.connection ?? this.#serve(connect(target), address, false)
+  }
+
+  /** @returns whether there was such a peer */
+  disconnect(isMeant: (peer: Peer) => boolean): boolean {
+    const meant = [...this.#peers].filter(isMeant)
+    for (const { connection } of meant) connection.close('this node closed the connection')
+    return meant.length > 0
+  }
+
+  async close(): Promise<void> {
+    for (const address of this.added) this.remove(address)
+    this.isActive = false
+    await once(this.#server.close(), 'close')
+    await Promise.all([...this.#peers].map(({ connection }) => connection.closed))
+  }
+
+  async #accept(socket: Socket): Promise<void> {
+    if (!this.#isActive) return void socket.destroy()
+    const address = `${socket.remoteAddress}:${socket.remotePort}`
+    const reason = await this.#serve(socket, address, true).closed
+    this.#log(`peer ${address} is gone: ${reason}`)
+  }
+
+  async #keepDialling(address: string, signal: AbortSignal): Promise<void> {
+    let lastReason: string | undefined
+    while (!signal.aborted) {
+      const reason = await this.dial(address)?.closed
+      if (reason !== undefined && reason !== lastReason && !signal.aborted) {
+        this.#log(`peer ${address} is not connected: ${reason}; trying again every second`)
+      }
+      lastReason = reason
+      await sleep(redialMs, undefined, { ref: false })
+    }
+  }
+
+  #serve(socket: Socket, address: string, inbound: boolean): WireConnection {
+    const connection: WireConnection = new WireConnection(socket, this.#version, (theirs) => {
+      this.#log(`peer ${address} is connected: ${theirs.agent} at height ${theirs.height}`)
+      return new WirePeer(this.#node, connection, theirs)
+    })
+    const peer = {
+      id: this.#nextId,
+      address,
+      inbound,
+      sinceSeconds: this.#node.clock.seconds,
+      connection,
+    }
+    this.#nextId += 1
+    this.#peers.add(peer)
+    socket.on('close', () => {
+      this.#peers.delete(peer)
+      this.#pastTraffic = together(this.#pastTraffic, socket)
+    })
+    return connection
+  }
+
+  get #version(): Version {
+    const { protocolVersion: protocol, services, agent } = identity
+    const { clock, tip } = this.#node
+    return {
+      kind: 'version',
+      protocol,
+      services,
+      agent,
+      timeSeconds: clock.seconds,
+      nonce: this.#nonce,
+      height: tip.height,
+      relay: true,
+    }
+  }
+}
+
+function together(one: Traffic, other: Traffic): Traffic {
+  return {
+    bytesRead: one.bytesRead + other.bytesRead,
+    bytesWritten: one.bytesWritten + other.bytesWritten,
+  }
+}
+
+/** Bitcoin Core's port for peers on regtest. */
+const defaultPeerPort = 18_444
+
+/**
+ * Reads `HOST:PORT`, `[IPV6]:PORT` or `HOST`.
+ * @throws RangeError
+ */
+export function peerAddressOf(text: string): { readonly host: string; readonly port: number } {
+  const [, name, bracketed, digits] =
+    /^(?:([\w.-]+)|\[([\da-f:.]+)\])(?::(\d+))?$/i.exec(text) ?? []
+  const host = name ?? bracketed
+  const port = Number(digits ?? defaultPeerPort)
+  // A lone number is a port without its host, though the system would read it as an address.
+  if (host !== undefined && !/^\d+$/.test(host) && port >= 1 && port <= 65_535)
+    return { host, port }
+  throw new RangeError(
+    `${JSON.stringify(text)} is not the address of a peer: write HOST:PORT, such as 127.0.0.1:${defaultPeerPort}`,
+  )
+}
+

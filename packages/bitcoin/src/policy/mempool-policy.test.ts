@@ -1,0 +1,131 @@
+import { Transaction, type TransactionInput } from '@quorate/core/bitcoin-rules'
+import {
+  hash160,
+  op,
+  payToPublicKeyHash,
+  payToScriptHash,
+  payToWitnessProgram,
+  pushOf,
+} from '@quorate/core/bitcoin-rules/script'
+import { describe, expect, test } from 'vitest'
+import { isDust } from './fees.ts'
+import { refuseSpending } from './mempool-policy.ts'
+import { checkStandardTransaction } from './standard-transaction.ts'
+
+const hash = new Uint8Array(20).fill(7)
+const keyHash = payToWitnessProgram({ version: 0, program: hash })
+const scriptHash = payToWitnessProgram({ version: 0, program: new Uint8Array(32) })
+const taproot = payToWitnessProgram({ version: 1, program: new Uint8Array(32) })
+const anchor = payToWitnessProgram({ version: 1, program: Uint8Array.of(0x4e, 0x73) })
+
+interface Changes {
+  readonly version?: number
+  readonly input?: Partial<TransactionInput>
+  readonly scripts?: readonly Uint8Array[]
+  readonly value?: number
+}
+
+/** A payment that the pool takes, but for the changes. */
+function payment({
+  version = 2,
+  input,
+  scripts = [keyHash],
+  value = 10_000,
+}: Changes): Transaction {
+  const usual: TransactionInput = {
+    previousId: 'ab'.repeat(32),
+    previousIndex: 0,
+    unlockingScript: new Uint8Array(0),
+    sequence: 0xffff_fffd,
+    witness: [],
+  }
+  const outputs = scripts.map((lockingScript) => ({ value, lockingScript }))
+  return new Transaction({ version, inputs: [{ ...usual, ...input }], outputs, lockTime: 0 })
+}
+
+describe('the form of a transaction', () => {
+  test.each([
+    ['version', { version: 0 }],
+    ['version', { version: 4 }],
+    ['tx-size', { input: { witness: [new Uint8Array(400_000)] } }],
+    ['scriptsig-size', { input: { unlockingScript: new Uint8Array(1_651) } }],
+    ['scriptsig-not-pushonly', { input: { unlockingScript: Uint8Array.of(op.NOP) } }],
+    ['scriptpubkey', { scripts: [Uint8Array.of(op[1])] }],
+    ['scriptpubkey', { scripts: [payToWitnessProgram({ version: 0, program: hash.subarray(1) })] }],
+    ['dust', { scripts: [keyHash, keyHash], value: 293 }],
+    ['tx-size-small', { scripts: [Uint8Array.of(op.RETURN)] }],
+  ] satisfies [string, Changes][])('%s: %o', (reason, changes) => {
+    expect(checkStandardTransaction(payment(changes))?.core).toBe(reason)
+  })
+
+  test.each([
+    ['a usual payment', {}],
+    ['version 3', { version: 3 }],
+    ['one output of dust', { value: 0 }],
+    [
+      'much data',
+      { scripts: [Buffer.concat([Uint8Array.of(op.RETURN), pushOf(new Uint8Array(60_000))])] },
+    ],
+    [
+      'a witness program of the future',
+      { scripts: [payToWitnessProgram({ version: 9, program: hash })] },
+    ],
+  ] satisfies [string, Changes][])('%s is taken', (_, changes) => {
+    expect(checkStandardTransaction(payment(changes))).toBeUndefined()
+  })
+})
+
+describe('dust', () => {
+  // The limits that wallets have built in.
+  test.each([
+    ['P2PKH', payToPublicKeyHash(hash), 546],
+    ['P2SH', payToScriptHash(hash), 540],
+    ['P2WPKH', keyHash, 294],
+    ['P2WSH', scriptHash, 330],
+    ['P2TR', taproot, 330],
+    ['an anchor', anchor, 240],
+    ['data', Uint8Array.of(op.RETURN), 0],
+  ])('%s: less than %s satoshis', (_, lockingScript, least) => {
+    expect(isDust({ value: least, lockingScript })).toBe(false)
+    if (least > 0) expect(isDust({ value: least - 1, lockingScript })).toBe(true)
+  })
+})
+
+describe('how coins are spent', () => {
+  const refuse = (lockingScript: Uint8Array, changes: Changes, fee = 10_000) =>
+    refuseSpending(payment(changes), [{ value: 20_000, lockingScript }], fee)?.core
+
+  test('too low a fee, to the satoshi', () => {
+    // 82 virtual bytes without a witness: 8.2 satoshis, rounded up.
+    expect(refuse(keyHash, {}, 8)).toBe('min relay fee not met')
+    expect(refuse(keyHash, {}, 9)).toBeUndefined()
+  })
+
+  test('dust is taken only where no fee is paid, and no fee is too low a fee', () => {
+    expect(refuse(keyHash, { value: 100 })).toBe('dust')
+    expect(refuse(keyHash, { value: 100 }, 0)).toBe('min relay fee not met')
+  })
+
+  const manyChecks = new Uint8Array(16).fill(op.CHECKSIG)
+  test.each([
+    ['bad-txns-nonstandard-inputs', Uint8Array.of(op[1]), {}],
+    ['bad-txns-nonstandard-inputs', payToWitnessProgram({ version: 2, program: hash }), {}],
+    [
+      'bad-txns-nonstandard-inputs',
+      payToScriptHash(hash160(manyChecks)),
+      { input: { unlockingScript: pushOf(manyChecks) } },
+    ],
+    ['bad-witness-nonstandard', payToPublicKeyHash(hash), { input: { witness: [hash] } }],
+    ['bad-witness-nonstandard', anchor, { input: { witness: [hash] } }],
+    ['bad-witness-nonstandard', scriptHash, { input: { witness: [new Uint8Array(81), hash] } }],
+    ['bad-witness-nonstandard', scriptHash, { input: { witness: [new Uint8Array(3_601)] } }],
+    ['bad-witness-nonstandard', taproot, { input: { witness: [hash, Uint8Array.of(0x50)] } }],
+    [
+      'bad-witness-nonstandard',
+      taproot,
+      { input: { witness: [new Uint8Array(81), hash, new Uint8Array(33).fill(0xc0)] } },
+    ],
+  ] satisfies [string, Uint8Array, Changes][])('%s: %o %o', (reason, lockingScript, changes) => {
+    expect(refuse(lockingScript, changes)).toBe(reason)
+  })
+})

@@ -1,0 +1,34 @@
+import type { Wallet } from '../wallet/wallet.ts'
+import type { Wallets } from '../wallet/wallets.ts'
+import { RpcError } from '../rpc-error.ts'
+
+const prefix = '/wallet/'
+
+/**
+ * The wallet that a request is for. Its path may name one. Otherwise there is only one to choose from, or
+ * none yet: then the wallet without a name is made, which Bitcoin Core leaves to its user.
+ * @throws RpcError
+ */
+export function chosenWallet(wallets: Wallets, path: string): Wallet {
+  if (path.startsWith(prefix) && (path !== prefix || wallets.all.length > 0))
+    return loadedWallet(wallets, decodeURIComponent(path.slice(prefix.length)))
+  if (wallets.all.length === 0) return wallets.create('', 'seeded')
+  const [only, ...others] = wallets.loaded
+  if (only === undefined)
+    throw new RpcError(
+      'walletNotFound',
+      'No wallet is loaded. Load a wallet using loadwallet or create a new one with createwallet.',
+    )
+  if (others.length === 0) return only
+  throw new RpcError(
+    'walletNotSpecified',
+    'Multiple wallets are loaded. Please select which wallet to use by requesting the RPC through the /wallet/<walletname> URI path.',
+  )
+}
+
+/** @throws RpcError */
+export function loadedWallet(wallets: Wallets, name: string): Wallet {
+  const wallet = wallets.named(name)
+  if (wallet !== undefined && wallets.loaded.has(wallet)) return wallet
+  throw new RpcError('walletNotFound', 'Requested wallet does not exist or is not loaded')
+}

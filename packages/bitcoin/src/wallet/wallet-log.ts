@@ -1,0 +1,37 @@
+import { appendFileSync, existsSync, readFileSync, truncateSync } from 'node:fs'
+import type { KeyRecord } from './wallet-keys.ts'
+
+type Line = KeyRecord & { readonly wallet: string }
+
+/** The records of all wallets: a file with one line for each. */
+export class KeyBook {
+  readonly #path: string
+  /** What the file had at the start, by the names of the wallets. */
+  readonly wallets = new Map<string, KeyRecord[]>()
+
+  constructor(path: string) {
+    this.#path = path
+    const text = existsSync(path) ? readFileSync(path, 'utf8') : ''
+    // A line without an end was being written when the process was killed.
+    const whole = text.slice(0, text.lastIndexOf('\n') + 1)
+    if (whole !== text) truncateSync(path, Buffer.byteLength(whole))
+    for (const [i, line] of whole.split('\n').slice(0, -1).entries()) {
+      const { wallet, ...record } = parsed(line, `line ${i + 1} of ${path}`)
+      const records = this.wallets.get(wallet) ?? []
+      records.push(record)
+      this.wallets.set(wallet, records)
+    }
+  }
+
+  add(wallet: string, record: KeyRecord): void {
+    appendFileSync(this.#path, `${JSON.stringify({ wallet, ...record })}\n`, { mode: 0o600 })
+  }
+}
+
+function parsed(line: string, place: string): Line {
+  try {
+    return JSON.parse(line) as Line
+  } catch {
+    throw new RangeError(`${place} is damaged`)
+  }
+}

@@ -1,0 +1,100 @@
+import { styleText } from 'node:util'
+import { type BrokenRule, type ChainReport } from '@quorate/bitcoin/verify'
+import { satoshisPerCoin } from '@quorate/core/bitcoin-rules'
+import { counted, rounded, whole } from '@quorate/core/experiments'
+import { labelled } from '../output/text-layout.ts'
+import { styledAs } from '../output/verdict-style.ts'
+import type { Ended } from '../process/until-interrupted.ts'
+
+
+/** What `quorate bitcoin verify` has to tell. */
+export interface Verified extends Ended {
+  readonly file: string
+  readonly report: ChainReport
+}
+
+const labelWidth = 12
+/** What takes less time tells nothing of the speed. */
+const minSeconds = 0.2
+
+/** What was verified, for a person to read: the verdict first, then the figures. */
+export function verifyText({ file, report, ...ended }: Verified, columns: number): string {
+  const { broken, verified } = report
+  const row = (label: string, text: string) => labelled(`  ${label}`, labelWidth, text, columns)
+  const heading = labelled(file, file.length + 2, contentOf(report), columns)
+  return `${[
+    styleText('bold', file) + heading.slice(file.length),
+    broken === undefined ? goodNews(report, ended.interrupted) : badNews(broken),
+    ...(broken === undefined
+      ? []
+      : [row('why', broken.message), row('rule', broken.states), row('in Core', broken.core)]),
+    ...(verified > 0 ? [row('up to', tipOf(report))] : []),
+    ...moneyRows(report).map((text) => row('money', text)),
+    ...(report.others > 0 ? [row('beside it', othersOf(report))] : []),
+    ...(ended.wallSeconds < minSeconds
+      ? []
+      : [row('speed', `${rounded(verified / ended.wallSeconds)} ${report.kind} a second`)]),
+  ].join('\n')}\n`
+}
+
+function contentOf({ chain, kind, from, total }: ChainReport): string {
+  const what = counted(total, kind === 'headers' ? 'header' : 'block')
+  const heights =
+    total === 1 ? `height ${whole(from)}` : `heights ${whole(from)} to ${whole(from + total - 1)}`
+  return `${what} of ${chain.name}, ${heights}`
+}
+
+function goodNews({ verified, total }: ChainReport, interrupted: boolean): string {
+  if (!interrupted) return styledAs('held', '✓ every rule holds')
+  return `${styledAs('inconclusive', '… interrupted')}: every rule holds for the first ${whole(verified)} of ${whole(total)}`
+}
+
+function badNews({ height, rule }: BrokenRule): string {
+  const where = height === undefined ? 'a block' : `block ${whole(height)}`
+  return `${styledAs('violated', '× broken')}: ${where} breaks the rule ${rule}`
+}
+
+function tipOf({ from, verified, tip }: ChainReport): string {
+  return `block ${whole(from + verified - 1)}, ${tip}`
+}
+
+function moneyRows({ money, transactions, scriptsRun }: ChainReport): string[] {
+  if (money === undefined) return []
+  const coins = money.satoshis / satoshisPerCoin
+  const scripts = scriptsRun ? ', every script run' : ', scripts not run (--scripts)'
+  return [
+    `${whole(coins)} BTC in ${counted(money.coins, 'coin')} after ${counted(transactions, 'transaction')}${scripts}`,
+  ]
+}
+
+function othersOf({ others }: ChainReport): string {
+  return `${counted(others, 'block')} of other branches or files, each checked by itself`
+}
+
+
+/** What `--json` prints. Work is a text, since it does not fit in the numbers of most JSON parsers. */
+export function verifyDocument({ file, report, wallSeconds, interrupted }: Verified) {
+  const { chain, kind, from, total, verified, tip, work, money, broken } = report
+  return {
+    schema: 'quorate.bitcoin-verify/1',
+    file,
+    network: chain.name,
+    verdict: broken !== undefined ? 'violated' : interrupted ? 'inconclusive' : 'held',
+    kind,
+    from,
+    total,
+    verified,
+    ...(verified > 0 && { tip: { height: from + verified - 1, id: tip } }),
+    work: String(work),
+    ...(kind === 'blocks' && {
+      transactions: report.transactions,
+      others: report.others,
+      scriptsRun: report.scriptsRun,
+    }),
+    ...money,
+    seconds: wallSeconds,
+    perSecond: Math.round(verified / wallSeconds),
+    broken,
+  }
+}
+

@@ -1,0 +1,27 @@
+import fc from 'fast-check'
+import { expect, test } from 'vitest'
+import { Conditions } from './execution.ts'
+
+
+test('conditions answer as a list of them would', () => {
+  const step = fc.constantFrom('enter taken', 'enter skipped', 'turn', 'leave')
+  fc.assert(
+    fc.property(fc.array(step, { maxLength: 60 }), (steps) => {
+      const conditions = new Conditions()
+      const list: boolean[] = []
+      for (const each of steps) {
+        if (each.startsWith('enter')) {
+          conditions.enter(each === 'enter taken')
+          list.push(each === 'enter taken')
+        } else if (list.length > 0) {
+          const last = list.pop()
+          if (each === 'turn') list.push(!last)
+          if (each === 'turn') conditions.turn()
+          else conditions.leave()
+        }
+        expect(conditions.allTaken).toBe(list.every(Boolean))
+        expect(conditions.depth).toBe(list.length)
+      }
+    }),
+  )
+})

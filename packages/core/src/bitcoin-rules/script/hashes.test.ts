@@ -1,0 +1,16 @@
+import { createHash } from 'node:crypto'
+import { expect, test } from 'vitest'
+import { ripemd160, sha1 } from './hashes.ts'
+
+import fc from 'fast-check'
+
+test.each([
+  ['sha1', sha1],
+  ['ripemd160', ripemd160],
+] as const)('%s gives the digests of node:crypto', (name, hash) => {
+  fc.assert(
+    fc.property(fc.uint8Array({ maxLength: 200 }), (bytes) => {
+      expect(Buffer.from(hash(bytes))).toEqual(createHash(name).update(bytes).digest())
+    }),
+  )
+})

@@ -1,0 +1,85 @@
+import type { Transaction, TransactionOutput } from '../transaction.ts'
+import { instructionsOf, isPushOnly } from './instructions.ts'
+import { isPayToScriptHash, type WitnessProgram, witnessProgramOf } from './script-pubkey.ts'
+import { op } from './opcodes.ts'
+import type { ScriptFlags } from './script-flags.ts'
+
+/**
+ * How many signature checks scripts may ask for, which a block may have only so many of. They are
+ * counted without running a script, so a check counts even where it would be skipped.
+ */
+
+/** What a multisignature counts for where the number of its keys is not read: the most there can be. */
+const maxKeys = 20
+/** An operation outside a witness costs as much as four inside (BIP141). */
+const legacyCost = 4
+/** What the signature operations of a block may cost. */
+export const maxSignatureCost = 80_000
+
+/**
+ * How many signature checks a script names.
+ * @param readsKeys whether OP_3 before a multisignature makes it count for three, not for twenty
+ */
+export function countSignatureOperations(script: Uint8Array, readsKeys = false): number {
+  let count = 0
+  let previous = 0
+  for (const { opcode } of instructionsOf(script)) {
+    if (opcode === op.CHECKSIG || opcode === op.CHECKSIGVERIFY) count += 1
+    if (opcode === op.CHECKMULTISIG || opcode === op.CHECKMULTISIGVERIFY) {
+      count += readsKeys && isSmallNumber(previous) ? previous - op[1] + 1 : maxKeys
+    }
+    previous = opcode
+  }
+  return count
+}
+
+/**
+ * What all signature operations of a transaction cost, those of redeem scripts and witnesses included
+ * (GetTransactionSigOpCost of Bitcoin Core). Tapscripts pay for theirs by their own size.
+ * @param spentOutputs the coins in the order of the inputs; none for a coinbase
+ */
+export function signatureCostOf(
+  transaction: Transaction,
+  spentOutputs: readonly TransactionOutput[],
+  flags: ScriptFlags,
+): number {
+  let cost = transaction.signatureOperations * legacyCost
+  for (const [i, { lockingScript }] of spentOutputs.entries()) {
+    const input = transaction.inputs[i]
+    if (input === undefined) continue
+    const redeemScript = flags.has('P2SH')
+      ? redeemScriptOf(lockingScript, input.unlockingScript)
+      : undefined
+    if (redeemScript !== undefined)
+      cost += countSignatureOperations(redeemScript, true) * legacyCost
+    const program = flags.has('WITNESS')
+      ? witnessProgramOf(redeemScript ?? lockingScript)
+      : undefined
+    if (program !== undefined) cost += countInWitness(program, input.witness)
+  }
+  return cost
+}
+
+/** The script behind a coin that is locked by a script's hash: the last push of the unlocking script. */
+export function redeemScriptOf(
+  lockingScript: Uint8Array,
+  unlockingScript: Uint8Array,
+): Uint8Array | undefined {
+  if (!isPayToScriptHash(lockingScript) || !isPushOnly(unlockingScript)) return undefined
+  let last = new Uint8Array(0)
+  for (const { data, end } of instructionsOf(unlockingScript)) {
+    last = unlockingScript.slice(data, end)
+  }
+  return last
+}
+
+function countInWitness({ version, program }: WitnessProgram, witness: readonly Uint8Array[]) {
+  if (version !== 0) return 0
+  if (program.length === 20) return 1
+  const script = witness.at(-1)
+  return program.length === 32 && script !== undefined ? countSignatureOperations(script, true) : 0
+}
+
+function isSmallNumber(opcode: number): boolean {
+  return opcode >= op[1] && opcode <= op[16]
+}
