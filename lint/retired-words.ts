@@ -36,7 +36,11 @@ const keptNames = new Set([
   'longestOrder',
   'longestTimeoutMs',
   'longestTimerSteps',
+  'lockingScript',
+  'maximumAmount',
+  'maximumCount',
   'maximumFaulty',
+  'unlockingScript',
   'usualSeconds',
 ])
 

@@ -3,8 +3,8 @@ import { Credentials } from './http/credentials.ts'
 import { RegtestNode } from './node/regtest-node.ts'
 import type { ChainLog } from './storage/chain-log.ts'
 import type { DataDirectory } from './storage/data-directory.ts'
-import { KeyBook } from './wallet/wallet-log.ts'
 import { keepOnDisk } from './storage/node-storage.ts'
+import { WalletLog } from './wallet/wallet-log.ts'
 import { Wallets } from './wallet/wallets.ts'
 
 /** How a test network begins. Whatever is left out is chosen so that many run side by side. */
@@ -69,7 +69,7 @@ async function partsIn(
     seed,
     time: time ?? (asked === undefined ? undefined : timeOfSeeds),
   })
-  const wallets = new Wallets(node, directory && new KeyBook(directory.keyBook))
+  const wallets = new Wallets(node, directory && new WalletLog(directory.walletLogPath))
   const log = directory && (await keepOnDisk(node, directory))
   node.start()
   return { node, wallets, credentials, directory, log }

@@ -1,6 +1,6 @@
-import { ElectrumDoor } from './electrum/electrum-server.ts'
+import { ElectrumServer } from './electrum/electrum-server.ts'
 import { explorerRoutes } from './explorer/explorer-routes.ts'
-import { HttpDoor } from './http/http-server.ts'
+import { HttpServer } from './http/http-server.ts'
 import { RegtestClientRoute } from './http/regtest-client-route.ts'
 import { RestRoute } from './http/rest-route.ts'
 import { RpcRoute } from './http/rpc-route.ts'
@@ -10,8 +10,8 @@ import { addressOf } from './keys/address.ts'
 import { InProcessLink } from './node/in-process-link.ts'
 import type { RegtestNode } from './node/regtest-node.ts'
 import { scriptHashOf } from './node/script-hash.ts'
+import { PeerManager } from './p2p/peer-manager.ts'
 import { type Parts, partsOf, type RegtestOptions } from './regtest-setup.ts'
-import { chosenWallet } from './rpc/wallet-selection.ts'
 import { scriptFrom, transactionFrom } from './rpc/argument-decoding.ts'
 import { JsonRpc } from './rpc/json-rpc.ts'
 import { jsonText } from './rpc/json-text.ts'
@@ -19,9 +19,9 @@ import { methods } from './rpc/methods/index.ts'
 import { generate } from './rpc/methods/mining.ts'
 import { sendTransaction } from './rpc/methods/transactions.ts'
 import type { RpcContext } from './rpc/rpc-context.ts'
+import { chosenWallet } from './rpc/wallet-selection.ts'
 import { Snapshots } from './snapshots.ts'
 import { Faucet } from './wallet/faucet.ts'
-import { PeerDoor } from './p2p/peer-manager.ts'
 
 export type { RegtestOptions }
 
@@ -39,13 +39,13 @@ export class Regtest {
   readonly #parts: Parts
   readonly #faucet: Faucet
   readonly #snapshots: Snapshots
-  readonly #peers: PeerDoor
+  readonly #peers: PeerManager
   readonly #links = new Map<Regtest, InProcessLink>()
   /** Resolves when the network has stopped, whoever asked for it: JSON-RPC's `stop` does so too. */
   readonly ended: Promise<void>
   #end: () => void = () => {}
-  #door: HttpDoor | undefined
-  #electrum: ElectrumDoor | undefined
+  #http: HttpServer | undefined
+  #electrum: ElectrumServer | undefined
   #stopped: Promise<void> | undefined
 
   /** @throws the system's error if the port is taken */
@@ -68,7 +68,7 @@ export class Regtest {
     this.password = credentials.password
     this.#faucet = new Faucet(wallets.hidden('faucet'))
     this.#snapshots = new Snapshots(node, log)
-    this.#peers = new PeerDoor(node, options.log)
+    this.#peers = new PeerManager(node, options.log)
     this.ended = new Promise((resolve) => {
       this.#end = resolve
     })
@@ -81,12 +81,12 @@ export class Regtest {
     connect = [],
   }: RegtestOptions): Promise<void> {
     const { node, credentials, directory } = this.#parts
-    this.#electrum = await ElectrumDoor.open(electrumPort, node)
+    this.#electrum = await ElectrumServer.open(electrumPort, node)
     await this.#peers.listen(peerPort)
     for (const address of connect) this.#peers.add(address)
     directory?.writeCookie(credentials.cookie)
     // Last, so that all ports are open once JSON-RPC answers.
-    this.#door = await HttpDoor.open(port, [
+    this.#http = await HttpServer.open(port, [
       ...explorerRoutes(node, this.#faucet),
       new RpcRoute(jsonRpc, credentials, (path) => this.#context(path)),
       new RestRoute(node, (method, parameters) =>
@@ -112,12 +112,12 @@ export class Regtest {
   // Addresses.
 
   get port(): number {
-    return (this.#door as HttpDoor).port
+    return (this.#http as HttpServer).port
   }
 
   /** Where wallets find the Electrum protocol, over TCP. */
   get electrumPort(): number {
-    return (this.#electrum as ElectrumDoor).port
+    return (this.#electrum as ElectrumServer).port
   }
 
   /** Where other nodes find Bitcoin's wire. */
@@ -148,7 +148,7 @@ export class Regtest {
 
   /** Where coins can go back to. */
   get faucetAddress(): string {
-    return addressOf(this.#faucet.lockingScript, 'regtest') as string
+    return addressOf(this.#faucet.scriptPubKey, 'regtest') as string
   }
 
   // What happens on the chain.
@@ -163,7 +163,7 @@ export class Regtest {
    * @returns the names of the blocks
    */
   async mine(count = 1, address?: string): Promise<string[]> {
-    const payTo = address === undefined ? this.#faucet.lockingScript : scriptFrom(address)
+    const payTo = address === undefined ? this.#faucet.scriptPubKey : scriptFrom(address)
     return await this.#settled(await generate(this.node, count, payTo))
   }
 
@@ -235,7 +235,7 @@ export class Regtest {
    */
   async reorg(depth: number, transactions: readonly string[] = []): Promise<void> {
     const first = transactions.map(transactionFrom)
-    this.node.reorganise(depth, this.#faucet.lockingScript, first)
+    this.node.reorganise(depth, this.#faucet.scriptPubKey, first)
     await this.node.settled()
   }
 
@@ -290,7 +290,7 @@ export class Regtest {
 
   async #close(): Promise<void> {
     for (const other of this.#links.keys()) this.cut(other)
-    await this.#door?.close()
+    await this.#http?.close()
     await this.#electrum?.close()
     await this.#peers.close()
     this.node.stop()

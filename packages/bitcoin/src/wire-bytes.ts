@@ -26,7 +26,7 @@ export function listBytes(items: readonly Uint8Array[]): Uint8Array {
 /** Eight to a byte, the lowest bit first. */
 export function bitBytes(bits: readonly boolean[]): Uint8Array {
   return Uint8Array.from({ length: Math.ceil(bits.length / 8) }, (_, i) =>
-    bits.slice(8 * i, 8 * i + 8).reduce((byte, bit, place) => byte | (Number(bit) << place), 0),
+    bits.slice(8 * i, 8 * i + 8).reduce((byte, bit, index) => byte | (Number(bit) << index), 0),
   )
 }
 

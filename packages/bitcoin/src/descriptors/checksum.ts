@@ -17,9 +17,9 @@ export function withChecksum(descriptor: string): string {
   let group = 0
   let count = 0
   for (const character of descriptor) {
-    const place = inputCharacters.indexOf(character)
-    take(place & 31)
-    group = group * 3 + (place >> 5)
+    const index = inputCharacters.indexOf(character)
+    take(index & 31)
+    group = group * 3 + (index >> 5)
     count += 1
     if (count === 3) {
       take(group)

@@ -3,7 +3,7 @@ import { fromHex, toHex } from '@quorate/core/model'
 import { scriptOfAddress } from '../keys/address.ts'
 import { pathText } from '../keys/extended-key.ts'
 import { inScriptHash, inWitnessScriptHash, outputScript } from '../keys/output-scripts.ts'
-import type { Knowledge } from '../keys/spending-conditions.ts'
+import type { SigningData } from '../keys/spending-conditions.ts'
 import { withChecksum } from './checksum.ts'
 import {
   type DerivedKey,
@@ -13,8 +13,8 @@ import {
 } from './key-expression.ts'
 
 /** One locking script, with all that its descriptor tells of it. */
-export interface DescribedScript extends Knowledge {
-  readonly lockingScript: Uint8Array
+export interface DescribedScript extends SigningData {
+  readonly scriptPubKey: Uint8Array
   readonly keys: readonly DerivedKey[]
   /** The descriptor of just this script, without a checksum. */
   readonly text: string
@@ -28,9 +28,9 @@ export interface Descriptor {
   at(index: number): DescribedScript
 }
 
-type Place = 'top' | 'sh' | 'wsh'
+type Context = 'top' | 'sh' | 'wsh'
 
-const allowed: { readonly [place in Place]: readonly string[] } = {
+const allowed: { readonly [context in Context]: readonly string[] } = {
   top: ['pk', 'pkh', 'multi', 'sortedmulti', 'wpkh', 'wsh', 'sh', 'tr', 'addr', 'raw'],
   sh: ['pk', 'pkh', 'multi', 'sortedmulti', 'wpkh', 'wsh'],
   wsh: ['pk', 'pkh', 'multi', 'sortedmulti'],
@@ -72,11 +72,11 @@ export function scriptsOf(descriptor: Descriptor, [first, last]: IndexRange): De
   return Array.from({ length }, (_, i) => descriptor.at(first + i))
 }
 
-function parse(text: string, place: Place): Descriptor {
+function parse(text: string, context: Context): Descriptor {
   const [, name = '', inner = ''] = /^(\w+)\((.*)\)$/.exec(text) ?? []
-  if (!allowed[place].includes(name)) {
-    const where = place === 'top' ? 'a descriptor' : `what is within ${place}()`
-    throw new DescriptorError(`${where} must be one of ${allowed[place].join('(), ')}()`)
+  if (!allowed[context].includes(name)) {
+    const where = context === 'top' ? 'a descriptor' : `what is within ${context}()`
+    throw new DescriptorError(`${where} must be one of ${allowed[context].join('(), ')}()`)
   }
   switch (name) {
     case 'sh':
@@ -93,12 +93,12 @@ function parse(text: string, place: Place): Descriptor {
     case 'tr':
       return ofOneKey(name, inner)
     default:
-      return multisig(name, inner, maxKeys[place])
+      return multisig(name, inner, maxKeys[context])
   }
 }
 
-function keyless(text: string, lockingScript: Uint8Array): Descriptor {
-  return { publicText: text, keys: [], at: () => ({ lockingScript, keys: [], text }) }
+function keyless(text: string, scriptPubKey: Uint8Array): Descriptor {
+  return { publicText: text, keys: [], at: () => ({ scriptPubKey, keys: [], text }) }
 }
 
 function wrapped(name: 'sh' | 'wsh', inner: Descriptor): Descriptor {
@@ -106,20 +106,20 @@ function wrapped(name: 'sh' | 'wsh', inner: Descriptor): Descriptor {
     publicText: `${name}(${inner.publicText})`,
     keys: inner.keys,
     at: (index) => {
-      const { lockingScript: script, ...described } = inner.at(index)
+      const { scriptPubKey: script, ...described } = inner.at(index)
       const text = `${name}(${described.text})`
       if (name === 'wsh') {
-        for (const key of described.keys) demandCompressed(key)
+        for (const key of described.keys) requireCompressed(key)
         return {
           ...described,
           text,
-          lockingScript: inWitnessScriptHash(script),
+          scriptPubKey: inWitnessScriptHash(script),
           witnessScript: script,
         }
       }
       if (script.length > maxRedeemScriptBytes)
         throw new DescriptorError('P2SH script is too large')
-      return { ...described, text, lockingScript: inScriptHash(script), redeemScript: script }
+      return { ...described, text, scriptPubKey: inScriptHash(script), redeemScript: script }
     },
   }
 }
@@ -134,21 +134,21 @@ function ofOneKey(name: 'pk' | 'pkh' | 'wpkh' | 'tr', inner: string): Descriptor
     at: (index) => {
       const key = expression.at(index)
       const { publicKey } = key
-      if (name === 'wpkh' || name === 'tr') demandCompressed(key)
+      if (name === 'wpkh' || name === 'tr') requireCompressed(key)
       const shown = name === 'tr' ? { ...key, publicKey: publicKey.subarray(1) } : key
-      const lockingScript =
+      const scriptPubKey =
         name === 'pk' ? payToPublicKey(publicKey) : outputScript(types[name], publicKey)
-      return { lockingScript, keys: [key], text: `${name}(${keyText(shown)})` }
+      return { scriptPubKey, keys: [key], text: `${name}(${keyText(shown)})` }
     },
   }
 }
 
-function multisig(name: string, inner: string, most: number): Descriptor {
+function multisig(name: string, inner: string, max: number): Descriptor {
   const [digits = '', ...texts] = inner.split(',')
   const needed = /^\d+$/.test(digits) ? Number(digits) : 0
-  if (needed < 1 || needed > texts.length || texts.length > most) {
+  if (needed < 1 || needed > texts.length || texts.length > max) {
     throw new DescriptorError(
-      `${name}() takes a threshold from 1 to the number of its keys, and at most ${most} keys here`,
+      `${name}() takes a threshold from 1 to the number of its keys, and at most ${max} keys here`,
     )
   }
   const expressions = texts.map((text) => keyExpressionOf(text, false))
@@ -160,18 +160,18 @@ function multisig(name: string, inner: string, most: number): Descriptor {
       if (name === 'sortedmulti')
         keys.sort((one, other) => Buffer.compare(one.publicKey, other.publicKey))
       const pushes = keys.flatMap(({ publicKey }) => [...pushOf(publicKey)])
-      const lockingScript = Uint8Array.from([
+      const scriptPubKey = Uint8Array.from([
         op[1] + needed - 1,
         ...pushes,
         op[1] + keys.length - 1,
         op.CHECKMULTISIG,
       ])
-      return { lockingScript, keys, text: `multi(${needed},${keys.map(keyText).join()})` }
+      return { scriptPubKey, keys, text: `multi(${needed},${keys.map(keyText).join()})` }
     },
   }
 }
 
-function demandCompressed({ publicKey }: DerivedKey): void {
+function requireCompressed({ publicKey }: DerivedKey): void {
   if (publicKey.length !== 33) throw new DescriptorError('Uncompressed keys are not allowed')
 }
 

@@ -32,7 +32,7 @@ export interface KeyExpression {
 }
 
 /** BIP32 writes the depth in one byte. */
-const longestPath = 255
+const maxPathLength = 255
 
 /**
  * @param isTaproot whether a public key has 32 bytes here
@@ -109,8 +109,8 @@ function extendedKeys(text: string): KeyExpression {
 }
 
 function pathOf(steps: readonly string[]): number[] {
-  if (steps.length > longestPath)
-    throw new DescriptorError(`a path has at most ${longestPath} steps`)
+  if (steps.length > maxPathLength)
+    throw new DescriptorError(`a path has at most ${maxPathLength} steps`)
   return steps.map((step) => {
     const [, digits, mark] = /^(\d+)(['h])?$/.exec(step) ?? []
     if (Number(digits) < hardened) return Number(digits) + (mark ? hardened : 0)

@@ -13,18 +13,18 @@ const maxHeaders = 2_016
 export const blockMethods: RpcMethods<ElectrumSession> = {
   'blockchain.block.header': {
     parameters: ['height', 'cp_height'],
-    run: ({ node }, given) => {
-      const block = blockAt(node, given.integer('height'))
-      const checkpoint = given.integer('cp_height', 0)
+    run: ({ node }, args) => {
+      const block = blockAt(node, args.integer('height'))
+      const checkpoint = args.integer('cp_height', 0)
       const header = toHex(encodeHeader(block.header))
       return checkpoint === 0 ? header : { header, ...proof(node, block.height, checkpoint) }
     },
   },
   'blockchain.block.headers': {
     parameters: ['start_height', 'count', 'cp_height'],
-    run: ({ node }, given) => {
-      const start = given.integer('start_height')
-      const asked = given.integer('count')
+    run: ({ node }, args) => {
+      const start = args.integer('start_height')
+      const asked = args.integer('count')
       if (start < 0 || asked < 0) throw new RpcError('invalidParameter', 'negative height or count')
       const headers: string[] = []
       for (let height = start; headers.length < Math.min(asked, maxHeaders); height += 1) {
@@ -32,7 +32,7 @@ export const blockMethods: RpcMethods<ElectrumSession> = {
         if (block === undefined) break
         headers.push(toHex(encodeHeader(block.header)))
       }
-      const checkpoint = given.integer('cp_height', 0)
+      const checkpoint = args.integer('cp_height', 0)
       const isProved = checkpoint > 0 && headers.length > 0
       return {
         count: headers.length,
@@ -45,7 +45,7 @@ export const blockMethods: RpcMethods<ElectrumSession> = {
   'blockchain.headers.subscribe': {
     // Clients of protocol 1.2 say whether they want the header as bytes. There is no other way now.
     parameters: ['raw'],
-    run: (session) => session.followTip(),
+    run: (session) => session.subscribeToTip(),
   },
 }
 

@@ -48,8 +48,8 @@ describe.each([
     })
 
     test('receives, sees it confirmed, and pays', async () => {
-      const lockingScript = outputScript('bech32m', key.publicKey)
-      const scriptHash = scriptHashOf(lockingScript)
+      const scriptPubKey = outputScript('bech32m', key.publicKey)
+      const scriptHash = scriptHashOf(scriptPubKey)
       const news = async (method: string) =>
         await new Promise<unknown[]>((resolve) => void electrum.subscribe.once(method, resolve))
 
@@ -58,7 +58,7 @@ describe.each([
       await electrum.blockchainScripthash_subscribe(scriptHash)
 
       const arrived = news('blockchain.scripthash.subscribe')
-      await regtest.faucet(addressOf(lockingScript, 'regtest') as string, 90_000)
+      await regtest.faucet(addressOf(scriptPubKey, 'regtest') as string, 90_000)
       expect(await arrived).toMatchObject([scriptHash, expect.any(String)])
       const confirmed = news('blockchain.scripthash.subscribe')
       await regtest.mine()
@@ -85,7 +85,7 @@ describe.each([
         lockTime: 0,
       })
       const bytes = encodeTransaction(
-        signed(payment, [{ ...coin, lockingScript }], () => ({ keys: [key] })),
+        signed(payment, [{ ...coin, lockingScript: scriptPubKey }], () => ({ keys: [key] })),
       )
       const id = await electrum.blockchainTransaction_broadcast(Buffer.from(bytes).toString('hex'))
       expect(id).toBe(payment.id)

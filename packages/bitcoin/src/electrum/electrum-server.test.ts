@@ -37,12 +37,12 @@ describe('the Electrum protocol', () => {
   })
 
   test('a payment is told of when it waits, when it is in a block, and when the block is replaced', async () => {
-    const news = async () => (await client.next())?.params
+    const pendingNotification = async () => (await client.next())?.params
     const status = (text: string) => hash('sha256', text)
     expect(await client.ask('blockchain.scripthash.subscribe', script)).toBeNull()
 
     const id = await regtest.faucet(address, 70_000)
-    expect(await news()).toEqual([script, status(`${id}:0:`)])
+    expect(await pendingNotification()).toEqual([script, status(`${id}:0:`)])
     expect(await client.ask('blockchain.scripthash.get_balance', script)).toEqual({
       confirmed: 0,
       unconfirmed: 70_000,
@@ -53,7 +53,7 @@ describe('the Electrum protocol', () => {
 
     await regtest.mine()
     const { height } = regtest
-    expect(await news()).toEqual([script, status(`${id}:${height}:`)])
+    expect(await pendingNotification()).toEqual([script, status(`${id}:${height}:`)])
     expect(await client.ask('blockchain.scripthash.get_history', script)).toEqual([
       { tx_hash: id, height },
     ])
@@ -62,9 +62,9 @@ describe('the Electrum protocol', () => {
     ])
 
     await regtest.reorg(1)
-    expect(await news()).toEqual([script, status(`${id}:0:`)])
+    expect(await pendingNotification()).toEqual([script, status(`${id}:0:`)])
     await regtest.doubleSpend(id)
-    expect(await news()).toEqual([script, null])
+    expect(await pendingNotification()).toEqual([script, null])
   })
 
   test('a transaction of a block is proved by its header', async () => {

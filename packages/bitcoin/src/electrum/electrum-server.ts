@@ -1,15 +1,14 @@
-import { type RpcMethods, JsonRpc } from '../rpc/json-rpc.ts'
+import { once } from 'node:events'
+import { type AddressInfo, createServer, type Server, type Socket } from 'node:net'
+import type { RegtestNode } from '../node/regtest-node.ts'
+import { JsonRpc, type RpcMethods } from '../rpc/json-rpc.ts'
 import { blockMethods } from './block-methods.ts'
 import { ElectrumSession } from './electrum-session.ts'
+import { LineTooLong, linesOf } from './lines.ts'
+import { ScriptIndex } from './script-index.ts'
 import { scriptMethods } from './script-methods.ts'
 import { serverMethods } from './server-methods.ts'
 import { transactionMethods } from './transaction-methods.ts'
-import { once } from 'node:events'
-import { type AddressInfo, createServer, type Server, type Socket } from 'node:net'
-import { type RegtestNode } from '../node/regtest-node.ts'
-import { LineTooLong, linesOf } from './lines.ts'
-import { ScriptLedger } from './script-index.ts'
-
 
 /** The Electrum protocol, version 1.4: https://electrum-protocol.readthedocs.io */
 const electrumMethods: RpcMethods<ElectrumSession> = {
@@ -18,7 +17,6 @@ const electrumMethods: RpcMethods<ElectrumSession> = {
   ...scriptMethods,
   ...transactionMethods,
 }
-
 
 const maxConnections = 256
 /** A request is one line. The longest that anybody needs brings a transaction of 400,000 bytes. */
@@ -30,32 +28,32 @@ const maxUnreadBytes = 64_000_000
  * The port for wallets: the Electrum protocol, as lines of JSON over TCP, bound to this machine. Clients
  * ask, and are told when what they follow has changed.
  */
-export class ElectrumDoor {
+export class ElectrumServer {
   readonly #node: RegtestNode
-  readonly #ledger: ScriptLedger
+  readonly #scripts: ScriptIndex
   readonly #rpc = new JsonRpc(electrumMethods)
   readonly #server: Server
   readonly #sessions = new Map<Socket, ElectrumSession>()
-  readonly #leaveNode: () => void
-  #news: NodeJS.Immediate | undefined
+  readonly #unwatchNode: () => void
+  #pendingNotification: NodeJS.Immediate | undefined
 
   /**
    * @param port 0 stands for a free one
    * @throws the system's error if the port is taken
    */
-  static async open(port: number, node: RegtestNode): Promise<ElectrumDoor> {
-    const door = new ElectrumDoor(node)
-    door.#server.listen({ host: '127.0.0.1', port })
-    await once(door.#server, 'listening')
-    return door
+  static async open(port: number, node: RegtestNode): Promise<ElectrumServer> {
+    const server = new ElectrumServer(node)
+    server.#server.listen({ host: '127.0.0.1', port })
+    await once(server.#server, 'listening')
+    return server
   }
 
   private constructor(node: RegtestNode) {
     this.#node = node
-    this.#ledger = new ScriptLedger(node)
+    this.#scripts = new ScriptIndex(node)
     this.#server = createServer((socket) => void this.#serve(socket))
     this.#server.maxConnections = maxConnections
-    this.#leaveNode = node.watch(() => this.#tellSoon())
+    this.#unwatchNode = node.watch(() => this.#scheduleNotifications())
   }
 
   get port(): number {
@@ -63,8 +61,8 @@ export class ElectrumDoor {
   }
 
   async close(): Promise<void> {
-    this.#leaveNode()
-    clearImmediate(this.#news)
+    this.#unwatchNode()
+    clearImmediate(this.#pendingNotification)
     const closed = once(this.#server, 'close')
     this.#server.close()
     for (const socket of this.#sessions.keys()) socket.destroy()
@@ -73,8 +71,8 @@ export class ElectrumDoor {
 
   /** Answers a client's requests one after the other, for as long as it reads the answers. */
   async #serve(socket: Socket): Promise<void> {
-    const session = new ElectrumSession(this.#node, this.#ledger, (method, parameters) =>
-      say(socket, `${JSON.stringify({ jsonrpc: '2.0', method, params: parameters })}\n`),
+    const session = new ElectrumSession(this.#node, this.#scripts, (method, parameters) =>
+      send(socket, `${JSON.stringify({ jsonrpc: '2.0', method, params: parameters })}\n`),
     )
     this.#sessions.set(socket, session)
     socket.setNoDelay(true)
@@ -84,7 +82,7 @@ export class ElectrumDoor {
       for await (const line of linesOf(socket, maxLineBytes)) {
         if (line.trim() === '') continue
         const { text } = await this.#rpc.answer(line, session)
-        if (text !== '' && !say(socket, text)) await once(socket, 'drain')
+        if (text !== '' && !send(socket, text)) await once(socket, 'drain')
       }
     } catch (error) {
       if (!(error instanceof LineTooLong) && !socket.destroyed) throw error
@@ -95,17 +93,16 @@ export class ElectrumDoor {
   }
 
   /** What changes within one turn is told at once: a thousand new blocks are one message. */
-  #tellSoon(): void {
-    this.#news ??= setImmediate(() => {
-      this.#news = undefined
-      for (const session of this.#sessions.values()) session.tellChanges()
+  #scheduleNotifications(): void {
+    this.#pendingNotification ??= setImmediate(() => {
+      this.#pendingNotification = undefined
+      for (const session of this.#sessions.values()) session.notifyChanges()
     })
   }
 }
 
 /** @returns whether the client keeps up */
-function say(socket: Socket, text: string): boolean {
+function send(socket: Socket, text: string): boolean {
   if (socket.writableLength > maxUnreadBytes) socket.destroy()
   return socket.destroyed || socket.write(text)
 }
-

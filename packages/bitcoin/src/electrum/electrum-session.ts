@@ -2,7 +2,7 @@ import { encodeHeader } from '@quorate/core/bitcoin-rules'
 import { toHex } from '@quorate/core/model'
 import type { RegtestNode } from '../node/regtest-node.ts'
 import { RpcError } from '../rpc-error.ts'
-import type { ScriptLedger } from './script-index.ts'
+import type { ScriptIndex } from './script-index.ts'
 
 const maxSubscriptions = 10_000
 
@@ -15,7 +15,7 @@ export interface TipView {
 /** What one client has subscribed to, and what it was told last. */
 export class ElectrumSession {
   readonly node: RegtestNode
-  readonly ledger: ScriptLedger
+  readonly scripts: ScriptIndex
   readonly #notify: (method: string, parameters: readonly unknown[]) => void
   readonly #statuses = new Map<string, string | null>()
   /** The name of the last block that the client was told of. */
@@ -23,43 +23,43 @@ export class ElectrumSession {
 
   constructor(
     node: RegtestNode,
-    ledger: ScriptLedger,
+    scripts: ScriptIndex,
     notify: (method: string, parameters: readonly unknown[]) => void,
   ) {
     this.node = node
-    this.ledger = ledger
+    this.scripts = scripts
     this.#notify = notify
   }
 
-  followTip(): TipView {
+  subscribeToTip(): TipView {
     const { tip } = this.node
     this.#tip = tip.id
     return { height: tip.height, hex: toHex(encodeHeader(tip.header)) }
   }
 
   /** @throws RpcError if the client has too many subscriptions */
-  followScript(scriptHash: string): string | null {
+  subscribeToScript(scriptHash: string): string | null {
     if (this.#statuses.size >= maxSubscriptions && !this.#statuses.has(scriptHash)) {
       throw new RpcError('misc', `a connection has at most ${maxSubscriptions} subscriptions`)
     }
-    const status = this.ledger.status(scriptHash)
+    const status = this.scripts.status(scriptHash)
     this.#statuses.set(scriptHash, status)
     return status
   }
 
   /** @returns whether it was followed */
-  leaveScript(scriptHash: string): boolean {
+  unsubscribeFromScript(scriptHash: string): boolean {
     return this.#statuses.delete(scriptHash)
   }
 
   /** Tells the client what has changed of all that it follows. */
-  tellChanges(): void {
+  notifyChanges(): void {
     if (this.#tip !== undefined && this.#tip !== this.node.tip.id) {
-      this.#notify('blockchain.headers.subscribe', [this.followTip()])
+      this.#notify('blockchain.headers.subscribe', [this.subscribeToTip()])
     }
-    for (const [scriptHash, told] of this.#statuses) {
-      const status = this.ledger.status(scriptHash)
-      if (status === told) continue
+    for (const [scriptHash, lastStatus] of this.#statuses) {
+      const status = this.scripts.status(scriptHash)
+      if (status === lastStatus) continue
       this.#statuses.set(scriptHash, status)
       this.#notify('blockchain.scripthash.subscribe', [scriptHash, status])
     }

@@ -7,7 +7,7 @@ import { scriptHashOf } from '../node/script-hash.ts'
  * Finds the transactions of the pool by the scripts that they pay to or spend from. It looks for itself
  * what has changed in the pool, so it misses nothing, and each transaction is hashed once.
  */
-export class PoolByScript {
+export class MempoolIndex {
   readonly #node: RegtestNode
   readonly #scripts = new Map<Identifier, ReadonlySet<string>>()
   readonly #found = new Map<string, Set<Identifier>>()
@@ -18,12 +18,12 @@ export class PoolByScript {
 
   /** In the order in which they came. */
   of(scriptHash: string): MempoolEntry[] {
-    this.#followPool()
+    this.#syncWithMempool()
     const { pool } = this.#node.machine
     return [...(this.#found.get(scriptHash) ?? [])].flatMap((id) => pool.get(id) ?? [])
   }
 
-  #followPool(): void {
+  #syncWithMempool(): void {
     const { pool } = this.#node.machine
     for (const id of this.#scripts.keys()) if (!pool.has(id)) this.#remove(id)
     for (const [id, pooled] of pool) if (!this.#scripts.has(id)) this.#add(id, pooled)

@@ -2,7 +2,7 @@ import { hash } from 'node:crypto'
 import type { Identifier, Outpoint, Transaction } from '@quorate/core/bitcoin-rules'
 import type { RegtestNode } from '../node/regtest-node.ts'
 import { scriptHashOf } from '../node/script-hash.ts'
-import { PoolByScript } from './mempool-index.ts'
+import { MempoolIndex } from './mempool-index.ts'
 
 /** A transaction in the history of a script, as the protocol shows it. */
 export interface HistoryItem {
@@ -14,13 +14,13 @@ export interface HistoryItem {
 }
 
 /** What the node knows of each script: the view of the chain that wallets ask for. */
-export class ScriptLedger {
+export class ScriptIndex {
   readonly #node: RegtestNode
-  readonly #pool: PoolByScript
+  readonly #pool: MempoolIndex
 
   constructor(node: RegtestNode) {
     this.#node = node
-    this.#pool = new PoolByScript(node)
+    this.#pool = new MempoolIndex(node)
   }
 
   /** All transactions that touch the script: those of the chain in its order, then those that wait. */

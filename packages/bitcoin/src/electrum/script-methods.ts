@@ -9,20 +9,20 @@ const parameters = ['scripthash']
 export const scriptMethods: RpcMethods<ElectrumSession> = {
   'blockchain.scripthash.get_balance': {
     parameters,
-    run: ({ ledger }, given) => ledger.balance(scriptHash(given)),
+    run: ({ scripts }, args) => scripts.balance(scriptHash(args)),
   },
   'blockchain.scripthash.get_history': {
     parameters,
-    run: ({ ledger }, given) => ledger.history(scriptHash(given)),
+    run: ({ scripts }, args) => scripts.history(scriptHash(args)),
   },
   'blockchain.scripthash.get_mempool': {
     parameters,
-    run: ({ ledger }, given) => ledger.waiting(scriptHash(given)),
+    run: ({ scripts }, args) => scripts.waiting(scriptHash(args)),
   },
   'blockchain.scripthash.listunspent': {
     parameters,
-    run: ({ node }, given) =>
-      node.unspent(scriptHash(given)).map(({ id, index, height, coin }) => ({
+    run: ({ node }, args) =>
+      node.unspent(scriptHash(args)).map(({ id, index, height, coin }) => ({
         tx_hash: id,
         tx_pos: index,
         height,
@@ -31,16 +31,16 @@ export const scriptMethods: RpcMethods<ElectrumSession> = {
   },
   'blockchain.scripthash.subscribe': {
     parameters,
-    run: (session, given) => session.followScript(scriptHash(given)),
+    run: (session, args) => session.subscribeToScript(scriptHash(args)),
   },
   'blockchain.scripthash.unsubscribe': {
     parameters,
-    run: (session, given) => session.leaveScript(scriptHash(given)),
+    run: (session, args) => session.unsubscribeFromScript(scriptHash(args)),
   },
 }
 
-function scriptHash(given: RpcArguments): string {
-  const text = given.text('scripthash').toLowerCase()
+function scriptHash(args: RpcArguments): string {
+  const text = args.text('scripthash').toLowerCase()
   if (/^[0-9a-f]{64}$/.test(text)) return text
   throw new RpcError('invalidParameter', 'a script hash has 64 hexadecimal digits')
 }

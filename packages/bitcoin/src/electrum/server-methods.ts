@@ -10,7 +10,7 @@ const software = 'Quorate'
 export const serverMethods: RpcMethods<ElectrumSession> = {
   'server.version': {
     parameters: ['client_name', 'protocol_version'],
-    run: (_session, given) => [software, agreedVersion(given.value('protocol_version') ?? '1.4')],
+    run: (_session, args) => [software, agreedVersion(args.value('protocol_version') ?? '1.4')],
   },
   'server.features': {
     parameters: [],

@@ -6,13 +6,13 @@ import {
 } from '@quorate/core/bitcoin-rules'
 import { toHex } from '@quorate/core/model'
 import type { RegtestNode } from '../node/regtest-node.ts'
-import { lowestFeeRate, virtualSize } from '../policy/fees.ts'
+import { minRelayFeeRate, virtualSize } from '../policy/fees.ts'
 import { Amount } from '../rpc/amount.ts'
 import { transactionFrom } from '../rpc/argument-decoding.ts'
 import type { RpcMethods } from '../rpc/json-rpc.ts'
 import { sendTransaction } from '../rpc/methods/transactions.ts'
-import { RpcError } from '../rpc-error.ts'
 import { transactionView } from '../rpc/transaction-view.ts'
+import { RpcError } from '../rpc-error.ts'
 import { blockAt } from './block-methods.ts'
 import type { ElectrumSession } from './electrum-session.ts'
 
@@ -20,27 +20,27 @@ import type { ElectrumSession } from './electrum-session.ts'
 export const transactionMethods: RpcMethods<ElectrumSession> = {
   'blockchain.transaction.broadcast': {
     parameters: ['raw_tx'],
-    run: async ({ node }, given) => {
-      const id = sendTransaction(node, transactionFrom(given.text('raw_tx')))
+    run: async ({ node }, args) => {
+      const id = sendTransaction(node, transactionFrom(args.text('raw_tx')))
       await node.settled()
       return id
     },
   },
   'blockchain.transaction.get': {
     parameters: ['tx_hash', 'verbose'],
-    run: ({ node }, given) => {
-      const id = given.text('tx_hash').toLowerCase()
+    run: ({ node }, args) => {
+      const id = args.text('tx_hash').toLowerCase()
       const transaction = node.transaction(id)
       if (transaction === undefined) throw unknownTransaction()
-      if (!given.flag('verbose', false)) return toHex(encodeTransaction(transaction))
+      if (!args.flag('verbose', false)) return toHex(encodeTransaction(transaction))
       return { ...transactionView(transaction, { withHex: true }), ...blockView(node, id) }
     },
   },
   'blockchain.transaction.get_merkle': {
     parameters: ['tx_hash', 'height'],
-    run: ({ node }, given) => {
-      const confirmed = node.history.get(given.text('tx_hash').toLowerCase())
-      const height = given.integer('height', confirmed?.block.height ?? 0)
+    run: ({ node }, args) => {
+      const confirmed = node.history.get(args.text('tx_hash').toLowerCase())
+      const height = args.integer('height', confirmed?.block.height ?? 0)
       if (confirmed === undefined || confirmed.block.height !== height) throw unknownTransaction()
       const merkle = merkleBranch(transactionIds(node, height), confirmed.position)
       return { block_height: height, pos: confirmed.position, merkle }
@@ -48,12 +48,12 @@ export const transactionMethods: RpcMethods<ElectrumSession> = {
   },
   'blockchain.transaction.id_from_pos': {
     parameters: ['height', 'tx_pos', 'merkle'],
-    run: ({ node }, given) => {
-      const ids = transactionIds(node, given.integer('height'))
-      const position = given.integer('tx_pos')
+    run: ({ node }, args) => {
+      const ids = transactionIds(node, args.integer('height'))
+      const position = args.integer('tx_pos')
       const id = ids[position]
       if (id === undefined) throw unknownTransaction()
-      return given.flag('merkle', false) ? { tx_hash: id, merkle: merkleBranch(ids, position) } : id
+      return args.flag('merkle', false) ? { tx_hash: id, merkle: merkleBranch(ids, position) } : id
     },
   },
   'blockchain.estimatefee': {
@@ -62,7 +62,7 @@ export const transactionMethods: RpcMethods<ElectrumSession> = {
   },
   'blockchain.relayfee': {
     parameters: [],
-    run: () => new Amount(lowestFeeRate),
+    run: () => new Amount(minRelayFeeRate),
   },
   'mempool.get_fee_histogram': {
     parameters: [],

@@ -7,15 +7,15 @@ import { coinsText } from '../rpc/amount.ts'
 import { scriptText } from '../rpc/script-text.ts'
 import { html } from './html.ts'
 import { actionButton, type Page } from './page.ts'
-import { counted, facts, listing, transactionLink } from './page-parts.ts'
+import { counted, detailList, listing, transactionLink } from './page-parts.ts'
 
 export function addressPage(
   node: RegtestNode,
-  lockingScript: Uint8Array,
+  scriptPubKey: Uint8Array,
   query: URLSearchParams,
 ): Page {
-  const scriptHash = scriptHashOf(lockingScript)
-  const address = addressOf(lockingScript, 'regtest')
+  const scriptHash = scriptHashOf(scriptPubKey)
+  const address = addressOf(scriptPubKey, 'regtest')
   const own = (outputs: readonly TransactionOutput[]) =>
     outputs.filter((output) => scriptHashOf(output.lockingScript) === scriptHash)
   const waiting = [...node.machine.pool.values()].filter(
@@ -24,7 +24,7 @@ export function addressPage(
   const coins = node.unspent(scriptHash).map(({ coin }) => coin)
   return {
     title: `Address ${address}`,
-    moment: [
+    headline: [
       `This address has ${coinsText(sumOf(coins))} BTC.`,
       waiting.length > 0 && `That counts ${counted(waiting.length, 'payment')} in the pool.`,
     ],
@@ -40,9 +40,9 @@ export function addressPage(
           node.confirmations(transaction.id) || 'pool',
         ],
       }),
-      facts('Details', {
+      detailList('Details', {
         Address: html`<code>${address}</code>`,
-        Script: html`<code>${scriptText(lockingScript)}</code>`,
+        Script: html`<code>${scriptText(scriptPubKey)}</code>`,
         Unspent: counted(coins.length, 'output'),
       }),
     ],

@@ -1,36 +1,42 @@
 import type { BlockEntry } from '@quorate/core/protocols/nakamoto'
 import type { RegtestNode } from '../node/regtest-node.ts'
-import { blockTree, type Standing, standingOf } from './block-tree.ts'
+import { type BlockState, blockStateOf, blockTree } from './block-tree.ts'
 import { html } from './html.ts'
 import type { Page } from './page.ts'
-import { blockLink, counted, facts, listing, timeText, transactionColumns } from './page-parts.ts'
+import {
+  blockLink,
+  counted,
+  detailList,
+  listing,
+  timeText,
+  transactionColumns,
+} from './page-parts.ts'
 
-const verdicts: { readonly [standing in Exclude<Standing, 'active'>]: readonly [string, string] } =
-  {
-    rival: [
-      'is on a rival branch',
-      'That branch has as much work as the chain. The next block decides.',
-    ],
-    stale: ['is stale', 'Another branch has more work, so this block confirms nothing.'],
-    invalid: ['is invalid', 'It, or a block before it, breaks a rule or was declared invalid.'],
-    announced: ['is announced', 'The node has its header, but not its transactions.'],
-  }
+const verdicts: { readonly [state in Exclude<BlockState, 'active'>]: readonly [string, string] } = {
+  competing: [
+    'is on a competing branch',
+    'That branch has as much work as the chain. The next block decides.',
+  ],
+  stale: ['is stale', 'Another branch has more work, so this block confirms nothing.'],
+  invalid: ['is invalid', 'It, or a block before it, breaks a rule or was declared invalid.'],
+  announced: ['is announced', 'The node has its header, but not its transactions.'],
+}
 
 export function blockPage(node: RegtestNode, entry: BlockEntry, query: URLSearchParams): Page {
   const { id, height, header, parent } = entry
   const block = node.machine.bodyOf(entry)
   const transactions = block?.transactions ?? []
-  const standing = standingOf(node, entry)
+  const state = blockStateOf(node, entry)
   const [verdict, reason] =
-    standing === 'active'
+    state === 'active'
       ? [
           `has ${counted(node.tip.height - height + 1, 'confirmation')}`,
           `It holds ${counted(transactions.length, 'transaction')}.`,
         ]
-      : verdicts[standing]
+      : verdicts[state]
   return {
     title: `Block ${height}`,
-    moment: [`Block ${height} ${verdict}.`, reason],
+    headline: [`Block ${height} ${verdict}.`, reason],
     tree: blockTree(node, entry),
     body: [
       listing(transactions, query, {
@@ -38,7 +44,7 @@ export function blockPage(node: RegtestNode, entry: BlockEntry, query: URLSearch
         empty: 'They have not arrived.',
         ...transactionColumns(node),
       }),
-      facts('Header', {
+      detailList('Header', {
         Hash: html`<code>${id}</code>`,
         'Builds on': parent && blockLink(parent),
         Time: `${timeText(header.time)} UTC`,

@@ -8,14 +8,14 @@ const shownHeights = 10
 /** The active chain, and as many branches beside it as a phone has room for. */
 const maxLanes = 3
 
-export type Standing = 'active' | 'rival' | 'stale' | 'invalid' | 'announced'
+export type BlockState = 'active' | 'competing' | 'stale' | 'invalid' | 'announced'
 
 /** A rival is a block beside the chain whose branch has as much work: the next block decides. */
-export function standingOf(
+export function blockStateOf(
   node: RegtestNode,
   entry: BlockEntry,
   branches = branchesOf(node),
-): Standing {
+): BlockState {
   const status = statusOf(node, entry)
   if (status !== 'valid-fork') return status === 'headers-only' ? 'announced' : status
   const isTied = branches.some(
@@ -24,7 +24,7 @@ export function standingOf(
       statusOf(node, end) === status &&
       end.descendsFrom(entry),
   )
-  return isTied ? 'rival' : 'stale'
+  return isTied ? 'competing' : 'stale'
 }
 
 /**
@@ -46,31 +46,30 @@ export function blockTree(node: RegtestNode, chosen?: BlockEntry, withDepths = f
   const shown = [...lanes]
     .filter(([, lane]) => lane < maxLanes)
     .sort(([one], [other]) => one.height - other.height)
-  const place = (height: number) => `--step:${height - first};--age:${last - height}`
+  const index = (height: number) => `--step:${height - first};--age:${last - height}`
   const blocks = shown.map(([entry, lane]) => {
-    const standing = standingOf(node, entry, branches)
+    const state = blockStateOf(node, entry, branches)
     const turn = lane - ((entry.parent && lanes.get(entry.parent)) ?? lane)
-    const depth =
-      withDepths && chosen && standing === 'active' ? entry.height - chosen.height + 1 : 0
-    return html`<li class="${standing}${turn > 0 && ' turn'}${entry.height === first && ' first'}"
-      style="${place(entry.height)};--lane:${lane};--turn:${turn}">
+    const depth = withDepths && chosen && state === 'active' ? entry.height - chosen.height + 1 : 0
+    return html`<li class="${state}${turn > 0 && ' turn'}${entry.height === first && ' first'}"
+      style="${index(entry.height)};--lane:${lane};--turn:${turn}">
       <a href="/block/${entry.id}" aria-current="${String(entry === chosen)}">
         <span class="unseen">Block ${entry.height}, </span><span class="mono">${entry.id.slice(0, 6)}</span>
-        <small>${depth > 0 ? `depth ${depth}` : noteOf(node, entry, standing)}</small>
+        <small>${depth > 0 ? `depth ${depth}` : noteOf(node, entry, state)}</small>
       </a></li>`
   })
   const heights = Array.from(
     { length: last - first + 1 },
     (_, i) =>
-      html`<li class="height" aria-hidden="true" style="${place(first + i)}">${first + i}</li>`,
+      html`<li class="height" aria-hidden="true" style="${index(first + i)}">${first + i}</li>`,
   )
   const hidden = lanes.size - shown.length
   return html`<h2>Block tree</h2><ol class="tree" style="--steps:${shownHeights}">${heights}${blocks}</ol>
     ${hidden > 0 && html`<p class="quiet">Not drawn: ${counted(hidden, 'block')} of further branches.</p>`}`
 }
 
-function noteOf(node: RegtestNode, entry: BlockEntry, standing: Standing): string {
-  if (standing !== 'active') return standing
+function noteOf(node: RegtestNode, entry: BlockEntry, state: BlockState): string {
+  if (state !== 'active') return state
   const payments = (node.machine.bodyOf(entry)?.transactions.length ?? 1) - 1
   return payments > 0 ? counted(payments, 'payment') : ''
 }

@@ -1,6 +1,6 @@
 import { branchesOf } from '../node/branches.ts'
 import type { RegtestNode } from '../node/regtest-node.ts'
-import { blockTree, standingOf } from './block-tree.ts'
+import { blockStateOf, blockTree } from './block-tree.ts'
 import type { Page } from './page.ts'
 import { blockLink, counted, listing, timeText, transactionColumns } from './page-parts.ts'
 
@@ -16,8 +16,8 @@ export function chainPage(node: RegtestNode, query: URLSearchParams): Page {
       : `The pool holds ${counted(waiting.length, 'payment')}.`
   return {
     title: `Height ${tip.height}`,
-    moment: [
-      newsOf(node),
+    headline: [
+      headlineOf(node),
       tip.height === 0 ? 'Mine a block, or make a payment and follow it.' : pool,
     ],
     tree: blockTree(node),
@@ -43,14 +43,14 @@ export function chainPage(node: RegtestNode, query: URLSearchParams): Page {
   }
 }
 
-function newsOf(node: RegtestNode): string {
+function headlineOf(node: RegtestNode): string {
   const { tip } = node
   const branches = branchesOf(node)
   for (const { end, fork } of branches.filter((branch) => branch.end.height >= tip.height - 1)) {
-    const standing = standingOf(node, end, branches)
-    if (standing === 'rival')
+    const state = blockStateOf(node, end, branches)
+    if (state === 'competing')
       return `The chain has forked after block ${fork.height}. The next block decides.`
-    if (standing === 'stale')
+    if (state === 'stale')
       return `Block ${tip.height} has ended a fork, and left ${counted(end.height - fork.height, 'block')} stale.`
   }
   return tip.height === 0

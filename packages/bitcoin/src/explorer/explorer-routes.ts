@@ -2,9 +2,9 @@ import { satoshisPerCoin, type Transaction } from '@quorate/core/bitcoin-rules'
 import { HttpError, type HttpRoute, readBody } from '../http/http-server.ts'
 import { doubleSpend, payerOf } from '../incidents/double-spend.ts'
 import { AddressError, scriptOfAddress } from '../keys/address.ts'
-import { type RegtestNode } from '../node/regtest-node.ts'
+import type { RegtestNode } from '../node/regtest-node.ts'
 import { scriptFrom } from '../rpc/argument-decoding.ts'
-import { type Faucet } from '../wallet/faucet.ts'
+import type { Faucet } from '../wallet/faucet.ts'
 import { addressPage } from './address-page.ts'
 import { blockPage } from './block-page.ts'
 import { chainPage } from './chain-page.ts'
@@ -12,7 +12,6 @@ import { documentOf, type Page } from './page.ts'
 import { pageScript } from './page-script.ts'
 import { pageStyle } from './page-style.ts'
 import { paymentPage } from './payment-page.ts'
-
 
 const files = new Map([
   ['/explorer.css', { type: 'text/css', text: pageStyle }],
@@ -59,10 +58,10 @@ function act(
 ): string | undefined {
   switch (pathname) {
     case '/explorer/mine':
-      return void node.mine({ payTo: faucet.lockingScript })
+      return void node.mine({ payTo: faucet.scriptPubKey })
     case '/explorer/reorg':
       if (node.tip.height === 0) throw new HttpError(400, 'There is no block to replace yet.')
-      node.reorganise(1, faucet.lockingScript)
+      node.reorganise(1, faucet.scriptPubKey)
       return undefined
     case '/explorer/pay':
       return `/tx/${faucet.pay(scriptFrom(searchParams.get('to') ?? anybody), satoshisPerCoin)}`
@@ -86,7 +85,7 @@ function pageAt(node: RegtestNode, faucet: Faucet, { pathname, searchParams: que
   if (entry !== undefined) return blockPage(node, entry, query)
   if (isHeight)
     return notFound(`There is no block ${name} yet.`, `The chain ends at block ${node.tip.height}.`)
-  const transaction = transactionNamed(node, name.toLowerCase())
+  const transaction = findTransaction(node, name.toLowerCase())
   if (transaction !== undefined)
     return paymentPage(
       node,
@@ -108,7 +107,7 @@ function pageAt(node: RegtestNode, faucet: Faucet, { pathname, searchParams: que
 }
 
 /** The node's index lacks the genesis block, and the blocks that were never active. */
-function transactionNamed(node: RegtestNode, id: string): Transaction | undefined {
+function findTransaction(node: RegtestNode, id: string): Transaction | undefined {
   const { machine, chain } = node
   const unindexed = () => [
     chain.genesis,
@@ -123,5 +122,5 @@ function transactionNamed(node: RegtestNode, id: string): Transaction | undefine
 }
 
 function notFound(what: string, advice: string): Page {
-  return { title: 'Not found', moment: [what, advice], status: 404 }
+  return { title: 'Not found', headline: [what, advice], status: 404 }
 }

@@ -25,7 +25,7 @@ export function transactionLink(id: string): Html {
 }
 
 /** Names and values. A name without a value is left out. */
-export function facts(title: string, all: { readonly [name: string]: Content }): Html {
+export function detailList(title: string, all: { readonly [name: string]: Content }): Html {
   const rows = Object.entries(all).map(
     ([name, value]) => value !== undefined && html`<dt>${name}</dt><dd>${value}</dd>`,
   )

@@ -10,7 +10,7 @@ export const pageStyle = `
   --rule: light-dark(#e2e2dc, #2b2f33);
   --line: light-dark(#aeb2b6, #565b61);
   --chain: light-dark(#2a63c6, #82adff);
-  --rival: light-dark(#0a7d76, #3ec5b6);
+  --competing: light-dark(#0a7d76, #3ec5b6);
   --fault: light-dark(#b2500b, #f4a052);
   --focus: light-dark(#1a5fe0, #8ab4ff);
   --margin: max(28px, 50vw - 620px);
@@ -89,8 +89,8 @@ td a, .pager a { display: inline-flex; align-items: center; min-height: var(--ta
 .tree small { font-size: 0.88rem; line-height: 1.3; white-space: nowrap }
 .tree .active { --stroke: 3px solid var(--chain) }
 .tree .active a { background: var(--chain); color: var(--paper) }
-.tree .rival { --stroke: 2px solid var(--rival) }
-.tree .rival a { background: color-mix(in srgb, var(--rival) 16%, var(--paper)); color: var(--ink) }
+.tree .competing { --stroke: 2px solid var(--rival) }
+.tree .competing a { background: color-mix(in srgb, var(--rival) 16%, var(--paper)); color: var(--ink) }
 .tree .invalid { --stroke: 2px dashed var(--fault) }
 .tree .announced { --stroke: 1px dashed var(--ink-3) }
 .tree [aria-current=true] { box-shadow: 0 0 0 2px var(--paper), 0 0 0 4px var(--ink); outline-offset: 6px }

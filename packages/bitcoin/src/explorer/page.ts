@@ -4,7 +4,7 @@ import { type Content, type Html, html } from './html.ts'
 export interface Page {
   readonly title: string
   /** What is happening, in one sentence, and what follows from it. Screen readers hear when it changes. */
-  readonly moment: readonly [string, Content]
+  readonly headline: readonly [string, Content]
   readonly tree?: Html
   /** Fields for the reader. They are the one part that news does not replace. */
   readonly settings?: Html
@@ -20,7 +20,7 @@ export function actionButton(action: string, label: string): Html {
 
 /** @param here the page's own path and query, where a button leads back to */
 export function documentOf(
-  { title, moment, tree, settings, body, actions }: Page,
+  { title, headline, tree, settings, body, actions }: Page,
   here: string,
 ): string {
   return html`<!doctype html>
@@ -53,7 +53,7 @@ export function documentOf(
       <label><input type="checkbox" id="follow" checked> Follow the chain</label>
     </form>
     <p id="problem" role="alert"></p>
-    <div id="moment" role="status" tabindex="-1" data-live><h1>${moment[0]}</h1> <p>${moment[1]}</p></div>
+    <div id="moment" role="status" tabindex="-1" data-live><h1>${headline[0]}</h1> <p>${headline[1]}</p></div>
     <div id="tree" data-live>${tree}</div>
     ${settings}
     <div id="body" data-live>${body}</div>

@@ -7,8 +7,21 @@ import { scriptText } from '../rpc/script-text.ts'
 import { blockTree } from './block-tree.ts'
 import { type Content, html } from './html.ts'
 import { actionButton, type Page } from './page.ts'
-import { blockLink, counted, facts, feeOfPayment, listing, transactionLink } from './page-parts.ts'
-import { type Caution, cautionForm, cautionOf, riskLadder, riskText } from './reversal-risk.ts'
+import {
+  blockLink,
+  counted,
+  detailList,
+  feeOfPayment,
+  listing,
+  transactionLink,
+} from './page-parts.ts'
+import {
+  type RiskSettings,
+  riskLadder,
+  riskSettingsForm,
+  riskSettingsOf,
+  riskText,
+} from './reversal-risk.ts'
 
 const maxScriptText = 120
 
@@ -23,22 +36,22 @@ export function paymentPage(
   isOwn: boolean,
 ): Page {
   const { id, spends, creates, outputs, isCoinbase } = transaction
-  const caution = cautionOf(query)
+  const settings = riskSettingsOf(query)
   const depth = node.confirmations(id)
   const fee = feeOfPayment(node, transaction)
   return {
     title: `Transaction ${id.slice(0, 12)}`,
-    moment:
+    headline:
       depth === undefined
-        ? fateOf(node, transaction)
-        : progressOf(node, transaction, depth, caution),
+        ? outcomeOf(node, transaction)
+        : progressOf(node, transaction, depth, settings),
     tree: blockTree(node, node.history.get(id)?.block, true),
-    settings: cautionForm(caution),
+    settings: riskSettingsForm(settings),
     actions:
       isOwn && depth !== undefined && actionButton(`double-spend?id=${id}`, 'Double-spend it'),
     body: [
-      depth !== undefined && riskLadder(caution, depth),
-      facts('Transaction', {
+      depth !== undefined && riskLadder(settings, depth),
+      detailList('Transaction', {
         Id: html`<code>${id}</code>`,
         Moves: `${coinsText(sumOf(outputs))} BTC`,
         Fee: fee && `${counted(fee.satoshis, 'satoshi')}, ${fee.rate}`,
@@ -73,31 +86,31 @@ function progressOf(
   node: RegtestNode,
   { id, isCoinbase }: Transaction,
   depth: number,
-  caution: Caution,
-): Page['moment'] {
+  settings: RiskSettings,
+): Page['headline'] {
   const block = node.history.get(id)?.block
   if (block === undefined)
     return [
       'The payment waits in the pool.',
       'Its payer can still replace it by paying a higher fee.',
     ]
-  const missing = caution.finalDepth - depth
+  const missing = settings.finalDepth - depth
   return [
     `The ${isCoinbase ? 'reward' : 'payment'} is ${counted(depth, 'block')} deep${missing > 0 ? `, with ${missing} to go` : ': deep enough'}.`,
-    html`It is in ${blockLink(block)}. An attacker with ${caution.attackerPercent}% of the hash power
-      reverses it with a probability of ${riskText(caution, depth)}.`,
+    html`It is in ${blockLink(block)}. An attacker with ${settings.attackerPercent}% of the hash power
+      reverses it with a probability of ${riskText(settings, depth)}.`,
   ]
 }
 
 /** What became of a transaction that is neither in the chain nor in the pool. */
-function fateOf(node: RegtestNode, transaction: Transaction): Page['moment'] {
+function outcomeOf(node: RegtestNode, transaction: Transaction): Page['headline'] {
   if (transaction === node.chain.genesis.transactions[0])
     return ['This is the reward of the genesis block.', 'The rules let nobody spend it.']
-  const [rival] = node.rivalsOf(transaction)
-  if (rival !== undefined)
+  const [conflict] = node.conflictsOf(transaction)
+  if (conflict !== undefined)
     return [
       'The payment was reversed.',
-      html`Transaction ${transactionLink(rival)} spends the same coin.`,
+      html`Transaction ${transactionLink(conflict)} spends the same coin.`,
     ]
   return ['This transaction does not count.', 'It is neither in the chain nor in the pool.']
 }

@@ -2,29 +2,29 @@ import { rosenfeldProbability } from '@quorate/core/protocols/nakamoto'
 import { type Html, html } from './html.ts'
 
 /** What the reader assumes of an attacker, and how long the reader waits. */
-export interface Caution {
+export interface RiskSettings {
   /** Of the hash power. */
   readonly attackerPercent: number
   readonly finalDepth: number
 }
 
-const fields = { attacker: { usual: 10, most: 50 }, depth: { usual: 6, most: 30 } } as const
+const fields = { attacker: { initial: 10, max: 50 }, depth: { initial: 6, max: 30 } } as const
 /** The bars span so many powers of ten. */
 const decades = 6
 /** Beyond this depth the formula's terms are too small for floating point. The risk only falls from there. */
-const deepest = 500
+const maxDepth = 500
 
-export function cautionOf(query: URLSearchParams): Caution {
+export function riskSettingsOf(query: URLSearchParams): RiskSettings {
   const read = (name: keyof typeof fields) => {
-    const { usual, most } = fields[name]
-    return Math.min(most, Math.max(1, Math.round(Number(query.get(name))) || usual))
+    const { initial, max } = fields[name]
+    return Math.min(max, Math.max(1, Math.round(Number(query.get(name))) || initial))
   }
   return { attackerPercent: read('attacker'), finalDepth: read('depth') }
 }
 
-export function cautionForm({ attackerPercent, finalDepth }: Caution): Html {
+export function riskSettingsForm({ attackerPercent, finalDepth }: RiskSettings): Html {
   const field = (name: keyof typeof fields, value: number) =>
-    html`<input type="number" name="${name}" min="1" max="${fields[name].most}" value="${value}" required>`
+    html`<input type="number" name="${name}" min="1" max="${fields[name].max}" value="${value}" required>`
   return html`<form id="settings" aria-label="Assumptions">
     <label>An attacker has ${field('attacker', attackerPercent)}% of the hash power.</label>
     <label>You wait for a depth of ${field('depth', finalDepth)}.</label>
@@ -33,22 +33,22 @@ export function cautionForm({ attackerPercent, finalDepth }: Caution): Html {
 }
 
 /** The probability that the attacker reverses a payment of this depth. */
-export function riskText({ attackerPercent }: Caution, depth: number): string {
-  const risk = rosenfeldProbability(attackerPercent / 100, Math.min(depth, deepest))
+export function riskText({ attackerPercent }: RiskSettings, depth: number): string {
+  const risk = rosenfeldProbability(attackerPercent / 100, Math.min(depth, maxDepth))
   if (risk < 10 ** -decades) return `under ${10 ** 2 / 10 ** decades}%`
-  return `${depth > deepest && risk < 1 ? 'under ' : ''}${Number((100 * risk).toPrecision(3))}%`
+  return `${depth > maxDepth && risk < 1 ? 'under ' : ''}${Number((100 * risk).toPrecision(3))}%`
 }
 
 /** The way from the pool to the final depth, with the risk at each step. */
-export function riskLadder(caution: Caution, reached: number): Html {
-  const depths = Array.from({ length: caution.finalDepth + 1 }, (_, depth) => depth)
-  const rows = depths.concat(reached > caution.finalDepth ? reached : []).map((depth) => {
-    const risk = rosenfeldProbability(caution.attackerPercent / 100, Math.min(depth, deepest))
+export function riskLadder(settings: RiskSettings, reached: number): Html {
+  const depths = Array.from({ length: settings.finalDepth + 1 }, (_, depth) => depth)
+  const rows = depths.concat(reached > settings.finalDepth ? reached : []).map((depth) => {
+    const risk = rosenfeldProbability(settings.attackerPercent / 100, Math.min(depth, maxDepth))
     const width = 100 * Math.max(0, 1 + Math.log10(risk) / decades)
     return html`<li class="${depth > reached && 'ahead'}" aria-current="${depth === reached ? 'step' : 'false'}">
       <span>${depth === 0 ? 'Pool' : `Depth ${depth}`}${depth === reached && ', now'}</span>
       <span class="bar" style="width:${width.toFixed(1)}%"></span>
-      <span>${riskText(caution, depth)}</span></li>`
+      <span>${riskText(settings, depth)}</span></li>`
   })
   return html`<section><h2>Can the payment still be reversed?</h2><ol class="ladder">${rows}</ol>
     <p class="quiet">The probability of a double spend on a real network (Rosenfeld, 2012), on a logarithmic

@@ -20,7 +20,7 @@ export class Credentials {
   }
 
   /** @param header what the request has as `Authorization` */
-  admits(header: string | undefined): boolean {
+  authorizes(header: string | undefined): boolean {
     const [scheme, encoded = ''] = (header ?? '').split(' ')
     if (scheme !== 'Basic') return false
     const digest = (text: string) => createHash('sha256').update(text).digest()

@@ -1,7 +1,6 @@
 import { once } from 'node:events'
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http'
-import { type AddressInfo } from 'node:net'
-
+import type { AddressInfo } from 'node:net'
 
 /** Answers requests whose path begins with `prefix`. */
 export interface HttpRoute {
@@ -27,7 +26,7 @@ const maxConnections = 1_024
 const localOrigin = /^https?:\/\/(localhost|127\.0\.0\.1|\[::1\])(:\d+)?$/
 
 /** The port for HTTP, bound to this machine. The first route with the longest prefix answers. */
-export class HttpDoor {
+export class HttpServer {
   readonly #server: Server
   readonly #routes: readonly HttpRoute[]
 
@@ -35,11 +34,11 @@ export class HttpDoor {
    * @param port 0 stands for a free one
    * @throws the system's error if the port is taken
    */
-  static async open(port: number, routes: readonly HttpRoute[]): Promise<HttpDoor> {
-    const door = new HttpDoor(routes)
-    door.#server.listen({ host: '127.0.0.1', port })
-    await once(door.#server, 'listening')
-    return door
+  static async open(port: number, routes: readonly HttpRoute[]): Promise<HttpServer> {
+    const server = new HttpServer(routes)
+    server.#server.listen({ host: '127.0.0.1', port })
+    await once(server.#server, 'listening')
+    return server
   }
 
   private constructor(routes: readonly HttpRoute[]) {
@@ -94,7 +93,6 @@ export function sendText(response: ServerResponse, status: number, text: string)
   response.end(text)
 }
 
-
 /** A block of 4,000,000 bytes in hexadecimal digits, and room around it. */
 const maxBody = 9_000_000
 
@@ -109,4 +107,3 @@ export async function readBody(request: IncomingMessage): Promise<string> {
   }
   return Buffer.concat(parts).toString('utf8')
 }
-

@@ -1,17 +1,16 @@
-import { type IncomingMessage, type ServerResponse } from 'node:http'
+import type { IncomingMessage, ServerResponse } from 'node:http'
 import { encodeTransaction, type Transaction } from '@quorate/core/bitcoin-rules'
 import { fromHex, toHex } from '@quorate/core/model'
 import { addressOf } from '../keys/address.ts'
-import { type RegtestNode } from '../node/regtest-node.ts'
+import type { RegtestNode } from '../node/regtest-node.ts'
 import { scriptHashOf } from '../node/script-hash.ts'
 import { virtualSize } from '../policy/fees.ts'
 import { scriptFrom, transactionFrom } from '../rpc/argument-decoding.ts'
 import { generate } from '../rpc/methods/mining.ts'
 import { sendTransaction } from '../rpc/methods/transactions.ts'
 import { RpcError } from '../rpc-error.ts'
-import { type Faucet } from '../wallet/faucet.ts'
-import { type HttpRoute, sendText, readBody } from './http-server.ts'
-
+import type { Faucet } from '../wallet/faucet.ts'
+import { type HttpRoute, readBody, sendText } from './http-server.ts'
 
 /** @param word what the path has in place of `*` */
 type Answer = (url: URL, body: string, word: string) => unknown
@@ -38,7 +37,7 @@ export class RegtestClientRoute implements HttpRoute {
       'POST /1/t/push': (_url, body) => sendTransaction(node, transactionFrom(body.trim())),
       'POST /1/r/generate': ({ searchParams }) => {
         const count = Number(searchParams.get('count') ?? 1)
-        return generate(node, count, faucet.lockingScript)
+        return generate(node, count, faucet.scriptPubKey)
       },
       'POST /1/r/faucet': ({ searchParams }) =>
         this.#pay(scriptFrom(searchParams.get('address') ?? ''), searchParams),
@@ -49,11 +48,11 @@ export class RegtestClientRoute implements HttpRoute {
 
   async handle(request: IncomingMessage, response: ServerResponse, url: URL): Promise<void> {
     const words = url.pathname.split('/')
-    const place = words[2] === 't' || words[2] === 'a' ? 3 : 0
-    const word = decodeURIComponent(words[place] ?? '')
+    const index = words[2] === 't' || words[2] === 'a' ? 3 : 0
+    const word = decodeURIComponent(words[index] ?? '')
     const exact = `${request.method} ${url.pathname}`
-    const pattern = `${request.method} ${words.with(place, '*').join('/')}`
-    const answer = this.#answers[exact] ?? (place > 0 ? this.#answers[pattern] : undefined)
+    const pattern = `${request.method} ${words.with(index, '*').join('/')}`
+    const answer = this.#answers[exact] ?? (index > 0 ? this.#answers[pattern] : undefined)
     if (answer === undefined) return sendText(response, 404, 'Not Found')
     const value = await answer(url, await readBody(request), word)
     await this.#node.settled()
@@ -61,8 +60,8 @@ export class RegtestClientRoute implements HttpRoute {
     response.end(JSON.stringify(value))
   }
 
-  #pay(lockingScript: Uint8Array, parameters: URLSearchParams): string {
-    return this.#faucet.pay(lockingScript, Number(parameters.get('value')))
+  #pay(scriptPubKey: Uint8Array, parameters: URLSearchParams): string {
+    return this.#faucet.pay(scriptPubKey, Number(parameters.get('value')))
   }
 
   #named(id: string): Transaction {
@@ -93,8 +92,8 @@ export class RegtestClientRoute implements HttpRoute {
     }
   }
 
-  #unspents(lockingScript: Uint8Array): object[] {
-    return this.#node.unspent(scriptHashOf(lockingScript)).map(({ id, index, coin, height }) => ({
+  #unspents(scriptPubKey: Uint8Array): object[] {
+    return this.#node.unspent(scriptHashOf(scriptPubKey)).map(({ id, index, coin, height }) => ({
       txId: id,
       vout: index,
       value: coin.value,

@@ -21,7 +21,7 @@ type Call = (method: string, parameters: readonly unknown[]) => Promise<unknown>
 const maxHeaders = 2_000
 const maxOutpoints = 15
 /** The height that stands for the pool. */
-const poolHeight = 0x7fff_ffff
+const mempoolHeight = 0x7fff_ffff
 
 /** Bitcoin Core's REST interface. It only reads, and asks for no password. */
 export class RestRoute implements HttpRoute {
@@ -106,17 +106,17 @@ function headers(node: RegtestNode, id: string, count: string): Resource {
 /** Which of some outputs are unspent (BIP64). */
 function coins(node: RegtestNode, words: readonly string[]): Resource {
   const { machine, tip } = node
-  const withPool = words[0] === 'checkmempool'
-  const asked = words.slice(Number(withPool))
+  const includeMempool = words[0] === 'checkmempool'
+  const asked = words.slice(Number(includeMempool))
   if (asked.length === 0) refuse(400, 'Error: empty request')
   if (asked.length > maxOutpoints)
     refuse(400, `Error: max outpoints exceeded (max: ${maxOutpoints}, tried: ${asked.length})`)
   const answers = asked.map((word) => {
     if (!/^[\da-f]{64}-\d+$/i.test(word)) refuse(400, 'Parse error')
     const outpoint = word.toLowerCase().replace('-', ':')
-    if (!withPool) return machine.coins.get(outpoint)
+    if (!includeMempool) return machine.coins.get(outpoint)
     const coin = machine.spenders.has(outpoint) ? undefined : node.coin(outpoint)
-    return coin && coin.height > tip.height ? { ...coin, height: poolHeight } : coin
+    return coin && coin.height > tip.height ? { ...coin, height: mempoolHeight } : coin
   })
   const hits = answers.map((coin) => coin !== undefined)
   const found = answers.filter((coin) => coin !== undefined)

@@ -1,8 +1,7 @@
-import { type IncomingMessage, type ServerResponse } from 'node:http'
-import { type Rpc, type RpcContext } from '../rpc/rpc-context.ts'
-import { type Credentials } from './credentials.ts'
-import { type HttpRoute, sendText, readBody } from './http-server.ts'
-
+import type { IncomingMessage, ServerResponse } from 'node:http'
+import type { Rpc, RpcContext } from '../rpc/rpc-context.ts'
+import type { Credentials } from './credentials.ts'
+import { type HttpRoute, readBody, sendText } from './http-server.ts'
 
 /** JSON-RPC over HTTP, with a password as Bitcoin Core has it. */
 export class RpcRoute implements HttpRoute {
@@ -22,7 +21,7 @@ export class RpcRoute implements HttpRoute {
     if (request.method !== 'POST') {
       return sendText(response, 405, 'JSONRPC server handles only POST requests')
     }
-    if (!this.#credentials.admits(request.headers.authorization)) {
+    if (!this.#credentials.authorizes(request.headers.authorization)) {
       response.writeHead(401, { 'WWW-Authenticate': 'Basic realm="jsonrpc"', Connection: 'close' })
       response.end()
       return

@@ -1,5 +1,5 @@
 import { Transaction, type TransactionOutput } from '@quorate/core/bitcoin-rules'
-import { noUnlocking } from '../keys/spending-conditions.ts'
+import { emptySatisfaction } from '../keys/spending-conditions.ts'
 import { descendantsOf, feesOf } from '../node/mempool-graph.ts'
 import type { RegtestNode } from '../node/regtest-node.ts'
 import { isDust, sumOf, virtualSize } from '../policy/fees.ts'
@@ -34,7 +34,7 @@ export function doubleSpend(node: RegtestNode, wallets: readonly Wallet[], id: s
   const output = { value: sumOf(spent) - fee, lockingScript: back }
   if (isDust(output))
     throw new NotReversible(`the coins of transaction ${id} cannot pay a higher fee`)
-  const inputs = payment.inputs.map((input) => ({ ...input, ...noUnlocking }))
+  const inputs = payment.inputs.map((input) => ({ ...input, ...emptySatisfaction }))
   const signed = payer.sign(new Transaction({ ...payment, inputs, outputs: [output] }))
   const confirmed = node.history.get(id)
   if (confirmed !== undefined) {
@@ -51,5 +51,5 @@ export function doubleSpend(node: RegtestNode, wallets: readonly Wallet[], id: s
 
 /** The wallet that can sign for the coins of a payment. */
 export function payerOf(wallets: readonly Wallet[], payment: Transaction): Wallet | undefined {
-  return wallets.find((wallet) => wallet.keys.sort !== 'watch-only' && wallet.hasPaid(payment))
+  return wallets.find((wallet) => wallet.keys.kind !== 'watch-only' && wallet.hasPaid(payment))
 }

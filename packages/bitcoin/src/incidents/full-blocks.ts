@@ -1,5 +1,5 @@
 import type { RegtestNode } from '../node/regtest-node.ts'
-import { lowestFeeRate } from '../policy/fees.ts'
+import { minRelayFeeRate } from '../policy/fees.ts'
 import type { Faucet } from '../wallet/faucet.ts'
 import { inputOf } from '../wallet/funding.ts'
 
@@ -27,26 +27,29 @@ export function fillBlocks(
 ): void {
   if (!Number.isInteger(count) || count < 1 || count > maxBlocks)
     throw new RangeError(`${count} blocks to fill: it must be 1 to ${maxBlocks}`)
-  if (!(feeRate >= lowestFeeRate))
+  if (!(feeRate >= minRelayFeeRate))
     throw new RangeError(
-      `the fee rate must be at least ${lowestFeeRate / 1_000} satoshis a virtual byte`,
+      `the fee rate must be at least ${minRelayFeeRate / 1_000} satoshis a virtual byte`,
     )
   const data = new Uint8Array(scriptBytes)
   data.set(scriptStart)
   new DataView(data.buffer).setUint32(scriptStart.length, scriptBytes - dataStart, true)
   const value = Math.ceil((feeRate * (scriptBytes + 1_000)) / 1_000) + 10_000
-  const { lockingScript: payTo, wallet } = faucet
+  const { scriptPubKey: payTo, wallet } = faucet
   const [, witnessed = wallet.keys.next('bech32')] = wallet.keys.scripts.values()
-  const { lockingScript } = witnessed
+  const { scriptPubKey } = witnessed
   const fuel = faucet.payAll(
-    Array.from({ length: count * transactionsInBlock }, () => ({ value, lockingScript })),
+    Array.from({ length: count * transactionsInBlock }, () => ({
+      value,
+      lockingScript: scriptPubKey,
+    })),
   )
   node.mine({ payTo })
   for (let i = 0; i < count * transactionsInBlock; i += 1) {
     wallet.pay({
       outputs: [{ value: 0, lockingScript: data }],
       feeRate,
-      changeTo: lockingScript,
+      changeTo: scriptPubKey,
       inputs: [inputOf(fuel, i)],
     })
   }

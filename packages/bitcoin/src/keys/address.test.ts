@@ -35,8 +35,8 @@ describe('addresses', () => {
     fc.assert(
       fc.property(anyScript, fc.nat(), fc.constantFrom(...'qpz1Ab'), (script, at, letter) => {
         const address = addressOf(script, 'regtest') ?? ''
-        const place = at % address.length
-        const changed = address.slice(0, place) + letter + address.slice(place + 1)
+        const index = at % address.length
+        const changed = address.slice(0, index) + letter + address.slice(index + 1)
         if (changed !== address)
           expect(() => scriptOfAddress(changed, 'regtest')).toThrow(AddressError)
       }),

@@ -21,14 +21,14 @@ export class AddressError extends Error {
 }
 
 /** The address of a locking script; undefined if its form has none. */
-export function addressOf(lockingScript: Uint8Array, network: TestNetwork): string | undefined {
-  const keyHash = publicKeyHashOf(lockingScript)
+export function addressOf(scriptPubKey: Uint8Array, network: TestNetwork): string | undefined {
+  const keyHash = publicKeyHashOf(scriptPubKey)
   if (keyHash !== undefined) return encodeBase58Check(Uint8Array.of(prefixes.keyHash, ...keyHash))
-  if (isPayToScriptHash(lockingScript)) {
-    const scriptHash = lockingScript.subarray(2, 22)
+  if (isPayToScriptHash(scriptPubKey)) {
+    const scriptHash = scriptPubKey.subarray(2, 22)
     return encodeBase58Check(Uint8Array.of(prefixes.scriptHash, ...scriptHash))
   }
-  const witness = witnessProgramOf(lockingScript)
+  const witness = witnessProgramOf(scriptPubKey)
   if (witness === undefined || !isKnownLength(witness.version, witness.program)) return undefined
   const codec = codecs[variantOf(witness.version)]
   return codec.encode(witnessPrefixes[network], [

@@ -16,12 +16,12 @@ import { toHex } from '@quorate/core/model'
 import { outputScript } from './output-scripts.ts'
 import {
   areEqual,
+  conditionsOf,
   dataIn,
-  type Knowledge,
   type Signatures,
-  type SpendingTerms,
-  termsOf,
-  unlockingOf,
+  type SigningData,
+  type SpendingConditions,
+  satisfactionOf,
   usedSignatures,
 } from './spending-conditions.ts'
 
@@ -38,19 +38,19 @@ export type SpentOutputs = readonly (TransactionOutput | undefined)[]
 export function signed(
   transaction: Transaction,
   spentOutputs: SpentOutputs,
-  knowledgeOf: (lockingScript: Uint8Array) => Knowledge | undefined,
+  signingDataOf: (scriptPubKey: Uint8Array) => SigningData | undefined,
   type: number = hashType.default,
 ): Transaction {
   const signer = new Signer(transaction, spentOutputs)
   const inputs = transaction.inputs.map((input, index) => {
     const spent = spentOutputs[index]
-    const known = spent && knowledgeOf(spent.lockingScript)
-    const terms = known && termsOf(spent.lockingScript, known)
-    if (known === undefined || terms === undefined) return input
-    const added = signer.sign(index, terms, known, type)
+    const known = spent && signingDataOf(spent.lockingScript)
+    const conditions = known && conditionsOf(spent.lockingScript, known)
+    if (known === undefined || conditions === undefined) return input
+    const added = signer.sign(index, conditions, known, type)
     if (added.size === 0) return input
-    const all = new Map([...signer.present(index, terms), ...added])
-    return { ...input, ...unlockingOf(terms, usedSignatures(terms, all)) }
+    const all = new Map([...signer.present(index, conditions), ...added])
+    return { ...input, ...satisfactionOf(conditions, usedSignatures(conditions, all)) }
   })
   return new Transaction({ ...transaction, inputs })
 }
@@ -71,16 +71,21 @@ export class Signer {
   }
 
   /** The signatures that the known private keys can give for one input. */
-  sign(index: number, terms: SpendingTerms, { keys }: Knowledge, wanted: number): Signatures {
-    const isTaproot = terms.version === 'taproot'
+  sign(
+    index: number,
+    conditions: SpendingConditions,
+    { keys }: SigningData,
+    wanted: number,
+  ): Signatures {
+    const isTaproot = conditions.version === 'taproot'
     const type = wanted === hashType.default && !isTaproot ? hashType.all : wanted
     const ending = Uint8Array.from(type === hashType.default ? [] : [type])
-    const digest = this.#digest(index, terms, type)
+    const digest = this.#digest(index, conditions, type)
     const signatures = new Map<string, Uint8Array>()
     for (const { publicKey, privateKey } of keys) {
       if (digest === undefined || privateKey === undefined) continue
       const signer = isTaproot ? outputScript('bech32m', publicKey).subarray(2) : publicKey
-      if (!terms.publicKeys.some((key) => areEqual(key, signer))) continue
+      if (!conditions.publicKeys.some((key) => areEqual(key, signer))) continue
       const signature = isTaproot
         ? schnorr.sign(digest, taprootPrivateKey(privateKey), new Uint8Array(32))
         : secp256k1.sign(digest, privateKey, der)
@@ -90,22 +95,28 @@ export class Signer {
   }
 
   /** The valid signatures that earlier signers of a multisig have left in an input. */
-  present(index: number, terms: SpendingTerms): Signatures {
+  present(index: number, conditions: SpendingConditions): Signatures {
     const signatures = new Map<string, Uint8Array>()
-    if (terms.form !== 'multisig') return signatures
+    if (conditions.form !== 'multisig') return signatures
     const { unlockingScript, witness } = this.#transaction.inputs[index] as TransactionInput
-    const items = terms.version === 'legacy' ? dataIn(unlockingScript) : witness.slice(1)
-    for (const item of items.slice(0, terms.needed)) {
-      const digest = this.#digest(index, terms, item.at(-1) ?? hashType.all)
+    const items = conditions.version === 'legacy' ? dataIn(unlockingScript) : witness.slice(1)
+    for (const item of items.slice(0, conditions.needed)) {
+      const digest = this.#digest(index, conditions, item.at(-1) ?? hashType.all)
       const signer =
         digest &&
-        terms.publicKeys.find((key) => secp256k1.verify(item.subarray(0, -1), digest, key, der))
+        conditions.publicKeys.find((key) =>
+          secp256k1.verify(item.subarray(0, -1), digest, key, der),
+        )
       if (signer !== undefined) signatures.set(toHex(signer), item)
     }
     return signatures
   }
 
-  #digest(index: number, { version, code }: SpendingTerms, type: number): Uint8Array | undefined {
+  #digest(
+    index: number,
+    { version, code }: SpendingConditions,
+    type: number,
+  ): Uint8Array | undefined {
     const spent = this.#spent[index] as TransactionOutput
     if (version === 'legacy') return legacySighash(this.#transaction, index, code, type)
     if (version === 'witness')

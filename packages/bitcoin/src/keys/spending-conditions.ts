@@ -5,7 +5,7 @@ import { inScriptHash, inWitnessScriptHash, outputScript } from './output-script
 import { scriptKind } from './script-kind.ts'
 
 /** What somebody knows of a locking script: keys, and the scripts behind its hashes. */
-export interface Knowledge {
+export interface SigningData {
   readonly keys: readonly {
     readonly publicKey: Uint8Array
     readonly privateKey?: Uint8Array | undefined
@@ -15,7 +15,7 @@ export interface Knowledge {
 }
 
 /** Who must sign for a coin, and how. */
-export interface SpendingTerms {
+export interface SpendingConditions {
   readonly version: 'legacy' | 'witness' | 'taproot'
   readonly form: 'pubkey' | 'pubkeyhash' | 'multisig'
   /** The script that the signatures cover. */
@@ -31,52 +31,55 @@ export interface SpendingTerms {
 export type Signatures = ReadonlyMap<string, Uint8Array>
 
 /** What an input says to spend its coin. */
-export type Unlocking = Pick<TransactionInput, 'unlockingScript' | 'witness'>
+export type Satisfaction = Pick<TransactionInput, 'unlockingScript' | 'witness'>
 
-export const noUnlocking: Unlocking = { unlockingScript: new Uint8Array(0), witness: [] }
+export const emptySatisfaction: Satisfaction = { unlockingScript: new Uint8Array(0), witness: [] }
 
 /**
  * The terms of one key or of a multisig: bare, within P2SH, P2WSH or both. Of taproot, the key path.
  * @returns undefined for any other script, and where too little is known
  */
-export function termsOf(lockingScript: Uint8Array, known: Knowledge): SpendingTerms | undefined {
-  const kind = scriptKind(lockingScript)
+export function conditionsOf(
+  scriptPubKey: Uint8Array,
+  known: SigningData,
+): SpendingConditions | undefined {
+  const kind = scriptKind(scriptPubKey)
   if (kind === 'witness_v1_taproot') {
     return {
       version: 'taproot',
       form: 'pubkey',
-      code: lockingScript,
-      publicKeys: [lockingScript.subarray(2)],
+      code: scriptPubKey,
+      publicKeys: [scriptPubKey.subarray(2)],
       needed: 1,
     }
   }
-  if (kind !== 'scripthash') return witnessTerms(lockingScript, known)
+  if (kind !== 'scripthash') return witnessConditions(scriptPubKey, known)
   const redeemScript = [
     known.redeemScript,
     known.witnessScript && inWitnessScriptHash(known.witnessScript),
     ...known.keys.map(({ publicKey }) => outputScript('bech32', publicKey)),
-  ].find((script) => script && areEqual(inScriptHash(script), lockingScript))
-  const terms = redeemScript && witnessTerms(redeemScript, known)
-  return terms && { ...terms, redeemScript }
+  ].find((script) => script && areEqual(inScriptHash(script), scriptPubKey))
+  const conditions = redeemScript && witnessConditions(redeemScript, known)
+  return conditions && { ...conditions, redeemScript }
 }
 
-function witnessTerms(script: Uint8Array, known: Knowledge): SpendingTerms | undefined {
+function witnessConditions(script: Uint8Array, known: SigningData): SpendingConditions | undefined {
   if (scriptKind(script) === 'witness_v0_keyhash') {
-    return keyTerms('witness', payToPublicKeyHash(script.subarray(2)), known)
+    return keyConditions('witness', payToPublicKeyHash(script.subarray(2)), known)
   }
   const { witnessScript } = known
   if (witnessScript && areEqual(inWitnessScriptHash(witnessScript), script)) {
-    const terms = keyTerms('witness', witnessScript, known)
-    return terms && { ...terms, witnessScript }
+    const conditions = keyConditions('witness', witnessScript, known)
+    return conditions && { ...conditions, witnessScript }
   }
-  return keyTerms('legacy', script, known)
+  return keyConditions('legacy', script, known)
 }
 
-function keyTerms(
-  version: SpendingTerms['version'],
+function keyConditions(
+  version: SpendingConditions['version'],
   code: Uint8Array,
-  { keys }: Knowledge,
-): SpendingTerms | undefined {
+  { keys }: SigningData,
+): SpendingConditions | undefined {
   const form = scriptKind(code)
   if (form === 'pubkeyhash') {
     const key = keys.find(({ publicKey }) => areEqual(outputScript('legacy', publicKey), code))
@@ -89,15 +92,18 @@ function keyTerms(
 
 /** The signatures that count, in the order in which the script wants them. */
 export function usedSignatures(
-  { publicKeys, needed }: SpendingTerms,
+  { publicKeys, needed }: SpendingConditions,
   signatures: Signatures,
 ): Uint8Array[] {
   return publicKeys.flatMap((key) => signatures.get(toHex(key)) ?? []).slice(0, needed)
 }
 
 /** Signatures that are missing leave empty places, for the next signer. */
-export function unlockingOf(terms: SpendingTerms, used: readonly Uint8Array[]): Unlocking {
-  const { version, form, publicKeys, needed, redeemScript, witnessScript } = terms
+export function satisfactionOf(
+  conditions: SpendingConditions,
+  used: readonly Uint8Array[],
+): Satisfaction {
+  const { version, form, publicKeys, needed, redeemScript, witnessScript } = conditions
   const empty = new Uint8Array(0)
   const stack = [
     // OP_CHECKMULTISIG takes one element too many.
@@ -114,15 +120,15 @@ export function unlockingOf(terms: SpendingTerms, used: readonly Uint8Array[]): 
 }
 
 /** As long as the real one can be: what a fee is counted by. */
-export function longestUnlocking(terms: SpendingTerms): Unlocking {
-  const signature = new Uint8Array(terms.version === 'taproot' ? 64 : 72)
-  return unlockingOf(
-    terms,
-    terms.publicKeys.map(() => signature),
+export function maxSatisfaction(conditions: SpendingConditions): Satisfaction {
+  const signature = new Uint8Array(conditions.version === 'taproot' ? 64 : 72)
+  return satisfactionOf(
+    conditions,
+    conditions.publicKeys.map(() => signature),
   )
 }
 
-export function isUnlocked({ unlockingScript, witness }: Unlocking): boolean {
+export function hasSatisfaction({ unlockingScript, witness }: Satisfaction): boolean {
   return unlockingScript.length + witness.length > 0
 }
 

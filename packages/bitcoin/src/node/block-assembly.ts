@@ -4,14 +4,14 @@ import { type MempoolEntry, type Nakamoto, spendable } from '@quorate/core/proto
 import { ancestorsOf, feesOf, parentsFirst } from './mempool-graph.ts'
 
 /** What a block has left beside its header and its coinbase. */
-const room = { weight: maxBlockWeight - 4_000, signatureCost: 80_000 - 400 } as const
+const blockLimits = { weight: maxBlockWeight - 4_000, signatureCost: 80_000 - 400 } as const
 
 /**
  * The transactions for the next block, by fee rate. Each is rated together with its ancestors, so a child
  * can pay for its parent. A parent does not pay for its child.
  */
-export function bestPaying(node: Nakamoto): MempoolEntry[] {
-  const families = Array.from(node.pool.values(), (pooled) => {
+export function selectByFeeRate(node: Nakamoto): MempoolEntry[] {
+  const packages = Array.from(node.pool.values(), (pooled) => {
     const members = [pooled, ...ancestorsOf(node, pooled)]
     return {
       members,
@@ -20,11 +20,11 @@ export function bestPaying(node: Nakamoto): MempoolEntry[] {
   })
   const chosen = new Set<MempoolEntry>()
   let used = { weight: 0, signatureCost: 0 }
-  for (const { members } of families.sort((one, other) => other.rate - one.rate)) {
+  for (const { members } of packages.sort((one, other) => other.rate - one.rate)) {
     const added = members.filter((member) => !chosen.has(member))
     const weight = used.weight + weightOf(added)
     const signatureCost = added.reduce((sum, one) => sum + costOf(node, one), used.signatureCost)
-    if (weight > room.weight || signatureCost > room.signatureCost) continue
+    if (weight > blockLimits.weight || signatureCost > blockLimits.signatureCost) continue
     used = { weight, signatureCost }
     for (const member of parentsFirst(node, added)) chosen.add(member)
   }

@@ -20,7 +20,7 @@ import type { SeededRandom } from './seeded-random.ts'
 type TimerName = 'request' | 'resync' | 'refresh'
 
 /** Node numbers are places for peers. The node itself has number 0. */
-const peerPlaces = 125
+const peerSlots = 125
 
 /** Where the records of a node go. Without one, they count as durable at once. */
 export interface RecordLog {
@@ -36,9 +36,9 @@ export interface HostedNode {
   durable(position: LogPosition): void
 }
 
-interface Consequence {
+interface DeferredAction {
   readonly position: LogPosition
-  readonly happen: () => void
+  readonly action: () => void
 }
 
 export interface MachineHostOptions {
@@ -58,14 +58,14 @@ export interface MachineHostOptions {
  */
 export class MachineHost implements Host<NakamotoMessage, NakamotoRecord, TimerName> {
   readonly self = 0
-  readonly nodes: readonly NodeId[] = Array.from({ length: peerPlaces + 1 }, (_, id) => id)
+  readonly nodes: readonly NodeId[] = Array.from({ length: peerSlots + 1 }, (_, id) => id)
   readonly peers: readonly NodeId[] = this.nodes.slice(1)
   readonly arena = new Map<string, unknown>()
   readonly #options: MachineHostOptions
   readonly #links = new Map<NodeId, (message: NakamotoMessage) => void>()
   readonly #timers = new Map<TimerName, NodeJS.Timeout>()
   /** What happens once the present step is over, and the records ahead of it are durable. */
-  readonly #later: Consequence[] = []
+  readonly #deferred: DeferredAction[] = []
   #node: HostedNode | undefined
   #log: RecordLog | undefined
   #insideStep = false
@@ -133,9 +133,9 @@ export class MachineHost implements Host<NakamotoMessage, NakamotoRecord, TimerN
     if (!this.#stopped) this.step(() => this.#running.durable(position))
   }
 
-  /** Calls `happen` once all that was recorded so far is durable: at once where it is. */
-  afterRecords(happen: () => void): void {
-    this.#later.push({ position: this.#recorded, happen })
+  /** Calls `action` once all that was recorded so far is durable: at once where it is. */
+  afterRecords(action: () => void): void {
+    this.#deferred.push({ position: this.#recorded, action })
     if (!this.#insideStep) this.#release()
   }
 
@@ -154,7 +154,7 @@ export class MachineHost implements Host<NakamotoMessage, NakamotoRecord, TimerN
   }
 
   pooled(transaction: Transaction): void {
-    this.#later.push({ position: 0, happen: () => this.#options.pooled(transaction) })
+    this.#deferred.push({ position: 0, action: () => this.#options.pooled(transaction) })
   }
 
   get application(): StateMachine {
@@ -219,7 +219,7 @@ export class MachineHost implements Host<NakamotoMessage, NakamotoRecord, TimerN
   }
 
   output(event: Output): void {
-    this.#later.push({ position: 0, happen: () => this.#options.output(event) })
+    this.#deferred.push({ position: 0, action: () => this.#options.output(event) })
   }
 
   reply(_request: RequestId, _outcome: Outcome): void {}
@@ -230,7 +230,7 @@ export class MachineHost implements Host<NakamotoMessage, NakamotoRecord, TimerN
 
   #sendAfter(position: LogPosition, to: NodeId, message: NakamotoMessage): void {
     if (this.#links.has(to))
-      this.#later.push({ position, happen: () => this.#links.get(to)?.(message) })
+      this.#deferred.push({ position, action: () => this.#links.get(to)?.(message) })
   }
 
   get #running(): HostedNode {
@@ -243,12 +243,12 @@ export class MachineHost implements Host<NakamotoMessage, NakamotoRecord, TimerN
   }
 
   #release(): void {
-    for (let i = 0; i < this.#later.length; ) {
-      const { position, happen } = this.#later[i] as Consequence
+    for (let i = 0; i < this.#deferred.length; ) {
+      const { position, action } = this.#deferred[i] as DeferredAction
       if (position > this.#durable) i += 1
       else {
-        this.#later.splice(i, 1)
-        happen()
+        this.#deferred.splice(i, 1)
+        action()
         // It may have led to further steps.
         i = 0
       }

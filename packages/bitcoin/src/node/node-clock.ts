@@ -11,7 +11,7 @@ export class NodeClock {
   }
 
   get seconds(): number {
-    return this.#fixed ?? machineSeconds()
+    return this.#fixed ?? systemSeconds()
   }
 
   get fixed(): number | undefined {
@@ -30,6 +30,6 @@ export class NodeClock {
   }
 }
 
-export function machineSeconds(): number {
+export function systemSeconds(): number {
   return Math.floor(Date.now() / 1_000)
 }

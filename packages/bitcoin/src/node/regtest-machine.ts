@@ -1,16 +1,40 @@
-import { Block, type ChainParameters, type Coin, connectBlock, decodeHeader, disconnectBlock, encodeHeader, merkleRoot, type RuleViolation, regtest, Transaction, withoutHashing, headerOffset, identifierAt, meetsTarget } from '@quorate/core/bitcoin-rules'
-import { scriptVerifier } from '@quorate/core/bitcoin-rules/script'
-import { acceptBlock, BlockEntry, type BlockOrder, ledgerContext, type MempoolEntry, type MempoolRejection, Nakamoto, offer } from '@quorate/core/protocols/nakamoto'
-import { curve } from '../keys/curve.ts'
-import { refuseSpending } from '../policy/mempool-policy.ts'
-import { checkStandardTransaction } from '../policy/standard-transaction.ts'
-import { bestPaying } from './block-assembly.ts'
-import { type MachineHost } from './machine-host.ts'
-import { machineSeconds } from './node-clock.ts'
-import { parentsFirst } from './mempool-graph.ts'
-import { isSegwitVotedIn, versionAfter } from './segwit-activation.ts'
 import { hash } from 'node:crypto'
-
+import {
+  Block,
+  type ChainParameters,
+  type Coin,
+  connectBlock,
+  decodeHeader,
+  disconnectBlock,
+  encodeHeader,
+  headerOffset,
+  identifierAt,
+  meetsTarget,
+  merkleRoot,
+  type RuleViolation,
+  regtest,
+  Transaction,
+  withoutHashing,
+} from '@quorate/core/bitcoin-rules'
+import { scriptVerifier } from '@quorate/core/bitcoin-rules/script'
+import {
+  acceptBlock,
+  BlockEntry,
+  type BlockOrder,
+  ledgerContext,
+  type MempoolEntry,
+  type MempoolRejection,
+  Nakamoto,
+  offer,
+} from '@quorate/core/protocols/nakamoto'
+import { curve } from '../keys/curve.ts'
+import { checkInputPolicy } from '../policy/mempool-policy.ts'
+import { checkStandardTransaction } from '../policy/standard-transaction.ts'
+import { selectByFeeRate } from './block-assembly.ts'
+import type { MachineHost } from './machine-host.ts'
+import { parentsFirst } from './mempool-graph.ts'
+import { systemSeconds } from './node-clock.ts'
+import { isSegwitActive, versionAfter } from './segwit-activation.ts'
 
 /** Bitcoin's chain for tests, with Script. The host judges work, as it does for every node. */
 const chain: ChainParameters = { ...withoutHashing(regtest), verifyScripts: scriptVerifier(curve) }
@@ -26,7 +50,7 @@ export class RegtestMachine extends Nakamoto {
 
   /** What the dates of blocks are judged by. A clock that stands in the past must not shut out peers. */
   override nowSeconds(): number {
-    return Math.max((this.host as MachineHost).clock.seconds, machineSeconds())
+    return Math.max((this.host as MachineHost).clock.seconds, systemSeconds())
   }
 
   override candidateTime(tip: BlockEntry): number {
@@ -43,9 +67,9 @@ export class RegtestMachine extends Nakamoto {
   }
 
   override acceptTransaction(transaction: Transaction): MempoolRejection | undefined {
-    const isNews = !this.pool.has(transaction.id)
+    const isNew = !this.pool.has(transaction.id)
     const refused = checkStandardTransaction(transaction) ?? super.acceptTransaction(transaction)
-    if (refused === undefined && isNews) (this.host as MachineHost).pooled(transaction)
+    if (refused === undefined && isNew) (this.host as MachineHost).pooled(transaction)
     return refused
   }
 
@@ -54,11 +78,11 @@ export class RegtestMachine extends Nakamoto {
     coins: readonly Coin[],
     fee: number,
   ): MempoolRejection | undefined {
-    return refuseSpending(transaction, coins, fee)
+    return checkInputPolicy(transaction, coins, fee)
   }
 
   override chooseTransactions(): MempoolEntry[] {
-    return bestPaying(this)
+    return selectByFeeRate(this)
   }
 
   /** Tells the peers of all transactions that wait. */
@@ -99,7 +123,7 @@ export class RegtestMachine extends Nakamoto {
     this.template(order)
     const draft = this.candidate as Block
     this.candidate = undefined
-    const transactions = isSegwitVotedIn(parent) ? draft.transactions : forOlderNodes(draft)
+    const transactions = isSegwitActive(parent) ? draft.transactions : forOlderNodes(draft)
     const header = encodeHeader({
       ...draft.header,
       version: versionAfter(parent),
@@ -118,11 +142,11 @@ export class RegtestMachine extends Nakamoto {
     if (!(end instanceof BlockEntry)) return broken
     const badBody = acceptBlock(this, end, block)
     if (badBody !== undefined || !this.marks.has(end.id)) return badBody
-    return this.#brokenRuleOfMoney(end, block)
+    return this.#connectionFailure(end, block)
   }
 
   /** Why a block that follows the tip was found invalid when its coins were connected. */
-  #brokenRuleOfMoney(entry: BlockEntry, block: Block): RuleViolation | undefined {
+  #connectionFailure(entry: BlockEntry, block: Block): RuleViolation | undefined {
     if (entry.parent !== this.tip) return undefined
     const { table } = this.coins
     const connected = connectBlock(table, block, ledgerContext(this.tip, this.chain))
@@ -153,7 +177,6 @@ function forOlderNodes({ transactions }: Block): readonly Transaction[] {
   )
 }
 
-
 /** Sets the first nonce that proves the work for these 80 bytes: on a test network it takes about two hashes. */
 export function findNonce(header: Uint8Array): void {
   const view = new DataView(header.buffer, header.byteOffset)
@@ -164,4 +187,3 @@ export function findNonce(header: Uint8Array): void {
     if (meetsTarget(identifierAt(digest, 0), bits)) return
   }
 }
-

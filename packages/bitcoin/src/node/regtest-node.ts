@@ -91,8 +91,8 @@ export class RegtestNode {
       random: this.random,
       output: (event) => this.#follow(event),
       pooled: (transaction) => {
-        this.#sight(transaction)
-        this.#tell({ kind: 'transaction', transaction })
+        this.#recordFirstSeen(transaction)
+        this.#emit({ kind: 'transaction', transaction })
       },
     })
     this.machine = new RegtestMachine(this.host, parameterValues(nakamotoParameters, regtestValues))
@@ -172,9 +172,14 @@ export class RegtestNode {
   }
 
   /** The other transactions of the chain or the pool that spend the same coins. */
-  rivalsOf({ id, spends }: Transaction): Identifier[] {
+  conflictsOf({ id, spends }: Transaction): Identifier[] {
     const spenders = new Set(spends.flatMap((outpoint) => this.spenderOf(outpoint) ?? []))
     return [...spenders].filter((spender) => spender !== id)
+  }
+
+  /** @deprecated Use `conflictsOf`. */
+  rivalsOf(transaction: Transaction): Identifier[] {
+    return this.conflictsOf(transaction)
   }
 
   /** A transaction of the active chain or of the pool, or one that was there. */
@@ -280,7 +285,7 @@ export class RegtestNode {
     this.feeRate = feeRate
     this.#catchUp()
     this.sightings = new Sightings(sightings)
-    this.#tell({ kind: 'reverted' })
+    this.#emit({ kind: 'reverted' })
     // The snapshot also has what the peers of that time were asked for: all begin anew.
     for (const peer of this.host.peers) this.host.step(() => this.machine.peerJoined(peer))
   }
@@ -324,7 +329,7 @@ export class RegtestNode {
     const disconnected: BlockEntry[] = []
     while (!tip.descendsFrom(this.#active.at(-1) as BlockEntry)) {
       const last = this.#active.pop() as BlockEntry
-      for (const transaction of this.history.disconnect()) this.#sight(transaction)
+      for (const transaction of this.history.disconnect()) this.#recordFirstSeen(transaction)
       disconnected.push(last)
     }
     const connected: BlockEntry[] = []
@@ -339,14 +344,14 @@ export class RegtestNode {
       connected.push(entry)
     }
     if (connected.length + disconnected.length > 0)
-      this.#tell({ kind: 'tip', connected, disconnected })
+      this.#emit({ kind: 'tip', connected, disconnected })
   }
 
-  #sight(transaction: Transaction): void {
+  #recordFirstSeen(transaction: Transaction): void {
     this.sightings.note({ transaction, timeSeconds: this.clock.seconds, height: this.tip.height })
   }
 
-  #tell(event: NodeEvent): void {
+  #emit(event: NodeEvent): void {
     for (const watcher of this.#watchers) watcher(event)
   }
 }

@@ -4,11 +4,11 @@ import { hash } from 'node:crypto'
 const known = new WeakMap<Uint8Array, string>()
 
 /** The name of a locking script in the Electrum protocol: its SHA-256, bytes reversed, as 64 digits. */
-export function scriptHashOf(lockingScript: Uint8Array): string {
-  let scriptHash = known.get(lockingScript)
+export function scriptHashOf(scriptPubKey: Uint8Array): string {
+  let scriptHash = known.get(scriptPubKey)
   if (scriptHash === undefined) {
-    scriptHash = hash('sha256', lockingScript, 'buffer').reverse().toString('hex')
-    known.set(lockingScript, scriptHash)
+    scriptHash = hash('sha256', scriptPubKey, 'buffer').reverse().toString('hex')
+    known.set(scriptPubKey, scriptHash)
   }
   return scriptHash
 }

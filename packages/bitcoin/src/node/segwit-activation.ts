@@ -6,26 +6,26 @@
 import type { BlockEntry } from '@quorate/core/protocols/nakamoto'
 
 const periodBlocks = 144
-const votesNeeded = 108
+const activationThreshold = 108
 const versionBits = { mask: 0xe000_0000, none: 0x2000_0000, relativeLocks: 1, segwit: 2 } as const
 
 /** The version of the block after `parent`. It votes while the vote is open. */
 export function versionAfter(parent: BlockEntry): number {
   const { none, relativeLocks, segwit } = versionBits
-  const isOpen = parent.height + 1 >= periodBlocks && !isSegwitVotedIn(parent)
+  const isOpen = parent.height + 1 >= periodBlocks && !isSegwitActive(parent)
   return isOpen ? none | relativeLocks | segwit : none
 }
 
 /** Does a node that counts the votes allow witnesses in the block after `parent`? */
-export function isSegwitVotedIn(parent: BlockEntry): boolean {
+export function isSegwitActive(parent: BlockEntry): boolean {
   // The vote opens with the second period. Its result holds one period after it is won.
   for (let end = 2 * periodBlocks - 1; end + periodBlocks <= parent.height; end += periodBlocks) {
-    if (votesInPeriod(parent.ancestor(end)) >= votesNeeded) return true
+    if (signalsInPeriod(parent.ancestor(end)) >= activationThreshold) return true
   }
   return false
 }
 
-function votesInPeriod(last: BlockEntry): number {
+function signalsInPeriod(last: BlockEntry): number {
   const { mask, none, segwit } = versionBits
   let votes = 0
   for (let at = last; at.height > last.height - periodBlocks; at = at.parent as BlockEntry) {

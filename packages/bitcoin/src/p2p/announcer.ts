@@ -31,12 +31,12 @@ export class Announcer {
 
   announceTip(): void {
     this.#hasNewTip = true
-    this.#tellSoon()
+    this.#scheduleFlush()
   }
 
   announceTransactions(ids: Iterable<Identifier>): void {
     for (const id of ids) this.#transactions.add(id)
-    this.#tellSoon()
+    this.#scheduleFlush()
   }
 
   /** The peer has asked for blocks or headers. */
@@ -47,7 +47,7 @@ export class Announcer {
   notePong(): void {
     clearTimeout(this.#awaitedPong)
     this.#awaitedPong = undefined
-    this.#tellSoon()
+    this.#scheduleFlush()
   }
 
   stop(): void {
@@ -55,17 +55,17 @@ export class Announcer {
     clearTimeout(this.#awaitedPong)
   }
 
-  #tellSoon(): void {
+  #scheduleFlush(): void {
     this.#soon ??= setImmediate(() => {
       this.#soon = undefined
-      if (this.#hasNewTip) this.#tellTip()
+      if (this.#hasNewTip) this.#sendTip()
       if (this.#transactions.size === 0 || this.#awaitedPong !== undefined) return
       if (this.#mayLackBlocks) this.#ping()
-      else this.#tellTransactions()
+      else this.#sendTransactions()
     })
   }
 
-  #tellTip(): void {
+  #sendTip(): void {
     const { tip } = this.#node
     this.#hasNewTip = false
     this.#mayLackBlocks = true
@@ -80,7 +80,7 @@ export class Announcer {
     this.#send({ kind: 'ping', nonce: new Uint8Array(nonceBytes).fill(1) })
   }
 
-  #tellTransactions(): void {
+  #sendTransactions(): void {
     const { machine } = this.#node
     const waiting = [...this.#transactions].flatMap((id) => machine.pool.get(id) ?? [])
     this.#transactions.clear()

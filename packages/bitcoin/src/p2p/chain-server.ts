@@ -1,7 +1,7 @@
 import { Block, type Identifier, Transaction } from '@quorate/core/bitcoin-rules'
 import type { BlockEntry } from '@quorate/core/protocols/nakamoto'
 import type { RegtestNode } from '../node/regtest-node.ts'
-import { isSegwitVotedIn } from '../node/segwit-activation.ts'
+import { isSegwitActive } from '../node/segwit-activation.ts'
 import {
   type ChainRequest,
   type Item,
@@ -12,20 +12,20 @@ import {
 } from './wire-message.ts'
 
 /** The most blocks that the answer to `getblocks` names. */
-const maxNamedBlocks = 500
+const maxBlocksPerInventory = 500
 /** These peers ask for witnesses before segwit is voted in, and ban whoever sends them. */
-const countsVotes = /^\/bcoin:v?1\.0\./
+const waitsForActivation = /^\/bcoin:v?1\.0\./
 
 /** Answers what one peer asks about the chain and the pool. It changes neither. */
 export class ChainServer {
   readonly #node: RegtestNode
-  readonly #countsVotes: boolean
+  readonly #waitsForActivation: boolean
   /** The last block of a full answer to `getblocks`. When the peer asks for it, it is told that there is more. */
-  #lastNamed: Identifier | undefined
+  #lastAnnounced: Identifier | undefined
 
   constructor(node: RegtestNode, { agent }: Version) {
     this.#node = node
-    this.#countsVotes = countsVotes.test(agent)
+    this.#waitsForActivation = waitsForActivation.test(agent)
   }
 
   headers(request: ChainRequest): WireMessage {
@@ -36,9 +36,11 @@ export class ChainServer {
     return { kind: 'headers', headers: entries.flatMap((entry) => entry?.header ?? []) }
   }
 
-  blockNames(request: ChainRequest): WireMessage {
-    const entries = this.#following(request, maxNamedBlocks).filter(({ id }) => id !== request.stop)
-    if (entries.length === maxNamedBlocks) this.#lastNamed = entries.at(-1)?.id
+  blockHashes(request: ChainRequest): WireMessage {
+    const entries = this.#following(request, maxBlocksPerInventory).filter(
+      ({ id }) => id !== request.stop,
+    )
+    if (entries.length === maxBlocksPerInventory) this.#lastAnnounced = entries.at(-1)?.id
     return blockInventory(entries)
   }
 
@@ -48,19 +50,19 @@ export class ChainServer {
       const found = this.#find(item)
       if (found === undefined) missing.push(item)
       else yield found
-      if (item.id !== this.#lastNamed) continue
-      this.#lastNamed = undefined
+      if (item.id !== this.#lastAnnounced) continue
+      this.#lastAnnounced = undefined
       yield blockInventory([this.#node.tip])
     }
     if (missing.length > 0) yield { kind: 'notfound', items: missing }
   }
 
-  #following({ locator, stop }: ChainRequest, most: number): BlockEntry[] {
+  #following({ locator, stop }: ChainRequest, max: number): BlockEntry[] {
     const { machine } = this.#node
     const known = locator.flatMap((id) => machine.entryOf(id) ?? [])
     const common = known.find((entry) => machine.isActive(entry))?.height ?? 0
     const entries: BlockEntry[] = []
-    while (entries.length < most && entries.at(-1)?.id !== stop) {
+    while (entries.length < max && entries.at(-1)?.id !== stop) {
       const next = this.#node.blockAt(common + 1 + entries.length)
       if (next === undefined) break
       entries.push(next)
@@ -80,7 +82,7 @@ export class ChainServer {
       named === itemType.block && !machine.marks.has(id) ? machine.entryOf(id) : undefined
     const whole = entry && machine.bodyOf(entry)
     if (entry === undefined || whole === undefined) return undefined
-    const takesWitness = !this.#countsVotes || isSegwitVotedIn(entry.parent ?? entry)
+    const takesWitness = !this.#waitsForActivation || isSegwitActive(entry.parent ?? entry)
     return { kind: 'block', block: wantsWitness && takesWitness ? whole : strippedBlock(whole) }
   }
 }
@@ -89,7 +91,7 @@ export function blockInventory(entries: readonly BlockEntry[]): WireMessage {
   return { kind: 'inv', items: entries.map(({ id }) => ({ type: itemType.block, id })) }
 }
 
-const strippedTransaction = madeOnce(
+const strippedTransaction = memoize(
   ({ version, inputs, outputs, lockTime }: Transaction) =>
     new Transaction({
       version,
@@ -99,12 +101,12 @@ const strippedTransaction = madeOnce(
     }),
 )
 
-const strippedBlock = madeOnce(
+const strippedBlock = memoize(
   ({ header, transactions }: Block) => new Block(header, transactions.map(strippedTransaction)),
 )
 
 /** A peer that asks for the same block 50,000 times must not get the node to hold as many copies. */
-function madeOnce<T extends object>(make: (whole: T) => T): (whole: T) => T {
+function memoize<T extends object>(make: (whole: T) => T): (whole: T) => T {
   const made = new WeakMap<T, T>()
   return (whole) => {
     const copy = made.get(whole) ?? make(whole)

@@ -1,14 +1,13 @@
 import { connect } from 'node:net'
 import { Block, nullIdentifier } from '@quorate/core/bitcoin-rules'
 import { DecodeError } from '@quorate/core/model'
+import fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import { RegtestNode } from '../node/regtest-node.ts'
 import { coin, eventually, someone, start } from '../testing/started.ts'
 import { encodeFrame, FrameReader } from './frames.ts'
 import { peerAddressOf } from './peer-manager.ts'
 import { decodeMessage, encodeMessage, itemType, type WireMessage } from './wire-message.ts'
-
-import fc from 'fast-check'
 
 const miner = new RegtestNode({ seed: 'a peer', time: 1_767_225_600 })
 miner.start()
@@ -42,8 +41,8 @@ const samples: WireMessage[] = [
 const bytesOf = (messages: readonly WireMessage[]) =>
   Buffer.concat(messages.map(encodeMessage).map(encodeFrame))
 const greeted = (bytes: Uint8Array) => Buffer.concat([bytesOf(greeting), bytes])
-const pingWith = (place: number, byte: number) =>
-  bytesOf([{ kind: 'ping', nonce }]).with(place, byte)
+const pingWith = (index: number, byte: number) =>
+  bytesOf([{ kind: 'ping', nonce }]).with(index, byte)
 const request = (count: number): WireMessage => ({
   kind: 'getdata',
   items: Array(count).fill(genesis),
@@ -72,9 +71,9 @@ describe('frames', () => {
         fc.nat(),
         fc.nat(255),
         fc.nat(400),
-        (message, place, byte, end) => {
+        (message, index, byte, end) => {
           const { command, payload } = encodeMessage(message)
-          payload[place % payload.length] = byte
+          payload[index % payload.length] = byte
           try {
             return decodeMessage({ command, payload: payload.subarray(0, end) })?.kind === command
           } catch (error) {

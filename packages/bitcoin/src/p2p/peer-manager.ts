@@ -3,11 +3,10 @@ import { once } from 'node:events'
 import { type AddressInfo, connect, createServer, type Socket } from 'node:net'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { identity } from '../identity.ts'
-import { type RegtestNode } from '../node/regtest-node.ts'
+import type { RegtestNode } from '../node/regtest-node.ts'
 import { WireConnection } from './wire-connection.ts'
 import { nonceBytes, type Version } from './wire-message.ts'
 import { WirePeer } from './wire-peer.ts'
-
 
 const maxInbound = 100
 const redialMs = 1_000
@@ -26,7 +25,7 @@ export interface Peer {
  * The port for other nodes, bound to this machine, and the connections that this node makes. It dials only
  * the addresses that it is given. Nobody is banned: all peers of a test share one address.
  */
-export class PeerDoor {
+export class PeerManager {
   readonly #node: RegtestNode
   readonly #log: (line: string) => void
   readonly #server = createServer()
@@ -97,9 +96,9 @@ export class PeerDoor {
   add(address: string): boolean {
     peerAddressOf(address)
     if (this.#added.has(address)) return false
-    const wish = new AbortController()
-    this.#added.set(address, wish)
-    void this.#keepDialling(address, wish.signal)
+    const controller = new AbortController()
+    this.#added.set(address, controller)
+    void this.#keepDialling(address, controller.signal)
     return true
   }
 
@@ -124,8 +123,8 @@ export class PeerDoor {
   }
 
   /** @returns whether there was such a peer */
-  disconnect(isMeant: (peer: Peer) => boolean): boolean {
-    const meant = [...this.#peers].filter(isMeant)
+  disconnect(matches: (peer: Peer) => boolean): boolean {
+    const meant = [...this.#peers].filter(matches)
     for (const { connection } of meant) connection.close('this node closed the connection')
     return meant.length > 0
   }
@@ -219,4 +218,3 @@ export function peerAddressOf(text: string): { readonly host: string; readonly p
     `${JSON.stringify(text)} is not the address of a peer: write HOST:PORT, such as 127.0.0.1:${defaultPeerPort}`,
   )
 }
-

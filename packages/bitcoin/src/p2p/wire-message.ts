@@ -188,8 +188,8 @@ function readHeader(reader: WireReader): BlockHeader {
   return header
 }
 
-function readList<T>(reader: WireReader, most: number, read: (reader: WireReader) => T): T[] {
+function readList<T>(reader: WireReader, max: number, read: (reader: WireReader) => T): T[] {
   const length = reader.count(1)
-  if (length > most) throw new DecodeError(`a list of ${length} items, where ${most} are allowed`)
+  if (length > max) throw new DecodeError(`a list of ${length} items, where ${max} are allowed`)
   return Array.from({ length }, () => read(reader))
 }

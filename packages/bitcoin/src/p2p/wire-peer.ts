@@ -23,7 +23,7 @@ export class WirePeer implements MessageReceiver {
   readonly #version: Version
   readonly #server: ChainServer
   readonly #announcer: Announcer
-  readonly #place: ConnectedPeer | undefined
+  readonly #connected: ConnectedPeer | undefined
   /** Transactions that were refused while blocks were on their way. They are asked for again. */
   readonly #early = new Set<Identifier>()
 
@@ -33,12 +33,12 @@ export class WirePeer implements MessageReceiver {
     this.#version = version
     this.#server = new ChainServer(node, version)
     this.#announcer = new Announcer(node, (message) => connection.send(message))
-    this.#place = node.join((message) => this.#send(message))
-    if (this.#place === undefined) connection.close('this node has no place for another peer')
+    this.#connected = node.join((message) => this.#send(message))
+    if (this.#connected === undefined) connection.close('this node has no place for another peer')
   }
 
   leave(): void {
-    this.#place?.leave()
+    this.#connected?.leave()
     this.#announcer.stop()
   }
 
@@ -60,7 +60,7 @@ export class WirePeer implements MessageReceiver {
       case 'getheaders':
         return this.#answer([this.#server.headers(message)])
       case 'getblocks':
-        return this.#answer([this.#server.blockNames(message)])
+        return this.#answer([this.#server.blockHashes(message)])
       case 'getdata':
         return this.#answer(this.#server.data(message.items))
       case 'mempool':
@@ -80,9 +80,9 @@ export class WirePeer implements MessageReceiver {
   }
 
   #pass(message: NakamotoMessage): void {
-    if (this.#place === undefined) return
-    this.#place.receive(message)
-    if (this.#node.machine.isIgnored(this.#place.id)) {
+    if (this.#connected === undefined) return
+    this.#connected.receive(message)
+    if (this.#node.machine.isIgnored(this.#connected.id)) {
       this.#connection.close('it sent what breaks the rules of Bitcoin')
     }
   }
@@ -98,7 +98,7 @@ export class WirePeer implements MessageReceiver {
     const lastBlock = idsOf(items, itemType.block).at(-1)
     const known = lastBlock === undefined ? undefined : this.#node.machine.entryOf(lastBlock)
     if (known !== undefined) this.#pass({ kind: 'headers', headers: [known.header] })
-    else if (lastBlock !== undefined) this.#askHeaders()
+    else if (lastBlock !== undefined) this.#requestHeaders()
     this.#pass({ kind: 'inventory', transactions: idsOf(items, itemType.transaction) })
   }
 
@@ -120,7 +120,7 @@ export class WirePeer implements MessageReceiver {
   #send(message: NakamotoMessage): void {
     switch (message.kind) {
       case 'hello':
-        this.#askHeaders()
+        this.#requestHeaders()
         if (this.#node.tip.height > 0) this.#announcer.announceTip()
         return this.#relay(this.#node.machine.pool.keys())
       case 'headers':
@@ -128,7 +128,7 @@ export class WirePeer implements MessageReceiver {
       case 'inventory':
         return this.#relay(message.transactions)
       case 'getHeaders':
-        return this.#askHeaders(message.locator)
+        return this.#requestHeaders(message.locator)
       case 'getData':
         return this.#askFor(itemType.block, message.blocks)
       case 'getTransactions':
@@ -149,7 +149,7 @@ export class WirePeer implements MessageReceiver {
     if (this.#version.relay) this.#announcer.announceTransactions(transactions)
   }
 
-  #askHeaders(locator = locatorOf(this.#node)): void {
+  #requestHeaders(locator = locatorOf(this.#node)): void {
     this.#connection.send({ kind: 'getheaders', locator, stop: nullIdentifier })
   }
 

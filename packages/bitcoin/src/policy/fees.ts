@@ -1,10 +1,13 @@
-import { type TransactionFields, type TransactionOutput, transactionWeight } from '@quorate/core/bitcoin-rules'
+import {
+  type TransactionFields,
+  type TransactionOutput,
+  transactionWeight,
+} from '@quorate/core/bitcoin-rules'
 import { isUnspendable, witnessProgramOf } from '@quorate/core/bitcoin-rules/script'
-import { type PolicyRefusal, refusal } from './rejection.ts'
-
+import { type PolicyRejection, rejection } from './rejection.ts'
 
 /** The lowest fee that the pool takes: satoshis for 1,000 virtual bytes. */
-export const lowestFeeRate = 100
+export const minRelayFeeRate = 100
 
 /** At this rate an output must be worth more than its own bytes and those that will spend it. */
 const dustRate = 3_000
@@ -20,10 +23,10 @@ export function virtualSize(transaction: TransactionFields, signatureCost = 0): 
   return Math.ceil(Math.max(transactionWeight(transaction), signatureCost * bytesOfOperation) / 4)
 }
 
-export function refuseLowFee(fee: number, size: number): PolicyRefusal | undefined {
-  const least = feeFor(size, lowestFeeRate)
-  if (fee >= least) return undefined
-  return refusal('min relay fee not met', `${fee} < ${least}`)
+export function checkMinRelayFee(fee: number, size: number): PolicyRejection | undefined {
+  const min = feeFor(size, minRelayFeeRate)
+  if (fee >= min) return undefined
+  return rejection('min relay fee not met', `${fee} < ${min}`)
 }
 
 /** Is the output worth less than what it costs to spend it? */

@@ -9,7 +9,7 @@ import {
 } from '@quorate/core/bitcoin-rules/script'
 import { describe, expect, test } from 'vitest'
 import { isDust } from './fees.ts'
-import { refuseSpending } from './mempool-policy.ts'
+import { checkInputPolicy } from './mempool-policy.ts'
 import { checkStandardTransaction } from './standard-transaction.ts'
 
 const hash = new Uint8Array(20).fill(7)
@@ -32,15 +32,15 @@ function payment({
   scripts = [keyHash],
   value = 10_000,
 }: Changes): Transaction {
-  const usual: TransactionInput = {
+  const standard: TransactionInput = {
     previousId: 'ab'.repeat(32),
     previousIndex: 0,
     unlockingScript: new Uint8Array(0),
     sequence: 0xffff_fffd,
     witness: [],
   }
-  const outputs = scripts.map((lockingScript) => ({ value, lockingScript }))
-  return new Transaction({ version, inputs: [{ ...usual, ...input }], outputs, lockTime: 0 })
+  const outputs = scripts.map((scriptPubKey) => ({ value, lockingScript: scriptPubKey }))
+  return new Transaction({ version, inputs: [{ ...standard, ...input }], outputs, lockTime: 0 })
 }
 
 describe('the form of a transaction', () => {
@@ -85,15 +85,15 @@ describe('dust', () => {
     ['P2TR', taproot, 330],
     ['an anchor', anchor, 240],
     ['data', Uint8Array.of(op.RETURN), 0],
-  ])('%s: less than %s satoshis', (_, lockingScript, least) => {
-    expect(isDust({ value: least, lockingScript })).toBe(false)
-    if (least > 0) expect(isDust({ value: least - 1, lockingScript })).toBe(true)
+  ])('%s: less than %s satoshis', (_, scriptPubKey, min) => {
+    expect(isDust({ value: min, lockingScript: scriptPubKey })).toBe(false)
+    if (min > 0) expect(isDust({ value: min - 1, lockingScript: scriptPubKey })).toBe(true)
   })
 })
 
 describe('how coins are spent', () => {
-  const refuse = (lockingScript: Uint8Array, changes: Changes, fee = 10_000) =>
-    refuseSpending(payment(changes), [{ value: 20_000, lockingScript }], fee)?.core
+  const refuse = (scriptPubKey: Uint8Array, changes: Changes, fee = 10_000) =>
+    checkInputPolicy(payment(changes), [{ value: 20_000, lockingScript: scriptPubKey }], fee)?.core
 
   test('too low a fee, to the satoshi', () => {
     // 82 virtual bytes without a witness: 8.2 satoshis, rounded up.
@@ -125,7 +125,7 @@ describe('how coins are spent', () => {
       taproot,
       { input: { witness: [new Uint8Array(81), hash, new Uint8Array(33).fill(0xc0)] } },
     ],
-  ] satisfies [string, Uint8Array, Changes][])('%s: %o %o', (reason, lockingScript, changes) => {
-    expect(refuse(lockingScript, changes)).toBe(reason)
+  ] satisfies [string, Uint8Array, Changes][])('%s: %o %o', (reason, scriptPubKey, changes) => {
+    expect(refuse(scriptPubKey, changes)).toBe(reason)
   })
 })

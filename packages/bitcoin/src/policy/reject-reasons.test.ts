@@ -1,4 +1,8 @@
-import { Transaction, type TransactionInput, type TransactionOutput } from '@quorate/core/bitcoin-rules'
+import {
+  Transaction,
+  type TransactionInput,
+  type TransactionOutput,
+} from '@quorate/core/bitcoin-rules'
 import { op } from '@quorate/core/bitcoin-rules/script'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { outputScript } from '../keys/output-scripts.ts'
@@ -6,8 +10,7 @@ import { keyPairOf } from '../keys/private-key.ts'
 import { signed } from '../keys/signing.ts'
 import { RegtestNode } from '../node/regtest-node.ts'
 import { scriptHashOf } from '../node/script-hash.ts'
-import { reasonOf } from './rejection.ts'
-
+import { rejectReasonOf } from './rejection.ts'
 
 const key = keyPairOf(new Uint8Array(32).fill(1))
 const payTo = outputScript('bech32', key.publicKey)
@@ -58,7 +61,7 @@ describe('a node says why it does not take a payment, as Bitcoin Core does', () 
     const [tried] = node.tryOut([
       signed(transaction, spent, () => (unsigned ? undefined : { keys: [key] })),
     ])
-    return typeof tried === 'object' ? reasonOf(tried) : undefined
+    return typeof tried === 'object' ? rejectReasonOf(tried) : undefined
   }
 
   test.each([

@@ -1,17 +1,15 @@
-import { type MempoolRejection } from '@quorate/core/protocols/nakamoto'
-
+import type { MempoolRejection } from '@quorate/core/protocols/nakamoto'
 
 /** What the pool does not want, though a block may have it. */
-export type PolicyRefusal = Extract<MempoolRejection, { kind: 'policy' }>
+export type PolicyRejection = Extract<MempoolRejection, { kind: 'policy' }>
 
 /** @param core the reason that Bitcoin Core gives */
-export function refusal(core: string, message: string): PolicyRefusal {
+export function rejection(core: string, message: string): PolicyRejection {
   return { kind: 'policy', core, message }
 }
 
-
 /** Why the pool refused a transaction, in the words of Bitcoin Core. */
-export function reasonOf(refused: MempoolRejection): string {
+export function rejectReasonOf(refused: MempoolRejection): string {
   if (refused.kind === 'violation') {
     // The pool has other words for some rules than a block has.
     if (refused.rule === 'lock-time') return 'non-final'
@@ -20,4 +18,3 @@ export function reasonOf(refused: MempoolRejection): string {
   }
   return refused.core.replace(/^block-script/, 'mempool-script')
 }
-

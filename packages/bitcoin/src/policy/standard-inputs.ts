@@ -1,8 +1,14 @@
-import { type Transaction, type TransactionInput, type TransactionOutput } from '@quorate/core/bitcoin-rules'
-import { countSignatureOperations, isAnchor, isPayToScriptHash, redeemScriptOf, tapscriptLeaf, witnessProgramOf } from '@quorate/core/bitcoin-rules/script'
+import type { Transaction, TransactionInput, TransactionOutput } from '@quorate/core/bitcoin-rules'
+import {
+  countSignatureOperations,
+  isAnchor,
+  isPayToScriptHash,
+  redeemScriptOf,
+  tapscriptLeaf,
+  witnessProgramOf,
+} from '@quorate/core/bitcoin-rules/script'
 import { scriptKind } from '../keys/script-kind.ts'
-import { type PolicyRefusal, refusal } from './rejection.ts'
-
+import { type PolicyRejection, rejection } from './rejection.ts'
 
 const maxRedeemOperations = 15
 /** Signature checks outside witnesses that a transaction may run (BIP54). */
@@ -25,7 +31,7 @@ export function checkStandardInputs(
   transaction: Transaction,
   coins: readonly TransactionOutput[],
   signatureCost: number,
-): PolicyRefusal | undefined {
+): PolicyRejection | undefined {
   let operations = 0
   for (const [i, { lockingScript }] of coins.entries()) {
     const { unlockingScript } = transaction.inputs[i] as TransactionInput
@@ -40,20 +46,20 @@ export function checkStandardInputs(
       redeemOperations > maxRedeemOperations ||
       operations > maxLegacyOperations
     if (isNonstandard)
-      return refusal('bad-txns-nonstandard-inputs', `input ${i} spends in no usual way`)
+      return rejection('bad-txns-nonstandard-inputs', `input ${i} spends in no usual way`)
   }
   const nonstandard = transaction.inputs.findIndex(
     (input, i) =>
       input.witness.length > 0 && !isStandardWitness(input, coins[i] as TransactionOutput),
   )
   if (nonstandard >= 0) {
-    return refusal(
+    return rejection(
       'bad-witness-nonstandard',
       `the witness of input ${nonstandard} has no usual form`,
     )
   }
   if (signatureCost <= maxSignatureCost) return undefined
-  return refusal('bad-txns-too-many-sigops', `the signature operations cost ${signatureCost}`)
+  return rejection('bad-txns-too-many-sigops', `the signature operations cost ${signatureCost}`)
 }
 
 function isStandardWitness(

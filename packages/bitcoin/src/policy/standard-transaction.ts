@@ -1,15 +1,19 @@
-import { checkTransactionAlone, strippedSize, type Transaction, transactionWeight } from '@quorate/core/bitcoin-rules'
+import {
+  checkTransactionAlone,
+  strippedSize,
+  type Transaction,
+  transactionWeight,
+} from '@quorate/core/bitcoin-rules'
 import { isPushOnly } from '@quorate/core/bitcoin-rules/script'
 import { scriptKind } from '../keys/script-kind.ts'
 import { isDust } from './fees.ts'
-import { type PolicyRefusal, refusal } from './rejection.ts'
+import { type PolicyRejection, rejection } from './rejection.ts'
 
-
-const highestVersion = 3
+const maxVersion = 3
 const maxWeight = 400_000
 /** One more than what two hashes of a merkle tree take, which could be taken for a transaction. */
 const minSize = 65
-const maxUnlockingScript = 1_650
+const maxScriptSigBytes = 1_650
 /** What all scripts that begin with OP_RETURN may take together. */
 const maxData = maxWeight / 4
 /** The most keys of a multisignature that is no script's hash. */
@@ -21,22 +25,22 @@ const maxDust = 1
  * Whether the transaction by itself has a usual form (IsStandardTx of Bitcoin Core 30). A block may have
  * others. What breaks a rule of consensus is left to those rules, which have reasons of their own.
  */
-export function checkStandardTransaction(transaction: Transaction): PolicyRefusal | undefined {
+export function checkStandardTransaction(transaction: Transaction): PolicyRejection | undefined {
   if (transaction.isCoinbase || checkTransactionAlone(transaction) !== undefined) return undefined
   const { version, inputs, outputs } = transaction
-  if (version < 1 || version > highestVersion) {
-    return refusal('version', `the version is ${version}, not 1 to ${highestVersion}`)
+  if (version < 1 || version > maxVersion) {
+    return rejection('version', `the version is ${version}, not 1 to ${maxVersion}`)
   }
   const weight = transactionWeight(transaction)
   if (weight > maxWeight) {
-    return refusal('tx-size', `the transaction weighs ${weight}, more than ${maxWeight}`)
+    return rejection('tx-size', `the transaction weighs ${weight}, more than ${maxWeight}`)
   }
   for (const [i, { unlockingScript }] of inputs.entries()) {
-    if (unlockingScript.length > maxUnlockingScript) {
-      return refusal('scriptsig-size', `the unlocking script of input ${i} is too long`)
+    if (unlockingScript.length > maxScriptSigBytes) {
+      return rejection('scriptsig-size', `the unlocking script of input ${i} is too long`)
     }
     if (!isPushOnly(unlockingScript)) {
-      return refusal(
+      return rejection(
         'scriptsig-not-pushonly',
         `the unlocking script of input ${i} does more than push`,
       )
@@ -45,23 +49,23 @@ export function checkStandardTransaction(transaction: Transaction): PolicyRefusa
   const nonstandard = checkStandardOutputs(transaction)
   if (nonstandard !== undefined) return nonstandard
   if (outputs.filter(isDust).length > maxDust) {
-    return refusal('dust', 'more than one output is worth less than it costs to spend it')
+    return rejection('dust', 'more than one output is worth less than it costs to spend it')
   }
   const size = strippedSize(transaction)
   if (size >= minSize) return undefined
-  return refusal('tx-size-small', `the transaction takes ${size} bytes, fewer than ${minSize}`)
+  return rejection('tx-size-small', `the transaction takes ${size} bytes, fewer than ${minSize}`)
 }
 
-function checkStandardOutputs({ outputs }: Transaction): PolicyRefusal | undefined {
+function checkStandardOutputs({ outputs }: Transaction): PolicyRejection | undefined {
   let data = 0
   for (const [i, { lockingScript }] of outputs.entries()) {
     const kind = scriptKind(lockingScript)
     if (kind === 'nonstandard' || (kind === 'multisig' && keysOf(lockingScript) > maxKeys)) {
-      return refusal('scriptpubkey', `the locking script of output ${i} has no usual form`)
+      return rejection('scriptpubkey', `the locking script of output ${i} has no usual form`)
     }
     if (kind === 'nulldata') data += lockingScript.length
     if (data > maxData)
-      return refusal('datacarrier', `the outputs have more than ${maxData} bytes of data`)
+      return rejection('datacarrier', `the outputs have more than ${maxData} bytes of data`)
   }
   return undefined
 }

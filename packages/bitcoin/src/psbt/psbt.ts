@@ -5,7 +5,7 @@ import {
   WireReader,
 } from '@quorate/core/bitcoin-rules'
 import { DecodeError, fromHex, toHex } from '@quorate/core/model'
-import { isUnlocked } from '../keys/spending-conditions.ts'
+import { hasSatisfaction } from '../keys/spending-conditions.ts'
 import { countedBytes } from '../wire-bytes.ts'
 
 /** Values by their keys in hexadecimal digits. A key is a type, and for some types a public key after it. */
@@ -20,26 +20,26 @@ export interface Psbt {
 }
 
 export const inputField = {
-  previousTransaction: '00',
-  spentOutput: '01',
-  signature: '02',
-  hashType: '03',
+  nonWitnessUtxo: '00',
+  witnessUtxo: '01',
+  partialSig: '02',
+  sighashType: '03',
   redeemScript: '04',
   witnessScript: '05',
-  keyOrigin: '06',
-  finalScript: '07',
-  finalWitness: '08',
-  taprootSignature: '13',
-  taprootKeyOrigin: '16',
-  taprootKey: '17',
+  bip32Derivation: '06',
+  finalScriptSig: '07',
+  finalScriptWitness: '08',
+  tapKeySig: '13',
+  tapBip32Derivation: '16',
+  tapInternalKey: '17',
 } as const
 
 export const outputField = {
   redeemScript: '00',
   witnessScript: '01',
-  keyOrigin: '02',
-  taprootKey: '05',
-  taprootKeyOrigin: '07',
+  bip32Derivation: '02',
+  tapInternalKey: '05',
+  tapBip32Derivation: '07',
 } as const
 
 const transactionField = '00'
@@ -79,7 +79,7 @@ export function decodePsbt(text: string): Psbt {
   if (unsigned === undefined) throw new DecodeError('No unsigned transaction was provided')
   global.delete(transactionField)
   const transaction = decodeUnsignedTransaction(unsigned)
-  if (transaction.inputs.some(isUnlocked))
+  if (transaction.inputs.some(hasSatisfaction))
     throw new DecodeError('Unsigned tx does not have empty scriptSigs and scriptWitnesses.')
   const inputs = transaction.inputs.map(() => readFields(reader))
   const outputs = transaction.outputs.map(() => readFields(reader))

@@ -13,39 +13,39 @@ import type { DescribedScript } from '../descriptors/descriptor.ts'
 import { scriptKind } from '../keys/script-kind.ts'
 import { Signer, type SpentOutputs } from '../keys/signing.ts'
 import {
-  isUnlocked,
-  type Knowledge,
-  noUnlocking,
-  type SpendingTerms,
-  termsOf,
-  type Unlocking,
-  unlockingOf,
+  conditionsOf,
+  emptySatisfaction,
+  hasSatisfaction,
+  type Satisfaction,
+  type SigningData,
+  type SpendingConditions,
+  satisfactionOf,
   usedSignatures,
 } from '../keys/spending-conditions.ts'
 import { countedBytes, int32Bytes, int64Bytes, listBytes } from '../wire-bytes.ts'
 import { type Fields, fieldsOfType, inputField, outputField, type Psbt } from './psbt.ts'
 
 /** What a wallet, or a list of descriptors, knows of a script. */
-export type Describe = (lockingScript: Uint8Array) => DescribedScript | undefined
+export type Describe = (scriptPubKey: Uint8Array) => DescribedScript | undefined
 
 /** Adds the coins that the inputs spend, and what is known of all scripts. */
 export function update(
   psbt: Psbt,
-  transactionNamed: (id: string) => Transaction | undefined,
+  findTransaction: (id: string) => Transaction | undefined,
   describe: Describe,
   withOrigins: boolean,
 ): void {
   const given = spentOutputsOf(psbt)
   for (const [i, { previousId, previousIndex }] of psbt.transaction.inputs.entries()) {
     const fields = psbt.inputs[i] as Fields
-    const previous = transactionNamed(previousId)
+    const previous = findTransaction(previousId)
     const spent = previous === undefined ? given[i] : previous.outputs[previousIndex]
     if (spent === undefined || isFinal(fields)) continue
-    if (previous) fields.set(inputField.previousTransaction, encodeTransaction(previous))
+    if (previous) fields.set(inputField.nonWitnessUtxo, encodeTransaction(previous))
     addScript(fields, inputField, describe(spent.lockingScript), withOrigins)
     if (witnessProgramOf(fields.get(inputField.redeemScript) ?? spent.lockingScript)) {
       fields.set(
-        inputField.spentOutput,
+        inputField.witnessUtxo,
         Buffer.concat([int64Bytes(spent.value), countedBytes(spent.lockingScript)]),
       )
     }
@@ -66,13 +66,14 @@ function addScript(
   if (script.witnessScript) fields.set(types.witnessScript, script.witnessScript)
   for (const { publicKey, fingerprint, path } of script.keys) {
     const origin = [fingerprint, ...path.map(int32Bytes)]
-    if (scriptKind(script.lockingScript) === 'witness_v1_taproot') {
+    if (scriptKind(script.scriptPubKey) === 'witness_v1_taproot') {
       const key = publicKey.subarray(1)
-      fields.set(types.taprootKey, key)
+      fields.set(types.tapInternalKey, key)
       // The empty list: the key is in no script of the tree.
       if (withOrigins)
-        fields.set(types.taprootKeyOrigin + toHex(key), Buffer.concat([listBytes([]), ...origin]))
-    } else if (withOrigins) fields.set(types.keyOrigin + toHex(publicKey), Buffer.concat(origin))
+        fields.set(types.tapBip32Derivation + toHex(key), Buffer.concat([listBytes([]), ...origin]))
+    } else if (withOrigins)
+      fields.set(types.bip32Derivation + toHex(publicKey), Buffer.concat(origin))
   }
 }
 
@@ -82,19 +83,19 @@ function addScript(
  */
 export function sign(
   psbt: Psbt,
-  keysFor: (lockingScript: Uint8Array) => Knowledge['keys'],
+  keysFor: (scriptPubKey: Uint8Array) => SigningData['keys'],
   type: number,
 ): void {
   const spent = spentOutputsOf(psbt)
   const signer = new Signer(psbt.transaction, spent)
   for (const [i, fields] of psbt.inputs.entries()) {
     const keys = spent[i] ? keysFor(spent[i].lockingScript) : []
-    const terms = openTerms(fields, spent[i], keys)
-    if (terms === undefined) continue
-    const wanted = fields.get(inputField.hashType)?.[0] ?? type
-    for (const [key, signature] of signer.sign(i, terms, { keys }, wanted)) {
+    const conditions = pendingConditions(fields, spent[i], keys)
+    if (conditions === undefined) continue
+    const wanted = fields.get(inputField.sighashType)?.[0] ?? type
+    for (const [key, signature] of signer.sign(i, conditions, { keys }, wanted)) {
       fields.set(
-        terms.version === 'taproot' ? inputField.taprootSignature : inputField.signature + key,
+        conditions.version === 'taproot' ? inputField.tapKeySig : inputField.partialSig + key,
         signature,
       )
     }
@@ -114,31 +115,31 @@ export function combined(one: Psbt, other: Psbt): Psbt {
 
 /** Writes the script and the witness of each input that has enough signatures, and removes their parts. */
 export function finalize(psbt: Psbt): void {
-  const { previousTransaction: _previous, spentOutput: _spent, ...parts } = inputField
+  const { nonWitnessUtxo: _previous, witnessUtxo: _spent, ...parts } = inputField
   const spent = spentOutputsOf(psbt)
   for (const [i, fields] of psbt.inputs.entries()) {
-    const { terms, used } = progressOf(fields, spent[i])
-    if (terms === undefined || used.length < terms.needed) continue
+    const { conditions, used } = progressOf(fields, spent[i])
+    if (conditions === undefined || used.length < conditions.needed) continue
     removeTypes(fields, Object.values(parts))
-    const { unlockingScript, witness } = unlockingOf(terms, used)
-    if (unlockingScript.length > 0) fields.set(inputField.finalScript, unlockingScript)
+    const { unlockingScript, witness } = satisfactionOf(conditions, used)
+    if (unlockingScript.length > 0) fields.set(inputField.finalScriptSig, unlockingScript)
     if (witness.length > 0)
-      fields.set(inputField.finalWitness, listBytes(witness.map(countedBytes)))
+      fields.set(inputField.finalScriptWitness, listBytes(witness.map(countedBytes)))
   }
 }
 
 /** The terms of an input that is not final yet, by what the PSBT itself says, and the signatures that count. */
 export function progressOf(fields: Fields, spent: TransactionOutput | undefined) {
-  const signatures = fieldsOfType(fields, inputField.signature)
-  const named = [...signatures.keys(), ...fieldsOfType(fields, inputField.keyOrigin).keys()]
-  const terms = openTerms(
+  const signatures = fieldsOfType(fields, inputField.partialSig)
+  const named = [...signatures.keys(), ...fieldsOfType(fields, inputField.bip32Derivation).keys()]
+  const conditions = pendingConditions(
     fields,
     spent,
     named.map((key) => ({ publicKey: fromHex(key) })),
   )
-  if (terms?.version === 'taproot')
-    return { terms, used: [...fieldsOfType(fields, inputField.taprootSignature).values()] }
-  return { terms, used: terms ? usedSignatures(terms, signatures) : [] }
+  if (conditions?.version === 'taproot')
+    return { conditions, used: [...fieldsOfType(fields, inputField.tapKeySig).values()] }
+  return { conditions, used: conditions ? usedSignatures(conditions, signatures) : [] }
 }
 
 function removeTypes(fields: Fields, types: readonly string[]): void {
@@ -150,23 +151,23 @@ function removeTypes(fields: Fields, types: readonly string[]): void {
 export function extracted({ transaction, inputs: fields }: Psbt): Transaction | undefined {
   const inputs = transaction.inputs.map((input, i) => ({
     ...input,
-    ...finalUnlocking(fields[i] as Fields),
+    ...finalSatisfaction(fields[i] as Fields),
   }))
-  return inputs.every(isUnlocked) ? new Transaction({ ...transaction, inputs }) : undefined
+  return inputs.every(hasSatisfaction) ? new Transaction({ ...transaction, inputs }) : undefined
 }
 
 /** Empty while the input is not final. */
-export function finalUnlocking(fields: Fields): Unlocking {
-  const witness = fields.get(inputField.finalWitness)
-  const unlockingScript = fields.get(inputField.finalScript) ?? noUnlocking.unlockingScript
-  return { unlockingScript, witness: witness ? decodeWitness(witness) : [] }
+export function finalSatisfaction(fields: Fields): Satisfaction {
+  const witness = fields.get(inputField.finalScriptWitness)
+  const scriptSig = fields.get(inputField.finalScriptSig) ?? emptySatisfaction.unlockingScript
+  return { unlockingScript: scriptSig, witness: witness ? decodeWitness(witness) : [] }
 }
 
 /** @throws DecodeError */
 export function spentOutputsOf({ transaction, inputs }: Psbt): SpentOutputs {
   return transaction.inputs.map(({ previousId, previousIndex }, i) => {
-    const whole = inputs[i]?.get(inputField.previousTransaction)
-    const output = inputs[i]?.get(inputField.spentOutput)
+    const whole = inputs[i]?.get(inputField.nonWitnessUtxo)
+    const output = inputs[i]?.get(inputField.witnessUtxo)
     if (whole === undefined) return output && decodeOutput(output)
     const previous = decodeTransaction(whole)
     if (previous.id === previousId) return previous.outputs[previousIndex]
@@ -185,13 +186,13 @@ export function decodeWitness(bytes: Uint8Array): Uint8Array[] {
 }
 
 /** The terms of an input that is not final yet. */
-function openTerms(
+function pendingConditions(
   fields: Fields,
   spent: TransactionOutput | undefined,
-  keys: Knowledge['keys'],
-): SpendingTerms | undefined {
+  keys: SigningData['keys'],
+): SpendingConditions | undefined {
   if (spent === undefined || isFinal(fields)) return undefined
-  return termsOf(spent.lockingScript, {
+  return conditionsOf(spent.lockingScript, {
     keys,
     redeemScript: fields.get(inputField.redeemScript),
     witnessScript: fields.get(inputField.witnessScript),
@@ -199,5 +200,5 @@ function openTerms(
 }
 
 export function isFinal(fields: Fields): boolean {
-  return fields.has(inputField.finalScript) || fields.has(inputField.finalWitness)
+  return fields.has(inputField.finalScriptSig) || fields.has(inputField.finalScriptWitness)
 }

@@ -11,8 +11,8 @@ import { DecodeError, fromHex } from '@quorate/core/model'
 import type { BlockEntry } from '@quorate/core/protocols/nakamoto'
 import { AddressError, scriptOfAddress } from '../keys/address.ts'
 import type { RegtestNode } from '../node/regtest-node.ts'
-import type { RpcArguments } from './rpc-arguments.ts'
 import { RpcError } from '../rpc-error.ts'
+import type { RpcArguments } from './rpc-arguments.ts'
 
 /** @throws RpcError */
 export function transactionFrom(hex: string): Transaction {
@@ -74,8 +74,8 @@ export function scriptFrom(address: string): Uint8Array {
  * The 64 digits of a block's or a transaction's name.
  * @throws RpcError
  */
-export function identifier(given: RpcArguments, name: string): string {
-  const text = given.text(name)
+export function identifier(args: RpcArguments, name: string): string {
+  const text = args.text(name)
   if (text.length !== 64) {
     throw new RpcError(
       'invalidParameter',
@@ -86,8 +86,12 @@ export function identifier(given: RpcArguments, name: string): string {
   throw new RpcError('invalidParameter', `${name} must be hexadecimal string (not '${text}')`)
 }
 
-export function blockNamed(node: RegtestNode, given: RpcArguments, name = 'blockhash'): BlockEntry {
-  const entry = node.machine.entryOf(identifier(given, name))
+export function blockFromArgument(
+  node: RegtestNode,
+  args: RpcArguments,
+  name = 'blockhash',
+): BlockEntry {
+  const entry = node.machine.entryOf(identifier(args, name))
   if (entry === undefined) throw new RpcError('invalidAddressOrKey', 'Block not found')
   return entry
 }
@@ -99,6 +103,6 @@ export function bodyOf(node: RegtestNode, entry: BlockEntry): Block {
 }
 
 /** From `txid` and `vout`. */
-export function outpointFrom(given: RpcArguments): Outpoint {
-  return outpointOf(identifier(given, 'txid'), given.integer('vout'))
+export function outpointFrom(args: RpcArguments): Outpoint {
+  return outpointOf(identifier(args, 'txid'), args.integer('vout'))
 }

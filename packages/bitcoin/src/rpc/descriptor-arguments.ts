@@ -7,8 +7,8 @@ import {
 } from '../descriptors/descriptor.ts'
 import { hardened } from '../keys/extended-key.ts'
 import { scriptHashOf } from '../node/script-hash.ts'
-import { RpcArguments } from './rpc-arguments.ts'
 import { RpcError } from '../rpc-error.ts'
+import { RpcArguments } from './rpc-arguments.ts'
 
 const defaultLastIndex = 999
 /** Deriving so many keys takes seconds. */
@@ -22,8 +22,8 @@ export function checkedDescriptorFrom(text: string): Descriptor {
 }
 
 /** From `range`: the last index, or the first and the last. */
-export function rangeFrom(given: RpcArguments): IndexRange {
-  const range = given.value('range') ?? defaultLastIndex
+export function rangeFrom(args: RpcArguments): IndexRange {
+  const range = args.value('range') ?? defaultLastIndex
   const [first, last] = (Array.isArray(range) ? range : [0, range]) as [number, number]
   if (
     !Number.isInteger(first) ||
@@ -42,8 +42,8 @@ export function rangeFrom(given: RpcArguments): IndexRange {
 /** The scripts of descriptors, each a text or `{ desc, range }`, by their script hashes. */
 export function describedScriptsFrom(list: readonly unknown[]): Map<string, DescribedScript> {
   const scripts = list.flatMap((one) => {
-    const given = RpcArguments.of(typeof one === 'string' ? { desc: one } : one)
-    return scriptsOf(descriptorOf(given.text('desc')), rangeFrom(given))
+    const args = RpcArguments.of(typeof one === 'string' ? { desc: one } : one)
+    return scriptsOf(descriptorOf(args.text('desc')), rangeFrom(args))
   })
-  return new Map(scripts.map((script) => [scriptHashOf(script.lockingScript), script]))
+  return new Map(scripts.map((script) => [scriptHashOf(script.scriptPubKey), script]))
 }

@@ -1,13 +1,13 @@
+import { RpcError, rpcCodes } from '../rpc-error.ts'
 import { asRpcError } from './error-translation.ts'
 import { jsonText } from './json-text.ts'
 import { RpcArguments } from './rpc-arguments.ts'
-import { RpcError, rpcCodes } from '../rpc-error.ts'
 
 /** One method, as clients call it. */
 interface RpcMethod<Context> {
   /** The names of its arguments, in their order. */
   readonly parameters: readonly string[]
-  readonly run: (context: Context, given: RpcArguments) => unknown
+  readonly run: (context: Context, args: RpcArguments) => unknown
 }
 
 export type RpcMethods<Context> = { readonly [name: string]: RpcMethod<Context> }
@@ -19,7 +19,7 @@ export interface RpcAnswer {
   readonly text: string
 }
 
-type Identified = { readonly id: unknown; readonly isSecond: boolean; readonly hasId: boolean }
+type Identified = { readonly id: unknown; readonly isVersion2: boolean; readonly hasId: boolean }
 type Result = { readonly value: unknown } | { readonly error: RpcError }
 
 const maxCallsInBatch = 10_000
@@ -47,8 +47,8 @@ export class JsonRpc<Context> {
     }
     const { identified, result } = await this.#call(request, context)
     // Version 2.0 tells of errors in the body alone, and expects no answer to what has no id.
-    if (identified.isSecond && !identified.hasId) return { status: 204, text: '' }
-    const status = 'error' in result && !identified.isSecond ? statusOf(result.error) : 200
+    if (identified.isVersion2 && !identified.hasId) return { status: 204, text: '' }
+    const status = 'error' in result && !identified.isVersion2 ? statusOf(result.error) : 200
     return { status, text: answerText(identified, result) }
   }
 
@@ -60,7 +60,7 @@ export class JsonRpc<Context> {
     let length = 0
     for (const call of calls) {
       const { identified, result } = await this.#call(call, context)
-      if (identified.isSecond && !identified.hasId) continue
+      if (identified.isVersion2 && !identified.hasId) continue
       const answer = answerText(identified, result).trimEnd()
       length += answer.length
       if (length > maxBatchAnswer) {
@@ -77,7 +77,7 @@ export class JsonRpc<Context> {
     context: Context,
   ): Promise<{ readonly identified: Identified; readonly result: Result }> {
     const { id, jsonrpc } = (request ?? {}) as { readonly id?: unknown; readonly jsonrpc?: unknown }
-    const identified = { id: id ?? null, isSecond: jsonrpc === '2.0', hasId: id !== undefined }
+    const identified = { id: id ?? null, isVersion2: jsonrpc === '2.0', hasId: id !== undefined }
     try {
       return { identified, result: { value: await this.#runRequest(request, context) } }
     } catch (error) {
@@ -119,7 +119,7 @@ export class JsonRpc<Context> {
 }
 
 function failure(error: RpcError): RpcAnswer {
-  const nobody = { id: null, isSecond: false, hasId: false }
+  const nobody = { id: null, isVersion2: false, hasId: false }
   return { status: statusOf(error), text: answerText(nobody, { error }) }
 }
 
@@ -128,11 +128,11 @@ function statusOf({ code }: RpcError): number {
   return code === rpcCodes.methodNotFound ? 404 : 500
 }
 
-function answerText({ id, isSecond }: Identified, result: Result): string {
+function answerText({ id, isVersion2 }: Identified, result: Result): string {
   const error =
     'error' in result ? { code: result.error.code, message: result.error.message } : null
   const value = 'error' in result ? null : (result.value ?? null)
   const said = error === null ? { result: value } : { error }
-  const answer = isSecond ? { jsonrpc: '2.0', ...said, id } : { result: value, error, id }
+  const answer = isVersion2 ? { jsonrpc: '2.0', ...said, id } : { result: value, error, id }
   return `${jsonText(answer)}\n`
 }

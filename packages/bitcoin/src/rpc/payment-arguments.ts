@@ -8,32 +8,36 @@ import {
 } from '@quorate/core/bitcoin-rules'
 import { hashType, op, pushOf } from '@quorate/core/bitcoin-rules/script'
 import { type AddressType, addressTypes } from '../keys/output-scripts.ts'
+import { RpcError, rpcCodes } from '../rpc-error.ts'
 import { type Funded, fund, inputOf, sequences } from '../wallet/funding.ts'
 import type { Wallet } from '../wallet/wallet.ts'
 import { satoshisOf } from './amount.ts'
 import { bytesFrom, identifier, scriptFrom } from './argument-decoding.ts'
 import { RpcArguments } from './rpc-arguments.ts'
-import { RpcError, rpcCodes } from '../rpc-error.ts'
-import { signatureHashes } from './script-text.ts'
+import { sighashNames } from './script-text.ts'
 
 /** From `inputs`, `outputs`, `locktime`, `replaceable` and `version`. */
-export function draftFrom(given: RpcArguments): Transaction {
+export function draftFrom(args: RpcArguments): Transaction {
   return new Transaction({
-    version: uint32(given, 'version', 2),
-    inputs: inputsFrom(given),
-    outputs: outputsFrom(given.required('outputs')),
-    lockTime: uint32(given, 'locktime', 0),
+    version: uint32(args, 'version', 2),
+    inputs: inputsFrom(args),
+    outputs: outputsFrom(args.required('outputs')),
+    lockTime: uint32(args, 'locktime', 0),
   })
 }
 
-export function inputsFrom(given: RpcArguments): TransactionInput[] {
-  const fixed = given.integer('locktime', 0) > 0 ? sequences.lockable : finalSequence
-  const usual = given.flag('replaceable', true) ? sequences.replaceable : fixed
-  return given
+export function inputsFrom(args: RpcArguments): TransactionInput[] {
+  const fixed = args.integer('locktime', 0) > 0 ? sequences.lockable : finalSequence
+  const standard = args.flag('replaceable', true) ? sequences.replaceable : fixed
+  return args
     .list('inputs', [])
     .map(RpcArguments.of)
     .map((input) =>
-      inputOf(identifier(input, 'txid'), uint32(input, 'vout'), uint32(input, 'sequence', usual)),
+      inputOf(
+        identifier(input, 'txid'),
+        uint32(input, 'vout'),
+        uint32(input, 'sequence', standard),
+      ),
     )
 }
 
@@ -57,23 +61,23 @@ export function outputsFrom(amounts: unknown): TransactionOutput[] {
 }
 
 /** Satoshis per 1,000 virtual bytes, from `fee_rate` in satoshis a byte or `feeRate` in coins per 1,000. */
-export function feeRateFrom(given: RpcArguments): number | undefined {
+export function feeRateFrom(args: RpcArguments): number | undefined {
   // An amount is read with eight decimals, and this one has three.
-  if (given.has('fee_rate')) return Math.ceil(satoshisOf(given.value('fee_rate')) / 100_000)
-  return given.has('feeRate') ? satoshisOf(given.value('feeRate')) : undefined
+  if (args.has('fee_rate')) return Math.ceil(satoshisOf(args.value('fee_rate')) / 100_000)
+  return args.has('feeRate') ? satoshisOf(args.value('feeRate')) : undefined
 }
 
-export function addressTypeFrom(given: RpcArguments, name: string): AddressType | undefined {
-  if (!given.has(name)) return undefined
-  const type = addressTypes.find((known) => known === given.text(name))
+export function addressTypeFrom(args: RpcArguments, name: string): AddressType | undefined {
+  if (!args.has(name)) return undefined
+  const type = addressTypes.find((known) => known === args.text(name))
   if (type !== undefined) return type
-  throw new RpcError('invalidAddressOrKey', `Unknown address type '${given.text(name)}'`)
+  throw new RpcError('invalidAddressOrKey', `Unknown address type '${args.text(name)}'`)
 }
 
-export function hashTypeFrom(given: RpcArguments): number {
-  const wanted = given.text('sighashtype', 'DEFAULT')
+export function hashTypeFrom(args: RpcArguments): number {
+  const wanted = args.text('sighashtype', 'DEFAULT')
   if (wanted === 'DEFAULT') return hashType.default
-  const [type] = Object.entries(signatureHashes).find(([, name]) => name === wanted) ?? []
+  const [type] = Object.entries(sighashNames).find(([, name]) => name === wanted) ?? []
   if (type !== undefined) return Number(type)
   throw new RpcError('invalidParameter', `'${wanted}' is not a valid sighash parameter.`)
 }
@@ -82,7 +86,7 @@ export function hashTypeFrom(given: RpcArguments): number {
  * Funds a transaction by the options of `fundrawtransaction`, most of which have two spellings.
  * @param addsInputs what holds unless the options say otherwise
  */
-export function fundAsAsked(
+export function fundWithOptions(
   wallet: Wallet,
   draft: Transaction,
   options: RpcArguments,
@@ -91,7 +95,7 @@ export function fundAsAsked(
   const either = (name: string, older: string) => (options.has(name) ? name : older)
   const address = either('change_address', 'changeAddress')
   const payers = options.list(either('subtract_fee_from_outputs', 'subtractFeeFromOutputs'), [])
-  const feePayers = [...draft.outputs.keys()].filter((place) => payers.includes(place))
+  const feePayers = [...draft.outputs.keys()].filter((index) => payers.includes(index))
   if (feePayers.length < payers.length)
     throw new RpcError(
       'invalidParameter',
@@ -125,8 +129,8 @@ export function fundAsAsked(
   }
 }
 
-function uint32(given: RpcArguments, name: string, otherwise?: number): number {
-  const value = given.integer(name, otherwise)
+function uint32(args: RpcArguments, name: string, otherwise?: number): number {
+  const value = args.integer(name, otherwise)
   if (value >= 0 && value < 2 ** 32) return value
   throw new RpcError('invalidParameter', `Invalid parameter, ${name} out of range`)
 }

@@ -1,7 +1,7 @@
-import { longestUnlocking } from '../keys/spending-conditions.ts'
+import { maxSatisfaction } from '../keys/spending-conditions.ts'
 import { virtualSize } from '../policy/fees.ts'
 import type { Fields, Psbt } from '../psbt/psbt.ts'
-import { finalUnlocking, isFinal, progressOf, spentOutputsOf } from '../psbt/roles.ts'
+import { finalSatisfaction, isFinal, progressOf, spentOutputsOf } from '../psbt/roles.ts'
 import { Amount } from './amount.ts'
 import { feeOf } from './transaction-view.ts'
 
@@ -13,13 +13,13 @@ export function psbtAnalysis(psbt: Psbt): object {
   const spent = spentOutputsOf(psbt)
   const inputs = transaction.inputs.map((input, i) => {
     const fields = psbt.inputs[i] as Fields
-    if (isFinal(fields)) return { ...input, ...finalUnlocking(fields), next: 'extractor' }
-    const { terms, used } = progressOf(fields, spent[i])
-    if (terms === undefined) return { ...input, next: 'updater' }
+    if (isFinal(fields)) return { ...input, ...finalSatisfaction(fields), next: 'extractor' }
+    const { conditions, used } = progressOf(fields, spent[i])
+    if (conditions === undefined) return { ...input, next: 'updater' }
     return {
       ...input,
-      ...longestUnlocking(terms),
-      next: used.length < terms.needed ? 'signer' : 'finalizer',
+      ...maxSatisfaction(conditions),
+      next: used.length < conditions.needed ? 'signer' : 'finalizer',
     }
   })
   const next = roles.find((role) => inputs.some((input) => input.next === role)) ?? 'creator'

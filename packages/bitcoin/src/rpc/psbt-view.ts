@@ -5,7 +5,7 @@ import { scriptKind } from '../keys/script-kind.ts'
 import { type Fields, fieldsOfType, inputField, outputField, type Psbt } from '../psbt/psbt.ts'
 import { decodeOutput, decodeWitness, spentOutputsOf } from '../psbt/roles.ts'
 import { Amount } from './amount.ts'
-import { scriptText, signatureHashes } from './script-text.ts'
+import { scriptText, sighashNames } from './script-text.ts'
 import { scriptView } from './script-view.ts'
 import { feeOf, transactionView } from './transaction-view.ts'
 
@@ -28,23 +28,23 @@ export function psbtView(psbt: Psbt): object {
 
 function inputView(fields: Fields): object {
   return {
-    witness_utxo: shown(fields, inputField.spentOutput, (bytes) => {
+    witness_utxo: shown(fields, inputField.witnessUtxo, (bytes) => {
       const { value, lockingScript } = decodeOutput(bytes)
       return { amount: new Amount(value), scriptPubKey: scriptView(lockingScript) }
     }),
-    non_witness_utxo: shown(fields, inputField.previousTransaction, (bytes) =>
+    non_witness_utxo: shown(fields, inputField.nonWitnessUtxo, (bytes) =>
       transactionView(decodeTransaction(bytes)),
     ),
-    partial_signatures: hexFields([...fieldsOfType(fields, inputField.signature)]),
-    sighash: shown(fields, inputField.hashType, ([type = 0]) => signatureHashes[type]),
-    final_scriptSig: shown(fields, inputField.finalScript, (script) => ({
+    partial_signatures: hexFields([...fieldsOfType(fields, inputField.partialSig)]),
+    sighash: shown(fields, inputField.sighashType, ([type = 0]) => sighashNames[type]),
+    final_scriptSig: shown(fields, inputField.finalScriptSig, (script) => ({
       asm: scriptText(script, true),
       hex: toHex(script),
     })),
-    final_scriptwitness: shown(fields, inputField.finalWitness, (bytes) =>
+    final_scriptwitness: shown(fields, inputField.finalScriptWitness, (bytes) =>
       decodeWitness(bytes).map((item) => toHex(item)),
     ),
-    taproot_key_path_sig: shown(fields, inputField.taprootSignature, toHex),
+    taproot_key_path_sig: shown(fields, inputField.tapKeySig, toHex),
     ...sharedView(fields, inputField),
   }
 }
@@ -60,9 +60,9 @@ function sharedView(fields: Fields, types: typeof inputField | typeof outputFiel
   return {
     redeem_script: shown(fields, types.redeemScript, inner),
     witness_script: shown(fields, types.witnessScript, inner),
-    bip32_derivs: originsView(fieldsOfType(fields, types.keyOrigin), false),
-    taproot_bip32_derivs: originsView(fieldsOfType(fields, types.taprootKeyOrigin), true),
-    taproot_internal_key: shown(fields, types.taprootKey, toHex),
+    bip32_derivs: originsView(fieldsOfType(fields, types.bip32Derivation), false),
+    taproot_bip32_derivs: originsView(fieldsOfType(fields, types.tapBip32Derivation), true),
+    taproot_internal_key: shown(fields, types.tapInternalKey, toHex),
     unknown: hexFields([...fields].filter(([key]) => !isKnown(key))),
   }
 }

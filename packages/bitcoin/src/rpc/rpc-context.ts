@@ -1,9 +1,9 @@
 import type { RegtestNode } from '../node/regtest-node.ts'
+import type { PeerManager } from '../p2p/peer-manager.ts'
 import type { Snapshots } from '../snapshots.ts'
 import type { Faucet } from '../wallet/faucet.ts'
 import type { Wallet } from '../wallet/wallet.ts'
 import type { Wallets } from '../wallet/wallets.ts'
-import type { PeerDoor } from '../p2p/peer-manager.ts'
 import type { JsonRpc, RpcMethods } from './json-rpc.ts'
 
 /** What the methods work on. */
@@ -16,7 +16,7 @@ export interface RpcContext {
    * @throws RpcError if it names none that is loaded
    */
   readonly wallet: () => Wallet
-  readonly peers: PeerDoor
+  readonly peers: PeerManager
   readonly snapshots: Snapshots
   /** Ends the whole test network, its ports included. */
   readonly stop: () => void

@@ -4,7 +4,7 @@ import { toHex } from '@quorate/core/model'
 /** Data of up to so many bytes is shown as a number. */
 const numberBytes = 4
 
-export const signatureHashes: { readonly [hashType: number]: string } = {
+export const sighashNames: { readonly [hashType: number]: string } = {
   1: 'ALL',
   2: 'NONE',
   3: 'SINGLE',
@@ -23,25 +23,25 @@ const names: ReadonlyMap<number, string> = new Map(
 
 /**
  * A script as text, as Bitcoin Core shows it under `asm`.
- * @param isUnlocking whether signatures may be in it: their last byte is shown by its name
+ * @param isScriptSig whether signatures may be in it: their last byte is shown by its name
  */
-export function scriptText(script: Uint8Array, isUnlocking = false): string {
+export function scriptText(script: Uint8Array, isScriptSig = false): string {
   const words: string[] = []
   let end = 0
   for (const instruction of instructionsOf(script)) {
     end = instruction.end
     const { opcode } = instruction
     const data = script.subarray(instruction.data, instruction.end)
-    if (opcode > 0 && opcode <= op.PUSHDATA4) words.push(dataText(data, isUnlocking))
+    if (opcode > 0 && opcode <= op.PUSHDATA4) words.push(dataText(data, isScriptSig))
     else words.push(names.get(opcode) ?? 'OP_UNKNOWN')
   }
   if (end < script.length) words.push('[error]')
   return words.join(' ')
 }
 
-function dataText(data: Uint8Array, isUnlocking: boolean): string {
+function dataText(data: Uint8Array, isScriptSig: boolean): string {
   if (data.length <= numberBytes) return String(decodeNumber(data, false))
-  const hashType = isUnlocking && isSignature(data) ? signatureHashes[data.at(-1) ?? 0] : undefined
+  const hashType = isScriptSig && isSignature(data) ? sighashNames[data.at(-1) ?? 0] : undefined
   return hashType === undefined ? toHex(data) : `${toHex(data.subarray(0, -1))}[${hashType}]`
 }
 

@@ -6,25 +6,25 @@ import { scriptKind } from '../keys/script-kind.ts'
 import { scriptText } from './script-text.ts'
 
 /** A locking script as Bitcoin Core shows it under `scriptPubKey`. */
-export function scriptView(lockingScript: Uint8Array): object {
-  const address = addressOf(lockingScript, 'regtest')
-  const hex = toHex(lockingScript)
+export function scriptView(scriptPubKey: Uint8Array): object {
+  const address = addressOf(scriptPubKey, 'regtest')
+  const hex = toHex(scriptPubKey)
   return {
-    asm: scriptText(lockingScript),
+    asm: scriptText(scriptPubKey),
     desc: withChecksum(address === undefined ? `raw(${hex})` : `addr(${address})`),
     hex,
     address,
-    type: scriptKind(lockingScript),
+    type: scriptKind(scriptPubKey),
   }
 }
 
 /** The address of a locking script as `validateaddress` shows it. */
-export function addressView(lockingScript: Uint8Array) {
-  const witness = witnessProgramOf(lockingScript)
+export function addressView(scriptPubKey: Uint8Array) {
+  const witness = witnessProgramOf(scriptPubKey)
   return {
-    address: addressOf(lockingScript, 'regtest'),
-    scriptPubKey: toHex(lockingScript),
-    isscript: /scripthash|taproot|anchor/.test(scriptKind(lockingScript)),
+    address: addressOf(scriptPubKey, 'regtest'),
+    scriptPubKey: toHex(scriptPubKey),
+    isscript: /scripthash|taproot|anchor/.test(scriptKind(scriptPubKey)),
     iswitness: witness !== undefined,
     ...(witness && { witness_version: witness.version, witness_program: toHex(witness.program) }),
   }

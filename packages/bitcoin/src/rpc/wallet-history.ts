@@ -2,10 +2,10 @@ import type { Transaction } from '@quorate/core/bitcoin-rules'
 import { addressOf } from '../keys/address.ts'
 import type { RegtestNode } from '../node/regtest-node.ts'
 import { sumOf } from '../policy/fees.ts'
+import { RpcError } from '../rpc-error.ts'
 import { sequences } from '../wallet/funding.ts'
 import type { Wallet } from '../wallet/wallet.ts'
 import { Amount } from './amount.ts'
-import { RpcError } from '../rpc-error.ts'
 import { feeOf } from './transaction-view.ts'
 
 /** @throws RpcError unless the wallet has a part in it */
@@ -30,8 +30,8 @@ export class WalletHistory {
       .map(({ transaction }) => transaction)
       .filter((transaction) => !node.transaction(transaction.id) && wallet.hasPartIn(transaction))
     for (const gone of this.#gone) {
-      for (const rival of node.rivalsOf(gone))
-        this.#replaced.set(rival, [...(this.#replaced.get(rival) ?? []), gone.id])
+      for (const conflict of node.conflictsOf(gone))
+        this.#replaced.set(conflict, [...(this.#replaced.get(conflict) ?? []), gone.id])
     }
   }
 
@@ -44,14 +44,14 @@ export class WalletHistory {
     const amount = new Amount(
       own(transaction.outputs) - own(node.spentBy(transaction)) - (fee?.satoshis ?? 0),
     )
-    return { amount, fee, ...this.#standing(transaction), details: this.#details(transaction) }
+    return { amount, fee, ...this.#status(transaction), details: this.#details(transaction) }
   }
 
   /** As `listtransactions` has them: one entry for each payment of each transaction. */
   entries(transactions = [...this.#gone, ...this.#wallet.transactions()]) {
     return transactions.flatMap((transaction) => {
-      const standing = this.#standing(transaction)
-      return this.#details(transaction).map((detail) => ({ ...detail, ...standing }))
+      const status = this.#status(transaction)
+      return this.#details(transaction).map((detail) => ({ ...detail, ...status }))
     })
   }
 
@@ -91,14 +91,14 @@ export class WalletHistory {
     ]
   }
 
-  #standing(transaction: Transaction) {
+  #status(transaction: Transaction) {
     const { node } = this.#wallet
     const { id } = transaction
     const { block, position } = node.history.get(id) ?? {}
-    const rivals = node.rivalsOf(transaction)
+    const conflicts = node.conflictsOf(transaction)
     // A payment that has lost to another one is as far below zero as that one is deep.
-    const lost = rivals.reduce(
-      (least, rival) => Math.min(least, -(node.confirmations(rival) ?? 0)),
+    const lost = conflicts.reduce(
+      (min, conflict) => Math.min(min, -(node.confirmations(conflict) ?? 0)),
       0,
     )
     const time = node.sightings.get(id)?.timeSeconds ?? block?.header.time
@@ -114,8 +114,8 @@ export class WalletHistory {
       ...(!block && { trusted: node.machine.pool.has(id) && this.#wallet.hasPaid(transaction) }),
       txid: id,
       wtxid: transaction.witnessId,
-      walletconflicts: this.#replaced.get(id) ?? rivals,
-      mempoolconflicts: rivals.filter((rival) => node.machine.pool.has(rival)),
+      walletconflicts: this.#replaced.get(id) ?? conflicts,
+      mempoolconflicts: conflicts.filter((conflict) => node.machine.pool.has(conflict)),
       time,
       timereceived: time,
       'bip125-replaceable': !block && signalsReplacement(transaction) ? 'yes' : 'no',

@@ -1,6 +1,6 @@
+import { RpcError } from '../rpc-error.ts'
 import type { Wallet } from '../wallet/wallet.ts'
 import type { Wallets } from '../wallet/wallets.ts'
-import { RpcError } from '../rpc-error.ts'
 
 const prefix = '/wallet/'
 

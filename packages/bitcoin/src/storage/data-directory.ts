@@ -22,7 +22,7 @@ export class DataDirectory {
     return await ChainLog.open({ ...options, directory: this.path })
   }
 
-  get keyBook(): string {
+  get walletLogPath(): string {
     return join(this.path, 'keys.jsonl')
   }
 
@@ -30,7 +30,7 @@ export class DataDirectory {
    * The seed that the chain was begun with: a chain keeps it.
    * @param wanted the seed of a new chain
    * @param isAsked whether somebody asked for this one
-   * @throws SeedDiffers if the chain has another one than was asked for
+   * @throws SeedMismatchError if the chain has another one than was asked for
    */
   seed(wanted: string, isAsked: boolean): string {
     const path = join(this.path, 'seed')
@@ -41,7 +41,7 @@ export class DataDirectory {
     }
     const kept = readFileSync(path, 'utf8').replace(/\r?\n$/, '')
     if (isAsked && kept !== wanted) {
-      throw new SeedDiffers(`${this.path} has a chain with seed ${kept}, not ${wanted}`)
+      throw new SeedMismatchError(`${this.path} has a chain with seed ${kept}, not ${wanted}`)
     }
     return kept
   }
@@ -56,6 +56,6 @@ export class DataDirectory {
   }
 }
 
-class SeedDiffers extends Error {
+class SeedMismatchError extends Error {
   override readonly name = 'SeedDiffers'
 }

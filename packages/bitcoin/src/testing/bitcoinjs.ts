@@ -65,7 +65,7 @@ interface Unspent {
 
 export interface RegtestUtils {
   readonly network: Network
-  faucetComplex(lockingScript: Buffer, satoshis: number): Promise<Unspent>
+  faucetComplex(scriptPubKey: Buffer, satoshis: number): Promise<Unspent>
   fetch(id: string): Promise<{ readonly txHex: string }>
   broadcast(transaction: string): Promise<string>
   mine(count: number): Promise<readonly string[]>

@@ -44,7 +44,7 @@ function resultOf(
 ): string {
   const coins = witnessed.at(-1) as number
   const { witness, outputKey } = witnessOf(witnessed.slice(0, -1) as string[])
-  const lockingScript = scriptOf(
+  const scriptPubKey = scriptOf(
     locking.replace('#TAPROOTOUTPUT#', () => `0x${Buffer.from(outputKey).toString('hex')}`),
   )
   const value = Math.round(coins * 1e8)
@@ -52,7 +52,7 @@ function resultOf(
     { previousId: nullIdentifier, previousIndex: nullIndex },
     Uint8Array.of(0, 0),
     [],
-    { value, lockingScript },
+    { value, lockingScript: scriptPubKey },
   )
   const spending = transactionOf(
     { previousId: funding.id, previousIndex: 0 },
@@ -89,13 +89,13 @@ function witnessOf(items: readonly string[]): { witness: Uint8Array[]; outputKey
 
 function transactionOf(
   outpoint: { previousId: string; previousIndex: number },
-  unlockingScript: Uint8Array,
+  scriptSig: Uint8Array,
   witness: readonly Uint8Array[],
   output: { value: number; lockingScript: Uint8Array },
 ): Transaction {
   return new Transaction({
     version: 1,
-    inputs: [{ ...outpoint, unlockingScript, sequence: 0xffff_ffff, witness }],
+    inputs: [{ ...outpoint, unlockingScript: scriptSig, sequence: 0xffff_ffff, witness }],
     outputs: [output],
     lockTime: 0,
   })

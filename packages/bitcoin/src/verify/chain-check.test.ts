@@ -49,11 +49,11 @@ describe.skipIf(realHeaders === undefined)(`real headers ${ifPresent}`, () => {
 
   test.for(process.env.QUORATE_LONG_TESTS ? [0, 1, 4] : [4])(
     'break a rule at their own height, whichever bit of header %i is changed',
-    (place) => {
+    (index) => {
       const few = headers.subarray(0, 5 * headerBytes)
       for (let bit = 0; bit < 8 * headerBytes; bit += 1) {
-        const { broken } = verify(flipped(few, 8 * headerBytes * place + bit), { from })
-        expect(broken?.height).toBe(from + place)
+        const { broken } = verify(flipped(few, 8 * headerBytes * index + bit), { from })
+        expect(broken?.height).toBe(from + index)
         expect(['previous-block', 'proof-of-work', 'target-range']).toContain(broken?.rule)
       }
     },
@@ -108,29 +108,29 @@ describe.skipIf(realBlock === undefined)(`a real block ${ifPresent}`, () => {
 describe.skipIf(firstBlocks === undefined)(`the first blocks ${ifUnpacked}`, () => {
   const bytes = firstBlocks ?? none
   /** Where each block begins, after its magic and its size. */
-  const places: number[] = []
+  const indexes: number[] = []
   for (let at = 0; at < bytes.length; at += 8 + Buffer.from(bytes).readUInt32LE(at + 4)) {
-    places.push(at + 8)
+    indexes.push(at + 8)
   }
   const blockAt = (height: number) =>
-    bytes.subarray((places[height - 1] as number) - 8, (places[height] ?? bytes.length + 8) - 8)
+    bytes.subarray((indexes[height - 1] as number) - 8, (indexes[height] ?? bytes.length + 8) - 8)
 
   test('keep every rule, those of money and the scripts of the coins too', () => {
     const report = verify(bytes, { verifyScripts })
     expect(report).toMatchObject({
       from: 1,
-      verified: places.length,
+      verified: indexes.length,
       scriptsRun: true,
       broken: undefined,
     })
-    expect(report.money?.satoshis).toBe(50e8 * places.length)
+    expect(report.money?.satoshis).toBe(50e8 * indexes.length)
   })
 
   test('break the right rule, whichever bit is changed', () => {
     fc.assert(
       fc.property(fc.integer({ min: 32, max: 8 * bytes.length - 1 }), (bit) => {
-        const block = places.findLastIndex((at) => at - 8 <= bit >> 3)
-        const offset = (bit >> 3) - (places[block] as number)
+        const block = indexes.findLastIndex((at) => at - 8 <= bit >> 3)
+        const offset = (bit >> 3) - (indexes[block] as number)
         const { broken } = verify(flipped(bytes, bit))
         const rules =
           offset < 0

@@ -38,7 +38,7 @@ export class ChainCheck {
   /** How many of them are done with. */
   verified = 0
   readonly #data: ChainData
-  readonly #place: ChainStart
+  readonly #start: ChainStart
   readonly #headers: HeaderChainCheck
   readonly #bodies: BodyCheck | undefined
   readonly #chain: readonly StoredBlock[]
@@ -56,16 +56,16 @@ export class ChainCheck {
     const headers = isBlocks
       ? Buffer.concat(chain.map(({ bytes }) => bytes.subarray(0, headerBytes)))
       : data.headers
-    const place = chainStartOf(data, firstHeaderOf(headers), options)
+    const start = chainStartOf(data, firstHeaderOf(headers), options)
     this.#data = data
-    this.#place = place
+    this.#start = start
     this.#chain = chain
     this.#others = others
     this.#frame = isBlocks ? data.broken : undefined
-    this.#headers = new HeaderChainCheck(headers, place.start, place.chain, nowSeconds)
+    this.#headers = new HeaderChainCheck(headers, start.start, start.chain, nowSeconds)
     this.total = this.#headers.count
-    const times = timesOf(headers, place)
-    this.#bodies = isBlocks ? new BodyCheck(place.chain, times, verifyScripts) : undefined
+    const times = timesOf(headers, start)
+    this.#bodies = isBlocks ? new BodyCheck(start.chain, times, verifyScripts) : undefined
     this.#scriptsRun = isBlocks && times.firstHeight === 0 && verifyScripts !== undefined
   }
 
@@ -80,11 +80,11 @@ export class ChainCheck {
     if (this.#bodies === undefined) this.verified = verified
     else if (this.verified < verified) return this.#checkBodies(this.#bodies, verified)
     const { broken } = this.#headers
-    if (broken !== undefined) this.#broken = brokenRule(broken, this.#place.height + verified)
+    if (broken !== undefined) this.#broken = brokenRule(broken, this.#start.height + verified)
     else if (this.#othersDone < this.#others.length) return this.#checkOther()
     else if (this.#frame !== undefined) {
-      const { message, place } = this.#frame
-      this.#broken = brokenEncoding(message, this.#place.height + place)
+      const { message, start } = this.#frame
+      this.#broken = brokenEncoding(message, this.#start.height + start)
     }
     return false
   }
@@ -93,9 +93,9 @@ export class ChainCheck {
     const { tip, work } = this.#headers.verdict
     const { verified } = this
     return {
-      chain: this.#place.chain,
+      chain: this.#start.chain,
       kind: this.#data.kind,
-      from: this.#place.height,
+      from: this.#start.height,
       total: this.total,
       verified,
       tip: verified === this.#headers.verdict.verified ? tip : this.#chain[verified - 1]?.header.id,
@@ -112,7 +112,7 @@ export class ChainCheck {
   #checkBodies(bodies: BodyCheck, end: number): boolean {
     for (let bytes = 0; this.verified < end && bytes < bytesAtOnce; this.verified += 1) {
       const block = this.#chain[this.verified] as StoredBlock
-      this.#broken = bodies.check(block.bytes, this.#place.height + this.verified)
+      this.#broken = bodies.check(block.bytes, this.#start.height + this.verified)
       if (this.#broken !== undefined) return false
       bytes += block.bytes.length
     }
@@ -121,7 +121,7 @@ export class ChainCheck {
 
   #checkOther(): boolean {
     const { bytes } = this.#others[this.#othersDone] as StoredBlock
-    const broken = checkAlone(bytes, this.#place.chain)
+    const broken = checkAlone(bytes, this.#start.chain)
     this.#othersDone += 1
     if (broken === undefined) return true
     this.#broken = { ...broken, height: this.#heightOf(bytes) }
@@ -132,8 +132,8 @@ export class ChainCheck {
   #heightOf(bytes: Uint8Array): number | undefined {
     const { kind } = this.#data
     if (kind === 'headers') return undefined
-    const place = this.#data.blocks.findIndex((block) => block.bytes === bytes)
-    return coinbaseHeightOf(bytes) ?? this.#place.height + place
+    const start = this.#data.blocks.findIndex((block) => block.bytes === bytes)
+    return coinbaseHeightOf(bytes) ?? this.#start.height + start
   }
 }
 

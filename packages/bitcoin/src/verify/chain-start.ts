@@ -32,18 +32,18 @@ export class StartError extends Error {
 export function chainStartOf(
   data: ChainData,
   first: BlockHeader,
-  said: { readonly from?: number | undefined; readonly chain?: ChainParameters | undefined },
+  declared: { readonly from?: number | undefined; readonly chain?: ChainParameters | undefined },
 ): ChainStart {
-  const chain = chainOf(data, first, said.chain)
+  const chain = chainOf(data, first, declared.chain)
   const { genesis } = chain
   const seen = first.id === genesis.id ? 0 : first.previous === genesis.id ? 1 : undefined
-  if (seen !== undefined && said.from !== undefined && said.from !== seen) {
+  if (seen !== undefined && declared.from !== undefined && declared.from !== seen) {
     throw new StartError(
-      `it begins with block ${seen} of ${chain.name}, not with block ${said.from}`,
+      `it begins with block ${seen} of ${chain.name}, not with block ${declared.from}`,
     )
   }
   const height =
-    seen ?? said.from ?? (data.kind === 'blocks' ? heightInside(data, first) : undefined)
+    seen ?? declared.from ?? (data.kind === 'blocks' ? heightInside(data, first) : undefined)
   if (height === undefined) throw new StartError('at which height does it begin? Say --from HEIGHT')
   return { chain, height, start: startAt(height, chain) }
 }
@@ -51,17 +51,17 @@ export function chainStartOf(
 function chainOf(
   data: ChainData,
   first: BlockHeader,
-  said: ChainParameters | undefined,
+  declared: ChainParameters | undefined,
 ): ChainParameters {
   const magic = data.kind === 'blocks' ? data.magic : undefined
   const seen = chains.find(
     ({ genesis, magic: own }) =>
       own === magic || genesis.id === first.id || genesis.id === first.previous,
   )
-  if (said !== undefined && seen !== undefined && said !== seen) {
-    throw new StartError(`it is of ${seen.name}, not of ${said.name}`)
+  if (declared !== undefined && seen !== undefined && declared !== seen) {
+    throw new StartError(`it is of ${seen.name}, not of ${declared.name}`)
   }
-  return said ?? seen ?? mainnet
+  return declared ?? seen ?? mainnet
 }
 
 function startAt(height: number, { genesis }: ChainParameters): HeaderChainStart {

@@ -7,8 +7,8 @@ import type { Wallet, WalletCoin } from './wallet.ts'
 /** The faucet mines at most so many blocks for one payment. The reward halves every 150. */
 const maxBlocks = 1_000
 /** The pool takes a row of 25 payments that build on each other. The faucet leaves half to its payees. */
-const maxRow = 12
-const mendedByBlocks = ['Insufficient funds', 'too-long-mempool-chain']
+const maxChainLength = 12
+const fixedByMining = ['Insufficient funds', 'too-long-mempool-chain']
 
 /** Pays whoever asks. If it lacks coins, it mines blocks until it has some. */
 export class Faucet {
@@ -19,10 +19,10 @@ export class Faucet {
   }
 
   /** P2PKH: its payments have no witness, so nodes that wait for the vote on segwit relay them too. */
-  get lockingScript(): Uint8Array {
+  get scriptPubKey(): Uint8Array {
     const { keys } = this.wallet
     const [first = keys.next('legacy')] = keys.scripts.values()
-    return first.lockingScript
+    return first.scriptPubKey
   }
 
   /**
@@ -30,28 +30,28 @@ export class Faucet {
    * @returns the name of the transaction, which waits for a block
    * @throws FaucetDry; RpcError if the pool refuses such a payment
    */
-  pay(lockingScript: Uint8Array, value: number): string {
+  pay(scriptPubKey: Uint8Array, value: number): string {
     if (!Number.isSafeInteger(value) || value < 1) {
       throw new RangeError(`an amount of ${value}: it must be a whole number of satoshis, from 1`)
     }
-    return this.payAll([{ value, lockingScript }])
+    return this.payAll([{ value, lockingScript: scriptPubKey }])
   }
 
   /** Makes all these payments in one transaction. */
   payAll(outputs: readonly TransactionOutput[]): string {
-    const { wallet, lockingScript } = this
+    const { wallet, scriptPubKey } = this
     const [wanted, reach] = [sumOf(outputs), this.#reach()]
     for (let mined = 0; wanted < reach && mined <= maxBlocks; mined += 1) {
       try {
         return wallet.pay({
           outputs,
-          changeTo: lockingScript,
+          changeTo: scriptPubKey,
           mayAdd: (coin) => this.#maySpend(coin),
         }).id
       } catch (error) {
-        if (!(error instanceof RpcError && mendedByBlocks.includes(error.message))) throw error
+        if (!(error instanceof RpcError && fixedByMining.includes(error.message))) throw error
       }
-      wallet.node.mine({ payTo: lockingScript })
+      wallet.node.mine({ payTo: scriptPubKey })
     }
     throw new FaucetDry(
       `the faucet cannot pay ${wanted} satoshis and the fee: with new blocks it would have ${reach}`,
@@ -61,7 +61,10 @@ export class Faucet {
   #maySpend({ id, untrusted }: WalletCoin): boolean {
     const { machine } = this.wallet.node
     const pooled = machine.pool.get(id)
-    return !untrusted && (pooled === undefined || ancestorsOf(machine, pooled).length + 1 < maxRow)
+    return (
+      !untrusted &&
+      (pooled === undefined || ancestorsOf(machine, pooled).length + 1 < maxChainLength)
+    )
   }
 
   /** What it has, and what the next blocks would bring. */

@@ -6,13 +6,18 @@ import {
   type TransactionOutput,
 } from '@quorate/core/bitcoin-rules'
 import type { AddressType } from '../keys/output-scripts.ts'
-import { isUnlocked, longestUnlocking, noUnlocking, termsOf } from '../keys/spending-conditions.ts'
+import {
+  conditionsOf,
+  emptySatisfaction,
+  hasSatisfaction,
+  maxSatisfaction,
+} from '../keys/spending-conditions.ts'
 import { feeFor, isDust, sumOf, virtualSize } from '../policy/fees.ts'
 import { RpcError } from '../rpc-error.ts'
 import type { Wallet, WalletCoin } from './wallet.ts'
 
 /** What a payment is to be like. */
-export interface PaymentWish {
+export interface PaymentRequest {
   readonly outputs: readonly TransactionOutput[]
   /** These are spent in any case. */
   readonly inputs?: readonly TransactionInput[]
@@ -47,27 +52,27 @@ export function inputOf(
   previousIndex: number,
   sequence: number = sequences.replaceable,
 ): TransactionInput {
-  return { previousId, previousIndex, sequence, ...noUnlocking }
+  return { previousId, previousIndex, sequence, ...emptySatisfaction }
 }
 
 /**
  * Adds coins to a payment, the oldest first, and change.
  * @throws RpcError
  */
-export function fund(wallet: Wallet, wish: PaymentWish): Funded {
-  const { outputs, feePayers = [], changePosition = outputs.length } = wish
-  const { version = 2, lockTime = wallet.node.tip.height } = wish
+export function fund(wallet: Wallet, request: PaymentRequest): Funded {
+  const { outputs, feePayers = [], changePosition = outputs.length } = request
+  const { version = 2, lockTime = wallet.node.tip.height } = request
   if (outputs.length === 0)
     throw new RpcError('invalidParameter', 'TX must have at least one output')
   if (outputs.some(isDust)) throw new RpcError('insufficientFunds', 'Transaction amount too small')
   if (changePosition < 0 || changePosition > outputs.length)
     throw new RpcError('invalidParameter', 'changePosition out of bounds')
 
-  const { inputs, value } = chooseInputs(wallet, wish)
+  const { inputs, value } = chooseInputs(wallet, request)
   const surplus = value - sumOf(outputs)
-  const change = changeOf(wallet, wish, inputs, surplus)
+  const change = changeOf(wallet, request, inputs, surplus)
   const ownFee = surplus - (change?.value ?? 0)
-  const fee = feePayers.length === 0 ? ownFee : feeOf(wallet, wish, inputs, change)
+  const fee = feePayers.length === 0 ? ownFee : feeOf(wallet, request, inputs, change)
   const paid = withFeeTaken(outputs, feePayers, fee - ownFee)
   const all = change === undefined ? paid : paid.toSpliced(changePosition, 0, change)
   return {
@@ -93,14 +98,14 @@ export function freeCoins(
     )
 }
 
-function chooseInputs(wallet: Wallet, wish: PaymentWish) {
-  const inputs = [...(wish.inputs ?? [])]
+function chooseInputs(wallet: Wallet, request: PaymentRequest) {
+  const inputs = [...(request.inputs ?? [])]
   const named = new Set(inputs.map((input) => outpointOf(input.previousId, input.previousIndex)))
-  const free = freeCoins(wallet, wish.mayAdd)
+  const free = freeCoins(wallet, request.mayAdd)
     .filter(({ outpoint }) => !named.has(outpoint))
     .reverse()
-  const sequence = wish.replaceable === false ? sequences.lockable : sequences.replaceable
-  const wanted = () => sumOf(wish.outputs) + ownFeeOf(wallet, wish, inputs)
+  const sequence = request.replaceable === false ? sequences.lockable : sequences.replaceable
+  const wanted = () => sumOf(request.outputs) + ownFeeOf(wallet, request, inputs)
   let value = sumOf(inputs.map((input) => spentBy(wallet, input)))
   // Further coins raise the fee, which may call for more of them.
   for (let goal = wanted(); value < goal; goal = wanted()) {
@@ -117,39 +122,45 @@ function chooseInputs(wallet: Wallet, wish: PaymentWish) {
 /** @returns undefined if what is left is not worth an output */
 function changeOf(
   wallet: Wallet,
-  wish: PaymentWish,
+  request: PaymentRequest,
   inputs: readonly TransactionInput[],
   surplus: number,
 ): TransactionOutput | undefined {
-  if (surplus === ownFeeOf(wallet, wish, inputs)) return undefined
-  const lockingScript = wish.changeTo ?? wallet.keys.next(wish.changeType, true).lockingScript
-  const value = surplus - ownFeeOf(wallet, wish, inputs, { value: 0, lockingScript })
-  return isDust({ value, lockingScript }) ? undefined : { value, lockingScript }
+  if (surplus === ownFeeOf(wallet, request, inputs)) return undefined
+  const scriptPubKey = request.changeTo ?? wallet.keys.next(request.changeType, true).scriptPubKey
+  const value =
+    surplus - ownFeeOf(wallet, request, inputs, { value: 0, lockingScript: scriptPubKey })
+  return isDust({ value, lockingScript: scriptPubKey })
+    ? undefined
+    : { value, lockingScript: scriptPubKey }
 }
 
 /** The fee, unless the recipients pay it. */
-const ownFeeOf: typeof feeOf = (wallet, wish, inputs, change) =>
-  wish.feePayers?.length ? 0 : feeOf(wallet, wish, inputs, change)
+const ownFeeOf: typeof feeOf = (wallet, request, inputs, change) =>
+  request.feePayers?.length ? 0 : feeOf(wallet, request, inputs, change)
 
 function feeOf(
   wallet: Wallet,
-  wish: PaymentWish,
+  request: PaymentRequest,
   inputs: readonly TransactionInput[],
   change?: TransactionOutput,
 ): number {
   const asIfSigned = inputs.map((input) => {
     const { lockingScript } = spentBy(wallet, input)
-    const terms = termsOf(lockingScript, wallet.keys.ofScript(lockingScript) ?? { keys: [] })
-    if (terms !== undefined) return { ...input, ...longestUnlocking(terms) }
-    if (isUnlocked(input)) return input
+    const conditions = conditionsOf(
+      lockingScript,
+      wallet.keys.ofScript(lockingScript) ?? { keys: [] },
+    )
+    if (conditions !== undefined) return { ...input, ...maxSatisfaction(conditions) }
+    if (hasSatisfaction(input)) return input
     throw new RpcError(
       'walletError',
       `Not solvable pre-selected input ${input.previousId}:${input.previousIndex}`,
     )
   })
-  const outputs = wish.outputs.concat(change ?? [])
+  const outputs = request.outputs.concat(change ?? [])
   const size = virtualSize({ version: 2, inputs: asIfSigned, outputs, lockTime: 0 })
-  return feeFor(size, wish.feeRate ?? wallet.feeRate ?? wallet.node.feeRate)
+  return feeFor(size, request.feeRate ?? wallet.feeRate ?? wallet.node.feeRate)
 }
 
 /** @throws RpcError if the node does not know the coin */
@@ -170,9 +181,9 @@ function withFeeTaken(
   payers: readonly number[],
   fee: number,
 ): TransactionOutput[] {
-  const paid = outputs.map((output, place) => {
-    if (!payers.includes(place)) return output
-    const share = Math.trunc(fee / payers.length) + (place === payers[0] ? fee % payers.length : 0)
+  const paid = outputs.map((output, index) => {
+    if (!payers.includes(index)) return output
+    const share = Math.trunc(fee / payers.length) + (index === payers[0] ? fee % payers.length : 0)
     return { ...output, value: output.value - share }
   })
   if (!paid.some((output) => output.value < 0 || isDust(output))) return paid

@@ -26,7 +26,7 @@ export interface OwnScript extends DescribedScript {
 }
 
 /** `seeded`: its keys follow from the node's seed. The others have only what is imported. */
-export type WalletSort = 'seeded' | 'blank' | 'watch-only'
+export type WalletKind = 'seeded' | 'blank' | 'watch-only'
 
 export interface Import {
   readonly text: string
@@ -39,7 +39,7 @@ export interface Import {
 
 /** What happened to the keys of a wallet. The same records give the same keys again. */
 export type KeyRecord =
-  | { readonly kind: 'created'; readonly sort: WalletSort }
+  | { readonly kind: 'created'; readonly sort: WalletKind }
   | { readonly kind: 'issued'; readonly type: AddressType; readonly isChange: boolean }
   | ({ readonly kind: 'imported' } & Import)
   | { readonly kind: 'labelled'; readonly address: string; readonly label: string }
@@ -70,7 +70,7 @@ export class WalletKeys {
   readonly #keep: (record: KeyRecord) => void
   /** By their public texts. */
   readonly #sources = new Map<string, Source>()
-  #sort: WalletSort = 'seeded'
+  #kind: WalletKind = 'seeded'
 
   /** @param keep is called with each further record */
   constructor(seed: Uint8Array, earlier: readonly KeyRecord[], keep: (record: KeyRecord) => void) {
@@ -79,20 +79,20 @@ export class WalletKeys {
     for (const record of earlier) this.#apply(record)
   }
 
-  get sort(): WalletSort {
-    return this.#sort
+  get kind(): WalletKind {
+    return this.#kind
   }
 
   /** All descriptors, those too that no address was taken from yet. */
   sources(): Readonly<Source>[] {
-    for (const type of this.#sort === 'seeded' ? addressTypes : []) {
+    for (const type of this.#kind === 'seeded' ? addressTypes : []) {
       for (const isChange of [false, true]) this.#source(type, isChange)
     }
     return [...this.#sources.values()]
   }
 
-  ofScript(lockingScript: Uint8Array): OwnScript | undefined {
-    return this.scripts.get(scriptHashOf(lockingScript))
+  ofScript(scriptPubKey: Uint8Array): OwnScript | undefined {
+    return this.scripts.get(scriptHashOf(scriptPubKey))
   }
 
   /**
@@ -102,7 +102,7 @@ export class WalletKeys {
    */
   next(wanted: AddressType | undefined, isChange = false): OwnScript {
     const available =
-      this.#sort === 'seeded' ? [] : addressTypes.filter((type) => this.#active(type, isChange))
+      this.#kind === 'seeded' ? [] : addressTypes.filter((type) => this.#active(type, isChange))
     const type = wanted ?? (available.includes('bech32') ? 'bech32' : (available[0] ?? 'bech32'))
     const script = this.#issue(type, isChange)
     this.#keep({ kind: 'issued', type, isChange })
@@ -117,7 +117,7 @@ export class WalletKeys {
   #apply(record: KeyRecord): void {
     switch (record.kind) {
       case 'created':
-        this.#sort = record.sort
+        this.#kind = record.sort
         return
       case 'issued':
         return void this.#issue(record.type, record.isChange)
@@ -134,13 +134,13 @@ export class WalletKeys {
     return this.#watch(source.descriptor.at(source.next - 1), source)
   }
 
-  #import(wish: Import): Source {
-    const descriptor = descriptorOf(wish.text)
-    if (wish.isActive && !isRanged(descriptor))
+  #import(imported: Import): Source {
+    const descriptor = descriptorOf(imported.text)
+    if (imported.isActive && !isRanged(descriptor))
       throw new RpcError('invalidParameter', 'Active descriptors must be ranged')
-    const source = { ...wish, descriptor }
-    for (const script of scriptsOf(descriptor, wish.range)) this.#watch(script, source)
-    const replaced = wish.isActive && this.#active(typeOf(descriptor), wish.isChange)
+    const source = { ...imported, descriptor }
+    for (const script of scriptsOf(descriptor, imported.range)) this.#watch(script, source)
+    const replaced = imported.isActive && this.#active(typeOf(descriptor), imported.isChange)
     if (replaced) replaced.isActive = false
     this.#sources.set(descriptor.publicText, source)
     return source
@@ -148,10 +148,10 @@ export class WalletKeys {
 
   #watch(script: DescribedScript, { descriptor, isChange }: Source): OwnScript {
     const own = { ...script, isChange, parent: descriptor }
-    const known = this.ofScript(script.lockingScript)
+    const known = this.ofScript(script.scriptPubKey)
     // Importing an address again must not lose its key.
     if (known !== undefined && privateKeysOf(known) > privateKeysOf(own)) return known
-    this.scripts.set(scriptHashOf(script.lockingScript), own)
+    this.scripts.set(scriptHashOf(script.scriptPubKey), own)
     return own
   }
 
@@ -166,7 +166,7 @@ export class WalletKeys {
   #source(type: AddressType, isChange: boolean): Source {
     const active = this.#active(type, isChange)
     if (active !== undefined) return active
-    if (this.#sort !== 'seeded')
+    if (this.#kind !== 'seeded')
       throw new RpcError('walletError', 'Error: This wallet has no available keys')
     const master = masterKeyOf(this.#seed)
     const { purpose, form } = accounts[type]

@@ -4,7 +4,7 @@ import type { KeyRecord } from './wallet-keys.ts'
 type Line = KeyRecord & { readonly wallet: string }
 
 /** The records of all wallets: a file with one line for each. */
-export class KeyBook {
+export class WalletLog {
   readonly #path: string
   /** What the file had at the start, by the names of the wallets. */
   readonly wallets = new Map<string, KeyRecord[]>()
@@ -28,10 +28,10 @@ export class KeyBook {
   }
 }
 
-function parsed(line: string, place: string): Line {
+function parsed(line: string, index: string): Line {
   try {
     return JSON.parse(line) as Line
   } catch {
-    throw new RangeError(`${place} is damaged`)
+    throw new RangeError(`${index} is damaged`)
   }
 }

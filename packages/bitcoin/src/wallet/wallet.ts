@@ -1,11 +1,10 @@
 import { isMature, type Outpoint, type Transaction } from '@quorate/core/bitcoin-rules'
 import { signed } from '../keys/signing.ts'
-import { type RegtestNode, type UnspentOutput } from '../node/regtest-node.ts'
-import { reasonOf } from '../policy/rejection.ts'
+import type { RegtestNode, UnspentOutput } from '../node/regtest-node.ts'
+import { rejectReasonOf } from '../policy/rejection.ts'
 import { RpcError } from '../rpc-error.ts'
-import { fund, type PaymentWish } from './funding.ts'
-import { type OwnScript, type WalletKeys } from './wallet-keys.ts'
-
+import { fund, type PaymentRequest } from './funding.ts'
+import type { OwnScript, WalletKeys } from './wallet-keys.ts'
 
 export interface WalletCoin extends UnspentOutput {
   readonly script: OwnScript
@@ -92,12 +91,12 @@ export class Wallet {
    * Makes a payment, signs it and hands it to the node.
    * @throws RpcError
    */
-  pay(wish: PaymentWish): Transaction {
-    if (this.keys.sort === 'watch-only')
+  pay(request: PaymentRequest): Transaction {
+    if (this.keys.kind === 'watch-only')
       throw new RpcError('walletError', 'Error: Private keys are disabled for this wallet')
-    const transaction = this.sign(fund(this, wish).transaction)
+    const transaction = this.sign(fund(this, request).transaction)
     const refused = this.node.submit(transaction)
-    if (refused !== undefined) throw new RpcError('walletError', reasonOf(refused))
+    if (refused !== undefined) throw new RpcError('walletError', rejectReasonOf(refused))
     return transaction
   }
 }

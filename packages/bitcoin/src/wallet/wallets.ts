@@ -1,21 +1,21 @@
 import type { RegtestNode } from '../node/regtest-node.ts'
-import type { KeyBook } from './wallet-log.ts'
 import { Wallet } from './wallet.ts'
-import { type KeyRecord, WalletKeys, type WalletSort } from './wallet-keys.ts'
+import { type KeyRecord, WalletKeys, type WalletKind } from './wallet-keys.ts'
+import type { WalletLog } from './wallet-log.ts'
 
 /** The wallets of a node, by name. Their keys follow from the node's seed and that name. */
 export class Wallets {
   /** Those that clients can use now. A start loads all. */
   readonly loaded = new Set<Wallet>()
   readonly #node: RegtestNode
-  readonly #book: KeyBook | undefined
+  readonly #log: WalletLog | undefined
   readonly #known = new Map<string, Wallet>()
 
-  /** @param book where their records are kept, if the node has a data directory */
-  constructor(node: RegtestNode, book?: KeyBook) {
+  /** @param log where their records are kept, if the node has a data directory */
+  constructor(node: RegtestNode, log?: WalletLog) {
     this.#node = node
-    this.#book = book
-    for (const [name, records] of book?.wallets ?? []) this.#open(name, records)
+    this.#log = log
+    for (const [name, records] of log?.wallets ?? []) this.#open(name, records)
   }
 
   get all(): Wallet[] {
@@ -27,7 +27,7 @@ export class Wallets {
     return this.#known.get(name)
   }
 
-  create(name: string, sort: WalletSort): Wallet {
+  create(name: string, sort: WalletKind): Wallet {
     const wallet = this.#open(name, [])
     wallet.keys.record({ kind: 'created', sort })
     return wallet
@@ -41,7 +41,7 @@ export class Wallets {
 
   #open(name: string, records: readonly KeyRecord[]): Wallet {
     const seed = this.#node.random.bytes(`wallet ${name}`)
-    const keys = new WalletKeys(seed, records, (record) => this.#book?.add(name, record))
+    const keys = new WalletKeys(seed, records, (record) => this.#log?.add(name, record))
     const wallet = new Wallet(this.#node, name, keys)
     this.#known.set(name, wallet)
     this.loaded.add(wallet)

@@ -2,10 +2,10 @@ import { wholeNumberIn } from '@quorate/core/settings'
 import { UsageError } from '../process/exit-codes.ts'
 
 /** Reads a whole number from 0 on. The reader in `run-flags.ts` would load the whole simulator. */
-export function numberFlag(flag: string, most: number): (text: string) => number {
+export function numberFlag(flag: string, max: number): (text: string) => number {
   return (text) => {
     try {
-      return wholeNumberIn(text, `--${flag}`, 0, most)
+      return wholeNumberIn(text, `--${flag}`, 0, max)
     } catch (error) {
       throw new UsageError((error as Error).message)
     }

@@ -83,7 +83,7 @@ async function started(options: RegtestOptions): Promise<Regtest> {
       return await started({ ...options, port: 0 })
     }
     if (code === 'EADDRINUSE') throw new UsageError(`port ${port} is in use: choose another one`)
-    if (refusals.includes(name)) throw new UsageError(message)
+    if (usageErrorNames.includes(name)) throw new UsageError(message)
     const wanted = port === undefined ? options.directory : `port ${port}`
     if (code !== undefined) throw new UsageError(`cannot use ${wanted}: ${plainReason(error)}`)
     throw error
@@ -91,7 +91,7 @@ async function started(options: RegtestOptions): Promise<Regtest> {
 }
 
 /** Errors that tell the user what to correct. */
-const refusals = ['DirectoryInUseError', 'LogDamageError', 'RangeError', 'SeedDiffers']
+const usageErrorNames = ['DirectoryInUseError', 'LogDamageError', 'RangeError', 'SeedDiffers']
 
 /** Under the names that the library has for them. */
 function documentOf(regtest: Regtest): string {

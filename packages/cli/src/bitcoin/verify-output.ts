@@ -1,11 +1,10 @@
 import { styleText } from 'node:util'
-import { type BrokenRule, type ChainReport } from '@quorate/bitcoin/verify'
+import type { BrokenRule, ChainReport } from '@quorate/bitcoin/verify'
 import { satoshisPerCoin } from '@quorate/core/bitcoin-rules'
 import { counted, rounded, whole } from '@quorate/core/experiments'
 import { labelled } from '../output/text-layout.ts'
 import { styledAs } from '../output/verdict-style.ts'
 import type { Ended } from '../process/until-interrupted.ts'
-
 
 /** What `quorate bitcoin verify` has to tell. */
 export interface Verified extends Ended {
@@ -24,7 +23,7 @@ export function verifyText({ file, report, ...ended }: Verified, columns: number
   const heading = labelled(file, file.length + 2, contentOf(report), columns)
   return `${[
     styleText('bold', file) + heading.slice(file.length),
-    broken === undefined ? goodNews(report, ended.interrupted) : badNews(broken),
+    broken === undefined ? successLine(report, ended.interrupted) : failureLine(broken),
     ...(broken === undefined
       ? []
       : [row('why', broken.message), row('rule', broken.states), row('in Core', broken.core)]),
@@ -44,12 +43,12 @@ function contentOf({ chain, kind, from, total }: ChainReport): string {
   return `${what} of ${chain.name}, ${heights}`
 }
 
-function goodNews({ verified, total }: ChainReport, interrupted: boolean): string {
+function successLine({ verified, total }: ChainReport, interrupted: boolean): string {
   if (!interrupted) return styledAs('held', '✓ every rule holds')
   return `${styledAs('inconclusive', '… interrupted')}: every rule holds for the first ${whole(verified)} of ${whole(total)}`
 }
 
-function badNews({ height, rule }: BrokenRule): string {
+function failureLine({ height, rule }: BrokenRule): string {
   const where = height === undefined ? 'a block' : `block ${whole(height)}`
   return `${styledAs('violated', '× broken')}: ${where} breaks the rule ${rule}`
 }
@@ -70,7 +69,6 @@ function moneyRows({ money, transactions, scriptsRun }: ChainReport): string[] {
 function othersOf({ others }: ChainReport): string {
   return `${counted(others, 'block')} of other branches or files, each checked by itself`
 }
-
 
 /** What `--json` prints. Work is a text, since it does not fit in the numbers of most JSON parsers. */
 export function verifyDocument({ file, report, wallSeconds, interrupted }: Verified) {
@@ -97,4 +95,3 @@ export function verifyDocument({ file, report, wallSeconds, interrupted }: Verif
     broken,
   }
 }
-

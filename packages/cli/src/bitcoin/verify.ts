@@ -1,15 +1,20 @@
-import { ChainCheck, StartError, type ChainData, chainDataOf, NoChainError, withoutMask } from '@quorate/bitcoin/verify'
-import { type ChainParameters } from '@quorate/core/bitcoin-rules'
+import { existsSync, readFileSync } from 'node:fs'
+import { basename, dirname, join } from 'node:path'
+import {
+  ChainCheck,
+  type ChainData,
+  chainDataOf,
+  NoChainError,
+  StartError,
+  withoutMask,
+} from '@quorate/bitcoin/verify'
+import type { ChainParameters } from '@quorate/core/bitcoin-rules'
 import { whole } from '@quorate/core/experiments'
+import { plainReason } from '../input/text-file.ts'
 import { columnsOf } from '../output/text-layout.ts'
 import { exitCodes, UsageError } from '../process/exit-codes.ts'
 import { inSlices } from '../process/until-interrupted.ts'
 import { verifyDocument, verifyText } from './verify-output.ts'
-import { existsSync, readFileSync } from 'node:fs'
-import { basename, dirname, join } from 'node:path'
-import { plainReason } from '../input/text-file.ts'
-
-
 
 export interface VerifyFlags {
   readonly from?: number
@@ -17,7 +22,6 @@ export interface VerifyFlags {
   readonly scripts?: boolean
   readonly json?: boolean
 }
-
 
 /** @returns the exit code */
 export async function verify(file: string, flags: VerifyFlags): Promise<number> {
@@ -60,7 +64,6 @@ async function startedCheck(
   }
 }
 
-
 /**
  * The headers or blocks of a file. Bitcoin Core masks its own files: the key is in `xor.dat` beside them.
  * @param file a path, or - for the standard input
@@ -85,4 +88,3 @@ function readBytes(file: string): Uint8Array {
     throw new UsageError(`cannot read '${file}': ${plainReason(error)}`)
   }
 }
-

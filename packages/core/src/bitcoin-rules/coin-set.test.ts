@@ -13,7 +13,7 @@ const coinOf = (value: number): Coin => ({
 /** A change that spends some of these coins, and creates as many as asked under names never seen before. */
 function changeOf(coins: Coins, spend: readonly number[], create: number, unique: string) {
   const names = [...coins.keys()]
-  const spent = [...new Set(spend.map((place) => names[place % names.length]))].filter(
+  const spent = [...new Set(spend.map((index) => names[index % names.length]))].filter(
     (name) => name !== undefined,
   )
   return {
@@ -39,10 +39,10 @@ describe('sets of coins', () => {
         const maps: Coins[] = [new Map()]
         const changes: (ReturnType<typeof changeOf> | undefined)[] = [undefined]
         steps.forEach(({ from, spend, create, look, back }, i) => {
-          const place = from % sets.length
-          const set = sets[place] as CoinSet
-          const map = new Map(maps[place])
-          const last = changes[place]
+          const index = from % sets.length
+          const set = sets[index] as CoinSet
+          const map = new Map(maps[index])
+          const last = changes[index]
           if (back && last !== undefined) {
             const restored = last.spent.map(
               (name, k) => [name, last.spentCoins[k] as Coin] as const,

@@ -95,19 +95,19 @@ export function reconstruct(
     undefined,
   )
   for (const { index, transaction } of prefilled) transactions[index] = transaction
-  const places = new Map<number, number>()
+  const indexes = new Map<number, number>()
   let at = 0
   for (const shortId of shortIds) {
     while (transactions[at] !== undefined) at += 1
-    places.set(shortId, at)
+    indexes.set(shortId, at)
     at += 1
   }
-  if (places.size < shortIds.length) return { kind: 'collision' }
+  if (indexes.size < shortIds.length) return { kind: 'collision' }
 
   const key = shortIdKey(header, compact.nonce)
   for (const transaction of available) {
-    const place = places.get(shortIdOf(key, transaction.witnessId))
-    if (place !== undefined) transactions[place] = transaction
+    const index = indexes.get(shortIdOf(key, transaction.witnessId))
+    if (index !== undefined) transactions[index] = transaction
   }
   return finishReconstruction(header, transactions)
 }
@@ -118,7 +118,7 @@ export function fill(
   missing: readonly Transaction[],
 ): Reconstruction {
   const transactions = [...partial.transactions]
-  for (const [i, place] of partial.indexes.entries()) transactions[place] = missing[i]
+  for (const [i, index] of partial.indexes.entries()) transactions[index] = missing[i]
   return finishReconstruction(partial.header, transactions)
 }
 
@@ -128,8 +128,8 @@ function finishReconstruction(
 ): Reconstruction {
   const present: Transaction[] = []
   const indexes: number[] = []
-  for (const [place, transaction] of transactions.entries()) {
-    if (transaction === undefined) indexes.push(place)
+  for (const [index, transaction] of transactions.entries()) {
+    if (transaction === undefined) indexes.push(index)
     else present.push(transaction)
   }
   if (indexes.length > 0) return { kind: 'missing', header, transactions, indexes }

@@ -278,7 +278,7 @@ describe('what is within the law', () => {
     [363_725, 3],
     [388_380, 3],
     [388_381, 4],
-  ])('from height %d on a block of mainnet needs version %d', (height, least) => {
+  ])('from height %d on a block of mainnet needs version %d', (height, min) => {
     const check = (version: number): Broken =>
       checkHeaderInContext(
         { version, time: median, bits: 0x1d00ffff },
@@ -287,9 +287,9 @@ describe('what is within the law', () => {
         { ...mainnet, retargetInterval: 1_000_000 },
         1e12,
       )
-    expect(check(least)).toBeUndefined()
-    if (least > 1) expect(check(least - 1)?.rule).toBe('header-version')
-    if (least > 1) expect(check(-1)?.rule).toBe('header-version')
+    expect(check(min)).toBeUndefined()
+    if (min > 1) expect(check(min - 1)?.rule).toBe('header-version')
+    if (min > 1) expect(check(-1)?.rule).toBe('header-version')
   })
 
   test('a block with the most signature operations, and one with the most coins', () => {
@@ -309,8 +309,10 @@ describe('what is within the law', () => {
     [100, true],
     [101, false],
   ])('a coinbase script of %d bytes: %s', (length, allowed) => {
-    const unlockingScript = new Uint8Array(length)
-    const first = alone({ inputs: [input(`${nullIdentifier}:${nullIndex}`, { unlockingScript })] })
+    const scriptSig = new Uint8Array(length)
+    const first = alone({
+      inputs: [input(`${nullIdentifier}:${nullIndex}`, { unlockingScript: scriptSig })],
+    })
     expect(first === undefined).toBe(allowed)
   })
 

@@ -3,9 +3,9 @@ import { checkTargetRange, meetsTarget, targetText } from './difficulty.ts'
 import type { BlockHeader } from './header.ts'
 import type { HeaderHistory } from './header-history.ts'
 import { medianTimePast } from './median-time.ts'
+import { checkDifficultyWithin, reachesPeriod } from './partial-period.ts'
 import { checkDifficulty, requiredBits } from './retarget.ts'
 import { type RuleViolation, violation } from './rule-violation.ts'
-import { checkDifficultyWithin, reachesPeriod } from './partial-period.ts'
 
 /**
  * The rules that a header keeps by itself: a target that is allowed, and work to match. Where the
@@ -109,10 +109,10 @@ export function checkVersion(
   parameters: ChainParameters,
 ): RuleViolation | undefined {
   const { bip34, bip66, bip65 } = parameters.activation
-  const least = height >= bip65 ? 4 : height >= bip66 ? 3 : height >= bip34 ? 2 : undefined
-  if (least === undefined || version >= least) return undefined
+  const min = height >= bip65 ? 4 : height >= bip66 ? 3 : height >= bip34 ? 2 : undefined
+  if (min === undefined || version >= min) return undefined
   return violation(
     'header-version',
-    `block ${height} has version ${version}, but must have ${least} or more`,
+    `block ${height} has version ${version}, but must have ${min} or more`,
   )
 }

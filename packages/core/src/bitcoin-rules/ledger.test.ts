@@ -77,7 +77,7 @@ function blockBy(plan: Plan, coins: Coins, height: number): Block {
   return blockOf([coinbaseAt(height, [payTo(height % 7, reward)], height), ...payments])
 }
 
-const ownerIn = (lockingScript: Uint8Array): number => lockingScript[1] as number
+const ownerIn = (scriptPubKey: Uint8Array): number => scriptPubKey[1] as number
 const burn = (value: number) => ({ value, lockingScript: Uint8Array.of(0x6a) })
 
 function connect(coins: Coins, block: Block, height: number): BlockUndo {

@@ -193,7 +193,7 @@ function connectTransaction(
   }
   if (index > 0) {
     const fee = feeOf(coins, transaction, context)
-    if (typeof fee !== 'number') return nameDoubleSpend(fee, coins, block, index)
+    if (typeof fee !== 'number') return explainMissingCoin(fee, coins, block, index)
     progress.fees += fee
     for (const coin of spendCoins(coins, transaction)) {
       progress.spent.push(coin)
@@ -306,7 +306,7 @@ function overwriting(transaction: Transaction): RuleViolation {
 }
 
 /** Where a coin is missing because the same block spent it already, says so. */
-function nameDoubleSpend(
+function explainMissingCoin(
   broken: RuleViolation,
   coins: CoinView,
   block: Block,

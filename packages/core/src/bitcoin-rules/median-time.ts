@@ -23,11 +23,11 @@ export function medianTimePast(
   let count = 0
   for (let at = height; at >= lowest; at -= 1) {
     const time = history.timeAt(at)
-    let place = count
-    for (; place > 0 && (sorted[place - 1] as number) > time; place -= 1) {
-      sorted[place] = sorted[place - 1] as number
+    let index = count
+    for (; index > 0 && (sorted[index - 1] as number) > time; index -= 1) {
+      sorted[index] = sorted[index - 1] as number
     }
-    sorted[place] = time
+    sorted[index] = time
     count += 1
   }
   if (count === 0) throw new RangeError(`no header at or below height ${height} is known`)

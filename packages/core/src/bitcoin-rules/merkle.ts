@@ -33,12 +33,12 @@ export function merkleBranch(leaves: readonly Identifier[], index: number): read
   }
   const level = levelOf(leaves)
   const branch: Identifier[] = []
-  let place = index
+  let position = index
   for (let width = leaves.length; width > 1; width = (width + 1) >> 1) {
-    const sibling = Math.min(place ^ 1, width - 1)
+    const sibling = Math.min(position ^ 1, width - 1)
     branch.push(identifierAt(level, sibling * digestBytes))
     hashPairs(level, width)
-    place >>= 1
+    position >>= 1
   }
   return branch
 }
@@ -50,13 +50,13 @@ export function rootOfBranch(
   branch: readonly Identifier[],
 ): Identifier {
   let hash = hashOf(leaf)
-  let place = index
+  let position = index
   for (const sibling of branch) {
     const pair = new Uint8Array(2 * digestBytes)
-    pair.set(hash, (place & 1) * digestBytes)
-    pair.set(hashOf(sibling), ((place & 1) ^ 1) * digestBytes)
+    pair.set(hash, (position & 1) * digestBytes)
+    pair.set(hashOf(sibling), ((position & 1) ^ 1) * digestBytes)
     hash = doubleSha256(pair)
-    place >>= 1
+    position >>= 1
   }
   return identifierAt(hash, 0)
 }

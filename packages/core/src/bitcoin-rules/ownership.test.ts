@@ -48,10 +48,10 @@ describe('a locking script', () => {
 })
 
 describe('a signature', () => {
-  const transaction = (unlockingScript: Uint8Array): Transaction =>
+  const transaction = (scriptSig: Uint8Array): Transaction =>
     new Transaction({
       version: 2,
-      inputs: [input(`${'1'.repeat(64)}:0`, { unlockingScript })],
+      inputs: [input(`${'1'.repeat(64)}:0`, { unlockingScript: scriptSig })],
       outputs: [payTo(2, 5)],
       lockTime: 0,
     })

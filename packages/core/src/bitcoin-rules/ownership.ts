@@ -33,10 +33,10 @@ export function lockTo(owner: Uint8Array): Uint8Array {
 }
 
 /** The owner that a script locks to; `undefined` if it is not of that form, and so no one's here. */
-export function ownerOf(lockingScript: Uint8Array): Uint8Array | undefined {
-  const last = lockingScript.length - 1
-  if (last < 1 || lockingScript[last] !== op.CHECKSIG) return undefined
-  const owner = pushedAlone(lockingScript.subarray(0, last))
+export function ownerOf(scriptPubKey: Uint8Array): Uint8Array | undefined {
+  const last = scriptPubKey.length - 1
+  if (last < 1 || scriptPubKey[last] !== op.CHECKSIG) return undefined
+  const owner = pushedAlone(scriptPubKey.subarray(0, last))
   return owner !== undefined && owner.length > 0 ? owner : undefined
 }
 

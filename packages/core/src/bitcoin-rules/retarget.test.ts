@@ -85,17 +85,17 @@ describe('the test networks', () => {
   })
 
   const real = 0x1b0404cb
-  const least = 0x1d00ffff
+  const min = 0x1d00ffff
   const afterGaps = history({
-    4032: { time: 10_000, bits: least },
+    4032: { time: 10_000, bits: min },
     4033: { time: 11_000, bits: real },
-    4034: { time: 13_000, bits: least },
-    4035: { time: 15_000, bits: least },
+    4034: { time: 13_000, bits: min },
+    4035: { time: 15_000, bits: min },
   })
 
   test('more than twenty minutes after its parent a block of testnet3 may be of the least difficulty', () => {
     expect(requiredBits(afterGaps, 4_036, 16_200, testnet3)).toBe(real)
-    expect(requiredBits(afterGaps, 4_036, 16_201, testnet3)).toBe(least)
+    expect(requiredBits(afterGaps, 4_036, 16_201, testnet3)).toBe(min)
   })
 
   test('the next block is as difficult as the last that did not make use of a gap', () => {
@@ -106,24 +106,24 @@ describe('the test networks', () => {
   test('the search for it goes no further back than the beginning of the period', () => {
     const blocks = history({
       4031: { time: 9_000, bits: real },
-      4032: { time: 10_000, bits: least },
-      4033: { time: 12_000, bits: least },
+      4032: { time: 10_000, bits: min },
+      4033: { time: 12_000, bits: min },
     })
-    expect(requiredBits(blocks, 4_034, 12_001, testnet3)).toBe(least)
+    expect(requiredBits(blocks, 4_034, 12_001, testnet3)).toBe(min)
   })
 
   test('testnet3 adjusts from the last block, and forgets the difficulty if that made use of a gap', () => {
     const blocks = history({
       2016: { time: 0, bits: real },
-      4031: { time: 1_209_600, bits: least },
+      4031: { time: 1_209_600, bits: min },
     })
-    expect(requiredBits(blocks, 4_032, 1_209_601, testnet3)).toBe(least)
+    expect(requiredBits(blocks, 4_032, 1_209_601, testnet3)).toBe(min)
   })
 
   test('testnet4 adjusts from the first block of the period', () => {
     const blocks = history({
       2016: { time: 0, bits: real },
-      4031: { time: 1_209_600, bits: least },
+      4031: { time: 1_209_600, bits: min },
     })
     expect(requiredBits(blocks, 4_032, 1_209_601, testnet4)).toBe(real)
   })

@@ -66,8 +66,8 @@ export function retarget(
   parameters: ChainParameters,
 ): number {
   const expected = parameters.retargetInterval * parameters.targetSpacingSeconds
-  const least = Math.floor(expected / maxStep)
-  const span = Math.min(Math.max(lastTime - firstTime, least), expected * maxStep)
+  const min = Math.floor(expected / maxStep)
+  const span = Math.min(Math.max(lastTime - firstTime, min), expected * maxStep)
   const target = (decodeCompact(bits).value * BigInt(span)) / BigInt(expected)
   return encodeCompact(target > parameters.limit ? parameters.limit : target)
 }

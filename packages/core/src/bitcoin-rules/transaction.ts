@@ -88,7 +88,7 @@ export class Transaction extends ImmutableValue implements TransactionFields {
 
   /** What the owners of the spent coins sign: see `ownership.ts`. */
   get signatureDigest(): Uint8Array {
-    this.#signatureDigest ??= doubleSha256(encodeWithoutWitness(withoutUnlockingScripts(this)))
+    this.#signatureDigest ??= doubleSha256(encodeWithoutWitness(withoutScriptSigs(this)))
     return this.#signatureDigest
   }
 
@@ -304,10 +304,10 @@ function readWitnesses(reader: WireReader, inputs: TransactionInput[]): Transact
   return witnessed
 }
 
-function withoutUnlockingScripts(transaction: TransactionFields): TransactionFields {
-  const unlockingScript = new Uint8Array(0)
+function withoutScriptSigs(transaction: TransactionFields): TransactionFields {
+  const scriptSig = new Uint8Array(0)
   return {
     ...transaction,
-    inputs: transaction.inputs.map((input) => ({ ...input, unlockingScript })),
+    inputs: transaction.inputs.map((input) => ({ ...input, unlockingScript: scriptSig })),
   }
 }

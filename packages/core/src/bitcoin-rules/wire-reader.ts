@@ -81,13 +81,13 @@ export class WireReader {
   compactSize(): number {
     const first = this.uint8()
     if (first < 0xfd) return first
-    const [value, least] =
+    const [value, min] =
       first === 0xfd
         ? [this.uint16(), 0xfd]
         : first === 0xfe
           ? [this.uint32(), 0x1_0000]
           : [this.uint32() + this.uint32() * 0x1_0000_0000, 0x1_0000_0000]
-    if (value < least) throw new DecodeError(`a count of ${value} with padding`)
+    if (value < min) throw new DecodeError(`a count of ${value} with padding`)
     return value
   }
 

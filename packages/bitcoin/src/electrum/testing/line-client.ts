@@ -3,7 +3,7 @@ import { connect, type Socket } from 'node:net'
 import { linesOf } from '../lines.ts'
 
 /** What the server says: the answer to a request, or news. */
-export interface Said {
+export interface ServerMessage {
   readonly id?: unknown
   readonly result?: unknown
   readonly error?: { readonly code: number; readonly message: string }
@@ -32,7 +32,7 @@ export class LineClient {
   }
 
   /** What the server says next; undefined once it has closed the connection. */
-  async next(): Promise<Said | undefined> {
+  async next(): Promise<ServerMessage | undefined> {
     const { value, done } = await this.#lines.next().catch(() => ({ value: '', done: true }))
     return done === true ? undefined : JSON.parse(value)
   }

@@ -8,20 +8,20 @@ import { decodePrivateKey } from '../../keys/private-key.ts'
 import { scriptKind } from '../../keys/script-kind.ts'
 import { signerOf, signMessage } from '../../keys/signed-message.ts'
 import { areEqual, dataIn } from '../../keys/spending-conditions.ts'
+import { RpcError } from '../../rpc-error.ts'
 import { bytesFrom, scriptFrom } from '../argument-decoding.ts'
 import { checkedDescriptorFrom, rangeFrom } from '../descriptor-arguments.ts'
 import { addressTypeFrom } from '../payment-arguments.ts'
 import type { Methods } from '../rpc-context.ts'
-import { RpcError } from '../../rpc-error.ts'
 import { addressView, scriptView } from '../script-view.ts'
 
 /** Addresses, scripts, descriptors and signed messages. None of it needs the chain or a wallet. */
 export const addressMethods: Methods = {
   validateaddress: {
     parameters: ['address'],
-    run: (_context, given) => {
+    run: (_context, args) => {
       try {
-        return { isvalid: true, ...addressView(scriptOfAddress(given.text('address'), 'regtest')) }
+        return { isvalid: true, ...addressView(scriptOfAddress(args.text('address'), 'regtest')) }
       } catch (error) {
         if (!(error instanceof AddressError)) throw error
         return { isvalid: false, error_locations: [], error: error.message }
@@ -30,27 +30,27 @@ export const addressMethods: Methods = {
   },
   decodescript: {
     parameters: ['hexstring'],
-    run: (_context, given) => decodeScript(bytesFrom(given.text('hexstring'), 'argument')),
+    run: (_context, args) => decodeScript(bytesFrom(args.text('hexstring'), 'argument')),
   },
   createmultisig: {
     parameters: ['nrequired', 'keys', 'address_type'],
-    run: (_context, given) => {
-      const type = addressTypeFrom(given, 'address_type') ?? 'legacy'
+    run: (_context, args) => {
+      const type = addressTypeFrom(args, 'address_type') ?? 'legacy'
       if (type === 'bech32m')
         throw new RpcError(
           'invalidAddressOrKey',
           'createmultisig cannot create bech32m multisig addresses',
         )
-      const multi = `multi(${given.integer('nrequired')},${given.list('keys').join()})`
+      const multi = `multi(${args.integer('nrequired')},${args.list('keys').join()})`
       const forms = {
         legacy: `sh(${multi})`,
         'p2sh-segwit': `sh(wsh(${multi}))`,
         bech32: `wsh(${multi})`,
       }
       const descriptor = descriptorOf(forms[type])
-      const { lockingScript, redeemScript, witnessScript = redeemScript } = descriptor.at(0)
+      const { scriptPubKey, redeemScript, witnessScript = redeemScript } = descriptor.at(0)
       return {
-        address: addressOf(lockingScript, 'regtest'),
+        address: addressOf(scriptPubKey, 'regtest'),
         redeemScript: witnessScript && toHex(witnessScript),
         descriptor: withChecksum(descriptor.publicText),
       }
@@ -58,9 +58,9 @@ export const addressMethods: Methods = {
   },
   getdescriptorinfo: {
     parameters: ['descriptor'],
-    run: (_context, given) => {
-      const descriptor = descriptorOf(given.text('descriptor'))
-      const [text = ''] = given.text('descriptor').split('#')
+    run: (_context, args) => {
+      const descriptor = descriptorOf(args.text('descriptor'))
+      const [text = ''] = args.text('descriptor').split('#')
       return {
         descriptor: withChecksum(descriptor.publicText),
         checksum: withChecksum(text).slice(text.length + 1),
@@ -72,18 +72,18 @@ export const addressMethods: Methods = {
   },
   deriveaddresses: {
     parameters: ['descriptor', 'range'],
-    run: (_context, given) => {
-      const descriptor = checkedDescriptorFrom(given.text('descriptor'))
-      if (isRanged(descriptor) !== given.has('range')) {
+    run: (_context, args) => {
+      const descriptor = checkedDescriptorFrom(args.text('descriptor'))
+      if (isRanged(descriptor) !== args.has('range')) {
         throw new RpcError(
           'invalidParameter',
-          given.has('range')
+          args.has('range')
             ? 'Range should not be specified for an un-ranged descriptor'
             : 'Range must be specified for a ranged descriptor',
         )
       }
-      const addresses = scriptsOf(descriptor, rangeFrom(given)).map(({ lockingScript }) =>
-        addressOf(lockingScript, 'regtest'),
+      const addresses = scriptsOf(descriptor, rangeFrom(args)).map(({ scriptPubKey }) =>
+        addressOf(scriptPubKey, 'regtest'),
       )
       if (!addresses.includes(undefined)) return addresses
       throw new RpcError('invalidAddressOrKey', 'Descriptor does not have a corresponding address')
@@ -91,23 +91,23 @@ export const addressMethods: Methods = {
   },
   signmessagewithprivkey: {
     parameters: ['privkey', 'message'],
-    run: (_context, given) =>
-      signMessage(given.text('message'), decodePrivateKey(given.text('privkey'))),
+    run: (_context, args) =>
+      signMessage(args.text('message'), decodePrivateKey(args.text('privkey'))),
   },
   verifymessage: {
     parameters: ['address', 'signature', 'message'],
-    run: (_context, given) => {
-      const lockingScript = keyHashScriptFrom(given.text('address'))
-      const signer = signerOf(given.text('message'), given.text('signature'))
-      return signer !== undefined && areEqual(outputScript('legacy', signer), lockingScript)
+    run: (_context, args) => {
+      const scriptPubKey = keyHashScriptFrom(args.text('address'))
+      const signer = signerOf(args.text('message'), args.text('signature'))
+      return signer !== undefined && areEqual(outputScript('legacy', signer), scriptPubKey)
     },
   },
 }
 
 /** @throws RpcError unless the address is P2PKH, the only kind that signs messages */
 export function keyHashScriptFrom(address: string): Uint8Array {
-  const lockingScript = scriptFrom(address)
-  if (scriptKind(lockingScript) === 'pubkeyhash') return lockingScript
+  const scriptPubKey = scriptFrom(address)
+  if (scriptKind(scriptPubKey) === 'pubkeyhash') return scriptPubKey
   throw new RpcError('typeError', 'Address does not refer to key')
 }
 

@@ -10,18 +10,18 @@ import { toHex } from '@quorate/core/model'
 import { feesOf, parentsOf } from '../../node/mempool-graph.ts'
 import type { RegtestNode } from '../../node/regtest-node.ts'
 import { versionAfter } from '../../node/segwit-activation.ts'
+import { RpcError } from '../../rpc-error.ts'
 import { hexOf, targetOf } from '../block-view.ts'
 import { RpcArguments } from '../rpc-arguments.ts'
 import type { Methods } from '../rpc-context.ts'
-import { RpcError } from '../../rpc-error.ts'
 import { transactionHex } from '../transaction-view.ts'
 
 /** Work for a miner of one's own (BIP22). It answers at once: there is no long polling. */
 export const blockTemplateMethods: Methods = {
   getblocktemplate: {
     parameters: ['template_request'],
-    run: ({ node }, given) => {
-      const request = RpcArguments.of(given.object('template_request'))
+    run: ({ node }, args) => {
+      const request = RpcArguments.of(args.object('template_request'))
       if (request.text('mode', 'template') !== 'template')
         throw new RpcError('invalidParameter', 'Invalid mode')
       if (request.list('rules', []).includes('segwit')) return templateOf(node)

@@ -3,11 +3,11 @@ import { toHex } from '@quorate/core/model'
 import type { BlockEntry } from '@quorate/core/protocols/nakamoto'
 import { branchesOf, statusOf } from '../../node/branches.ts'
 import type { RegtestNode } from '../../node/regtest-node.ts'
-import { Amount } from '../amount.ts'
-import { difficultyOf, headerView, hexOf, sizesOf, targetOf } from '../block-view.ts'
-import { blockNamed, bodyOf, identifier } from '../argument-decoding.ts'
-import type { Methods } from '../rpc-context.ts'
 import { RpcError } from '../../rpc-error.ts'
+import { Amount } from '../amount.ts'
+import { blockFromArgument, bodyOf, identifier } from '../argument-decoding.ts'
+import { difficultyOf, headerView, hexOf, sizesOf, targetOf } from '../block-view.ts'
+import type { Methods } from '../rpc-context.ts'
 import { scriptView } from '../script-view.ts'
 import { transactionView } from '../transaction-view.ts'
 
@@ -42,27 +42,27 @@ export const blockchainMethods: Methods = {
   getdifficulty: { parameters: [], run: ({ node }) => difficultyOf(node.tip.header.bits) },
   getblockhash: {
     parameters: ['height'],
-    run: ({ node }, given) => {
-      const entry = node.blockAt(given.integer('height'))
+    run: ({ node }, args) => {
+      const entry = node.blockAt(args.integer('height'))
       if (entry === undefined) throw new RpcError('invalidParameter', 'Block height out of range')
       return entry.id
     },
   },
   getblockheader: {
     parameters: ['blockhash', 'verbose'],
-    run: ({ node }, given) => {
-      const entry = blockNamed(node, given)
-      return given.flag('verbose', true)
+    run: ({ node }, args) => {
+      const entry = blockFromArgument(node, args)
+      return args.flag('verbose', true)
         ? headerView(node, entry)
         : toHex(encodeHeader(entry.header))
     },
   },
   getblock: {
     parameters: ['blockhash', 'verbosity'],
-    run: ({ node }, given) => {
-      const entry = blockNamed(node, given)
+    run: ({ node }, args) => {
+      const entry = blockFromArgument(node, args)
       const block = bodyOf(node, entry)
-      const verbosity = given.verbosity('verbosity', 1)
+      const verbosity = args.verbosity('verbosity', 1)
       if (verbosity <= 0) return toHex(encodeBlock(block))
       return {
         ...headerView(node, entry),
@@ -83,8 +83,8 @@ export const blockchainMethods: Methods = {
   },
   getdeploymentinfo: {
     parameters: ['blockhash'],
-    run: ({ node }, given) => {
-      const entry = given.has('blockhash') ? blockNamed(node, given) : node.tip
+    run: ({ node }, args) => {
+      const entry = args.has('blockhash') ? blockFromArgument(node, args) : node.tip
       const deployments = Object.entries({ ...node.chain.activation, taproot: 0 }).map(
         ([name, height]) => [name, { type: 'buried', active: entry.height + 1 >= height, height }],
       )
@@ -93,18 +93,18 @@ export const blockchainMethods: Methods = {
   },
   getindexinfo: {
     parameters: ['index_name'],
-    run: ({ node }, given) =>
-      given.text('index_name', 'txindex') === 'txindex'
+    run: ({ node }, args) =>
+      args.text('index_name', 'txindex') === 'txindex'
         ? { txindex: { synced: true, best_block_height: node.tip.height } }
         : {},
   },
   gettxout: {
     parameters: ['txid', 'n', 'include_mempool'],
-    run: ({ node }, given) => {
-      const outpoint = outpointOf(identifier(given, 'txid'), given.integer('n'))
-      const withPool = given.flag('include_mempool', true)
-      const coin = withPool ? node.coin(outpoint) : node.machine.coins.get(outpoint)
-      if (coin === undefined || (withPool && node.machine.spenders.has(outpoint))) return null
+    run: ({ node }, args) => {
+      const outpoint = outpointOf(identifier(args, 'txid'), args.integer('n'))
+      const includeMempool = args.flag('include_mempool', true)
+      const coin = includeMempool ? node.coin(outpoint) : node.machine.coins.get(outpoint)
+      if (coin === undefined || (includeMempool && node.machine.spenders.has(outpoint))) return null
       return {
         bestblock: node.tip.id,
         confirmations: node.tip.height - coin.height + 1,
@@ -128,8 +128,8 @@ export const blockchainMethods: Methods = {
   },
   invalidateblock: {
     parameters: ['blockhash'],
-    run: ({ node }, given) => {
-      const entry = blockNamed(node, given)
+    run: ({ node }, args) => {
+      const entry = blockFromArgument(node, args)
       if (entry.height === 0)
         throw new RpcError('misc', 'Invalidating the genesis block is not possible')
       node.judge('invalidate', entry.id)
@@ -138,8 +138,8 @@ export const blockchainMethods: Methods = {
   },
   reconsiderblock: {
     parameters: ['blockhash'],
-    run: ({ node }, given) => {
-      node.judge('reconsider', blockNamed(node, given).id)
+    run: ({ node }, args) => {
+      node.judge('reconsider', blockFromArgument(node, args).id)
       return null
     },
   },

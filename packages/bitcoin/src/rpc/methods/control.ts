@@ -22,6 +22,6 @@ export const controlMethods: Methods = {
   },
   echo: {
     parameters: ['arg0', 'arg1', 'arg2', 'arg3', 'arg4', 'arg5', 'arg6', 'arg7', 'arg8', 'arg9'],
-    run: (_context, given) => given.entries.map(([, value]) => value),
+    run: (_context, args) => args.entries.map(([, value]) => value),
   },
 }

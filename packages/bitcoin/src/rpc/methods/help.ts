@@ -22,17 +22,17 @@ export function helpFor(sections: { readonly [title: string]: Methods }): Method
   return {
     help: {
       parameters: ['command'],
-      run: (_context, given) => {
-        const wanted = given.text('command', '')
+      run: (_context, args) => {
+        const wanted = args.text('command', '')
         if (wanted === 'all') return listing(entries)
         if (wanted !== '')
           return (
             entries.find(({ name }) => name === wanted)?.line ?? `help: unknown command: ${wanted}`
           )
-        const usual = entries.filter(
+        const standard = entries.filter(
           ({ title, name }) => title !== 'Quorate' && !forTests.test(name),
         )
-        return `${listing(usual)}\n\n== "help all" also lists the methods for tests ==`
+        return `${listing(standard)}\n\n== "help all" also lists the methods for tests ==`
       },
     },
   }

@@ -3,15 +3,15 @@ import { addressMethods } from './addresses.ts'
 import { blockTemplateMethods } from './block-template.ts'
 import { blockchainMethods } from './blockchain.ts'
 import { controlMethods } from './control.ts'
-import { draftMethods } from './raw-transactions.ts'
 import { helpFor } from './help.ts'
+import { mempoolMethods } from './mempool.ts'
 import { miningMethods } from './mining.ts'
 import { networkMethods } from './network.ts'
-import { ownMethods } from './test-control.ts'
-import { poolMethods } from './mempool.ts'
 import { psbtMethods } from './psbt.ts'
+import { rawTransactionMethods } from './raw-transactions.ts'
 import { searchMethods } from './searches.ts'
 import { statisticsMethods } from './statistics.ts'
+import { testControlMethods } from './test-control.ts'
 import { transactionMethods } from './transactions.ts'
 import { waitingMethods } from './waiting.ts'
 import { walletAddressMethods } from './wallet-addresses.ts'
@@ -24,7 +24,7 @@ import { walletsMethods } from './wallets.ts'
 const sections = {
   Blockchain: {
     ...blockchainMethods,
-    ...poolMethods,
+    ...mempoolMethods,
     ...searchMethods,
     ...statisticsMethods,
     ...waitingMethods,
@@ -32,7 +32,7 @@ const sections = {
   Control: controlMethods,
   Mining: { ...miningMethods, ...blockTemplateMethods },
   Network: networkMethods,
-  Rawtransactions: { ...transactionMethods, ...draftMethods, ...psbtMethods },
+  Rawtransactions: { ...transactionMethods, ...rawTransactionMethods, ...psbtMethods },
   Util: addressMethods,
   Wallet: {
     ...walletsMethods,
@@ -42,7 +42,7 @@ const sections = {
     ...walletPaymentMethods,
     ...walletTransactionMethods,
   },
-  Quorate: ownMethods,
+  Quorate: testControlMethods,
 }
 
 /** All that can be asked of the node by JSON-RPC. */

@@ -8,17 +8,17 @@ import {
   parentsOf,
 } from '../../node/mempool-graph.ts'
 import type { RegtestNode } from '../../node/regtest-node.ts'
-import { lowestFeeRate as lowestSatoshis, virtualSize } from '../../policy/fees.ts'
+import { minRelayFeeRate as lowestSatoshis, virtualSize } from '../../policy/fees.ts'
+import { RpcError } from '../../rpc-error.ts'
 import { Amount } from '../amount.ts'
 import { identifier } from '../argument-decoding.ts'
 import type { Methods } from '../rpc-context.ts'
-import { RpcError } from '../../rpc-error.ts'
 import { signalsReplacement } from '../wallet-history.ts'
 
-const lowestFeeRate = new Amount(lowestSatoshis)
+const minRelayFeeRate = new Amount(lowestSatoshis)
 
 /** The transactions that wait for a block. */
-export const poolMethods: Methods = {
+export const mempoolMethods: Methods = {
   getmempoolinfo: {
     parameters: [],
     run: ({ node: { machine } }) => {
@@ -30,9 +30,9 @@ export const poolMethods: Methods = {
         usage: machine.poolBytes,
         total_fee: new Amount(pooled.reduce((sum, { fee }) => sum + fee, 0)),
         maxmempool: machine.parameters.mempoolBytes,
-        mempoolminfee: lowestFeeRate,
-        minrelaytxfee: lowestFeeRate,
-        incrementalrelayfee: lowestFeeRate,
+        mempoolminfee: minRelayFeeRate,
+        minrelaytxfee: minRelayFeeRate,
+        incrementalrelayfee: minRelayFeeRate,
         unbroadcastcount: 0,
         fullrbf: true,
       }
@@ -40,28 +40,28 @@ export const poolMethods: Methods = {
   },
   getrawmempool: {
     parameters: ['verbose', 'mempool_sequence'],
-    run: ({ node }, given) => {
+    run: ({ node }, args) => {
       const ids = [...node.machine.pool.keys()]
-      if (!given.flag('verbose', false)) return ids
-      return Object.fromEntries(ids.map((id) => [id, entryView(node, pooledNamed(node, id))]))
+      if (!args.flag('verbose', false)) return ids
+      return Object.fromEntries(ids.map((id) => [id, entryView(node, mempoolEntryOf(node, id))]))
     },
   },
   getmempoolentry: {
     parameters: ['txid'],
-    run: ({ node }, given) => entryView(node, pooledNamed(node, identifier(given, 'txid'))),
+    run: ({ node }, args) => entryView(node, mempoolEntryOf(node, identifier(args, 'txid'))),
   },
   getmempoolancestors: {
     parameters: ['txid', 'verbose'],
-    run: ({ node }, given) => {
-      const pooled = pooledNamed(node, identifier(given, 'txid'))
-      return relatives(node, ancestorsOf(node.machine, pooled), given.flag('verbose', false))
+    run: ({ node }, args) => {
+      const pooled = mempoolEntryOf(node, identifier(args, 'txid'))
+      return relatives(node, ancestorsOf(node.machine, pooled), args.flag('verbose', false))
     },
   },
   getmempooldescendants: {
     parameters: ['txid', 'verbose'],
-    run: ({ node }, given) => {
-      const pooled = pooledNamed(node, identifier(given, 'txid'))
-      return relatives(node, descendantsOf(node.machine, pooled), given.flag('verbose', false))
+    run: ({ node }, args) => {
+      const pooled = mempoolEntryOf(node, identifier(args, 'txid'))
+      return relatives(node, descendantsOf(node.machine, pooled), args.flag('verbose', false))
     },
   },
 }
@@ -71,7 +71,7 @@ function relatives(node: RegtestNode, found: readonly MempoolEntry[], verbose: b
   return Object.fromEntries(found.map((pooled) => [pooled.transaction.id, entryView(node, pooled)]))
 }
 
-function pooledNamed({ machine }: RegtestNode, id: Identifier): MempoolEntry {
+function mempoolEntryOf({ machine }: RegtestNode, id: Identifier): MempoolEntry {
   const pooled = machine.pool.get(id)
   if (pooled === undefined) throw new RpcError('invalidAddressOrKey', 'Transaction not in mempool')
   return pooled

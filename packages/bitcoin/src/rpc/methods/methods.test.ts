@@ -1,8 +1,8 @@
 import fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import { withChecksum } from '../../descriptors/checksum.ts'
-import { type Answer, coin, someone, start, startFunded } from '../../testing/started.ts'
 import type { RpcError } from '../../rpc-error.ts'
+import { type Answer, coin, someone, start, startFunded } from '../../testing/started.ts'
 import { methods } from './index.ts'
 
 // The keys of Bitcoin Core's functional tests, so that its answers are known.
@@ -110,7 +110,7 @@ test('whatever its arguments, a method answers or says what is wrong with them',
   )
   const changed = fc
     .tuple(text, fc.nat(300), fc.constantFrom('', '0', 'f', ')'))
-    .map(([whole, place, put]) => whole.slice(0, place) + put + whole.slice(place + 1))
+    .map(([whole, index, put]) => whole.slice(0, index) + put + whole.slice(index + 1))
   const plain = fc.oneof(
     text,
     changed,
@@ -124,8 +124,8 @@ test('whatever its arguments, a method answers or says what is wrong with them',
     maxLength: 3,
   })
   await fc.assert(
-    fc.asyncProperty(fc.constantFrom(...names), values, async (name, given) => {
-      const taken = given.slice(0, methods[name]?.parameters.length)
+    fc.asyncProperty(fc.constantFrom(...names), values, async (name, args) => {
+      const taken = args.slice(0, methods[name]?.parameters.length)
       const complaint = await regtest.rpc(name, ...taken).then(
         () => '',
         ({ message }: RpcError) => message,

@@ -2,11 +2,11 @@ import { encodeBlock, type Transaction } from '@quorate/core/bitcoin-rules'
 import { toHex } from '@quorate/core/model'
 import { descriptorOf, isRanged } from '../../descriptors/descriptor.ts'
 import type { RegtestNode } from '../../node/regtest-node.ts'
-import { difficultyOf, hexOf, targetOf } from '../block-view.ts'
+import { RpcError } from '../../rpc-error.ts'
 import { blockFrom, scriptFrom, transactionFrom } from '../argument-decoding.ts'
+import { difficultyOf, hexOf, targetOf } from '../block-view.ts'
 import type { RpcArguments } from '../rpc-arguments.ts'
 import type { Methods } from '../rpc-context.ts'
-import { RpcError } from '../../rpc-error.ts'
 import { hashesPerSecond } from './statistics.ts'
 
 /** Six blocks in a row move the time on by a second, and no block may be two hours ahead of the clock. */
@@ -18,30 +18,30 @@ const blocksInRow = 100
 export const miningMethods: Methods = {
   generatetoaddress: {
     parameters: ['nblocks', 'address', 'maxtries'],
-    run: async ({ node }, given) => {
-      const payTo = scriptFrom(given.text('address'))
-      return await generate(node, given.integer('nblocks'), payTo)
+    run: async ({ node }, args) => {
+      const payTo = scriptFrom(args.text('address'))
+      return await generate(node, args.integer('nblocks'), payTo)
     },
   },
   generatetodescriptor: {
     parameters: ['num_blocks', 'descriptor', 'maxtries'],
-    run: ({ node }, given) =>
-      generate(node, given.integer('num_blocks'), payeeOf(given.text('descriptor'))),
+    run: ({ node }, args) =>
+      generate(node, args.integer('num_blocks'), payeeOf(args.text('descriptor'))),
   },
   // Bitcoin Core has dropped it, but many tests still call it.
   generate: {
     parameters: ['nblocks', 'maxtries'],
-    run: ({ node, wallet }, given) =>
-      generate(node, given.integer('nblocks'), wallet().keys.next(undefined).lockingScript),
+    run: ({ node, wallet }, args) =>
+      generate(node, args.integer('nblocks'), wallet().keys.next(undefined).scriptPubKey),
   },
   generateblock: {
     parameters: ['output', 'transactions', 'submit'],
-    run: ({ node }, given) => generateBlock(node, given),
+    run: ({ node }, args) => generateBlock(node, args),
   },
   submitblock: {
     parameters: ['hexdata', 'dummy'],
-    run: ({ node }, given) => {
-      const block = blockFrom(given.text('hexdata'))
+    run: ({ node }, args) => {
+      const block = blockFrom(args.text('hexdata'))
       const known = node.machine.entryOf(block.id)
       if (node.machine.marks.has(block.id)) return 'duplicate-invalid'
       if (known !== undefined && node.machine.isStored(known)) return 'duplicate'
@@ -88,18 +88,18 @@ export async function generate(
 function payeeOf(text: string): Uint8Array {
   if (!text.includes('(')) return scriptFrom(text)
   const descriptor = descriptorOf(text)
-  if (!isRanged(descriptor)) return descriptor.at(0).lockingScript
+  if (!isRanged(descriptor)) return descriptor.at(0).scriptPubKey
   throw new RpcError(
     'invalidParameter',
     'Ranged descriptor not accepted. Maybe pass through deriveaddresses first?',
   )
 }
 
-function generateBlock(node: RegtestNode, given: RpcArguments): object {
-  const payTo = payeeOf(given.text('output'))
-  const transactions = given.list('transactions').map((one) => wanted(node, String(one)))
+function generateBlock(node: RegtestNode, args: RpcArguments): object {
+  const payTo = payeeOf(args.text('output'))
+  const transactions = args.list('transactions').map((one) => wanted(node, String(one)))
   const block = node.makeBlock({ payTo, transactions })
-  if (!given.flag('submit', true)) return { hash: block.id, hex: toHex(encodeBlock(block)) }
+  if (!args.flag('submit', true)) return { hash: block.id, hex: toHex(encodeBlock(block)) }
   const broken = node.submitBlock(block)
   if (broken === undefined) return { hash: block.id }
   throw new RpcError('verify', `TestBlockValidity failed: ${broken.core}`)

@@ -1,9 +1,9 @@
 import { identity } from '../../identity.ts'
-import { lowestFeeRate } from '../../policy/fees.ts'
-import type { PeerDoor } from '../../p2p/peer-manager.ts'
+import type { PeerManager } from '../../p2p/peer-manager.ts'
+import { minRelayFeeRate } from '../../policy/fees.ts'
+import { RpcError } from '../../rpc-error.ts'
 import { Amount } from '../amount.ts'
 import type { Methods } from '../rpc-context.ts'
-import { RpcError } from '../../rpc-error.ts'
 
 /** The network, and what it costs to use it. */
 export const networkMethods: Methods = {
@@ -33,8 +33,8 @@ export const networkMethods: Methods = {
             proxy_randomize_credentials: false,
           },
         ],
-        relayfee: new Amount(lowestFeeRate),
-        incrementalfee: new Amount(lowestFeeRate),
+        relayfee: new Amount(minRelayFeeRate),
+        incrementalfee: new Amount(minRelayFeeRate),
         localaddresses: [],
         warnings: [],
       }
@@ -63,13 +63,13 @@ export const networkMethods: Methods = {
   },
   addnode: {
     parameters: ['node', 'command', 'v2transport'],
-    run: ({ peers }, given) => addNode(peers, given.text('node'), given.text('command')),
+    run: ({ peers }, args) => addNode(peers, args.text('node'), args.text('command')),
   },
   getaddednodeinfo: {
     parameters: ['node'],
-    run: ({ peers }, given) =>
+    run: ({ peers }, args) =>
       peers.added
-        .filter((address) => given.text('node', address) === address)
+        .filter((address) => args.text('node', address) === address)
         .map((address) => {
           const connected = peers.all.some((peer) => peer.address === address)
           return {
@@ -81,16 +81,16 @@ export const networkMethods: Methods = {
   },
   disconnectnode: {
     parameters: ['address', 'nodeid'],
-    run: ({ peers }, given) => {
-      const [address, id] = [given.text('address', ''), given.integer('nodeid', -1)]
+    run: ({ peers }, args) => {
+      const [address, id] = [args.text('address', ''), args.integer('nodeid', -1)]
       if (peers.disconnect((peer) => peer.address === address || peer.id === id)) return null
       throw new RpcError('clientNodeNotConnected', 'Node not found in connected nodes')
     },
   },
   setnetworkactive: {
     parameters: ['state'],
-    run: ({ peers }, given) => {
-      peers.isActive = given.flag('state')
+    run: ({ peers }, args) => {
+      peers.isActive = args.flag('state')
       return peers.isActive
     },
   },
@@ -107,14 +107,14 @@ export const networkMethods: Methods = {
   getnodeaddresses: { parameters: ['count', 'network'], run: () => [] },
   estimatesmartfee: {
     parameters: ['conf_target', 'estimate_mode'],
-    run: ({ node }, given) => ({
+    run: ({ node }, args) => ({
       feerate: new Amount(node.feeRate),
-      blocks: Math.max(2, given.integer('conf_target')),
+      blocks: Math.max(2, args.integer('conf_target')),
     }),
   },
 }
 
-function addNode(peers: PeerDoor, address: string, command: string): void {
+function addNode(peers: PeerManager, address: string, command: string): void {
   switch (command) {
     case 'onetry':
       return void peers.dial(address)

@@ -2,21 +2,25 @@ import { Transaction } from '@quorate/core/bitcoin-rules'
 import { hashType } from '@quorate/core/bitcoin-rules/script'
 import type { DescribedScript } from '../../descriptors/descriptor.ts'
 import { scriptKind } from '../../keys/script-kind.ts'
-import { isUnlocked, type Knowledge, noUnlocking } from '../../keys/spending-conditions.ts'
+import {
+  emptySatisfaction,
+  hasSatisfaction,
+  type SigningData,
+} from '../../keys/spending-conditions.ts'
 import type { RegtestNode } from '../../node/regtest-node.ts'
 import { scriptHashOf } from '../../node/script-hash.ts'
 import { decodePsbt, emptyPsbt, encodePsbt, type Psbt } from '../../psbt/psbt.ts'
 import { combined, finalize, sign, update } from '../../psbt/roles.ts'
+import { RpcError } from '../../rpc-error.ts'
 import type { Wallet } from '../../wallet/wallet.ts'
 import { Amount } from '../amount.ts'
 import { draftOrTransactionFrom } from '../argument-decoding.ts'
 import { describedScriptsFrom } from '../descriptor-arguments.ts'
-import { draftFrom, fundAsAsked, hashTypeFrom } from '../payment-arguments.ts'
+import { draftFrom, fundWithOptions, hashTypeFrom } from '../payment-arguments.ts'
 import { psbtAnalysis } from '../psbt-analysis.ts'
 import { psbtView } from '../psbt-view.ts'
 import type { RpcArguments } from '../rpc-arguments.ts'
 import type { Methods } from '../rpc-context.ts'
-import { RpcError } from '../../rpc-error.ts'
 import { completed } from '../signing-result.ts'
 import { transactionHex } from '../transaction-view.ts'
 
@@ -27,31 +31,31 @@ type KnownScripts = ReadonlyMap<string, DescribedScript>
 export const psbtMethods: Methods = {
   createpsbt: {
     parameters: ['inputs', 'outputs', 'locktime', 'replaceable', 'version'],
-    run: (_context, given) => encodePsbt(emptyPsbt(draftFrom(given))),
+    run: (_context, args) => encodePsbt(emptyPsbt(draftFrom(args))),
   },
   converttopsbt: {
     parameters: ['hexstring', 'permitsigdata', 'iswitness'],
-    run: (_context, given) => {
-      const transaction = draftOrTransactionFrom(given.text('hexstring'))
-      if (transaction.inputs.some(isUnlocked) && !given.flag('permitsigdata', false)) {
+    run: (_context, args) => {
+      const transaction = draftOrTransactionFrom(args.text('hexstring'))
+      if (transaction.inputs.some(hasSatisfaction) && !args.flag('permitsigdata', false)) {
         throw new RpcError('deserialization', 'Inputs must not have scriptSigs and scriptWitnesses')
       }
-      const inputs = transaction.inputs.map((input) => ({ ...input, ...noUnlocking }))
+      const inputs = transaction.inputs.map((input) => ({ ...input, ...emptySatisfaction }))
       return encodePsbt(emptyPsbt(new Transaction({ ...transaction, inputs })))
     },
   },
   decodepsbt: {
     parameters: ['psbt'],
-    run: (_context, given) => psbtView(decodePsbt(given.text('psbt'))),
+    run: (_context, args) => psbtView(decodePsbt(args.text('psbt'))),
   },
   analyzepsbt: {
     parameters: ['psbt'],
-    run: (_context, given) => psbtAnalysis(decodePsbt(given.text('psbt'))),
+    run: (_context, args) => psbtAnalysis(decodePsbt(args.text('psbt'))),
   },
   combinepsbt: {
     parameters: ['txs'],
-    run: (_context, given) => {
-      const all = given.list('txs').map((text) => decodePsbt(String(text)))
+    run: (_context, args) => {
+      const all = args.list('txs').map((text) => decodePsbt(String(text)))
       if (all.length === 0)
         throw new RpcError('invalidParameter', "Parameter 'txs' cannot be empty")
       if (new Set(all.map(({ transaction }) => transaction.id)).size > 1)
@@ -61,47 +65,47 @@ export const psbtMethods: Methods = {
   },
   finalizepsbt: {
     parameters: ['psbt', 'extract'],
-    run: (_context, given) => {
-      const psbt = decodePsbt(given.text('psbt'))
+    run: (_context, args) => {
+      const psbt = decodePsbt(args.text('psbt'))
       finalize(psbt)
       const transaction = completed(psbt)
-      if (transaction && given.flag('extract', true))
+      if (transaction && args.flag('extract', true))
         return { hex: transactionHex(transaction), complete: true }
       return { psbt: encodePsbt(psbt), complete: transaction !== undefined }
     },
   },
   utxoupdatepsbt: {
     parameters: ['psbt', 'descriptors'],
-    run: ({ node }, given) =>
+    run: ({ node }, args) =>
       encodePsbt(
         updated(
-          decodePsbt(given.text('psbt')),
+          decodePsbt(args.text('psbt')),
           node,
-          describedScriptsFrom(given.list('descriptors', [])),
+          describedScriptsFrom(args.list('descriptors', [])),
           true,
         ),
       ),
   },
   descriptorprocesspsbt: {
     parameters: ['psbt', 'descriptors', 'sighashtype', 'bip32derivs', 'finalize'],
-    run: ({ node }, given) =>
-      processPsbt(node, describedScriptsFrom(given.list('descriptors')), given),
+    run: ({ node }, args) =>
+      processPsbt(node, describedScriptsFrom(args.list('descriptors')), args),
   },
   walletprocesspsbt: {
     parameters: ['psbt', 'sign', 'sighashtype', 'bip32derivs', 'finalize'],
-    run: ({ node, wallet }, given) => processPsbt(node, wallet().keys.scripts, given),
+    run: ({ node, wallet }, args) => processPsbt(node, wallet().keys.scripts, args),
   },
   walletcreatefundedpsbt: {
     parameters: ['inputs', 'outputs', 'locktime', 'options', 'bip32derivs', 'version'],
-    run: ({ wallet }, given) => {
-      const draft = draftFrom(given)
-      const { transaction, fee, changePosition } = fundAsAsked(
+    run: ({ wallet }, args) => {
+      const draft = draftFrom(args)
+      const { transaction, fee, changePosition } = fundWithOptions(
         wallet(),
         draft,
-        given,
+        args,
         draft.inputs.length === 0,
       )
-      const psbt = walletPsbt(wallet(), transaction, given.flag('bip32derivs', true))
+      const psbt = walletPsbt(wallet(), transaction, args.flag('bip32derivs', true))
       return { psbt: encodePsbt(psbt), fee: new Amount(fee), changepos: changePosition }
     },
   },
@@ -125,11 +129,13 @@ export function signedPsbt(wallet: Wallet, transaction: Transaction): Psbt {
 }
 
 /** The keys to try on a script. A foreign P2SH or P2WSH may be a multisig with any of them. */
-export function keyFinder(scripts: KnownScripts): (lockingScript: Uint8Array) => Knowledge['keys'] {
+export function keyFinder(
+  scripts: KnownScripts,
+): (scriptPubKey: Uint8Array) => SigningData['keys'] {
   const all = [...scripts.values()].flatMap(({ keys }) => keys)
-  return (lockingScript) =>
-    scripts.get(scriptHashOf(lockingScript))?.keys ??
-    (scriptKind(lockingScript).endsWith('scripthash') ? all : [])
+  return (scriptPubKey) =>
+    scripts.get(scriptHashOf(scriptPubKey))?.keys ??
+    (scriptKind(scriptPubKey).endsWith('scripthash') ? all : [])
 }
 
 function updated(psbt: Psbt, node: RegtestNode, scripts: KnownScripts, withOrigins: boolean): Psbt {
@@ -142,15 +148,10 @@ function updated(psbt: Psbt, node: RegtestNode, scripts: KnownScripts, withOrigi
   return psbt
 }
 
-function processPsbt(node: RegtestNode, scripts: KnownScripts, given: RpcArguments): object {
-  const psbt = updated(
-    decodePsbt(given.text('psbt')),
-    node,
-    scripts,
-    given.flag('bip32derivs', true),
-  )
-  if (given.flag('sign', true)) sign(psbt, keyFinder(scripts), hashTypeFrom(given))
-  if (given.flag('finalize', true)) finalize(psbt)
+function processPsbt(node: RegtestNode, scripts: KnownScripts, args: RpcArguments): object {
+  const psbt = updated(decodePsbt(args.text('psbt')), node, scripts, args.flag('bip32derivs', true))
+  if (args.flag('sign', true)) sign(psbt, keyFinder(scripts), hashTypeFrom(args))
+  if (args.flag('finalize', true)) finalize(psbt)
   const transaction = completed(psbt)
   return {
     psbt: encodePsbt(psbt),

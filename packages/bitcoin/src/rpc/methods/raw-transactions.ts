@@ -2,31 +2,36 @@ import { inScriptHash } from '../../keys/output-scripts.ts'
 import { decodePrivateKey } from '../../keys/private-key.ts'
 import { scriptKind } from '../../keys/script-kind.ts'
 import { signed } from '../../keys/signing.ts'
-import { areEqual, type Knowledge } from '../../keys/spending-conditions.ts'
+import { areEqual, type SigningData } from '../../keys/spending-conditions.ts'
 import type { RegtestNode } from '../../node/regtest-node.ts'
+import { RpcError } from '../../rpc-error.ts'
 import { Amount, satoshisOf } from '../amount.ts'
-import { bytesFrom, draftOrTransactionFrom, outpointFrom, transactionFrom } from '../argument-decoding.ts'
-import { draftFrom, fundAsAsked, hashTypeFrom } from '../payment-arguments.ts'
+import {
+  bytesFrom,
+  draftOrTransactionFrom,
+  outpointFrom,
+  transactionFrom,
+} from '../argument-decoding.ts'
+import { draftFrom, fundWithOptions, hashTypeFrom } from '../payment-arguments.ts'
 import { RpcArguments } from '../rpc-arguments.ts'
 import type { Methods } from '../rpc-context.ts'
-import { RpcError } from '../../rpc-error.ts'
 import { signingResult } from '../signing-result.ts'
 import { transactionHex } from '../transaction-view.ts'
 import { keyFinder } from './psbt.ts'
 
 /** A raw transaction step by step: made, funded, signed. */
-export const draftMethods: Methods = {
+export const rawTransactionMethods: Methods = {
   createrawtransaction: {
     parameters: ['inputs', 'outputs', 'locktime', 'replaceable', 'version'],
-    run: (_context, given) => transactionHex(draftFrom(given)),
+    run: (_context, args) => transactionHex(draftFrom(args)),
   },
   fundrawtransaction: {
     parameters: ['hexstring', 'options', 'iswitness'],
-    run: ({ wallet }, given) => {
-      const { transaction, fee, changePosition } = fundAsAsked(
+    run: ({ wallet }, args) => {
+      const { transaction, fee, changePosition } = fundWithOptions(
         wallet(),
-        draftOrTransactionFrom(given.text('hexstring')),
-        given,
+        draftOrTransactionFrom(args.text('hexstring')),
+        args,
         true,
       )
       return { hex: transactionHex(transaction), fee: new Amount(fee), changepos: changePosition }
@@ -34,57 +39,55 @@ export const draftMethods: Methods = {
   },
   signrawtransactionwithkey: {
     parameters: ['hexstring', 'privkeys', 'prevtxs', 'sighashtype'],
-    run: ({ node }, given) => {
-      const keys = given.list('privkeys').map((text) => decodePrivateKey(String(text)))
-      return signDraft(node, given, () => ({ keys }))
+    run: ({ node }, args) => {
+      const keys = args.list('privkeys').map((text) => decodePrivateKey(String(text)))
+      return signDraft(node, args, () => ({ keys }))
     },
   },
   signrawtransactionwithwallet: {
     parameters: ['hexstring', 'prevtxs', 'sighashtype'],
-    run: ({ node, wallet }, given) => {
+    run: ({ node, wallet }, args) => {
       const { keys } = wallet()
       const keysFor = keyFinder(keys.scripts)
-      return signDraft(node, given, (script) => keys.ofScript(script) ?? { keys: keysFor(script) })
+      return signDraft(node, args, (script) => keys.ofScript(script) ?? { keys: keysFor(script) })
     },
   },
 }
 
 function signDraft(
   node: RegtestNode,
-  given: RpcArguments,
-  knowledgeOf: (lockingScript: Uint8Array) => Knowledge,
+  args: RpcArguments,
+  signingDataOf: (scriptPubKey: Uint8Array) => SigningData,
 ): object {
-  const transaction = transactionFrom(given.text('hexstring'))
-  const told = given.list('prevtxs', []).map((one) => toldCoin(node, RpcArguments.of(one)))
+  const transaction = transactionFrom(args.text('hexstring'))
+  const prevouts = args.list('prevtxs', []).map((one) => prevoutFrom(node, RpcArguments.of(one)))
   const spent = transaction.spends.map(
-    (outpoint) => told.find((coin) => coin.outpoint === outpoint) ?? node.coin(outpoint),
+    (outpoint) => prevouts.find((coin) => coin.outpoint === outpoint) ?? node.coin(outpoint),
   )
   const known = (script: Uint8Array) => ({
-    ...told.find(({ lockingScript }) => areEqual(lockingScript, script)),
-    ...knowledgeOf(script),
+    ...prevouts.find(({ lockingScript }) => areEqual(lockingScript, script)),
+    ...signingDataOf(script),
   })
-  return signingResult(signed(transaction, spent, known, hashTypeFrom(given)), spent)
+  return signingResult(signed(transaction, spent, known, hashTypeFrom(args)), spent)
 }
 
 /** A coin as an element of `prevtxs` describes it. */
-function toldCoin(node: RegtestNode, given: RpcArguments) {
-  const script = (name: string) => (given.has(name) ? bytesFrom(given.text(name), name) : undefined)
-  const outpoint = outpointFrom(given)
-  const lockingScript = bytesFrom(given.text('scriptPubKey'), 'scriptPubKey')
+function prevoutFrom(node: RegtestNode, args: RpcArguments) {
+  const script = (name: string) => (args.has(name) ? bytesFrom(args.text(name), name) : undefined)
+  const outpoint = outpointFrom(args)
+  const scriptPubKey = bytesFrom(args.text('scriptPubKey'), 'scriptPubKey')
   const redeemScript = script('redeemScript')
-  const value = given.has('amount') ? satoshisOf(given.value('amount')) : node.coin(outpoint)?.value
+  const value = args.has('amount') ? satoshisOf(args.value('amount')) : node.coin(outpoint)?.value
   // Only the signatures of before segwit do not cover the amount.
   const inner =
-    redeemScript && areEqual(inScriptHash(redeemScript), lockingScript)
-      ? redeemScript
-      : lockingScript
+    redeemScript && areEqual(inScriptHash(redeemScript), scriptPubKey) ? redeemScript : scriptPubKey
   if (value === undefined && /witness|scripthash/.test(scriptKind(inner)))
     throw new RpcError('typeError', `Missing amount for ${outpoint}`)
   // `createmultisig` calls a witness script `redeemScript` too.
   return {
     outpoint,
     value: value ?? 0,
-    lockingScript,
+    lockingScript: scriptPubKey,
     redeemScript,
     witnessScript: script('witnessScript') ?? redeemScript,
   }

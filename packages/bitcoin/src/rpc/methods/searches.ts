@@ -3,21 +3,27 @@ import { withChecksum } from '../../descriptors/checksum.ts'
 import type { DescribedScript } from '../../descriptors/descriptor.ts'
 import type { RegtestNode } from '../../node/regtest-node.ts'
 import { scriptHashOf } from '../../node/script-hash.ts'
+import { RpcError } from '../../rpc-error.ts'
 import { Amount } from '../amount.ts'
-import { blockNamed, bodyOf, bytesFrom, identifier, outpointFrom } from '../argument-decoding.ts'
+import {
+  blockFromArgument,
+  bodyOf,
+  bytesFrom,
+  identifier,
+  outpointFrom,
+} from '../argument-decoding.ts'
 import { describedScriptsFrom } from '../descriptor-arguments.ts'
 import { decodeProof, encodeProof } from '../merkle-proof.ts'
 import { RpcArguments } from '../rpc-arguments.ts'
 import type { Methods } from '../rpc-context.ts'
-import { RpcError } from '../../rpc-error.ts'
 
 /** For clients without a wallet here: their coins, and proofs of their transactions. */
 export const searchMethods: Methods = {
   scantxoutset: {
     parameters: ['action', 'scanobjects'],
-    run: ({ node }, given) => {
-      const action = given.text('action')
-      if (action === 'start') return scan(node, describedScriptsFrom(given.list('scanobjects')))
+    run: ({ node }, args) => {
+      const action = args.text('action')
+      if (action === 'start') return scan(node, describedScriptsFrom(args.list('scanobjects')))
       // A scan is over before the next call is read.
       if (action === 'status') return null
       if (action === 'abort') return false
@@ -26,8 +32,8 @@ export const searchMethods: Methods = {
   },
   gettxspendingprevout: {
     parameters: ['outputs'],
-    run: ({ node }, given) =>
-      given
+    run: ({ node }, args) =>
+      args
         .list('outputs')
         .map(RpcArguments.of)
         .map((output) => ({
@@ -38,13 +44,13 @@ export const searchMethods: Methods = {
   },
   gettxoutproof: {
     parameters: ['txids', 'blockhash'],
-    run: ({ node }, given) => {
+    run: ({ node }, args) => {
       const wanted = new Set(
-        given.list('txids').map((txid) => identifier(RpcArguments.of({ txid }), 'txid')),
+        args.list('txids').map((txid) => identifier(RpcArguments.of({ txid }), 'txid')),
       )
       const [first = ''] = wanted
-      const entry = given.has('blockhash')
-        ? blockNamed(node, given)
+      const entry = args.has('blockhash')
+        ? blockFromArgument(node, args)
         : node.history.get(first)?.block
       if (entry === undefined)
         throw new RpcError('invalidAddressOrKey', 'Transaction not yet in block')
@@ -59,9 +65,9 @@ export const searchMethods: Methods = {
   },
   verifytxoutproof: {
     parameters: ['proof'],
-    run: ({ node }, given) => {
+    run: ({ node }, args) => {
       const { header, transactionCount, proven } = decodeProof(
-        bytesFrom(given.text('proof'), 'proof'),
+        bytesFrom(args.text('proof'), 'proof'),
       )
       const entry = node.machine.entryOf(header.id)
       if (entry === undefined || !node.machine.isActive(entry))

@@ -2,9 +2,9 @@ import { subsidyAt, transactionSize, transactionWeight } from '@quorate/core/bit
 import type { BlockEntry } from '@quorate/core/protocols/nakamoto'
 import type { RegtestNode } from '../../node/regtest-node.ts'
 import { sumOf } from '../../policy/fees.ts'
-import { blockNamed, bodyOf } from '../argument-decoding.ts'
-import type { Methods } from '../rpc-context.ts'
 import { RpcError } from '../../rpc-error.ts'
+import { blockFromArgument, bodyOf } from '../argument-decoding.ts'
+import type { Methods } from '../rpc-context.ts'
 import { feeOf } from '../transaction-view.ts'
 
 /** A month of blocks. */
@@ -14,19 +14,19 @@ const defaultWindow = 4_320
 export const statisticsMethods: Methods = {
   getblockstats: {
     parameters: ['hash_or_height', 'stats'],
-    run: ({ node }, given) => {
-      const wanted = given.required('hash_or_height')
+    run: ({ node }, args) => {
+      const wanted = args.required('hash_or_height')
       const entry =
         typeof wanted === 'number'
           ? node.blockAt(wanted)
-          : blockNamed(node, given, 'hash_or_height')
+          : blockFromArgument(node, args, 'hash_or_height')
       if (entry === undefined)
         throw new RpcError(
           'invalidParameter',
           `Target block height ${Number(wanted)} after current tip ${node.tip.height}`,
         )
       const all = blockStatistics(node, entry)
-      const names = given.list('stats', []).map(String)
+      const names = args.list('stats', []).map(String)
       const unknown = names.find((name) => !Object.hasOwn(all, name))
       if (unknown !== undefined)
         throw new RpcError('invalidParameter', `Invalid selected statistic '${unknown}'`)
@@ -37,11 +37,11 @@ export const statisticsMethods: Methods = {
   },
   getchaintxstats: {
     parameters: ['nblocks', 'blockhash'],
-    run: ({ node }, given) => {
-      const end = given.has('blockhash') ? blockNamed(node, given) : node.tip
-      const most = Math.max(0, end.height - 1)
-      const blocks = given.integer('nblocks', Math.min(defaultWindow, most))
-      if (blocks < 0 || blocks > most)
+    run: ({ node }, args) => {
+      const end = args.has('blockhash') ? blockFromArgument(node, args) : node.tip
+      const max = Math.max(0, end.height - 1)
+      const blocks = args.integer('nblocks', Math.min(defaultWindow, max))
+      if (blocks < 0 || blocks > max)
         throw new RpcError(
           'invalidParameter',
           "Invalid block count: should be between 0 and the block's height - 1",
@@ -65,10 +65,10 @@ export const statisticsMethods: Methods = {
   },
   getnetworkhashps: {
     parameters: ['nblocks', 'height'],
-    run: ({ node }, given) =>
+    run: ({ node }, args) =>
       hashesPerSecond(
-        node.blockAt(given.integer('height', -1)) ?? node.tip,
-        given.integer('nblocks', 120),
+        node.blockAt(args.integer('height', -1)) ?? node.tip,
+        args.integer('nblocks', 120),
       ),
   },
 }

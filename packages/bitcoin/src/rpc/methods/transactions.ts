@@ -1,17 +1,16 @@
 import { encodeTransaction, type Transaction } from '@quorate/core/bitcoin-rules'
 import { isUnspendable } from '@quorate/core/bitcoin-rules/script'
 import { toHex } from '@quorate/core/model'
-import { type MempoolRejection } from '@quorate/core/protocols/nakamoto'
-import { type RegtestNode } from '../../node/regtest-node.ts'
+import type { MempoolRejection } from '@quorate/core/protocols/nakamoto'
+import type { RegtestNode } from '../../node/regtest-node.ts'
 import { virtualSize } from '../../policy/fees.ts'
+import { rejectReasonOf } from '../../policy/rejection.ts'
+import { RpcError } from '../../rpc-error.ts'
 import { Amount, satoshisOf } from '../amount.ts'
 import { draftOrTransactionFrom, identifier, transactionFrom } from '../argument-decoding.ts'
-import { reasonOf } from '../../policy/rejection.ts'
-import { type RpcArguments } from '../rpc-arguments.ts'
-import { type Methods } from '../rpc-context.ts'
-import { RpcError } from '../../rpc-error.ts'
+import type { RpcArguments } from '../rpc-arguments.ts'
+import type { Methods } from '../rpc-context.ts'
 import { feeOf, transactionView } from '../transaction-view.ts'
-
 
 /** Coins per 1,000 bytes. Whoever pays more probably errs. */
 const defaultMaxFeeRate = 0.1
@@ -21,22 +20,22 @@ const maxTested = 25
 export const transactionMethods: Methods = {
   getrawtransaction: {
     parameters: ['txid', 'verbosity', 'blockhash'],
-    run: ({ node }, given) => showTransaction(node, given),
+    run: ({ node }, args) => showTransaction(node, args),
   },
   decoderawtransaction: {
     parameters: ['hexstring', 'iswitness'],
-    run: (_context, given) => transactionView(draftOrTransactionFrom(given.text('hexstring'))),
+    run: (_context, args) => transactionView(draftOrTransactionFrom(args.text('hexstring'))),
   },
   sendrawtransaction: {
     parameters: ['hexstring', 'maxfeerate', 'maxburnamount'],
-    run: ({ node }, given) => {
-      const transaction = transactionFrom(given.text('hexstring'))
-      if (paysTooMuch(node, transaction, given))
+    run: ({ node }, args) => {
+      const transaction = transactionFrom(args.text('hexstring'))
+      if (paysTooMuch(node, transaction, args))
         throw new RpcError(
           'verify',
           'Fee exceeds maximum configured by user (e.g. -maxtxfee, maxfeerate)',
         )
-      const maxBurnt = satoshisOf(given.value('maxburnamount') ?? 0)
+      const maxBurnt = satoshisOf(args.value('maxburnamount') ?? 0)
       if (
         transaction.outputs.some(
           ({ value, lockingScript }) => value > maxBurnt && isUnspendable(lockingScript),
@@ -52,8 +51,8 @@ export const transactionMethods: Methods = {
   },
   testmempoolaccept: {
     parameters: ['rawtxs', 'maxfeerate'],
-    run: ({ node }, given) => {
-      const texts = given.list('rawtxs')
+    run: ({ node }, args) => {
+      const texts = args.list('rawtxs')
       if (texts.length < 1 || texts.length > maxTested) {
         throw new RpcError(
           'invalidParameter',
@@ -68,7 +67,7 @@ export const transactionMethods: Methods = {
         if (node.machine.pool.has(transaction.id)) return refused('txn-already-in-mempool')
         if (node.history.get(transaction.id)) return refused('txn-already-known')
         if (typeof tried !== 'number') return { ...named, allowed: false, ...reasons(tried) }
-        if (paysTooMuch(node, transaction, given)) return refused('max-fee-exceeded')
+        if (paysTooMuch(node, transaction, args)) return refused('max-fee-exceeded')
         const vsize = virtualSize(transaction)
         return {
           ...named,
@@ -96,35 +95,35 @@ export function sendTransaction(node: RegtestNode, transaction: Transaction): st
   }
   const refused = node.submit(transaction)
   if (refused === undefined) return transaction.id
-  const reason = reasonOf(refused)
+  const reason = rejectReasonOf(refused)
   throw new RpcError(reason === missingInputs ? 'verify' : 'verifyRejected', reason)
 }
 
 const missingInputs = 'bad-txns-inputs-missingorspent'
 
 function reasons(refused: MempoolRejection): object {
-  const reason = reasonOf(refused)
+  const reason = rejectReasonOf(refused)
   return {
     'reject-reason': reason === missingInputs ? 'missing-inputs' : reason,
     'reject-details': reason,
   }
 }
 
-function paysTooMuch(node: RegtestNode, transaction: Transaction, given: RpcArguments): boolean {
-  const highest = satoshisOf(given.value('maxfeerate') ?? defaultMaxFeeRate)
+function paysTooMuch(node: RegtestNode, transaction: Transaction, args: RpcArguments): boolean {
+  const highest = satoshisOf(args.value('maxfeerate') ?? defaultMaxFeeRate)
   const coins = transaction.spends.map((outpoint) => node.coin(outpoint))
   const spent = coins.filter((coin) => coin !== undefined)
   if (highest === 0 || spent.length < coins.length) return false
   return feeOf(transaction, spent) * 1_000 > highest * virtualSize(transaction)
 }
 
-function showTransaction(node: RegtestNode, given: RpcArguments): unknown {
-  const id = identifier(given, 'txid')
+function showTransaction(node: RegtestNode, args: RpcArguments): unknown {
+  const id = identifier(args, 'txid')
   const confirmed = node.history.get(id)
-  const within = given.has('blockhash')
-    ? node.machine.entryOf(identifier(given, 'blockhash'))
+  const within = args.has('blockhash')
+    ? node.machine.entryOf(identifier(args, 'blockhash'))
     : undefined
-  if (given.has('blockhash') && within === undefined) {
+  if (args.has('blockhash') && within === undefined) {
     throw new RpcError('invalidAddressOrKey', 'Block hash not found')
   }
   const block = within ?? confirmed?.block
@@ -137,7 +136,7 @@ function showTransaction(node: RegtestNode, given: RpcArguments): unknown {
     const advice = 'Use gettransaction for wallet transactions.'
     throw new RpcError('invalidAddressOrKey', `${missing}. ${advice}`)
   }
-  const verbosity = given.verbosity('verbosity', 0)
+  const verbosity = args.verbosity('verbosity', 0)
   if (verbosity === 0) return toHex(encodeTransaction(transaction))
   const isActive = block !== undefined && node.blockAt(block.height) === block
   return {

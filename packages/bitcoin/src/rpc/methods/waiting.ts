@@ -1,32 +1,32 @@
 import type { BlockEntry } from '@quorate/core/protocols/nakamoto'
 import type { RegtestNode } from '../../node/regtest-node.ts'
-import { tipView } from '../block-view.ts'
+import { RpcError } from '../../rpc-error.ts'
 import { identifier } from '../argument-decoding.ts'
+import { tipView } from '../block-view.ts'
 import type { RpcArguments } from '../rpc-arguments.ts'
 import type { Methods } from '../rpc-context.ts'
-import { RpcError } from '../../rpc-error.ts'
 
 /** Calls that answer when the chain has grown. A timeout is in milliseconds; 0 stands for none. */
 export const waitingMethods: Methods = {
   waitfornewblock: {
     parameters: ['timeout', 'current_tip'],
-    run: ({ node }, given) => {
-      const before = given.text('current_tip', node.tip.id)
-      return waitFor(node, given, ({ id }) => id !== before)
+    run: ({ node }, args) => {
+      const before = args.text('current_tip', node.tip.id)
+      return waitFor(node, args, ({ id }) => id !== before)
     },
   },
   waitforblock: {
     parameters: ['blockhash', 'timeout'],
-    run: ({ node }, given) => {
-      const wanted = identifier(given, 'blockhash')
-      return waitFor(node, given, ({ id }) => id === wanted)
+    run: ({ node }, args) => {
+      const wanted = identifier(args, 'blockhash')
+      return waitFor(node, args, ({ id }) => id === wanted)
     },
   },
   waitforblockheight: {
     parameters: ['height', 'timeout'],
-    run: ({ node }, given) => {
-      const wanted = given.integer('height')
-      return waitFor(node, given, ({ height }) => height >= wanted)
+    run: ({ node }, args) => {
+      const wanted = args.integer('height')
+      return waitFor(node, args, ({ height }) => height >= wanted)
     },
   },
   // Wallets and indexes are never behind the chain.
@@ -35,10 +35,10 @@ export const waitingMethods: Methods = {
 
 async function waitFor(
   node: RegtestNode,
-  given: RpcArguments,
+  args: RpcArguments,
   isWanted: (tip: BlockEntry) => boolean,
 ): Promise<object> {
-  const timeoutMs = given.integer('timeout', 0)
+  const timeoutMs = args.integer('timeout', 0)
   if (timeoutMs < 0 || timeoutMs >= 2 ** 31) throw new RpcError('misc', 'timeout out of range')
   if (isWanted(node.tip)) return tipView(node)
   return await new Promise((resolve) => {

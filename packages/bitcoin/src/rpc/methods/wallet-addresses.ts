@@ -5,11 +5,11 @@ import { pathText } from '../../keys/extended-key.ts'
 import { encodePrivateKey, type KeyPair } from '../../keys/private-key.ts'
 import { scriptKind } from '../../keys/script-kind.ts'
 import { signMessage } from '../../keys/signed-message.ts'
+import { RpcError } from '../../rpc-error.ts'
 import type { Wallet } from '../../wallet/wallet.ts'
 import { scriptFrom } from '../argument-decoding.ts'
 import { addressTypeFrom } from '../payment-arguments.ts'
 import type { Methods } from '../rpc-context.ts'
-import { RpcError } from '../../rpc-error.ts'
 import { addressView } from '../script-view.ts'
 import { keyHashScriptFrom } from './addresses.ts'
 
@@ -17,45 +17,45 @@ import { keyHashScriptFrom } from './addresses.ts'
 export const walletAddressMethods: Methods = {
   getnewaddress: {
     parameters: ['label', 'address_type'],
-    run: ({ wallet }, given) => {
-      const label = given.text('label', '')
+    run: ({ wallet }, args) => {
+      const label = args.text('label', '')
       return labelled(
         wallet(),
-        wallet().keys.next(addressTypeFrom(given, 'address_type')).lockingScript,
+        wallet().keys.next(addressTypeFrom(args, 'address_type')).scriptPubKey,
         label,
       )
     },
   },
   getrawchangeaddress: {
     parameters: ['address_type'],
-    run: ({ wallet }, given) =>
+    run: ({ wallet }, args) =>
       addressOf(
-        wallet().keys.next(addressTypeFrom(given, 'address_type'), true).lockingScript,
+        wallet().keys.next(addressTypeFrom(args, 'address_type'), true).scriptPubKey,
         'regtest',
       ),
   },
   getaddressinfo: {
     parameters: ['address'],
-    run: ({ wallet }, given) => addressInfo(wallet(), scriptFrom(given.text('address'))),
+    run: ({ wallet }, args) => addressInfo(wallet(), scriptFrom(args.text('address'))),
   },
   setlabel: {
     parameters: ['address', 'label'],
-    run: ({ wallet }, given) =>
-      void labelled(wallet(), scriptFrom(given.text('address')), given.text('label')),
+    run: ({ wallet }, args) =>
+      void labelled(wallet(), scriptFrom(args.text('address')), args.text('label')),
   },
   listlabels: {
     parameters: ['purpose'],
-    run: ({ wallet }, given) => {
+    run: ({ wallet }, args) => {
       const entries = addressBook(wallet()).filter(
-        ({ purpose }) => given.text('purpose', purpose) === purpose,
+        ({ purpose }) => args.text('purpose', purpose) === purpose,
       )
       return [...new Set(entries.map(({ label }) => label))].sort()
     },
   },
   getaddressesbylabel: {
     parameters: ['label'],
-    run: ({ wallet }, given) => {
-      const wanted = given.text('label')
+    run: ({ wallet }, args) => {
+      const wanted = args.text('label')
       const entries = addressBook(wallet()).filter(({ label }) => label === wanted)
       if (entries.length === 0)
         throw new RpcError('invalidLabel', `No addresses with label ${wanted}`)
@@ -64,23 +64,22 @@ export const walletAddressMethods: Methods = {
   },
   signmessage: {
     parameters: ['address', 'message'],
-    run: ({ wallet }, given) =>
-      signMessage(given.text('message'), keyOf(wallet(), keyHashScriptFrom(given.text('address')))),
+    run: ({ wallet }, args) =>
+      signMessage(args.text('message'), keyOf(wallet(), keyHashScriptFrom(args.text('address')))),
   },
   dumpprivkey: {
     parameters: ['address'],
-    run: ({ wallet }, given) =>
-      encodePrivateKey(keyOf(wallet(), scriptFrom(given.text('address')))),
+    run: ({ wallet }, args) => encodePrivateKey(keyOf(wallet(), scriptFrom(args.text('address')))),
   },
 }
 
 /** @returns the script's address, which has this label now */
 export function labelled(
   { keys }: Wallet,
-  lockingScript: Uint8Array,
+  scriptPubKey: Uint8Array,
   label: string,
 ): string | undefined {
-  const address = addressOf(lockingScript, 'regtest')
+  const address = addressOf(scriptPubKey, 'regtest')
   if (address !== undefined) keys.record({ kind: 'labelled', address, label })
   return address
 }
@@ -93,16 +92,16 @@ export function addressBook({ keys }: Wallet) {
   }))
 }
 
-function keyOf({ keys }: Wallet, lockingScript: Uint8Array): KeyPair {
-  const [key, ...others] = keys.ofScript(lockingScript)?.keys ?? []
+function keyOf({ keys }: Wallet, scriptPubKey: Uint8Array): KeyPair {
+  const [key, ...others] = keys.ofScript(scriptPubKey)?.keys ?? []
   if (key?.privateKey === undefined || others.length > 0)
     throw new RpcError('walletError', 'Private key not available')
   return { privateKey: key.privateKey, publicKey: key.publicKey }
 }
 
-function addressInfo({ keys }: Wallet, lockingScript: Uint8Array): object {
-  const own = keys.ofScript(lockingScript)
-  const view = addressView(lockingScript)
+function addressInfo({ keys }: Wallet, scriptPubKey: Uint8Array): object {
+  const own = keys.ofScript(scriptPubKey)
+  const view = addressView(scriptPubKey)
   const label = keys.labels.get(view.address ?? '')
   const [key, ...others] = own?.keys ?? []
   const inner = own?.redeemScript ?? own?.witnessScript

@@ -4,21 +4,21 @@ import { withChecksum } from '../../descriptors/checksum.ts'
 import { addressOf } from '../../keys/address.ts'
 import { scriptHashOf } from '../../node/script-hash.ts'
 import { sumOf } from '../../policy/fees.ts'
+import { RpcError } from '../../rpc-error.ts'
 import type { Wallet, WalletCoin } from '../../wallet/wallet.ts'
 import { privateKeysOf } from '../../wallet/wallet-keys.ts'
 import { Amount, satoshisOf } from '../amount.ts'
-import { tipView } from '../block-view.ts'
 import { outpointFrom, scriptFrom } from '../argument-decoding.ts'
+import { tipView } from '../block-view.ts'
 import { RpcArguments } from '../rpc-arguments.ts'
 import type { Methods } from '../rpc-context.ts'
-import { RpcError } from '../../rpc-error.ts'
 
 /** What a wallet has. */
 export const walletCoinMethods: Methods = {
   getbalance: {
     parameters: ['dummy', 'minconf', 'include_watchonly', 'avoid_reuse'],
-    run: ({ wallet }, given) =>
-      balancesOf(wallet(), given.integer('minconf', 0), given.flag('include_watchonly', false))
+    run: ({ wallet }, args) =>
+      balancesOf(wallet(), args.integer('minconf', 0), args.flag('include_watchonly', false))
         .trusted,
   },
   getbalances: {
@@ -31,12 +31,11 @@ export const walletCoinMethods: Methods = {
   },
   listunspent: {
     parameters: ['minconf', 'maxconf', 'addresses', 'include_unsafe', 'query_options'],
-    run: ({ wallet }, given) =>
-      wantedCoins(wallet(), given).map((coin) => coinView(wallet(), coin)),
+    run: ({ wallet }, args) => wantedCoins(wallet(), args).map((coin) => coinView(wallet(), coin)),
   },
   lockunspent: {
     parameters: ['unlock', 'transactions', 'persistent'],
-    run: ({ wallet }, given) => lockCoins(wallet(), given),
+    run: ({ wallet }, args) => lockCoins(wallet(), args),
   },
   listlockunspent: {
     parameters: [],
@@ -67,29 +66,29 @@ function balancesOf(wallet: Wallet, minConfirmations = 0, withWatched = false) {
 
 /** A wallet without keys takes all its coins for spendable: somebody else signs. */
 function isSpendable({ keys }: Wallet, { script }: WalletCoin): boolean {
-  return keys.sort === 'watch-only' || privateKeysOf(script) > 0
+  return keys.kind === 'watch-only' || privateKeysOf(script) > 0
 }
 
-function wantedCoins(wallet: Wallet, given: RpcArguments): WalletCoin[] {
-  const query = RpcArguments.of(given.object('query_options', {}))
+function wantedCoins(wallet: Wallet, args: RpcArguments): WalletCoin[] {
+  const query = RpcArguments.of(args.object('query_options', {}))
   const amount = (name: string, otherwise: number) =>
     query.has(name) ? satoshisOf(query.value(name)) : otherwise
-  const [least, most, enough] = [
+  const [min, max, enough] = [
     amount('minimumAmount', 0),
     amount('maximumAmount', maxMoney),
     amount('minimumSumAmount', maxMoney),
   ]
   const scripts = new Set(
-    given.list('addresses', []).map((address) => scriptHashOf(scriptFrom(String(address)))),
+    args.list('addresses', []).map((address) => scriptHashOf(scriptFrom(String(address)))),
   )
   const isWanted = ({ coin, outpoint, confirmations, mature, untrusted }: WalletCoin) =>
     (mature || query.flag('include_immature_coinbase', false)) &&
-    (!untrusted || given.flag('include_unsafe', true)) &&
+    (!untrusted || args.flag('include_unsafe', true)) &&
     !wallet.locked.has(outpoint) &&
-    confirmations >= given.integer('minconf', 1) &&
-    confirmations <= given.integer('maxconf', confirmations) &&
-    coin.value >= least &&
-    coin.value <= most &&
+    confirmations >= args.integer('minconf', 1) &&
+    confirmations <= args.integer('maxconf', confirmations) &&
+    coin.value >= min &&
+    coin.value <= max &&
     (scripts.size === 0 || scripts.has(scriptHashOf(coin.lockingScript)))
   const coins: WalletCoin[] = []
   let sum = 0
@@ -122,10 +121,10 @@ function coinView(wallet: Wallet, own: WalletCoin): object {
   }
 }
 
-function lockCoins({ node, locked }: Wallet, given: RpcArguments): boolean {
-  const unlocks = given.flag('unlock')
-  if (unlocks && !given.has('transactions')) locked.clear()
-  const outpoints = given.list('transactions', []).map(RpcArguments.of).map(outpointFrom)
+function lockCoins({ node, locked }: Wallet, args: RpcArguments): boolean {
+  const unlocks = args.flag('unlock')
+  if (unlocks && !args.has('transactions')) locked.clear()
+  const outpoints = args.list('transactions', []).map(RpcArguments.of).map(outpointFrom)
   if (outpoints.some((outpoint) => !node.coin(outpoint)))
     throw new RpcError('invalidParameter', 'Invalid parameter, expected unspent output')
   if (outpoints.some((outpoint) => locked.has(outpoint) !== unlocks)) {

@@ -1,21 +1,21 @@
 import { withChecksum } from '../../descriptors/checksum.ts'
 import { hasPrivateKeys, isRanged } from '../../descriptors/descriptor.ts'
 import { decodePrivateKey } from '../../keys/private-key.ts'
+import { RpcError } from '../../rpc-error.ts'
 import type { Wallet } from '../../wallet/wallet.ts'
 import { checkedDescriptorFrom, rangeFrom } from '../descriptor-arguments.ts'
 import { asRpcError } from '../error-translation.ts'
 import { RpcArguments } from '../rpc-arguments.ts'
 import type { Methods } from '../rpc-context.ts'
-import { RpcError } from '../../rpc-error.ts'
 import { labelled } from './wallet-addresses.ts'
 
 /** Keys and addresses from elsewhere. A wallet sees their whole history at once. */
 export const walletImportMethods: Methods = {
   importdescriptors: {
     parameters: ['requests'],
-    run: ({ wallet }, given) => {
+    run: ({ wallet }, args) => {
       const chosen = wallet()
-      return given.list('requests').map((request) => {
+      return args.list('requests').map((request) => {
         try {
           importDescriptor(chosen, RpcArguments.of(request))
           return { success: true }
@@ -28,12 +28,12 @@ export const walletImportMethods: Methods = {
   },
   listdescriptors: {
     parameters: ['private'],
-    run: ({ wallet }, given) => ({
+    run: ({ wallet }, args) => ({
       wallet_name: wallet().name,
       descriptors: wallet()
         .keys.sources()
         .map(({ text, descriptor, range, next, isActive, isChange }) => ({
-          desc: withChecksum(given.flag('private', false) ? text : descriptor.publicText),
+          desc: withChecksum(args.flag('private', false) ? text : descriptor.publicText),
           timestamp: 1,
           active: isActive,
           ...(isActive && { internal: isChange }),
@@ -48,37 +48,37 @@ export const walletImportMethods: Methods = {
   // Bitcoin Core 30 has dropped these two, but many tests still call them.
   importaddress: {
     parameters: ['address', 'label', 'rescan', 'p2sh'],
-    run: ({ wallet }, given) => importSingle(wallet(), `addr(${given.text('address')})`, given),
+    run: ({ wallet }, args) => importSingle(wallet(), `addr(${args.text('address')})`, args),
   },
   importprivkey: {
     parameters: ['privkey', 'label', 'rescan'],
-    run: ({ wallet }, given) => {
-      const key = given.text('privkey')
+    run: ({ wallet }, args) => {
+      const key = args.text('privkey')
       const witnessed =
         decodePrivateKey(key).publicKey.length === 33 ? [`wpkh(${key})`, `sh(wpkh(${key}))`] : []
       for (const text of [`pk(${key})`, `pkh(${key})`, ...witnessed])
-        importSingle(wallet(), text, given)
+        importSingle(wallet(), text, args)
     },
   },
 }
 
-function importSingle(wallet: Wallet, text: string, given: RpcArguments): void {
+function importSingle(wallet: Wallet, text: string, args: RpcArguments): void {
   importDescriptor(
     wallet,
-    RpcArguments.of({ desc: withChecksum(text), label: given.text('label', '') }),
+    RpcArguments.of({ desc: withChecksum(text), label: args.text('label', '') }),
   )
 }
 
 function importDescriptor(wallet: Wallet, request: RpcArguments): void {
   const descriptor = checkedDescriptorFrom(request.text('desc'))
-  if (wallet.keys.sort === 'watch-only' && hasPrivateKeys(descriptor)) {
+  if (wallet.keys.kind === 'watch-only' && hasPrivateKeys(descriptor)) {
     throw new RpcError(
       'walletError',
       'Cannot import private keys to a wallet with private keys disabled',
     )
   }
   if (
-    wallet.keys.sort !== 'watch-only' &&
+    wallet.keys.kind !== 'watch-only' &&
     descriptor.keys.length > 0 &&
     !hasPrivateKeys(descriptor)
   ) {
@@ -101,5 +101,5 @@ function importDescriptor(wallet: Wallet, request: RpcArguments): void {
     isChange,
     isActive: request.flag('active', false),
   })
-  if (!isRanged(descriptor) && !isChange) labelled(wallet, descriptor.at(0).lockingScript, label)
+  if (!isRanged(descriptor) && !isChange) labelled(wallet, descriptor.at(0).scriptPubKey, label)
 }

@@ -1,22 +1,22 @@
 import type { Transaction } from '@quorate/core/bitcoin-rules'
-import { noUnlocking } from '../../keys/spending-conditions.ts'
+import { emptySatisfaction } from '../../keys/spending-conditions.ts'
 import { childrenOf } from '../../node/mempool-graph.ts'
-import { lowestFeeRate, sumOf, virtualSize } from '../../policy/fees.ts'
+import { minRelayFeeRate, sumOf, virtualSize } from '../../policy/fees.ts'
 import { encodePsbt } from '../../psbt/psbt.ts'
-import { freeCoins, fund, inputOf, type PaymentWish, spentBy } from '../../wallet/funding.ts'
+import { RpcError } from '../../rpc-error.ts'
+import { freeCoins, fund, inputOf, type PaymentRequest, spentBy } from '../../wallet/funding.ts'
 import type { Wallet } from '../../wallet/wallet.ts'
 import { Amount, satoshisOf } from '../amount.ts'
 import { identifier, scriptFrom } from '../argument-decoding.ts'
 import {
   draftFrom,
   feeRateFrom,
-  fundAsAsked,
+  fundWithOptions,
   inputsFrom,
   outputsFrom,
 } from '../payment-arguments.ts'
 import type { RpcArguments } from '../rpc-arguments.ts'
 import type { Methods } from '../rpc-context.ts'
-import { RpcError } from '../../rpc-error.ts'
 import { completed } from '../signing-result.ts'
 import { feeOf, transactionHex } from '../transaction-view.ts'
 import { walletTransaction } from '../wallet-history.ts'
@@ -43,15 +43,15 @@ export const walletPaymentMethods: Methods = {
       'fee_rate',
       'verbose',
     ],
-    run: ({ wallet }, given) =>
-      pay(wallet(), given, {
+    run: ({ wallet }, args) =>
+      pay(wallet(), args, {
         outputs: [
           {
-            lockingScript: scriptFrom(given.text('address')),
-            value: satoshisOf(given.required('amount')),
+            lockingScript: scriptFrom(args.text('address')),
+            value: satoshisOf(args.required('amount')),
           },
         ],
-        feePayers: given.flag('subtractfeefromamount', false) ? [0] : [],
+        feePayers: args.flag('subtractfeefromamount', false) ? [0] : [],
       }),
   },
   sendmany: {
@@ -65,35 +65,35 @@ export const walletPaymentMethods: Methods = {
       ...feeParameters,
       'verbose',
     ],
-    run: ({ wallet }, given) => {
-      const [amounts, payers] = [given.object('amounts'), given.list('subtractfeefrom', [])]
-      const feePayers = Object.keys(amounts).flatMap((address, place) =>
-        payers.includes(address) ? place : [],
+    run: ({ wallet }, args) => {
+      const [amounts, payers] = [args.object('amounts'), args.list('subtractfeefrom', [])]
+      const feePayers = Object.keys(amounts).flatMap((address, index) =>
+        payers.includes(address) ? index : [],
       )
-      return pay(wallet(), given, { outputs: outputsFrom(amounts), feePayers })
+      return pay(wallet(), args, { outputs: outputsFrom(amounts), feePayers })
     },
   },
   send: {
     parameters: ['outputs', ...feeParameters, 'options', 'version'],
-    run: ({ wallet }, given) => {
-      const draft = draftFrom(given)
+    run: ({ wallet }, args) => {
+      const draft = draftFrom(args)
       return send(
         wallet(),
-        fundAsAsked(wallet(), draft, given, draft.inputs.length === 0).transaction,
-        given,
+        fundWithOptions(wallet(), draft, args, draft.inputs.length === 0).transaction,
+        args,
       )
     },
   },
   sendall: {
     parameters: ['recipients', ...feeParameters, 'options'],
-    run: ({ wallet }, given) =>
-      send(wallet(), fund(wallet(), sweep(wallet(), given)).transaction, given),
+    run: ({ wallet }, args) =>
+      send(wallet(), fund(wallet(), sweep(wallet(), args)).transaction, args),
   },
   bumpfee: {
     parameters: ['txid', 'options'],
-    run: ({ node, wallet }, given) => {
-      const { wish, origfee } = bump(wallet(), given)
-      const paid = wallet().pay(wish)
+    run: ({ node, wallet }, args) => {
+      const { request, origfee } = bump(wallet(), args)
+      const paid = wallet().pay(request)
       return {
         txid: paid.id,
         origfee,
@@ -104,9 +104,9 @@ export const walletPaymentMethods: Methods = {
   },
   psbtbumpfee: {
     parameters: ['txid', 'options'],
-    run: ({ wallet }, given) => {
-      const { wish, origfee } = bump(wallet(), given)
-      const { transaction, fee } = fund(wallet(), wish)
+    run: ({ wallet }, args) => {
+      const { request, origfee } = bump(wallet(), args)
+      const { transaction, fee } = fund(wallet(), request)
       return {
         psbt: encodePsbt(walletPsbt(wallet(), transaction)),
         origfee,
@@ -117,31 +117,31 @@ export const walletPaymentMethods: Methods = {
   },
   settxfee: {
     parameters: ['amount'],
-    run: ({ wallet }, given) => {
-      wallet().feeRate = satoshisOf(given.required('amount')) || undefined
+    run: ({ wallet }, args) => {
+      wallet().feeRate = satoshisOf(args.required('amount')) || undefined
       return true
     },
   },
 }
 
-function pay(wallet: Wallet, given: RpcArguments, wish: PaymentWish): unknown {
-  if (wish.outputs.some(({ value }) => value <= 0))
+function pay(wallet: Wallet, args: RpcArguments, request: PaymentRequest): unknown {
+  if (request.outputs.some(({ value }) => value <= 0))
     throw new RpcError('typeError', 'Invalid amount for send')
-  const isVerbose = given.flag('verbose', false)
+  const isVerbose = args.flag('verbose', false)
   const { id } = wallet.pay({
-    ...wish,
-    feeRate: feeRateFrom(given),
-    replaceable: given.flag('replaceable', true),
+    ...request,
+    feeRate: feeRateFrom(args),
+    replaceable: args.flag('replaceable', true),
   })
   return isVerbose ? { txid: id, fee_reason: 'Fallback fee' } : id
 }
 
 /** Sends a payment, or hands it back: if that is asked for, or if others must sign too. */
-function send(wallet: Wallet, unsigned: Transaction, given: RpcArguments): object {
+function send(wallet: Wallet, unsigned: Transaction, args: RpcArguments): object {
   const psbt = signedPsbt(wallet, unsigned)
   const transaction = completed(psbt)
   if (transaction === undefined) return { psbt: encodePsbt(psbt), complete: false }
-  if (given.flag('add_to_wallet', true) && !given.flag('psbt', false))
+  if (args.flag('add_to_wallet', true) && !args.flag('psbt', false))
     return { txid: sendTransaction(wallet.node, transaction), complete: true }
   return {
     psbt: encodePsbt(psbt),
@@ -152,10 +152,10 @@ function send(wallet: Wallet, unsigned: Transaction, given: RpcArguments): objec
 }
 
 /** All coins go to the recipients. Those without an amount share what is left. */
-function sweep(wallet: Wallet, given: RpcArguments): PaymentWish {
-  const recipients = given.list('recipients')
-  const feePayers = recipients.flatMap((recipient, place) =>
-    typeof recipient === 'string' ? place : [],
+function sweep(wallet: Wallet, args: RpcArguments): PaymentRequest {
+  const recipients = args.list('recipients')
+  const feePayers = recipients.flatMap((recipient, index) =>
+    typeof recipient === 'string' ? index : [],
   )
   if (feePayers.length === 0)
     throw new RpcError(
@@ -168,24 +168,24 @@ function sweep(wallet: Wallet, given: RpcArguments): PaymentWish {
       'invalidParameter',
       'Invalid parameter, key-value pair must contain exactly one key',
     )
-  const inputs = given.has('inputs')
-    ? inputsFrom(given)
+  const inputs = args.has('inputs')
+    ? inputsFrom(args)
     : freeCoins(wallet).map(({ id, index }) => inputOf(id, index))
   const rest = sumOf(inputs.map((input) => spentBy(wallet, input))) - sumOf(fixed)
   const value = Math.floor(rest / feePayers.length)
-  const outputs = fixed.map((output, place) =>
-    feePayers.includes(place) ? { ...output, value } : output,
+  const outputs = fixed.map((output, index) =>
+    feePayers.includes(index) ? { ...output, value } : output,
   )
-  return { inputs, outputs, feePayers, feeRate: feeRateFrom(given) }
+  return { inputs, outputs, feePayers, feeRate: feeRateFrom(args) }
 }
 
 /** The same payment with a higher fee, which comes out of its change. */
 function bump(
   wallet: Wallet,
-  given: RpcArguments,
-): { readonly wish: PaymentWish; readonly origfee: Amount } {
+  args: RpcArguments,
+): { readonly request: PaymentRequest; readonly origfee: Amount } {
   const { machine } = wallet.node
-  const pooled = machine.pool.get(walletTransaction(wallet, identifier(given, 'txid')).id)
+  const pooled = machine.pool.get(walletTransaction(wallet, identifier(args, 'txid')).id)
   if (pooled === undefined)
     throw new RpcError(
       'walletError',
@@ -200,25 +200,25 @@ function bump(
   if (childrenOf(machine, pooled).length > 0)
     throw new RpcError('invalidParameter', 'Transaction has descendants in the wallet')
   const oldRate = Math.floor((fee * 1_000) / virtualSize(transaction))
-  const feeRate = feeRateFrom(given) ?? Math.max(oldRate + defaultBump, wallet.node.feeRate)
-  if (feeRate < oldRate + lowestFeeRate) {
+  const feeRate = feeRateFrom(args) ?? Math.max(oldRate + defaultBump, wallet.node.feeRate)
+  if (feeRate < oldRate + minRelayFeeRate) {
     throw new RpcError(
       'invalidParameter',
-      `Insufficient total fee: the rate must be at least ${(oldRate + lowestFeeRate) / 1_000} sat/vB`,
+      `Insufficient total fee: the rate must be at least ${(oldRate + minRelayFeeRate) / 1_000} sat/vB`,
     )
   }
   const change = transaction.outputs.findLast(
     ({ lockingScript }) => wallet.keys.ofScript(lockingScript)?.isChange,
   )
-  const wish: PaymentWish = {
+  const request: PaymentRequest = {
     ...transaction,
-    inputs: transaction.inputs.map((input) => ({ ...input, ...noUnlocking })),
-    outputs: given.has('outputs')
-      ? outputsFrom(given.value('outputs'))
+    inputs: transaction.inputs.map((input) => ({ ...input, ...emptySatisfaction })),
+    outputs: args.has('outputs')
+      ? outputsFrom(args.value('outputs'))
       : transaction.outputs.filter((output) => output !== change),
     changeTo: change?.lockingScript,
     mayAdd: ({ confirmations }) => confirmations > 0,
     feeRate,
   }
-  return { wish, origfee: new Amount(fee) }
+  return { request, origfee: new Amount(fee) }
 }

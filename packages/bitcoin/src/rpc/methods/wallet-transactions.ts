@@ -1,12 +1,12 @@
 import { forkPoint } from '@quorate/core/protocols/nakamoto'
 import { sumOf } from '../../policy/fees.ts'
+import { RpcError } from '../../rpc-error.ts'
 import type { Wallet } from '../../wallet/wallet.ts'
 import { Amount } from '../amount.ts'
+import { blockFromArgument, bodyOf, identifier, scriptFrom } from '../argument-decoding.ts'
 import { tipView } from '../block-view.ts'
-import { blockNamed, bodyOf, identifier, scriptFrom } from '../argument-decoding.ts'
 import type { RpcArguments } from '../rpc-arguments.ts'
 import type { Methods } from '../rpc-context.ts'
-import { RpcError } from '../../rpc-error.ts'
 import { transactionHex, transactionView } from '../transaction-view.ts'
 import { categoryOf, WalletHistory, walletTransaction } from '../wallet-history.ts'
 import { addressBook } from './wallet-addresses.ts'
@@ -15,23 +15,23 @@ import { addressBook } from './wallet-addresses.ts'
 export const walletTransactionMethods: Methods = {
   gettransaction: {
     parameters: ['txid', 'include_watchonly', 'verbose'],
-    run: ({ node, wallet }, given) => {
-      const transaction = walletTransaction(wallet(), identifier(given, 'txid'))
+    run: ({ node, wallet }, args) => {
+      const transaction = walletTransaction(wallet(), identifier(args, 'txid'))
       return {
         ...new WalletHistory(wallet()).view(transaction),
         hex: transactionHex(transaction),
-        ...(given.flag('verbose', false) && { decoded: transactionView(transaction) }),
+        ...(args.flag('verbose', false) && { decoded: transactionView(transaction) }),
         lastprocessedblock: tipView(node),
       }
     },
   },
   listtransactions: {
     parameters: ['label', 'count', 'skip', 'include_watchonly'],
-    run: ({ wallet }, given) => {
+    run: ({ wallet }, args) => {
       const [wanted, count, skip] = [
-        given.text('label', '*'),
-        given.integer('count', 10),
-        given.integer('skip', 0),
+        args.text('label', '*'),
+        args.integer('count', 10),
+        args.integer('skip', 0),
       ]
       if (count < 0 || skip < 0)
         throw new RpcError('invalidParameter', count < 0 ? 'Negative count' : 'Negative from')
@@ -46,24 +46,24 @@ export const walletTransactionMethods: Methods = {
   },
   listsinceblock: {
     parameters: ['blockhash', 'target_confirmations', 'include_watchonly', 'include_removed'],
-    run: ({ wallet }, given) => listSinceBlock(wallet(), given),
+    run: ({ wallet }, args) => listSinceBlock(wallet(), args),
   },
   getreceivedbyaddress: {
     parameters: ['address', 'minconf', 'include_immature_coinbase'],
-    run: ({ wallet }, given) => {
-      const address = given.text('address')
+    run: ({ wallet }, args) => {
+      const address = args.text('address')
       if (!wallet().keys.ofScript(scriptFrom(address)))
         throw new RpcError('walletError', 'Address not found in wallet')
-      return new Amount(sumOf(receipts(wallet(), given)(address)))
+      return new Amount(sumOf(receipts(wallet(), args)(address)))
     },
   },
   getreceivedbylabel: {
     parameters: ['label', 'minconf', 'include_immature_coinbase'],
-    run: ({ wallet }, given) => {
-      const entries = addressBook(wallet()).filter(({ label }) => label === given.text('label'))
+    run: ({ wallet }, args) => {
+      const entries = addressBook(wallet()).filter(({ label }) => label === args.text('label'))
       if (entries.length === 0) throw new RpcError('walletError', 'Label not found in wallet')
       return new Amount(
-        sumOf(entries.map(({ address }) => address).flatMap(receipts(wallet(), given))),
+        sumOf(entries.map(({ address }) => address).flatMap(receipts(wallet(), args))),
       )
     },
   },
@@ -75,12 +75,12 @@ export const walletTransactionMethods: Methods = {
       'address_filter',
       'include_immature_coinbase',
     ],
-    run: ({ wallet }, given) => {
-      const receiptsOf = receipts(wallet(), given)
+    run: ({ wallet }, args) => {
+      const receiptsOf = receipts(wallet(), args)
       return addressBook(wallet())
         .filter(
           ({ address, purpose }) =>
-            purpose === 'receive' && (given.text('address_filter', '') || address) === address,
+            purpose === 'receive' && (args.text('address_filter', '') || address) === address,
         )
         .map(({ address, label }) => {
           const received = receiptsOf(address)
@@ -92,22 +92,22 @@ export const walletTransactionMethods: Methods = {
             txids: received.map(({ id }) => id),
           }
         })
-        .filter(({ txids }) => txids.length > 0 || given.flag('include_empty', false))
+        .filter(({ txids }) => txids.length > 0 || args.flag('include_empty', false))
     },
   },
 }
 
 /** Tells what each address of the wallet has received, the oldest first. */
-function receipts(wallet: Wallet, given: RpcArguments) {
+function receipts(wallet: Wallet, args: RpcArguments) {
   const { node, keys } = wallet
-  const [least, withImmature] = [
-    given.integer('minconf', 1),
-    given.flag('include_immature_coinbase', false),
+  const [min, withImmature] = [
+    args.integer('minconf', 1),
+    args.flag('include_immature_coinbase', false),
   ]
   const all = wallet.transactions().flatMap((transaction) => {
     const { id, outputs } = transaction
     const confirmations = node.confirmations(id) ?? 0
-    if (confirmations < least || (!withImmature && categoryOf(node, transaction) === 'immature'))
+    if (confirmations < min || (!withImmature && categoryOf(node, transaction) === 'immature'))
       return []
     return outputs.map(({ value, lockingScript }) => ({
       id,
@@ -122,11 +122,12 @@ function receipts(wallet: Wallet, given: RpcArguments) {
   }
 }
 
-function listSinceBlock(wallet: Wallet, given: RpcArguments): object {
+function listSinceBlock(wallet: Wallet, args: RpcArguments): object {
   const { node } = wallet
-  const target = given.integer('target_confirmations', 1)
+  const target = args.integer('target_confirmations', 1)
   if (target < 1) throw new RpcError('invalidParameter', 'Invalid parameter')
-  const since = given.text('blockhash', '') === '' ? node.tip.ancestor(0) : blockNamed(node, given)
+  const since =
+    args.text('blockhash', '') === '' ? node.tip.ancestor(0) : blockFromArgument(node, args)
   const fork = forkPoint(since, node.tip)
   const replaced = Array.from({ length: since.height - fork.height }, (_, i) =>
     bodyOf(node, since.ancestor(since.height - i)),
@@ -136,7 +137,7 @@ function listSinceBlock(wallet: Wallet, given: RpcArguments): object {
     transactions: history
       .entries()
       .filter(({ confirmations }) => Math.abs(confirmations) <= node.tip.height - fork.height),
-    ...(given.flag('include_removed', true) && {
+    ...(args.flag('include_removed', true) && {
       removed: history.entries(replaced.flatMap(({ transactions }) => transactions)),
     }),
     lastblock: node.tip.ancestor(Math.max(0, node.tip.height + 1 - target)).id,

@@ -1,8 +1,8 @@
+import { RpcError } from '../../rpc-error.ts'
 import { Amount } from '../amount.ts'
 import { tipView } from '../block-view.ts'
-import { loadedWallet } from '../wallet-selection.ts'
 import type { Methods } from '../rpc-context.ts'
-import { RpcError } from '../../rpc-error.ts'
+import { loadedWallet } from '../wallet-selection.ts'
 
 /** Several wallets in one node, by name. */
 export const walletsMethods: Methods = {
@@ -17,26 +17,26 @@ export const walletsMethods: Methods = {
       'load_on_startup',
       'external_signer',
     ],
-    run: ({ wallets }, given) => {
-      const name = given.text('wallet_name')
+    run: ({ wallets }, args) => {
+      const name = args.text('wallet_name')
       if (wallets.named(name) !== undefined) {
         throw new RpcError(
           'walletError',
           `Wallet file verification failed. Failed to create database path '${name}'. Database already exists.`,
         )
       }
-      const warning = given.text('passphrase', '') !== '' && {
+      const warning = args.text('passphrase', '') !== '' && {
         warnings: ['This node does not encrypt wallets: the passphrase is ignored.'],
       }
-      const sort = given.flag('blank', false) ? 'blank' : 'seeded'
-      wallets.create(name, given.flag('disable_private_keys', false) ? 'watch-only' : sort)
+      const sort = args.flag('blank', false) ? 'blank' : 'seeded'
+      wallets.create(name, args.flag('disable_private_keys', false) ? 'watch-only' : sort)
       return { name, ...warning }
     },
   },
   loadwallet: {
     parameters: ['filename', 'load_on_startup'],
-    run: ({ wallets }, given) => {
-      const name = given.text('filename')
+    run: ({ wallets }, args) => {
+      const name = args.text('filename')
       const wallet = wallets.named(name)
       if (wallet === undefined) {
         throw new RpcError(
@@ -52,9 +52,9 @@ export const walletsMethods: Methods = {
   },
   unloadwallet: {
     parameters: ['wallet_name', 'load_on_startup'],
-    run: ({ wallets, wallet }, given) => {
+    run: ({ wallets, wallet }, args) => {
       wallets.loaded.delete(
-        given.has('wallet_name') ? loadedWallet(wallets, given.text('wallet_name')) : wallet(),
+        args.has('wallet_name') ? loadedWallet(wallets, args.text('wallet_name')) : wallet(),
       )
       return {}
     },
@@ -78,12 +78,12 @@ export const walletsMethods: Methods = {
         txcount: wallet().transactions().length,
         keypoolsize: keys.scripts.size,
         paytxfee: new Amount(feeRate ?? 0),
-        private_keys_enabled: keys.sort !== 'watch-only',
+        private_keys_enabled: keys.kind !== 'watch-only',
         avoid_reuse: false,
         scanning: false,
         descriptors: true,
         external_signer: false,
-        blank: keys.sort === 'blank',
+        blank: keys.kind === 'blank',
         lastprocessedblock: tipView(node),
       }
     },
@@ -91,9 +91,9 @@ export const walletsMethods: Methods = {
   // A wallet reads the node's index whenever it is asked, so there is nothing to scan.
   rescanblockchain: {
     parameters: ['start_height', 'stop_height'],
-    run: ({ node }, given) => ({
-      start_height: given.integer('start_height', 0),
-      stop_height: given.integer('stop_height', node.tip.height),
+    run: ({ node }, args) => ({
+      start_height: args.integer('start_height', 0),
+      stop_height: args.integer('stop_height', node.tip.height),
     }),
   },
 }

@@ -2,7 +2,6 @@ import fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { Conditions } from './execution.ts'
 
-
 test('conditions answer as a list of them would', () => {
   const step = fc.constantFrom('enter taken', 'enter skipped', 'turn', 'leave')
   fc.assert(

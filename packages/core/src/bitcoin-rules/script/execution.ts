@@ -1,12 +1,9 @@
-import { type Transaction, type TransactionOutput } from '../transaction.ts'
+import type { Transaction, TransactionOutput } from '../transaction.ts'
 import { fail } from './script-errors.ts'
-import { type ScriptFlags } from './script-flags.ts'
+import type { ScriptFlags } from './script-flags.ts'
 import { decodeNumber, encodeNumber } from './script-number.ts'
-import { type SharedHashes } from './sighash.ts'
-import { type SignatureCurve } from './signature-curve.ts'
-
-
-
+import type { SharedHashes } from './sighash.ts'
+import type { SignatureCurve } from './signature-curve.ts'
 
 /** The input whose scripts are run, and what its signatures cover. */
 export interface SpendingInput {
@@ -33,7 +30,7 @@ export interface Tapscript {
 }
 
 /** In scripts of before taproot, at most so many instructions may be more than a push. */
-const mostOperations = 201
+const maxOperations = 201
 
 /** A script that is being run: all that its instructions read and change. */
 export class Execution {
@@ -70,12 +67,12 @@ export class Execution {
 
   countOperations(more: number): void {
     this.#operations += more
-    if (this.version !== 'tapscript' && this.#operations > mostOperations) fail('OP_COUNT')
+    if (this.version !== 'tapscript' && this.#operations > maxOperations) fail('OP_COUNT')
   }
 
   /** An item of the stack as a number. */
-  numberOf(item: Uint8Array, mostBytes?: number): number {
-    return decodeNumber(item, this.flags.has('MINIMALDATA'), mostBytes)
+  numberOf(item: Uint8Array, maxBytes?: number): number {
+    return decodeNumber(item, this.flags.has('MINIMALDATA'), maxBytes)
   }
 }
 
@@ -84,8 +81,6 @@ export type Operation = (execution: Execution) => void
 
 /** Operations by their opcodes. */
 export type Operations = { readonly [opcode: number]: Operation }
-
-
 
 const falseItem = new Uint8Array(0)
 const trueItem = Uint8Array.of(1)
@@ -159,4 +154,3 @@ export class Conditions {
     this.depth -= 1
   }
 }
-

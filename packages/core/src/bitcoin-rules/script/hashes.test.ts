@@ -1,8 +1,7 @@
 import { createHash } from 'node:crypto'
+import fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { ripemd160, sha1 } from './hashes.ts'
-
-import fc from 'fast-check'
 
 test.each([
   ['sha1', sha1],

@@ -2,13 +2,10 @@
 import { sha256 } from '../../model/sha256.ts'
 import { joined } from './serialization.ts'
 
-
 /** What keys and scripts are named by: RIPEMD-160 of SHA-256, 20 bytes. */
 export function hash160(bytes: Uint8Array): Uint8Array {
   return ripemd160(sha256(bytes))
 }
-
-
 
 type Tag = 'TapSighash' | 'TapLeaf' | 'TapBranch' | 'TapTweak'
 
@@ -46,7 +43,6 @@ function digestOf(words: readonly number[], littleEndian: boolean): Uint8Array {
 function rotate(word: number, by: number): number {
   return (word << by) | (word >>> (32 - by))
 }
-
 
 /**
  * RIPEMD-160 (Dobbertin, Bosselaers, Preneel, 1996). Two lines of five times sixteen steps run over each
@@ -104,7 +100,7 @@ export function ripemd160(bytes: Uint8Array): Uint8Array {
     const before = hash
     // Each word is the sum of three: of the hash, the left line and the right line, one place on each.
     hash = before.map((_, i) => {
-      const at = (words: readonly number[], place: number) => words[(i + place) % 5] as number
+      const at = (words: readonly number[], index: number) => words[(i + index) % 5] as number
       return (at(before, 1) + at(left, 2) + at(right, 3)) | 0
     })
   }
@@ -146,7 +142,6 @@ function hexDigits(...lines: string[]): number[] {
   return Array.from(lines.join(''), (digit) => Number.parseInt(digit, 16))
 }
 
-
 /** The SHA-1 digest, 20 bytes (FIPS 180-4). Broken, and in use only because OP_SHA1 asks for it. */
 export function sha1(bytes: Uint8Array): Uint8Array {
   const message = messageBlocks(bytes, false)
@@ -182,4 +177,3 @@ function sha1Round(i: number, b: number, c: number, d: number): number {
   if (i < 60) return ((b & c) | (b & d) | (c & d)) + 0x8f1bbcdc
   return (b ^ c ^ d) + 0xca62c1d6
 }
-

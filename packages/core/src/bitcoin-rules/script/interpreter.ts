@@ -1,7 +1,6 @@
 import { equalBytes } from '../../model/schema/index.ts'
-import { type Execution, type Operations } from './execution.ts'
+import type { Execution, Operations } from './execution.ts'
 import { type Instruction, instructionAt } from './instructions.ts'
-import { maxScript } from './script-pubkey.ts'
 import { isDisabled, op } from './opcodes.ts'
 import { arithmeticOperations } from './operations/arithmetic-operations.ts'
 import { hashOperations } from './operations/hash-operations.ts'
@@ -11,8 +10,7 @@ import { stackOperations } from './operations/stack-operations.ts'
 import { isShortestPush } from './pushes.ts'
 import { fail } from './script-errors.ts'
 import { isTrue } from './script-number.ts'
-
-
+import { maxScript } from './script-pubkey.ts'
 
 /** No item may be larger. */
 export const maxItem = 520
@@ -44,17 +42,17 @@ export function run(execution: Execution): void {
   const { script, stack, alternativeStack, conditions, version } = execution
   if (version !== 'tapscript' && script.length > maxScript) fail('SCRIPT_SIZE')
   let offset = 0
-  for (let place = 0; offset < script.length; place += 1) {
+  for (let index = 0; offset < script.length; index += 1) {
     const instruction = instructionAt(script, offset) ?? fail('BAD_OPCODE')
-    step(execution, instruction, place)
+    step(execution, instruction, index)
     if (stack.size + alternativeStack.length > maxStack) fail('STACK_SIZE')
     offset = instruction.end
   }
   if (conditions.depth > 0) fail('UNBALANCED_CONDITIONAL')
 }
 
-/** @param place how many instructions come before this one */
-function step(execution: Execution, { opcode, data, end }: Instruction, place: number): void {
+/** @param index how many instructions come before this one */
+function step(execution: Execution, { opcode, data, end }: Instruction, index: number): void {
   const { script, stack, conditions, version, flags } = execution
   // These hold for instructions that are skipped too.
   if (end - data > maxItem) fail('PUSH_SIZE')
@@ -74,7 +72,7 @@ function step(execution: Execution, { opcode, data, end }: Instruction, place: n
     stack.pushNumber(opcode - op[1] + 1)
   } else if (opcode === op.CODESEPARATOR) {
     execution.codeStart = end
-    execution.codeSeparator = place
+    execution.codeSeparator = index
   } else {
     const operation = operations[opcode] ?? fail('BAD_OPCODE')
     operation(execution)
@@ -106,8 +104,6 @@ function takeCondition({ stack, version, flags }: Execution): boolean {
   return isTrue(condition)
 }
 
-
-
 /** Runs a script of a witness, which must leave nothing but one item that is true. */
 export function runInWitness(execution: Execution): void {
   const { stack } = execution
@@ -116,4 +112,3 @@ export function runInWitness(execution: Execution): void {
   if (stack.size !== 1) fail('CLEANSTACK')
   if (!isTrue(stack.top)) fail('EVAL_FALSE')
 }
-

@@ -1,4 +1,3 @@
-
 /** Why a script fails: Bitcoin Core's names for it, with its texts. */
 export const scriptErrors = {
   UNKNOWN_ERROR: 'unknown error',
@@ -67,7 +66,6 @@ export const scriptErrors = {
 
 export type ScriptError = keyof typeof scriptErrors
 
-
 /** Thrown where a script fails, and caught where the whole input is verified (`script-verifier.ts`). */
 export class ScriptFault extends Error {
   readonly reason: ScriptError
@@ -82,4 +80,3 @@ export class ScriptFault extends Error {
 export function fail(reason: ScriptError): never {
   throw new ScriptFault(reason)
 }
-

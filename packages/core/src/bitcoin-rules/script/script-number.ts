@@ -1,6 +1,5 @@
 import { fail } from './script-errors.ts'
 
-
 /**
  * Numbers on the stack: little-endian, as few bytes as will do, and the highest bit of the last byte is
  * the sign. Zero is no byte at all. Operands have up to four bytes; results may have five.
@@ -23,12 +22,8 @@ export function encodeNumber(value: number): Uint8Array {
  * The number that these bytes are; ends the script if they are none.
  * @param minimal whether the shortest form is demanded
  */
-export function decodeNumber(
-  bytes: Uint8Array,
-  minimal: boolean,
-  mostBytes = defaultBytes,
-): number {
-  if (bytes.length > mostBytes) fail('UNKNOWN_ERROR')
+export function decodeNumber(bytes: Uint8Array, minimal: boolean, maxBytes = defaultBytes): number {
+  if (bytes.length > maxBytes) fail('UNKNOWN_ERROR')
   if (minimal && !isShortest(bytes)) fail('UNKNOWN_ERROR')
   let value = 0
   for (let i = bytes.length - 1; i >= 0; i -= 1) {

@@ -10,8 +10,8 @@ export const maxScript = 10_000
 const hashBytes = 20
 
 /** No one can ever spend what this script locks: it is not worth remembering as a coin. */
-export function isUnspendable(lockingScript: Uint8Array): boolean {
-  return lockingScript[0] === op.RETURN || lockingScript.length > maxScript
+export function isUnspendable(scriptPubKey: Uint8Array): boolean {
+  return scriptPubKey[0] === op.RETURN || scriptPubKey.length > maxScript
 }
 
 /** <key> CHECKSIG: the coin is locked by a key that all can see. The first blocks have such. */

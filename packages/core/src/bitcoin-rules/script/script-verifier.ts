@@ -1,27 +1,29 @@
 import { equalBytes } from '../../model/schema/index.ts'
-import { Execution, type SpendingInput, ScriptStack } from './execution.ts'
+import { sha256 } from '../../model/sha256.ts'
+import { Execution, ScriptStack, type SpendingInput } from './execution.ts'
 import { isPushOnly } from './instructions.ts'
 import { run, runInWitness } from './interpreter.ts'
-import { isPayToScriptHash, witnessProgramOf, isAnchor, payToPublicKeyHash, type WitnessProgram } from './script-pubkey.ts'
 import { pushOf } from './pushes.ts'
-import { type ScriptError, fail, ScriptFault } from './script-errors.ts'
+import { fail, type ScriptError, ScriptFault } from './script-errors.ts'
 import { isTrue } from './script-number.ts'
+import {
+  isAnchor,
+  isPayToScriptHash,
+  payToPublicKeyHash,
+  type WitnessProgram,
+  witnessProgramOf,
+} from './script-pubkey.ts'
 import { SharedHashes } from './sighash.ts'
-import { type SignatureCurve } from './signature-curve.ts'
-import { type VerifyScripts } from './verify-scripts.ts'
-import { sha256 } from '../../model/sha256.ts'
+import type { SignatureCurve } from './signature-curve.ts'
 import { runTaproot } from './taproot.ts'
-
-
-
-
+import type { VerifyScripts } from './verify-scripts.ts'
 
 /** Makes the function by which a chain asks Script, from the functions of the curve. */
 export function scriptVerifier(curve: SignatureCurve): VerifyScripts {
   return (transaction, spentOutputs, flags) => {
     const shared = new SharedHashes(transaction, spentOutputs)
     for (const [index, spentOutput] of spentOutputs.entries()) {
-      const reason = reasonAgainst({ transaction, index, spentOutput, shared, curve, flags })
+      const reason = scriptErrorOf({ transaction, index, spentOutput, shared, curve, flags })
       if (reason !== undefined) return { inputIndex: index, reason }
     }
     return undefined
@@ -29,7 +31,7 @@ export function scriptVerifier(curve: SignatureCurve): VerifyScripts {
 }
 
 /** Why the input may not spend its coin; `undefined` if it may. */
-function reasonAgainst(input: SpendingInput): ScriptError | undefined {
+function scriptErrorOf(input: SpendingInput): ScriptError | undefined {
   try {
     verify(input)
     return undefined
@@ -79,10 +81,6 @@ function runToTrue(input: SpendingInput, script: Uint8Array, stack: ScriptStack)
   if (stack.size === 0 || !isTrue(stack.top)) fail('EVAL_FALSE')
 }
 
-
-
-
-
 /**
  * Unlocks a witness program with the input's witness (BIP141).
  * @param inRedeemScript whether the program is the redeem script of a coin, not its locking script
@@ -119,4 +117,3 @@ function runVersion0(input: SpendingInput, program: Uint8Array): void {
   const stack = new ScriptStack(witness.slice(0, -1))
   runInWitness(new Execution(input, 'witness', script, stack))
 }
-

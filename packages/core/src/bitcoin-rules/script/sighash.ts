@@ -1,10 +1,15 @@
 /** Signature hashes (sighashes), the digests that signatures sign: legacy, segwit v0 (BIP143) and taproot (BIP341). */
-import { doubleSha256, sha256, digestBytes } from '../../model/sha256.ts'
-import { encodeTransaction, type TransactionFields, type TransactionInput, type TransactionOutput } from '../transaction.ts'
+import { digestBytes, doubleSha256, sha256 } from '../../model/sha256.ts'
+import {
+  encodeTransaction,
+  type TransactionFields,
+  type TransactionInput,
+  type TransactionOutput,
+} from '../transaction.ts'
+import { taggedHash } from './hashes.ts'
 import { withoutInstruction } from './instructions.ts'
 import { op } from './opcodes.ts'
-import { joined, uint32, counted, int64, outpoint, output } from './serialization.ts'
-import { taggedHash } from './hashes.ts'
+import { counted, int64, joined, outpoint, output, uint32 } from './serialization.ts'
 
 /**
  * What of a transaction a signature covers: its last byte. `all`, `none` or `single` say which outputs;
@@ -28,7 +33,6 @@ function outputsCovered(type: number): 'all' | 'none' | 'single' {
 function coversOneInput(type: number): boolean {
   return (type & hashType.anyoneCanPay) !== 0
 }
-
 
 /**
  * What is signed where the index of the input is larger than that of the last output, and `single` asks
@@ -79,7 +83,6 @@ function coveredOutputs(
   return outputs.slice(0, index + 1).map((output, i) => (i === index ? output : noOutput))
 }
 
-
 /**
  * The hashes that the signatures of all inputs cover (BIP143, BIP341): each is computed once, when it is
  * first asked for. So a transaction takes time by its size, not by its size for each input. Segregated
@@ -128,7 +131,6 @@ export class SharedHashes {
   }
 }
 
-
 const zeroHash = new Uint8Array(digestBytes)
 
 /**
@@ -170,8 +172,6 @@ function hashSingleOutput(
   const one = covered === 'single' ? outputs[index] : undefined
   return one === undefined ? zeroHash : doubleSha256(output(one))
 }
-
-
 
 /** What a signature for taproot covers beside the transaction. */
 export interface TaprootSpending {
@@ -228,4 +228,3 @@ export function taprootSighash(
   if (leaf !== undefined) message.push(leaf.hash, keyVersion, uint32(leaf.codeSeparator))
   return taggedHash('TapSighash', message)
 }
-

@@ -1,12 +1,21 @@
-import { type Execution, type SpendingInput } from './execution.ts'
-import { hashType, legacySighash, type TaprootSpending, taprootSighash, witnessSighash } from './sighash.ts'
+import type { Execution, SpendingInput } from './execution.ts'
 import { fail } from './script-errors.ts'
-import { checkKeyEncoding, checkSignatureEncoding, readPublicKey, readSignature } from './signature-encoding.ts'
-
-
+import {
+  hashType,
+  legacySighash,
+  type TaprootSpending,
+  taprootSighash,
+  witnessSighash,
+} from './sighash.ts'
+import {
+  checkKeyEncoding,
+  checkSignatureEncoding,
+  readPublicKey,
+  readSignature,
+} from './signature-encoding.ts'
 
 /** A signature check in a tapscript takes as much of the budget as this many bytes of witness give. */
-const costOfCheck = 50
+const validationWeightPerSigop = 50
 
 /** Is it the key's signature? Scripts of before taproot ask so. `code` is what it covers of the script. */
 export function checkEcdsaSignature(
@@ -42,7 +51,7 @@ export function checkTapscriptSignature(
   if (tapscript === undefined) throw new Error('a tapscript runs without its leaf')
   const isSigned = signature.length > 0
   if (isSigned) {
-    tapscript.signatureBudget -= costOfCheck
+    tapscript.signatureBudget -= validationWeightPerSigop
     if (tapscript.signatureBudget < 0) fail('TAPSCRIPT_VALIDATION_WEIGHT')
   }
   if (key.length === 0) fail('TAPSCRIPT_EMPTY_PUBKEY')
@@ -54,7 +63,7 @@ export function checkTapscriptSignature(
   }
   const { annex, leafHash } = tapscript
   if (isSigned) {
-    demandSchnorrSignature(input, signature, key, {
+    requireSchnorrSignature(input, signature, key, {
       annex,
       leaf: { hash: leafHash, codeSeparator },
     })
@@ -63,7 +72,7 @@ export function checkTapscriptSignature(
 }
 
 /** Ends the script unless it is the key's signature: 64 bytes, and one more if its hash type is not the default. */
-export function demandSchnorrSignature(
+export function requireSchnorrSignature(
   { transaction, index, spentOutput, shared, curve }: SpendingInput,
   signature: Uint8Array,
   key: Uint8Array,

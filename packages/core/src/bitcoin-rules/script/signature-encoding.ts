@@ -1,9 +1,7 @@
 import { fromHex } from '../../model/hex.ts'
-import { hashType } from './sighash.ts'
 import { fail } from './script-errors.ts'
-import { type ScriptFlags } from './script-flags.ts'
-
-
+import type { ScriptFlags } from './script-flags.ts'
+import { hashType } from './sighash.ts'
 
 /**
  * How signatures and keys of before taproot may be written. OpenSSL, which the first version used, took
@@ -52,9 +50,9 @@ export function readPublicKey(key: Uint8Array): Uint8Array | undefined {
   if (first === 4) return key
   const parity = (key[64] as number) & 1
   if (first !== 6 + parity) return undefined
-  const usual = Uint8Array.from(key)
-  usual[0] = 4
-  return usual
+  const standard = Uint8Array.from(key)
+  standard[0] = 4
+  return standard
 }
 
 /**

@@ -12,18 +12,16 @@ const hash32 = 'bb'.repeat(32)
 const coin = `${'1'.repeat(64)}:0`
 
 /** What it costs to spend a coin of this script. */
-function cost(lockingScript: string, unlockingScript: string, witness: readonly string[] = []) {
+function cost(scriptPubKey: string, scriptSig: string, witness: readonly string[] = []) {
   const transaction = new Transaction({
     version: 2,
-    inputs: [
-      input(coin, { unlockingScript: fromHex(unlockingScript), witness: witness.map(fromHex) }),
-    ],
+    inputs: [input(coin, { unlockingScript: fromHex(scriptSig), witness: witness.map(fromHex) })],
     outputs: [],
     lockTime: 0,
   })
   return signatureCostOf(
     transaction,
-    [{ value: 1, lockingScript: fromHex(lockingScript) }],
+    [{ value: 1, lockingScript: fromHex(scriptPubKey) }],
     mempoolScriptFlags,
   )
 }

@@ -1,8 +1,8 @@
 import type { Transaction, TransactionOutput } from '../transaction.ts'
 import { instructionsOf, isPushOnly } from './instructions.ts'
-import { isPayToScriptHash, type WitnessProgram, witnessProgramOf } from './script-pubkey.ts'
 import { op } from './opcodes.ts'
 import type { ScriptFlags } from './script-flags.ts'
+import { isPayToScriptHash, type WitnessProgram, witnessProgramOf } from './script-pubkey.ts'
 
 /**
  * How many signature checks scripts may ask for, which a block may have only so many of. They are
@@ -62,13 +62,13 @@ export function signatureCostOf(
 
 /** The script behind a coin that is locked by a script's hash: the last push of the unlocking script. */
 export function redeemScriptOf(
-  lockingScript: Uint8Array,
-  unlockingScript: Uint8Array,
+  scriptPubKey: Uint8Array,
+  scriptSig: Uint8Array,
 ): Uint8Array | undefined {
-  if (!isPayToScriptHash(lockingScript) || !isPushOnly(unlockingScript)) return undefined
+  if (!isPayToScriptHash(scriptPubKey) || !isPushOnly(scriptSig)) return undefined
   let last = new Uint8Array(0)
-  for (const { data, end } of instructionsOf(unlockingScript)) {
-    last = unlockingScript.slice(data, end)
+  for (const { data, end } of instructionsOf(scriptSig)) {
+    last = scriptSig.slice(data, end)
   }
   return last
 }

@@ -1,17 +1,13 @@
 import { digestBytes } from '../../model/sha256.ts'
 import { countedSize, countSize } from '../wire-writer.ts'
-import { Execution, type SpendingInput, ScriptStack } from './execution.ts'
+import { Execution, ScriptStack, type SpendingInput } from './execution.ts'
+import { taggedHash } from './hashes.ts'
 import { instructionAt } from './instructions.ts'
 import { maxStack, runInWitness } from './interpreter.ts'
 import { isSuccess } from './opcodes.ts'
 import { fail } from './script-errors.ts'
-import { demandSchnorrSignature } from './signature-checks.ts'
-import { taggedHash } from './hashes.ts'
 import { counted } from './serialization.ts'
-
-
-
-
+import { requireSchnorrSignature } from './signature-checks.ts'
 
 /** The last item of a witness that begins with this byte, and is not the only one, is its annex. */
 const annexTag = 0x50
@@ -21,9 +17,9 @@ const noRoot = new Uint8Array(0)
 
 /** A control block: the leaf version and the parity of the output's key, the internal key, the path. */
 const keyEnd = 1 + digestBytes
-const longestPath = 128
+const maxPathLength = 128
 /** How many bytes of witness every input has in its budget for signature checks, before its own. */
-const budgetOfAll = 50
+const validationWeightOffset = 50
 
 /**
  * Spends a taproot output: by its key, if the witness is one signature, or by a script of its tree
@@ -37,11 +33,11 @@ export function runTaproot(input: SpendingInput, outputKey: Uint8Array): void {
   const control = items.pop() as Uint8Array
   const script = items.pop()
   if (script === undefined) {
-    return demandSchnorrSignature(input, control, outputKey, { annex, leaf: undefined })
+    return requireSchnorrSignature(input, control, outputKey, { annex, leaf: undefined })
   }
 
   const pathBytes = control.length - keyEnd
-  if (pathBytes < 0 || pathBytes > longestPath * digestBytes || pathBytes % digestBytes !== 0) {
+  if (pathBytes < 0 || pathBytes > maxPathLength * digestBytes || pathBytes % digestBytes !== 0) {
     fail('TAPROOT_WRONG_CONTROL_SIZE')
   }
   const leafVersion = (control[0] as number) & 0xfe
@@ -51,7 +47,7 @@ export function runTaproot(input: SpendingInput, outputKey: Uint8Array): void {
     if (!input.flags.has('DISCOURAGE_UPGRADABLE_TAPROOT_VERSION')) return
     fail('DISCOURAGE_UPGRADABLE_TAPROOT_VERSION')
   }
-  const signatureBudget = budgetOfAll + witnessSize(witness)
+  const signatureBudget = validationWeightOffset + witnessSize(witness)
   runTapscript(input, script, items, { leafHash, annex, signatureBudget })
 }
 
@@ -87,8 +83,8 @@ export function hashOfLeaf(script: Uint8Array, leafVersion = tapscriptLeaf): Uin
 
 /** The name of two branches or leaves together: the smaller first, so that no path says left or right. */
 export function hashOfBranch(one: Uint8Array, other: Uint8Array): Uint8Array {
-  const place = one.findIndex((byte, i) => byte !== other[i])
-  const oneFirst = place < 0 || (one[place] as number) < (other[place] as number)
+  const index = one.findIndex((byte, i) => byte !== other[i])
+  const oneFirst = index < 0 || (one[index] as number) < (other[index] as number)
   return taggedHash('TapBranch', oneFirst ? [one, other] : [other, one])
 }
 

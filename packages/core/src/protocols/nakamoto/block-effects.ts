@@ -19,6 +19,8 @@ export interface BlockEffects extends CoinChange {
   /** Which nodes own the created coins; -1 for an owner that is no node. */
   readonly createdOwners: readonly NodeId[]
   /** The node that the first output of the coinbase pays; -1 for nobody, or an owner that is no node. */
+  readonly miner: NodeId
+  /** @deprecated Use `miner`. */
   readonly finder: NodeId
   /**
    * The coins that the transactions spend, in the order of their inputs. Signatures are checked
@@ -75,6 +77,7 @@ export function connectForEffects(
   const created = [...within].filter((outpoint) => coins.has(outpoint))
   const createdCoins = created.map((outpoint) => coins.get(outpoint) as Coin)
   disconnectBlock(coins, block, undo)
+  const miner = minerOf(block)
   return {
     kind: 'effects',
     spent,
@@ -82,13 +85,15 @@ export function connectForEffects(
     created,
     createdCoins,
     createdOwners: createdCoins.map((coin) => ownerNode(coin.lockingScript)),
-    finder: finderOf(block),
+    miner,
+    // oxlint-disable-next-line vocabulary/no-retired-words -- a deprecated alias
+    finder: miner,
     inputCoins: undo.spent,
     fees,
   }
 }
 
-function finderOf({ transactions }: Block): NodeId {
+function minerOf({ transactions }: Block): NodeId {
   const reward = transactions[0]?.outputs[0]
   return reward === undefined ? -1 : ownerNode(reward.lockingScript)
 }

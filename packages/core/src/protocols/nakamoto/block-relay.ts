@@ -18,14 +18,13 @@ import type { Transaction } from '../../bitcoin-rules/transaction.ts'
 import type { NodeId } from '../../model/index.ts'
 import { BlockEntry } from './block-index.ts'
 import { acceptBlock, isEarly } from './chain-selection.ts'
-import { effectsOf } from './utxo-set.ts'
 import { acceptHeader } from './header-tree.ts'
 import type { Message } from './nakamoto.messages.ts'
 import type { Nakamoto } from './nakamoto.ts'
 import {
   disarmRequestTimer,
   expectBlock,
-  noteHas,
+  notePeerHas,
   peerOf,
   refuse,
   settleRequest,
@@ -39,12 +38,13 @@ import {
   receiveHeaders,
   resumeHeaders,
 } from './synchronisation.ts'
+import { effectsOf } from './utxo-set.ts'
 
 /** A reorganisation of up to so many blocks is announced with all its headers, a longer one with the last. */
 const maxAnnounced = 8
 const nonceBytes = 8
 /** A day of Bitcoin's blocks. */
-export const longPastSpacings = 144
+export const maxTipAgeSpacings = 144
 
 // Sending.
 
@@ -52,14 +52,14 @@ export const longPastSpacings = 144
  * Is this block old? Then the node is still catching up, and has no news for others. The time in the
  * header tells. A better header that is known would not: its finder may never send the block.
  */
-export function isLongPast(node: Nakamoto, { header }: BlockEntry): boolean {
+export function isStale(node: Nakamoto, { header }: BlockEntry): boolean {
   const age = node.nowSeconds() - header.time
-  return age > longPastSpacings * node.chain.targetSpacingSeconds
+  return age > maxTipAgeSpacings * node.chain.targetSpacingSeconds
 }
 
 /** Did this node find the block? */
 export function isOwnBlock(node: Nakamoto, entry: BlockEntry): boolean {
-  return entry.height > 0 && effectsOf(node, entry).finder === node.host.self
+  return entry.height > 0 && effectsOf(node, entry).miner === node.host.self
 }
 
 export function announcementOf(fork: BlockEntry, tip: BlockEntry): Message<'headers'> {
@@ -125,8 +125,8 @@ export function receiveGetBlockTransactions(
   if (block === undefined) return node.host.sendEagerly(from, { kind: 'notFound', blocks: [id] })
   if (indexes.length > block.transactions.length) return node.ignore(from)
   const transactions: Transaction[] = []
-  for (const place of indexes) {
-    const transaction = block.transactions[place]
+  for (const index of indexes) {
+    const transaction = block.transactions[index]
     if (transaction === undefined) return node.ignore(from)
     transactions.push(transaction)
   }
@@ -155,7 +155,7 @@ export function receiveBlock(node: Nakamoto, from: NodeId, { block }: Message<'b
 function acceptHeaderOf(node: Nakamoto, from: NodeId, header: BlockHeader): BlockEntry | undefined {
   const known = node.entryOf(header.id)
   if (known !== undefined && node.isStored(known)) {
-    noteHas(node, from, known)
+    notePeerHas(node, from, known)
     return undefined
   }
   if (known === undefined && !node.isKnown(header.previous)) {
@@ -164,7 +164,7 @@ function acceptHeaderOf(node: Nakamoto, from: NodeId, header: BlockHeader): Bloc
   }
   const entry = known ?? acceptHeader(node, header)
   if (entry instanceof BlockEntry) {
-    noteHas(node, from, entry)
+    notePeerHas(node, from, entry)
     return entry
   }
   refuse(node, from, entry)
@@ -203,13 +203,13 @@ export function receiveCompactBlock(
   if (entry === undefined || isEarly(node, entry)) return
   if (node.requests.get(id)?.compact !== undefined) return
   if (!hasModelledPart(node.host, node.parameters))
-    return askForRest(node, from, entry, compact, [])
+    return requestMissingTransactions(node, from, entry, compact, [])
   const result = reconstructBlock(node, entry, compact, [])
   switch (result.kind) {
     case 'complete':
       return takeBlock(node, from, entry, result.block)
     case 'missing':
-      return askForRest(node, from, entry, compact, result.indexes)
+      return requestMissingTransactions(node, from, entry, compact, result.indexes)
     case 'collision':
       return node.requestWhole(from, id)
   }
@@ -246,7 +246,7 @@ function reconstructBlock(
   return reconstruct(compact, available)
 }
 
-function askForRest(
+function requestMissingTransactions(
   node: Nakamoto,
   from: NodeId,
   entry: BlockEntry,
@@ -285,14 +285,14 @@ export function setPush(node: Nakamoto, to: NodeId, push: boolean): void {
  * one that was first least recently is told to stop.
  */
 function preferPeer(node: Nakamoto, from: NodeId): void {
-  const most = node.parameters.pushingPeers
+  const max = node.parameters.pushingPeers
   const { pushing } = node
   if (pushing.length > 0 && pushing[pushing.length - 1] === from) return
-  const place = pushing.indexOf(from)
-  if (place >= 0) pushing.splice(place, 1)
-  else if (most > 0) node.host.sendEagerly(from, { kind: 'sendCompact', push: true })
-  if (most > 0) pushing.push(from)
-  if (pushing.length > most) {
+  const index = pushing.indexOf(from)
+  if (index >= 0) pushing.splice(index, 1)
+  else if (max > 0) node.host.sendEagerly(from, { kind: 'sendCompact', push: true })
+  if (max > 0) pushing.push(from)
+  if (pushing.length > max) {
     const dismissed = pushing.shift() as NodeId
     node.host.sendEagerly(dismissed, { kind: 'sendCompact', push: false })
   }

@@ -105,8 +105,8 @@ export abstract class BlockStore extends machine({
     const branch: BlockHeader[] = []
     let at = id
     while (!entries.has(at)) {
-      const place = this.sideBlocks.get(at)
-      const header = place === undefined ? this.headers.get(at) : this.blockAt(place).header
+      const index = this.sideBlocks.get(at)
+      const header = index === undefined ? this.headers.get(at) : this.blockAt(index).header
       if (header === undefined) return undefined
       branch.push(header)
       at = header.previous
@@ -148,21 +148,26 @@ export abstract class BlockStore extends machine({
 
   /** The block of this header, if it is stored. */
   bodyOf(entry: BlockEntry): Block | undefined {
-    const place = this.placeOf(entry)
-    return place === undefined ? undefined : this.blockAt(place)
+    const index = this.arrivalIndexOf(entry)
+    return index === undefined ? undefined : this.blockAt(index)
   }
 
   /** The place of a stored block in the order of arrival, from 1; the genesis block's is 0. */
-  placeOf(entry: BlockEntry): number | undefined {
+  arrivalIndexOf(entry: BlockEntry): number | undefined {
     if (!this.isActive(entry)) return this.sideBlocks.get(entry.id)
     // Only its ancestors and side blocks can have arrived before it: it is at this place or earlier.
-    let place = Math.min(entry.height + this.sideBlocks.size, this.blocks.length)
-    while (this.blockAt(place).id !== entry.id) place -= 1
-    return place
+    let index = Math.min(entry.height + this.sideBlocks.size, this.blocks.length)
+    while (this.blockAt(index).id !== entry.id) index -= 1
+    return index
+  }
+
+  /** @deprecated Use `arrivalIndexOf`. */
+  placeOf(entry: BlockEntry): number | undefined {
+    return this.arrivalIndexOf(entry)
   }
 
   /** The block at this place in the order of arrival. */
-  blockAt(place: number): Block {
-    return place === 0 ? this.chain.genesis : (this.blocks[place - 1] as Block)
+  blockAt(index: number): Block {
+    return index === 0 ? this.chain.genesis : (this.blocks[index - 1] as Block)
   }
 }

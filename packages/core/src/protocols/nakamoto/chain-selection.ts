@@ -11,9 +11,9 @@ import type { Block } from '../../bitcoin-rules/block.ts'
 import type { Identifier } from '../../bitcoin-rules/identifier.ts'
 import type { RuleViolation } from '../../bitcoin-rules/rule-violation.ts'
 import { type BlockEntry, forkPoint } from './block-index.ts'
-import { connectCoins, reconnectCoins } from './utxo-set.ts'
 import type { Nakamoto } from './nakamoto.ts'
-import { blame } from './peer-state.ts'
+import { penalizeAnnouncers } from './peer-state.ts'
+import { connectCoins, reconnectCoins } from './utxo-set.ts'
 
 /**
  * Takes in a block whose header is known, and changes the active chain if that makes a better one.
@@ -183,7 +183,7 @@ function activateSideBlock(node: Nakamoto, { id }: BlockEntry): void {
 /** A node starts: makes the active chain and its coins again, from the blocks on disk. */
 export function restoreActiveChain(node: Nakamoto): void {
   // A host may restore the durable fields without replaying the records.
-  for (const [place, { id }] of node.blocks.entries()) node.sideBlocks.set(id, place + 1)
+  for (const [index, { id }] of node.blocks.entries()) node.sideBlocks.set(id, index + 1)
   const { tip } = node
   const { genesis, noCoins } = node.index
   node.bestHeader = genesis.id
@@ -205,7 +205,7 @@ function markInvalid(
   as: 'invalid' | 'invalid by order' = 'invalid',
 ): void {
   mark(node, entry, as)
-  if (as === 'invalid') blame(node, entry)
+  if (as === 'invalid') penalizeAnnouncers(node, entry)
   for (const { id } of node.blocks) {
     const other = node.entry(id)
     if (other !== entry && other.descendsFrom(entry)) mark(node, other, 'on an invalid block')

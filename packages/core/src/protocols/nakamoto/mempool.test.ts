@@ -99,9 +99,9 @@ describe('what enters', () => {
 describe('what leaves', () => {
   test('what a block holds, and what conflicts with it, with all that builds on that', () => {
     const { network, node, pay, follow, give, pooled, idsOf } = rich()
-    const [held, rival, other] = [pay(1), pay(2, 2_000), pay(3)]
-    const child = follow(rival, 1)
-    for (const transaction of [held, rival, child, other]) node.acceptTransaction(transaction)
+    const [held, conflict, other] = [pay(1), pay(2, 2_000), pay(3)]
+    const child = follow(conflict, 1)
+    for (const transaction of [held, conflict, child, other]) node.acceptTransaction(transaction)
     give(...forgeBranch(network, node.tip, [{ transactions: [held, pay(2, 500)] }]))
     expect(pooled()).toEqual(idsOf(other))
     expect([...node.spenders.values()]).toEqual([other.id])

@@ -32,7 +32,7 @@ interface PolicyRefusal {
 }
 
 /** Is it in the pool, with the same witness? Then its signatures are verified. */
-export function isPooled(node: Nakamoto, transaction: Transaction): boolean {
+export function isInMempool(node: Nakamoto, transaction: Transaction): boolean {
   const pooled = node.pool.get(transaction.id)
   return pooled?.transaction.witnessId === transaction.witnessId
 }
@@ -42,7 +42,7 @@ export function addToMempool(node: Nakamoto, pooled: MempoolEntry): void {
   node.pool.set(transaction.id, pooled)
   node.poolBytes += transactionSize(transaction)
   for (const outpoint of transaction.spends) node.spenders.set(outpoint, transaction.id)
-  while (node.poolBytes > node.parameters.mempoolBytes) evict(node, leastPaying(node))
+  while (node.poolBytes > node.parameters.mempoolBytes) evict(node, lowestFeeRateEntry(node))
 }
 
 export function removeFromMempool(node: Nakamoto, id: Identifier): void {
@@ -55,34 +55,34 @@ export function removeFromMempool(node: Nakamoto, id: Identifier): void {
 
 /** Removes a transaction and all that build on it. */
 export function evict(node: Nakamoto, id: Identifier): void {
-  const doomed = [id]
-  for (const next of doomed) {
+  const toEvict = [id]
+  for (const next of toEvict) {
     const pooled = node.pool.get(next)
     if (pooled === undefined) continue
     for (const outpoint of pooled.transaction.creates) {
       const spender = node.spenders.get(outpoint)
-      if (spender !== undefined) doomed.push(spender)
+      if (spender !== undefined) toEvict.push(spender)
     }
     removeFromMempool(node, next)
   }
 }
 
 /** The transaction that a miner would take last. */
-function leastPaying(node: Nakamoto): Identifier {
-  let least: MempoolEntry | undefined
+function lowestFeeRateEntry(node: Nakamoto): Identifier {
+  let min: MempoolEntry | undefined
   for (const pooled of node.pool.values()) {
-    if (least === undefined || paysMore(least, pooled)) least = pooled
+    if (min === undefined || hasHigherFeeRate(min, pooled)) min = pooled
   }
-  if (least === undefined) throw new Error('the pool is empty')
-  return least.transaction.id
+  if (min === undefined) throw new Error('the pool is empty')
+  return min.transaction.id
 }
 
 /** The coin of this name, on the chain or in the pool. */
 export function spendable(node: Nakamoto, outpoint: Outpoint): Coin | undefined {
-  return node.coins.get(outpoint) ?? (node.pool.size > 0 ? pooledCoin(node, outpoint) : undefined)
+  return node.coins.get(outpoint) ?? (node.pool.size > 0 ? mempoolCoin(node, outpoint) : undefined)
 }
 
-function pooledCoin(node: Nakamoto, outpoint: Outpoint): Coin | undefined {
+function mempoolCoin(node: Nakamoto, outpoint: Outpoint): Coin | undefined {
   const [id, index] = outpoint.split(':') as [Identifier, string]
   const output = node.pool.get(id)?.transaction.outputs[Number(index)]
   if (output === undefined) return undefined
@@ -116,7 +116,7 @@ export function updateMempool(node: Nakamoto, before: BlockEntry, fork: BlockEnt
     }
   }
   for (const transaction of disconnected) node.acceptTransaction(transaction)
-  if (before !== fork) evictImpossible(node)
+  if (before !== fork) evictInvalid(node)
 }
 
 /** The transactions of the blocks after `fork` up to `end`, in order, without the coinbases. */
@@ -136,7 +136,7 @@ export function transactionsBetween(
 }
 
 /** Removes what a reorganisation made impossible: its coins may be gone, or be too young again. */
-function evictImpossible(node: Nakamoto): void {
+function evictInvalid(node: Nakamoto): void {
   const context = ledgerContext(node.tip, node.chain)
   for (const id of node.pool.keys()) {
     const pooled = node.pool.get(id)
@@ -153,7 +153,7 @@ function evictImpossible(node: Nakamoto): void {
 }
 
 /** Does the first pay more a byte? In a tie the name decides. */
-export function paysMore(one: MempoolEntry, other: MempoolEntry): boolean {
+export function hasHigherFeeRate(one: MempoolEntry, other: MempoolEntry): boolean {
   const difference = one.fee / one.weight - other.fee / other.weight
   return difference === 0 ? one.transaction.id < other.transaction.id : difference > 0
 }

@@ -30,7 +30,7 @@ export interface BlockOrder {
 }
 
 /** The candidate lacks the newest transactions: the host gets a better one in a while. */
-export function poolGrew(node: Nakamoto): void {
+export function mempoolGrew(node: Nakamoto): void {
   if (node.candidate === undefined || node.refreshDue) return
   node.refreshDue = true
   node.host.setTimer('refresh', Math.round(node.parameters.templateRefreshMs * 1_000))

@@ -19,8 +19,8 @@ import { BlockEntry } from './block-index.ts'
 import {
   announcementOf,
   compactMessage,
-  isLongPast,
   isOwnBlock,
+  isStale,
   receiveBlock,
   receiveBlockTransactions,
   receiveCompactBlock,
@@ -36,16 +36,15 @@ import {
   reconsider,
   restoreActiveChain,
 } from './chain-selection.ts'
-import { effectsOf, scriptFlagsOf } from './utxo-set.ts'
 import { acceptHeader } from './header-tree.ts'
 import {
   addToMempool,
   ancestry,
   evict,
-  isPooled,
+  hasHigherFeeRate,
+  isInMempool,
   type MempoolRejection,
   maxAncestry,
-  paysMore,
   removeFromMempool,
   spendable,
   updateMempool,
@@ -55,7 +54,7 @@ import {
   type BlockOrder,
   coinbaseOf,
   foundBlock,
-  poolGrew,
+  mempoolGrew,
   refreshCandidate,
 } from './mining.ts'
 import type { Message, NakamotoCommand, NakamotoMessage } from './nakamoto.messages.ts'
@@ -66,40 +65,41 @@ import {
   bestOf,
   disarmRequestTimer,
   dropPeer,
+  initializePeers,
   isExpecting,
-  meetPeers,
   releaseRequests,
   settleRequest,
   stopPushing,
 } from './peer-state.ts'
-import { refuseReplacement, refuseRivals, rivalsOf } from './replace-by-fee.ts'
+import { checkConflicts, checkReplacement, conflictsOf } from './replace-by-fee.ts'
 import {
   type AcceptedHeaders,
-  askNextForHeaders,
   fetchFromAll,
-  isOldNews,
+  isKnownAnnouncement,
   receiveGetHeaders,
   receiveHeaders,
   receiveHello,
   receiveNotFound,
   releaseOverdue,
   requestBlocks,
+  requestHeadersFromNextPeer,
 } from './synchronisation.ts'
 import {
   expireTransactions,
-  isProvable,
-  isWitnessed,
+  isWitnessFailure,
   offer,
+  provesMisbehaviour,
   receiveGetTransactions,
   receiveInventory,
 } from './transaction-relay.ts'
+import { effectsOf, scriptFlagsOf } from './utxo-set.ts'
 import {
   decline,
   pay,
-  remind,
+  rebroadcast,
+  replyWithBalance,
   sendReceipt,
   submit,
-  tellBalance,
   updatePayments,
   watchPayments,
 } from './wallet.ts'
@@ -139,7 +139,7 @@ const maxSignatureOperations = 19_900
  */
 export class Nakamoto extends BlockStore {
   start(): void {
-    meetPeers(this)
+    initializePeers(this)
     restoreActiveChain(this)
     watchPayments(this)
     // A better block may have been stored before the crash, and not yet have become the tip.
@@ -148,11 +148,11 @@ export class Nakamoto extends BlockStore {
     this.restartResync()
     const hello = { kind: 'hello', tip: this.tip.header, answer: true } as const
     for (const to of this.host.peers) this.host.sendEagerly(to, hello)
-    remind(this)
+    rebroadcast(this)
   }
 
   receive(from: NodeId, message: NakamotoMessage): void {
-    if (this.isIgnored(from) || isOldNews(this, from, message)) return
+    if (this.isIgnored(from) || isKnownAnnouncement(this, from, message)) return
     if (!this.host.peers.includes(from)) return
     switch (message.kind) {
       case 'hello':
@@ -202,7 +202,7 @@ export class Nakamoto extends BlockStore {
       case 'submit':
         return submit(this, command, request)
       case 'balance':
-        return tellBalance(this, command, request)
+        return replyWithBalance(this, command, request)
       case 'tip':
         return sendReceipt(this, request, this.tip)
       case 'invalidate':
@@ -228,16 +228,16 @@ export class Nakamoto extends BlockStore {
 
   receiveTransaction(from: NodeId, { transaction }: Message<'transaction'>): void {
     const { id } = transaction
-    const isNews = !this.pool.has(id)
+    const isNew = !this.pool.has(id)
     const refused = this.acceptTransaction(transaction)
     // A copy that somebody added a witness to has the same name: the good one is still wanted.
-    if (!isWitnessed(refused)) this.wanted.delete(id)
+    if (!isWitnessFailure(refused)) this.wanted.delete(id)
     disarmRequestTimer(this)
     if (refused !== undefined) {
-      if (isProvable(refused)) this.ignore(from)
-    } else if (isNews) {
+      if (provesMisbehaviour(refused)) this.ignore(from)
+    } else if (isNew) {
       offer(this, [id], from)
-      poolGrew(this)
+      mempoolGrew(this)
     }
   }
 
@@ -246,9 +246,9 @@ export class Nakamoto extends BlockStore {
    * @returns why it was refused, if it was
    */
   acceptTransaction(transaction: Transaction): MempoolRejection | undefined {
-    if (isPooled(this, transaction)) return undefined
-    const rivals = rivalsOf(this, transaction)
-    const barred = refuseRivals(this, transaction, rivals)
+    if (isInMempool(this, transaction)) return undefined
+    const conflicts = conflictsOf(this, transaction)
+    const barred = checkConflicts(this, transaction, conflicts)
     if (barred !== undefined) return barred
     const accepted = checkTransaction(
       { get: (outpoint) => spendable(this, outpoint) },
@@ -269,9 +269,9 @@ export class Nakamoto extends BlockStore {
       }
     }
     const pooled = { transaction, fee: accepted.fee, weight: accepted.weight }
-    const outbid = rivals.size > 0 ? refuseReplacement(this, pooled, rivals) : undefined
+    const outbid = conflicts.size > 0 ? checkReplacement(this, pooled, conflicts) : undefined
     if (outbid !== undefined) return outbid
-    for (const id of rivals) evict(this, id)
+    for (const id of conflicts) evict(this, id)
     addToMempool(this, pooled)
     if (this.pool.has(transaction.id)) return undefined
     return {
@@ -324,7 +324,9 @@ export class Nakamoto extends BlockStore {
 
   /** Those that pay most a byte come first, but none before the transactions that it builds on. */
   chooseTransactions(): MempoolEntry[] {
-    const waiting = [...this.pool.values()].sort((left, right) => (paysMore(left, right) ? -1 : 1))
+    const waiting = [...this.pool.values()].sort((left, right) =>
+      hasHigherFeeRate(left, right) ? -1 : 1,
+    )
     const chosen: MempoolEntry[] = []
     const ids = new Set<Identifier>()
     let weight = reservedWeight
@@ -400,7 +402,7 @@ export class Nakamoto extends BlockStore {
    * its own wallet that the block may hold.
    */
   announce(tip: BlockEntry, fork: BlockEntry): void {
-    if (isLongPast(this, tip)) return
+    if (isStale(this, tip)) return
     const { host, peerBest } = this
     // Only then can a peer have the block and more on top of it.
     const behind = this.bestHeader !== tip.id
@@ -510,8 +512,8 @@ export class Nakamoto extends BlockStore {
       const transaction = transactions[i] as Transaction
       removeFromMempool(this, transaction.id)
       for (const outpoint of transaction.spends) {
-        const rival = this.spenders.get(outpoint)
-        if (rival !== undefined) evict(this, rival)
+        const conflict = this.spenders.get(outpoint)
+        if (conflict !== undefined) evict(this, conflict)
       }
     }
   }
@@ -521,7 +523,7 @@ export class Nakamoto extends BlockStore {
   /** Takes the last block off the active chain. */
   disconnect(end: BlockEntry): void {
     this.disconnectCoins(effectsOf(this, end))
-    this.sideBlocks.set(end.id, this.placeOf(end) as number)
+    this.sideBlocks.set(end.id, this.arrivalIndexOf(end) as number)
     this.activeChain.pop()
   }
 
@@ -572,7 +574,7 @@ export class Nakamoto extends BlockStore {
   peerLeft(peer: NodeId): void {
     const owedHeaders = this.headersRequest?.peer === peer
     dropPeer(this, peer)
-    if (owedHeaders) askNextForHeaders(this)
+    if (owedHeaders) requestHeadersFromNextPeer(this)
     fetchFromAll(this)
   }
 
@@ -633,7 +635,7 @@ export class Nakamoto extends BlockStore {
     for (const to of this.host.peers) {
       if (!this.isIgnored(to)) this.host.sendEagerly(to, this.tip.announcement)
     }
-    remind(this)
+    rebroadcast(this)
     fetchFromAll(this)
   }
 }

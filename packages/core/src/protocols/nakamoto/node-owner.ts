@@ -13,8 +13,8 @@ export function lockToNode(node: NodeId): Uint8Array {
 }
 
 /** The node that a script locks to, or -1 if it is none. */
-export function ownerNode(lockingScript: Uint8Array): NodeId {
-  const owner = ownerOf(lockingScript)
+export function ownerNode(scriptPubKey: Uint8Array): NodeId {
+  const owner = ownerOf(scriptPubKey)
   return owner === undefined ? -1 : nodeOfKey(owner)
 }
 

@@ -14,10 +14,10 @@ import type { Nakamoto } from './nakamoto.ts'
 /** Each request that a peer does not answer doubles the time it has for the next: so many times at most. */
 const maxBackoff = 6
 
-export function meetPeers(node: Nakamoto): void {
+export function initializePeers(node: Nakamoto): void {
   const { genesis } = node.index
   for (let i = 0; i < node.host.peers.length; i += 1) {
-    node.peers.push({ ...stranger })
+    node.peers.push({ ...newPeer })
     node.peerBest.push(genesis.id)
   }
 }
@@ -28,10 +28,10 @@ export function peerOf(node: Nakamoto, id: NodeId): Peer {
 
 /** A peer has restarted: it knows nothing of what it was asked before. */
 export function forgetPeer(node: Nakamoto, peer: NodeId): void {
-  const place = node.host.peers.indexOf(peer)
+  const index = node.host.peers.indexOf(peer)
   releaseRequests(node, peer)
-  node.peers[place] = { ...stranger }
-  node.peerBest[place] = node.index.genesis.id
+  node.peers[index] = { ...newPeer }
+  node.peerBest[index] = node.index.genesis.id
   stopPushing(node, peer)
 }
 
@@ -61,7 +61,7 @@ export function refuse(
 }
 
 /** Correct nodes announce only blocks that they have found valid: who has this invalid one is not correct. */
-export function blame(node: Nakamoto, entry: BlockEntry): void {
+export function penalizeAnnouncers(node: Nakamoto, entry: BlockEntry): void {
   for (const peer of node.host.peers) {
     if (bestOf(node, peer).descendsFrom(entry)) node.shun(peer)
   }
@@ -87,12 +87,12 @@ export function bestOf(node: Nakamoto, peer: NodeId): BlockEntry {
 }
 
 /** A peer has shown that it has this block. */
-export function noteHas(node: Nakamoto, peer: NodeId, entry: BlockEntry): void {
-  const place = node.host.peers.indexOf(peer)
-  const best = node.peerBest[place]
+export function notePeerHas(node: Nakamoto, peer: NodeId, entry: BlockEntry): void {
+  const index = node.host.peers.indexOf(peer)
+  const best = node.peerBest[index]
   if (best === entry.id) return
   if (best === entry.header.previous || !node.isBetter(bestOf(node, peer), entry)) {
-    node.peerBest[place] = entry.id
+    node.peerBest[index] = entry.id
   }
 }
 
@@ -126,8 +126,8 @@ export function settleRequest(node: Nakamoto, id: Identifier): boolean {
 
 /** By when a peer should have sent so many answers. */
 export function deadlineOf(node: Nakamoto, peer: Peer, answers: number): number {
-  const patience = 2 ** Math.min(peer.unanswered, maxBackoff)
-  return node.host.now() + Math.round(requestTimeoutMicros(node) * answers * patience)
+  const backoff = 2 ** Math.min(peer.unanswered, maxBackoff)
+  return node.host.now() + Math.round(requestTimeoutMicros(node) * answers * backoff)
 }
 
 export function requestTimeoutMicros(node: Nakamoto): number {
@@ -153,9 +153,9 @@ export function disarmRequestTimer(node: Nakamoto): void {
 }
 
 /** A peer that was asked for nothing yet. */
-const stranger: Peer = { claimed: nullIdentifier, inFlight: 0, unanswered: 0 }
+const newPeer: Peer = { claimed: nullIdentifier, inFlight: 0, unanswered: 0 }
 
 function remove(list: NodeId[], element: NodeId): void {
-  const place = list.indexOf(element)
-  if (place >= 0) list.splice(place, 1)
+  const index = list.indexOf(element)
+  if (index >= 0) list.splice(index, 1)
 }

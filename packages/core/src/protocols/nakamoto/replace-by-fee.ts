@@ -17,27 +17,27 @@ const maxReplaced = 100
 const incrementalFee = 100
 
 /** The transactions in the pool that spend a coin that this one spends too. */
-export function rivalsOf(node: Nakamoto, { spends }: Transaction): Set<Identifier> {
-  const rivals = new Set<Identifier>()
+export function conflictsOf(node: Nakamoto, { spends }: Transaction): Set<Identifier> {
+  const conflicts = new Set<Identifier>()
   for (const outpoint of spends) {
-    const rival = node.spenders.get(outpoint)
-    if (rival !== undefined) rivals.add(rival)
+    const conflict = node.spenders.get(outpoint)
+    if (conflict !== undefined) conflicts.add(conflict)
   }
-  return rivals
+  return conflicts
 }
 
 /** Why a transaction may not even bid for the coins of its rivals, if there are any. */
-export function refuseRivals(
+export function checkConflicts(
   node: Nakamoto,
   { id, spends }: Transaction,
-  rivals: ReadonlySet<Identifier>,
+  conflicts: ReadonlySet<Identifier>,
 ): MempoolRejection | undefined {
-  if (rivals.size === 0) return undefined
+  if (conflicts.size === 0) return undefined
   if (node.chain.verifyScripts === undefined) {
     const spent = spends.find((outpoint) => node.spenders.has(outpoint))
     return violation('double-spend', `another transaction in the pool spends ${spent} already`)
   }
-  if (!rivals.has(id)) return undefined
+  if (!conflicts.has(id)) return undefined
   return {
     kind: 'policy',
     core: 'txn-same-nonwitness-data-in-mempool',
@@ -46,10 +46,10 @@ export function refuseRivals(
 }
 
 /** Why a transaction may not take the place of its rivals; undefined if it may. */
-export function refuseReplacement(
+export function checkReplacement(
   node: Nakamoto,
   { transaction, fee, weight }: MempoolEntry,
-  rivals: ReadonlySet<Identifier>,
+  conflicts: ReadonlySet<Identifier>,
 ): MempoolRejection | undefined {
   const refuse = (core: string, why: string) =>
     ({
@@ -58,7 +58,7 @@ export function refuseReplacement(
       message: `transaction ${transaction.id} replaces none: ${why}`,
     }) as const
   for (const id of ancestry(node, transaction)) {
-    if (rivals.has(id)) {
+    if (conflicts.has(id)) {
       return refuse(
         'bad-txns-spends-conflicting-tx',
         `it builds on ${id}, whose place it would take`,
@@ -66,14 +66,14 @@ export function refuseReplacement(
     }
   }
   const parents = new Set<Identifier>()
-  for (const id of rivals) {
-    const rival = node.pool.get(id) as MempoolEntry
-    if (fee * rival.weight <= rival.fee * weight) {
+  for (const id of conflicts) {
+    const conflict = node.pool.get(id) as MempoolEntry
+    if (fee * conflict.weight <= conflict.fee * weight) {
       return refuse('insufficient fee', `it pays no more a byte than ${id}`)
     }
-    for (const { previousId } of rival.transaction.inputs) parents.add(previousId)
+    for (const { previousId } of conflict.transaction.inputs) parents.add(previousId)
   }
-  const replaced = withDescendants(node, rivals)
+  const replaced = withDescendants(node, conflicts)
   if (replaced.length > maxReplaced) {
     return refuse(
       'too many potential replacements',
@@ -89,10 +89,10 @@ export function refuseReplacement(
       `it waits for ${added.previousId}, and they do not`,
     )
   }
-  let least = Math.ceil((incrementalFee * Math.ceil(weight / 4)) / 1_000)
-  for (const pooled of replaced) least += pooled.fee
-  if (fee >= least) return undefined
-  return refuse('insufficient fee', `it pays ${fee} satoshis, but must pay ${least} at least`)
+  let min = Math.ceil((incrementalFee * Math.ceil(weight / 4)) / 1_000)
+  for (const pooled of replaced) min += pooled.fee
+  if (fee >= min) return undefined
+  return refuse('insufficient fee', `it pays ${fee} satoshis, but must pay ${min} at least`)
 }
 
 /** These transactions and all that build on them, each once. */

@@ -99,14 +99,14 @@ describe('catching up', () => {
     network.deliverAll()
     network.crash(1)
     network.mineChain(0, 5_000)
-    let most = 0
+    let max = 0
     watch(network, () => {
-      most = Math.max(most, network.node(1).headers.size)
+      max = Math.max(max, network.node(1).headers.size)
     })
     network.start(1)
     network.deliverAll()
     expect(network.node(1).tip.height).toBe(5_000)
-    expect(most).toBeLessThanOrEqual(3_000)
+    expect(max).toBeLessThanOrEqual(3_000)
   })
 
   test.for([

@@ -22,7 +22,7 @@ import {
   disarmRequestTimer,
   expectBlock,
   forgetPeer,
-  noteHas,
+  notePeerHas,
   peerOf,
   refuse,
   releaseBlocks,
@@ -67,19 +67,19 @@ export function receiveHeaders(
   if (first === undefined) return finishHeaders(node, from)
   const known = node.entryOf(first.id)
   if (headers.length === 1 && known !== undefined && node.isStored(known)) {
-    return noteHas(node, from, known)
+    return notePeerHas(node, from, known)
   }
   if (headers.length > maxHeaders) return node.ignore(from)
   if (known === undefined && !node.isKnown(first.previous)) {
     if (node.marks.has(first.previous)) return
     peerOf(node, from).claimed = (headers[headers.length - 1] as BlockHeader).id
-    askHeaders(node, from)
+    requestHeaders(node, from)
     return
   }
   const { end, broken } = node.acceptHeaders(headers)
-  if (end !== undefined) noteHas(node, from, end)
+  if (end !== undefined) notePeerHas(node, from, end)
   if (broken !== undefined) refuse(node, from, broken)
-  if (headers.length === maxHeaders && broken === undefined) askMoreHeaders(node, from, end)
+  if (headers.length === maxHeaders && broken === undefined) requestMoreHeaders(node, from, end)
   else if (node.headersRequest !== undefined) finishHeaders(node, from)
   if (node.headers.size > node.parameters.headersAhead) node.forgetSideBranches()
   if (end !== undefined && !node.isIgnored(from)) fetchFrom(node, from, end)
@@ -90,13 +90,17 @@ export function receiveHeaders(
  * of every block. If it is the tip, not even the sender matters: the tip has been announced to it
  * already. If it is the best header and its block is on the way, only the sender is noted.
  */
-export function isOldNews(node: Nakamoto, from: NodeId, message: NakamotoMessage): boolean {
+export function isKnownAnnouncement(
+  node: Nakamoto,
+  from: NodeId,
+  message: NakamotoMessage,
+): boolean {
   if (message.kind !== 'headers' || message.headers.length !== 1) return false
   const { id } = message.headers[0] as BlockHeader
   if (id === node.activeTip) return true
   if (id !== node.bestHeader || !node.requests.has(id)) return false
-  const place = node.host.peers.indexOf(from)
-  if (place >= 0) node.peerBest[place] = id
+  const index = node.host.peers.indexOf(from)
+  if (index >= 0) node.peerBest[index] = id
   return true
 }
 
@@ -104,7 +108,7 @@ export function isOldNews(node: Nakamoto, from: NodeId, message: NakamotoMessage
  * Asks a peer for the headers that follow a branch. One peer is asked at a time.
  * @param after the last header that the peer has sent, if it has more. Its branch may not be the best yet
  */
-function askHeaders(node: Nakamoto, from: NodeId, after?: BlockEntry): void {
+function requestHeaders(node: Nakamoto, from: NodeId, after?: BlockEntry): void {
   if (node.headersRequest !== undefined) return
   node.headersRequest = { peer: from, deadline: deadlineOf(node, peerOf(node, from), 1) }
   armRequestTimer(node)
@@ -117,9 +121,9 @@ function askHeaders(node: Nakamoto, from: NodeId, after?: BlockEntry): void {
  * The peer has more headers. If many wait for their blocks already, the rest is put off: an attacker could
  * fill the memory with headers.
  */
-function askMoreHeaders(node: Nakamoto, from: NodeId, last: BlockEntry | undefined): void {
+function requestMoreHeaders(node: Nakamoto, from: NodeId, last: BlockEntry | undefined): void {
   node.headersRequest = undefined
-  if (node.headers.size < node.parameters.headersAhead) askHeaders(node, from, last)
+  if (node.headers.size < node.parameters.headersAhead) requestHeaders(node, from, last)
   else node.moreHeadersAt = from
 }
 
@@ -128,7 +132,7 @@ export function resumeHeaders(node: Nakamoto): void {
   const peer = node.moreHeadersAt
   if (peer === undefined || node.headers.size > node.parameters.headersAhead / 2) return
   node.moreHeadersAt = undefined
-  if (!node.isIgnored(peer)) askHeaders(node, peer, bestOf(node, peer))
+  if (!node.isIgnored(peer)) requestHeaders(node, peer, bestOf(node, peer))
 }
 
 /** A peer has sent all its headers. Peers that spoke of blocks still unknown are asked next. */
@@ -142,10 +146,10 @@ function finishHeaders(node: Nakamoto, from: NodeId): void {
     const other = peerOf(node, id)
     if (other.claimed === nullIdentifier || node.isIgnored(id)) continue
     const claimed = node.entryOf(other.claimed)
-    if (claimed === undefined) askHeaders(node, id)
+    if (claimed === undefined) requestHeaders(node, id)
     else {
       other.claimed = nullIdentifier
-      noteHas(node, id, claimed)
+      notePeerHas(node, id, claimed)
       fetchFrom(node, id)
     }
   }
@@ -165,7 +169,7 @@ export function receiveGetHeaders(
     common = entry
     break
   }
-  noteHas(node, from, common)
+  notePeerHas(node, from, common)
   const headers: BlockHeader[] = []
   const end = Math.min(node.tip.height, common.height + maxHeaders)
   for (let height = common.height + 1; height <= end; height += 1) {
@@ -278,17 +282,17 @@ export function releaseOverdue(node: Nakamoto): void {
 function headersTimedOut(node: Nakamoto, late: NodeId): void {
   peerOf(node, late).unanswered += 1
   node.headersRequest = undefined
-  askNextForHeaders(node)
+  requestHeadersFromNextPeer(node)
 }
 
 /**
  * A peer did not send its headers. Of all that spoke of unknown blocks, asks the one with the fewest
  * unanswered requests.
  */
-export function askNextForHeaders(node: Nakamoto): void {
+export function requestHeadersFromNextPeer(node: Nakamoto): void {
   const claimants = node.host.peers.filter(
     (id) => peerOf(node, id).claimed !== nullIdentifier && !node.isIgnored(id),
   )
   claimants.sort((left, right) => peerOf(node, left).unanswered - peerOf(node, right).unanswered)
-  if (claimants[0] !== undefined) askHeaders(node, claimants[0])
+  if (claimants[0] !== undefined) requestHeaders(node, claimants[0])
 }

@@ -8,7 +8,7 @@ import type { Identifier } from '../../bitcoin-rules/identifier.ts'
 import { outpointOf, type Transaction } from '../../bitcoin-rules/transaction.ts'
 import type { NodeId } from '../../model/index.ts'
 import type { MempoolRejection } from './mempool.ts'
-import { poolGrew } from './mining.ts'
+import { mempoolGrew } from './mining.ts'
 import type { Message } from './nakamoto.messages.ts'
 import type { Nakamoto } from './nakamoto.ts'
 import { armRequestTimer, deadlineOf, peerOf } from './peer-state.ts'
@@ -98,17 +98,17 @@ export function expireTransactions(node: Nakamoto): void {
 /** Takes a transaction of this node's own wallet or client into the pool. */
 export function relayOwn(node: Nakamoto, transaction: Transaction): MempoolRejection | undefined {
   const refused = node.acceptTransaction(transaction)
-  if (refused === undefined) poolGrew(node)
+  if (refused === undefined) mempoolGrew(node)
   return refused
 }
 
 /** Was it refused for its witness, which its name does not cover? */
-export function isWitnessed(refused: MempoolRejection | undefined): boolean {
+export function isWitnessFailure(refused: MempoolRejection | undefined): boolean {
   if (refused?.kind !== 'violation') return false
   return refused.rule === 'input-witness' || refused.rule === 'script'
 }
 
 /** Does it prove that its sender is not a correct node? */
-export function isProvable(refused: MempoolRejection): boolean {
+export function provesMisbehaviour(refused: MempoolRejection): boolean {
   return refused.kind === 'violation' && provable.has(refused.rule)
 }

@@ -15,7 +15,7 @@ import { checkSignatureCost, paymentsOf } from '../../bitcoin-rules/script-rules
 import type { Outpoint } from '../../bitcoin-rules/transaction.ts'
 import { type BlockEffects, connectForEffects } from './block-effects.ts'
 import type { BlockEntry } from './block-index.ts'
-import { isPooled } from './mempool.ts'
+import { isInMempool } from './mempool.ts'
 import type { Nakamoto } from './nakamoto.ts'
 
 /**
@@ -27,20 +27,24 @@ export function connectCoins(
   entry: BlockEntry,
   block: Block,
 ): RuleViolation | undefined {
-  const effects = workOut(node, entry, block)
+  const effects = computeEffects(node, entry, block)
   if (effects.kind === 'violation') return effects
   return checkSignatures(node, entry, block, effects) ?? applyEffects(node, entry, effects)
 }
 
 /** The same for a block that was found valid before a restart: signatures are not verified again. */
 export function reconnectCoins(node: Nakamoto, entry: BlockEntry, block: Block): void {
-  const effects = workOut(node, entry, block)
+  const effects = computeEffects(node, entry, block)
   const broken = effects.kind === 'violation' ? effects : applyEffects(node, entry, effects)
   if (broken !== undefined) throw new Error(`block ${entry.id}: ${broken.message}`)
 }
 
 /** What the block after the tip does to the coins, or which rule of money it breaks. */
-function workOut(node: Nakamoto, entry: BlockEntry, block: Block): BlockEffects | RuleViolation {
+function computeEffects(
+  node: Nakamoto,
+  entry: BlockEntry,
+  block: Block,
+): BlockEffects | RuleViolation {
   if (entry.effects !== undefined) return entry.effects
   const fresh = connectForEffects(node.coins.table, block, entry, node.chain)
   if (fresh.kind === 'effects') entry.effects = fresh
@@ -69,11 +73,11 @@ function applyEffects(
 
 /** What a stored and valid block does to the coins of its branch. */
 export function effectsOf(node: Nakamoto, entry: BlockEntry): BlockEffects {
-  return entry.effects ?? workOutAgain(node, entry)
+  return entry.effects ?? recomputeEffects(node, entry)
 }
 
 /** The block was connected before, but this host has never worked out what it does. */
-function workOutAgain(node: Nakamoto, entry: BlockEntry): BlockEffects {
+function recomputeEffects(node: Nakamoto, entry: BlockEntry): BlockEffects {
   const { chain, noCoins } = node.index
   let coins = noCoins
   for (let height = 1; height <= entry.height; height += 1) {
@@ -99,7 +103,7 @@ function checkSignatures(
     if (costly !== undefined) return costly
   }
   for (const [transaction, coins] of paymentsOf(block, inputCoins)) {
-    if (isPooled(node, transaction)) continue
+    if (isInMempool(node, transaction)) continue
     const broken = node.checkOwners(transaction, coins, entry)
     if (broken !== undefined) return broken
   }

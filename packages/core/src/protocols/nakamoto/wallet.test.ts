@@ -134,8 +134,8 @@ describe('a payment', () => {
     network.ask(0, pay, request)
     network.inFlight.length = 0
     // The same key was used elsewhere.
-    const rival = forgePayment(network, 0, [{ id: coin, index: 0 }], [{ to: 1, value: 1 }])
-    const branch = forgeBranch(network, parent, [{ transactions: [rival] }, {}, {}])
+    const conflict = forgePayment(network, 0, [{ id: coin, index: 0 }], [{ to: 1, value: 1 }])
+    const branch = forgeBranch(network, parent, [{ transactions: [conflict] }, {}, {}])
     const give = (block: Block | undefined) =>
       network.receive({
         from: 1,

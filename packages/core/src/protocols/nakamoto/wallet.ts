@@ -17,17 +17,17 @@ import {
 } from '../../bitcoin-rules/transaction.ts'
 import { DecodeError, encode, type NodeId, type RequestId } from '../../model/index.ts'
 import type { BlockEntry } from './block-index.ts'
-import { effectsOf } from './utxo-set.ts'
 import { spendable, transactionsBetween } from './mempool.ts'
 import { Balance, type Command, Receipt } from './nakamoto.messages.ts'
 import type { Nakamoto } from './nakamoto.ts'
 import { lockToNode, ownerNode } from './node-owner.ts'
 import { offer, relayOwn } from './transaction-relay.ts'
+import { effectsOf } from './utxo-set.ts'
 
 /** A payment spends at most so many coins. */
 const maxInputs = 200
 /** Every so many blocks a wallet reminds its peers of payments that are in no block. */
-const reminderInterval = 2
+const rebroadcastInterval = 2
 
 export function pay(node: Nakamoto, { to, amount, fee }: Command<'pay'>, request: RequestId): void {
   const key = requestKey(request)
@@ -123,16 +123,16 @@ export function signedPayment(
     }
   })
   const unsigned = new Transaction({ version: 1, inputs, outputs, lockTime: 0 })
-  const unlockingScript = unlockWith(node.host.sign(unsigned.signatureDigest))
+  const scriptSig = unlockWith(node.host.sign(unsigned.signatureDigest))
   return new Transaction({
     version: 1,
-    inputs: inputs.map((input) => ({ ...input, unlockingScript })),
+    inputs: inputs.map((input) => ({ ...input, unlockingScript: scriptSig })),
     outputs,
     lockTime: 0,
   })
 }
 
-export function tellBalance(
+export function replyWithBalance(
   node: Nakamoto,
   { owner }: Command<'balance'>,
   request: RequestId,
@@ -176,7 +176,7 @@ export function updatePayments(node: Nakamoto, before: BlockEntry, fork: BlockEn
   }
   noteConfirmed(node, fork.height + 1)
   for (const key of [...node.waiting.keys()].sort()) answerIfFinal(node, key)
-  if (node.tip.height % reminderInterval === 0) remind(node)
+  if (node.tip.height % rebroadcastInterval === 0) rebroadcast(node)
 }
 
 function noteConfirmed(node: Nakamoto, fromHeight: number): void {
@@ -235,7 +235,7 @@ function isLost(node: Nakamoto, key: string): boolean {
 }
 
 /** Puts payments that are in no block back into the pool, and names them to the peers once more. */
-export function remind(node: Nakamoto): void {
+export function rebroadcast(node: Nakamoto): void {
   const named: Identifier[] = []
   for (const id of [...node.unconfirmed.keys()].sort()) {
     const payment = node.unconfirmed.get(id) as Transaction

@@ -1,7 +1,6 @@
-import { type Execution, type Operation, type Operations } from '../execution.ts'
+import type { Execution, Operation, Operations } from '../execution.ts'
 import { op } from '../opcodes.ts'
 import { fail } from '../script-errors.ts'
-
 
 /** Replaces the number on top. */
 function unary(compute: (a: number) => number | boolean): Operation {
@@ -49,7 +48,7 @@ export const arithmeticOperations: Operations = {
     if (a !== b) fail('NUMEQUALVERIFY')
   },
   [op.WITHIN]: (execution) => {
-    const [value, least, above] = takeNumbers(execution, 3) as [number, number, number]
-    execution.stack.pushBoolean(value >= least && value < above)
+    const [value, min, above] = takeNumbers(execution, 3) as [number, number, number]
+    execution.stack.pushBoolean(value >= min && value < above)
   },
 }

@@ -1,8 +1,7 @@
-import { hash160, ripemd160, sha1 } from '../hashes.ts'
 import { doubleSha256, sha256 } from '../../../model/sha256.ts'
-import { type Operation, type Operations } from '../execution.ts'
+import type { Operation, Operations } from '../execution.ts'
+import { hash160, ripemd160, sha1 } from '../hashes.ts'
 import { op } from '../opcodes.ts'
-
 
 /** Replaces the item on top by its hash. */
 function hashed(hash: (bytes: Uint8Array) => Uint8Array): Operation {

@@ -1,9 +1,13 @@
-import { lockTimeThreshold, relativeLockCountsTime, relativeLockDisabled, relativeLockMask } from '../../lock-time.ts'
+import {
+  lockTimeThreshold,
+  relativeLockCountsTime,
+  relativeLockDisabled,
+  relativeLockMask,
+} from '../../lock-time.ts'
 import { finalSequence, type TransactionInput } from '../../transaction.ts'
-import { type Execution, type Operations } from '../execution.ts'
+import type { Execution, Operations } from '../execution.ts'
 import { op } from '../opcodes.ts'
 import { fail } from '../script-errors.ts'
-
 
 /** Five bytes, so that there are lock times after 2038. */
 const lockTimeBytes = 5
@@ -43,27 +47,27 @@ function numberOnTop(execution: Execution): number {
   return number < 0 ? fail('NEGATIVE_LOCKTIME') : number
 }
 
-function doNothing(): void {}
+function nop(): void {}
 
-function doNothingYet({ flags }: Execution): void {
+function upgradableNop({ flags }: Execution): void {
   if (flags.has('DISCOURAGE_UPGRADABLE_NOPS')) fail('DISCOURAGE_UPGRADABLE_NOPS')
 }
 
 /** The instructions that do nothing, and the two of them that soft forks gave a meaning. */
 export const lockTimeOperations: Operations = {
-  [op.NOP]: doNothing,
+  [op.NOP]: nop,
   [op.CHECKLOCKTIMEVERIFY]: (execution) => {
     if (execution.flags.has('CHECKLOCKTIMEVERIFY')) checkLockTime(execution)
   },
   [op.CHECKSEQUENCEVERIFY]: (execution) => {
     if (execution.flags.has('CHECKSEQUENCEVERIFY')) checkSequence(execution)
   },
-  [op.NOP1]: doNothingYet,
-  [op.NOP4]: doNothingYet,
-  [op.NOP5]: doNothingYet,
-  [op.NOP6]: doNothingYet,
-  [op.NOP7]: doNothingYet,
-  [op.NOP8]: doNothingYet,
-  [op.NOP9]: doNothingYet,
-  [op.NOP10]: doNothingYet,
+  [op.NOP1]: upgradableNop,
+  [op.NOP4]: upgradableNop,
+  [op.NOP5]: upgradableNop,
+  [op.NOP6]: upgradableNop,
+  [op.NOP7]: upgradableNop,
+  [op.NOP8]: upgradableNop,
+  [op.NOP9]: upgradableNop,
+  [op.NOP10]: upgradableNop,
 }

@@ -1,10 +1,9 @@
-import { type Execution, type Operations } from '../execution.ts'
+import type { Execution, Operations } from '../execution.ts'
 import { withoutInstruction } from '../instructions.ts'
 import { op } from '../opcodes.ts'
 import { pushOf } from '../pushes.ts'
 import { fail } from '../script-errors.ts'
 import { checkEcdsaSignature, checkTapscriptSignature } from '../signature-checks.ts'
-
 
 const maxKeys = 20
 

@@ -1,18 +1,17 @@
-import { type Operation, type Operations } from '../execution.ts'
+import type { Operation, Operations } from '../execution.ts'
 import { op } from '../opcodes.ts'
 import { fail } from '../script-errors.ts'
 import { isTrue } from '../script-number.ts'
-
 
 /**
  * What an instruction makes of the items on top of the stack, the uppermost last: `ab` to `ba` swaps
  * two of them.
  */
 function effect(before: string, after: string): Operation {
-  const places = Array.from(after, (name) => before.indexOf(name))
+  const indexes = Array.from(after, (name) => before.indexOf(name))
   return ({ stack }) => {
     const items = stack.take(before.length)
-    for (const place of places) stack.push(items[place] as Uint8Array)
+    for (const index of indexes) stack.push(items[index] as Uint8Array)
   }
 }
 
@@ -23,9 +22,9 @@ function fromBelow(moves: boolean): Operation {
     if (stack.size < 2) fail('INVALID_STACK_OPERATION')
     const depth = execution.numberOf(stack.pop())
     if (depth < 0 || depth >= stack.size) fail('INVALID_STACK_OPERATION')
-    const place = stack.size - 1 - depth
-    stack.push(stack.items[place] as Uint8Array)
-    if (moves) stack.items.splice(place, 1)
+    const index = stack.size - 1 - depth
+    stack.push(stack.items[index] as Uint8Array)
+    if (moves) stack.items.splice(index, 1)
   }
 }
 

@@ -46,7 +46,7 @@ export function measureDoubleSpend(
   attempts: number,
 ): DoubleSpendMeasurement {
   const simulatedShare = expected < rare ? Math.max(hashShare, simulatedShareOfRare) : hashShare
-  const patience = Math.ceil(ln(neglected) / ln(hashShare / (1 - hashShare)))
+  const maxDeficit = Math.ceil(ln(neglected) / ln(hashShare / (1 - hashShare)))
   let sum = 0
   let sumOfSquares = 0
   let done = 0
@@ -60,7 +60,7 @@ export function measureDoubleSpend(
         parameters: {
           attackConfirmations: confirmations,
           attackPremined: premined,
-          attackGiveUp: confirmations + patience,
+          attackGiveUp: confirmations + maxDeficit,
         },
       },
       worlds,

@@ -66,16 +66,16 @@ export function miningWorld(setting: MiningSetting, seed: number): World {
  * once arrives first: how it wins races is then up to the attacker.
  */
 export function attackersNetwork(nodes: number): NetworkProfile {
-  const places = Array.from({ length: nodes }, (_, node) => node)
+  const indexes = Array.from({ length: nodes }, (_, node) => node)
   return {
     name: 'attacker',
     summary: 'a mesh with links of 1 ms, those of node 0 of 1 µs',
-    regions: places.map(String),
-    latency: places.map((from) =>
-      places.map((to) => ({ kind: 'constant', micros: from === 0 || to === 0 ? 1 : 1_000 })),
+    regions: indexes.map(String),
+    latency: indexes.map((from) =>
+      indexes.map((to) => ({ kind: 'constant', micros: from === 0 || to === 0 ? 1 : 1_000 })),
     ),
-    uploadBitsPerSecond: places.map(() => Number.POSITIVE_INFINITY),
-    downloadBitsPerSecond: places.map(() => Number.POSITIVE_INFINITY),
+    uploadBitsPerSecond: indexes.map(() => Number.POSITIVE_INFINITY),
+    downloadBitsPerSecond: indexes.map(() => Number.POSITIVE_INFINITY),
     placement: { kind: 'roundRobin' },
     topology: { kind: 'mesh' },
     ordered: true,

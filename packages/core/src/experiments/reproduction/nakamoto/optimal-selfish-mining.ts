@@ -35,7 +35,7 @@ const thresholds = [
 ] as const
 const thresholdTruncation = 40
 /** A smaller gain is no profit: revenues are only known to a millionth. */
-const leastProfit = 2e-6
+const minProfit = 2e-6
 const bisections = 14
 
 export const optimalSelfishMining: Reproduction = {
@@ -103,7 +103,7 @@ function profitThreshold(ties: 'first seen' | 'uniform'): number {
   for (let i = 0; i < bisections; i += 1) {
     const hashShare = (low + high) / 2
     const model = { hashShare, gamma: 0.5, truncation: thresholdTruncation, ties }
-    if (optimum(model).revenue > hashShare + leastProfit) high = hashShare
+    if (optimum(model).revenue > hashShare + minProfit) high = hashShare
     else low = hashShare
   }
   return (low + high) / 2

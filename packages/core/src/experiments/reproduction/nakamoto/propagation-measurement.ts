@@ -57,10 +57,11 @@ export function measurePropagation(
   const nodes = setting.hashShares.length
   // A node that worked on a rival adopts a block only when the race is over, long after hearing of
   // it.
-  const rivals = new Map<number, number>()
-  for (const { height } of found.values()) rivals.set(height, (rivals.get(height) ?? 0) + 1)
+  const blocksAtHeight = new Map<number, number>()
+  for (const { height } of found.values())
+    blocksAtHeight.set(height, (blocksAtHeight.get(height) ?? 0) + 1)
   const everywhere = onChain.filter(
-    ({ height, delaysMicros }) => delaysMicros.length === nodes && rivals.get(height) === 1,
+    ({ height, delaysMicros }) => delaysMicros.length === nodes && blocksAtHeight.get(height) === 1,
   )
   const mean = (of: (block: Found) => Micros) =>
     everywhere.reduce((sum, block) => sum + of(block), 0) / everywhere.length / microsPerSecond

@@ -9,8 +9,8 @@ import { faultOfBody } from './specification/bodies.ts'
 import {
   ancestorOf,
   faultOfHeader,
+  type LinkedHeader,
   medianTimeOf,
-  type PlacedHeader,
   workOf,
 } from './specification/headers.ts'
 import {
@@ -24,7 +24,7 @@ import {
 } from './specification/money.ts'
 
 /** A block as the auditor sees it. */
-export interface AuditedBlock extends PlacedHeader {
+export interface AuditedBlock extends LinkedHeader {
   readonly id: Identifier
   readonly header: BlockHeader
   readonly block: Block

@@ -13,7 +13,7 @@ import type { Nakamoto } from '../nakamoto.ts'
  * A gap between blocks so many times the target has a chance of e^-60 as long as the hash power is
  * what the difficulty was set for, and still one of 0.2% with a tenth of that.
  */
-const longestGapSpacings = 60
+const maxGapSpacings = 60
 
 /**
  * Chain growth (Garay, Kiayias and Leonardos 2015): as long as there are miners the best chain gets
@@ -23,13 +23,13 @@ export class ChainGrowth implements Checker<Nakamoto> {
   readonly property = 'chain growth'
   readonly kind = 'liveness'
   violation: Violation | undefined
-  private readonly longestGapMicros: Micros
+  private readonly maxGapMicros: Micros
   private height = 0
   /** When the best chain grew last, and by which event. */
   private grown: Moment = { event: 0, timeMicros: 0 }
 
   constructor(targetSpacingSeconds: number) {
-    this.longestGapMicros = longestGapSpacings * targetSpacingSeconds * microsPerSecond
+    this.maxGapMicros = maxGapSpacings * targetSpacingSeconds * microsPerSecond
   }
 
   output(_node: NodeId, output: Output, moment: Moment): void {
@@ -41,7 +41,7 @@ export class ChainGrowth implements Checker<Nakamoto> {
   finished(nodes: ReadonlyMap<NodeId, Nakamoto>, moment: Moment): void {
     const miners = [...nodes].filter(([, node]) => node.mines()).map(([id]) => id)
     const gap = moment.timeMicros - this.grown.timeMicros
-    if (miners.length === 0 || gap <= this.longestGapMicros) return
+    if (miners.length === 0 || gap <= this.maxGapMicros) return
     const seconds = Math.round(gap / microsPerSecond)
     this.violation = {
       property: this.property,

@@ -14,7 +14,7 @@ const minPart = 1 / 3
 /** A shorter chain says nothing about attackers. */
 const minForAttackers = 100
 /** A deeper reorganisation shows that nodes were apart for long, and says nothing about miners. */
-const deepestReorganisation = 10
+const maxReorgDepth = 10
 
 /**
  * Chain quality (Garay, Kiayias and Leonardos 2015): the chain is made of blocks of all miners, in
@@ -44,10 +44,10 @@ export class ChainQuality implements Checker<Nakamoto> {
   }
 
   recorded(_node: NodeId, record: unknown): void {
-    if (this.hasAttackers) this.noteFinder(record as NakamotoRecord)
+    if (this.hasAttackers) this.noteMiner(record as NakamotoRecord)
   }
 
-  private noteFinder(known: NakamotoRecord): void {
+  private noteMiner(known: NakamotoRecord): void {
     if (known.kind !== 'block') return
     const reward = known.block.transactions[0]?.outputs[0]
     if (reward !== undefined && this.byzantine.has(ownerNode(reward.lockingScript))) {
@@ -67,7 +67,7 @@ export class ChainQuality implements Checker<Nakamoto> {
     }
     const chain = best?.activeChain ?? []
     this.countAttackers(chain, moment)
-    if (this.deepest <= deepestReorganisation) this.compareMiners(new Set(chain), moment)
+    if (this.deepest <= maxReorgDepth) this.compareMiners(new Set(chain), moment)
   }
 
   private countAttackers(chain: readonly Identifier[], moment: Moment): void {

@@ -6,7 +6,7 @@ import type { RoutineBlock } from './routine-block.ts'
 import { RoutineChain } from './routine-chain.ts'
 
 /** Does this node do nothing but wait for the next block? */
-export function isQuiet(node: Nakamoto): boolean {
+export function isIdle(node: Nakamoto): boolean {
   return (
     node.bestHeader === node.activeTip &&
     !isExpecting(node) &&
@@ -31,7 +31,7 @@ export function isQuiet(node: Nakamoto): boolean {
  * The little that changes in quiet nodes as they take one block after another. It is kept in columns, by the
  * node's number, so that it stays in the processor's cache.
  */
-export class QuietNodes {
+export class IdleNodes {
   /** Their fields are out of date until `writeBack`. */
   readonly nodes: (Nakamoto | undefined)[]
   readonly tips: (BlockEntry | undefined)[]
@@ -63,7 +63,7 @@ export class QuietNodes {
 
   read(node: Nakamoto): void {
     const { self, peers } = node.host
-    const late = peers.filter((_, place) => node.peers[place]?.unanswered !== 0)
+    const late = peers.filter((_, index) => node.peers[index]?.unanswered !== 0)
     this.nodes[self] = node
     this.tips[self] = node.tip
     this.next[self] = undefined
@@ -78,10 +78,10 @@ export class QuietNodes {
     const next = this.next[id]?.entry
     const records = this.chain.extend(node, tip)
     node.bestHeader = (next ?? tip).id
-    for (let place = 0; place < node.peerBest.length; place += 1) {
-      const height = this.announced[firstLink + place] as number
-      if (height > 0) node.peerBest[place] = node.activeChain[height] ?? node.bestHeader
-      this.announced[firstLink + place] = 0
+    for (let index = 0; index < node.peerBest.length; index += 1) {
+      const height = this.announced[firstLink + index] as number
+      if (height > 0) node.peerBest[index] = node.activeChain[height] ?? node.bestHeader
+      this.announced[firstLink + index] = 0
     }
     if (next === undefined) return records
     const peer = this.sources[id] as NodeId

@@ -1,6 +1,6 @@
 import { type Micros, microsPerSecond, type NodeId } from '../../../model/index.ts'
 import type { BlockEntry } from '../block-index.ts'
-import { longPastSpacings, restOfBlock } from '../block-relay.ts'
+import { maxTipAgeSpacings, restOfBlock } from '../block-relay.ts'
 import { checkHeader } from '../header-tree.ts'
 import type { Message, NakamotoMessage } from '../nakamoto.messages.ts'
 import type { Nakamoto } from '../nakamoto.ts'
@@ -9,7 +9,7 @@ import { requestTimeoutMicros } from '../peer-state.ts'
 /** A valid block that pays only its finder, and what is the same for all nodes that take it. */
 export interface RoutineBlock {
   readonly entry: BlockEntry
-  readonly finder: NodeId
+  readonly miner: NodeId
   /** Before this time on a node's clock, the block seems to be from the future. */
   readonly earliestMicros: Micros
   /** From this time on it is long past. */
@@ -36,8 +36,8 @@ export function routineBlockOf(
   const entry = node.index.entries.get(header.id)
   if (entry?.announcement !== message || entry.parent === undefined) return undefined
   if (entry.sound?.transactions.length !== 1 || entry.effects === undefined) return undefined
-  const { finder, spent, createdOwners } = entry.effects
-  if (spent.length > 0 || createdOwners.some((owner) => owner !== finder)) return undefined
+  const { miner, spent, createdOwners } = entry.effects
+  if (spent.length > 0 || createdOwners.some((owner) => owner !== miner)) return undefined
   if (checkHeader(node, header, entry.parent) !== undefined) return undefined
   const nextBits = node.requiredBits(entry, 0)
   // On a test network the difficulty may fall with the time.
@@ -46,9 +46,10 @@ export function routineBlockOf(
   const seconds = header.time - node.originSeconds()
   return {
     entry,
-    finder,
+    miner,
     earliestMicros: Math.ceil(seconds - futureLimitSeconds) * microsPerSecond,
-    pastMicros: Math.floor(seconds + longPastSpacings * targetSpacingSeconds + 1) * microsPerSecond,
+    pastMicros:
+      Math.floor(seconds + maxTipAgeSpacings * targetSpacingSeconds + 1) * microsPerSecond,
     nextBits,
     restRequest: { kind: 'getBlockTransactions', block: entry.id, indexes: [] },
     rest: restOfBlock(node, entry.id, []),

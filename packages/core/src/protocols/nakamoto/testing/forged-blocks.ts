@@ -65,14 +65,14 @@ export function forgeBranch(
   const branch: Block[] = []
   let previous = parent.id
   let { time, bits } = parent.header
-  for (const [i, wish] of blocks.entries()) {
+  for (const [i, overrides] of blocks.entries()) {
     time += 10
     const block = forgeBlock(network, {
       height: parent.height + 1 + i,
       previous,
       time,
       bits,
-      ...wish,
+      ...overrides,
     })
     branch.push(block)
     previous = block.id
@@ -88,12 +88,12 @@ export function forgePayment(
   spends: readonly { readonly id: Identifier; readonly index: number }[],
   pays: readonly { readonly to: NodeId; readonly value: number }[],
 ): Transaction {
-  const fields = (unlockingScript: Uint8Array) => ({
+  const fields = (scriptSig: Uint8Array) => ({
     version: 1,
     inputs: spends.map(({ id, index }) => ({
       previousId: id,
       previousIndex: index,
-      unlockingScript,
+      unlockingScript: scriptSig,
       sequence: finalSequence,
       witness: [],
     })),

@@ -69,11 +69,11 @@ export class Eclipse extends withFields(ConflictingPayments, {
         if (!message.answer) return
         return this.host.send(from, { kind: 'hello', tip: this.secretTip.header, answer: false })
       case 'getHeaders':
-        return this.tellVictim(message)
+        return this.sendHeadersToVictim(message)
       case 'getData':
         return this.sendToVictim(message)
       case 'headers':
-        return this.askVictim(message.headers)
+        return this.requestFromVictim(message.headers)
       case 'block':
         return this.takeFromVictim(message.block)
       default:
@@ -83,7 +83,7 @@ export class Eclipse extends withFields(ConflictingPayments, {
   }
 
   /** The headers of the secret branch, from the last that the victim has. */
-  tellVictim({ locator }: Message<'getHeaders'>): void {
+  sendHeadersToVictim({ locator }: Message<'getHeaders'>): void {
     const { secretTip } = this
     const known = locator
       .map((id) => this.deceptiveEntry(id))
@@ -103,11 +103,11 @@ export class Eclipse extends withFields(ConflictingPayments, {
       if (block !== undefined) this.host.send(this.victim, { kind: 'block', block, padding })
     }
     const enough = this.secret.length >= this.parameters.attackConfirmations
-    if (enough && blocks.includes(this.secretTip.id)) this.letGo()
+    if (enough && blocks.includes(this.secretTip.id)) this.releaseVictim()
   }
 
   /** The victim has found a block: it may be of use. */
-  askVictim(headers: readonly BlockHeader[]): void {
+  requestFromVictim(headers: readonly BlockHeader[]): void {
     const header = headers[headers.length - 1]
     if (header?.previous !== this.secretTip.id) return
     this.host.send(this.victim, { kind: 'getData', blocks: [header.id], compact: false })
@@ -116,7 +116,7 @@ export class Eclipse extends withFields(ConflictingPayments, {
   takeFromVictim(block: Block): void {
     const { id, bits, previous } = block.header
     if (previous === this.secretTip.id && this.host.verifyWork(id, bits)) this.keepSecret(block)
-    if (this.secret.length >= this.parameters.attackConfirmations) this.letGo()
+    if (this.secret.length >= this.parameters.attackConfirmations) this.releaseVictim()
   }
 
   deceptiveEntry(id: Identifier): BlockEntry | undefined {
@@ -124,7 +124,7 @@ export class Eclipse extends withFields(ConflictingPayments, {
   }
 
   /** The goods are here. */
-  letGo(): void {
+  releaseVictim(): void {
     this.over = true
     this.abandon()
     this.forgetPayments()

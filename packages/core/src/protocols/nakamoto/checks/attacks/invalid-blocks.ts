@@ -69,9 +69,9 @@ export class InvalidBlocks extends Nakamoto {
     const { tip } = this
     const offence = this.offenceAfter(tip)
     if (offence === undefined) return super.template()
-    const unlawful = this.invalidPayments(offence)
-    const excess = excessOf(offence, unlawful.length > 0)
-    if (unlawful.length > 0) assemble(this, tip, unlawful, excess)
+    const invalid = this.invalidPayments(offence)
+    const excess = excessOf(offence, invalid.length > 0)
+    if (invalid.length > 0) assemble(this, tip, invalid, excess)
     else {
       const pooled = this.chooseTransactions()
       const fees = pooled.reduce((sum, { fee }) => sum + fee, 0)

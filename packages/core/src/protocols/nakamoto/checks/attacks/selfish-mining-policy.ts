@@ -115,8 +115,8 @@ class AverageReward {
     const actions = new Uint8Array(this.values.length)
     for (let state = 0; state < actions.length; state += 1) {
       const race = state % raceCount
-      const place = (state - race) / raceCount
-      this.weigh(Math.floor(place / width), place % width)
+      const index = (state - race) / raceCount
+      this.weigh(Math.floor(index / width), index % width)
       let best = adopt
       for (let action = adopt + 1; action < selfishActions.length; action += 1) {
         if (this.worthOf(action, race) > this.worthOf(best, race)) best = action
@@ -128,8 +128,8 @@ class AverageReward {
 
   private sweep(): { least: number; most: number } {
     const { values, next, width } = this
-    let least = Number.POSITIVE_INFINITY
-    let most = Number.NEGATIVE_INFINITY
+    let min = Number.POSITIVE_INFINITY
+    let max = Number.NEGATIVE_INFINITY
     let state = 0
     for (let own = 0; own < width; own += 1) {
       for (let others = 0; others < width; others += 1) {
@@ -142,8 +142,8 @@ class AverageReward {
             this.worthOf(wait, race),
           )
           const change = best - (values[state] as number)
-          if (change < least) least = change
-          if (change > most) most = change
+          if (change < min) min = change
+          if (change > max) max = change
           next[state] = best
           state += 1
         }
@@ -154,7 +154,7 @@ class AverageReward {
     for (let i = 0; i < next.length; i += 1) next[i] = (next[i] as number) - origin
     this.values = next
     this.next = values
-    return { least, most }
+    return { least: min, most: max }
   }
 
   private worthOf(action: number, race: number): number {

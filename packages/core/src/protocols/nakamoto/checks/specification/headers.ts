@@ -8,10 +8,10 @@ import type { HeaderFields } from '../../../../bitcoin-rules/header.ts'
  */
 
 /** A header in its place. */
-export interface PlacedHeader {
+export interface LinkedHeader {
   readonly header: HeaderFields
   readonly height: number
-  readonly parent: PlacedHeader | undefined
+  readonly parent: LinkedHeader | undefined
 }
 
 /** A target is a number of three bytes, followed by as many zeros as `nBits` says first, less those three. */
@@ -35,7 +35,7 @@ export function workOf(bits: number): bigint {
 }
 
 /** The difficulty changes with the time that the last period took, from its first block to its last. */
-export function bitsAfter(parent: PlacedHeader, chain: ChainParameters): number {
+export function bitsAfter(parent: LinkedHeader, chain: ChainParameters): number {
   const { bits, time } = parent.header
   const { retargetInterval, targetSpacingSeconds } = chain
   if (!chain.retargets || (parent.height + 1) % retargetInterval !== 0) return bits
@@ -48,16 +48,16 @@ export function bitsAfter(parent: PlacedHeader, chain: ChainParameters): number 
 }
 
 /** The middle one of the last eleven times, this header's among them. */
-export function medianTimeOf(last: PlacedHeader): number {
+export function medianTimeOf(last: LinkedHeader): number {
   const times: number[] = []
-  for (let at: PlacedHeader | undefined = last; at && times.length < 11; at = at.parent) {
+  for (let at: LinkedHeader | undefined = last; at && times.length < 11; at = at.parent) {
     times.push(at.header.time)
   }
   times.sort((left, right) => left - right)
   return times[Math.floor(times.length / 2)] as number
 }
 
-export function ancestorOf<Placed extends PlacedHeader>(block: Placed, height: number): Placed {
+export function ancestorOf<Placed extends LinkedHeader>(block: Placed, height: number): Placed {
   let at = block
   while (at.height > height) at = at.parent as Placed
   return at
@@ -66,7 +66,7 @@ export function ancestorOf<Placed extends PlacedHeader>(block: Placed, height: n
 /** What is wrong with a header after this parent, in one line. */
 export function faultOfHeader(
   { time, bits, version }: HeaderFields,
-  parent: PlacedHeader,
+  parent: LinkedHeader,
   chain: ChainParameters,
 ): string | undefined {
   const height = parent.height + 1

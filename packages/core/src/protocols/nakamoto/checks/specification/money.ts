@@ -46,10 +46,10 @@ export function moneyAfter(
   const spent: AuditedCoins = new Map()
   const created: AuditedCoins = new Map()
   let fees = 0
-  for (const [place, transaction] of transactions.entries()) {
+  for (const [position, transaction] of transactions.entries()) {
     const { id, version, inputs, outputs } = transaction
     let balance = 0
-    for (const { previousId, previousIndex, sequence } of place === 0 ? [] : inputs) {
+    for (const { previousId, previousIndex, sequence } of position === 0 ? [] : inputs) {
       const name = `${previousId}:${previousIndex}`
       const own = created.get(name)
       const coin = own ?? (spent.has(name) ? undefined : coins.get(name))
@@ -74,9 +74,9 @@ export function moneyAfter(
       if (created.has(name) || (coins.has(name) && !spent.has(name)))
         return `transaction ${id} is there already`
       const burnt = lockingScript[0] === 0x6a || lockingScript.length > 10_000
-      if (!burnt) created.set(name, { value, height, coinbase: place === 0 })
+      if (!burnt) created.set(name, { value, height, coinbase: position === 0 })
     }
-    if (place > 0 && balance < 0)
+    if (position > 0 && balance < 0)
       return `transaction ${id} pays out ${-balance} satoshis more than it spends`
     fees += balance
   }

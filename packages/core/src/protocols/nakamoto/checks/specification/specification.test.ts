@@ -28,8 +28,8 @@ import {
   bitsAfter,
   bitsOf,
   faultOfHeader,
+  type LinkedHeader,
   medianTimeOf,
-  type PlacedHeader,
   targetOf,
   workOf,
 } from './headers.ts'
@@ -54,7 +54,7 @@ function placed(time: number, bits: number, parent: Placed | undefined): Placed 
 
 describe('headers', () => {
   /** The last header of a period of which only the first and the last are there. */
-  function lastOfPeriod(firstTime: number, time: number, bits: number): PlacedHeader {
+  function lastOfPeriod(firstTime: number, time: number, bits: number): LinkedHeader {
     const { header } = mainnet.genesis
     const fields = { ...header, version: 1, previous: '', merkleRoot: '', nonce: 0, bits }
     const first = { header: { ...fields, time: firstTime }, height: 0, parent: undefined }
@@ -120,7 +120,7 @@ describe('headers', () => {
 
   test.runIf(realHeaders)(`two periods of mainnet keep all of it ${ifPresent}`, () => {
     const bytes = realHeaders as Uint8Array
-    let parent: PlacedHeader | undefined
+    let parent: LinkedHeader | undefined
     let checked = 0
     for (let at = 0; at < bytes.length; at += headerBytes) {
       const header = decodeHeader(bytes.subarray(at, at + headerBytes))
