@@ -1,4 +1,4 @@
-/** What the node says of itself, to peers and to clients. */
+/** How the node identifies itself to peers and clients. */
 export const identity = {
   agent: '/Quorate:0.3.0/',
   /** The version of Bitcoin Core whose answers and policy the node follows. */

@@ -7,28 +7,28 @@ import { keepOnDisk } from './storage/node-storage.ts'
 import { WalletLog } from './wallet/wallet-log.ts'
 import { Wallets } from './wallet/wallets.ts'
 
-/** How a test network begins. Whatever is left out is chosen so that many run side by side. */
+/** Options for a test network. The defaults let many networks run side by side. */
 export interface RegtestOptions {
-  /** For JSON-RPC, the routes of regtest-client and the explorer. A free one if left out. */
+  /** The port for JSON-RPC, REST, regtest-client and the explorer (default: a free port). */
   readonly port?: number
-  /** For wallets that speak the Electrum protocol. A free one if left out. */
+  /** The port for the Electrum protocol (default: a free port). */
   readonly electrumPort?: number
-  /** For other nodes, over Bitcoin's wire. A free one if left out. */
+  /** The port for the P2P protocol (default: a free port). */
   readonly peerPort?: number
   /** Nodes to stay connected to, as `HOST:PORT`. */
   readonly connect?: readonly string[]
-  /** Hears which peers come and go, and why. */
+  /** Receives a log line when a peer connects or disconnects. */
   readonly log?: (line: string) => void
   /**
-   * The same seed gives the same addresses, blocks and transaction ids, as long as the same is asked of the
-   * node. Its clock then stands at 2026-01-01, unless `time` says otherwise.
+   * The same seed and the same calls give the same addresses, blocks and txids. With a seed, `time`
+   * defaults to 2026-01-01.
    */
   readonly seed?: string | number
-  /** Where the clock stands, in seconds since 1970. Without a seed it follows the machine's clock. */
+  /** The mock time, in seconds since 1970. Without a seed, the default is the system clock. */
   readonly time?: number
-  /** Where the chain is kept. Without it all is gone when the node stops. */
+  /** The data directory. Without one, everything is lost when the node stops. */
   readonly directory?: string
-  /** What JSON-RPC asks for. Without a password one is drawn. */
+  /** The JSON-RPC credentials (default: `__cookie__` and a random password). */
   readonly user?: string
   readonly password?: string
 }
@@ -44,7 +44,7 @@ export interface Parts {
   readonly log?: ChainLog | undefined
 }
 
-/** The node and its wallets: new, or as a data directory has them. */
+/** Creates the node and its wallets, or loads them from a data directory. */
 export async function partsOf(options: RegtestOptions): Promise<Parts> {
   if (options.directory === undefined) return await partsIn(undefined, options)
   // Most nodes have no directory, and start sooner without the code for one.

@@ -28,11 +28,11 @@ export type { RegtestOptions }
 const jsonRpc = new JsonRpc(methods)
 
 /**
- * A whole test network in this process: a node with Bitcoin's rules, a faucet, wallets, and the ports
- * through which clients reach them. Amounts are satoshis.
+ * An in-process Bitcoin test network: a regtest node, a faucet, wallets, and the servers for their
+ * clients. Amounts are in satoshis.
  */
 export class Regtest {
-  /** The node itself, for whoever wants to look closer. */
+  /** The underlying node, for lower-level access. */
   readonly node: RegtestNode
   readonly user: string
   readonly password: string
@@ -41,7 +41,7 @@ export class Regtest {
   readonly #snapshots: Snapshots
   readonly #peers: PeerManager
   readonly #links = new Map<Regtest, InProcessLink>()
-  /** Resolves when the network has stopped, whoever asked for it: JSON-RPC's `stop` does so too. */
+  /** Resolves when the network has stopped, including by the `stop` RPC. */
   readonly ended: Promise<void>
   #end: () => void = () => {}
   #http: HttpServer | undefined
@@ -115,52 +115,52 @@ export class Regtest {
     return (this.#http as HttpServer).port
   }
 
-  /** Where wallets find the Electrum protocol, over TCP. */
+  /** The TCP port of the Electrum server. */
   get electrumPort(): number {
     return (this.#electrum as ElectrumServer).port
   }
 
-  /** Where other nodes find Bitcoin's wire. */
+  /** The port of the P2P protocol. */
   get peerPort(): number {
     return this.#peers.port
   }
 
-  /** The same as `HOST:PORT`, for `connect` and `addnode`. */
+  /** The P2P address as `HOST:PORT`, for `connect` and `addnode`. */
   get peerAddress(): string {
     return `127.0.0.1:${this.peerPort}`
   }
 
-  /** Where JSON-RPC is, without user and password. A browser finds the block explorer there. */
+  /** The URL of JSON-RPC and the block explorer, without credentials. */
   get url(): string {
     return `http://127.0.0.1:${this.port}`
   }
 
-  /** The same with user and password, as many clients take it. */
+  /** The JSON-RPC URL with credentials, as many clients expect it. */
   get rpcUrl(): string {
     const login = [this.user, this.password].map(encodeURIComponent).join(':')
     return `http://${login}@127.0.0.1:${this.port}`
   }
 
-  /** What npm's `regtest-client` wants as `APIURL`. */
+  /** The `APIURL` for npm's `regtest-client`. */
   get regtestClientUrl(): string {
     return `${this.url}/1`
   }
 
-  /** Where coins can go back to. */
+  /** An address of the faucet, for returning coins. */
   get faucetAddress(): string {
     return addressOf(this.#faucet.scriptPubKey, 'regtest') as string
   }
 
-  // What happens on the chain.
+  // The chain.
 
   get height(): number {
     return this.node.tip.height
   }
 
   /**
-   * Mines blocks, with what waits for one.
-   * @param address gets the reward; the faucet if left out
-   * @returns the names of the blocks
+   * Mines blocks that include the mempool's transactions.
+   * @param address receives the reward (default: the faucet)
+   * @returns the block hashes
    */
   async mine(count = 1, address?: string): Promise<string[]> {
     const payTo = address === undefined ? this.#faucet.scriptPubKey : scriptFrom(address)
@@ -168,36 +168,39 @@ export class Regtest {
   }
 
   /**
-   * Pays to an address. If the faucet lacks coins, it mines blocks first: 101 at the beginning.
-   * @returns the name of the transaction, which waits for a block
+   * Pays an address. If the faucet lacks coins, it mines blocks first: 101 on first use.
+   * @returns the txid of the unconfirmed payment
    */
   async faucet(address: string, satoshis: number): Promise<string> {
     return await this.#settled(this.#faucet.pay(scriptFrom(address), satoshis))
   }
 
   /**
-   * Sends a signed transaction, as hexadecimal digits.
-   * @returns its name
-   * @throws RpcError with the reason that Bitcoin Core gives
+   * Broadcasts a signed, hex-encoded transaction.
+   * @returns its txid
+   * @throws RpcError with Bitcoin Core's reject reason
    */
   async send(transaction: string): Promise<string> {
     return await this.#settled(sendTransaction(this.node, transactionFrom(transaction)))
   }
 
-  /** What an address has, waiting payments included. */
+  /** The balance of an address, including the mempool. */
   balance(address: string): number {
     return this.node
       .unspent(scriptHashOf(scriptFrom(address)))
       .reduce((sum, { coin }) => sum + coin.value, 0)
   }
 
-  /** How deep a transaction is: 0 while it waits, undefined if it is neither in the chain nor in the pool. */
+  /**
+   * A transaction's confirmations: 0 in the mempool, undefined if it is in neither the chain nor the
+   * mempool.
+   */
   confirmations(transaction: string): number | undefined {
     return this.node.confirmations(transaction)
   }
 
   /**
-   * Calls a method of JSON-RPC, without HTTP. Amounts are coins here, as in Bitcoin Core.
+   * Calls a JSON-RPC method without HTTP. Amounts are in BTC here, as in Bitcoin Core.
    * @throws RpcError
    */
   async rpc<Result = unknown>(method: string, ...parameters: unknown[]): Promise<Result> {
@@ -205,33 +208,43 @@ export class Regtest {
     return await this.#settled(JSON.parse(jsonText(result)) as Result)
   }
 
-  // What no other node gives a test.
+  // Test controls.
 
-  /** Sets the clock by which blocks are dated. @param time undefined: it follows the machine's clock */
+  /**
+   * Sets the clock for block timestamps.
+   * @param time undefined returns to the system clock
+   */
   setTime(time: Date | number | undefined): void {
     this.node.clock.set(time instanceof Date ? Math.floor(time.getTime() / 1_000) : time)
   }
 
-  /** What fee estimates say, and what the faucet and the wallets pay. @param feeRate satoshis a virtual byte */
+  /**
+   * Sets the fee rate that estimates return, and that the faucet and the wallets pay.
+   * @param feeRate satoshis per virtual byte
+   */
   setFeeRate(feeRate: number): void {
     if (!Number.isFinite(feeRate) || feeRate < 0)
       throw new RangeError(`a fee rate of ${feeRate}: it must be 0 or more`)
     this.node.feeRate = Math.round(feeRate * 1_000)
   }
 
-  /** @returns the number of the snapshot */
+  /**
+   * Captures the chain, mempool, clock and fee rate.
+   * @returns the snapshot's number, for `revert`
+   */
   snapshot(): number {
     return this.#snapshots.take()
   }
 
-  /** All is as it was at a snapshot. Nodes that are connected would tell this one of what it forgot: cut them off first. */
+  /** Restores a snapshot. Disconnect any peers first, or they will send the reverted blocks back. */
   async revert(snapshot: number): Promise<void> {
     await this.#snapshots.revert(snapshot)
   }
 
   /**
-   * Replaces the last blocks by others, one more. Their payments wait for a block again.
-   * @param transactions of the first new block, as hexadecimal digits: what contradicts them is gone
+   * Replaces the last `depth` blocks with a branch that is one block longer. Their transactions return
+   * to the mempool.
+   * @param transactions hex-encoded transactions for the first new block; conflicting ones are dropped
    */
   async reorg(depth: number, transactions: readonly string[] = []): Promise<void> {
     const first = transactions.map(transactionFrom)
@@ -240,9 +253,9 @@ export class Regtest {
   }
 
   /**
-   * Takes back a payment of the faucet or of a wallet: replaces it while it waits, or replaces the block
-   * that has it, with all later ones.
-   * @returns the name of the transaction that took its place
+   * Double-spends a payment of the faucet or a wallet: by RBF in the mempool, or by a reorg if it is
+   * confirmed.
+   * @returns the txid of the conflicting transaction
    */
   async doubleSpend(transaction: string): Promise<string> {
     const wallets = [this.#faucet.wallet, ...this.#parts.wallets.all]
@@ -250,8 +263,9 @@ export class Regtest {
   }
 
   /**
-   * Fills the next blocks, so that whoever pays less than `feeRate` waits. It mines a block before.
-   * @param feeRate satoshis a virtual byte
+   * Fills the next blocks, so that transactions below `feeRate` stay in the mempool. Mines one block
+   * first.
+   * @param feeRate satoshis per virtual byte
    */
   async fillBlocks(count: number, feeRate: number): Promise<void> {
     fillBlocks(this.node, this.#faucet, count, feeRate * 1_000)
@@ -259,8 +273,8 @@ export class Regtest {
   }
 
   /**
-   * Connects two nodes. Both then have the better of their chains, and each other's waiting payments.
-   * @param other a node of this process, which agrees before the call returns; or any node's `HOST:PORT`
+   * Connects two nodes. Both then have the better chain, and each other's mempool transactions.
+   * @param other a node in this process, which syncs before the call returns, or any node's `HOST:PORT`
    */
   connect(other: Regtest | string): void {
     if (typeof other === 'string') return void this.#peers.add(other)
@@ -270,7 +284,7 @@ export class Regtest {
     other.#links.set(this, link)
   }
 
-  /** Cuts two nodes apart: each goes on by itself, until they are connected again. */
+  /** Disconnects two nodes until `connect` is called again. */
   cut(other: Regtest | string): void {
     if (typeof other === 'string') {
       this.#peers.remove(other)
@@ -282,7 +296,7 @@ export class Regtest {
     other.#links.delete(this)
   }
 
-  /** Closes all ports. What a directory keeps is on disk then. */
+  /** Closes all ports and flushes the data directory. */
   async stop(): Promise<void> {
     this.#stopped ??= this.#close()
     await this.#stopped

@@ -22,7 +22,7 @@ export const rpcCodes = {
   walletAlreadyLoaded: -35,
 } as const
 
-/** What a method refuses, with the code and the text that clients of Bitcoin Core look at. */
+/** A JSON-RPC error, with the code and message that clients of Bitcoin Core expect. */
 export class RpcError extends Error {
   override readonly name = 'RpcError'
   readonly code: number

@@ -2,7 +2,7 @@ import type { NodeSnapshot, RegtestNode } from './node/regtest-node.ts'
 import type { ChainLog } from './storage/chain-log.ts'
 import { recordsOf } from './storage/node-storage.ts'
 
-/** The snapshots of a node, numbered from 1. Each can be gone back to any number of times. */
+/** A node's snapshots, numbered from 1. Each can be restored any number of times. */
 export class Snapshots {
   readonly #node: RegtestNode
   readonly #log: ChainLog | undefined
@@ -14,7 +14,10 @@ export class Snapshots {
     this.#log = log
   }
 
-  /** @returns the number of the snapshot */
+  /**
+   * Captures the chain, mempool, clock and fee rate.
+   * @returns the snapshot's number, for `revert`
+   */
   take(): number {
     return this.#taken.push(this.#node.snapshot())
   }

@@ -1,6 +1,6 @@
 import { countSize, WireWriter } from '@quorate/core/bitcoin-rules'
 
-/** Four bytes, the lowest first. */
+/** Four bytes, little-endian. */
 export function int32Bytes(value: number): Uint8Array {
   const writer = new WireWriter(4)
   writer.int32(value)
@@ -13,12 +13,12 @@ export function int64Bytes(value: number): Uint8Array {
   return writer.finish()
 }
 
-/** Bytes after their count. */
+/** Reads length-prefixed bytes. */
 export function countedBytes(bytes: Uint8Array): Uint8Array {
   return Buffer.concat([countBytes(bytes.length), bytes])
 }
 
-/** Items after their count. */
+/** Items with a CompactSize count prefix. */
 export function listBytes(items: readonly Uint8Array[]): Uint8Array {
   return Buffer.concat([countBytes(items.length), ...items])
 }

@@ -12,7 +12,7 @@ import {
   keyExpressionOf,
 } from './key-expression.ts'
 
-/** One locking script, with all that its descriptor tells of it. */
+/** One scriptPubKey, with everything that its descriptor knows about it. */
 export interface DescribedScript extends SigningData {
   readonly scriptPubKey: Uint8Array
   readonly keys: readonly DerivedKey[]
@@ -20,7 +20,7 @@ export interface DescribedScript extends SigningData {
   readonly text: string
 }
 
-/** A locking script, or a range of them, as wallets tell each other (BIP380 to BIP386). */
+/** An output descriptor: one scriptPubKey, or a range of them (BIP380 to BIP386). */
 export interface Descriptor {
   /** Without private keys, and without a checksum. */
   readonly publicText: string
@@ -40,7 +40,7 @@ const maxRedeemScriptBytes = 520
 const maxText = 30_000
 
 /**
- * Reads a descriptor. If it has a checksum, that must be right.
+ * Parses a descriptor, and verifies its checksum if it has one.
  * @throws DescriptorError, AddressError, PrivateKeyError
  */
 export function descriptorOf(text: string): Descriptor {

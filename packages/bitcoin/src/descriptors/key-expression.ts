@@ -10,7 +10,7 @@ import {
 } from '../keys/extended-key.ts'
 import { decodePrivateKey } from '../keys/private-key.ts'
 
-/** A descriptor cannot be used. The message never repeats a key. */
+/** A descriptor is invalid or unsupported. The message never includes a key. */
 export class DescriptorError extends Error {
   override readonly name = 'DescriptorError'
 }

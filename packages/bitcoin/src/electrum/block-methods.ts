@@ -6,7 +6,7 @@ import type { RpcMethods } from '../rpc/json-rpc.ts'
 import { RpcError } from '../rpc-error.ts'
 import type { ElectrumSession } from './electrum-session.ts'
 
-/** One period of difficulty, as clients fetch them. */
+/** One retarget period, which is how clients fetch headers. */
 const maxHeaders = 2_016
 
 /** The headers of the active chain. */
@@ -43,7 +43,7 @@ export const blockMethods: RpcMethods<ElectrumSession> = {
     },
   },
   'blockchain.headers.subscribe': {
-    // Clients of protocol 1.2 say whether they want the header as bytes. There is no other way now.
+    // Protocol 1.2 clients pass `raw` to request the header as bytes, which is now the only format.
     parameters: ['raw'],
     run: (session) => session.subscribeToTip(),
   },
@@ -55,7 +55,7 @@ export function blockAt(node: RegtestNode, height: number): BlockEntry {
   return block
 }
 
-/** That a header is one of those up to a checkpoint: they are the leaves of a merkle tree. */
+/** A merkle proof that a header is among the headers up to a checkpoint. */
 function proof(node: RegtestNode, height: number, checkpoint: number): object {
   if (height > checkpoint) {
     throw new RpcError('invalidParameter', `block ${height} is above the checkpoint ${checkpoint}`)

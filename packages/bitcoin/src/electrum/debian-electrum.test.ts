@@ -23,7 +23,7 @@ describe.skipIf(withoutElectrum !== '')(`Debian's Electrum${withoutElectrum}`, (
   const confirmations = async (txid: string) =>
     (await wallet.ask<{ readonly confirmations: number }>('get_tx_status', { txid })).confirmations
 
-  test('receives, sees it confirmed, pays, and follows a reorganisation', async () => {
+  test('receives, sees it confirmed, pays, and follows a reorg', async () => {
     const address = await wallet.ask<string>('getunusedaddress', {})
     await regtest.faucet(address, 1_000_000)
     await expect.poll(balance, patience).toEqual({ confirmed: '0', unconfirmed: '0.01' })

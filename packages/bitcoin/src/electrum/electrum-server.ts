@@ -19,14 +19,14 @@ const electrumMethods: RpcMethods<ElectrumSession> = {
 }
 
 const maxConnections = 256
-/** A request is one line. The longest that anybody needs brings a transaction of 400,000 bytes. */
+/** A request is one line. The longest legitimate one carries a 400,000-byte transaction. */
 const maxLineBytes = 2_000_000
-/** A client that leaves so much unread is cut off. */
+/** A client with this many unread bytes is disconnected. */
 const maxUnreadBytes = 64_000_000
 
 /**
- * The port for wallets: the Electrum protocol, as lines of JSON over TCP, bound to this machine. Clients
- * ask, and are told when what they follow has changed.
+ * The Electrum server: newline-delimited JSON-RPC over TCP, on 127.0.0.1. It answers requests and
+ * notifies clients of changes to their subscriptions.
  */
 export class ElectrumServer {
   readonly #node: RegtestNode
@@ -38,8 +38,8 @@ export class ElectrumServer {
   #pendingNotification: NodeJS.Immediate | undefined
 
   /**
-   * @param port 0 stands for a free one
-   * @throws the system's error if the port is taken
+   * @param port 0 picks a free port
+   * @throws the system's error if the port is in use
    */
   static async open(port: number, node: RegtestNode): Promise<ElectrumServer> {
     const server = new ElectrumServer(node)
@@ -92,7 +92,7 @@ export class ElectrumServer {
     }
   }
 
-  /** What changes within one turn is told at once: a thousand new blocks are one message. */
+  /** Batches the changes of one event loop turn, so that a thousand new blocks cause one notification. */
   #scheduleNotifications(): void {
     this.#pendingNotification ??= setImmediate(() => {
       this.#pendingNotification = undefined

@@ -12,13 +12,13 @@ export interface TipView {
   readonly hex: string
 }
 
-/** What one client has subscribed to, and what it was told last. */
+/** One client's subscriptions, and the last status that it was sent for each. */
 export class ElectrumSession {
   readonly node: RegtestNode
   readonly scripts: ScriptIndex
   readonly #notify: (method: string, parameters: readonly unknown[]) => void
   readonly #statuses = new Map<string, string | null>()
-  /** The name of the last block that the client was told of. */
+  /** The hash of the last tip that the client was sent. */
   #tip: string | undefined
 
   constructor(
@@ -47,12 +47,12 @@ export class ElectrumSession {
     return status
   }
 
-  /** @returns whether it was followed */
+  /** @returns whether the client was subscribed */
   unsubscribeFromScript(scriptHash: string): boolean {
     return this.#statuses.delete(scriptHash)
   }
 
-  /** Tells the client what has changed of all that it follows. */
+  /** Sends a notification for each subscription whose status has changed. */
   notifyChanges(): void {
     if (this.#tip !== undefined && this.#tip !== this.node.tip.id) {
       this.#notify('blockchain.headers.subscribe', [this.subscribeToTip()])

@@ -1,13 +1,13 @@
 const lineEnd = 0x0a
 
-/** A line is longer than anybody needs. */
+/** A line exceeds the length limit. */
 export class LineTooLong extends Error {
   override readonly name = 'LineTooLong'
 }
 
 /**
- * The lines that come in these pieces, without their ends. What follows the last end is no line yet.
- * @throws LineTooLong once a line has more than `maxBytes`, whether it ends or not
+ * Splits a stream into lines, without their line endings. An unterminated last line is dropped.
+ * @throws LineTooLong as soon as a line exceeds `maxBytes`
  */
 export async function* linesOf(
   pieces: AsyncIterable<Uint8Array>,

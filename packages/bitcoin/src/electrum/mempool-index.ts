@@ -4,8 +4,8 @@ import type { RegtestNode } from '../node/regtest-node.ts'
 import { scriptHashOf } from '../node/script-hash.ts'
 
 /**
- * Finds the transactions of the pool by the scripts that they pay to or spend from. It looks for itself
- * what has changed in the pool, so it misses nothing, and each transaction is hashed once.
+ * Indexes mempool transactions by the scripts that they pay to or spend from. It compares itself with
+ * the mempool on every query, so it misses no change, and hashes each transaction once.
  */
 export class MempoolIndex {
   readonly #node: RegtestNode
@@ -16,7 +16,7 @@ export class MempoolIndex {
     this.#node = node
   }
 
-  /** In the order in which they came. */
+  /** In order of arrival. */
   of(scriptHash: string): MempoolEntry[] {
     this.#syncWithMempool()
     const { pool } = this.#node.machine

@@ -7,13 +7,13 @@ import { MempoolIndex } from './mempool-index.ts'
 /** A transaction in the history of a script, as the protocol shows it. */
 export interface HistoryItem {
   readonly tx_hash: Identifier
-  /** Of its block; 0 while it waits for one, and -1 if it builds on another that waits. */
+  /** The block height; 0 in the mempool, or -1 with an unconfirmed parent. */
   readonly height: number
-  /** In satoshis; only while it waits. */
+  /** In satoshis; only for mempool transactions. */
   readonly fee?: number
 }
 
-/** What the node knows of each script: the view of the chain that wallets ask for. */
+/** The history and balance of each script hash, as Electrum clients query them. */
 export class ScriptIndex {
   readonly #node: RegtestNode
   readonly #pool: MempoolIndex
@@ -23,7 +23,7 @@ export class ScriptIndex {
     this.#pool = new MempoolIndex(node)
   }
 
-  /** All transactions that touch the script: those of the chain in its order, then those that wait. */
+  /** All transactions that touch the script: confirmed ones in chain order, then the mempool's. */
   history(scriptHash: string): HistoryItem[] {
     const confirmed = this.#node.history
       .ofScript(scriptHash)
@@ -31,7 +31,10 @@ export class ScriptIndex {
     return [...confirmed, ...this.waiting(scriptHash)]
   }
 
-  /** Those that wait for a block. Those that build on others come last, and names decide in a tie. */
+  /**
+   * The script's mempool transactions. Those with unconfirmed parents come last, and ties go to the
+   * lower txid.
+   */
   waiting(scriptHash: string): HistoryItem[] {
     const { pool } = this.#node.machine
     return this.#pool
@@ -50,7 +53,7 @@ export class ScriptIndex {
     return items.length === 0 ? null : hash('sha256', items.join(''))
   }
 
-  /** In satoshis. `unconfirmed` is what the waiting transactions add or take away. */
+  /** In satoshis. `unconfirmed` is the net effect of mempool transactions. */
   balance(scriptHash: string): { readonly confirmed: number; readonly unconfirmed: number } {
     const transactions = this.#node.history.ofScript(scriptHash)
     const confirmed = transactions.reduce(

@@ -5,7 +5,7 @@ import type { ElectrumSession } from './electrum-session.ts'
 
 const parameters = ['scripthash']
 
-/** What became of the coins of one script. */
+/** The `blockchain.scripthash` methods. */
 export const scriptMethods: RpcMethods<ElectrumSession> = {
   'blockchain.scripthash.get_balance': {
     parameters,

@@ -6,7 +6,7 @@ import type { ElectrumSession } from './electrum-session.ts'
 const versions = ['1.4.2', '1.4.1', '1.4']
 const software = 'Quorate'
 
-/** What the server says of itself. */
+/** The `server` methods. */
 export const serverMethods: RpcMethods<ElectrumSession> = {
   'server.version': {
     parameters: ['client_name', 'protocol_version'],
@@ -35,8 +35,8 @@ export const serverMethods: RpcMethods<ElectrumSession> = {
 }
 
 /**
- * The newest version that both speak.
- * @param asked one version, or the lowest and the highest that the client speaks
+ * The newest protocol version that both sides support.
+ * @param asked one version, or the client's minimum and maximum
  */
 function agreedVersion(asked: unknown): string {
   const [lowest, highest] = Array.isArray(asked) ? (asked as readonly unknown[]) : [asked, asked]
@@ -47,7 +47,7 @@ function agreedVersion(asked: unknown): string {
   throw new RpcError('invalidRequest', `unsupported protocol version: ${String(asked)}`)
 }
 
-/** A number by which versions can be compared; none can be with what is no version. */
+/** Converts a version to a comparable number; NaN if it is malformed. */
 function order(version: unknown): number {
   const parts = /^(\d{1,3})\.(\d{1,3})(?:\.(\d{1,3}))?$/.exec(String(version))
   if (parts === null) return Number.NaN

@@ -16,7 +16,7 @@ import { RpcError } from '../rpc-error.ts'
 import { blockAt } from './block-methods.ts'
 import type { ElectrumSession } from './electrum-session.ts'
 
-/** Transactions, the proofs that they are in a block, and what it takes to get there. */
+/** Methods for transactions, merkle proofs and fees. */
 export const transactionMethods: RpcMethods<ElectrumSession> = {
   'blockchain.transaction.broadcast': {
     parameters: ['raw_tx'],
@@ -87,7 +87,7 @@ function blockView(node: RegtestNode, id: Identifier): object {
   return { blockhash: block.id, confirmations, time, blocktime: time }
 }
 
-/** How many virtual bytes wait at each rate of whole satoshis a byte, the highest rate first. */
+/** The mempool's virtual size at each whole fee rate in sat/vB, highest rate first. */
 function feeHistogram({ machine }: RegtestNode): [rate: number, size: number][] {
   const sizes = new Map<number, number>()
   for (const { transaction, fee } of machine.pool.values()) {

@@ -10,7 +10,10 @@ const maxLanes = 3
 
 export type BlockState = 'active' | 'competing' | 'stale' | 'invalid' | 'announced'
 
-/** A rival is a block beside the chain whose branch has as much work: the next block decides. */
+/**
+ * A block is `competing` if its side branch has as much work as the active chain, so that the next block
+ * decides.
+ */
 export function blockStateOf(
   node: RegtestNode,
   entry: BlockEntry,
@@ -28,10 +31,10 @@ export function blockStateOf(
 }
 
 /**
- * The blocks of ten heights, with the branches beside the active chain. The style sheet lays them out by
- * their step and their lane: from left to right, or upwards on a phone.
- * @param chosen is in view, and marked
- * @param withDepths whether the blocks from `chosen` on say how deep they bury it
+ * Draws ten heights of the block tree, including side branches. The style sheet lays out blocks by step
+ * and lane: left to right, or upwards on a phone.
+ * @param chosen the block to keep in view and highlight
+ * @param withDepths whether the blocks from `chosen` on show its depth
  */
 export function blockTree(node: RegtestNode, chosen?: BlockEntry, withDepths = false): Html {
   const branches = branchesOf(node)

@@ -4,7 +4,7 @@ import { blockStateOf, blockTree } from './block-tree.ts'
 import type { Page } from './page.ts'
 import { blockLink, counted, listing, timeText, transactionColumns } from './page-parts.ts'
 
-/** The first page: the end of the chain, its forks, and the pool. */
+/** The home page: the tip, recent forks and the mempool. */
 export function chainPage(node: RegtestNode, query: URLSearchParams): Page {
   const { tip, machine } = node
   const waiting = [...machine.pool.values()]

@@ -19,10 +19,13 @@ const files = new Map([
 ])
 const policy =
   "default-src 'self'; style-src 'self' 'unsafe-inline'; img-src data:; frame-ancestors 'none'"
-/** Who is paid if the reader names nobody: the example of BIP173. */
+/** The default recipient: the example address of BIP173. */
 const anybody = 'bcrt1qw508d6qejxtdg4y5r3zarvary0c5xw7kygt080'
 
-/** The block explorer: its pages, and what its buttons do. It has no password, so it spends only the faucet's coins. */
+/**
+ * The block explorer's pages and button handlers. It has no password, so it spends only the faucet's
+ * coins.
+ */
 export function explorerRoutes(node: RegtestNode, faucet: Faucet): HttpRoute[] {
   const pages: HttpRoute['handle'] = async (_request, response, url) => {
     const send = (status: number, type: string, text: string) =>
@@ -72,7 +75,7 @@ function act(
   }
 }
 
-/** A name says by its form what it is, so a search and a link are answered alike. */
+/** The form of a height, hash or address identifies it, so searches and links share this lookup. */
 function pageAt(node: RegtestNode, faucet: Faucet, { pathname, searchParams: query }: URL): Page {
   if (pathname === '/') return chainPage(node, query)
   const name =

@@ -56,7 +56,7 @@ describe.skipIf(missing !== '')(`the explorer in a browser${missing}`, () => {
   }
   const moment = (page: Page) => eventually(() => page.getByRole('status').textContent())
 
-  test('follows a payment by keyboard: from the pool, two deep, until it is reversed', async () => {
+  test('follows a payment by keyboard: from the mempool, two deep, until it is reversed', async () => {
     const page = await open((await start()).url)
     const press = (name: string) => page.getByRole('button', { name }).press('Enter')
     await press('Replace the last block')

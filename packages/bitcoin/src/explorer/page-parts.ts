@@ -24,7 +24,7 @@ export function transactionLink(id: string): Html {
   return html`<a class="mono" href="/tx/${id}">${id.slice(0, 12)}</a>`
 }
 
-/** Names and values. A name without a value is left out. */
+/** A list of labels and values. Labels without a value are omitted. */
 export function detailList(title: string, all: { readonly [name: string]: Content }): Html {
   const rows = Object.entries(all).map(
     ([name, value]) => value !== undefined && html`<dt>${name}</dt><dd>${value}</dd>`,
@@ -36,11 +36,11 @@ interface Listing<Item> {
   readonly title: string
   readonly columns: readonly string[]
   readonly cells: (item: Item) => readonly Content[]
-  /** What is said if there are no items. */
+  /** The text to show if there are no items. */
   readonly empty?: string
 }
 
-/** A table, twenty rows at a time. The query says, under the table's title, with which row it begins. */
+/** A table with twenty rows per page. The query parameter named after its title gives the first row. */
 export function listing<Item>(
   items: readonly Item[],
   query: URLSearchParams,
@@ -67,7 +67,7 @@ export function listing<Item>(
     </table>${items.length > rowsOfPage && pager}</section>`
 }
 
-/** How a pool or a block lists its transactions. */
+/** How a mempool or a block lists its transactions. */
 export function transactionColumns(node: RegtestNode): Omit<Listing<Transaction>, 'title'> {
   return {
     columns: ['Transaction', 'Moves, BTC', 'Fee'],

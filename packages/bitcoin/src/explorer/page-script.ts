@@ -1,6 +1,6 @@
 /**
- * What runs in the browser. The pages work without it. It fetches the page again twice a second and
- * replaces the parts that have changed, and it sends forms without leaving the page.
+ * The explorer's browser script. The pages work without it. It refetches the page twice a second and
+ * replaces the parts that have changed, and it submits forms without navigating.
  */
 export const pageScript = `
 const byId = (id) => document.getElementById(id)

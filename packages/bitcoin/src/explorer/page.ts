@@ -1,12 +1,12 @@
 import { type Content, type Html, html } from './html.ts'
 
-/** What one address of the explorer shows. */
+/** The content of one explorer page. */
 export interface Page {
   readonly title: string
-  /** What is happening, in one sentence, and what follows from it. Screen readers hear when it changes. */
+  /** One sentence on what is happening, and one on its consequence. Screen readers announce changes. */
   readonly headline: readonly [string, Content]
   readonly tree?: Html
-  /** Fields for the reader. They are the one part that news does not replace. */
+  /** Input fields. This is the only part that live updates do not replace. */
   readonly settings?: Html
   readonly body?: Content
   /** Buttons beside those that all pages have. */

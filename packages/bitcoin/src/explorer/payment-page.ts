@@ -26,8 +26,8 @@ import {
 const maxScriptText = 120
 
 /**
- * One transaction, followed from the pool to its final depth.
- * @param isOwn whether the node has the keys to spend its coins again
+ * The page of one transaction, from the mempool to its final depth.
+ * @param isOwn whether the node has the keys to double-spend it
  */
 export function paymentPage(
   node: RegtestNode,
@@ -102,7 +102,7 @@ function progressOf(
   ]
 }
 
-/** What became of a transaction that is neither in the chain nor in the pool. */
+/** What became of a transaction that is neither in the chain nor in the mempool. */
 function outcomeOf(node: RegtestNode, transaction: Transaction): Page['headline'] {
   if (transaction === node.chain.genesis.transactions[0])
     return ['This is the reward of the genesis block.', 'The rules let nobody spend it.']

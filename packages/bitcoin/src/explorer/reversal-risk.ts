@@ -1,7 +1,7 @@
 import { rosenfeldProbability } from '@quorate/core/protocols/nakamoto'
 import { type Html, html } from './html.ts'
 
-/** What the reader assumes of an attacker, and how long the reader waits. */
+/** The reader's assumptions about an attacker, and the depth that the reader waits for. */
 export interface RiskSettings {
   /** Of the hash power. */
   readonly attackerPercent: number
@@ -9,7 +9,7 @@ export interface RiskSettings {
 }
 
 const fields = { attacker: { initial: 10, max: 50 }, depth: { initial: 6, max: 30 } } as const
-/** The bars span so many powers of ten. */
+/** The bars span this many powers of ten. */
 const decades = 6
 /** Beyond this depth the formula's terms are too small for floating point. The risk only falls from there. */
 const maxDepth = 500
@@ -39,7 +39,7 @@ export function riskText({ attackerPercent }: RiskSettings, depth: number): stri
   return `${depth > maxDepth && risk < 1 ? 'under ' : ''}${Number((100 * risk).toPrecision(3))}%`
 }
 
-/** The way from the pool to the final depth, with the risk at each step. */
+/** The risk at each depth, from the mempool to the final depth. */
 export function riskLadder(settings: RiskSettings, reached: number): Html {
   const depths = Array.from({ length: settings.finalDepth + 1 }, (_, depth) => depth)
   const rows = depths.concat(reached > settings.finalDepth ? reached : []).map((depth) => {

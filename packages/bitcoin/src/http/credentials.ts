@@ -3,12 +3,12 @@ import { createHash, randomBytes, timingSafeEqual } from 'node:crypto'
 /** The name that clients of Bitcoin Core use with the password of a cookie file. */
 const cookieUser = '__cookie__'
 
-/** Who may call the JSON-RPC methods: whoever knows the password, as in Bitcoin Core. */
+/** The user name and password for JSON-RPC, checked as in Bitcoin Core. */
 export class Credentials {
   readonly user: string
   readonly password: string
 
-  /** Without a password one is drawn, as for a cookie file. */
+  /** The default password is random, as in a cookie file. */
   constructor(user = cookieUser, password = randomBytes(32).toString('hex')) {
     this.user = user
     this.password = password
@@ -19,7 +19,7 @@ export class Credentials {
     return `${this.user}:${this.password}`
   }
 
-  /** @param header what the request has as `Authorization` */
+  /** @param header the request's `Authorization` header */
   authorizes(header: string | undefined): boolean {
     const [scheme, encoded = ''] = (header ?? '').split(' ')
     if (scheme !== 'Basic') return false

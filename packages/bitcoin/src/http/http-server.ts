@@ -5,12 +5,12 @@ import type { AddressInfo } from 'node:net'
 /** Answers requests whose path begins with `prefix`. */
 export interface HttpRoute {
   readonly prefix: string
-  /** Left out: any. */
+  /** The HTTP method (default: any). */
   readonly method?: string
   handle(request: IncomingMessage, response: ServerResponse, url: URL): Promise<void>
 }
 
-/** A refusal with its status. Any other error of a route is answered with 400. */
+/** An error with an HTTP status. Any other error from a route gets status 400. */
 export class HttpError extends Error {
   override readonly name = 'HttpError'
   readonly status: number
@@ -22,17 +22,20 @@ export class HttpError extends Error {
 }
 
 const maxConnections = 1_024
-/** Some routes mine and pay without a password. A page from elsewhere must not make a browser call them. */
+/**
+ * Some routes mine and pay without a password, so pages from other origins must not be able to call
+ * them.
+ */
 const localOrigin = /^https?:\/\/(localhost|127\.0\.0\.1|\[::1\])(:\d+)?$/
 
-/** The port for HTTP, bound to this machine. The first route with the longest prefix answers. */
+/** The HTTP server, on 127.0.0.1. The first route with the longest matching prefix handles a request. */
 export class HttpServer {
   readonly #server: Server
   readonly #routes: readonly HttpRoute[]
 
   /**
-   * @param port 0 stands for a free one
-   * @throws the system's error if the port is taken
+   * @param port 0 picks a free port
+   * @throws the system's error if the port is in use
    */
   static async open(port: number, routes: readonly HttpRoute[]): Promise<HttpServer> {
     const server = new HttpServer(routes)
@@ -44,7 +47,7 @@ export class HttpServer {
   private constructor(routes: readonly HttpRoute[]) {
     this.#routes = [...routes].sort((one, other) => other.prefix.length - one.prefix.length)
     this.#server = createServer((request, response) => void this.#answer(request, response))
-    // A test may block this process for seconds. Its idle connections must not be closed under it then.
+    // A test may block this process for seconds, which must not close its idle connections.
     this.#server.keepAliveTimeout = 0
     this.#server.maxConnections = maxConnections
   }
@@ -73,7 +76,7 @@ export class HttpServer {
       if (route === undefined) sendText(response, 404, 'Not Found')
       else await route.handle(request, response, url)
     } catch (error) {
-      // Whoever left in the middle gets no answer.
+      // The client has disconnected, or the response has already begun.
       if (response.headersSent || response.destroyed) return void response.destroy()
       response.setHeader('Connection', 'close')
       sendText(
@@ -93,10 +96,10 @@ export function sendText(response: ServerResponse, status: number, text: string)
   response.end(text)
 }
 
-/** A block of 4,000,000 bytes in hexadecimal digits, and room around it. */
+/** A block of 4,000,000 bytes in hex digits, and room around it. */
 const maxBody = 9_000_000
 
-/** @throws HttpError if it is longer than any correct one */
+/** @throws HttpError if the body is longer than any valid request */
 export async function readBody(request: IncomingMessage): Promise<string> {
   const parts: Buffer[] = []
   let length = 0

@@ -12,12 +12,12 @@ import { RpcError } from '../rpc-error.ts'
 import type { Faucet } from '../wallet/faucet.ts'
 import { type HttpRoute, readBody, sendText } from './http-server.ts'
 
-/** @param word what the path has in place of `*` */
+/** @param word the path segment that matched `*` */
 type Answer = (url: URL, body: string, word: string) => unknown
 
 /**
- * The routes that npm's `regtest-client` asks for, which the tests of bitcoinjs-lib use. Answers are JSON.
- * A refusal is text: Bitcoin Core's reason and nothing else. The client's `key` is not checked.
+ * The routes of npm's `regtest-client`, which the tests of bitcoinjs-lib use. Responses are JSON, except
+ * that an error is Bitcoin Core's reject reason as plain text. The client's `key` is not checked.
  */
 export class RegtestClientRoute implements HttpRoute {
   readonly prefix = '/1/'
@@ -102,7 +102,7 @@ export class RegtestClientRoute implements HttpRoute {
   }
 }
 
-/** regtest-client asks by the script itself for what has no address. */
+/** regtest-client passes the script itself if it has no address. */
 function scriptNamed(text: string): Uint8Array {
   return text.length % 2 === 0 && /^[0-9a-f]+$/.test(text) ? fromHex(text) : scriptFrom(text)
 }

@@ -8,11 +8,11 @@ import { scriptView } from '../rpc/script-view.ts'
 import { bitBytes, countedBytes, int32Bytes, int64Bytes, listBytes } from '../wire-bytes.ts'
 import { HttpError, type HttpRoute } from './http-server.ts'
 
-/** What a path names, in the formats that it has. */
+/** A REST resource, in the formats that it supports. */
 interface Resource {
   readonly json: () => unknown
   readonly bytes?: Uint8Array
-  /** Where it differs from the digits of the bytes. */
+  /** Set if it differs from the hex encoding of `bytes`. */
   readonly hex?: string
 }
 
@@ -20,7 +20,7 @@ type Call = (method: string, parameters: readonly unknown[]) => Promise<unknown>
 
 const maxHeaders = 2_000
 const maxOutpoints = 15
-/** The height that stands for the pool. */
+/** The height that Bitcoin Core reports for mempool coins. */
 const mempoolHeight = 0x7fff_ffff
 
 /** Bitcoin Core's REST interface. It only reads, and asks for no password. */

@@ -5,16 +5,16 @@ import type { RegtestNode } from '../node/regtest-node.ts'
 import { isDust, sumOf, virtualSize } from '../policy/fees.ts'
 import type { Wallet } from '../wallet/wallet.ts'
 
-/** The payment cannot be taken back. */
+/** The payment cannot be double-spent. */
 export class NotReversible extends Error {
   override readonly name = 'NotReversible'
 }
 
 /**
- * Takes back a payment by spending its coins otherwise. While it waits for a block, it is replaced by one
- * that pays a higher fee. Once it is in a block, that block and all later ones are replaced.
+ * Reverses a payment by double-spending its inputs. In the mempool, it is replaced by a transaction with
+ * a higher fee (RBF). If it is confirmed, a reorg replaces its block and all later ones.
  * @param wallets one of them must have made the payment
- * @returns the name of the transaction that took its place
+ * @returns the txid of the conflicting transaction
  * @throws NotReversible
  */
 export function doubleSpend(node: RegtestNode, wallets: readonly Wallet[], id: string): string {
@@ -27,7 +27,7 @@ export function doubleSpend(node: RegtestNode, wallets: readonly Wallet[], id: s
   }
   const pooled = node.machine.pool.get(id)
   const ownFee = sumOf(spent) - sumOf(payment.outputs)
-  // A replacement pays for all that it pushes out of the pool, and for its own size.
+  // A replacement pays for everything that it evicts, and for its own size.
   const fee =
     2 * ownFee + feesOf(pooled ? descendantsOf(node.machine, pooled) : []) + virtualSize(payment)
   const { lockingScript: back } = spent[0] as TransactionOutput

@@ -4,8 +4,8 @@ import type { Faucet } from '../wallet/faucet.ts'
 import { inputOf } from '../wallet/funding.ts'
 
 /**
- * Ten transactions with such a script fill a block but for 100 units of weight: no other fits. With its one
- * input and its change each weighs 490 units more than four times the script.
+ * Ten transactions with a script of this size leave only 100 weight units of a block free, so no other
+ * fits. With one input and change, each weighs 490 units more than four times the script.
  */
 const scriptBytes = 99_775
 const maxBlocks = 100
@@ -15,8 +15,8 @@ const scriptStart = [0x6a, 0x4e]
 const dataStart = 6
 
 /**
- * Fills the next blocks with transactions of this fee rate, so that whoever pays less waits. It mines one
- * block before, for the coins that pay the fees.
+ * Fills the next blocks with transactions at this fee rate, so that cheaper ones stay in the mempool. It
+ * first mines one block to confirm the coins that pay the fees.
  * @param feeRate satoshis per 1,000 virtual bytes
  */
 export function fillBlocks(

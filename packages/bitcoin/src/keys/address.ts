@@ -15,12 +15,12 @@ type Variant = keyof typeof codecs
 /** The limit of BIP173. */
 const maxBech32Length = 90
 
-/** A text is no address of the network. The message says why, in one line. */
+/** The text is not a valid address for the network. The message says why. */
 export class AddressError extends Error {
   override readonly name = 'AddressError'
 }
 
-/** The address of a locking script; undefined if its form has none. */
+/** The address of a scriptPubKey; undefined if its form has none. */
 export function addressOf(scriptPubKey: Uint8Array, network: TestNetwork): string | undefined {
   const keyHash = publicKeyHashOf(scriptPubKey)
   if (keyHash !== undefined) return encodeBase58Check(Uint8Array.of(prefixes.keyHash, ...keyHash))
@@ -38,8 +38,8 @@ export function addressOf(scriptPubKey: Uint8Array, network: TestNetwork): strin
 }
 
 /**
- * The locking script of an address.
- * @throws AddressError if it is none of this network
+ * The scriptPubKey of an address.
+ * @throws AddressError if it is not a valid address for this network
  */
 export function scriptOfAddress(address: string, network: TestNetwork): Uint8Array {
   for (const variant of ['bech32', 'bech32m'] as const) {

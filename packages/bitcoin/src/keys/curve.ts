@@ -3,7 +3,7 @@ import type { SignatureCurve } from '@quorate/core/bitcoin-rules/script'
 
 const { Point } = secp256k1
 
-/** The curve secp256k1, as Script asks for it. */
+/** The secp256k1 operations that Script needs. */
 export const curve: SignatureCurve = {
   verifyEcdsa: (publicKey, digest, signature) =>
     answered(() =>
@@ -21,7 +21,7 @@ export const curve: SignatureCurve = {
     }),
 }
 
-/** The point of a key of 32 bytes: that with the even y. */
+/** The point for an x-only key: the one with even y. */
 function pointOf(publicKey: Uint8Array) {
   return Point.fromBytes(Uint8Array.of(2, ...publicKey))
 }
@@ -30,7 +30,7 @@ function scalarOf(bytes: Uint8Array): bigint {
   return BigInt(`0x${Buffer.from(bytes).toString('hex')}`)
 }
 
-/** The library throws where bytes are no point, no number of the curve or no signature. */
+/** Returns undefined where the library throws on a malformed point, scalar or signature. */
 function answered<Answer>(ask: () => Answer): Answer | undefined {
   try {
     return ask()

@@ -5,11 +5,11 @@ import { mainnetPrefixes, prefixes } from './test-network.ts'
 export interface KeyPair {
   /** 32 bytes. */
   readonly privateKey: Uint8Array
-  /** 33 bytes, or 65 if the key is an old one. */
+  /** 33 bytes, or 65 if uncompressed. */
   readonly publicKey: Uint8Array
 }
 
-/** A text is no private key of a test network. The message says why, and never repeats the text. */
+/** The text is not a private key of a test network. The message says why, and never includes the text. */
 export class PrivateKeyError extends Error {
   override readonly name = 'PrivateKeyError'
 }
@@ -22,7 +22,7 @@ export function keyPairOf(privateKey: Uint8Array, compressed = true): KeyPair {
   return { privateKey, publicKey: secp256k1.getPublicKey(privateKey, compressed) }
 }
 
-/** The text by which wallets exchange a private key (WIF). */
+/** Encodes a private key in Wallet Import Format (WIF). */
 export function encodePrivateKey({ privateKey, publicKey }: KeyPair): string {
   const compressed = publicKey.length === 33 ? [1] : []
   return encodeBase58Check(Uint8Array.of(prefixes.privateKey, ...privateKey, ...compressed))

@@ -7,7 +7,7 @@ import {
   witnessProgramOf,
 } from '@quorate/core/bitcoin-rules/script'
 
-/** The form of a locking script, by Bitcoin Core's names. */
+/** The form of a scriptPubKey, by Bitcoin Core's names. */
 export type ScriptKind =
   | 'nonstandard'
   | 'anchor'

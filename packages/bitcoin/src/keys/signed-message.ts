@@ -5,7 +5,10 @@ import { doubleSha256 } from '@quorate/core/model'
 import { countedBytes } from '../wire-bytes.ts'
 import type { KeyPair } from './private-key.ts'
 
-/** A signature's first byte: this base, the recovery number from 0 to 3, and a flag for a short key. */
+/**
+ * A signature's first byte: this base, plus the recovery id from 0 to 3, plus a flag for a compressed
+ * key.
+ */
 const firstByte = { base: 27, recovery: 3, compressed: 4 } as const
 
 /** @returns the signature in Base64 */
@@ -18,7 +21,7 @@ export function signMessage(message: string, { privateKey, publicKey }: KeyPair)
   return signature.toString('base64')
 }
 
-/** The public key that has signed; undefined if this is no signature. */
+/** Recovers the signer's public key; undefined if the signature is malformed. */
 export function signerOf(message: string, signature: string): Uint8Array | undefined {
   const bytes = Buffer.from(signature, 'base64')
   try {

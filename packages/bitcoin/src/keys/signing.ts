@@ -135,7 +135,7 @@ export class Signer {
 export function taprootPrivateKey(privateKey: Uint8Array, root?: Uint8Array): Uint8Array {
   const [parity, ...internalKey] = secp256k1.getPublicKey(privateKey)
   const scalar = scalars.fromBytes(privateKey)
-  // A key of 32 bytes stands for the point with the even y, so where y is odd the other one signs.
+  // An x-only key means the point with even y, so negate the private key if y is odd.
   const even = parity === 2 ? scalar : scalars.neg(scalar)
   const tweak = taprootTweak(Uint8Array.from(internalKey), root)
   return scalars.toBytes(scalars.add(even, scalars.fromBytes(tweak)))

@@ -4,7 +4,7 @@ import { toHex } from '@quorate/core/model'
 import { inScriptHash, inWitnessScriptHash, outputScript } from './output-scripts.ts'
 import { scriptKind } from './script-kind.ts'
 
-/** What somebody knows of a locking script: keys, and the scripts behind its hashes. */
+/** The keys and inner scripts that a signer knows for a scriptPubKey. */
 export interface SigningData {
   readonly keys: readonly {
     readonly publicKey: Uint8Array
@@ -14,30 +14,31 @@ export interface SigningData {
   readonly witnessScript?: Uint8Array | undefined
 }
 
-/** Who must sign for a coin, and how. */
+/** Which keys must sign to spend a coin, and how. */
 export interface SpendingConditions {
   readonly version: 'legacy' | 'witness' | 'taproot'
   readonly form: 'pubkey' | 'pubkeyhash' | 'multisig'
-  /** The script that the signatures cover. */
+  /** The scriptCode that the signatures cover. */
   readonly code: Uint8Array
-  /** In taproot the output's key. */
+  /** For taproot, the output key. */
   readonly publicKeys: readonly Uint8Array[]
   readonly needed: number
   readonly redeemScript?: Uint8Array
   readonly witnessScript?: Uint8Array
 }
 
-/** By their public keys in hexadecimal digits. */
+/** Signatures by hex-encoded public key. */
 export type Signatures = ReadonlyMap<string, Uint8Array>
 
-/** What an input says to spend its coin. */
+/** The scriptSig and witness that spend a coin. */
 export type Satisfaction = Pick<TransactionInput, 'unlockingScript' | 'witness'>
 
 export const emptySatisfaction: Satisfaction = { unlockingScript: new Uint8Array(0), witness: [] }
 
 /**
- * The terms of one key or of a multisig: bare, within P2SH, P2WSH or both. Of taproot, the key path.
- * @returns undefined for any other script, and where too little is known
+ * The spending conditions of a single key or a multisig (bare, P2SH, P2WSH or nested), or of a taproot
+ * key path.
+ * @returns undefined for any other script, or if too little is known
  */
 export function conditionsOf(
   scriptPubKey: Uint8Array,
@@ -98,7 +99,7 @@ export function usedSignatures(
   return publicKeys.flatMap((key) => signatures.get(toHex(key)) ?? []).slice(0, needed)
 }
 
-/** Signatures that are missing leave empty places, for the next signer. */
+/** Builds the scriptSig and witness. Missing signatures leave empty items for the next signer. */
 export function satisfactionOf(
   conditions: SpendingConditions,
   used: readonly Uint8Array[],
@@ -119,7 +120,7 @@ export function satisfactionOf(
   }
 }
 
-/** As long as the real one can be: what a fee is counted by. */
+/** A placeholder of the maximum size, for estimating fees. */
 export function maxSatisfaction(conditions: SpendingConditions): Satisfaction {
   const signature = new Uint8Array(conditions.version === 'taproot' ? 64 : 72)
   return satisfactionOf(

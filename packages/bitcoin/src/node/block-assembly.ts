@@ -3,12 +3,12 @@ import { mempoolScriptFlags, signatureCostOf } from '@quorate/core/bitcoin-rules
 import { type MempoolEntry, type Nakamoto, spendable } from '@quorate/core/protocols/nakamoto'
 import { ancestorsOf, feesOf, parentsFirst } from './mempool-graph.ts'
 
-/** What a block has left beside its header and its coinbase. */
+/** A block's capacity after its header and coinbase. */
 const blockLimits = { weight: maxBlockWeight - 4_000, signatureCost: 80_000 - 400 } as const
 
 /**
- * The transactions for the next block, by fee rate. Each is rated together with its ancestors, so a child
- * can pay for its parent. A parent does not pay for its child.
+ * Selects the next block's transactions by ancestor fee rate, so that a child can pay for its parent
+ * (CPFP). A parent does not pay for its child.
  */
 export function selectByFeeRate(node: Nakamoto): MempoolEntry[] {
   const packages = Array.from(node.pool.values(), (pooled) => {

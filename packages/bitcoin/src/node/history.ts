@@ -2,19 +2,19 @@ import type { Block, Coin, Identifier, Outpoint, Transaction } from '@quorate/co
 import type { BlockEntry } from '@quorate/core/protocols/nakamoto'
 import { scriptHashOf } from './script-hash.ts'
 
-/** A transaction of the active chain, and where it is. */
+/** A transaction in the active chain, and its position. */
 export interface ConfirmedTransaction {
   readonly transaction: Transaction
   readonly block: BlockEntry
-  /** Its place in the block; the coinbase has 0. */
+  /** Its index in the block; the coinbase is 0. */
   readonly position: number
   /** The coins that it spends, in the order of its inputs; none for a coinbase. */
   readonly spent: readonly Coin[]
 }
 
 /**
- * Finds the transactions of the active chain by their names, by the scripts that they touch and by the
- * coins that they spend. It follows the chain through reorganisations.
+ * The transaction index: finds transactions of the active chain by txid, by script hash and by spent
+ * outpoint. It follows reorgs.
  */
 export class History {
   /** The blocks that it knows, the last one at the end. */

@@ -2,8 +2,8 @@ import type { NakamotoMessage } from '@quorate/core/protocols/nakamoto'
 import type { ConnectedPeer, RegtestNode } from './regtest-node.ts'
 
 /**
- * Connects two nodes of this process. What one says the other has heard before the call ends that made it
- * speak: so after a block, or after the connection, both have the same chain, without any waiting.
+ * Connects two nodes in one process. Messages are delivered before the call that caused them returns, so
+ * both nodes have the same chain as soon as a block is mined or the link is made.
  */
 export class InProcessLink {
   readonly #ends: ConnectedPeer[] = []
@@ -32,7 +32,7 @@ export class InProcessLink {
 
   #send(to: 0 | 1, message: NakamotoMessage): void {
     this.#underway.push({ to, message })
-    // The first node speaks before the other has joined.
+    // The first node sends before the second has joined.
     if (this.#ends.length === 2) this.#deliver()
   }
 

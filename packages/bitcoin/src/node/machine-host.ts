@@ -19,17 +19,17 @@ import type { SeededRandom } from './seeded-random.ts'
 
 type TimerName = 'request' | 'resync' | 'refresh'
 
-/** Node numbers are places for peers. The node itself has number 0. */
+/** Node ids are peer slots. The node itself is 0. */
 const peerSlots = 125
 
-/** Where the records of a node go. Without one, they count as durable at once. */
+/** The log for a node's records. Without one, records count as durable immediately. */
 export interface RecordLog {
   readonly appended: LogPosition
   readonly durable: LogPosition
   append(record: NakamotoRecord): LogPosition
 }
 
-/** What the host calls; the class `Nakamoto` has all of it. */
+/** The methods that the host calls on `Nakamoto`. */
 export interface HostedNode {
   receive(from: NodeId, message: NakamotoMessage): void
   timeout(timer: TimerName): void
@@ -44,17 +44,17 @@ interface DeferredAction {
 export interface MachineHostOptions {
   readonly clock: NodeClock
   readonly random: SeededRandom
-  /** Called between steps with what the node has concluded. */
+  /** Called between steps with each output of the node. */
   output(event: Output): void
-  /** Called between steps with a transaction that entered the pool. */
+  /** Called between steps with a transaction that entered the mempool. */
   pooled(transaction: Transaction): void
 }
 
 /**
- * Runs one node of Nakamoto consensus in this process. It is the edge between the deterministic machine
- * and the world: time, luck, disk and peers come from here.
+ * The host of one Nakamoto node in this process. It connects the deterministic state machine to time,
+ * randomness, disk and peers.
  *
- * Mining is not a race here: a block is found when somebody asks for it. So `mine` does nothing.
+ * Blocks are mined on demand, so `mine` does nothing.
  */
 export class MachineHost implements Host<NakamotoMessage, NakamotoRecord, TimerName> {
   readonly self = 0
@@ -64,7 +64,7 @@ export class MachineHost implements Host<NakamotoMessage, NakamotoRecord, TimerN
   readonly #options: MachineHostOptions
   readonly #links = new Map<NodeId, (message: NakamotoMessage) => void>()
   readonly #timers = new Map<TimerName, NodeJS.Timeout>()
-  /** What happens once the present step is over, and the records ahead of it are durable. */
+  /** Actions that run once the current step has ended and the records before them are durable. */
   readonly #deferred: DeferredAction[] = []
   #node: HostedNode | undefined
   #log: RecordLog | undefined
@@ -76,22 +76,22 @@ export class MachineHost implements Host<NakamotoMessage, NakamotoRecord, TimerN
     this.#options = options
   }
 
-  // What the edge calls.
+  // Called by `RegtestNode`.
 
   /** The node that the host calls from now on. */
   adopt(node: HostedNode): void {
     this.#node = node
   }
 
-  /** From now on records go to this log, and what waits for them waits for the disk. */
+  /** Sends records to this log from now on, so that deferred actions wait for the disk. */
   keepRecords(log: RecordLog): void {
     this.#log = log
     this.#recorded = log.appended
   }
 
   /**
-   * Lets the node take one step. What it sends and says leaves once the step is over.
-   * @returns what `act` returns
+   * Runs one step of the node. Its messages and outputs are released when the step ends.
+   * @returns the result of `act`
    */
   step<T>(act: () => T): T {
     if (this.#insideStep) throw new Error('a node must not be entered twice at once')
@@ -108,9 +108,9 @@ export class MachineHost implements Host<NakamotoMessage, NakamotoRecord, TimerN
   }
 
   /**
-   * A peer takes a place.
-   * @param deliver takes the node's messages to it
-   * @returns its number; undefined if all places are taken
+   * Assigns a slot to a new peer.
+   * @param deliver sends the node's messages to the peer
+   * @returns its id; undefined if no slot is free
    */
   join(deliver: (message: NakamotoMessage) => void): NodeId | undefined {
     const free = this.peers.find((id) => !this.#links.has(id))
@@ -118,7 +118,7 @@ export class MachineHost implements Host<NakamotoMessage, NakamotoRecord, TimerN
     return free
   }
 
-  /** @returns false if nobody was there, or the node has stopped */
+  /** @returns false if the slot was free, or the node has stopped */
   leave(peer: NodeId): boolean {
     return this.#links.delete(peer)
   }
@@ -146,9 +146,9 @@ export class MachineHost implements Host<NakamotoMessage, NakamotoRecord, TimerN
     this.#links.clear()
   }
 
-  // What the node calls.
+  // Called by the node.
 
-  /** What blocks are dated by. Deadlines go by `now`, since a clock that stands still has none. */
+  /** The clock for block timestamps. Deadlines use `now`, because this clock can be stopped. */
   get clock(): NodeClock {
     return this.#options.clock
   }
@@ -179,7 +179,7 @@ export class MachineHost implements Host<NakamotoMessage, NakamotoRecord, TimerN
 
   setTimer(timer: TimerName, delay: Micros): void {
     this.cancelTimer(timer)
-    // Nothing is asked of anybody, and nobody is told anything, while there are no peers.
+    // Timers only drive requests and announcements, which need peers.
     if (this.#links.size === 0) return
     const expired = () => {
       this.#timers.delete(timer)
@@ -226,7 +226,7 @@ export class MachineHost implements Host<NakamotoMessage, NakamotoRecord, TimerN
 
   replyEagerly(_request: RequestId, _outcome: Outcome): void {}
 
-  // Inside.
+  // Internals.
 
   #sendAfter(position: LogPosition, to: NodeId, message: NakamotoMessage): void {
     if (this.#links.has(to))
@@ -249,7 +249,7 @@ export class MachineHost implements Host<NakamotoMessage, NakamotoRecord, TimerN
       else {
         this.#deferred.splice(i, 1)
         action()
-        // It may have led to further steps.
+        // The action may have run further steps.
         i = 0
       }
     }

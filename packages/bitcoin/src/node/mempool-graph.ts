@@ -1,4 +1,4 @@
-/** Which waiting transactions build on which. */
+/** Ancestors and descendants in the mempool. */
 
 import type { MempoolEntry, Nakamoto } from '@quorate/core/protocols/nakamoto'
 

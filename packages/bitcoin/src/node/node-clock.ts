@@ -1,11 +1,11 @@
 /**
- * The clock that a node's blocks are dated by, in whole seconds since 1970. It follows the machine's
- * clock until it is set. Then it stands still, until it is set again.
+ * The clock for block timestamps, in seconds since 1970. It follows the system clock until it is set to
+ * a mock time, and then stays there.
  */
 export class NodeClock {
   #fixed: number | undefined
 
-  /** @param fixed where it stands; undefined: it follows the machine's clock */
+  /** @param fixed the mock time; undefined follows the system clock */
   constructor(fixed?: number) {
     this.set(fixed)
   }
@@ -18,7 +18,7 @@ export class NodeClock {
     return this.#fixed
   }
 
-  /** @param seconds undefined: the machine's clock counts again */
+  /** @param seconds the mock time; undefined returns to the system clock */
   set(seconds: number | undefined): void {
     if (
       seconds !== undefined &&

@@ -36,19 +36,22 @@ import { parentsFirst } from './mempool-graph.ts'
 import { systemSeconds } from './node-clock.ts'
 import { isSegwitActive, versionAfter } from './segwit-activation.ts'
 
-/** Bitcoin's chain for tests, with Script. The host judges work, as it does for every node. */
+/** Regtest, with Script. The host verifies proof of work, as it does for every node. */
 const chain: ChainParameters = { ...withoutHashing(regtest), verifyScripts: scriptVerifier(curve) }
 
 /**
- * Nakamoto consensus as a test network needs it: blocks are dated by a clock that can be set, and come when
- * somebody asks for them.
+ * Nakamoto consensus for regtest: blocks are mined on demand, and their timestamps come from a settable
+ * clock.
  */
 export class RegtestMachine extends Nakamoto {
   override get chosenChain(): ChainParameters {
     return chain
   }
 
-  /** What the dates of blocks are judged by. A clock that stands in the past must not shut out peers. */
+  /**
+   * The time against which timestamps are checked. A mock time in the past must not reject peers'
+   * blocks.
+   */
   override nowSeconds(): number {
     return Math.max((this.host as MachineHost).clock.seconds, systemSeconds())
   }
@@ -57,7 +60,7 @@ export class RegtestMachine extends Nakamoto {
     return Math.max(this.earliestTime(tip), (this.host as MachineHost).clock.seconds)
   }
 
-  /** Every new tip is news, however old its date is. */
+  /** Announces every new tip, however old its timestamp is. */
   override announce(tip: BlockEntry): void {
     for (const peer of this.host.peers) this.host.sendEagerly(peer, tip.announcement)
   }
@@ -85,20 +88,20 @@ export class RegtestMachine extends Nakamoto {
     return selectByFeeRate(this)
   }
 
-  /** Tells the peers of all transactions that wait. */
+  /** Announces the whole mempool to the peers. */
   offerPool(): void {
     const ids = parentsFirst(this, this.pool.values()).map(({ transaction }) => transaction.id)
     offer(this, ids, undefined)
   }
 
-  /** Takes a transaction from a client, and tells the peers of it. */
+  /** Accepts a transaction from a client and announces it. */
   submitTransaction(transaction: Transaction): MempoolRejection | undefined {
     const refused = this.acceptTransaction(transaction)
     if (refused === undefined) offer(this, [transaction.id], undefined)
     return refused
   }
 
-  /** Whether the pool would take these transactions: the fee of each, or why not. It stays as it is. */
+  /** Tests mempool acceptance without changing the mempool. Returns each transaction's fee or rejection. */
   tryOut(transactions: readonly Transaction[]): (MempoolRejection | number)[] {
     const { pool, spenders, poolBytes } = this
     this.pool = new Map(pool)
@@ -117,7 +120,7 @@ export class RegtestMachine extends Nakamoto {
     }
   }
 
-  /** A block made to order, with the work for it. Nobody has it yet, this node neither. */
+  /** Builds and mines a block, without submitting it to any node. */
   makeBlock(order: BlockOrder): Block {
     const { parent = this.tip } = order
     this.template(order)
@@ -134,8 +137,8 @@ export class RegtestMachine extends Nakamoto {
   }
 
   /**
-   * Takes a block from a client or from this node's own miner.
-   * @returns which rule it breaks, if any
+   * Accepts a block from a client or from this node's miner.
+   * @returns the violated rule, if any
    */
   submitBlock(block: Block): RuleViolation | undefined {
     const { end, broken } = this.acceptHeaders([block.header])
@@ -164,8 +167,8 @@ export class RegtestMachine extends Nakamoto {
 }
 
 /**
- * A block whose payments have no witness need not commit to any (BIP141). Without the commitment its
- * coinbase has no witness either, so nodes that wait for the vote on segwit can pass the block on.
+ * A block without witness transactions needs no witness commitment (BIP141). Its coinbase then has no
+ * witness either, so nodes that are still waiting for segwit to activate can relay it.
  */
 function forOlderNodes({ transactions }: Block): readonly Transaction[] {
   if (transactions.slice(1).some(({ hasWitness }) => hasWitness)) return transactions
@@ -177,7 +180,7 @@ function forOlderNodes({ transactions }: Block): readonly Transaction[] {
   )
 }
 
-/** Sets the first nonce that proves the work for these 80 bytes: on a test network it takes about two hashes. */
+/** Sets the first nonce that meets the header's target. On regtest this takes about two hashes. */
 export function findNonce(header: Uint8Array): void {
   const view = new DataView(header.buffer, header.byteOffset)
   const bits = view.getUint32(headerOffset.bits, true)

@@ -26,7 +26,7 @@ import { scriptHashOf } from './script-hash.ts'
 import { SeededRandom } from './seeded-random.ts'
 import { type Sighting, Sightings } from './sightings.ts'
 
-/** What has changed: the chain ends in another block, a transaction waits for one, or a snapshot is back. */
+/** A change in the node: a new tip, a new mempool transaction, or a restored snapshot. */
 export type NodeEvent =
   | {
       readonly kind: 'tip'
@@ -39,9 +39,9 @@ export type NodeEvent =
   | { readonly kind: 'reverted' }
 
 export interface RegtestNodeOptions {
-  /** The same seed gives the same blocks, as long as the same is asked of the node at the same times. */
+  /** The same seed gives the same blocks, given the same calls at the same times. */
   readonly seed: string
-  /** Where the clock stands, in seconds since 1970; undefined: it follows the machine's clock. */
+  /** The mock time, in seconds since 1970; undefined follows the system clock. */
   readonly time?: number | undefined
 }
 
@@ -53,19 +53,19 @@ export interface ConnectedPeer {
   leave(): void
 }
 
-/** A coin that can be spent now, or once the transaction that creates it is in a block. */
+/** An unspent output, confirmed or in the mempool. */
 export interface UnspentOutput {
   readonly id: Identifier
   readonly index: number
   readonly outpoint: Outpoint
   readonly coin: Coin
-  /** Of the block that has it; 0 while it waits for one. */
+  /** The height of its block; 0 in the mempool. */
   readonly height: number
 }
 
 /**
- * A node of Bitcoin's test network in this process. It answers at once: nothing here waits for a clock, a
- * miner or another process.
+ * An in-process regtest node. Its methods return immediately: nothing waits for a clock, a miner or
+ * another process.
  */
 export class RegtestNode {
   readonly seed: string
@@ -73,10 +73,10 @@ export class RegtestNode {
   readonly history = new History()
   sightings = new Sightings()
   readonly random: SeededRandom
-  /** What `estimatesmartfee` says and the wallets pay, in satoshis per 1,000 virtual bytes. */
+  /** The fee rate that `estimatesmartfee` returns and wallets pay, in satoshis per 1,000 virtual bytes. */
   feeRate = 1_000
   readonly host: MachineHost
-  /** The consensus itself. Others read its state, and change it only through this class. */
+  /** The consensus state machine. Others may read its state, but change it only through this class. */
   readonly machine: RegtestMachine
   /** The active chain as `history` has it, by height. */
   readonly #active: BlockEntry[]
@@ -100,13 +100,13 @@ export class RegtestNode {
     this.#active = [this.machine.index.genesis]
   }
 
-  /** Begins: after the records of an earlier run were applied, if there was one. */
+  /** Starts the node. Any records of an earlier run must have been applied first. */
   start(): void {
     this.host.step(() => this.machine.start())
     this.#catchUp()
   }
 
-  /** Resolves once all that the node did so far would survive `kill -9`: at once without a disk. */
+  /** Resolves once everything so far would survive `kill -9`, or immediately if there is no disk. */
   async settled(): Promise<void> {
     await new Promise<void>((resolve) => this.host.afterRecords(resolve))
   }
@@ -116,7 +116,7 @@ export class RegtestNode {
     this.#watchers.clear()
   }
 
-  // What there is.
+  // Queries.
 
   get chain(): ChainParameters {
     return this.machine.chain
@@ -131,12 +131,12 @@ export class RegtestNode {
     return this.#active[height]
   }
 
-  /** The unspent output of this name, on the chain or in the pool. */
+  /** The unspent output at this outpoint, in the chain or the mempool. */
   coin(outpoint: Outpoint): Coin | undefined {
     return spendable(this.machine, outpoint)
   }
 
-  /** The unspent outputs with this script, on the chain and in the pool, the oldest first. */
+  /** The unspent outputs with this script, on the chain and in the mempool, the oldest first. */
   unspent(scriptHash: string): UnspentOutput[] {
     const { machine, history } = this
     const confirmed = history.ofScript(scriptHash).map(({ transaction }) => transaction)
@@ -146,7 +146,7 @@ export class RegtestNode {
       .filter(({ coin }) => scriptHashOf(coin.lockingScript) === scriptHash)
   }
 
-  /** The outputs of a transaction that neither the chain nor the pool spends. */
+  /** The outputs of a transaction that neither the chain nor the mempool spends. */
   unspentOf({ id, creates }: Transaction): UnspentOutput[] {
     const height = this.history.get(id)?.block.height ?? 0
     return creates.flatMap((outpoint, index) => {
@@ -155,7 +155,7 @@ export class RegtestNode {
     })
   }
 
-  /** The output of this name, spent or not. */
+  /** The output at this outpoint, spent or not. */
   output(outpoint: Outpoint): TransactionOutput | undefined {
     const [id = '', index] = outpoint.split(':')
     return this.everSeen(id)?.outputs[Number(index)]
@@ -166,12 +166,12 @@ export class RegtestNode {
     return spends.flatMap((outpoint) => this.output(outpoint) ?? [])
   }
 
-  /** The transaction of the chain or the pool that spends an output. */
+  /** The transaction of the chain or the mempool that spends an output. */
   spenderOf(outpoint: Outpoint): Identifier | undefined {
     return this.history.spenderOf(outpoint) ?? this.machine.spenders.get(outpoint)
   }
 
-  /** The other transactions of the chain or the pool that spend the same coins. */
+  /** The other transactions of the chain or the mempool that spend the same coins. */
   conflictsOf({ id, spends }: Transaction): Identifier[] {
     const spenders = new Set(spends.flatMap((outpoint) => this.spenderOf(outpoint) ?? []))
     return [...spenders].filter((spender) => spender !== id)
@@ -182,39 +182,42 @@ export class RegtestNode {
     return this.conflictsOf(transaction)
   }
 
-  /** A transaction of the active chain or of the pool, or one that was there. */
+  /** A transaction of the active chain or of the mempool, or one that was there. */
   everSeen(id: Identifier): Transaction | undefined {
     return this.transaction(id) ?? this.sightings.get(id)?.transaction
   }
 
-  /** A transaction of the active chain or of the pool. */
+  /** A transaction of the active chain or of the mempool. */
   transaction(id: Identifier): Transaction | undefined {
     return this.machine.pool.get(id)?.transaction ?? this.history.get(id)?.transaction
   }
 
-  /** 0 for a transaction of the pool, undefined for one that is not in the active chain either. */
+  /** 0 for a transaction of the mempool, undefined for one that is not in the active chain either. */
   confirmations(id: Identifier): number | undefined {
     const block = this.history.get(id)?.block
     if (block !== undefined) return this.tip.height - block.height + 1
     return this.machine.pool.has(id) ? 0 : undefined
   }
 
-  // What can be asked of it.
+  // Commands.
 
-  /** @returns why it was refused, if it was */
+  /**
+   * Submits a transaction to the mempool.
+   * @returns why it was rejected, if it was
+   */
   submit(transaction: Transaction): MempoolRejection | undefined {
     return this.host.step(() => this.machine.submitTransaction(transaction))
   }
 
   /**
-   * Whether the pool would take these transactions, one after the other. It stays as it is.
-   * @returns for each its fee in satoshis, or why it would be refused
+   * Tests mempool acceptance of these transactions in order, without changing the mempool.
+   * @returns each one's fee in satoshis, or its rejection
    */
   tryOut(transactions: readonly Transaction[]): (MempoolRejection | number)[] {
     return this.host.step(() => this.machine.tryOut(transactions))
   }
 
-  /** Holds a block and all that is built on it invalid, or takes that back. */
+  /** Invalidates or reconsiders a block and its descendants. */
   judge(kind: 'invalidate' | 'reconsider', id: Identifier): void {
     this.host.step(() => this.machine.propose({ kind, block: id }, { client: 0, sequence: 0 }))
   }
@@ -223,9 +226,9 @@ export class RegtestNode {
     return this.host.step(() => this.machine.submitBlock(block))
   }
 
-  /** Makes a block and does the work for it. Nobody has it yet, this node neither. */
+  /** Builds and mines a block, without submitting it to any node. */
   makeBlock({ payTo, parent, transactions }: BlockOrder): Block {
-    // What waits in the pool may build on blocks that another branch lacks.
+    // Mempool transactions may depend on blocks that another branch lacks.
     const chosen = transactions ?? (parent === undefined || parent === this.tip ? undefined : [])
     const order = {
       ...(payTo && { payTo }),
@@ -236,8 +239,8 @@ export class RegtestNode {
   }
 
   /**
-   * Makes a block, and takes it.
-   * @throws BlockRefused if the transactions that were asked for break a rule
+   * Mines a block and submits it.
+   * @throws BlockRefused if the requested transactions are invalid
    */
   mine(order: BlockOrder): BlockEntry {
     const block = this.makeBlock(order)
@@ -247,10 +250,10 @@ export class RegtestNode {
   }
 
   /**
-   * Replaces the last blocks by a branch with one block more, so that the node reorganises. Their payments
-   * wait for a block again, but for those that the new branch makes impossible.
-   * @param transactions of the new branch's first block: a double spend, for example
-   * @throws BlockRefused if these break a rule
+   * Forces a reorg: replaces the last `depth` blocks with a branch that is one block longer. Their
+   * transactions return to the mempool, unless they conflict with the new branch.
+   * @param transactions for the first block of the new branch, such as a double spend
+   * @throws BlockRefused if they are invalid
    */
   reorganise(depth: number, payTo: Uint8Array, transactions: readonly Transaction[] = []): void {
     const { tip } = this
@@ -263,7 +266,7 @@ export class RegtestNode {
     }
   }
 
-  /** What the node is now, to come back to. It shares the blocks, so it takes little memory. */
+  /** Captures the node's state. Blocks are shared, so a snapshot takes little memory. */
   snapshot(): NodeSnapshot {
     return {
       state: copyOfState(this.machine),
@@ -274,7 +277,7 @@ export class RegtestNode {
     }
   }
 
-  /** All is as it was at the snapshot: blocks, pool, clock, and luck. It can be gone back to again. */
+  /** Restores the blocks, mempool, clock and random state of a snapshot, which stays usable. */
   revert({ state, drawn, time, feeRate, sightings }: NodeSnapshot): void {
     this.host.step(() => {
       const { state: fields } = RegtestMachine
@@ -286,11 +289,14 @@ export class RegtestNode {
     this.#catchUp()
     this.sightings = new Sightings(sightings)
     this.#emit({ kind: 'reverted' })
-    // The snapshot also has what the peers of that time were asked for: all begin anew.
+    // The snapshot includes requests to the peers of that time, so reset every peer.
     for (const peer of this.host.peers) this.host.step(() => this.machine.peerJoined(peer))
   }
 
-  /** Calls `watcher` with all that changes from now on. @returns what ends that */
+  /**
+   * Calls `watcher` on every change.
+   * @returns a function that unsubscribes
+   */
   watch(watcher: (event: NodeEvent) => void): () => void {
     this.#watchers.add(watcher)
     return () => this.#watchers.delete(watcher)
@@ -299,9 +305,9 @@ export class RegtestNode {
   // Peers.
 
   /**
-   * Connects a peer. Both say hello at once.
-   * @param deliver takes the node's messages to it
-   * @returns undefined if there is no place for it
+   * Connects a peer. Both sides send `hello` immediately.
+   * @param deliver sends the node's messages to the peer
+   * @returns undefined if no slot is free
    */
   join(deliver: (message: NakamotoMessage) => void): ConnectedPeer | undefined {
     const id = this.host.join(deliver)
@@ -322,7 +328,7 @@ export class RegtestNode {
     if (event.kind === 'adopted') this.#catchUp()
   }
 
-  /** Brings `history` in line with the active chain, and tells of it. */
+  /** Updates `history` to match the active chain, and notifies the watchers. */
   #catchUp(): void {
     const { machine } = this
     const { tip } = machine
@@ -370,7 +376,7 @@ function copyOfState(machine: RegtestMachine): FieldObject {
   return copy
 }
 
-/** A block that was made to order breaks a rule. */
+/** A requested block violates a consensus rule. */
 export class BlockRefused extends Error {
   override readonly name = 'BlockRefused'
   readonly broken: RuleViolation
@@ -381,7 +387,7 @@ export class BlockRefused extends Error {
   }
 }
 
-/** Bitcoin's own sizes, on the chain for tests. */
+/** Bitcoin's own parameters, on regtest. */
 const regtestValues = {
   chain: 1,
   targetSpacingSeconds: 600,

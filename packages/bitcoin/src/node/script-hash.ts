@@ -1,9 +1,9 @@
 import { hash } from 'node:crypto'
 
-/** Wallets look at the same outputs again and again. */
+/** Cached, because wallets query the same outputs repeatedly. */
 const known = new WeakMap<Uint8Array, string>()
 
-/** The name of a locking script in the Electrum protocol: its SHA-256, bytes reversed, as 64 digits. */
+/** The Electrum script hash of a scriptPubKey: its SHA-256, byte-reversed, in hex. */
 export function scriptHashOf(scriptPubKey: Uint8Array): string {
   let scriptHash = known.get(scriptPubKey)
   if (scriptHash === undefined) {

@@ -2,7 +2,7 @@ import { createHash } from 'node:crypto'
 
 const twoTo48 = 2 ** 48
 
-/** Numbers and bytes that follow from a seed: the same seed gives the same ones, in the same order. */
+/** Deterministic random numbers and bytes, derived from a seed. */
 export class SeededRandom {
   readonly #seed: string
   #drawn = 0
@@ -26,7 +26,7 @@ export class SeededRandom {
     return this.bytes(`number ${this.#drawn}`).readUIntBE(0, 6) / twoTo48
   }
 
-  /** The 32 bytes of this name: always the same, however much was drawn. */
+  /** 32 bytes derived from the seed and this name, independent of earlier draws. */
   bytes(name: string): Buffer {
     return createHash('sha256').update(`${this.#seed}\n${name}`).digest()
   }

@@ -4,15 +4,15 @@ import { type Identifier, type Transaction, transactionSize } from '@quorate/cor
 export interface Sighting {
   readonly transaction: Transaction
   readonly timeSeconds: number
-  /** Of the tip at that time. */
+  /** The height of the tip at that time. */
   readonly height: number
 }
 
 const maxBytes = 50_000_000
 
 /**
- * The transactions that were in the pool or in a block that was replaced. So the node can say what became
- * of a payment that is gone. The oldest are forgotten first.
+ * Transactions that were once in the mempool or in a disconnected block, so that the node can report
+ * what happened to them. The oldest are evicted first.
  */
 export class Sightings {
   readonly #byId = new Map<Identifier, Sighting>()

@@ -4,17 +4,19 @@ import type { RegtestNode } from '../node/regtest-node.ts'
 import { blockInventory } from './chain-server.ts'
 import { itemType, maxItems, nonceBytes, type WireMessage } from './wire-message.ts'
 
-/** A peer that answers no ping hears of transactions after this time. */
+/** Transactions are announced after this time even if the peer does not answer the ping. */
 const pongTimeoutMs = 10_000
 
 /**
- * Tells one peer of new blocks and transactions. All blocks of one turn are one announcement.
+ * Announces new blocks and transactions to one peer. The blocks of one event loop turn share an
+ * announcement.
  *
- * A test mines 101 blocks and spends a coin in the same moment. A peer that still lacks the blocks would
- * drop that payment. So transactions wait until the peer has answered a ping without asking for blocks.
+ * A test may mine 101 blocks and spend a coin immediately, and a peer that still lacks the blocks would
+ * drop that transaction. Transactions therefore wait until the peer answers a ping without requesting
+ * blocks.
  */
 export class Announcer {
-  /** The peer wants a new block told by its header, not by its name (BIP130). */
+  /** The peer wants new blocks announced with `headers` instead of `inv` (BIP130). */
   prefersHeaders = false
   readonly #node: RegtestNode
   readonly #send: (message: WireMessage) => void

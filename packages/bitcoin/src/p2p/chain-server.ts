@@ -11,16 +11,19 @@ import {
   type WireMessage,
 } from './wire-message.ts'
 
-/** The most blocks that the answer to `getblocks` names. */
+/** The most block hashes in a response to `getblocks`. */
 const maxBlocksPerInventory = 500
-/** These peers ask for witnesses before segwit is voted in, and ban whoever sends them. */
+/** These peers request witnesses before segwit has activated for them, and ban a peer that sends any. */
 const waitsForActivation = /^\/bcoin:v?1\.0\./
 
-/** Answers what one peer asks about the chain and the pool. It changes neither. */
+/** Serves one peer's read-only requests about the chain and the mempool. */
 export class ChainServer {
   readonly #node: RegtestNode
   readonly #waitsForActivation: boolean
-  /** The last block of a full answer to `getblocks`. When the peer asks for it, it is told that there is more. */
+  /**
+   * The last block of a full `getblocks` response. When the peer requests it, the tip is announced to
+   * show that there is more.
+   */
   #lastAnnounced: Identifier | undefined
 
   constructor(node: RegtestNode, { agent }: Version) {
@@ -105,7 +108,7 @@ const strippedBlock = memoize(
   ({ header, transactions }: Block) => new Block(header, transactions.map(strippedTransaction)),
 )
 
-/** A peer that asks for the same block 50,000 times must not get the node to hold as many copies. */
+/** A peer that requests one block 50,000 times must not make the node hold as many copies. */
 function memoize<T extends object>(make: (whole: T) => T): (whole: T) => T {
   const made = new WeakMap<T, T>()
   return (whole) => {

@@ -1,7 +1,7 @@
 import { hash } from 'node:crypto'
 import { DecodeError } from '@quorate/core/model'
 
-/** One message of Bitcoin's wire, not decoded yet. */
+/** One P2P message, not yet decoded. */
 export interface Frame {
   readonly command: string
   readonly payload: Uint8Array
@@ -29,8 +29,8 @@ export class FrameReader {
   #filled = 0;
 
   /**
-   * The frames that these bytes complete.
-   * @throws DecodeError, after which the stream cannot be read on
+   * Yields the frames that these bytes complete.
+   * @throws DecodeError, after which the stream is unusable
    */
   *read(chunk: Buffer): Generator<Frame> {
     for (let used = 0; ; ) {

@@ -22,8 +22,8 @@ export interface Peer {
 }
 
 /**
- * The port for other nodes, bound to this machine, and the connections that this node makes. It dials only
- * the addresses that it is given. Nobody is banned: all peers of a test share one address.
+ * Manages P2P connections: it listens on 127.0.0.1, and dials only the addresses that it is given. It
+ * bans nobody, because all peers of a test share one address.
  */
 export class PeerManager {
   readonly #node: RegtestNode
@@ -33,12 +33,12 @@ export class PeerManager {
   readonly #peers = new Set<Peer>()
   /** The addresses that are dialled again whenever their connection ends. */
   readonly #added = new Map<string, AbortController>()
-  /** Of the connections that are over. */
+  /** The traffic of closed connections. */
   #pastTraffic: Traffic = { bytesRead: 0, bytesWritten: 0 }
   #nextId = 0
   #isActive = true
 
-  /** @param log hears who comes, who goes, and why */
+  /** @param log receives a line when a peer connects or disconnects */
   constructor(node: RegtestNode, log: (line: string) => void = () => {}) {
     this.#node = node
     this.#log = log
@@ -47,8 +47,8 @@ export class PeerManager {
   }
 
   /**
-   * @param port 0 stands for a free one
-   * @throws the system's error if the port is taken
+   * @param port 0 picks a free port
+   * @throws the system's error if the port is in use
    */
   async listen(port: number): Promise<void> {
     await once(this.#server.listen({ host: '127.0.0.1', port }), 'listening')

@@ -6,17 +6,20 @@ import { decodeMessage, encodeMessage, type Version, type WireMessage } from './
 const handshakeMs = 60_000
 /** The first version that answers a ping (BIP31). */
 const oldestProtocol = 60_001
-/** A peer that asks for more blocks, headers and names than this, and does not read them, is cut off. */
+/**
+ * A peer that leaves more than this many requested blocks, headers and inventory items unread is
+ * disconnected.
+ */
 const maxUnsentItems = 200_000
 
-/** Who takes the messages of a connection once the handshake is done. */
+/** Receives a connection's messages after the handshake. */
 export interface MessageReceiver {
   receive(message: WireMessage): void
   /** The connection is over. */
   leave(): void
 }
 
-/** One connection over Bitcoin's wire: frames, the handshake and pings. It knows nothing of the chain. */
+/** One P2P connection: framing, the handshake and pings. It knows nothing about the chain. */
 export class WireConnection {
   readonly socket: Socket
   /** Resolves with the reason when the connection is over. */
@@ -54,7 +57,7 @@ export class WireConnection {
     this.send(ours)
   }
 
-  /** What the peer said of itself, once the handshake is done. */
+  /** The peer's `version` message, once the handshake is done. */
   get version(): Version | undefined {
     return this.#receiver && this.#theirs
   }

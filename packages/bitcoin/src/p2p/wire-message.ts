@@ -19,7 +19,7 @@ import { identity } from '../identity.ts'
 import { countedBytes, int32Bytes, int64Bytes, listBytes } from '../wire-bytes.ts'
 import type { Frame } from './frames.ts'
 
-/** The messages of Bitcoin's wire that this node understands. The kind is the frame's command. */
+/** The P2P messages that this node understands. `kind` is the frame's command. */
 export type WireMessage =
   | Version
   | ChainRequest
@@ -30,18 +30,18 @@ export type WireMessage =
   | { readonly kind: 'block'; readonly block: Block }
   | { readonly kind: 'tx'; readonly transaction: Transaction }
 
-/** What each side says first. */
+/** The first message that each side sends. */
 export interface Version {
   readonly kind: 'version'
   readonly protocol: number
   /** The lower 32 of its 64 bits. */
   readonly services: number
   readonly timeSeconds: number
-  /** Tells a node that it has connected to itself. */
+  /** Lets a node detect that it has connected to itself. */
   readonly nonce: Uint8Array
   readonly agent: string
   readonly height: number
-  /** Whether it wants to hear of transactions. */
+  /** Whether the sender wants transaction announcements. */
   readonly relay: boolean
 }
 
@@ -57,7 +57,7 @@ export interface Item {
   readonly id: Identifier
 }
 
-/** What an item names. A request adds `witness` to get the witnesses too (BIP144). */
+/** Inventory types. A request adds `witness` to include witnesses (BIP144). */
 export const itemType = { transaction: 1, block: 2, witness: 0x4000_0000 } as const
 
 export const maxItems = 50_000

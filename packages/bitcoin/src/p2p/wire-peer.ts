@@ -14,8 +14,8 @@ import { type Item, itemType, type Version, type WireMessage } from './wire-mess
 const maxEarlyTransactions = 5_000
 
 /**
- * Translates between one peer on Bitcoin's wire and the class `Nakamoto`. What may change the chain or the
- * pool goes to the class. What only reads them is answered by a `ChainServer`.
+ * Translates between one P2P peer and `Nakamoto`. Messages that may change the chain or the mempool go
+ * to `Nakamoto`, and a `ChainServer` answers read-only requests.
  */
 export class WirePeer implements MessageReceiver {
   readonly #node: RegtestNode
@@ -24,7 +24,7 @@ export class WirePeer implements MessageReceiver {
   readonly #server: ChainServer
   readonly #announcer: Announcer
   readonly #connected: ConnectedPeer | undefined
-  /** Transactions that were refused while blocks were on their way. They are asked for again. */
+  /** Transactions that were rejected while blocks were in flight, to be requested again. */
   readonly #early = new Set<Identifier>()
 
   constructor(node: RegtestNode, connection: WireConnection, version: Version) {
@@ -64,7 +64,7 @@ export class WirePeer implements MessageReceiver {
       case 'getdata':
         return this.#answer(this.#server.data(message.items))
       case 'mempool':
-        // bcoin takes a peer for stalled that says nothing, even if the pool is empty.
+        // bcoin considers a silent peer stalled, even if its mempool is empty.
         if (this.#node.machine.pool.size === 0) this.#connection.send({ kind: 'inv', items: [] })
         return this.#announcer.announceTransactions(this.#node.machine.pool.keys())
       case 'pong':
@@ -133,7 +133,7 @@ export class WirePeer implements MessageReceiver {
         return this.#askFor(itemType.block, message.blocks)
       case 'getTransactions':
         return this.#askFor(itemType.transaction, message.transactions)
-      // These are answers to what the class is never asked here, and compact blocks.
+      // Compact blocks, and responses to requests that never reach `Nakamoto` here.
       case 'block':
       case 'transaction':
       case 'notFound':
@@ -159,7 +159,7 @@ export class WirePeer implements MessageReceiver {
   }
 }
 
-/** It starts below the best header. So a peer that has just as much answers with a header, and shows it. */
+/** Starts below the best header, so that a peer with the same chain reveals that by returning a header. */
 function locatorOf({ machine }: RegtestNode): readonly Identifier[] {
   const best = machine.entry(machine.bestHeader)
   return locatorHeights(Math.max(0, best.height - 1)).map((height) => best.ancestor(height).id)

@@ -6,19 +6,19 @@ import {
 import { isUnspendable, witnessProgramOf } from '@quorate/core/bitcoin-rules/script'
 import { type PolicyRejection, rejection } from './rejection.ts'
 
-/** The lowest fee that the pool takes: satoshis for 1,000 virtual bytes. */
+/** The minimum relay fee rate, in satoshis per 1,000 virtual bytes. */
 export const minRelayFeeRate = 100
 
-/** At this rate an output must be worth more than its own bytes and those that will spend it. */
+/** The dust relay fee rate. An output must be worth its own bytes and those of its spend at this rate. */
 const dustRate = 3_000
-/** What an input takes that spends by one signature and its key: in full, and with a witness. */
+/** The size of a single-signature input, without and with a witness. */
 const spendingBytes = 148
 const witnessSpendingBytes = 67
 
-/** A signature operation counts as much as so many bytes, where a transaction has more than its size gives. */
+/** The size that each sigop counts as, for transactions with many sigops (`-bytespersigop`). */
 const bytesOfOperation = 20
 
-/** The virtual size that fees are counted by: a quarter of the weight, and more with many signatures. */
+/** The virtual size for fees: a quarter of the weight, or more if there are many sigops. */
 export function virtualSize(transaction: TransactionFields, signatureCost = 0): number {
   return Math.ceil(Math.max(transactionWeight(transaction), signatureCost * bytesOfOperation) / 4)
 }

@@ -25,7 +25,7 @@ interface Changes {
   readonly value?: number
 }
 
-/** A payment that the pool takes, but for the changes. */
+/** A payment that the mempool takes, but for the changes. */
 function payment({
   version = 2,
   input,

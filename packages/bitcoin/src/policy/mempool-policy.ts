@@ -5,9 +5,9 @@ import { type PolicyRejection, rejection } from './rejection.ts'
 import { checkStandardInputs } from './standard-inputs.ts'
 
 /**
- * What Bitcoin Core 30 demands of a transaction for its pool, once the coins are known, and before their
- * scripts are run. What it demands before that is in `standard-transaction.ts`.
- * @param coins in the order of the inputs
+ * The mempool policy of Bitcoin Core 30 that needs the spent coins, checked before scripts run. The
+ * earlier checks are in `standard-transaction.ts`.
+ * @param coins in input order
  */
 export function checkInputPolicy(
   transaction: Transaction,
@@ -17,7 +17,8 @@ export function checkInputPolicy(
   const signatureCost = signatureCostOf(transaction, coins, mempoolScriptFlags)
   const nonstandard = checkStandardInputs(transaction, coins, signatureCost)
   if (nonstandard !== undefined) return nonstandard
-  // Dust is for the next transaction to spend, in the same block: so no miner may want this one alone.
+  // Ephemeral dust must be spent in the same block, so no miner may have a reason to include this
+  // transaction alone.
   if (fee > 0 && transaction.outputs.some(isDust)) {
     return rejection('dust', 'an output is worth less than it costs to spend it')
   }

@@ -1,17 +1,17 @@
 import type { MempoolRejection } from '@quorate/core/protocols/nakamoto'
 
-/** What the pool does not want, though a block may have it. */
+/** A mempool policy rejection. The transaction may still be valid in a block. */
 export type PolicyRejection = Extract<MempoolRejection, { kind: 'policy' }>
 
-/** @param core the reason that Bitcoin Core gives */
+/** @param core Bitcoin Core's reject reason */
 export function rejection(core: string, message: string): PolicyRejection {
   return { kind: 'policy', core, message }
 }
 
-/** Why the pool refused a transaction, in the words of Bitcoin Core. */
+/** Bitcoin Core's reject reason for a mempool rejection. */
 export function rejectReasonOf(refused: MempoolRejection): string {
   if (refused.kind === 'violation') {
-    // The pool has other words for some rules than a block has.
+    // Some rules have a different reject reason in the mempool than in a block.
     if (refused.rule === 'lock-time') return 'non-final'
     if (refused.rule === 'relative-lock-time') return 'non-BIP68-final'
     if (refused.rule === 'coinbase-only') return 'coinbase'

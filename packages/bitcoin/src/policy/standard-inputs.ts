@@ -23,9 +23,9 @@ const maxWitnessItem = 80
 const annexTag = 0x50
 
 /**
- * Whether the inputs spend their coins in a usual way (ValidateInputsStandardness and IsWitnessStandard of
- * Bitcoin Core 30). A block may have others.
- * @param coins in the order of the inputs
+ * Input standardness (ValidateInputsStandardness and IsWitnessStandard in Bitcoin Core 30). Blocks may
+ * contain non-standard inputs.
+ * @param coins in input order
  */
 export function checkStandardInputs(
   transaction: Transaction,
@@ -81,7 +81,10 @@ function isStandardWitness(
   return !isTaproot || isPayToScriptHash(lockingScript) || isStandardTaproot(witness)
 }
 
-/** By a key, or by a script with short items; and without an annex, which has no meaning yet. */
+/**
+ * A key-path spend, or a script-path spend with short items. The annex has no meaning yet, and is
+ * non-standard.
+ */
 function isStandardTaproot(witness: readonly Uint8Array[]): boolean {
   if (witness.length === 1) return true
   const [first] = witness.at(-1) as Uint8Array

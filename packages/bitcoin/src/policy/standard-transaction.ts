@@ -11,19 +11,19 @@ import { type PolicyRejection, rejection } from './rejection.ts'
 
 const maxVersion = 3
 const maxWeight = 400_000
-/** One more than what two hashes of a merkle tree take, which could be taken for a transaction. */
+/** One byte more than an inner merkle node, which could be mistaken for a transaction. */
 const minSize = 65
 const maxScriptSigBytes = 1_650
-/** What all scripts that begin with OP_RETURN may take together. */
+/** The limit on the total size of OP_RETURN outputs. */
 const maxData = maxWeight / 4
-/** The most keys of a multisignature that is no script's hash. */
+/** The most keys in a bare multisig. */
 const maxKeys = 3
-/** One, which the next transaction must spend: see `pool-policy.ts`. */
+/** One ephemeral dust output is allowed: see `mempool-policy.ts`. */
 const maxDust = 1
 
 /**
- * Whether the transaction by itself has a usual form (IsStandardTx of Bitcoin Core 30). A block may have
- * others. What breaks a rule of consensus is left to those rules, which have reasons of their own.
+ * Transaction standardness (IsStandardTx in Bitcoin Core 30). Blocks may contain non-standard
+ * transactions. Invalid ones are left to the consensus rules, which have their own reject reasons.
  */
 export function checkStandardTransaction(transaction: Transaction): PolicyRejection | undefined {
   if (transaction.isCoinbase || checkTransactionAlone(transaction) !== undefined) return undefined

@@ -8,10 +8,10 @@ import { DecodeError, fromHex, toHex } from '@quorate/core/model'
 import { hasSatisfaction } from '../keys/spending-conditions.ts'
 import { countedBytes } from '../wire-bytes.ts'
 
-/** Values by their keys in hexadecimal digits. A key is a type, and for some types a public key after it. */
+/** A PSBT map, by hex-encoded key. A key is a type, followed for some types by a public key. */
 export type Fields = Map<string, Uint8Array>
 
-/** A partially signed transaction of version 0 (BIP174). Fields that this node does not know are kept. */
+/** A partially signed Bitcoin transaction (PSBT), version 0 (BIP174). Unknown fields are preserved. */
 export interface Psbt {
   readonly transaction: Transaction
   readonly global: Fields

@@ -1,4 +1,4 @@
-/** What is done to a PSBT, by the roles of BIP174: it is updated, signed, combined, finalized and extracted. */
+/** The roles of BIP174: updater, signer, combiner, finalizer and extractor. */
 
 import {
   decodeTransaction,
@@ -28,7 +28,7 @@ import { type Fields, fieldsOfType, inputField, outputField, type Psbt } from '.
 /** What a wallet, or a list of descriptors, knows of a script. */
 export type Describe = (scriptPubKey: Uint8Array) => DescribedScript | undefined
 
-/** Adds the coins that the inputs spend, and what is known of all scripts. */
+/** Adds the UTXOs that the inputs spend, and the known scripts and key derivations. */
 export function update(
   psbt: Psbt,
   findTransaction: (id: string) => Transaction | undefined,
@@ -79,7 +79,7 @@ function addScript(
 
 /**
  * Adds the signatures of these keys, also to a multisig that only the PSBT describes.
- * @param type the hash type for inputs that name none
+ * @param type the sighash type for inputs that name none
  */
 export function sign(
   psbt: Psbt,
@@ -128,7 +128,7 @@ export function finalize(psbt: Psbt): void {
   }
 }
 
-/** The terms of an input that is not final yet, by what the PSBT itself says, and the signatures that count. */
+/** The spending conditions of a non-final input according to the PSBT, and its usable signatures. */
 export function progressOf(fields: Fields, spent: TransactionOutput | undefined) {
   const signatures = fieldsOfType(fields, inputField.partialSig)
   const named = [...signatures.keys(), ...fieldsOfType(fields, inputField.bip32Derivation).keys()]
@@ -185,7 +185,7 @@ export function decodeWitness(bytes: Uint8Array): Uint8Array[] {
   return Array.from({ length: reader.count(1) }, () => reader.counted())
 }
 
-/** The terms of an input that is not final yet. */
+/** The spending conditions of an input that is not final yet. */
 function pendingConditions(
   fields: Fields,
   spent: TransactionOutput | undefined,

@@ -3,7 +3,7 @@ import { RpcError } from '../rpc-error.ts'
 
 const decimals = 8
 
-/** An amount of satoshis that JSON shows as coins, with eight decimals. */
+/** An amount in satoshis that JSON shows in BTC, with eight decimals. */
 export class Amount {
   readonly satoshis: number
 
@@ -16,7 +16,7 @@ export class Amount {
   }
 }
 
-/** 150,000,000 satoshis are `1.50000000` coins. The text is cut, never divided. */
+/** Formats 150,000,000 satoshis as `1.50000000`, with string operations to avoid rounding. */
 export function coinsText(satoshis: number): string {
   const digits = String(Math.abs(satoshis)).padStart(decimals + 1, '0')
   const sign = satoshis < 0 ? '-' : ''
@@ -24,7 +24,7 @@ export function coinsText(satoshis: number): string {
 }
 
 /**
- * The satoshis of an amount in coins: a number, or its text.
+ * Parses a BTC amount, given as a number or a string, into satoshis.
  * @throws RpcError
  */
 export function satoshisOf(coins: unknown): number {

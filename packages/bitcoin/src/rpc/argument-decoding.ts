@@ -58,7 +58,7 @@ function decoded<T>(hex: string, decode: (bytes: Uint8Array) => T): T | undefine
 }
 
 /**
- * The locking script of an address.
+ * The scriptPubKey of an address.
  * @throws RpcError
  */
 export function scriptFrom(address: string): Uint8Array {
@@ -71,7 +71,7 @@ export function scriptFrom(address: string): Uint8Array {
 }
 
 /**
- * The 64 digits of a block's or a transaction's name.
+ * Reads a block hash or txid argument.
  * @throws RpcError
  */
 export function identifier(args: RpcArguments, name: string): string {

@@ -11,7 +11,7 @@ import { RpcError } from '../rpc-error.ts'
 import { RpcArguments } from './rpc-arguments.ts'
 
 const defaultLastIndex = 999
-/** Deriving so many keys takes seconds. */
+/** Deriving this many keys takes seconds. */
 const maxRange = 10_000
 
 /** A descriptor where Bitcoin Core insists on its checksum. */

@@ -4,7 +4,7 @@ import { AddressError } from '../keys/address.ts'
 import { PrivateKeyError } from '../keys/private-key.ts'
 import { RpcError } from '../rpc-error.ts'
 
-/** What went wrong in a method, with the code that Bitcoin Core gives to that kind of error. */
+/** Converts a method's error to the RpcError code that Bitcoin Core uses for that kind. */
 export function asRpcError(error: unknown): RpcError {
   if (error instanceof RpcError) return error
   const message = error instanceof Error ? error.message : String(error)

@@ -12,9 +12,9 @@ interface RpcMethod<Context> {
 
 export type RpcMethods<Context> = { readonly [name: string]: RpcMethod<Context> }
 
-/** An answer for the wire. */
+/** A serialized response. */
 export interface RpcAnswer {
-  /** The status of HTTP; 204 stands for no answer at all. */
+  /** The HTTP status; 204 means that there is no response. */
   readonly status: number
   readonly text: string
 }
@@ -46,7 +46,7 @@ export class JsonRpc<Context> {
       return failure(new RpcError('parseError', 'Top-level object parse error'))
     }
     const { identified, result } = await this.#call(request, context)
-    // Version 2.0 tells of errors in the body alone, and expects no answer to what has no id.
+    // Version 2.0 reports errors only in the body, and sends no response to a notification.
     if (identified.isVersion2 && !identified.hasId) return { status: 204, text: '' }
     const status = 'error' in result && !identified.isVersion2 ? statusOf(result.error) : 200
     return { status, text: answerText(identified, result) }

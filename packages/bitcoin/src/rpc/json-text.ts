@@ -1,8 +1,8 @@
 import { Amount } from './amount.ts'
 
 /**
- * JSON as `JSON.stringify` writes it, but for amounts: Bitcoin Core writes them as numbers with eight
- * decimals, which no number of JavaScript keeps.
+ * Like `JSON.stringify`, but writes amounts with eight decimals as Bitcoin Core does, which a JavaScript
+ * number cannot preserve.
  */
 export function jsonText(value: unknown): string {
   if (value instanceof Amount) return value.toString()

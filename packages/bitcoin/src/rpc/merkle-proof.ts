@@ -1,7 +1,7 @@
 /**
- * A header and as much of its merkle tree as proves some transactions (BIP37). The tree is walked depth
- * first. One bit for each node says whether a proven transaction is below it. Where the walk turns
- * back, the node's hash is written.
+ * A header and a partial merkle tree that proves some transactions (BIP37). The tree is walked depth
+ * first. One bit per node says whether a proven transaction is below it. A node's hash is included where
+ * the walk does not descend.
  */
 
 import {

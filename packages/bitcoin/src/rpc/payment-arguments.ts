@@ -1,4 +1,4 @@
-/** How clients describe a transaction that they want made, funded or signed. */
+/** Parses the arguments of methods that create, fund or sign transactions. */
 
 import {
   finalSequence,
@@ -60,7 +60,7 @@ export function outputsFrom(amounts: unknown): TransactionOutput[] {
     })
 }
 
-/** Satoshis per 1,000 virtual bytes, from `fee_rate` in satoshis a byte or `feeRate` in coins per 1,000. */
+/** Satoshis per 1,000 virtual bytes, from `fee_rate` in sat/vB or `feeRate` in BTC/kvB. */
 export function feeRateFrom(args: RpcArguments): number | undefined {
   // An amount is read with eight decimals, and this one has three.
   if (args.has('fee_rate')) return Math.ceil(satoshisOf(args.value('fee_rate')) / 100_000)

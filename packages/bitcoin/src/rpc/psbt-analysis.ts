@@ -7,7 +7,7 @@ import { feeOf } from './transaction-view.ts'
 
 const roles = ['updater', 'signer', 'finalizer', 'extractor'] as const
 
-/** What `analyzepsbt` says: whose turn it is, and what the transaction will cost. */
+/** The result of `analyzepsbt`: the next role, and the estimated size and fee. */
 export function psbtAnalysis(psbt: Psbt): object {
   const { transaction } = psbt
   const spent = spentOutputsOf(psbt)

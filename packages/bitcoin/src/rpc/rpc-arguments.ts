@@ -1,6 +1,6 @@
 import { RpcError } from '../rpc-error.ts'
 
-/** The arguments of one call, by name. They are checked when they are asked for, as Bitcoin Core does. */
+/** The arguments of one call, by name. As in Bitcoin Core, each is validated when it is read. */
 export class RpcArguments {
   /** Undefined for the members of an object within a call. */
   readonly #method: string | undefined
@@ -99,7 +99,7 @@ export class RpcArguments {
     return this.#typed(name, 'object', otherwise) as { readonly [name: string]: unknown }
   }
 
-  /** 0 for false, 1 for true, or the number: so are levels of detail given. */
+  /** Reads a verbosity level, which may be a number or a boolean. */
   verbosity(name: string, otherwise: number): number {
     const value = this.value(name)
     return typeof value === 'boolean' ? Number(value) : this.integer(name, otherwise)

@@ -1,7 +1,7 @@
 import { decodeNumber, instructionsOf, op } from '@quorate/core/bitcoin-rules/script'
 import { toHex } from '@quorate/core/model'
 
-/** Data of up to so many bytes is shown as a number. */
+/** Data of up to this many bytes is shown as a number. */
 const numberBytes = 4
 
 export const sighashNames: { readonly [hashType: number]: string } = {
@@ -22,8 +22,8 @@ const names: ReadonlyMap<number, string> = new Map(
 )
 
 /**
- * A script as text, as Bitcoin Core shows it under `asm`.
- * @param isScriptSig whether signatures may be in it: their last byte is shown by its name
+ * Disassembles a script, as in Bitcoin Core's `asm` field.
+ * @param isScriptSig whether to decode the sighash type of signatures
  */
 export function scriptText(script: Uint8Array, isScriptSig = false): string {
   const words: string[] = []
@@ -45,7 +45,7 @@ function dataText(data: Uint8Array, isScriptSig: boolean): string {
   return hashType === undefined ? toHex(data) : `${toHex(data.subarray(0, -1))}[${hashType}]`
 }
 
-/** Has it the outer form of an ECDSA signature: a list of two numbers, and a byte more? */
+/** Whether the data has the shape of a DER signature followed by a sighash type. */
 function isSignature(data: Uint8Array): boolean {
   return data.length >= 9 && data.length <= 73 && data[0] === 0x30 && data[1] === data.length - 3
 }

@@ -5,7 +5,7 @@ import { addressOf } from '../keys/address.ts'
 import { scriptKind } from '../keys/script-kind.ts'
 import { scriptText } from './script-text.ts'
 
-/** A locking script as Bitcoin Core shows it under `scriptPubKey`. */
+/** A scriptPubKey as Bitcoin Core shows it under `scriptPubKey`. */
 export function scriptView(scriptPubKey: Uint8Array): object {
   const address = addressOf(scriptPubKey, 'regtest')
   const hex = toHex(scriptPubKey)
@@ -18,7 +18,7 @@ export function scriptView(scriptPubKey: Uint8Array): object {
   }
 }
 
-/** The address of a locking script as `validateaddress` shows it. */
+/** The address of a scriptPubKey as `validateaddress` shows it. */
 export function addressView(scriptPubKey: Uint8Array) {
   const witness = witnessProgramOf(scriptPubKey)
   return {

@@ -7,7 +7,7 @@ import { extracted, spentOutputsOf } from '../psbt/roles.ts'
 import { verifyScripts } from '../scripts.ts'
 import { transactionHex } from './transaction-view.ts'
 
-/** What the methods answer that sign a raw transaction. Of the inputs that fail it names the first. */
+/** The result of the methods that sign a raw transaction. It reports the first input that fails. */
 export function signingResult(transaction: Transaction, spent: SpentOutputs): object {
   const hex = transactionHex(transaction)
   const failure = firstFailure(transaction, spent)

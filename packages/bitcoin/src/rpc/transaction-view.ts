@@ -14,7 +14,7 @@ import { scriptView } from './script-view.ts'
 
 export interface TransactionViewOptions {
   readonly withHex?: boolean
-  /** The coins that it spends: with them the fee can be told. */
+  /** The spent coins, from which the fee is computed. */
   readonly spent?: readonly Coin[] | undefined
   /** Whether each input shows the coin that it spends. */
   readonly withPrevious?: boolean

@@ -8,7 +8,7 @@ import type { Wallet } from '../wallet/wallet.ts'
 import { Amount } from './amount.ts'
 import { feeOf } from './transaction-view.ts'
 
-/** @throws RpcError unless the wallet has a part in it */
+/** @throws RpcError unless the transaction involves the wallet */
 export function walletTransaction(wallet: Wallet, id: string): Transaction {
   const transaction = wallet.node.everSeen(id)
   if (transaction !== undefined && wallet.hasPartIn(transaction)) return transaction
@@ -18,9 +18,9 @@ export function walletTransaction(wallet: Wallet, id: string): Transaction {
 /** A wallet's transactions as Bitcoin Core shows them, at one moment. */
 export class WalletHistory {
   readonly #wallet: Wallet
-  /** Those that were replaced, or lost with their block. */
+  /** Transactions that were replaced, or lost in a reorg. */
   readonly #gone: readonly Transaction[]
-  /** Those that are gone, by the transactions that took their coins. */
+  /** The replaced txids, by the txid that spent their coins. */
   readonly #replaced = new Map<string, string[]>()
 
   constructor(wallet: Wallet) {
@@ -96,7 +96,7 @@ export class WalletHistory {
     const { id } = transaction
     const { block, position } = node.history.get(id) ?? {}
     const conflicts = node.conflictsOf(transaction)
-    // A payment that has lost to another one is as far below zero as that one is deep.
+    // A conflicted transaction has the negative of the conflicting transaction's confirmations.
     const lost = conflicts.reduce(
       (min, conflict) => Math.min(min, -(node.confirmations(conflict) ?? 0)),
       0,

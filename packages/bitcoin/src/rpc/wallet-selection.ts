@@ -5,8 +5,8 @@ import type { Wallets } from '../wallet/wallets.ts'
 const prefix = '/wallet/'
 
 /**
- * The wallet that a request is for. Its path may name one. Otherwise there is only one to choose from, or
- * none yet: then the wallet without a name is made, which Bitcoin Core leaves to its user.
+ * The wallet that a request is for: the one in its path, or else the only loaded one. If there is no
+ * wallet yet, this creates the unnamed wallet, which Bitcoin Core leaves to the user.
  * @throws RpcError
  */
 export function chosenWallet(wallets: Wallets, path: string): Wallet {

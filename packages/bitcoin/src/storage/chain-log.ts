@@ -14,8 +14,8 @@ export interface ChainLogOptions {
 }
 
 /**
- * The records of a node on disk. After `kill -9` at any moment the log opens, with all that was durable.
- * A node that goes back to a snapshot writes its log anew: the new file takes the old one's place at once.
+ * The node's write-ahead log (WAL). After `kill -9` at any moment it opens with every durable record.
+ * Reverting to a snapshot rewrites the log, and the new file replaces the old one atomically.
  */
 export class ChainLog implements RecordLog {
   readonly #options: ChainLogOptions
@@ -55,7 +55,7 @@ export class ChainLog implements RecordLog {
     return this.#appended
   }
 
-  /** From now on the log has these records, and none of before. */
+  /** Replaces the log's contents with these records. */
   async replace(records: readonly NakamotoRecord[]): Promise<void> {
     const { directory } = this.#options
     const before = this.#log

@@ -27,10 +27,10 @@ export class DataDirectory {
   }
 
   /**
-   * The seed that the chain was begun with: a chain keeps it.
-   * @param wanted the seed of a new chain
-   * @param isAsked whether somebody asked for this one
-   * @throws SeedMismatchError if the chain has another one than was asked for
+   * Returns the chain's seed, which is fixed when the chain is created.
+   * @param wanted the seed for a new chain
+   * @param isAsked whether the user specified it
+   * @throws SeedMismatchError if the user specified a different seed than the chain has
    */
   seed(wanted: string, isAsked: boolean): string {
     const path = join(this.path, 'seed')
@@ -46,7 +46,7 @@ export class DataDirectory {
     return kept
   }
 
-  /** Writes what clients read the password from; only the owner may read it. */
+  /** Writes the cookie file, readable only by its owner. */
   writeCookie(line: string): void {
     writeFileSync(join(this.path, '.cookie'), line, { mode: 0o600 })
   }

@@ -5,7 +5,7 @@ import { fileURLToPath } from 'node:url'
 /** The clients that tests run against the node. They are no dependencies of the project. */
 const folder = fileURLToPath(new URL('../../clients/', import.meta.url))
 
-/** What the name of a suite says if a client that it needs is not installed; empty if all are. */
+/** The suffix for a suite's name if a client that it needs is not installed; empty if all are. */
 export function missingClients(...names: readonly string[]): string {
   const missing = names.filter((name) => !existsSync(`${folder}node_modules/${name}/package.json`))
   if (missing.length === 0) return ''

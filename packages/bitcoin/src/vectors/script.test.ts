@@ -19,7 +19,7 @@ const nobody = Buffer.from(
   'hex',
 )
 
-/** `script_tests.json`: [[witness..., coins]?, unlocking script, locking script, flags, result, comment?] */
+/** `script_tests.json`: [[witness..., coins]?, scriptSig, scriptPubKey, flags, result, comment?] */
 const scriptCases = cases('script_tests.json')?.filter(({ length }) => length >= 4)
 
 describe.skipIf(scriptCases === undefined)(`Bitcoin Core's script tests ${ifPresent}`, () => {

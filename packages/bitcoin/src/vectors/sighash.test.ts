@@ -15,7 +15,7 @@ import { cases, ifPresent, vectors } from './testing/reference-vectors.ts'
 const bytes = (hex: string) => new Uint8Array(Buffer.from(hex, 'hex'))
 const hex = (from: Uint8Array | undefined) => from && Buffer.from(from).toString('hex')
 
-/** [transaction, script, input, hash type, digest with its bytes reversed] */
+/** [transaction, script, input, sighash type, digest with its bytes reversed] */
 type DigestCase = readonly [string, string, number, number, string]
 const digests = cases('sighash.json') as readonly DigestCase[] | undefined
 

@@ -27,7 +27,7 @@ const verify = scriptVerifier({
 })
 const allFlags: ReadonlySet<ScriptFlag> = new Set([...mempoolScriptFlags, 'SIGPUSHONLY'])
 
-/** [[[id, index, locking script, satoshis?]...], transaction, flags] */
+/** [[[id, index, scriptPubKey, satoshis?]...], transaction, flags] */
 type Case = readonly [(readonly [string, number, string, number?])[], string, string]
 
 const valid = cases('tx_valid.json') as readonly Case[] | undefined

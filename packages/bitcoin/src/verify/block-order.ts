@@ -4,11 +4,11 @@ import type { StoredBlock } from './stored-blocks.ts'
 export interface OrderedBlocks {
   /** The longest branch that the first block of the file is on, or leads to. */
   readonly chain: readonly StoredBlock[]
-  /** All others, in the order of the file: of lost branches, or with parents in other files. */
+  /** All other blocks, in file order: stale ones, and those whose parents are in other files. */
   readonly others: readonly StoredBlock[]
 }
 
-/** Puts blocks in the order of their chain. Bitcoin Core writes them in the order in which they came. */
+/** Sorts blocks into chain order. Bitcoin Core writes them in order of arrival. */
 export function inOrderOfChain(blocks: readonly StoredBlock[]): OrderedBlocks {
   const byId = new Map(blocks.map((block) => [block.header.id, block]))
   const children = new Map<Identifier, StoredBlock[]>()

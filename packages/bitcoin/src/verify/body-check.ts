@@ -28,8 +28,8 @@ export interface BlockTimes {
 }
 
 /**
- * Checks blocks one after the other, without their headers: what they hold, how large they are, and what
- * they do to the money if the chain is known from its beginning.
+ * Checks block bodies in order: their contents and size, and the UTXO rules if the chain is known from
+ * genesis.
  */
 export class BodyCheck {
   transactions = 0
@@ -50,7 +50,7 @@ export class BodyCheck {
     return coins && { coins: coins.size, satoshis: totalSupply(coins) }
   }
 
-  /** What the block at this height breaks, if anything. Those before it were checked. */
+  /** The rule that the block at this height violates, if any. Earlier blocks must have been checked. */
   check(bytes: Uint8Array, height: number): BrokenRule | undefined {
     const block = decoded(bytes)
     if (!('transactions' in block)) return { ...block, height }
@@ -63,7 +63,7 @@ export class BodyCheck {
     return undefined
   }
 
-  /** The money of the genesis block was never there. */
+  /** The genesis block's output is not in the UTXO set. */
   #connect(block: Block, height: number): RuleViolation | undefined {
     const coins = this.#coins
     if (coins === undefined || height === 0) return undefined
@@ -86,8 +86,8 @@ export class BodyCheck {
   }
 
   /**
-   * The median time before a block. Where too few headers are known for it, the latest that it can be: a
-   * second before the block itself. So no transaction is taken for locked that is not.
+   * The median time past before a block. If too few headers are known, this is the latest possible
+   * value, one second before the block, so that no final transaction is rejected.
    */
   #medianBefore({ header }: Block, height: number): number {
     const { firstHeight } = this.#times
@@ -96,7 +96,7 @@ export class BodyCheck {
   }
 }
 
-/** What a block breaks by itself, whatever chain it is on. */
+/** Runs the context-free checks on a block. */
 export function checkAlone(bytes: Uint8Array, chain: ChainParameters): BrokenRule | undefined {
   const block = decoded(bytes)
   if (!('transactions' in block)) return block
@@ -111,7 +111,7 @@ export function brokenRule(
   return { height, rule, states: consensusRules[rule].states, message, core }
 }
 
-/** Bytes that are no block, or frames that lead to none. */
+/** A violation for bytes or frames that do not decode to a block. */
 export function brokenEncoding(message: string, height: number | undefined): BrokenRule {
   const states = 'a block is its header and its transactions, and nothing else'
   return { height, rule: 'encoding', states, message, core: 'Block decode failed' }

@@ -36,7 +36,7 @@ describe.skipIf(realHeaders === undefined)(`real headers ${ifPresent}`, () => {
   const headers = realHeaders ?? none
   const from = 822_528
 
-  test('keep every rule, wherever they begin', () => {
+  test('obey every rule, wherever they begin', () => {
     expect(verify(headers, { from })).toMatchObject({
       total: 4_033,
       verified: 4_033,
@@ -78,7 +78,7 @@ describe.skipIf(realBlock === undefined)(`a real block ${ifPresent}`, () => {
   const bytes = realBlock ?? none
   const options = { from: 830_000 }
 
-  test('keeps every rule, and says its height itself', () => {
+  test('obeys every rule, and says its height itself', () => {
     expect(verify(bytes)).toMatchObject({ from: 830_000, verified: 1, broken: undefined })
   })
 
@@ -115,7 +115,7 @@ describe.skipIf(firstBlocks === undefined)(`the first blocks ${ifUnpacked}`, () 
   const blockAt = (height: number) =>
     bytes.subarray((indexes[height - 1] as number) - 8, (indexes[height] ?? bytes.length + 8) - 8)
 
-  test('keep every rule, those of money and the scripts of the coins too', () => {
+  test('obey every rule, those of money and the scripts of the coins too', () => {
     const report = verify(bytes, { verifyScripts })
     expect(report).toMatchObject({
       from: 1,

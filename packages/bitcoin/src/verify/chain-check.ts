@@ -13,14 +13,14 @@ import { type ChainStart, chainStartOf, firstHeaderOf } from './chain-start.ts'
 import { coinbaseHeightOf } from './coinbase-height.ts'
 import type { BrokenFrame, StoredBlock } from './stored-blocks.ts'
 
-/** How much one slice verifies: some hundredths of a second. */
+/** The size of one slice, which takes a few hundredths of a second. */
 const headersAtOnce = 10_000
 const bytesAtOnce = 1_000_000
 
 export interface ChainCheckOptions {
-  /** The height of the first header or block. Left out: the data must tell. */
+  /** The height of the first header or block (default: inferred from the data). */
   readonly from?: number
-  /** Left out: the data tells, or it is mainnet's. */
+  /** The network (default: inferred from the data, or else mainnet). */
   readonly chain?: ChainParameters
   /** The observer's clock, in seconds since 1970. */
   readonly nowSeconds: number
@@ -29,13 +29,13 @@ export interface ChainCheckOptions {
 }
 
 /**
- * Verifies a chain by Bitcoin's rules, in slices, so that a caller can show progress or be interrupted:
- * all headers first, then what the blocks hold.
+ * Verifies a chain against Bitcoin's consensus rules: all headers first, then the block bodies. It works
+ * in slices, so that a caller can show progress or be interrupted.
  */
 export class ChainCheck {
   /** How many headers or blocks there are. */
   readonly total: number
-  /** How many of them are done with. */
+  /** How many of them have been verified. */
   verified = 0
   readonly #data: ChainData
   readonly #start: ChainStart
@@ -83,8 +83,8 @@ export class ChainCheck {
     if (broken !== undefined) this.#broken = brokenRule(broken, this.#start.height + verified)
     else if (this.#othersDone < this.#others.length) return this.#checkOther()
     else if (this.#frame !== undefined) {
-      const { message, start } = this.#frame
-      this.#broken = brokenEncoding(message, this.#start.height + start)
+      const { message, place: index } = this.#frame
+      this.#broken = brokenEncoding(message, this.#start.height + index)
     }
     return false
   }
@@ -128,7 +128,9 @@ export class ChainCheck {
     return false
   }
 
-  /** The height of a block that is not on the chain: its own word, or its place in the file. */
+  /**
+   * The height of a block that is not on the chain: from its coinbase, or else its position in the file.
+   */
   #heightOf(bytes: Uint8Array): number | undefined {
     const { kind } = this.#data
     if (kind === 'headers') return undefined

@@ -2,13 +2,13 @@ import { decodeBlock, decodeHeader, headerBytes } from '@quorate/core/bitcoin-ru
 import { DecodeError } from '@quorate/core/model'
 import { type BrokenFrame, framedBlocks, type StoredBlock, storedBlock } from './stored-blocks.ts'
 
-/** What somebody wants verified: headers of 80 bytes without anything between, or blocks. */
+/** The input to verify: concatenated 80-byte headers, or blocks. */
 export type ChainData =
   | { readonly kind: 'headers'; readonly headers: Uint8Array }
   | {
       readonly kind: 'blocks'
       readonly blocks: readonly StoredBlock[]
-      /** By the magic of their network, if each has it in front. */
+      /** The network magic, if the blocks are framed with one. */
       readonly magic?: number
       readonly broken?: BrokenFrame | undefined
     }
@@ -19,8 +19,9 @@ export class NoChainError extends Error {
 }
 
 /**
- * Tells headers from blocks, in binary or in hexadecimal text. In text each line is a block, or some headers.
- * @throws NoChainError if it is neither
+ * Detects whether the bytes are headers or blocks, in binary or hex. Each line of hex is a block or some
+ * headers.
+ * @throws NoChainError if they are neither
  */
 export function chainDataOf(bytes: Uint8Array): ChainData {
   if (bytes.length === 0) throw new NoChainError('it is empty')
@@ -57,7 +58,7 @@ function isBlock(bytes: Uint8Array): boolean {
   }
 }
 
-/** Do headers name those before them? One that was changed must not hide the others. */
+/** Whether any header links to the previous one. One corrupted header must not hide the others. */
 function areLinked(bytes: Uint8Array): boolean {
   let previous = ''
   for (let at = 0; at < bytes.length; at += headerBytes) {
@@ -75,7 +76,7 @@ function startsWithWork(bytes: Uint8Array): boolean {
   return storedBlock(bytes).header.id.startsWith('0'.repeat(minZeros))
 }
 
-/** The lines of a text of nothing but hexadecimal digits, as bytes. */
+/** The lines of a text of nothing but hex digits, as bytes. */
 function hexadecimalLines(bytes: Uint8Array): Uint8Array[] | undefined {
   const isText = bytes.subarray(0, 2 * headerBytes).every((byte) => byte < 0x80)
   if (!isText) return undefined

@@ -1,6 +1,6 @@
 import type { ChainParameters, Identifier } from '@quorate/core/bitcoin-rules'
 
-/** What was found out about a chain. */
+/** The result of verifying a chain. */
 export interface ChainReport {
   readonly chain: ChainParameters
   readonly kind: 'headers' | 'blocks'
@@ -8,16 +8,16 @@ export interface ChainReport {
   readonly from: number
   /** How many headers or blocks there are. */
   readonly total: number
-  /** How many of them, from the first on, keep every rule. */
+  /** How many of them, counted from the first, are valid. */
   readonly verified: number
   /** The last of those. */
   readonly tip: Identifier | undefined
-  /** The hashes that they took on average. */
+  /** Their total work, in expected hashes. */
   readonly work: bigint
   readonly transactions: number
   /** Blocks that are not on the chain: each was checked by itself. */
   readonly others: number
-  /** The money after the last block, where the chain is known from its beginning. */
+  /** The UTXO count and total supply after the last block, if the chain is known from genesis. */
   readonly money: { readonly coins: number; readonly satoshis: number } | undefined
   /** Were the scripts of the coins run, and with them the signatures verified? */
   readonly scriptsRun: boolean
@@ -26,13 +26,13 @@ export interface ChainReport {
 
 /** The first rule that is broken. */
 export interface BrokenRule {
-  /** Of the block that breaks it; undefined for one that is not on the chain, and does not say its height. */
+  /** The height of the invalid block; undefined if it is not on the chain and does not state its height. */
   readonly height: number | undefined
   readonly rule: string
   /** What the rule says. */
   readonly states: string
   /** What is wrong. */
   readonly message: string
-  /** The reason that Bitcoin Core gives for the same. */
+  /** Bitcoin Core's reject reason. */
   readonly core: string
 }

@@ -19,15 +19,15 @@ export interface ChainStart {
   readonly start: HeaderChainStart
 }
 
-/** What was said of the data does not fit it, or is not enough. */
+/** The given height or network contradicts the data, or is missing. */
 export class StartError extends Error {
   override readonly name = 'StartError'
 }
 
 /**
- * Finds out where a chain begins: by what was said, by its first block, or by the magic before it.
- * @param first the header that comes first in the order of the chain
- * @throws StartError if that is unclear, or contradicts itself
+ * Determines where a chain begins, from the options, its first block or its network magic.
+ * @param first the first header in chain order
+ * @throws StartError if that is ambiguous or contradictory
  */
 export function chainStartOf(
   data: ChainData,
@@ -72,7 +72,7 @@ function startAt(height: number, { genesis }: ChainParameters): HeaderChainStart
   return { kind: 'continuation', history, height, previous: id }
 }
 
-/** Since BIP34 a block says its height itself. */
+/** Since BIP34 a block's coinbase contains its height. */
 function heightInside(
   { blocks }: Extract<ChainData, { kind: 'blocks' }>,
   { id, version }: BlockHeader,

@@ -2,7 +2,7 @@ import { decodeBlock, pushOfHeight } from '@quorate/core/bitcoin-rules'
 import { DecodeError, equalBytes } from '@quorate/core/model'
 
 const opcode1 = 0x51
-/** Enough for 160 years of blocks. The first ones have their difficulty there, which takes four bytes. */
+/** Enough for 160 years of blocks. Early blocks push their difficulty here, which takes four bytes. */
 const maxPush = 3
 
 /** The height that a block gives for itself, at the beginning of its coinbase (BIP34); undefined if it gives none. */

@@ -10,7 +10,7 @@ export interface StoredBlock {
 const frameBytes = 8
 const obfuscationBytes = 8
 
-/** Where the frames of a file no longer lead from one block to the next. */
+/** Where a file's framing is corrupt. */
 export interface BrokenFrame {
   /** How many blocks come before it. */
   readonly place: number
@@ -24,9 +24,9 @@ export interface FramedBlocks {
 }
 
 /**
- * The blocks of a file such as Bitcoin Core's `blk00000.dat`: each after its network's magic and its size.
- * Zeros at the end are room for more.
- * @returns undefined if the file does not begin like one
+ * Reads a file such as Bitcoin Core's `blk00000.dat`, where each block follows its network magic and
+ * size. Trailing zeros are preallocated space.
+ * @returns undefined if the file does not begin that way
  */
 export function framedBlocks(bytes: Uint8Array): FramedBlocks | undefined {
   const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.length)
@@ -59,8 +59,8 @@ export function storedBlock(bytes: Uint8Array): StoredBlock {
 }
 
 /**
- * Takes off the mask that Bitcoin Core lays over its files since version 28, so that no virus scanner takes
- * them for something else. The key is in the file `xor.dat` beside them.
+ * Removes the XOR obfuscation that Bitcoin Core has applied to its block files since version 28, so that
+ * virus scanners do not flag them. The key is in `xor.dat` beside them.
  */
 export function withoutMask(bytes: Uint8Array, key: Uint8Array): Uint8Array {
   if (key.length !== obfuscationBytes || key.every((byte) => byte === 0)) return bytes

@@ -4,13 +4,13 @@ import { sumOf } from '../policy/fees.ts'
 import { RpcError } from '../rpc-error.ts'
 import type { Wallet, WalletCoin } from './wallet.ts'
 
-/** The faucet mines at most so many blocks for one payment. The reward halves every 150. */
+/** The faucet mines at most this many blocks for one payment. The reward halves every 150. */
 const maxBlocks = 1_000
-/** The pool takes a row of 25 payments that build on each other. The faucet leaves half to its payees. */
+/** The mempool accepts a chain of 25 transactions. The faucet leaves half of that to its recipients. */
 const maxChainLength = 12
 const fixedByMining = ['Insufficient funds', 'too-long-mempool-chain']
 
-/** Pays whoever asks. If it lacks coins, it mines blocks until it has some. */
+/** Pays any address on request. If it lacks coins, it mines until it has some. */
 export class Faucet {
   readonly wallet: Wallet
 
@@ -18,7 +18,9 @@ export class Faucet {
     this.wallet = wallet
   }
 
-  /** P2PKH: its payments have no witness, so nodes that wait for the vote on segwit relay them too. */
+  /**
+   * P2PKH, so that its payments have no witness, and nodes that are still waiting for segwit relay them.
+   */
   get scriptPubKey(): Uint8Array {
     const { keys } = this.wallet
     const [first = keys.next('legacy')] = keys.scripts.values()
@@ -27,8 +29,8 @@ export class Faucet {
 
   /**
    * @param value satoshis
-   * @returns the name of the transaction, which waits for a block
-   * @throws FaucetDry; RpcError if the pool refuses such a payment
+   * @returns the txid of the unconfirmed payment
+   * @throws FaucetDry; RpcError if the mempool rejects the payment
    */
   pay(scriptPubKey: Uint8Array, value: number): string {
     if (!Number.isSafeInteger(value) || value < 1) {
@@ -67,7 +69,7 @@ export class Faucet {
     )
   }
 
-  /** What it has, and what the next blocks would bring. */
+  /** The faucet's balance plus the subsidies that it could still mine. */
   #reach(): number {
     const { tip, chain } = this.wallet.node
     let sum = sumOf(this.wallet.coins().map(({ coin }) => coin))
@@ -77,7 +79,7 @@ export class Faucet {
   }
 }
 
-/** The faucet cannot pay so much. */
+/** The faucet cannot pay the requested amount. */
 export class FaucetDry extends Error {
   override readonly name = 'FaucetDry'
 }

@@ -16,20 +16,20 @@ import { feeFor, isDust, sumOf, virtualSize } from '../policy/fees.ts'
 import { RpcError } from '../rpc-error.ts'
 import type { Wallet, WalletCoin } from './wallet.ts'
 
-/** What a payment is to be like. */
+/** The outputs and options of a payment. */
 export interface PaymentRequest {
   readonly outputs: readonly TransactionOutput[]
-  /** These are spent in any case. */
+  /** Preselected inputs, which are always spent. */
   readonly inputs?: readonly TransactionInput[]
-  /** Which further coins may be spent. Left out: all but those that others can still take back. */
+  /** Which other coins may be selected (default: all trusted coins). */
   readonly mayAdd?: (coin: WalletCoin) => boolean
   /** Satoshis per 1,000 virtual bytes. */
   readonly feeRate?: number | undefined
-  /** The outputs at these places pay the fee, in equal parts. */
+  /** The outputs at these indexes pay the fee, in equal parts. */
   readonly feePayers?: readonly number[]
   readonly changeTo?: Uint8Array | undefined
   readonly changeType?: AddressType | undefined
-  /** Left out: the change comes last. */
+  /** Default: after the other outputs. */
   readonly changePosition?: number | undefined
   readonly replaceable?: boolean
   readonly lockTime?: number
@@ -44,7 +44,7 @@ export interface Funded {
   readonly changePosition: number
 }
 
-/** With both the lock time counts. The first also says that the payment may be replaced (BIP125). */
+/** Both enable the lock time. The first also signals replace-by-fee (BIP125). */
 export const sequences = { replaceable: finalSequence - 2, lockable: finalSequence - 1 } as const
 
 export function inputOf(
@@ -56,7 +56,7 @@ export function inputOf(
 }
 
 /**
- * Adds coins to a payment, the oldest first, and change.
+ * Coin selection: adds inputs to a payment, oldest first, and a change output.
  * @throws RpcError
  */
 export function fund(wallet: Wallet, request: PaymentRequest): Funded {
@@ -82,7 +82,7 @@ export function fund(wallet: Wallet, request: PaymentRequest): Funded {
   }
 }
 
-/** The coins that a wallet spends without being told to. */
+/** The coins that are available for automatic selection. */
 export function freeCoins(
   wallet: Wallet,
   mayAdd = (coin: WalletCoin) => !coin.untrusted,
@@ -119,7 +119,7 @@ function chooseInputs(wallet: Wallet, request: PaymentRequest) {
   return { inputs, value }
 }
 
-/** @returns undefined if what is left is not worth an output */
+/** @returns undefined if the change would be dust */
 function changeOf(
   wallet: Wallet,
   request: PaymentRequest,

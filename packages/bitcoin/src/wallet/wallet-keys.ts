@@ -25,7 +25,7 @@ export interface OwnScript extends DescribedScript {
   readonly parent: Descriptor
 }
 
-/** `seeded`: its keys follow from the node's seed. The others have only what is imported. */
+/** The keys of a `seeded` wallet are derived from the node's seed. The others have only imported keys. */
 export type WalletKind = 'seeded' | 'blank' | 'watch-only'
 
 export interface Import {
@@ -37,7 +37,7 @@ export interface Import {
   readonly isActive: boolean
 }
 
-/** What happened to the keys of a wallet. The same records give the same keys again. */
+/** A change to a wallet's keys. Replaying the records restores the same keys. */
 export type KeyRecord =
   | { readonly kind: 'created'; readonly sort: WalletKind }
   | { readonly kind: 'issued'; readonly type: AddressType; readonly isChange: boolean }
@@ -51,7 +51,7 @@ interface Source extends Import {
   isActive: boolean
 }
 
-/** The first number of a key's path says what its address is like (BIP44, BIP49, BIP84, BIP86). */
+/** The purpose in a key's path determines its address type (BIP44, BIP49, BIP84, BIP86). */
 const accounts = {
   legacy: { purpose: 44, form: 'pkh(KEY)' },
   'p2sh-segwit': { purpose: 49, form: 'sh(wpkh(KEY))' },
@@ -83,7 +83,7 @@ export class WalletKeys {
     return this.#kind
   }
 
-  /** All descriptors, those too that no address was taken from yet. */
+  /** All descriptors, including those that have not issued an address yet. */
   sources(): Readonly<Source>[] {
     for (const type of this.#kind === 'seeded' ? addressTypes : []) {
       for (const isChange of [false, true]) this.#source(type, isChange)
@@ -96,9 +96,9 @@ export class WalletKeys {
   }
 
   /**
-   * Gives out the next address.
-   * @param wanted left out: bech32, or else any type that the wallet has
-   * @throws RpcError if it has no descriptor for it
+   * Issues the next address.
+   * @param wanted default: bech32, or else any type that the wallet has
+   * @throws RpcError if it has no descriptor for that type
    */
   next(wanted: AddressType | undefined, isChange = false): OwnScript {
     const available =

@@ -3,16 +3,16 @@ import type { KeyRecord } from './wallet-keys.ts'
 
 type Line = KeyRecord & { readonly wallet: string }
 
-/** The records of all wallets: a file with one line for each. */
+/** An append-only file with the records of all wallets, one per line. */
 export class WalletLog {
   readonly #path: string
-  /** What the file had at the start, by the names of the wallets. */
+  /** The records that the file held at startup, by wallet name. */
   readonly wallets = new Map<string, KeyRecord[]>()
 
   constructor(path: string) {
     this.#path = path
     const text = existsSync(path) ? readFileSync(path, 'utf8') : ''
-    // A line without an end was being written when the process was killed.
+    // An unterminated line is a torn write from a killed process.
     const whole = text.slice(0, text.lastIndexOf('\n') + 1)
     if (whole !== text) truncateSync(path, Buffer.byteLength(whole))
     for (const [i, line] of whole.split('\n').slice(0, -1).entries()) {

@@ -11,13 +11,13 @@ export interface WalletCoin extends UnspentOutput {
   readonly confirmations: number
   /** Whether it may be spent in the next block. */
   readonly mature: boolean
-  /** Waits for a block, and is not the wallet's own change: somebody else could still take it back. */
+  /** Unconfirmed and not the wallet's own change, so the sender could still double-spend it. */
   readonly untrusted: boolean
 }
 
 /**
- * A wallet for tests. It remembers its keys alone: its coins and its history are read from the chain
- * whenever somebody asks, so they follow every reorganisation.
+ * A wallet for tests. It stores only its keys. Its coins and history are read from the chain on each
+ * query, so they follow every reorg.
  */
 export class Wallet {
   readonly node: RegtestNode
@@ -34,7 +34,7 @@ export class Wallet {
     this.keys = keys
   }
 
-  /** Its transactions: those of the chain in their order, then those of the pool. */
+  /** Its transactions: those of the chain in their order, then those of the mempool. */
   transactions(): Transaction[] {
     const { history, machine } = this.node
     const confirmed = [

@@ -5,7 +5,7 @@ import type { WalletLog } from './wallet-log.ts'
 
 /** The wallets of a node, by name. Their keys follow from the node's seed and that name. */
 export class Wallets {
-  /** Those that clients can use now. A start loads all. */
+  /** The loaded wallets. All are loaded at startup. */
   readonly loaded = new Set<Wallet>()
   readonly #node: RegtestNode
   readonly #log: WalletLog | undefined

@@ -1,7 +1,7 @@
 import { wholeNumberIn } from '@quorate/core/settings'
 import { UsageError } from '../process/exit-codes.ts'
 
-/** Reads a whole number from 0 on. The reader in `run-flags.ts` would load the whole simulator. */
+/** Parses a non-negative integer flag. The parser in `run-flags.ts` would load the whole simulator. */
 export function numberFlag(flag: string, max: number): (text: string) => number {
   return (text) => {
     try {

@@ -19,7 +19,7 @@ interface RegtestFlags {
 /** Bitcoin Core's port for JSON-RPC on regtest. */
 const defaultPort = 18_443
 
-/** `quorate bitcoin` itself: a node of a test network. */
+/** Adds `quorate bitcoin` itself, which runs a regtest node. */
 export function addRegtest(bitcoin: Command): void {
   bitcoin
     .option(
@@ -68,9 +68,9 @@ async function interrupted(): Promise<void> {
   })
 }
 
-/** If the usual port is taken, a free one will do, unless somebody asked for it. */
+/** Falls back to a free port if the default is in use, unless the user specified the port. */
 async function started(options: RegtestOptions): Promise<Regtest> {
-  // It takes half of the command's time to start, and `verify` needs none of it.
+  // Loading it takes half of the command's startup time, and `verify` does not need it.
   const { startRegtest } = await import('@quorate/bitcoin')
   try {
     return await startRegtest({ port: defaultPort, ...options })
@@ -93,7 +93,7 @@ async function started(options: RegtestOptions): Promise<Regtest> {
 /** Errors that tell the user what to correct. */
 const usageErrorNames = ['DirectoryInUseError', 'LogDamageError', 'RangeError', 'SeedDiffers']
 
-/** Under the names that the library has for them. */
+/** The keys are the library's property names. */
 function documentOf(regtest: Regtest): string {
   const names: (keyof Regtest)[] = [
     'url',

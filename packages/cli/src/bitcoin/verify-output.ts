@@ -6,17 +6,17 @@ import { labelled } from '../output/text-layout.ts'
 import { styledAs } from '../output/verdict-style.ts'
 import type { Ended } from '../process/until-interrupted.ts'
 
-/** What `quorate bitcoin verify` has to tell. */
+/** The result of `quorate bitcoin verify`. */
 export interface Verified extends Ended {
   readonly file: string
   readonly report: ChainReport
 }
 
 const labelWidth = 12
-/** What takes less time tells nothing of the speed. */
+/** Shorter runs say nothing about speed. */
 const minSeconds = 0.2
 
-/** What was verified, for a person to read: the verdict first, then the figures. */
+/** The report for a person: the verdict first, then the details. */
 export function verifyText({ file, report, ...ended }: Verified, columns: number): string {
   const { broken, verified } = report
   const row = (label: string, text: string) => labelled(`  ${label}`, labelWidth, text, columns)
@@ -70,7 +70,7 @@ function othersOf({ others }: ChainReport): string {
   return `${counted(others, 'block')} of other branches or files, each checked by itself`
 }
 
-/** What `--json` prints. Work is a text, since it does not fit in the numbers of most JSON parsers. */
+/** The `--json` output. Work is a string, because it exceeds the numbers of most JSON parsers. */
 export function verifyDocument({ file, report, wallSeconds, interrupted }: Verified) {
   const { chain, kind, from, total, verified, tip, work, money, broken } = report
   return {

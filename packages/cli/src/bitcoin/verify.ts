@@ -65,9 +65,10 @@ async function startedCheck(
 }
 
 /**
- * The headers or blocks of a file. Bitcoin Core masks its own files: the key is in `xor.dat` beside them.
- * @param file a path, or - for the standard input
- * @throws UsageError if it cannot be read, or is no chain
+ * Reads the headers or blocks of a file. Bitcoin Core obfuscates its block files with the key in
+ * `xor.dat`.
+ * @param file a path, or - for standard input
+ * @throws UsageError if the file is unreadable or contains no chain
  */
 function readChain(file: string): ChainData {
   const bytes = readBytes(file)

@@ -10,13 +10,14 @@ import { strippedSize } from './transaction.ts'
 import { checkTransactionAlone } from './transaction-rules.ts'
 import { checkWitnesses } from './witness-commitment.ts'
 
-/** What a byte or a signature operation outside a witness counts for, against one inside (BIP141). */
+/** The weight of a byte or sigop outside a witness, relative to one inside (BIP141). */
 const witnessScale = 4
 
 /**
- * The rules that a block keeps by itself (CheckBlock of Bitcoin Core, in its order). Only the
- * legacy signature operations are counted: those in redeem scripts and witnesses show only in the
- * coins being spent. So a block near the limit may pass here that Bitcoin refuses.
+ * The context-free block rules (CheckBlock in Bitcoin Core, in the same order).
+ *
+ * Only legacy sigops are counted here, because those in redeem scripts and witnesses depend on the spent
+ * coins. A block near the limit may therefore pass here although Bitcoin rejects it.
  */
 export function checkBlock(block: Block, parameters: ChainParameters): RuleViolation | undefined {
   return (
@@ -29,7 +30,7 @@ export function checkBlock(block: Block, parameters: ChainParameters): RuleViola
 }
 
 /**
- * The rules that a block keeps towards its place in the chain, money aside.
+ * The contextual block rules, other than the UTXO rules (ContextualCheckBlock in Bitcoin Core).
  * @param height the height of the block
  * @param medianTime the median time past of its parent, in seconds
  */
@@ -73,7 +74,7 @@ function checkMerkleRoot(block: Block): RuleViolation | undefined {
 /**
  * A merkle tree hashes pairs of hashes. Such a pair has 64 bytes, and can be read as a transaction.
  * Then a list of these "transactions" has the same root as the block that they were taken from
- * (IsBlockMutated of Bitcoin Core). A pair that reads as a coinbase takes 2^224 tries to find.
+ * (IsBlockMutated in Bitcoin Core). A pair that reads as a coinbase takes 2^224 tries to find.
  */
 function checkInnerHashes({ id, transactions }: Block): RuleViolation | undefined {
   if (transactions[0]?.isCoinbase === true) return undefined

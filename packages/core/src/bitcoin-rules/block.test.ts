@@ -35,7 +35,7 @@ describe.skipIf(realBlock === undefined)(`block 830,000 ${ifPresent}`, () => {
     expect(Buffer.compare(encodeBlock(block), bytes)).toBe(0)
   })
 
-  test('keeps every rule of a block, merkle root and witness commitment among them', () => {
+  test('obeys every rule of a block, merkle root and witness commitment among them', () => {
     const block = decoded()
     expect(block.merkle).toEqual({ root: block.header.merkleRoot, mutated: false })
     expect(checkBlock(block, mainnet)).toBeUndefined()

@@ -13,10 +13,10 @@ import {
 import { WireReader } from './wire-reader.ts'
 import { countSize, WireWriter } from './wire-writer.ts'
 
-/** The weight that a block may have, which bounds its bytes too (BIP141). */
+/** The maximum weight of a block, which also bounds its size (BIP141). */
 export const maxBlockWeight = 4_000_000
 
-/** A block: immutable, so that all that follows from it is computed at most once, whoever asks. */
+/** A block. It is immutable, so derived values are computed at most once. */
 export class Block extends ImmutableValue {
   readonly header: BlockHeader
   readonly transactions: readonly Transaction[]
@@ -32,18 +32,18 @@ export class Block extends ImmutableValue {
     this.transactions = transactions
   }
 
-  /** The identifier of the block, which is its header's. */
+  /** The block hash. */
   get id(): Identifier {
     return this.header.id
   }
 
-  /** The merkle root over the identifiers of the transactions; the header should hold the same. */
+  /** The merkle root of the txids, which should match the header's. */
   get merkle(): MerkleRoot {
     this.#merkle ??= merkleRoot(this.transactions.map((transaction) => transaction.id))
     return this.#merkle
   }
 
-  /** The merkle root over the witness identifiers, the coinbase's taken as null (BIP141). */
+  /** The merkle root of the wtxids, with zero for the coinbase (BIP141). */
   get witnessRoot(): Identifier {
     this.#witnessRoot ??= witnessRootOf(this.transactions)
     return this.#witnessRoot
@@ -69,7 +69,7 @@ export class Block extends ImmutableValue {
     return 3 * this.strippedSize + this.size
   }
 
-  /** The legacy count over all transactions. */
+  /** The legacy sigop count of all transactions. */
   get signatureOperations(): number {
     if (this.#signatureOperations === undefined) {
       let count = 0
@@ -86,13 +86,13 @@ export class Block extends ImmutableValue {
   }
 }
 
-/** The merkle root over the witness identifiers of a block's transactions; its coinbase counts as null. */
+/** The merkle root of a block's wtxids, with zero for the coinbase. */
 export function witnessRootOf(transactions: readonly Transaction[]): Identifier {
   return merkleRoot(transactions.map(({ witnessId }, i) => (i === 0 ? nullIdentifier : witnessId)))
     .root
 }
 
-/** The bytes of the block as it goes over the wire. */
+/** Serializes a block. */
 export function encodeBlock(block: Block): Uint8Array {
   const writer = new WireWriter(block.size)
   writeHeader(writer, block.header)
@@ -102,8 +102,8 @@ export function encodeBlock(block: Block): Uint8Array {
 }
 
 /**
- * The block that these bytes are. It holds views of them, so they must not change afterwards.
- * @throws DecodeError unless they are exactly one block
+ * Decodes a block. The result holds views of `bytes`, which must not change afterwards.
+ * @throws DecodeError unless the bytes are exactly one block
  */
 export function decodeBlock(bytes: Uint8Array): Block {
   const reader = new WireReader(bytes)

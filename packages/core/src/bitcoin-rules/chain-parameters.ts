@@ -8,11 +8,11 @@ import { pushOf } from './script/pushes.ts'
 import type { VerifyScripts } from './script/verify-scripts.ts'
 import { finalSequence, nullIndex, satoshisPerCoin, Transaction } from './transaction.ts'
 
-/** From which heights on the soft forks of Bitcoin hold. */
+/** The heights at which Bitcoin's soft forks activate. */
 export interface ActivationHeights {
   /** BIP34: the coinbase begins with the height. */
   readonly bip34: number
-  /** BIP65 and BIP66: of what they rule, only the block versions that they retire are checked here. */
+  /** BIP65 and BIP66: strict DER and CHECKLOCKTIMEVERIFY, and the minimum block versions. */
   readonly bip65: number
   readonly bip66: number
   /** BIP68, BIP112 and BIP113: relative lock times, and lock times by the median time. */
@@ -21,10 +21,13 @@ export interface ActivationHeights {
   readonly segwit: number
 }
 
-/** All that tells one chain from another. Data: to try another chain, spread one of these and change it. */
+/**
+ * The parameters that distinguish one chain from another. To try a variant, spread one of these and
+ * change it.
+ */
 export interface ChainParameters {
   readonly name: string
-  /** The four bytes that begin every message on the wire, the first of them lowest. */
+  /** The network magic that begins every P2P message, as a little-endian number. */
   readonly magic: number
   readonly defaultPort: number
   readonly genesis: Block
@@ -32,7 +35,7 @@ export interface ChainParameters {
   /** The easiest target allowed, in full and in compact form. */
   readonly limit: bigint
   readonly limitBits: number
-  /** The difficulty is adjusted every so many blocks. */
+  /** The number of blocks between difficulty adjustments. */
   readonly retargetInterval: number
   readonly targetSpacingSeconds: number
   /** Whether it is adjusted at all. */
@@ -46,8 +49,8 @@ export interface ChainParameters {
   /** How far ahead of the observer's clock a block may be. */
   readonly futureLimitSeconds: number
   /**
-   * Who judges proof of work. `hash`: the rules, from the header's hash. `host`: whoever runs the
-   * node (`Host.verifyWork`); a simulator draws lots instead of hashing.
+   * Who verifies proof of work. `hash`: the rules, from the header's hash. `host`: the node's host
+   * (`Host.verifyWork`), so that a simulator can draw winners instead of hashing.
    */
   readonly proofOfWork: 'hash' | 'host'
 
@@ -59,8 +62,8 @@ export interface ChainParameters {
   /** The blocks that broke BIP30 before it was a rule. */
   readonly overwriteExceptions: readonly Identifier[]
   /**
-   * Who may spend a coin: whoever satisfies its script. On a chain without this function coins belong to
-   * nodes, by their numbers, as in the simulator (`ownership.ts`).
+   * The script verifier. On a chain without one, coins belong to nodes, as in the simulator
+   * (`ownership.ts`).
    */
   readonly verifyScripts?: VerifyScripts
 }
@@ -134,10 +137,7 @@ export const testnet4: ChainParameters = {
   activation: alwaysActive,
 }
 
-/**
- * The public signet. Its blocks carry a signature of its keepers as well (BIP325), which is not checked
- * here.
- */
+/** The default signet. Its blocks also carry a signature (BIP325), which is not checked here. */
 export const signet: ChainParameters = {
   ...bitcoin,
   name: 'signet',
@@ -164,9 +164,9 @@ export const regtest: ChainParameters = {
 }
 
 /**
- * A chain of our own that lives fast: a block every ten seconds, a retarget every 36, money that can
- * be spent after five blocks. A block takes 65,537 hashes on average at first. Its clock starts at
- * second 0, which is where a simulation's virtual time does.
+ * Quorate's own fast chain: a block every ten seconds, a retarget every 36 blocks, and coinbase maturity
+ * after five. At first a block takes 65,537 hashes on average. Its clock starts at second 0, like a
+ * simulation's virtual time.
  */
 export const fast: ChainParameters = {
   ...bitcoin,
@@ -194,7 +194,7 @@ export const chains: readonly ChainParameters[] = [
   fast,
 ]
 
-/** The same chain for a world where work is drawn by lot: the host is asked whether work was done. */
+/** The same chain with simulated mining: the host verifies proof of work. */
 export function withoutHashing(parameters: ChainParameters): ChainParameters {
   return { ...parameters, proofOfWork: 'host' }
 }

@@ -2,8 +2,8 @@ import type { Coin, Coins } from './coins.ts'
 import type { Outpoint } from './transaction.ts'
 
 /**
- * What a block does to the coins of its branch. If it creates a coin whose name exists already, the
- * old coin counts as spent first.
+ * A block's change to the UTXO set. If it creates a coin at an existing outpoint, the old coin counts as
+ * spent first.
  */
 export interface CoinChange {
   /** The coins of earlier blocks that the block spends. */
@@ -16,25 +16,24 @@ export interface CoinChange {
 
 const noChange: CoinChange = { spent: [], spentCoins: [], created: [], createdCoins: [] }
 
-/** The one table of a family of sets, and whose contents it has at present. */
+/** The table that related sets share, and the set whose contents it currently holds. */
 interface Table {
   readonly coins: Coins
   at: CoinSet
 }
 
 /**
- * All unspent outputs at some block: immutable, so that any number of nodes hold one set.
+ * The UTXO set at some block. It is immutable, so any number of nodes can share one.
  *
- * A set is made from another by a change, and the same change makes the same set again. All sets
- * that come from one another this way are a family, and share one table. When a set is asked, the
- * table is changed, step by step, until it has the contents of that set (Baker, "Shallow binding
- * makes functional arrays fast", 1991). Nodes on one chain ask for its newest sets, so the table
- * hardly changes. A thousand of them need no more memory than one.
+ * Applying a change to a set derives a new one, and the same change always returns the same set. Related
+ * sets share one table. Reading a set changes the table step by step until it holds that set's contents
+ * (Baker, "Shallow binding makes functional arrays fast", 1991). Nodes on one chain read its newest
+ * sets, so the table rarely changes, and a thousand nodes need no more memory than one.
  */
 export class CoinSet {
   readonly size: number
   readonly #table: Table
-  /** What this set was made from, how, and in how many steps from the first of the family. */
+  /** The set that this one was derived from, the change, and the distance from the root set. */
   readonly #before: CoinSet | undefined
   readonly #change: CoinChange
   readonly #depth: number
@@ -50,7 +49,7 @@ export class CoinSet {
     this.size = before === undefined ? coins.size : before.size + grown
   }
 
-  /** The first set of a family: these coins, which are its own from now on. */
+  /** Creates a root set, which takes ownership of `coins`. */
   static of(coins: Coins): CoinSet {
     return new CoinSet(undefined, noChange, coins)
   }
@@ -63,7 +62,10 @@ export class CoinSet {
     return this.table.has(outpoint)
   }
 
-  /** All coins by name, until another set of the family is asked. Whoever changes the table puts it back. */
+  /**
+   * All coins by outpoint, valid until a related set is read. A caller that changes the table must
+   * restore it.
+   */
   get table(): Coins {
     if (this.#table.at !== this) CoinSet.#bring(this.#table, this)
     return this.#table.coins
@@ -78,9 +80,9 @@ export class CoinSet {
   }
 
   /**
-   * The set before a change: the very one that it was made from, where the change is undone in full.
-   * @param restored what of the coins that the change spent comes back
-   * @throws Error if a coin that the change created is not there
+   * The set before a change. If the change is undone in full, this is the original object.
+   * @param restored the spent coins to restore
+   * @throws Error if a coin that the change created is missing
    */
   undo(change: CoinChange, restored: readonly (readonly [Outpoint, Coin])[]): CoinSet {
     const before = this.#before
@@ -106,7 +108,7 @@ export class CoinSet {
     return made
   }
 
-  /** Moves a table from where it is to a set of its family, by way of what both were made from. */
+  /** Moves the table to a related set, by way of their common ancestor. */
   static #bring(table: Table, target: CoinSet): void {
     const ahead: CoinSet[] = []
     let goal = target

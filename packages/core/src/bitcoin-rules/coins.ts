@@ -2,24 +2,24 @@ import type { ChainParameters } from './chain-parameters.ts'
 import { isUnspendable } from './script/script-pubkey.ts'
 import type { Outpoint, Transaction, TransactionOutput } from './transaction.ts'
 
-/** An unspent output. Immutable: any number of ledgers may hold it. */
+/** An unspent transaction output (UTXO). It is immutable, so any number of ledgers can share it. */
 export interface Coin {
   /** Satoshis. */
   readonly value: number
   readonly lockingScript: Uint8Array
   /** The height of the block that created it. */
   readonly height: number
-  /** Created by a coinbase, and so not to be spent at once. */
+  /** Whether a coinbase created it, in which case it must mature before it can be spent. */
   readonly coinbase: boolean
 }
 
-/** All unspent outputs by their names. Plain data, so that a node's state can own it. */
+/** The UTXO set, by outpoint. It is plain data, so that it can be part of a node's state. */
 export type Coins = Map<Outpoint, Coin>
 
-/** The coins as one who only looks sees them. */
+/** A read-only view of the UTXO set. */
 export type CoinView = Pick<Coins, 'get'>
 
-/** All the money there is, in satoshis. */
+/** The total value of all coins, in satoshis. */
 export function totalSupply(coins: ReadonlyMap<Outpoint, Coin>): number {
   let total = 0
   for (const { value } of coins.values()) total += value
@@ -31,7 +31,7 @@ export function isMature(coin: Coin, height: number, parameters: ChainParameters
   return !coin.coinbase || height - coin.height >= parameters.coinbaseMaturity
 }
 
-/** The outputs of a transaction in a block at `height`, as coins; nothing in place of those that no one could spend. */
+/** The outputs of a transaction at `height` as coins, with undefined for unspendable outputs. */
 export function coinsOf(
   outputs: readonly TransactionOutput[],
   height: number,
@@ -69,7 +69,7 @@ export function removeCoins(coins: Coins, transaction: Transaction): void {
   }
 }
 
-/** Takes away the coins that a transaction spends, all of which are there, and returns them. */
+/** Removes and returns the coins that a transaction spends, which must all exist. */
 export function spendCoins(coins: Coins, transaction: Transaction): Coin[] {
   return transaction.spends.map((outpoint) => {
     const coin = coins.get(outpoint)
@@ -80,8 +80,8 @@ export function spendCoins(coins: Coins, transaction: Transaction): Coin[] {
 }
 
 /**
- * Puts back the coins that a transaction spent: the last of `spent` before place `end`. Returns the
- * place of the first of them.
+ * Restores the coins that a transaction spent, which are the last of `spent` before index `end`. Returns
+ * the index of the first of them.
  */
 export function restoreCoins(
   coins: Coins,

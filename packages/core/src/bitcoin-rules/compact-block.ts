@@ -15,9 +15,9 @@ import { uint32At, WireReader } from './wire-reader.ts'
 import { countSize, WireWriter } from './wire-writer.ts'
 
 /**
- * Compact blocks (BIP152, version 2): a block told by short names of its transactions, most of which
- * the other side has already. The names are keyed by the block and a nonce, so that nobody can make
- * transactions ahead of time whose names collide for everyone.
+ * Compact blocks (BIP152, version 2) list transactions by short ids, because the receiver already has
+ * most of them. Short ids are keyed by the block and a nonce, so that nobody can prepare transactions
+ * that collide for every peer.
  */
 
 const nonceBytes = 8
@@ -26,7 +26,7 @@ const shortIdBytes = 6
 const maxTransactions = 0xffff
 
 export interface PrefilledTransaction {
-  /** The place in the block. */
+  /** The index in the block. */
   readonly index: number
   readonly transaction: Transaction
 }
@@ -35,26 +35,26 @@ export interface CompactBlock {
   readonly header: BlockHeader
   /** Eight bytes, drawn anew for every receiver. */
   readonly nonce: Uint8Array
-  /** The names, 48 bits each, of all transactions but the prefilled ones, in order. */
+  /** The 48-bit short ids of all transactions that are not prefilled, in order. */
   readonly shortIds: readonly number[]
   /** Transactions sent in full, in order: at least the coinbase, which no one else can have. */
   readonly prefilled: readonly PrefilledTransaction[]
 }
 
-/** What became of a compact block on the receiving side. */
+/** The result of reconstructing a compact block. */
 export type Reconstruction =
   | { readonly kind: 'complete'; readonly block: Block }
-  /** Ask for the transactions at these places, then `fill` them in. */
+  /** Request the transactions at these indexes, then `fill` them in. */
   | {
       readonly kind: 'missing'
       readonly header: BlockHeader
       readonly transactions: readonly (Transaction | undefined)[]
       readonly indexes: readonly number[]
     }
-  /** Names collide: ask for the block in full. It is no one's fault, and says nothing about the block. */
+  /** Short ids collide, so request the full block. This implies nothing about the block or its sender. */
   | { readonly kind: 'collision' }
 
-/** The block as one sends it, its coinbase prefilled. */
+/** The compact form of a block, with its coinbase prefilled. */
 export function compactBlockOf(block: Block, nonce: Uint8Array): CompactBlock {
   const [coinbase, ...others] = block.transactions
   if (coinbase === undefined) throw new RangeError(`block ${block.id} has no transactions`)
@@ -67,7 +67,7 @@ export function compactBlockOf(block: Block, nonce: Uint8Array): CompactBlock {
   }
 }
 
-/** The key of the short names: the first 128 bits of the SHA-256 of the header and the nonce. */
+/** The SipHash key for short ids: the first 128 bits of the SHA-256 of the header and the nonce. */
 export function shortIdKey(header: BlockHeader, nonce: Uint8Array): SipKey {
   if (nonce.length !== nonceBytes) {
     throw new RangeError(`a nonce of ${nonce.length} bytes, not ${nonceBytes}`)
@@ -79,13 +79,13 @@ export function shortIdKey(header: BlockHeader, nonce: Uint8Array): SipKey {
   return [uint32At(hash, 0), uint32At(hash, 4), uint32At(hash, 8), uint32At(hash, 12)]
 }
 
-/** The lowest 48 bits of the SipHash of a witness identifier. */
+/** The lowest 48 bits of the SipHash of a wtxid. */
 export function shortIdOf(key: SipKey, witnessId: Identifier): number {
   const { low, high } = sipHash24(key, hashOf(witnessId))
   return low + (high & 0xffff) * 0x1_0000_0000
 }
 
-/** Puts a block together from what was sent and the transactions that are at hand. */
+/** Reconstructs a block from its compact form and the available transactions. */
 export function reconstruct(
   compact: CompactBlock,
   available: Iterable<Transaction>,
@@ -133,7 +133,7 @@ function finishReconstruction(
     else present.push(transaction)
   }
   if (indexes.length > 0) return { kind: 'missing', header, transactions, indexes }
-  // Another transaction of the same name shows in the root.
+  // A wrong transaction with the same short id changes the merkle root.
   const { root } = merkleRoot(present.map((transaction) => transaction.id))
   if (root !== header.merkleRoot) return { kind: 'collision' }
   return { kind: 'complete', block: new Block(header, present) }

@@ -146,7 +146,7 @@ const padded = (bytes: number): Transaction =>
     lockTime: 0,
   })
 
-/** For each rule of the law, something that breaks it and nothing that comes before it. */
+/** For each rule of the consensus rules, something that breaks it and nothing that comes before it. */
 const breaches: { readonly [rule in RuleName]: () => Broken } = {
   'target-range': () => checkHeader(withFields(regtest.genesis.header, { bits: 0 }), regtest),
   'proof-of-work': () => checkHeader(withFields(mainnet.genesis.header, { nonce: 1 }), mainnet),
@@ -232,7 +232,7 @@ const breaches: { readonly [rule in RuleName]: () => Broken } = {
   'coinbase-value': () => connect(coinbaseAt(200, [payTo(9, subsidy + 1)])),
 }
 
-describe('the law', () => {
+describe('the consensus rules', () => {
   test.each(Object.entries(consensusRules))(
     '%s can be broken, and reports its own name',
     (name, rule) => {
@@ -264,7 +264,7 @@ describe('the law', () => {
   })
 })
 
-describe('what is within the law', () => {
+describe('what is within the consensus rules', () => {
   test('a header at the very edge of every rule', () => {
     expect(inContext({ time: median - 600 * 6 + 1 })).toBeUndefined()
     expect(inContext({}, median - 7_200)).toBeUndefined()

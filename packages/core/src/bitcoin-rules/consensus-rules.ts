@@ -1,13 +1,11 @@
 /**
- * The law: every consensus rule by its name. A violation tells the name of its rule. `core` is the
- * reason that Bitcoin Core gives for the same, for comparison.
+ * Every consensus rule, by name. A violation carries the name of its rule, and `core` is Bitcoin Core's
+ * reject reason. `remembered` is how a node treats a violation:
  *
- * `remembered` says what a node does about it:
- * - `for ever`: no block with this id can ever be valid. Remember it, and avoid the peer that sent
- *   it.
- * - `never`: the header and the body do not belong together, so the same id may yet come with a
- *   good body (CVE-2012-2459). Drop the body, remember nothing of the id.
- * - `until later`: only the time of the observer is against it. Try again.
+ * - `for ever`: no block with this hash can be valid. Remember it, and avoid the peer that sent it.
+ * - `never`: the body does not match the header, so the same hash may still arrive with a valid body
+ *   (CVE-2012-2459). Drop the body, and remember nothing.
+ * - `until later`: the block is only too far ahead of the local clock. Try again.
  */
 export interface ConsensusRules {
   readonly states: string
@@ -203,8 +201,8 @@ const transactionRules = {
 } as const
 
 /**
- * Rules of money: what a transaction may do to the coins. `for ever` holds for a block; a loose
- * transaction that breaks one of these may be valid after the next block.
+ * The UTXO rules. `for ever` applies to blocks: an unconfirmed transaction that violates one of these
+ * may become valid after the next block.
  */
 const ledgerRules = {
   'coin-exists': {

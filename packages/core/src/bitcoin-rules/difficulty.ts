@@ -5,7 +5,7 @@ import { type RuleViolation, violation } from './rule-violation.ts'
 /**
  * Difficulty: how rare a block's hash must be. The target is a number of 256 bits; headers carry it
  * in a compact form of 32 (`nBits`), a floating-point number to the base 256: an exponent of 8 bits,
- * a sign, a mantissa of 23 (arith_uint256::SetCompact and GetCompact of Bitcoin Core).
+ * a sign, a mantissa of 23 (arith_uint256::SetCompact and GetCompact in Bitcoin Core).
  */
 
 const mantissaMask = 0x007f_ffff
@@ -67,29 +67,32 @@ export function checkTargetRange(bits: number, limit: bigint): RuleViolation | u
   return violation('target-range', `the target of nBits ${showBits(bits)} ${fault}`)
 }
 
-/** The target as 64 hexadecimal digits, which compare with an identifier as text; null for a target that is no target. */
+/**
+ * The target as 64 hex digits, which can be compared with a block hash as text. All zeros for an invalid
+ * target.
+ */
 export function targetText(bits: number): string {
   const { value, negative, overflow } = decodeCompact(bits)
   if (negative || overflow) return nullIdentifier
   return value.toString(16).padStart(2 * digestBytes, '0')
 }
 
-/** Does this identifier show work at difficulty `bits`? A target that is no target is met by nothing. */
+/** Whether a block hash meets the target `bits`. Nothing meets an invalid target. */
 export function meetsTarget(id: Identifier, bits: number): boolean {
   const target = targetText(bits)
   return id <= target && target !== nullIdentifier
 }
 
 /**
- * The work of a block: how many hashes it takes on average to find one, floor(2^256 / (target + 1)).
- * Nothing for a target that is no target.
+ * The work of a block: the expected number of hashes, floor(2^256 / (target + 1)). Zero for an invalid
+ * target.
  */
 export function workOf(bits: number): bigint {
   const { value, negative, overflow } = decodeCompact(bits)
   return negative || overflow || value === 0n ? 0n : twoTo256 / (value + 1n)
 }
 
-/** `nBits` as it is usually shown: eight hexadecimal digits. */
+/** `nBits` as it is usually shown: eight hex digits. */
 export function showBits(bits: number): string {
   return bits.toString(16).padStart(8, '0')
 }

@@ -28,7 +28,7 @@ describe.skipIf(realHeaders === undefined)(`the real headers ${ifPresent}`, () =
   const headerAt = (i: number) =>
     decodeHeader(headers.subarray(i * headerBytes, (i + 1) * headerBytes))
 
-  test('keep every rule, over two retargets', () => {
+  test('obey every rule, over two retargets', () => {
     const { verified, violation, tip, work } = verify(headers)
     expect(violation).toBeUndefined()
     expect(verified).toBe(4_033)

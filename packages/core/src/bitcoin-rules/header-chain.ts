@@ -14,8 +14,8 @@ export type HeaderChainStart =
   /** The first header is the genesis block's. */
   | { readonly kind: 'genesis' }
   /**
-   * The first header is taken on trust, save for its own work. What needs headers from before it is checked
-   * as far as the others tell: see `medianTimePast` and `started-period.ts`.
+   * The first header is trusted, except for its proof of work. Rules that need earlier headers are
+   * checked as far as possible: see `medianTimePast` and `partial-period.ts`.
    */
   | { readonly kind: 'checkpoint'; readonly height: number }
   /** The first header follows on from these. */
@@ -27,13 +27,13 @@ export type HeaderChainStart =
     }
 
 export interface HeaderChainVerdict {
-  /** How many headers, from the first on, keep every rule. */
+  /** How many headers, counted from the first, are valid. */
   readonly verified: number
   /** The sum of their work. */
   readonly work: bigint
   /** The identifier of the last of them; `undefined` if there is none. */
   readonly tip: Identifier | undefined
-  /** What the header after those breaks; its message gives the height. */
+  /** The rule that the next header violates. The message gives its height. */
   readonly violation: RuleViolation | undefined
 }
 
@@ -55,8 +55,9 @@ export function verifyHeaderChain(
 }
 
 /**
- * The same in slices, so that a caller can show progress or be interrupted. Made for a million headers:
- * nothing is allocated a header, and no large number is computed while the difficulty stays.
+ * Verifies headers incrementally, so that a caller can show progress or be interrupted. It is built for
+ * a million headers: it allocates nothing per header, and uses no bigint division while the difficulty
+ * is constant.
  */
 export class HeaderChainCheck {
   /** How many headers there are. */
@@ -94,8 +95,8 @@ export class HeaderChainCheck {
   }
 
   /**
-   * Verifies so many headers more.
-   * @returns whether there is anything left to do
+   * Verifies up to `count` more headers.
+   * @returns whether any are left
    */
   advance(count: number): boolean {
     const end = Math.min(this.count, this.#verified + count)
@@ -109,7 +110,7 @@ export class HeaderChainCheck {
     return this.#broken === undefined && this.#verified < this.count
   }
 
-  /** What the header after the verified ones breaks, if anything. */
+  /** The rule that the first unverified header violates, if any. */
   get broken(): RuleViolation | undefined {
     return this.#broken
   }
@@ -179,7 +180,7 @@ class HeaderSequence implements HeaderHistory {
     return uint32At(this.#headers, this.#offsetOf(height) + headerOffset.bits)
   }
 
-  /** Headers are asked about in order: so each is looked at once. */
+  /** Heights are requested in order, so each header is read once. */
   regularBitsAt(height: number): number {
     const { retargetInterval, limitBits } = this.#parameters
     for (; this.#regularAt < height; this.#regularAt += 1) {

@@ -8,8 +8,8 @@ import { checkDifficulty, requiredBits } from './retarget.ts'
 import { type RuleViolation, violation } from './rule-violation.ts'
 
 /**
- * The rules that a header keeps by itself: a target that is allowed, and work to match. Where the
- * host judges work (`ChainParameters.proofOfWork`), it has to be asked as well.
+ * The context-free header rules: the target is in range, and the hash meets it. If the host verifies
+ * proof of work (`ChainParameters.proofOfWork`), the caller must ask it too.
  */
 export function checkHeader(
   header: BlockHeader,
@@ -25,11 +25,11 @@ export function checkHeader(
 }
 
 /**
- * The rules that a header keeps towards the headers before it. The caller found its parent by name,
- * so the link between the two is not looked at.
+ * The contextual header rules. The caller found the parent by its hash, so the link is not checked
+ * again.
  * @param history the branch up to the parent
  * @param height the height of the header itself
- * @param nowSeconds the observer's clock; infinity to accept any future
+ * @param nowSeconds the local clock; infinity accepts any future time
  */
 export function checkHeaderInContext(
   header: { readonly version: number; readonly time: number; readonly bits: number },

@@ -6,7 +6,7 @@ import { WireWriter } from './wire-writer.ts'
 
 export const headerBytes = 80
 
-/** Where the fields stand in the 80 bytes. */
+/** The offsets of the fields in the 80 bytes. */
 export const headerOffset = {
   version: 0,
   previous: 4,
@@ -19,7 +19,7 @@ export const headerOffset = {
 export interface HeaderFields {
   /** A signed number of 32 bits. */
   readonly version: number
-  /** The identifier of the block before. */
+  /** The hash of the previous block. */
   readonly previous: Identifier
   readonly merkleRoot: Identifier
   /** Seconds since 1970, 32 bits, as the miner's clock had it. */
@@ -51,7 +51,7 @@ export class BlockHeader extends ImmutableValue implements HeaderFields {
     this.nonce = fields.nonce
   }
 
-  /** The identifier of the block: the double SHA-256 of the 80 bytes. */
+  /** The block hash: the double SHA-256 of the 80 bytes. */
   get id(): Identifier {
     this.#id ??= identifierAt(doubleSha256(encodeHeader(this)), 0)
     return this.#id

@@ -2,13 +2,13 @@ import { fromHex, toHex } from '../model/hex.ts'
 import { digestBytes } from '../model/sha256.ts'
 
 /**
- * The name of a block or a transaction as people see it: its double SHA-256, bytes reversed, in 64
- * hexadecimal digits. Reversed, because the hash is a little-endian number: so the zeros that proof
- * of work asks for come first, and comparing two names as text compares the numbers.
+ * A block hash or txid in display order: the double SHA-256 with its bytes reversed, as 64 hex digits.
+ * The hash is a little-endian number, so reversing puts the zeros of proof of work first, and makes
+ * string comparison agree with numeric comparison.
  */
 export type Identifier = string
 
-/** The identifier of nothing: what the genesis block and every coinbase point to. */
+/** The null hash, which the genesis block and every coinbase input refer to. */
 export const nullIdentifier: Identifier = '0'.repeat(2 * digestBytes)
 
 /** The identifier whose hash is the 32 bytes at `offset`. */

@@ -257,7 +257,7 @@ describe.skipIf(firstBlocks === undefined)(`the first blocks of mainnet ${ifUnpa
     at += 8 + length
   }
 
-  test('keep every rule from the genesis block on, and no money is made out of nothing', () => {
+  test('obey every rule from the genesis block on, and no money is made out of nothing', () => {
     const coins: Coins = new Map()
     let tip: HeaderLink = { header: mainnet.genesis.header, height: 0, parent: undefined }
     const undos: BlockUndo[] = []

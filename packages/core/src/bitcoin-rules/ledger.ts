@@ -18,13 +18,13 @@ import { maxMoney, type Outpoint, type Transaction, transactionWeight } from './
 import { checkTransactionAlone } from './transaction-rules.ts'
 
 /**
- * The rules of money: what a block does to the coins, and how it is undone. A block is connected
- * whole or not at all, and disconnecting it leaves the coins exactly as they were.
+ * The UTXO rules: connecting and disconnecting blocks. A block is connected entirely or not at all, and
+ * disconnecting it restores the UTXO set exactly.
  */
 
 /**
- * The place in a chain for which the rules are asked. One object serves any number of nodes on the
- * same branch.
+ * The position in a chain at which the rules are checked. Nodes on the same branch can share one
+ * context.
  */
 export interface LedgerContext {
   readonly parameters: ChainParameters
@@ -33,18 +33,17 @@ export interface LedgerContext {
   /** The median time past of the block at a height of this branch, in seconds. Asked up to `height - 1`. */
   readonly medianTimeAt: (height: number) => number
   /**
-   * How the owners of coins are asked. `skip`: they are not. So it is with Bitcoin's own blocks,
-   * since Bitcoin Script is not executed here: only the work on top of them speaks for their
-   * signatures.
+   * How to verify signatures, or `skip` to leave that to the caller. Real blocks use `skip`, because
+   * Script is run separately (`script-rules.ts`).
    */
   readonly signatures: VerifySignature | 'skip'
 }
 
-/** What it takes to disconnect a block. */
+/** The undo data for disconnecting a block. */
 export interface BlockUndo {
   /** The coins that were spent, in the order of the inputs. */
   readonly spent: readonly Coin[]
-  /** Coins that were there under a name that the block created anew: two blocks of 2010 did that. */
+  /** Coins that the block overwrote, as two blocks of 2010 did. */
   readonly overwritten: readonly (readonly [Outpoint, Coin])[]
 }
 
@@ -53,7 +52,7 @@ export interface ConnectedBlock {
   readonly undo: BlockUndo
   /** Satoshis. */
   readonly fees: number
-  /** By how much all the money there is has grown, in satoshis; it shrinks where money is burnt. */
+  /** The change in total supply, in satoshis. It is negative if more is burnt than created. */
   readonly supplyChange: number
 }
 
@@ -113,7 +112,7 @@ export function connectBlock(
 }
 
 /**
- * Takes back the block that was connected last, with what `connectBlock` returned for it.
+ * Disconnects the block that was connected last, using the undo data from `connectBlock`.
  * @throws Error if the coins are not as that block left them
  */
 export function disconnectBlock(coins: Coins, block: Block, undo: BlockUndo): void {
@@ -121,9 +120,9 @@ export function disconnectBlock(coins: Coins, block: Block, undo: BlockUndo): vo
 }
 
 /**
- * May this transaction be in the next block? A violation of the rules of money may pass: a coin may
- * yet be created, mature, or be old enough.
- * @param context that of the next block
+ * Checks whether a transaction is valid in the next block. A violation of the UTXO rules may be
+ * temporary: a coin may still be created, mature, or become old enough.
+ * @param context the context of the next block
  */
 export function checkTransaction(
   coins: CoinView,
@@ -204,7 +203,7 @@ function connectTransaction(
   return undefined
 }
 
-/** What the transaction spends beyond what it pays out, if it may spend it. */
+/** The transaction's fee, or the rule that its inputs violate. */
 function feeOf(
   coins: CoinView,
   transaction: Transaction,
@@ -305,7 +304,7 @@ function overwriting(transaction: Transaction): RuleViolation {
   )
 }
 
-/** Where a coin is missing because the same block spent it already, says so. */
+/** Reports a missing coin as a double spend if the same block has already spent it. */
 function explainMissingCoin(
   broken: RuleViolation,
   coins: CoinView,

@@ -1,12 +1,12 @@
 /** How many of the latest blocks are named one by one. */
 const dense = 10
-/** No peer may send a longer locator (MAX_LOCATOR_SZ of Bitcoin Core). */
+/** No peer may send a longer locator (MAX_LOCATOR_SZ in Bitcoin Core). */
 export const maxLocator = 101
 
 /**
- * The heights that a block locator names, highest first: the ten latest one by one, then in steps that
- * double, and the genesis block last. Whoever gets them finds the last block in common to within a
- * factor of two of its distance, in a few dozen hashes.
+ * The heights in a block locator, highest first: the latest ten, then steps that double, then the
+ * genesis block. With a few dozen hashes, the receiver finds the last common block to within a factor of
+ * two of its depth.
  */
 export function locatorHeights(tipHeight: number): number[] {
   const heights: number[] = []

@@ -36,7 +36,7 @@ describe('a sequence number', () => {
   const oldEnough = (sequence: number, coinHeight: number, height: number): boolean =>
     isOldEnough(input(coin, { sequence }), coinHeight, height, medianTimeAt)
 
-  test('asks for so many blocks on top of the coin', () => {
+  test('asks for this many blocks on top of the coin', () => {
     expect(oldEnough(5, 100, 104)).toBe(false)
     expect(oldEnough(5, 100, 105)).toBe(true)
     expect(oldEnough(0, 100, 100)).toBe(true)

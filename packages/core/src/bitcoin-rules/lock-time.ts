@@ -11,7 +11,7 @@ export const relativeLockMask = 0xffff
 const relativeLockShift = 9
 
 /**
- * May the transaction be in a block at this height (IsFinalTx of Bitcoin Core)?
+ * May the transaction be in a block at this height (IsFinalTx in Bitcoin Core)?
  * @param time what lock times in seconds are compared with: the median time past of the block's
  * parent (BIP113), or before that the block's own time
  */

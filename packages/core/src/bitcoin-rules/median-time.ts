@@ -7,11 +7,11 @@ const span = 11
 const sorted = new Float64Array(span)
 
 /**
- * The median of the times of the block at `height` and the ten before it, fewer at the start of the
- * chain: a clock that no minority of miners can turn back (GetMedianTimePast of Bitcoin Core).
+ * The median time past: the median timestamp of the block at `height` and up to ten before it. No
+ * minority of miners can turn it back (GetMedianTimePast in Bitcoin Core).
  *
- * Where the history begins later, the times before it count as the earliest there can be. So it is the
- * median or less, and refuses no block that the median would not.
+ * Timestamps before the start of the history count as the earliest possible. The result is then at most
+ * the true median, so it never rejects a valid block.
  */
 export function medianTimePast(
   history: Pick<HeaderHistory, 'firstHeight' | 'timeAt'>,

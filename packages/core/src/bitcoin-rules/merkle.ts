@@ -2,10 +2,9 @@ import { digestBytes, doubleSha256, doubleSha256Into } from '../model/sha256.ts'
 import { hashOf, type Identifier, identifierAt, nullIdentifier } from './identifier.ts'
 
 /**
- * The merkle tree of a block's transactions (Bitcoin, section 7). A level of odd length repeats its
- * last hash, so that a list which really repeats its end has the same root as one which does not.
- * Whoever meets two equal siblings has been handed the second: a mutated copy of a block that may be
- * good (CVE-2012-2459).
+ * The merkle tree of a block's transactions (Bitcoin, section 7). A level of odd length repeats its last
+ * hash, so a list that really repeats its end has the same root as one that does not. Two equal siblings
+ * therefore indicate a mutated copy of a block that may be valid (CVE-2012-2459).
  */
 export interface MerkleRoot {
   readonly root: Identifier
@@ -62,7 +61,7 @@ export function rootOfBranch(
 }
 
 function levelOf(leaves: readonly Identifier[]): Uint8Array {
-  // One place more than there are leaves, for the copy that an odd level needs.
+  // One extra slot, for the copy that an odd level needs.
   const level = new Uint8Array((leaves.length + 1) * digestBytes)
   for (let i = 0; i < leaves.length; i += 1)
     level.set(hashOf(leaves[i] as Identifier), i * digestBytes)

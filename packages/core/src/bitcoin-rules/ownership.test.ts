@@ -6,7 +6,7 @@ import { isSignedByOwner, lockTo, ownerOf, unlockWith } from './ownership.ts'
 import { input, owner, payTo, sign, verify } from './testing/sample-blocks.ts'
 import { Transaction } from './transaction.ts'
 
-describe('a locking script', () => {
+describe('a scriptPubKey', () => {
   test('tells its owner, whatever the key', () => {
     fc.assert(
       fc.property(fc.uint8Array({ minLength: 1, maxLength: 255 }), (key) => {

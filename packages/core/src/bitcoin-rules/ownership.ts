@@ -5,16 +5,16 @@ import { pushOf } from './script/pushes.ts'
 import type { Transaction, TransactionOutput } from './transaction.ts'
 
 /**
- * Who owns a coin, on our own chains. This is not Bitcoin Script, though it looks like its oldest
- * form: a coin is locked by a push of its owner's public key and a signature check, and unlocked by a
- * push of the owner's signature over one digest of the whole transaction. Nothing else is ever
- * spendable. What a key and a signature are is up to whoever verifies them: real ones in a cluster,
- * the number of a node and an ideal signature in the simulator.
+ * Coin ownership on Quorate's own chains. This is not Bitcoin Script, although it resembles
+ * pay-to-pubkey. The scriptPubKey is a push of the owner's public key and a signature check. The
+ * scriptSig is a push of the owner's signature over one digest of the whole transaction. Nothing else is
+ * spendable. The verifier defines keys and signatures: real ones in a cluster, node ids and ideal
+ * signatures in the simulator.
  *
- * The digest is the double SHA-256 of the transaction without witnesses and with all unlocking
- * scripts empty (`Transaction.signatureDigest`): it fixes every coin spent and every coin created.
- * A witness is covered by neither the digest nor the name. As no coin here is locked to one, whoever
- * passes a payment on could add it: so there must be none, as Bitcoin has it for such coins (BIP141).
+ * The digest (`Transaction.signatureDigest`) is the double SHA-256 of the transaction with no witnesses
+ * and empty scriptSigs, so it commits to every input and output. Neither the digest nor the txid covers
+ * a witness, so any relay could add one. Witnesses are therefore forbidden, as BIP141 requires for such
+ * coins.
  */
 
 /** Whether `signature` is the owner's over `digest`. */
@@ -54,7 +54,7 @@ export function checkNoWitness(transaction: Transaction): RuleViolation | undefi
   )
 }
 
-/** Did the owners of all coins that the transaction spends sign it, and add nothing? */
+/** Checks that the owner of every spent coin signed the transaction, and that it has no witness. */
 export function checkOwners(
   transaction: Transaction,
   coins: readonly TransactionOutput[],
@@ -92,6 +92,6 @@ function pushedAlone(script: Uint8Array): Uint8Array | undefined {
   if (push === undefined || push.end !== script.length || push.end - push.data > 255)
     return undefined
   const bytes = script.subarray(push.data, push.end)
-  // Only one way to write it: or anyone could change the name of another's transaction.
+  // Allow only one encoding, or anyone could malleate the txid.
   return pushOf(bytes).length === script.length ? bytes : undefined
 }

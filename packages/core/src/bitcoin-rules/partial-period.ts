@@ -5,9 +5,9 @@ import { checkDifficulty, maxStep, regularBits, requiredBits } from './retarget.
 import { type RuleViolation, violation } from './rule-violation.ts'
 
 /**
- * The difficulty where the first headers of a period are not known, since the history begins within it. What
- * follows from the others is checked: within the period the difficulty stays, and the next period is at most
- * four times as hard or as easy (PermittedDifficultyTransition of Bitcoin Core). From then on all is known.
+ * Checks the difficulty when the history begins in the middle of a retarget period. The difficulty must
+ * stay constant within the period, and change by at most a factor of four at its end
+ * (PermittedDifficultyTransition in Bitcoin Core). After that it can be checked exactly.
  */
 
 /** Does the history reach back to the first header of the period before the one at this height? */
@@ -30,7 +30,7 @@ export function checkDifficultyWithin(
 ): RuleViolation | undefined {
   const { limitBits, minimumDifficultyGapSeconds: gap, retargetsFromFirst } = parameters
   const regular = regularBits(history, height - 1, parameters)
-  // On a test network the easiest target may stand in for another, which is not known then.
+  // On a test network a minimum-difficulty block may hide the regular target.
   const isHidden = gap !== undefined && regular === limitBits
   if (height % parameters.retargetInterval === 0) {
     if (!retargetsFromFirst) return checkStep(bits, history.bitsAt(height - 1), height, parameters)

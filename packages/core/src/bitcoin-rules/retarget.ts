@@ -8,7 +8,7 @@ import { type RuleViolation, violation } from './rule-violation.ts'
  * (Bitcoin, section 4; GetNextWorkRequired of Bitcoin Core; BIP94 for testnet4).
  */
 
-/** The step of difficulty is at most this, either way. */
+/** The largest factor by which one adjustment changes the difficulty, in either direction. */
 export const maxStep = 4
 
 /**
@@ -56,8 +56,8 @@ function staysEasiest({ retargets, genesis, limitBits }: ChainParameters): boole
 }
 
 /**
- * The new `nBits` at the end of a period whose first and last block have these times: 2,015
- * intervals of 2,016, the off-by-one of 2009 that became law.
+ * The new `nBits` at the end of a period whose first and last blocks have these times. They span 2,015
+ * of the 2,016 intervals: an off-by-one error from 2009 that became a consensus rule.
  */
 export function retarget(
   bits: number,

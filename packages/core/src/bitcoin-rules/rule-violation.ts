@@ -1,12 +1,12 @@
 import { consensusRules, type RuleName } from './consensus-rules.ts'
 
-/** A rule of consensus was broken. Rules return this, or `undefined` where they hold; they do not throw. */
+/** A violation of a consensus rule. Checks return this or `undefined`; they do not throw. */
 export interface RuleViolation {
   readonly kind: 'violation'
   readonly rule: RuleName
   /** What is wrong, where, and what would be right, in one line. */
   readonly message: string
-  /** The reason that Bitcoin Core gives for the same. */
+  /** Bitcoin Core's reject reason. */
   readonly core: string
   /** Nothing that happens later can make this block valid: its id may be remembered as invalid. */
   readonly permanent: boolean

@@ -21,9 +21,9 @@ export function* paymentsOf<C extends TransactionOutput>(
 }
 
 /**
- * Do the signature operations of a block cost too much? Those in redeem scripts and witnesses count too,
- * which show only in the coins being spent.
- * @param inputCoins what the transactions after the coinbase spend, in the order of their inputs
+ * Checks a block's total sigop cost, including redeem scripts and witnesses, which depend on the spent
+ * coins.
+ * @param inputCoins the coins that the transactions after the coinbase spend, in input order
  */
 export function checkSignatureCost(
   block: Block,
@@ -41,7 +41,7 @@ export function checkSignatureCost(
   )
 }
 
-/** On a real chain: does the script of every coin that the transaction spends let it? */
+/** Runs the scripts of every input of a transaction on a real chain. */
 export function checkScripts(
   transaction: Transaction,
   spentOutputs: readonly TransactionOutput[],

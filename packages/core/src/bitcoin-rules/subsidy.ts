@@ -1,8 +1,8 @@
 import type { ChainParameters } from './chain-parameters.ts'
 
 /**
- * The new money, in satoshis, that the block at this height may create (GetBlockSubsidy of Bitcoin
- * Core, which has to stop at 64 halvings because it shifts; here nothing is left long before).
+ * The block subsidy at this height, in satoshis. Bitcoin Core's GetBlockSubsidy stops at 64 halvings
+ * because it shifts; this divides, and reaches zero long before.
  */
 export function subsidyAt(height: number, parameters: ChainParameters): number {
   const halvings = Math.floor(height / parameters.halvingInterval)

@@ -6,7 +6,7 @@ const maxStrippedSize = 1_000_000
 const minCoinbaseScript = 2
 const maxCoinbaseScript = 100
 
-/** The rules that a transaction keeps by itself (CheckTransaction of Bitcoin Core, in its order). */
+/** The context-free transaction rules (CheckTransaction in Bitcoin Core, in the same order). */
 export function checkTransactionAlone(transaction: Transaction): RuleViolation | undefined {
   const { inputs, outputs } = transaction
   if (inputs.length === 0) return violation('inputs-present', 'the transaction has no inputs')

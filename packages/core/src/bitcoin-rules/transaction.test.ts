@@ -147,7 +147,7 @@ describe('the codec', () => {
   })
 })
 
-test('the signature digest covers all but the unlocking scripts and witnesses', () => {
+test('the signature digest covers all but the scriptSigs and witnesses', () => {
   fc.assert(
     fc.property(anyTransaction, anyTransaction, (fields, other) => {
       const { signatureDigest } = new Transaction(fields)

@@ -13,14 +13,14 @@ export const maxMoney = 21_000_000 * satoshisPerCoin
 
 /** The index of the output that a coinbase points to, which does not exist. */
 export const nullIndex = 0xffff_ffff
-/** The sequence number that asks for nothing. */
+/** The sequence number that disables lock times. */
 export const finalSequence = 0xffff_ffff
 
-/** The name of one output of one transaction: `<transaction identifier>:<index>`. */
+/** Identifies a transaction output: `<txid>:<index>`. */
 export type Outpoint = string
 
 export interface TransactionInput {
-  /** The transaction whose output is spent, and the place of that output. */
+  /** The txid and output index of the spent output. */
   readonly previousId: Identifier
   readonly previousIndex: number
   readonly unlockingScript: Uint8Array
@@ -43,7 +43,7 @@ export interface TransactionFields {
   readonly lockTime: number
 }
 
-/** A transaction: immutable, so that all that follows from it is computed at most once. */
+/** A transaction. It is immutable, so derived values are computed at most once. */
 export class Transaction extends ImmutableValue implements TransactionFields {
   readonly version: number
   readonly inputs: readonly TransactionInput[]
@@ -67,7 +67,7 @@ export class Transaction extends ImmutableValue implements TransactionFields {
     this.lockTime = fields.lockTime
   }
 
-  /** The double SHA-256 of the transaction without its witnesses. */
+  /** The txid: the double SHA-256 of the transaction without its witnesses. */
   get id(): Identifier {
     this.#id ??= identifierAt(doubleSha256(encodeWithoutWitness(this)), 0)
     return this.#id
@@ -79,7 +79,7 @@ export class Transaction extends ImmutableValue implements TransactionFields {
     return this.#fingerprint
   }
 
-  /** The double SHA-256 of all of the transaction (BIP141). */
+  /** The wtxid: the double SHA-256 of the transaction with its witnesses (BIP141). */
   get witnessId(): Identifier {
     if (!this.hasWitness) return this.id
     this.#witnessId ??= identifierAt(doubleSha256(encodeTransaction(this)), 0)
@@ -102,21 +102,21 @@ export class Transaction extends ImmutableValue implements TransactionFields {
     return this.inputs.length === 1 && input !== undefined && isNullInput(input)
   }
 
-  /** The coins that the inputs spend, in order. */
+  /** The outpoints that the inputs spend, in order. */
   get spends(): readonly Outpoint[] {
     this.#spends ??= this.inputs.map((input) => outpointOf(input.previousId, input.previousIndex))
     return this.#spends
   }
 
-  /** The coins that the outputs are, in order. */
+  /** The outpoints of the outputs, in order. */
   get creates(): readonly Outpoint[] {
     this.#creates ??= this.outputs.map((_, index) => outpointOf(this.id, index))
     return this.#creates
   }
 
   /**
-   * The coins that the outputs are if a block at this height holds the transaction; nothing in place
-   * of those that no one could spend. The same objects each time: all nodes on a branch share them.
+   * The outputs as coins created at this height, with undefined for unspendable ones. The objects are
+   * cached, so that all nodes on a branch share them.
    */
   coinsAt(height: number): readonly (Coin | undefined)[] {
     if (this.#coins === undefined || this.#coinHeight !== height) {
@@ -126,7 +126,7 @@ export class Transaction extends ImmutableValue implements TransactionFields {
     return this.#coins
   }
 
-  /** The legacy count over all scripts of the transaction itself. */
+  /** The legacy sigop count of the transaction's own scripts. */
   get signatureOperations(): number {
     if (this.#signatureOperations === undefined) {
       let count = 0
@@ -183,7 +183,7 @@ export function strippedSize(transaction: TransactionFields): number {
   return size
 }
 
-/** What the transaction counts for in a block: three times its size without witnesses, plus its size. */
+/** The weight: three times the size without witnesses, plus the full size. */
 export function transactionWeight(transaction: TransactionFields): number {
   return 3 * strippedSize(transaction) + transactionSize(transaction)
 }
@@ -218,8 +218,8 @@ function writeInputsAndOutputs(writer: WireWriter, transaction: TransactionField
 }
 
 /**
- * The transaction that these bytes are.
- * @throws DecodeError unless they are exactly one transaction
+ * Decodes a transaction.
+ * @throws DecodeError unless the bytes are exactly one transaction
  */
 export function decodeTransaction(bytes: Uint8Array): Transaction {
   const reader = new WireReader(bytes)

@@ -25,7 +25,7 @@ export type LedgerCommand = Infer<typeof LedgerCommand>
 export const LedgerResult = union({
   applied: { fee: natural },
   connected: { height: natural, fees: natural },
-  /** It breaks this rule of the law, and changed nothing. */
+  /** The command violates this consensus rule, and changed nothing. */
   refused: { rule: text, message: text },
   malformed: { message: text },
 })
@@ -37,7 +37,7 @@ export const LedgerQuestion = union({
   supply: {},
   /** How much an owner has, mature or not. */
   balance: { owner: bytes },
-  /** A coin by its name, `<transaction identifier>:<index>`. */
+  /** The coin at an outpoint, `<txid>:<index>`. */
   coin: { outpoint: text },
   /** The last block. */
   tip: {},

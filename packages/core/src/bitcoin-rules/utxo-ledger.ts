@@ -37,12 +37,12 @@ type Undo =
   | { readonly kind: 'block'; readonly block: Block; readonly undo: BlockUndo }
 
 /**
- * Bitcoin's ledger of unspent outputs as a replicated state machine. It holds the money and keeps the
- * rules of money. The protocol underneath decides the order, so of a block's header only the link to the
- * block before is checked, and not its work, difficulty or time.
+ * Bitcoin's UTXO set as a replicated state machine. It enforces the UTXO rules. The protocol underneath
+ * decides the order, so only a header's link to the previous block is checked, not its work, difficulty
+ * or time.
  *
- * Commands, results, questions and answers are those of `utxo-ledger-command.ts`. `ownership.ts` says who
- * owns a coin; it is not Bitcoin Script.
+ * `utxo-ledger-command.ts` defines its commands and queries. `ownership.ts` defines who owns a coin; it
+ * is not Bitcoin Script.
  */
 export class UtxoLedger implements StateMachine {
   private readonly parameters: ChainParameters

@@ -2,13 +2,13 @@ import { DecodeError } from '../model/schema/decode-error.ts'
 import { digestBytes } from '../model/sha256.ts'
 import { type Identifier, identifierAt } from './identifier.ts'
 
-/** No length or count on Bitcoin's wire may be larger (MAX_SIZE of Bitcoin Core). */
+/** No length or count on the P2P protocol may be larger (MAX_SIZE in Bitcoin Core). */
 const maxCount = 0x0200_0000
 
 /**
- * Reads Bitcoin's formats: little-endian numbers and counts of variable width. Trusts nothing: what
- * is counted must fit in the bytes that are left before anything is allocated, and all that is wrong
- * is a `DecodeError`. Scripts and witnesses are views of the bytes given, which must not change.
+ * Reads Bitcoin's serialization: little-endian integers and CompactSize counts. Input is untrusted: a
+ * count must fit the remaining bytes before anything is allocated, and every error is a `DecodeError`.
+ * Scripts and witnesses are views of the input, which must not change.
  */
 export class WireReader {
   readonly bytes: Uint8Array
@@ -48,7 +48,7 @@ export class WireReader {
     return value
   }
 
-  /** A count in Bitcoin's variable width, refused where a shorter form would have done. */
+  /** Reads a CompactSize count, and rejects a non-canonical encoding. */
   count(minimumBytesEach: number): number {
     const count = this.compactSize()
     if (count > maxCount) throw new DecodeError(`a count of ${count}, above ${maxCount}`)
@@ -58,7 +58,7 @@ export class WireReader {
     return count
   }
 
-  /** Bytes after their count. */
+  /** Reads length-prefixed bytes. */
   counted(): Uint8Array {
     return this.raw(this.count(1))
   }

@@ -16,8 +16,8 @@ import {
 } from './transaction.ts'
 
 /**
- * Headers, transactions and blocks as types of the schema, for messages, records and states: each is
- * Bitcoin's own bytes, after their number.
+ * Schema types for headers, transactions and blocks, for use in messages, records and state. Each is
+ * encoded in Bitcoin's own format, with a length prefix.
  */
 
 export const headerType: Type<BlockHeader> = wireType('header', encodeHeader, decodeHeader, {

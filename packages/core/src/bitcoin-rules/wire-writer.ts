@@ -73,7 +73,7 @@ export function countSize(value: number): number {
   return value < 0xfd ? 1 : value <= 0xffff ? 3 : 5
 }
 
-/** How many bytes take their own count and themselves. */
+/** The size of these bytes with their length prefix. */
 export function countedSize(value: Uint8Array): number {
   return countSize(value.length) + value.length
 }

@@ -3,12 +3,12 @@ import type { Block } from './block.ts'
 import { hashOf, identifierAt } from './identifier.ts'
 import { type RuleViolation, violation } from './rule-violation.ts'
 
-/** A locking script that commits begins with OP_RETURN, a push of 36 bytes, and this mark (BIP141). */
+/** A scriptPubKey that commits begins with OP_RETURN, a push of 36 bytes, and this mark (BIP141). */
 const mark = Uint8Array.of(0x6a, 0x24, 0xaa, 0x21, 0xa9, 0xed)
 const commitmentBytes = mark.length + digestBytes
 
 /**
- * Whether the block's witnesses are those it commits to (CheckWitnessMalleation of Bitcoin Core).
+ * Whether the block's witnesses are those it commits to (CheckWitnessMalleation in Bitcoin Core).
  * @param active whether segregated witness is, at this height
  */
 export function checkWitnesses(block: Block, active: boolean): RuleViolation | undefined {
@@ -45,7 +45,7 @@ export function witnessCommitment(
   return doubleSha256(preimage)
 }
 
-/** The locking script that carries a commitment. */
+/** The scriptPubKey that carries a commitment. */
 export function commitmentScript(commitment: Uint8Array): Uint8Array {
   return Uint8Array.of(...mark, ...commitment)
 }

@@ -5,7 +5,7 @@ import { createServer } from 'node:net'
 import { tmpdir } from 'node:os'
 import { delimiter, join } from 'node:path'
 
-/** What the name of a suite says if Electrum is not installed; empty if it is. */
+/** The suffix for a suite's name if Electrum is not installed; empty if it is. */
 export const withoutElectrum = (process.env.PATH ?? '')
   .split(delimiter)
   .some((folder) => existsSync(join(folder, 'electrum')))

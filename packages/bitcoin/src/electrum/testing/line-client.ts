@@ -2,7 +2,7 @@ import { once } from 'node:events'
 import { connect, type Socket } from 'node:net'
 import { linesOf } from '../lines.ts'
 
-/** What the server says: the answer to a request, or news. */
+/** A message from the server: a response or a notification. */
 export interface ServerMessage {
   readonly id?: unknown
   readonly result?: unknown

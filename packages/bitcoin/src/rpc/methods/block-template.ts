@@ -16,7 +16,7 @@ import { RpcArguments } from '../rpc-arguments.ts'
 import type { Methods } from '../rpc-context.ts'
 import { transactionHex } from '../transaction-view.ts'
 
-/** Work for a miner of one's own (BIP22). It answers at once: there is no long polling. */
+/** Block templates for external miners (BIP22), without long polling. */
 export const blockTemplateMethods: Methods = {
   getblocktemplate: {
     parameters: ['template_request'],

@@ -1,6 +1,6 @@
 import type { Methods } from '../rpc-context.ts'
 
-/** The node itself. */
+/** Methods that control the node. */
 export const controlMethods: Methods = {
   uptime: { parameters: [], run: () => Math.floor(process.uptime()) },
   ping: { parameters: [], run: () => null },
@@ -15,7 +15,7 @@ export const controlMethods: Methods = {
   stop: {
     parameters: ['wait'],
     run: ({ stop }) => {
-      // The answer leaves first.
+      // Let the response go out first.
       setTimeout(stop, 50)
       return 'Quorate stopping'
     },

@@ -3,7 +3,7 @@ import type { Methods } from '../rpc-context.ts'
 /** Bitcoin Core's `help` leaves out the methods for tests, and clients compare its list with their own. */
 const forTests = /^(generate|waitfor|syncwith|echo|invalidateblock|reconsiderblock)/
 
-/** `help` lists the methods, or tells the arguments of one. `help all` includes those for tests. */
+/** `help` lists the methods, or the arguments of one. `help all` includes the methods for tests. */
 export function helpFor(sections: { readonly [title: string]: Methods }): Methods {
   const entries = Object.entries(sections).flatMap(([title, methods]) =>
     Object.entries(methods).map(([name, { parameters }]) => ({

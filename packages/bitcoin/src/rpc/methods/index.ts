@@ -45,7 +45,7 @@ const sections = {
   Quorate: testControlMethods,
 }
 
-/** All that can be asked of the node by JSON-RPC. */
+/** All JSON-RPC methods. */
 export const methods: Methods = Object.fromEntries(
   [...Object.values(sections), helpFor(sections)].flatMap((some) => Object.entries(some)),
 )

@@ -17,7 +17,7 @@ import { signalsReplacement } from '../wallet-history.ts'
 
 const minRelayFeeRate = new Amount(lowestSatoshis)
 
-/** The transactions that wait for a block. */
+/** Methods that inspect the mempool. */
 export const mempoolMethods: Methods = {
   getmempoolinfo: {
     parameters: [],

@@ -9,9 +9,12 @@ import type { RpcArguments } from '../rpc-arguments.ts'
 import type { Methods } from '../rpc-context.ts'
 import { hashesPerSecond } from './statistics.ts'
 
-/** Six blocks in a row move the time on by a second, and no block may be two hours ahead of the clock. */
+/**
+ * Every six blocks advance the median time by a second, and no block may be two hours ahead of the
+ * clock.
+ */
 const maxBlocks = 40_000
-/** After so many blocks others get their turn. */
+/** Yield to the event loop after this many blocks. */
 const blocksInRow = 100
 
 /** Blocks on demand. */
@@ -67,7 +70,7 @@ export const miningMethods: Methods = {
   },
 }
 
-/** @returns the names of the blocks */
+/** @returns the block hashes */
 export async function generate(
   node: RegtestNode,
   count: number,
@@ -105,7 +108,7 @@ function generateBlock(node: RegtestNode, args: RpcArguments): object {
   throw new RpcError('verify', `TestBlockValidity failed: ${broken.core}`)
 }
 
-/** A transaction by its name in the pool, or by its bytes. */
+/** A transaction given by its txid in the mempool, or as hex. */
 function wanted(node: RegtestNode, text: string): Transaction {
   if (text.length !== 64) return transactionFrom(text)
   const pooled = node.machine.pool.get(text)

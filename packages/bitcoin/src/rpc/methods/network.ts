@@ -5,7 +5,7 @@ import { RpcError } from '../../rpc-error.ts'
 import { Amount } from '../amount.ts'
 import type { Methods } from '../rpc-context.ts'
 
-/** The network, and what it costs to use it. */
+/** Methods for peers and fee estimates. */
 export const networkMethods: Methods = {
   getnetworkinfo: {
     parameters: [],

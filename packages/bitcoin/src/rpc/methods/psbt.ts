@@ -27,7 +27,7 @@ import { transactionHex } from '../transaction-view.ts'
 /** Scripts by their script hashes: a wallet's, or those of some descriptors. */
 type KnownScripts = ReadonlyMap<string, DescribedScript>
 
-/** Transactions that several parties make and sign (BIP174). */
+/** Methods for partially signed transactions (BIP174). */
 export const psbtMethods: Methods = {
   createpsbt: {
     parameters: ['inputs', 'outputs', 'locktime', 'replaceable', 'version'],

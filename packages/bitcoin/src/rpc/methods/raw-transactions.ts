@@ -19,7 +19,7 @@ import { signingResult } from '../signing-result.ts'
 import { transactionHex } from '../transaction-view.ts'
 import { keyFinder } from './psbt.ts'
 
-/** A raw transaction step by step: made, funded, signed. */
+/** Methods that create, fund and sign raw transactions. */
 export const rawTransactionMethods: Methods = {
   createrawtransaction: {
     parameters: ['inputs', 'outputs', 'locktime', 'replaceable', 'version'],
@@ -78,7 +78,7 @@ function prevoutFrom(node: RegtestNode, args: RpcArguments) {
   const scriptPubKey = bytesFrom(args.text('scriptPubKey'), 'scriptPubKey')
   const redeemScript = script('redeemScript')
   const value = args.has('amount') ? satoshisOf(args.value('amount')) : node.coin(outpoint)?.value
-  // Only the signatures of before segwit do not cover the amount.
+  // Only legacy signatures do not commit to the amount.
   const inner =
     redeemScript && areEqual(inScriptHash(redeemScript), scriptPubKey) ? redeemScript : scriptPubKey
   if (value === undefined && /witness|scripthash/.test(scriptKind(inner)))

@@ -17,7 +17,7 @@ import { decodeProof, encodeProof } from '../merkle-proof.ts'
 import { RpcArguments } from '../rpc-arguments.ts'
 import type { Methods } from '../rpc-context.ts'
 
-/** For clients without a wallet here: their coins, and proofs of their transactions. */
+/** Methods for clients with an external wallet: UTXO scans and transaction proofs. */
 export const searchMethods: Methods = {
   scantxoutset: {
     parameters: ['action', 'scanobjects'],

@@ -10,7 +10,7 @@ import { feeOf } from '../transaction-view.ts'
 /** A month of blocks. */
 const defaultWindow = 4_320
 
-/** Figures of blocks and of the chain. */
+/** Block and chain statistics. */
 export const statisticsMethods: Methods = {
   getblockstats: {
     parameters: ['hash_or_height', 'stats'],
@@ -82,7 +82,7 @@ export function hashesPerSecond(end: BlockEntry, blocks = 120): number {
   return seconds > 0 ? Number(end.chainWork - start.chainWork) / seconds : 0
 }
 
-/** Amounts are satoshis here, and rates satoshis a virtual byte. */
+/** Amounts are in satoshis here, and fee rates in sat/vB. */
 function blockStatistics(node: RegtestNode, entry: BlockEntry): object {
   const { transactions } = bodyOf(node, entry)
   const payments = transactions.slice(1)

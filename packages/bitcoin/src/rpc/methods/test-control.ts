@@ -5,7 +5,7 @@ import { Amount, satoshisOf } from '../amount.ts'
 import { identifier, scriptFrom, transactionFrom } from '../argument-decoding.ts'
 import type { Methods } from '../rpc-context.ts'
 
-/** What no other node gives a test. `setmocktime` is Bitcoin Core's, the others are this node's own. */
+/** Test controls. `setmocktime` is Bitcoin Core's; the others exist only in this node. */
 export const testControlMethods: Methods = {
   setmocktime: {
     parameters: ['timestamp'],
@@ -17,7 +17,7 @@ export const testControlMethods: Methods = {
           `Mocktime must be in the range [0, 4294967295], not ${seconds}.`,
         )
       }
-      // 0 stands for the machine's clock.
+      // 0 returns to the system clock.
       node.clock.set(seconds === 0 ? undefined : seconds)
       return null
     },

@@ -12,11 +12,11 @@ import type { RpcArguments } from '../rpc-arguments.ts'
 import type { Methods } from '../rpc-context.ts'
 import { feeOf, transactionView } from '../transaction-view.ts'
 
-/** Coins per 1,000 bytes. Whoever pays more probably errs. */
+/** In BTC per 1,000 bytes. A higher fee rate is probably a mistake. */
 const defaultMaxFeeRate = 0.1
 const maxTested = 25
 
-/** Transactions as they go over the wire. */
+/** Methods that look up, decode and broadcast raw transactions. */
 export const transactionMethods: Methods = {
   getrawtransaction: {
     parameters: ['txid', 'verbosity', 'blockhash'],
@@ -85,9 +85,9 @@ export const transactionMethods: Methods = {
 }
 
 /**
- * Puts a transaction into the pool.
- * @returns its name
- * @throws RpcError with Bitcoin Core's code and reason
+ * Submits a transaction to the mempool.
+ * @returns its txid
+ * @throws RpcError with Bitcoin Core's code and reject reason
  */
 export function sendTransaction(node: RegtestNode, transaction: Transaction): string {
   if (node.history.get(transaction.id) !== undefined) {

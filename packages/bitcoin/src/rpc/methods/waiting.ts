@@ -6,7 +6,7 @@ import { tipView } from '../block-view.ts'
 import type { RpcArguments } from '../rpc-arguments.ts'
 import type { Methods } from '../rpc-context.ts'
 
-/** Calls that answer when the chain has grown. A timeout is in milliseconds; 0 stands for none. */
+/** Methods that wait for a block. Timeouts are in milliseconds, and 0 means none. */
 export const waitingMethods: Methods = {
   waitfornewblock: {
     parameters: ['timeout', 'current_tip'],

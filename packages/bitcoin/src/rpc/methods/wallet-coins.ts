@@ -13,7 +13,7 @@ import { tipView } from '../block-view.ts'
 import { RpcArguments } from '../rpc-arguments.ts'
 import type { Methods } from '../rpc-context.ts'
 
-/** What a wallet has. */
+/** Methods for a wallet's balances and UTXOs. */
 export const walletCoinMethods: Methods = {
   getbalance: {
     parameters: ['dummy', 'minconf', 'include_watchonly', 'avoid_reuse'],
@@ -47,7 +47,7 @@ export const walletCoinMethods: Methods = {
   },
 }
 
-/** @param withWatched whether addresses count that a wallet with keys only watches */
+/** @param withWatched whether to include the watch-only addresses of a wallet that has keys */
 function balancesOf(wallet: Wallet, minConfirmations = 0, withWatched = false) {
   const coins = wallet
     .coins()
@@ -64,7 +64,7 @@ function balancesOf(wallet: Wallet, minConfirmations = 0, withWatched = false) {
   }
 }
 
-/** A wallet without keys takes all its coins for spendable: somebody else signs. */
+/** A watch-only wallet treats all of its coins as spendable, because an external signer has the keys. */
 function isSpendable({ keys }: Wallet, { script }: WalletCoin): boolean {
   return keys.kind === 'watch-only' || privateKeysOf(script) > 0
 }

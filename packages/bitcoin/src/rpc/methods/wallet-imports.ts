@@ -9,7 +9,7 @@ import { RpcArguments } from '../rpc-arguments.ts'
 import type { Methods } from '../rpc-context.ts'
 import { labelled } from './wallet-addresses.ts'
 
-/** Keys and addresses from elsewhere. A wallet sees their whole history at once. */
+/** Methods that import keys and addresses. A wallet sees their whole history immediately. */
 export const walletImportMethods: Methods = {
   importdescriptors: {
     parameters: ['requests'],

@@ -23,11 +23,11 @@ import { walletTransaction } from '../wallet-history.ts'
 import { signedPsbt, walletPsbt } from './psbt.ts'
 import { sendTransaction } from './transactions.ts'
 
-/** By so much `bumpfee` raises the rate if nobody names one: satoshis per 1,000 virtual bytes. */
+/** The default fee rate increase of `bumpfee`, in satoshis per 1,000 virtual bytes. */
 const defaultBump = 5_000
 const feeParameters = ['conf_target', 'estimate_mode', 'fee_rate']
 
-/** A wallet pays. */
+/** Methods that send from a wallet. */
 export const walletPaymentMethods: Methods = {
   sendtoaddress: {
     parameters: [
@@ -136,7 +136,7 @@ function pay(wallet: Wallet, args: RpcArguments, request: PaymentRequest): unkno
   return isVerbose ? { txid: id, fee_reason: 'Fallback fee' } : id
 }
 
-/** Sends a payment, or hands it back: if that is asked for, or if others must sign too. */
+/** Broadcasts a payment, or returns it if the caller asked for that or more signatures are needed. */
 function send(wallet: Wallet, unsigned: Transaction, args: RpcArguments): object {
   const psbt = signedPsbt(wallet, unsigned)
   const transaction = completed(psbt)

@@ -97,7 +97,7 @@ export const walletTransactionMethods: Methods = {
   },
 }
 
-/** Tells what each address of the wallet has received, the oldest first. */
+/** Returns a lookup of what each address of the wallet has received, oldest first. */
 function receipts(wallet: Wallet, args: RpcArguments) {
   const { node, keys } = wallet
   const [min, withImmature] = [

@@ -68,7 +68,7 @@ describe('a payment', () => {
     ])
   })
 
-  test('is listed under its label, and as removed after a reorganisation', async () => {
+  test('is listed under its label, and as removed after a reorg', async () => {
     const regtest = await start()
     const address = await regtest.rpc<string>('getnewaddress', 'shop')
     const txid = await regtest.faucet(address, coin)

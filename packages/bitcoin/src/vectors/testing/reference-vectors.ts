@@ -2,7 +2,7 @@ import { existsSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 
-/** Where the reference data lies: the folder `shared/data` beside the repository, or `QUORATE_DATA`. */
+/** The reference data is in `QUORATE_DATA`, or in `shared/data` beside the repository. */
 const folder =
   process.env.QUORATE_DATA ??
   fileURLToPath(new URL('../../../../../../shared/data', import.meta.url))

@@ -25,11 +25,11 @@ export type ScriptVersion = 'legacy' | 'witness' | 'tapscript'
 export interface Tapscript {
   readonly leafHash: Uint8Array
   readonly annex: Uint8Array | undefined
-  /** What is left of the signature checks that the size of the witness pays for. */
+  /** The remaining sigop budget, which depends on the size of the witness. */
   signatureBudget: number
 }
 
-/** In scripts of before taproot, at most so many instructions may be more than a push. */
+/** The limit on non-push opcodes in a script, except in tapscript. */
 const maxOperations = 201
 
 /** A script that is being run: all that its instructions read and change. */
@@ -41,7 +41,7 @@ export class Execution {
   readonly alternativeStack: Uint8Array[] = []
   readonly conditions = new Conditions()
   readonly tapscript: Tapscript | undefined
-  /** What signatures cover of the script begins here: after the last OP_CODESEPARATOR. */
+  /** The start of the scriptCode: just after the last OP_CODESEPARATOR. */
   codeStart = 0
   /** The same for tapscripts, which count instructions. */
   codeSeparator = 0xffff_ffff
@@ -126,9 +126,8 @@ export class ScriptStack {
 }
 
 /**
- * The branches of OP_IF that a script is in. An instruction is executed if all of them are taken. Since
- * a tapscript may nest them without end, no list is searched: the depth of the first that is not taken
- * tells all there is to know.
+ * The stack of OP_IF branches. An instruction executes only if all of them are taken. Tapscript allows
+ * unlimited nesting, so this stores only the depth of the first branch that is not taken.
  */
 export class Conditions {
   depth = 0

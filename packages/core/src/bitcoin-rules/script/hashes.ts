@@ -2,14 +2,14 @@
 import { sha256 } from '../../model/sha256.ts'
 import { joined } from './serialization.ts'
 
-/** What keys and scripts are named by: RIPEMD-160 of SHA-256, 20 bytes. */
+/** HASH160: the RIPEMD-160 of the SHA-256, 20 bytes. */
 export function hash160(bytes: Uint8Array): Uint8Array {
   return ripemd160(sha256(bytes))
 }
 
 type Tag = 'TapSighash' | 'TapLeaf' | 'TapBranch' | 'TapTweak'
 
-/** SHA-256 after the hash of a tag, twice: so no hash for one purpose is one for another (BIP340). */
+/** The tagged hash of BIP340. The tag keeps hashes for different purposes apart. */
 export function taggedHash(tag: Tag, parts: readonly Uint8Array[]): Uint8Array {
   const hashOfTag = sha256(Uint8Array.from(tag, (letter) => letter.charCodeAt(0)))
   return sha256(joined([hashOfTag, hashOfTag, ...parts]))
@@ -19,8 +19,7 @@ export function taggedHash(tag: Tag, parts: readonly Uint8Array[]): Uint8Array {
 const blockBytes = 64
 
 /**
- * The message as both functions take it: then a bit that is set, zeros up to whole blocks, and at the
- * end the length in bits.
+ * Pads a message for SHA-1 and RIPEMD-160: a one bit, zeros up to a whole block, and the length in bits.
  */
 function messageBlocks(bytes: Uint8Array, littleEndian: boolean): DataView {
   const blocks = Math.ceil((bytes.length + 9) / blockBytes)
@@ -32,7 +31,7 @@ function messageBlocks(bytes: Uint8Array, littleEndian: boolean): DataView {
   return view
 }
 
-/** The digest that these words of 32 bits are. */
+/** Serializes 32-bit words as a digest. */
 function digestOf(words: readonly number[], littleEndian: boolean): Uint8Array {
   const digest = new Uint8Array(4 * words.length)
   const view = new DataView(digest.buffer)
@@ -98,7 +97,8 @@ export function ripemd160(bytes: Uint8Array): Uint8Array {
       (round) => 4 - round,
     )
     const before = hash
-    // Each word is the sum of three: of the hash, the left line and the right line, one place on each.
+    // Each word is the sum of one word each from the hash, the left line and the right line, at
+    // successive offsets.
     hash = before.map((_, i) => {
       const at = (words: readonly number[], index: number) => words[(i + index) % 5] as number
       return (at(before, 1) + at(left, 2) + at(right, 3)) | 0

@@ -1,4 +1,4 @@
-/** Bitcoin's Script: what verifies that a transaction may spend its coins, and what its signatures sign. */
+/** Bitcoin Script: the verifier, the standard scriptPubKeys and the sighashes. */
 
 export { hash160, ripemd160 } from './hashes.ts'
 export { type Instruction, instructionAt, instructionsOf, isPushOnly } from './instructions.ts'

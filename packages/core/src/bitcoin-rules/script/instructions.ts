@@ -1,6 +1,6 @@
 import { op } from './opcodes.ts'
 
-/** One instruction of a script, by its places there. */
+/** One instruction of a script, as offsets into the script. */
 export interface Instruction {
   readonly opcode: number
   /** Where the data that it pushes begins; the same as `end` if it pushes none. */

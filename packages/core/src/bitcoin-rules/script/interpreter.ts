@@ -12,9 +12,9 @@ import { fail } from './script-errors.ts'
 import { isTrue } from './script-number.ts'
 import { maxScript } from './script-pubkey.ts'
 
-/** No item may be larger. */
+/** The maximum size of a stack item. */
 export const maxItem = 520
-/** Both stacks together hold no more items. */
+/** The maximum number of items on both stacks together. */
 export const maxStack = 1_000
 
 const operations: Operations = {
@@ -37,7 +37,7 @@ const operations: Operations = {
   ...signatureOperations,
 }
 
-/** Runs a script to its end (EvalScript of Bitcoin Core). Throws a `ScriptFault` if it fails. */
+/** Runs a script to its end (EvalScript in Bitcoin Core). Throws a `ScriptFault` if it fails. */
 export function run(execution: Execution): void {
   const { script, stack, alternativeStack, conditions, version } = execution
   if (version !== 'tapscript' && script.length > maxScript) fail('SCRIPT_SIZE')
@@ -97,7 +97,7 @@ function branch(execution: Execution, opcode: number): void {
 function takeCondition({ stack, version, flags }: Execution): boolean {
   if (stack.size === 0) fail('UNBALANCED_CONDITIONAL')
   const condition = stack.pop()
-  // Or anyone could change how a witness says "true".
+  // Otherwise anyone could malleate the encoding of "true" in a witness.
   const isMinimal = condition.length === 0 || (condition.length === 1 && condition[0] === 1)
   if (!isMinimal && version === 'tapscript') fail('TAPSCRIPT_MINIMALIF')
   if (!isMinimal && version === 'witness' && flags.has('MINIMALIF')) fail('MINIMALIF')

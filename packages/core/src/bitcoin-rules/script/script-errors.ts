@@ -76,7 +76,7 @@ export class ScriptFault extends Error {
   }
 }
 
-/** Ends the script. */
+/** Fails the script. */
 export function fail(reason: ScriptError): never {
   throw new ScriptFault(reason)
 }

@@ -10,7 +10,7 @@ export type ScriptFlag = (typeof consensusFlags)[number] | (typeof policyFlags)[
 /** The rules in force for one script. */
 export type ScriptFlags = ReadonlySet<ScriptFlag>
 
-/** What a block must keep, once the soft fork is active. */
+/** The flags that consensus requires once their soft fork is active. */
 const consensusFlags = [
   'P2SH', // BIP16
   'DERSIG', // BIP66
@@ -21,7 +21,7 @@ const consensusFlags = [
   'TAPROOT', // BIP341, BIP342
 ] as const
 
-/** What only a node's pool demands: a block may do without. */
+/** The flags that only mempool policy requires. */
 const policyFlags = [
   'STRICTENC',
   'LOW_S',
@@ -40,14 +40,17 @@ const policyFlags = [
 ] as const
 
 /**
- * The rules that a transaction must keep to enter the pool (STANDARD_SCRIPT_VERIFY_FLAGS). SIGPUSHONLY
- * is not one of them: that unlocking scripts only push is asked of the transaction itself.
+ * The flags for mempool acceptance (STANDARD_SCRIPT_VERIFY_FLAGS). SIGPUSHONLY is not among them,
+ * because the standardness check of the transaction already requires push-only scriptSigs.
  */
 export const mempoolScriptFlags: ScriptFlags = new Set<ScriptFlag>(
   [...consensusFlags, ...policyFlags].filter((flag) => flag !== 'SIGPUSHONLY'),
 )
 
-/** Blocks from before a soft fork that broke it: they keep these rules and no others of the three. */
+/**
+ * Historical blocks that violate a later soft fork. Of P2SH, WITNESS and TAPROOT, only the listed flags
+ * apply.
+ */
 const exceptions: ReadonlyMap<Identifier, readonly ScriptFlag[]> = new Map<
   Identifier,
   readonly ScriptFlag[]
@@ -61,7 +64,7 @@ const exceptions: ReadonlyMap<Identifier, readonly ScriptFlag[]> = new Map<
 const withoutExceptions: readonly ScriptFlag[] = ['P2SH', 'WITNESS', 'TAPROOT']
 
 /**
- * The rules for the scripts of the block at this height (GetBlockScriptFlags of Bitcoin Core). P2SH,
+ * The rules for the scripts of the block at this height (GetBlockScriptFlags in Bitcoin Core). P2SH,
  * witnesses and taproot hold from the first block on, since all of history but three blocks keeps them.
  * @param blockId of the block; left out where it has none yet
  */

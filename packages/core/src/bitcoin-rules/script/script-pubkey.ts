@@ -3,23 +3,23 @@ import { op } from './opcodes.ts'
 import { pushOf } from './pushes.ts'
 import { joined } from './serialization.ts'
 
-/** The forms of locking scripts that consensus knows. */
+/** The scriptPubKey forms that the consensus rules recognise. */
 
 /** A script longer than this fails whenever it is run. */
 export const maxScript = 10_000
 const hashBytes = 20
 
-/** No one can ever spend what this script locks: it is not worth remembering as a coin. */
+/** Whether an output is provably unspendable, and so is kept out of the UTXO set. */
 export function isUnspendable(scriptPubKey: Uint8Array): boolean {
   return scriptPubKey[0] === op.RETURN || scriptPubKey.length > maxScript
 }
 
-/** <key> CHECKSIG: the coin is locked by a key that all can see. The first blocks have such. */
+/** P2PK: <key> CHECKSIG. The earliest blocks use this form. */
 export function payToPublicKey(publicKey: Uint8Array): Uint8Array {
   return joined([pushOf(publicKey), Uint8Array.of(op.CHECKSIG)])
 }
 
-/** DUP HASH160 <20 bytes> EQUALVERIFY CHECKSIG: the coin is locked by the key with this hash. */
+/** P2PKH: DUP HASH160 <20 bytes> EQUALVERIFY CHECKSIG. */
 export function payToPublicKeyHash(keyHash: Uint8Array): Uint8Array {
   return joined([
     Uint8Array.of(op.DUP, op.HASH160, hashBytes),
@@ -28,14 +28,14 @@ export function payToPublicKeyHash(keyHash: Uint8Array): Uint8Array {
   ])
 }
 
-/** The hash of the key that a script of that form is locked by. */
+/** The key hash of a P2PKH script. */
 export function publicKeyHashOf(script: Uint8Array): Uint8Array | undefined {
   const keyHash = script.subarray(3, 3 + hashBytes)
   if (keyHash.length < hashBytes) return undefined
   return equalBytes(script, payToPublicKeyHash(keyHash)) ? keyHash : undefined
 }
 
-/** HASH160 <20 bytes> EQUAL: the coin is locked by the script with this hash (BIP16). */
+/** P2SH: HASH160 <20 bytes> EQUAL (BIP16). */
 export function payToScriptHash(scriptHash: Uint8Array): Uint8Array {
   return joined([Uint8Array.of(op.HASH160, hashBytes), scriptHash, Uint8Array.of(op.EQUAL)])
 }

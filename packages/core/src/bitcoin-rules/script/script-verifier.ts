@@ -18,7 +18,7 @@ import type { SignatureCurve } from './signature-curve.ts'
 import { runTaproot } from './taproot.ts'
 import type { VerifyScripts } from './verify-scripts.ts'
 
-/** Makes the function by which a chain asks Script, from the functions of the curve. */
+/** Creates a script verifier from an implementation of the curve. */
 export function scriptVerifier(curve: SignatureCurve): VerifyScripts {
   return (transaction, spentOutputs, flags) => {
     const shared = new SharedHashes(transaction, spentOutputs)
@@ -64,7 +64,7 @@ function verify(input: SpendingInput): void {
 
   const program = flags.has('WITNESS') ? witnessProgramOf(redeemScript ?? lockingScript) : undefined
   if (program !== undefined) {
-    // What a witness unlocks has one unlocking script that will do, or others could change the id.
+    // A witness spend allows exactly one scriptSig, or others could malleate the txid.
     if (redeemScript === undefined) {
       if (unlockingScript.length > 0) fail('WITNESS_MALLEATED')
     } else if (!equalBytes(unlockingScript, pushOf(redeemScript))) {
@@ -83,7 +83,7 @@ function runToTrue(input: SpendingInput, script: Uint8Array, stack: ScriptStack)
 
 /**
  * Unlocks a witness program with the input's witness (BIP141).
- * @param inRedeemScript whether the program is the redeem script of a coin, not its locking script
+ * @param inRedeemScript whether the program is the redeem script of a coin, not its scriptPubKey
  */
 function runWitnessProgram(
   input: SpendingInput,

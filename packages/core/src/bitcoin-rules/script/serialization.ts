@@ -2,7 +2,7 @@ import { hashOf } from '../identifier.ts'
 import type { TransactionInput, TransactionOutput } from '../transaction.ts'
 import { countedSize, WireWriter } from '../wire-writer.ts'
 
-/** The parts that the messages of signatures are made of, as Bitcoin writes them, and how to join them. */
+/** Serialization helpers for sighash preimages and scripts. */
 
 export function uint32(value: number): Uint8Array {
   return Uint8Array.of(value, value >>> 8, value >>> 16, value >>> 24)
@@ -14,7 +14,7 @@ export function int64(value: number): Uint8Array {
   return writer.finish()
 }
 
-/** Bytes after their count. */
+/** Reads length-prefixed bytes. */
 export function counted(bytes: Uint8Array): Uint8Array {
   const writer = new WireWriter(countedSize(bytes))
   writer.counted(bytes)

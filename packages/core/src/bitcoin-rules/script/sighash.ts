@@ -12,8 +12,8 @@ import { op } from './opcodes.ts'
 import { counted, int64, joined, outpoint, output, uint32 } from './serialization.ts'
 
 /**
- * What of a transaction a signature covers: its last byte. `all`, `none` or `single` say which outputs;
- * `anyoneCanPay`, added to one of them, leaves the other inputs out.
+ * The sighash type, a signature's last byte. `all`, `none` and `single` select the outputs that it
+ * covers; adding `anyoneCanPay` excludes the other inputs.
  */
 export const hashType = {
   /** Only in taproot, where the byte is left out: the same as `all`. */
@@ -24,7 +24,7 @@ export const hashType = {
   anyoneCanPay: 0x80,
 } as const
 
-/** The outputs that a signature of before taproot covers: what is neither `none` nor `single` is `all`. */
+/** The outputs that a pre-taproot signature covers. Any type other than `none` and `single` means `all`. */
 function outputsCovered(type: number): 'all' | 'none' | 'single' {
   const outputs = type & 0x1f
   return outputs === hashType.none ? 'none' : outputs === hashType.single ? 'single' : 'all'
@@ -35,9 +35,8 @@ function coversOneInput(type: number): boolean {
 }
 
 /**
- * What is signed where the index of the input is larger than that of the last output, and `single` asks
- * for the output of that index: the number 1. Whoever has such a signature can spend all other coins of
- * the key too. It is a mistake of the first version that has become consensus.
+ * The sighash when SIGHASH_SINGLE has no output at the input's index: the number 1. Such a signature can
+ * spend all other coins of the key too. This bug in the first version has become a consensus rule.
  */
 const sighashSingleBug = Uint8Array.from({ length: 32 }, (_, i) => (i === 0 ? 1 : 0))
 
@@ -45,8 +44,8 @@ const noOutput: TransactionOutput = { value: -1, lockingScript: new Uint8Array(0
 const noScript = new Uint8Array(0)
 
 /**
- * The digest that signatures of before segregated witness sign: of a copy of the transaction in which
- * the input has the script being run as its unlocking script, and all that is not covered is blank.
+ * The legacy (pre-segwit) sighash. It hashes a copy of the transaction in which the input's scriptSig is
+ * the scriptCode, and everything that the signature does not cover is blank.
  */
 export function legacySighash(
   transaction: TransactionFields,
@@ -84,9 +83,9 @@ function coveredOutputs(
 }
 
 /**
- * The hashes that the signatures of all inputs cover (BIP143, BIP341): each is computed once, when it is
- * first asked for. So a transaction takes time by its size, not by its size for each input. Segregated
- * witness hashes them once more.
+ * The hashes that the sighashes of all inputs share (BIP143, BIP341), each computed once on first use.
+ * This keeps verification linear rather than quadratic in the size of the transaction. Segwit v0 hashes
+ * them a second time.
  */
 export class SharedHashes {
   readonly #transaction: TransactionFields
@@ -134,8 +133,8 @@ export class SharedHashes {
 const zeroHash = new Uint8Array(digestBytes)
 
 /**
- * The digest that signatures in a witness of version 0 sign (BIP143).
- * @param value what the coin being spent is worth, in satoshis
+ * The segwit v0 sighash (BIP143).
+ * @param value the value of the spent coin, in satoshis
  */
 export function witnessSighash(
   transaction: TransactionFields,
@@ -177,19 +176,19 @@ function hashSingleOutput(
 export interface TaprootSpending {
   /** The annex, if the witness has one. */
   readonly annex: Uint8Array | undefined
-  /** Where a script is run: its leaf, and the place of the last OP_CODESEPARATOR that was executed. */
+  /** For a script-path spend: the leaf hash, and the position of the last executed OP_CODESEPARATOR. */
   readonly leaf: { readonly hash: Uint8Array; readonly codeSeparator: number } | undefined
 }
 
 const epoch = Uint8Array.of(0)
 const keyVersion = Uint8Array.of(0)
 
-/** The hash types of taproot, each of them alone and with `anyoneCanPay`; `default` only alone. */
+/** The sighash types of taproot, each of them alone and with `anyoneCanPay`; `default` only alone. */
 const taprootHashTypes: ReadonlySet<number> = new Set([0, 1, 2, 3, 0x81, 0x82, 0x83])
 
 /**
- * The digest that signatures for taproot sign, by key and by script (BIP341, BIP342); `undefined` if the
- * hash type is unknown, or asks for an output that is not there.
+ * The taproot sighash, for key-path and script-path spends (BIP341, BIP342). Returns `undefined` if the
+ * sighash type is unknown or needs a missing output.
  */
 export function taprootSighash(
   transaction: TransactionFields,

@@ -14,10 +14,10 @@ import {
   readSignature,
 } from './signature-encoding.ts'
 
-/** A signature check in a tapscript takes as much of the budget as this many bytes of witness give. */
+/** The cost of one signature check in a tapscript, in witness bytes. */
 const validationWeightPerSigop = 50
 
-/** Is it the key's signature? Scripts of before taproot ask so. `code` is what it covers of the script. */
+/** Verifies an ECDSA signature in a pre-taproot script. `code` is the scriptCode. */
 export function checkEcdsaSignature(
   { input, version }: Execution,
   signature: Uint8Array,
@@ -40,8 +40,8 @@ export function checkEcdsaSignature(
 }
 
 /**
- * Is it the key's signature? Tapscripts ask so (BIP342). An empty signature is the only one that may be
- * wrong: any other ends the script.
+ * Verifies a signature in a tapscript (BIP342). Only an empty signature may be invalid without failing
+ * the script.
  */
 export function checkTapscriptSignature(
   { input, tapscript, codeSeparator }: Execution,
@@ -71,7 +71,10 @@ export function checkTapscriptSignature(
   return isSigned
 }
 
-/** Ends the script unless it is the key's signature: 64 bytes, and one more if its hash type is not the default. */
+/**
+ * Fails the script unless the Schnorr signature is valid. It has 64 bytes, plus one if its sighash type
+ * is not the default.
+ */
 export function requireSchnorrSignature(
   { transaction, index, spentOutput, shared, curve }: SpendingInput,
   signature: Uint8Array,

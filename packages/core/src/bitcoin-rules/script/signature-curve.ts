@@ -1,6 +1,6 @@
 /**
- * What Script asks of the curve secp256k1. Pure functions, passed in by whoever runs scripts: they
- * answer `false` or `undefined` to bytes that are no key or no signature, and do not throw.
+ * The secp256k1 operations that Script needs, supplied by the caller. They are pure, and return `false`
+ * or `undefined` for a malformed key or signature instead of throwing.
  */
 export interface SignatureCurve {
   /**

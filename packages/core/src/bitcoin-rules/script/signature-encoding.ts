@@ -4,9 +4,9 @@ import type { ScriptFlags } from './script-flags.ts'
 import { hashType } from './sighash.ts'
 
 /**
- * How signatures and keys of before taproot may be written. OpenSSL, which the first version used, took
- * almost any bytes for a signature, and old blocks have such: `readSignature` takes what OpenSSL took.
- * The flags demand one form alone.
+ * The encodings of pre-taproot signatures and keys. The first version used OpenSSL, which accepted
+ * almost any bytes as a signature, and old blocks contain such signatures. `readSignature` accepts what
+ * OpenSSL did; the flags require strict DER.
  */
 
 const sequenceTag = 0x30
@@ -19,7 +19,7 @@ const order = fromHex('fffffffffffffffffffffffffffffffebaaedce6af48a03bbfd25e8cd
 const halfOrder = fromHex('7fffffffffffffffffffffffffffffff5d576e7357a4501ddfe92f46681b20a0')
 
 /**
- * Ends the script if the flags forbid the form of this signature, its hash type included. No bytes at
+ * Fails the script if the flags forbid the form of this signature, its sighash type included. No bytes at
  * all are a signature that is always wrong, and always allowed.
  */
 export function checkSignatureEncoding(signature: Uint8Array, flags: ScriptFlags): void {
@@ -30,7 +30,7 @@ export function checkSignatureEncoding(signature: Uint8Array, flags: ScriptFlags
   if (flags.has('STRICTENC') && !hasKnownHashType(signature)) fail('SIG_HASHTYPE')
 }
 
-/** Ends the script if the flags forbid the form of this key. */
+/** Fails the script if the flags forbid the form of this key. */
 export function checkKeyEncoding(key: Uint8Array, inWitness: boolean, flags: ScriptFlags): void {
   const [first = 0] = key
   const isCompressed = key.length === 33 && (first === 2 || first === 3)
@@ -40,8 +40,8 @@ export function checkKeyEncoding(key: Uint8Array, inWitness: boolean, flags: Scr
 }
 
 /**
- * The key in one of its two usual forms; `undefined` if it is none. There is a third form, which begins
- * with 6 or 7 to say whether y is even or odd though y follows in full.
+ * The key in compressed or uncompressed form; `undefined` if it is malformed. The hybrid form begins
+ * with 6 or 7 to give the parity of y, although y follows in full.
  */
 export function readPublicKey(key: Uint8Array): Uint8Array | undefined {
   const [first = 0] = key
@@ -56,7 +56,7 @@ export function readPublicKey(key: Uint8Array): Uint8Array | undefined {
 }
 
 /**
- * r and s, 32 bytes each, of a signature without its hash type; `undefined` if they cannot be read, or
+ * r and s, 32 bytes each, of a signature without its sighash type; `undefined` if they cannot be read, or
  * are too large to be right.
  */
 export function readSignature(der: Uint8Array): Uint8Array | undefined {
@@ -85,7 +85,7 @@ function integerAt(
   if (length === undefined) return undefined
   let at = offset + 2
   if (length >= 0x80) {
-    // The length itself has so many bytes, of which any number of zeros may come first.
+    // The length itself has this many bytes, of which any number of zeros may come first.
     const end = at + length - 0x80
     if (end > der.length) return undefined
     while (at < end && der[at] === 0) at += 1
@@ -100,7 +100,7 @@ function integerAt(
 }
 
 /**
- * Is it 30 LENGTH 02 LENGTH r 02 LENGTH s and a hash type, each number as short as it can be (BIP66)?
+ * Is it 30 LENGTH 02 LENGTH r 02 LENGTH s and a sighash type, each number as short as it can be (BIP66)?
  */
 function isStrictDer(signature: Uint8Array): boolean {
   const { length } = signature

@@ -27,7 +27,7 @@ function cost(scriptPubKey: string, scriptSig: string, witness: readonly string[
 }
 
 describe('the signature operations that show only in the coins', () => {
-  test('a redeem script: each counts four, a multisignature as its keys', () => {
+  test('a redeem script: each counts four, a multisig as its keys', () => {
     expect(cost(`a914${hash20}87`, `00${'4c69'}${twoOfThree}`)).toBe(12)
   })
 

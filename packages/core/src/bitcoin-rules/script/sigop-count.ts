@@ -5,11 +5,11 @@ import type { ScriptFlags } from './script-flags.ts'
 import { isPayToScriptHash, type WitnessProgram, witnessProgramOf } from './script-pubkey.ts'
 
 /**
- * How many signature checks scripts may ask for, which a block may have only so many of. They are
- * counted without running a script, so a check counts even where it would be skipped.
+ * Counts signature operations (sigops), which are limited per block. Scripts are not executed for this,
+ * so a sigop counts even in a skipped branch.
  */
 
-/** What a multisignature counts for where the number of its keys is not read: the most there can be. */
+/** What a multisig counts for where the number of its keys is not read: the most there can be. */
 const maxKeys = 20
 /** An operation outside a witness costs as much as four inside (BIP141). */
 const legacyCost = 4
@@ -18,7 +18,7 @@ export const maxSignatureCost = 80_000
 
 /**
  * How many signature checks a script names.
- * @param readsKeys whether OP_3 before a multisignature makes it count for three, not for twenty
+ * @param readsKeys whether OP_3 before a multisig makes it count for three, not for twenty
  */
 export function countSignatureOperations(script: Uint8Array, readsKeys = false): number {
   let count = 0
@@ -35,7 +35,7 @@ export function countSignatureOperations(script: Uint8Array, readsKeys = false):
 
 /**
  * What all signature operations of a transaction cost, those of redeem scripts and witnesses included
- * (GetTransactionSigOpCost of Bitcoin Core). Tapscripts pay for theirs by their own size.
+ * (GetTransactionSigOpCost in Bitcoin Core). Tapscripts pay for theirs by their own size.
  * @param spentOutputs the coins in the order of the inputs; none for a coinbase
  */
 export function signatureCostOf(
@@ -60,7 +60,7 @@ export function signatureCostOf(
   return cost
 }
 
-/** The script behind a coin that is locked by a script's hash: the last push of the unlocking script. */
+/** The redeem script of a P2SH spend: the last push of the scriptSig. */
 export function redeemScriptOf(
   scriptPubKey: Uint8Array,
   scriptSig: Uint8Array,

@@ -76,12 +76,12 @@ function hasSuccess(script: Uint8Array): boolean {
   return false
 }
 
-/** The name of a script in a taproot tree. */
+/** The tapleaf hash of a script. */
 export function hashOfLeaf(script: Uint8Array, leafVersion = tapscriptLeaf): Uint8Array {
   return taggedHash('TapLeaf', [Uint8Array.of(leafVersion), counted(script)])
 }
 
-/** The name of two branches or leaves together: the smaller first, so that no path says left or right. */
+/** The tapbranch hash of two nodes. The smaller comes first, so that a path needs no left or right. */
 export function hashOfBranch(one: Uint8Array, other: Uint8Array): Uint8Array {
   const index = one.findIndex((byte, i) => byte !== other[i])
   const oneFirst = index < 0 || (one[index] as number) < (other[index] as number)

@@ -3,10 +3,9 @@ import type { ScriptError } from './script-errors.ts'
 import type { ScriptFlags } from './script-flags.ts'
 
 /**
- * How a chain asks Script whether a transaction may spend its coins: all inputs at once, since they
- * share most of what their signatures cover. `spentOutputs` are the coins in the order of the inputs.
- * `flags` come from `script-flags.ts`. The transaction is no coinbase.
- * @returns the first input that may not, and why; `undefined` if all may
+ * Verifies the scripts of all inputs of a non-coinbase transaction at once, because they share most of
+ * their sighash data. `spentOutputs` are in input order, and `flags` come from `script-flags.ts`.
+ * @returns the first failing input and the reason; `undefined` if all pass
  */
 export type VerifyScripts = (
   transaction: Transaction,

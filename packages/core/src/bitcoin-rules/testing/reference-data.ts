@@ -3,7 +3,7 @@ import { existsSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 
-/** Where the reference data lies: the folder `shared/data` beside the repository, or `QUORATE_DATA`. */
+/** The reference data is in `QUORATE_DATA`, or in `shared/data` beside the repository. */
 const folder =
   process.env.QUORATE_DATA ??
   fileURLToPath(new URL('../../../../../../shared/data', import.meta.url))
@@ -18,7 +18,7 @@ export const realBlock = read('bitcoin/block-830000.bin')
 /** The first blocks of mainnet, from height 1: each after four bytes of magic and four of its length. */
 export const firstBlocks = unpack('bitcoin/blocks-1-256.bz2')
 
-/** What to say in the name of a test that is skipped without the data. */
+/** The suffix for the name of a test that is skipped without the data. */
 export const ifPresent = '(needs the reference data: shared/data beside the repository)'
 export const ifUnpacked = '(needs the reference data, and bzip2 or python3 to unpack it)'
 

@@ -17,10 +17,10 @@ import {
   type TransactionOutput,
 } from '../transaction.ts'
 
-/** An owner of coins in tests: a name of one byte. */
+/** A coin owner in tests, identified by one byte. */
 export const owner = (name: number): Uint8Array => Uint8Array.of(name)
 
-/** A stand-in for signatures: anyone can compute them, and no two are alike. */
+/** Fake signatures: anyone can compute them, and no two are alike. */
 export const sign = (signer: Uint8Array, digest: Uint8Array): Uint8Array =>
   sha256(Uint8Array.of(...signer, ...digest))
 export const verify = (signer: Uint8Array, digest: Uint8Array, signature: Uint8Array): boolean =>

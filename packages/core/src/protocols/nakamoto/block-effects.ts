@@ -10,15 +10,15 @@ import type { BlockEntry } from './block-index.ts'
 import { ownerNode } from './node-owner.ts'
 
 /**
- * What connecting a block does to the coins of its branch: which it spends, and which it creates.
- * Apart from signatures, that follows from the block and its ancestors alone. So it is worked out
- * once for all nodes of a host. It is the undo data as well.
+ * How connecting a block changes the UTXO set: the coins that it spends and creates. Apart from
+ * signatures, this depends only on the block and its ancestors, so it is computed once for all nodes of
+ * a host. It also serves as the undo data.
  */
 export interface BlockEffects extends CoinChange {
   readonly kind: 'effects'
   /** Which nodes own the created coins; -1 for an owner that is no node. */
   readonly createdOwners: readonly NodeId[]
-  /** The node that the first output of the coinbase pays; -1 for nobody, or an owner that is no node. */
+  /** The node that the first coinbase output pays, or -1 if it pays no node. */
   readonly miner: NodeId
   /** @deprecated Use `miner`. */
   readonly finder: NodeId
@@ -31,7 +31,7 @@ export interface BlockEffects extends CoinChange {
   readonly fees: number
 }
 
-/** What the rules of money ask about the place of the block after `parent`. */
+/** The context in which the UTXO rules check the block after `parent`. */
 export function ledgerContext(parent: BlockEntry, chain: ChainParameters) {
   return {
     parameters: chain,
@@ -43,8 +43,8 @@ export function ledgerContext(parent: BlockEntry, chain: ChainParameters) {
 }
 
 /**
- * Works out what a block does by connecting it.
- * @param coins those of the block's parent; they are left as they are
+ * Computes a block's effects by connecting it and disconnecting it again.
+ * @param coins the UTXO set at the block's parent, which is left unchanged
  */
 export function connectForEffects(
   coins: Coins,
@@ -69,7 +69,7 @@ export function connectForEffects(
       input += 1
     }
   }
-  // The blocks of 2010 that overwrote coins: taken as spending those.
+  // Two blocks of 2010 overwrote existing coins. Treat those coins as spent.
   for (const [outpoint, coin] of undo.overwritten) {
     spent.push(outpoint)
     spentCoins.push(coin)

@@ -11,8 +11,8 @@ import type { BlockEffects } from './block-effects.ts'
 import type { Message, RecordOf } from './nakamoto.messages.ts'
 
 /**
- * A header and its place in the tree, with all that follows from it and its ancestors. That is the
- * same for every node, so all nodes of a host share one entry.
+ * A header in the block tree, with the values derived from it and its ancestors (CBlockIndex in Bitcoin
+ * Core). They are the same for every node, so all nodes of a host share one entry.
  */
 export class BlockEntry implements HeaderLink {
   readonly id: Identifier
@@ -21,18 +21,18 @@ export class BlockEntry implements HeaderLink {
   readonly parent: BlockEntry | undefined
   /** An ancestor much further back: see `ancestor`. */
   readonly skip: BlockEntry | undefined
-  /** The expected number of hashes behind this block, and behind all blocks up to it. */
+  /** The expected number of hashes for this block, and for the chain up to and including it. */
   readonly work: bigint
   readonly chainWork: bigint
   /** The median time past that the next block must exceed, in seconds. */
   readonly medianTime: number
-  // Made once, because every node sends, records and puts out the same.
+  // Built once, because every node sends, records and outputs the same values.
   readonly announcement: Message<'headers'>
   readonly tipRecord: RecordOf<'tip'>
-  // What follows from the block, worked out by the first node that needs it.
+  // Values derived from the block, cached by the first node that needs them.
   /** What connecting the block does to the coins of its branch. */
   effects: BlockEffects | undefined
-  /** A body that was found to keep all rules but those of money. */
+  /** A body that has passed every check that does not need the UTXO set. */
   sound: Block | undefined
   /** The compact form of a block without payments, as all nodes send it. */
   compact: Message<'compactBlock'> | undefined
@@ -59,7 +59,7 @@ export class BlockEntry implements HeaderLink {
     this.compactRequest = undefined
   }
 
-  /** The record of this block where it extends the active chain. */
+  /** The log record for this block when it extends the active chain. */
   extension(block: Block): RecordOf<'block'> {
     if (this.extensionRecord?.block === block) return this.extensionRecord
     this.extensionRecord = { kind: 'block', block, active: true }
@@ -113,7 +113,7 @@ function ancestorOf(block: BlockEntry, height: number): BlockEntry {
   return at
 }
 
-/** How far the skip of a block reaches: CBlockIndex::BuildSkip of Bitcoin Core. */
+/** The height that a block's skip pointer leads to (CBlockIndex::BuildSkip in Bitcoin Core). */
 function skipHeight(height: number): number {
   if (height < 2) return 0
   return height % 2 === 1
@@ -131,7 +131,7 @@ export function forkPoint(left: BlockEntry, right: BlockEntry): BlockEntry {
   let a = left.ancestor(height)
   let b = right.ancestor(height)
   while (a !== b) {
-    // Blocks of one height have skips of one height.
+    // Blocks at the same height have skip pointers to the same height.
     const apart = a.skip !== b.skip
     a = (apart ? a.skip : a.parent) as BlockEntry
     b = (apart ? b.skip : b.parent) as BlockEntry
@@ -139,12 +139,15 @@ export function forkPoint(left: BlockEntry, right: BlockEntry): BlockEntry {
   return a
 }
 
-/** What the nodes of one host share. Each value follows from its key alone, so it is computed once. */
+/**
+ * The block index, shared by all nodes of a host. Each value depends only on its key, so it is computed
+ * once.
+ */
 export class BlockIndex {
   readonly chain: ChainParameters
   readonly genesis: BlockEntry
   readonly entries: Map<Identifier, BlockEntry>
-  /** The coins after the genesis block. Nodes on the same chain share all sets that are made from it. */
+  /** The UTXO set after the genesis block. Nodes on the same chain share every set derived from it. */
   readonly noCoins: CoinSet
 
   constructor(chain: ChainParameters) {
@@ -154,7 +157,7 @@ export class BlockIndex {
     this.noCoins = CoinSet.of(new Map())
   }
 
-  /** The entry of a header whose parent has one. */
+  /** Returns the entry for a header, and creates it if necessary. */
   add(header: BlockHeader, parent: BlockEntry): BlockEntry {
     const known = this.entries.get(header.id)
     if (known !== undefined) return known

@@ -48,7 +48,7 @@ describe('announcements', () => {
     for (const [link, count] of links) expect(count, link).toBeLessThanOrEqual(2)
   })
 
-  test('after a reorganisation all headers of the new branch are announced', () => {
+  test('after a reorg all headers of the new branch are announced', () => {
     const { network, seen } = started({ nodes: 3, linked: (a, b) => Math.abs(a - b) === 1 })
     const node = network.node(0)
     const branch = forgeBranch(network, node.tip.ancestor(7), [{ salt: 1 }, { salt: 1 }])
@@ -80,7 +80,7 @@ describe('announcements', () => {
     expect(announced.length).toBeLessThanOrEqual(2)
   })
 
-  test('the finder of a block waits for its disk, those who pass it on do not', () => {
+  test('the miner of a block waits for its disk, those who pass it on do not', () => {
     const { network, seen, mineNext } = started({
       nodes: 3,
       linked: (a, b) => Math.abs(a - b) === 1,
@@ -140,7 +140,7 @@ describe('compact blocks', () => {
     network.receive({ from, to, message: { kind: 'compactBlock', compact, padding: 0 } })
   }
 
-  test('a block is put together from the pool', () => {
+  test('a block is put together from the mempool', () => {
     const { network, kinds } = started({ nodes: 2 })
     const transactions = payments(network, 2)
     for (const transaction of transactions) network.node(1).acceptTransaction(transaction)
@@ -152,7 +152,7 @@ describe('compact blocks', () => {
     expect(network.node(1).pool.size).toBe(0)
   })
 
-  test('short names differ on every link, so that names which collide do so on one', () => {
+  test('short ids differ on every link, so that names which collide do so on one', () => {
     const { network, seen, mineNext } = started({ nodes: 4 })
     network.ask(0, { kind: 'pay', to: 1, amount: 1_000, fee: 10 })
     network.deliverAll()

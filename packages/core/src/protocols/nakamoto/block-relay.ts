@@ -1,8 +1,10 @@
 /**
- * Passing blocks on. A new tip is announced by its header (BIP130), and sent to those who ask for it. A
- * few peers have asked to get new blocks at once, in compact form (BIP152, high bandwidth): the header,
- * and short names of the transactions. The receiver puts the block together from its pool, and asks for
- * the transactions that it lacks. If short names collide, it asks for the whole block.
+ * Block relay. A node announces a new tip by its header (BIP130) and sends the block to peers that
+ * request it.
+ *
+ * A few peers have asked to receive new blocks at once as compact blocks (BIP152, high-bandwidth mode):
+ * the header and short transaction ids. The receiver reconstructs the block from its mempool and
+ * requests the missing transactions. If short ids collide, it requests the full block.
  */
 
 import type { Block } from '../../bitcoin-rules/block.ts'
@@ -40,7 +42,10 @@ import {
 } from './synchronisation.ts'
 import { effectsOf } from './utxo-set.ts'
 
-/** A reorganisation of up to so many blocks is announced with all its headers, a longer one with the last. */
+/**
+ * A reorg of up to this many blocks is announced with all of its headers, a longer one with only the
+ * last.
+ */
 const maxAnnounced = 8
 const nonceBytes = 8
 /** A day of Bitcoin's blocks. */
@@ -49,15 +54,16 @@ export const maxTipAgeSpacings = 144
 // Sending.
 
 /**
- * Is this block old? Then the node is still catching up, and has no news for others. The time in the
- * header tells. A better header that is known would not: its finder may never send the block.
+ * Whether a block is so old that the node must still be catching up, and need not announce it. This uses
+ * the header's timestamp. Knowing a better header would prove nothing, because its miner may never send
+ * the block.
  */
 export function isStale(node: Nakamoto, { header }: BlockEntry): boolean {
   const age = node.nowSeconds() - header.time
   return age > maxTipAgeSpacings * node.chain.targetSpacingSeconds
 }
 
-/** Did this node find the block? */
+/** Whether this node mined the block. */
 export function isOwnBlock(node: Nakamoto, entry: BlockEntry): boolean {
   return entry.height > 0 && effectsOf(node, entry).miner === node.host.self
 }
@@ -102,15 +108,15 @@ export function compactMessage(node: Nakamoto, entry: BlockEntry): Message<'comp
     compact,
     padding: node.parameters.compactBlockBytes,
   } as const
-  // Without short names there is no nonce: all nodes send the same.
+  // Without short ids there is no nonce, so all nodes send the same message.
   if (!hasShortIds) entry.compact = message
   return message
 }
 
 /**
- * Each compact block has a nonce of its own for each peer, on which its short names depend. So names that
- * collide do so on one link only. Not even the finder of the block can choose transactions whose names
- * collide on all links (BIP152).
+ * Short ids depend on a nonce that differs for each block and peer, so a collision affects only one
+ * link. Not even the block's miner can choose transactions whose short ids collide on every link
+ * (BIP152).
  */
 function drawNonce(node: Nakamoto): Uint8Array {
   return Uint8Array.from({ length: nonceBytes }, () => Math.floor(node.host.random() * 256))
@@ -133,7 +139,7 @@ export function receiveGetBlockTransactions(
   node.host.sendEagerly(from, restOfBlock(node, id, transactions))
 }
 
-/** What a peer lacked to put a compact block together. */
+/** The `blockTransactions` message that completes a compact block. */
 export function restOfBlock(
   node: Nakamoto,
   block: Identifier,
@@ -151,7 +157,7 @@ export function receiveBlock(node: Nakamoto, from: NodeId, { block }: Message<'b
   if (entry !== undefined) takeBlock(node, from, entry, block)
 }
 
-/** The place of a block that came, by its header. Undefined if the block is stored or of no use. */
+/** Accepts the header of a received block. Returns undefined if the block is already stored or unusable. */
 function acceptHeaderOf(node: Nakamoto, from: NodeId, header: BlockHeader): BlockEntry | undefined {
   const known = node.entryOf(header.id)
   if (known !== undefined && node.isStored(known)) {
@@ -171,7 +177,10 @@ function acceptHeaderOf(node: Nakamoto, from: NodeId, header: BlockHeader): Bloc
   return undefined
 }
 
-/** A whole block came. One that was not asked for is taken only if it is on no worse branch and not far ahead. */
+/**
+ * Handles a full block. An unsolicited block is accepted only if its branch is no worse than the active
+ * chain and it is not far ahead.
+ */
 function takeBlock(node: Nakamoto, from: NodeId, entry: BlockEntry, block: Block): void {
   const asked = settleRequest(node, entry.id)
   disarmRequestTimer(node)
@@ -215,7 +224,10 @@ export function receiveCompactBlock(
   }
 }
 
-/** A simulated block stands for more transactions than it has. Are those all in the pool? Chance decides. */
+/**
+ * A simulated block represents more transactions than it carries. Draws whether all of those are in the
+ * mempool.
+ */
 function hasModelledPart(
   host: Nakamoto['host'],
   { compactBlockUsage }: Nakamoto['parameters'],
@@ -223,15 +235,15 @@ function hasModelledPart(
   return compactBlockUsage === 1 || host.random() < compactBlockUsage
 }
 
-/** If a block has no payments, its compact form is all of it, and the nodes of one host share one copy. */
+/** A block with only a coinbase is complete in compact form, so the nodes of a host share one copy. */
 export function sharedBlock({ sound }: BlockEntry, compact: CompactBlock): Block | undefined {
   if (compact.shortIds.length > 0 || compact.prefilled.length !== 1) return undefined
   return sound?.transactions[0] === compact.prefilled[0]?.transaction ? sound : undefined
 }
 
 /**
- * Puts a block together.
- * @param sent transactions that came for the block, beside those of the pool
+ * Reconstructs a block from its compact form.
+ * @param sent transactions received for this block, used in addition to the mempool
  */
 function reconstructBlock(
   node: Nakamoto,
@@ -271,9 +283,9 @@ export function receiveBlockTransactions(
   node.requestWhole(from, id)
 }
 
-// Who pushes.
+// High-bandwidth peers.
 
-/** A peer wants new blocks to be pushed, or no longer. */
+/** Records whether a peer wants new blocks pushed to it. */
 export function setPush(node: Nakamoto, to: NodeId, push: boolean): void {
   const wanted = node.pushTo.includes(to)
   if (push && !wanted) node.pushTo.push(to)
@@ -281,8 +293,8 @@ export function setPush(node: Nakamoto, to: NodeId, push: boolean): void {
 }
 
 /**
- * A peer was the first with a new tip: asks it to push new blocks from now on. If too many peers do, the
- * one that was first least recently is told to stop.
+ * Asks the peer that first delivered a new tip to push new blocks from now on. If that makes too many
+ * such peers, the one that was first least recently is asked to stop.
  */
 function preferPeer(node: Nakamoto, from: NodeId): void {
   const max = node.parameters.pushingPeers

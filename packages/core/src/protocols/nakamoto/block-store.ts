@@ -9,8 +9,8 @@ import { chainOf, nakamotoParameters } from './nakamoto.parameters.ts'
 import { nakamotoState } from './nakamoto.state.ts'
 
 /**
- * What a node keeps: the blocks on its disk, and the good headers whose blocks are still to come.
- * Together they are a tree, rooted in the genesis block. One of its branches is the active chain.
+ * A node's stored blocks, and the valid headers whose blocks have not arrived yet. Together they form a
+ * tree rooted at the genesis block. One of its branches is the active chain.
  */
 export abstract class BlockStore extends machine({
   state: nakamotoState,
@@ -20,7 +20,7 @@ export abstract class BlockStore extends machine({
   timers: ['request', 'resync', 'refresh'],
   parameters: nakamotoParameters,
 }) {
-  /** All that changes durable fields. After a crash the records are applied again, in order. */
+  /** The only method that changes durable fields. After a crash the records are replayed in order. */
   apply(record: NakamotoRecord): void {
     switch (record.kind) {
       case 'block':
@@ -44,22 +44,22 @@ export abstract class BlockStore extends machine({
     }
   }
 
-  /** What all nodes of one host share. Only ask it about blocks that this node knows. */
+  /** The block index that all nodes of a host share. Look up only blocks that this node knows. */
   get index(): BlockIndex {
     return blockIndexOf(this.host, this)
   }
 
-  /** The chain to follow: the parameters choose one, a class for another chain overrides this. */
+  /** The chain to follow, as selected by the parameters. A subclass for another chain overrides this. */
   get chosenChain(): ChainParameters {
     return chainOf(this.parameters)
   }
 
-  /** The rules that this node keeps. */
+  /** The chain parameters that this node enforces. */
   get chain(): ChainParameters {
     return this.index.chain
   }
 
-  /** The last block of the active chain. During a reorganisation it is still the old one. */
+  /** The last block of the active chain. During a reorg it is still the old one. */
   get tip(): BlockEntry {
     const { index, activeTip } = this
     if (activeTip === nullIdentifier) return index.genesis
@@ -68,19 +68,19 @@ export abstract class BlockStore extends machine({
 
   // Headers.
 
-  /** Is this header known and good? */
+  /** Whether this header is known and valid. */
   isKnown(id: Identifier): boolean {
     return this.entryOf(id) !== undefined
   }
 
-  /** The place in the tree of a header, if it is known. */
+  /** The index entry of a header, if the header is known. */
   entryOf(id: Identifier): BlockEntry | undefined {
     const entry = this.index.entries.get(id)
     if (entry === undefined) return this.indexAgain(id)
     return this.isStored(entry) || this.headers.has(id) ? entry : undefined
   }
 
-  /** The place in the tree of a header that must be known. */
+  /** The index entry of a header that must be known. */
   entry(id: Identifier): BlockEntry {
     const entry = this.entryOf(id)
     if (entry === undefined) throw new Error(`block ${id} is not known`)
@@ -88,9 +88,9 @@ export abstract class BlockStore extends machine({
   }
 
   /**
-   * Adds to the index what this node knows and this host has not indexed yet: the active chain, and
-   * the branch that ends in this header.
-   * @returns the header's place, if it is known
+   * Adds to the host's index what this node knows and the index lacks: the active chain, and the branch
+   * that ends in this header.
+   * @returns the header's entry, if the header is known
    */
   indexAgain(id: Identifier): BlockEntry | undefined {
     const { index } = this
@@ -121,7 +121,10 @@ export abstract class BlockStore extends machine({
     this.early.delete(id)
   }
 
-  /** Too many headers wait for their blocks: keeps only those of the best branch. */
+  /**
+   * Drops all pending headers except those of the best branch. Called when too many are waiting for
+   * their blocks.
+   */
   forgetSideBranches(): void {
     const best = this.entry(this.bestHeader)
     for (const id of this.headers.keys()) {
@@ -140,7 +143,7 @@ export abstract class BlockStore extends machine({
     return this.isActive(entry) || (this.sideBlocks.size > 0 && this.sideBlocks.has(entry.id))
   }
 
-  /** The block of this name, if it is stored. */
+  /** The block with this hash, if it is stored. */
   blockOf(id: Identifier): Block | undefined {
     const entry = this.entryOf(id)
     return entry === undefined ? undefined : this.bodyOf(entry)
@@ -152,10 +155,10 @@ export abstract class BlockStore extends machine({
     return index === undefined ? undefined : this.blockAt(index)
   }
 
-  /** The place of a stored block in the order of arrival, from 1; the genesis block's is 0. */
+  /** A stored block's index in order of arrival. The genesis block has index 0. */
   arrivalIndexOf(entry: BlockEntry): number | undefined {
     if (!this.isActive(entry)) return this.sideBlocks.get(entry.id)
-    // Only its ancestors and side blocks can have arrived before it: it is at this place or earlier.
+    // Only its ancestors and side blocks can have arrived before it, which bounds its index.
     let index = Math.min(entry.height + this.sideBlocks.size, this.blocks.length)
     while (this.blockAt(index).id !== entry.id) index -= 1
     return index
@@ -166,7 +169,7 @@ export abstract class BlockStore extends machine({
     return this.arrivalIndexOf(entry)
   }
 
-  /** The block at this place in the order of arrival. */
+  /** The block at this index in order of arrival. */
   blockAt(index: number): Block {
     return index === 0 ? this.chain.genesis : (this.blocks[index - 1] as Block)
   }

@@ -1,10 +1,10 @@
 /**
- * Which chain is the active one (Bitcoin, section 5): the one with the most work, of those whose blocks
- * are all here and all valid. In a tie the present active chain stays; otherwise the one whose last
- * block arrived first is taken.
+ * Chain selection (Bitcoin, section 5). The active chain is the one with the most work among those whose
+ * blocks are all stored and valid. In a tie the current chain stays; otherwise the chain whose last
+ * block arrived first wins.
  *
- * A reorganisation disconnects blocks back to the fork, and connects those of the other branch. If one
- * of them breaks a rule of money, it is marked invalid, and the next best branch is tried.
+ * A reorg disconnects blocks back to the fork point and connects those of the other branch. If one of
+ * them fails to connect, it is marked invalid and the next best branch is tried.
  */
 
 import type { Block } from '../../bitcoin-rules/block.ts'
@@ -16,8 +16,8 @@ import { penalizeAnnouncers } from './peer-state.ts'
 import { connectCoins, reconnectCoins } from './utxo-set.ts'
 
 /**
- * Takes in a block whose header is known, and changes the active chain if that makes a better one.
- * @returns what its body breaks, if anything
+ * Accepts a block whose header is known, and switches the active chain if the block makes a better one.
+ * @returns the rule that its body violates, if any
  */
 export function acceptBlock(
   node: Nakamoto,
@@ -35,7 +35,7 @@ export function acceptBlock(
   return undefined
 }
 
-/** Did this block come before its parent, and does it wait for it? */
+/** Whether this block arrived before its parent and is waiting for it. */
 export function isEarly(node: Nakamoto, entry: BlockEntry): boolean {
   if (node.early.size === 0) return false
   const siblings = node.early.get(entry.header.previous)
@@ -59,7 +59,7 @@ function store(node: Nakamoto, entry: BlockEntry, block: Block): void {
     node.early.delete(parent)
     for (const child of children) {
       const childEntry = node.entryOf(child.id)
-      // It may have been marked with its parent.
+      // It may have been marked invalid along with its parent.
       if (childEntry === undefined) continue
       storeOne(node, childEntry, child)
       parents.push(child.id)
@@ -75,7 +75,7 @@ function storeOne(node: Nakamoto, entry: BlockEntry, block: Block): void {
   if (node.isBetter(entry, tip)) activate(node, entry)
 }
 
-/** The usual case: the block comes next on the active chain. */
+/** The common case: the block extends the active chain. */
 function extend(node: Nakamoto, tip: BlockEntry, entry: BlockEntry, block: Block): void {
   if (connectCoins(node, entry, block) !== undefined) {
     node.record({ kind: 'block', block, active: false })
@@ -87,7 +87,7 @@ function extend(node: Nakamoto, tip: BlockEntry, entry: BlockEntry, block: Block
   adopt(node, tip, entry, tip)
 }
 
-/** Chooses the best header and the best block anew. In a tie the present tip stays. */
+/** Selects the best header and the best chain again. In a tie the current tip stays. */
 export function activateBest(node: Nakamoto): void {
   chooseBestHeader(node)
   const best = bestCandidate(node, node.tip)
@@ -96,7 +96,7 @@ export function activateBest(node: Nakamoto): void {
 
 function chooseBestHeader(node: Nakamoto): void {
   let best = bestCandidate(node, node.tip)
-  // Among equals the order of a map must not matter: the smaller name wins.
+  // Ties go to the lower hash, so that the order of the map does not matter.
   for (const id of [...node.headers.keys()].sort()) {
     const entry = node.entry(id)
     if (node.isBetter(entry, best)) best = entry
@@ -104,7 +104,7 @@ function chooseBestHeader(node: Nakamoto): void {
   node.bestHeader = best.id
 }
 
-/** Makes `target` the end of the active chain. If that is invalid, the best valid block is taken. */
+/** Makes `target` the tip. If it is invalid, the best valid block becomes the tip instead. */
 function activate(node: Nakamoto, target: BlockEntry): void {
   const before = node.tip
   let goal = target
@@ -114,7 +114,7 @@ function activate(node: Nakamoto, target: BlockEntry): void {
   adopt(node, before, goal, forkPoint(before, goal))
 }
 
-/** The active chain ends in another block: says so. */
+/** Reports that the active chain has a new tip. */
 function adopt(node: Nakamoto, before: BlockEntry, after: BlockEntry, fork: BlockEntry): void {
   if (node.bestHeader !== after.id && node.isBetter(after, node.entry(node.bestHeader))) {
     node.bestHeader = after.id
@@ -163,7 +163,7 @@ function bestCandidate(node: Nakamoto, preferred: BlockEntry): BlockEntry {
 
 /**
  * Connects the next block of a branch.
- * @returns false if it breaks a rule of money; it is marked invalid then
+ * @returns false if the block fails to connect, in which case it is marked invalid
  */
 function connect(node: Nakamoto, entry: BlockEntry): boolean {
   if (connectCoins(node, entry, node.bodyOf(entry) as Block) !== undefined) {
@@ -174,13 +174,13 @@ function connect(node: Nakamoto, entry: BlockEntry): boolean {
   return true
 }
 
-/** A stored block becomes the next one of the active chain. */
+/** Appends a stored block to the active chain. */
 function activateSideBlock(node: Nakamoto, { id }: BlockEntry): void {
   node.sideBlocks.delete(id)
   node.activeChain.push(id)
 }
 
-/** A node starts: makes the active chain and its coins again, from the blocks on disk. */
+/** Rebuilds the active chain and the UTXO set from the stored blocks at startup. */
 export function restoreActiveChain(node: Nakamoto): void {
   // A host may restore the durable fields without replaying the records.
   for (const [index, { id }] of node.blocks.entries()) node.sideBlocks.set(id, index + 1)
@@ -227,14 +227,14 @@ function mark(
   node.record({ kind: 'mark', block: entry.id, as })
 }
 
-/** A client orders that a block is held invalid. */
+/** Marks a block invalid at a client's request (`invalidateblock`). */
 export function invalidate(node: Nakamoto, entry: BlockEntry): void {
   const wasActive = node.isActive(entry)
   markInvalid(node, entry, 'invalid by order')
   if (wasActive) activate(node, bestCandidate(node, entry.parent as BlockEntry))
 }
 
-/** A client orders that a block, its ancestors and its descendants are held invalid no more. */
+/** Clears the invalid mark of a block, its ancestors and its descendants (`reconsiderblock`). */
 export function reconsider(node: Nakamoto, id: Identifier): void {
   const entry = node.entryOf(id)
   for (const marked of [...node.marks.keys()].sort()) {

@@ -28,10 +28,10 @@ import {
 } from '../../model/index.ts'
 import { digestBytes } from '../../model/sha256.ts'
 
-/** Bytes of the short name of a transaction (BIP152). */
+/** The size of a short transaction id (BIP152). */
 const shortIdBytes = 6
 
-/** The name of a block or a transaction: text in memory, the 32 bytes of its hash in messages. */
+/** A block hash or txid: a hex string in memory, and 32 bytes in messages. */
 export const identifierType: Type<Identifier> = {
   ...text,
   name: 'identifier',
@@ -43,10 +43,7 @@ export const identifierType: Type<Identifier> = {
   hash: mixIdentifier,
 }
 
-/**
- * Hash codes are made of the last eight digits. The first ones are the zeros that proof of work
- * asks for.
- */
+/** Uses the last eight digits, because proof of work makes the first ones zero. */
 function mixIdentifier(hash: number, id: Identifier): number {
   return mix(mix(hash, fourDigits(id, 56)), fourDigits(id, 60))
 }
@@ -68,7 +65,7 @@ export const coinType: Type<Coin> = immutable({
 
 const coinsByName = map(text, coinType)
 
-/** All unspent outputs at some block, held by reference likewise. */
+/** The UTXO set at some block, also held by reference. */
 export const coinSetType: Type<CoinSet> = {
   ...immutable<CoinSet>({
     name: 'coin set',
@@ -102,7 +99,7 @@ export const compactBlockType: Type<CompactBlock> = immutable({
   }),
 })
 
-/** How many bytes `encodeCompactBlock` gives. */
+/** The size of the result of `encodeCompactBlock`. */
 function compactBlockSize({ nonce, shortIds, prefilled }: CompactBlock): number {
   let size =
     headerBytes + nonce.length + countSize(shortIds.length) + shortIdBytes * shortIds.length

@@ -1,6 +1,6 @@
 /**
- * Nakamoto consensus for hosts that know which protocol they run, such as a node of Bitcoin's test
- * network. What it keeps to, the rules of Bitcoin, is in `rules/`.
+ * Nakamoto consensus for hosts that are written for it, such as the Bitcoin regtest node. The consensus
+ * rules that it enforces are in `bitcoin-rules`.
  */
 export { ledgerContext } from './block-effects.ts'
 export { BlockEntry, forkPoint } from './block-index.ts'

@@ -118,7 +118,7 @@ describe('what leaves', () => {
   })
 })
 
-describe('after a reorganisation', () => {
+describe('after a reorg', () => {
   test('what the lost branch held waits again', () => {
     const { network, node, pay, follow, give, pooled, idsOf } = rich()
     const parent = pay(1)

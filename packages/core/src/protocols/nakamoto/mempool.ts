@@ -1,6 +1,7 @@
 /**
- * The transactions that wait for a block. Each could be in the next one, with those that it builds on.
- * If two spend the same coin, the first stays, but for `replacement.ts`. What a reorganisation disconnects comes back here.
+ * The mempool: unconfirmed transactions, each of which is valid in the next block together with its
+ * ancestors. Of two conflicting transactions the first stays, unless `replace-by-fee.ts` applies.
+ * Transactions that a reorg disconnects return here.
  */
 
 import type { Block } from '../../bitcoin-rules/block.ts'
@@ -18,20 +19,23 @@ import type { BlockEntry } from './block-index.ts'
 import type { MempoolEntry } from './nakamoto.state.ts'
 import type { Nakamoto } from './nakamoto.ts'
 
-/** A transaction and those in the pool that it builds on are at most so many. */
+/** The limit on a transaction plus its ancestors in the mempool. */
 export const maxAncestry = 25
 
-/** Why a transaction did not enter the pool. One refused by `policy` breaks no rule. */
+/** Why the mempool rejected a transaction. A `policy` rejection violates no consensus rule. */
 export type MempoolRejection = RuleViolation | PolicyRefusal
 
 interface PolicyRefusal {
   readonly kind: 'policy'
   readonly message: string
-  /** The reason that Bitcoin Core gives for the same. */
+  /** Bitcoin Core's reject reason. */
   readonly core: string
 }
 
-/** Is it in the pool, with the same witness? Then its signatures are verified. */
+/**
+ * Whether the mempool has this transaction with the same wtxid, so that its signatures are already
+ * verified.
+ */
 export function isInMempool(node: Nakamoto, transaction: Transaction): boolean {
   const pooled = node.pool.get(transaction.id)
   return pooled?.transaction.witnessId === transaction.witnessId
@@ -53,7 +57,7 @@ export function removeFromMempool(node: Nakamoto, id: Identifier): void {
   for (const outpoint of pooled.transaction.spends) node.spenders.delete(outpoint)
 }
 
-/** Removes a transaction and all that build on it. */
+/** Removes a transaction and its descendants. */
 export function evict(node: Nakamoto, id: Identifier): void {
   const toEvict = [id]
   for (const next of toEvict) {
@@ -77,7 +81,7 @@ function lowestFeeRateEntry(node: Nakamoto): Identifier {
   return min.transaction.id
 }
 
-/** The coin of this name, on the chain or in the pool. */
+/** The coin at this outpoint, in the UTXO set or the mempool. */
 export function spendable(node: Nakamoto, outpoint: Outpoint): Coin | undefined {
   return node.coins.get(outpoint) ?? (node.pool.size > 0 ? mempoolCoin(node, outpoint) : undefined)
 }
@@ -90,7 +94,7 @@ function mempoolCoin(node: Nakamoto, outpoint: Outpoint): Coin | undefined {
   return { value, lockingScript, height: node.tip.height + 1, coinbase: false }
 }
 
-/** The transactions in the pool that this one builds on, directly or through others. */
+/** A transaction's ancestors in the mempool. */
 export function ancestry(node: Nakamoto, transaction: Transaction): Set<Identifier> {
   const found = new Set<Identifier>()
   const ahead = [transaction]
@@ -107,7 +111,7 @@ export function ancestry(node: Nakamoto, transaction: Transaction): Set<Identifi
 
 // Following the chain.
 
-/** Brings the pool in line with a new tip. */
+/** Updates the mempool for a new tip. */
 export function updateMempool(node: Nakamoto, before: BlockEntry, fork: BlockEntry): void {
   const disconnected = before === fork ? [] : transactionsBetween(node, fork, before)
   if (node.pool.size > 0) {
@@ -135,7 +139,7 @@ export function transactionsBetween(
   return found
 }
 
-/** Removes what a reorganisation made impossible: its coins may be gone, or be too young again. */
+/** Removes transactions that a reorg made invalid: their inputs may be gone, or immature again. */
 function evictInvalid(node: Nakamoto): void {
   const context = ledgerContext(node.tip, node.chain)
   for (const id of node.pool.keys()) {
@@ -152,7 +156,7 @@ function evictInvalid(node: Nakamoto): void {
   }
 }
 
-/** Does the first pay more a byte? In a tie the name decides. */
+/** Compares fee rates. Ties go to the lower txid. */
 export function hasHigherFeeRate(one: MempoolEntry, other: MempoolEntry): boolean {
   const difference = one.fee / one.weight - other.fee / other.weight
   return difference === 0 ? one.transaction.id < other.transaction.id : difference > 0

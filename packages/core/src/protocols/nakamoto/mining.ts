@@ -1,6 +1,6 @@
 /**
- * The block under work, the candidate. The miner tells the host to work (`mineOn` in `nakamoto.ts`). When
- * the host needs the block it asks for it (`template`), and says when the work is found (`mined`).
+ * Block assembly. The miner tells the host to start mining (`mineOn` in `nakamoto.ts`). The host calls
+ * `template` when it needs the candidate block, and `mined` when it has found the proof of work.
  */
 
 import { Block, witnessRootOf } from '../../bitcoin-rules/block.ts'
@@ -19,17 +19,20 @@ import { lockToNode } from './node-owner.ts'
 const blockVersion = 0x2000_0000
 const twoTo32 = 0x1_0000_0000
 
-/** What a client may ask of the next block. */
+/** Options for the next block. */
 export interface BlockOrder {
-  /** The script that gets the reward: any that an address stands for. Left out: this node gets it. */
+  /** The scriptPubKey that receives the reward (default: this node's). */
   readonly payTo?: Uint8Array
-  /** These transactions, in this order, whose fees nobody gets. Left out: those of the pool that pay most. */
+  /**
+   * These transactions, in this order, with their fees unclaimed (default: the mempool's highest fee
+   * rates).
+   */
   readonly transactions?: readonly Transaction[]
-  /** The block to build on. Left out: the tip. */
+  /** The block to build on (default: the tip). */
   readonly parent?: BlockEntry
 }
 
-/** The candidate lacks the newest transactions: the host gets a better one in a while. */
+/** Schedules a refresh of the candidate block, which lacks the newest transactions. */
 export function mempoolGrew(node: Nakamoto): void {
   if (node.candidate === undefined || node.refreshDue) return
   node.refreshDue = true
@@ -80,8 +83,8 @@ export function foundBlock(node: Nakamoto, bytes: Uint8Array): Block | undefined
 }
 
 /**
- * The first transaction of a block: pays its finder. The extra nonce makes it differ from all others,
- * even from those that the same node made in the same second.
+ * Builds the coinbase, which pays the miner. The extra nonce makes it unique, even among those that one
+ * node builds in the same second.
  * @param value in satoshis
  */
 export function coinbaseOf(
@@ -112,12 +115,12 @@ export function coinbaseOf(
   })
 }
 
-/** What the witness of a coinbase holds, so that later rules can give it a meaning (BIP141). */
+/** The witness reserved value, which future soft forks may give a meaning (BIP141). */
 const reservedValue = new Uint8Array(digestBytes)
 
 /**
- * The coinbase with one more output, which commits to the witnesses of all transactions of its block. On a
- * real chain every block has it, as those of Bitcoin Core do, whether there are witnesses or not.
+ * Adds the witness commitment to a coinbase. As in Bitcoin Core, every block of a real chain gets one,
+ * whether or not it has witnesses.
  */
 function committing(coinbase: Transaction, others: readonly Transaction[]): Transaction {
   const root = witnessRootOf([coinbase, ...others])

@@ -19,23 +19,26 @@ import {
 import { compactBlockType, identifierType as identifier } from './chain-types.ts'
 
 /**
- * What nodes tell each other: Bitcoin's messages by their own names, one way or another. Where a
- * simulated block stands for more transactions than it carries, `padding` says how many bytes more.
+ * The peer-to-peer messages, modelled on Bitcoin's. Where a simulated block represents more transactions
+ * than it carries, `padding` is their size in bytes.
  */
 export const NakamotoMessage = union({
-  /** A node's life begins, with this tip; `answer` asks for the same in return. Bitcoin's `version`. */
+  /** Bitcoin's `version`: the sender has started, with this tip. `answer` requests a `hello` in return. */
   hello: { tip: header, answer: bool },
-  /** What follows the last block that both have? The locator names blocks of the sender's best branch, highest first. */
+  /**
+   * Requests the headers after the last common block. The locator lists blocks of the sender's best
+   * branch, highest first.
+   */
   getHeaders: { locator: list(identifier) },
   /** Headers of one branch, lowest first: an answer to `getHeaders`, or the announcement of a new tip. */
   headers: { headers: list(header) },
   /** From now on, push new blocks in compact form, or no longer (BIP152, high bandwidth). */
   sendCompact: { push: bool },
-  /** Send these blocks: whole, or told by the short names of their transactions. */
+  /** Requests these blocks, in full or as compact blocks. */
   getData: { blocks: list(identifier), compact: bool },
   block: { block, padding },
   compactBlock: { compact: compactBlockType, padding },
-  /** Send the transactions at these places of a block that came in compact form. */
+  /** Requests the transactions at these indexes of a compact block. */
   getBlockTransactions: { block: identifier, indexes: list(natural) },
   blockTransactions: { block: identifier, transactions: list(transaction), padding },
   /** The sender has none of these blocks. */
@@ -54,7 +57,7 @@ export const NakamotoRecord = union({
   block: { block, active: bool },
   /** The active chain ends in this block now, which was stored before. */
   tip: { block: identifier },
-  /** What is to be thought of a block, by the rules, or because somebody said so. */
+  /** A block was marked invalid, by the rules or by a client, or its mark was cleared. */
   mark: {
     block: identifier,
     as: oneOf('invalid', 'invalid by order', 'on an invalid block', 'not invalid'),
@@ -77,7 +80,7 @@ export const NakamotoCommand = union({
   tip: {},
   /** Treat a block, and all that is built on it, as invalid. */
   invalidate: { block: text },
-  /** Take back what was held against a block, its ancestors and its descendants. */
+  /** Clear the invalid mark of a block, its ancestors and its descendants. */
   reconsider: { block: text },
 })
 export type NakamotoCommand = Infer<typeof NakamotoCommand>

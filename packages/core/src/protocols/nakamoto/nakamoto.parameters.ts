@@ -7,7 +7,7 @@ import {
 } from '../../bitcoin-rules/chain-parameters.ts'
 import type { ParameterValues } from '../../model/index.ts'
 
-/** What attackers are told, and no honest node looks at. */
+/** Parameters that only attackers use. */
 const attackParameters = {
   attackGamma: {
     what: 'to what share of its peers an attacker in a race sends its own branch at once',

@@ -24,7 +24,7 @@ export function initialHashesPerSecond(parameters: NakamotoParameters): number {
   return expectedHashes(genesis.header.bits) / targetSpacingSeconds
 }
 
-/** Whoever is cut off builds a chain of his own: what is final needs a timely network. */
+/** A partitioned miner builds its own chain, so finality needs a timely network. */
 function longestOutageMicros({ confirmations, targetSpacingSeconds }: NakamotoParameters): number {
   const seconds = longestOutageSpacings(confirmations) * targetSpacingSeconds
   return Math.round(seconds * microsPerSecond)

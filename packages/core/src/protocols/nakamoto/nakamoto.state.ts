@@ -20,34 +20,34 @@ import {
   identifierType as identifier,
 } from './chain-types.ts'
 
-/** What a node has asked of one peer, since the peer's life began. */
+/** The requests made to one peer since it last started. */
 export const Peer = struct({
-  /** A block that the peer spoke of and that is not known here yet; null if there is none. */
+  /** An unknown block that the peer has announced; null if there is none. */
   claimed: identifier,
   /** How many blocks the peer has been asked for and not yet sent. */
   inFlight: natural,
-  /** How many requests in a row the peer let pass. */
+  /** How many consecutive requests the peer has left unanswered. */
   unanswered: natural,
 })
 export type Peer = Infer<typeof Peer>
 
 /**
- * A block that a peer was asked for. Instants are of the node's own clock, in microseconds: below zero
- * where that was turned back behind its beginning.
+ * A block requested from a peer. Deadlines are in microseconds on the node's own clock, and are negative
+ * if that clock was set back past its start.
  */
 const BlockRequest = struct({
   peer: nodeId,
   deadline: int,
-  /** The block in compact form, if only the transactions that lack are on their way. */
+  /** The compact block, if only its missing transactions are in flight. */
   compact: option(compactBlockType),
 })
 
 const HeadersRequest = struct({ peer: nodeId, deadline: int })
 
-/** A transaction that peers have and this node wants: who was asked, and who else could be. */
+/** A transaction that this node has requested, and the other peers that have announced it. */
 const WantedTransaction = struct({ deadline: int, holders: list(nodeId) })
 
-/** A transaction in the memory pool. */
+/** A transaction in the mempool. */
 export const MempoolEntry = struct({
   transaction: transactionType,
   /** Satoshis. */
@@ -70,8 +70,8 @@ export const nakamotoState = {
   /** The transactions made or relayed for clients, by request. */
   payments: durable(map(text, transactionType)),
 
-  // The tree of headers, and which of them have their blocks.
-  /** The stored blocks that are not on the active chain: their places in the order of arrival, from 1. */
+  // The header tree.
+  /** The stored blocks that are not on the active chain, with their indexes in order of arrival, from 1. */
   sideBlocks: map(identifier, natural),
   /** Good headers whose blocks are not stored. */
   headers: map(identifier, headerType),
@@ -80,7 +80,7 @@ export const nakamotoState = {
   /** Blocks that came before their parents, by the parent. */
   early: map(identifier, list(blockType)),
 
-  // The active chain, and the money by it.
+  // The active chain and its UTXO set.
   /** The ids of its blocks, by height. */
   activeChain: list(identifier),
   /** All unspent outputs. */
@@ -88,9 +88,9 @@ export const nakamotoState = {
   /** Which of them are the node's own. */
   ownCoins: map(text, coinType),
 
-  // Transactions that wait for a block.
+  // The mempool.
   pool: map(identifier, MempoolEntry),
-  /** Who in the pool spends a coin. */
+  /** For each outpoint, the mempool transaction that spends it. */
   spenders: map(text, identifier),
   poolBytes: natural,
 
@@ -106,7 +106,7 @@ export const nakamotoState = {
   requests: map(identifier, BlockRequest),
   /** Whose answer to `getHeaders` is on its way. */
   headersRequest: option(HeadersRequest),
-  /** Who has more headers to tell, once fewer wait for their blocks. */
+  /** A peer with more headers to send, once fewer are waiting for their blocks. */
   moreHeadersAt: option(nodeId),
   /** While anything is expected the request timer is armed. */
   requestTimerArmed: bool,
@@ -115,7 +115,7 @@ export const nakamotoState = {
   pushing: list(nodeId),
 
   // The miner and the wallet.
-  /** The block under work: its header lacks the nonce. */
+  /** The block being mined. Its header has no nonce yet. */
   candidate: option(blockType),
   /** The miner knows of transactions that the candidate lacks. */
   refreshDue: bool,

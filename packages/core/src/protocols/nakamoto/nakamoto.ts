@@ -106,7 +106,7 @@ import {
 
 /** Room in a block for the header, the count and the coinbase. */
 const reservedWeight = 4_000
-/** Bitcoin allows 80,000, four a legacy operation; some are left for the coinbase. */
+/** Bitcoin allows a sigop cost of 80,000, at four per legacy sigop. Some are reserved for the coinbase. */
 const maxSignatureOperations = 19_900
 
 /**
@@ -125,17 +125,17 @@ const maxSignatureOperations = 19_900
  *
  *   block-store        the blocks and headers that a node has, and what is durable: the base class
  *   transaction-relay  step 1: transactions named, asked for and sent
- *   transaction-pool   step 2: the transactions that wait for a block
+ *   mempool            step 2: the transactions that wait for a block
  *   mining             steps 2 and 3: the block under work
  *   block-relay        step 4: blocks announced, asked for and sent (BIP130, BIP152)
  *   header-tree        step 5: headers accepted, with their work and their times
- *   coin-keeping       step 5: the unspent coins, and who may spend them
+ *   utxo-set       step 5: the unspent coins, and who may spend them
  *   chain-selection    steps 5 and 6: which chain is the active one
  *   synchronisation    how a node catches up, which the paper leaves open
- *   peer-keeping       what each peer has, and what it was asked for
+ *   peer-state       what each peer has, and what it was asked for
  *   wallet             payments, and when they are final
  *
- * The rules of Bitcoin that look at no node are in `rules/`.
+ * The rules of Bitcoin that look at no node are in `bitcoin-rules`.
  */
 export class Nakamoto extends BlockStore {
   start(): void {
@@ -211,7 +211,7 @@ export class Nakamoto extends BlockStore {
     }
   }
 
-  /** A client orders that a block is held invalid, or no longer is. */
+  /** Handles a client's request to invalidate or reconsider a block. */
   judge(kind: 'invalidate' | 'reconsider', id: Identifier, request: RequestId): void {
     const entry = this.entryOf(id)
     if (kind === 'reconsider' && this.marks.has(id)) reconsider(this, id)
@@ -230,7 +230,7 @@ export class Nakamoto extends BlockStore {
     const { id } = transaction
     const isNew = !this.pool.has(id)
     const refused = this.acceptTransaction(transaction)
-    // A copy that somebody added a witness to has the same name: the good one is still wanted.
+    // A witness-malleated copy has the same txid, so keep requesting the original.
     if (!isWitnessFailure(refused)) this.wanted.delete(id)
     disarmRequestTimer(this)
     if (refused !== undefined) {
@@ -242,8 +242,8 @@ export class Nakamoto extends BlockStore {
   }
 
   /**
-   * Takes a transaction into the pool if it could be in the next block.
-   * @returns why it was refused, if it was
+   * Adds a transaction to the mempool if it is valid in the next block.
+   * @returns why it was rejected, if it was
    */
   acceptTransaction(transaction: Transaction): MempoolRejection | undefined {
     if (isInMempool(this, transaction)) return undefined
@@ -281,7 +281,7 @@ export class Nakamoto extends BlockStore {
     }
   }
 
-  /** What a host does not want in the pool, though a block may have it. */
+  /** A hook for mempool policy: rejects transactions that would be valid in a block. */
   refuseByPolicy(
     _transaction: Transaction,
     _coins: readonly Coin[],
@@ -297,8 +297,8 @@ export class Nakamoto extends BlockStore {
   }
 
   /**
-   * Starts over on top of this block, since the tip or the pool changed. That is cheap: the block is
-   * assembled only when the host asks for it, in `template`.
+   * Restarts mining on top of this block, after the tip or the mempool has changed. This is cheap,
+   * because the block is assembled only when the host calls `template`.
    */
   mineOn(tip: BlockEntry): void {
     this.candidate = undefined
@@ -309,7 +309,7 @@ export class Nakamoto extends BlockStore {
     if (this.mines()) this.host.mine(this.requiredBits(tip, this.candidateTime(tip)))
   }
 
-  /** @param order what the block is to be like, where a client has a say in it */
+  /** @param order a client's options for the block */
   override template(order: BlockOrder = {}): Uint8Array {
     const { parent = this.tip, payTo } = order
     if (order.transactions !== undefined) {
@@ -322,7 +322,7 @@ export class Nakamoto extends BlockStore {
     return assemble(this, parent, transactions, fees, payTo)
   }
 
-  /** Those that pay most a byte come first, but none before the transactions that it builds on. */
+  /** Selects transactions by fee rate, and never one before its ancestors. */
   chooseTransactions(): MempoolEntry[] {
     const waiting = [...this.pool.values()].sort((left, right) =>
       hasHigherFeeRate(left, right) ? -1 : 1,
@@ -353,7 +353,7 @@ export class Nakamoto extends BlockStore {
     return chosen
   }
 
-  /** Pays new money and the fees to this node, or to whom this script belongs (section 6). */
+  /** Pays the subsidy and the fees to this node, or to the given scriptPubKey (section 6). */
   coinbase(height: number, fees: number, payTo?: Uint8Array): Transaction {
     return coinbaseOf(this, height, subsidyAt(height, this.chain) + fees, payTo)
   }
@@ -395,11 +395,11 @@ export class Nakamoto extends BlockStore {
   }
 
   /**
-   * Tells the peers of a new tip, except those that have it.
+   * Announces a new tip to the peers that do not have it.
    *
-   * To pass a block on, a node need not wait for its disk: if it forgets the block, it gets it back from
-   * those it was sent to. Only the finder waits until the block is durable, and with it the payments of
-   * its own wallet that the block may hold.
+   * A node can relay a block without waiting for its disk: if it loses the block, it gets it back from
+   * its peers. Only the miner waits until the block is durable, along with any payments of its own
+   * wallet that the block contains.
    */
   announce(tip: BlockEntry, fork: BlockEntry): void {
     if (isStale(this, tip)) return
@@ -422,9 +422,9 @@ export class Nakamoto extends BlockStore {
   // 5. Nodes accept the block only if all transactions in it are valid and not already spent.
 
   /**
-   * Accepts headers up to the first that breaks a rule. Those before it are good all the same. So a node
-   * whose clock is behind follows the chain up to the first block that seems to be from the future. It
-   * asks for the rest when the next block is announced, or the tip is announced again.
+   * Accepts headers up to the first invalid one. A node whose clock is behind therefore follows the
+   * chain up to the first block that seems to be from the future. It requests the rest at the next
+   * announcement.
    */
   acceptHeaders(headers: readonly BlockHeader[]): AcceptedHeaders {
     let end: BlockEntry | undefined
@@ -446,7 +446,7 @@ export class Nakamoto extends BlockStore {
     return parent.medianTime
   }
 
-  /** Which rule the body of a block breaks, if any; except for those of money, which need the coins. */
+  /** Checks a block's body against every rule that does not need the UTXO set. */
   checkBody(entry: BlockEntry, block: Block): RuleViolation | undefined {
     if (entry.sound === block) return undefined
     const { chain } = this
@@ -458,17 +458,17 @@ export class Nakamoto extends BlockStore {
   }
 
   /**
-   * Is the block invalid for ever? Not if only this copy of its body is bad: a good one may have the
-   * same name (CVE-2012-2459).
+   * Whether the block is permanently invalid. It is not if only this copy of its body is bad, because a
+   * valid body may have the same block hash (CVE-2012-2459).
    */
   isRemembered(broken: RuleViolation): boolean {
     return broken.permanent
   }
 
   /**
-   * Did the owners of the coins sign? On a real chain the coins' scripts say so.
-   * @param coins those that the inputs spend, in order
-   * @param block the block that holds the transaction; undefined for one that waits for a block
+   * Verifies a transaction's signatures, or its scripts on a real chain.
+   * @param coins the coins that the inputs spend, in order
+   * @param block the block that contains the transaction; undefined for a mempool transaction
    */
   checkOwners(
     transaction: Transaction,
@@ -489,15 +489,12 @@ export class Nakamoto extends BlockStore {
 
   // 6. Nodes express their acceptance of the block by working on creating the next block in the chain.
 
-  /**
-   * Is the first branch to be preferred? It is if it has more work, which is not always the longer one
-   * (section 4).
-   */
+  /** Whether the first branch has more work. That is not always the longer one (section 4). */
   isBetter(one: BlockEntry, other: BlockEntry): boolean {
     return one.chainWork > other.chainWork
   }
 
-  /** The active chain has a new end. `fork` is the last block that it has in common with the old one. */
+  /** Called when the active chain has a new tip. `fork` is the last block in common with the old chain. */
   tipChanged(before: BlockEntry, after: BlockEntry, fork: BlockEntry): void {
     updateMempool(this, before, fork)
     updatePayments(this, before, fork)
@@ -506,7 +503,7 @@ export class Nakamoto extends BlockStore {
     this.restartResync()
   }
 
-  /** Removes from the pool what a block contains, and what conflicts with it. */
+  /** Removes from the mempool what a block contains, and what conflicts with it. */
   removeConfirmed({ transactions }: Block): void {
     for (let i = 1; i < transactions.length; i += 1) {
       const transaction = transactions[i] as Transaction
@@ -518,7 +515,7 @@ export class Nakamoto extends BlockStore {
     }
   }
 
-  // A better branch won: blocks of the old one are disconnected.
+  // Reorgs: the blocks of the old branch are disconnected.
 
   /** Takes the last block off the active chain. */
   disconnect(end: BlockEntry): void {
@@ -527,7 +524,7 @@ export class Nakamoto extends BlockStore {
     this.activeChain.pop()
   }
 
-  /** Takes back what a block did to the coins. */
+  /** Undoes a block's change to the UTXO set. */
   disconnectCoins(effects: BlockEffects): void {
     const restored = this.coinsToRestore(effects)
     this.coins = this.coins.undo(effects, restored)
@@ -546,7 +543,8 @@ export class Nakamoto extends BlockStore {
     return ownerNode(coin.lockingScript) === this.host.self
   }
 
-  // Nothing is decided, but the deeper a payment is in the chain, the surer it is (section 11).
+  // Finality is probabilistic: the deeper a payment is, the less likely it is to be reversed (section
+  // 11).
 
   /** Is what the active chain holds at this height final? */
   isFinal(height: number): boolean {
@@ -562,15 +560,15 @@ export class Nakamoto extends BlockStore {
     return 0
   }
 
-  // Where strangers come and go, `host.peers` are places for them. A place is free, or somebody is there.
+  // Where peers connect and disconnect, `host.peers` are slots. Each is free or occupied.
 
-  /** Somebody new is at this place: both say hello. */
+  /** A new peer has taken this slot. Both sides send `hello`. */
   peerJoined(peer: NodeId): void {
     dropPeer(this, peer)
     this.host.sendEagerly(peer, { kind: 'hello', tip: this.tip.header, answer: true })
   }
 
-  /** The place is free again. What its last peer owed is asked of others. */
+  /** The slot is free again. Requests to its last peer go to other peers. */
   peerLeft(peer: NodeId): void {
     const owedHeaders = this.headersRequest?.peer === peer
     dropPeer(this, peer)
@@ -578,8 +576,8 @@ export class Nakamoto extends BlockStore {
     fetchFromAll(this)
   }
 
-  // Peers that send what no correct node would are ignored. Whoever comes to the place next is not: to keep
-  // somebody away for longer is up to the host, which knows addresses.
+  // Peers that misbehave are ignored. The next peer in the same slot is not: banning is up to the host,
+  // which knows addresses.
 
   isIgnored(peer: NodeId): boolean {
     return this.misbehaving.length > 0 && this.misbehaving.includes(peer)
@@ -610,7 +608,7 @@ export class Nakamoto extends BlockStore {
     if (isExpecting(this)) armRequestTimer(this)
   }
 
-  /** A compact block could not be put together: asks for the whole block. */
+  /** Requests the full block after a compact block could not be reconstructed. */
   requestWhole(from: NodeId, id: Identifier): void {
     settleRequest(this, id)
     requestBlocks(this, from, [id])
@@ -626,9 +624,9 @@ export class Nakamoto extends BlockStore {
   }
 
   /**
-   * There was no new tip for several block intervals: tells all peers of the present one again.
-   * Announcements get lost, and a partition loses those of both its sides. So the nodes agree after it
-   * has healed, even if nobody finds another block.
+   * Announces the tip again after several block intervals without a new one. Announcements can be lost,
+   * for example in a partition. This makes the nodes agree after it heals, even if nobody mines another
+   * block.
    */
   resync(): void {
     this.restartResync()

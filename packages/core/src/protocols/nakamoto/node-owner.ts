@@ -2,8 +2,8 @@ import { lockTo, ownerOf } from '../../bitcoin-rules/ownership.ts'
 import type { NodeId } from '../../model/index.ts'
 
 /**
- * Coins belong to nodes: the public key in a locking script is the number of a node, in four bytes,
- * lowest first, and the host verifies the signatures of that node.
+ * Coins belong to nodes. The public key in a scriptPubKey is a node id, as four little-endian bytes, and
+ * the host verifies that node's signatures.
  */
 const ownerBytes = 4
 

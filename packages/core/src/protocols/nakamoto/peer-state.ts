@@ -1,7 +1,4 @@
-/**
- * What a node knows of its peers: which blocks they have, what they were asked for, and by when the
- * answer should be here.
- */
+/** Per-peer state: which blocks each peer has, what was requested from it, and the deadlines. */
 
 import type { CompactBlock } from '../../bitcoin-rules/compact-block.ts'
 import { type Identifier, nullIdentifier } from '../../bitcoin-rules/identifier.ts'
@@ -11,7 +8,7 @@ import type { BlockEntry } from './block-index.ts'
 import type { Peer } from './nakamoto.state.ts'
 import type { Nakamoto } from './nakamoto.ts'
 
-/** Each request that a peer does not answer doubles the time it has for the next: so many times at most. */
+/** Each unanswered request doubles the peer's next timeout, at most this many times. */
 const maxBackoff = 6
 
 export function initializePeers(node: Nakamoto): void {
@@ -26,7 +23,7 @@ export function peerOf(node: Nakamoto, id: NodeId): Peer {
   return node.peers[node.host.peers.indexOf(id)] as Peer
 }
 
-/** A peer has restarted: it knows nothing of what it was asked before. */
+/** Resets the state of a peer that has restarted and forgotten earlier requests. */
 export function forgetPeer(node: Nakamoto, peer: NodeId): void {
   const index = node.host.peers.indexOf(peer)
   releaseRequests(node, peer)
@@ -35,7 +32,7 @@ export function forgetPeer(node: Nakamoto, peer: NodeId): void {
   stopPushing(node, peer)
 }
 
-/** Nobody is at this place any more: others are asked for what this peer owes. */
+/** Frees a peer's slot, so that its outstanding requests can go to others. */
 export function dropPeer(node: Nakamoto, peer: NodeId): void {
   remove(node.misbehaving, peer)
   forgetPeer(node, peer)
@@ -49,18 +46,24 @@ export function stopPushing(node: Nakamoto, peer: NodeId): void {
   remove(node.pushTo, peer)
 }
 
-/** A peer sent what breaks a rule. If no correct node could have sent that, it is ignored from now on. */
+/**
+ * Handles invalid data from a peer. If no correct node could have sent it, the peer is ignored from now
+ * on.
+ */
 export function refuse(
   node: Nakamoto,
   from: NodeId,
   { rule, permanent, mutated }: RuleViolation,
 ): void {
-  // An unknown ancestor is no proof: the peer may have seen more. Neither is one that is held invalid
-  // here: the peer may not know why.
+  // An unknown ancestor proves nothing, because the peer may have seen more. Nor does one that is marked
+  // invalid here, because the peer may not know why.
   if (rule !== 'previous-block' && (permanent || mutated)) node.ignore(from)
 }
 
-/** Correct nodes announce only blocks that they have found valid: who has this invalid one is not correct. */
+/**
+ * Ignores the peers that announced this invalid block. Correct nodes announce only blocks that they have
+ * validated.
+ */
 export function penalizeAnnouncers(node: Nakamoto, entry: BlockEntry): void {
   for (const peer of node.host.peers) {
     if (bestOf(node, peer).descendsFrom(entry)) node.shun(peer)
@@ -78,7 +81,7 @@ export function releaseBlocks(node: Nakamoto, from: NodeId): void {
   for (const [id, request] of node.requests) if (request.peer === from) settleRequest(node, id)
 }
 
-// What they have.
+// The blocks that peers have.
 
 /** The block of most work that a peer is known to have. */
 export function bestOf(node: Nakamoto, peer: NodeId): BlockEntry {
@@ -96,7 +99,7 @@ export function notePeerHas(node: Nakamoto, peer: NodeId, entry: BlockEntry): vo
   }
 }
 
-// What they were asked for.
+// Requests.
 
 /** A peer was asked for a block; or, if `compact` is given, for the transactions that are missing in it. */
 export function expectBlock(
@@ -134,7 +137,7 @@ export function requestTimeoutMicros(node: Nakamoto): number {
   return Math.round(node.parameters.requestTimeoutMs * 1_000)
 }
 
-/** Is any peer to send anything? */
+/** Whether any request is outstanding. */
 export function isExpecting(node: Nakamoto): boolean {
   return node.requests.size > 0 || node.headersRequest !== undefined || node.wanted.size > 0
 }

@@ -18,7 +18,7 @@ import type { BlockOrder } from './mining.ts'
 import { Nakamoto } from './nakamoto.ts'
 import { ScriptedNetwork } from './testing/scripted-network.ts'
 
-/** A small language in the place of Script: a coin is spent by whoever repeats its locking script. */
+/** A small language in the place of Script: a coin is spent by whoever repeats its scriptPubKey. */
 const verifyScripts: VerifyScripts = ({ inputs }, spentOutputs) => {
   const inputIndex = inputs.findIndex(({ unlockingScript, witness }, i) => {
     const key = witness[0] ?? unlockingScript
@@ -127,7 +127,7 @@ describe('blocks', () => {
 })
 
 describe('scripts decide who may spend', () => {
-  test('in the pool, with the reason of Bitcoin Core', () => {
+  test('in the mempool, with the reason of Bitcoin Core', () => {
     const { node, coins } = realChain()
     const [coin] = coins as [Outpoint]
     expect(node.acceptTransaction(spend([coin], 10, Uint8Array.of(1)))).toMatchObject({

@@ -1,7 +1,8 @@
 /**
- * Replacement by fee. On a real chain a transaction takes the place of those in the pool that spend the same
- * coins, and of all that build on them, if it pays enough more. They need not have asked for it (BIP125,
- * without its first rule: Bitcoin Core since version 28). In the simulator the first of two stays.
+ * Replace-by-fee (RBF). On a real chain a transaction replaces the mempool transactions that it
+ * conflicts with, and their descendants, if it pays enough more. They need not have signalled
+ * replaceability (BIP125 without its first rule, as in Bitcoin Core since version 28). In the simulator
+ * the first transaction stays.
  */
 
 import type { Identifier } from '../../bitcoin-rules/identifier.ts'
@@ -11,12 +12,15 @@ import { ancestry, type MempoolRejection } from './mempool.ts'
 import type { MempoolEntry } from './nakamoto.state.ts'
 import type { Nakamoto } from './nakamoto.ts'
 
-/** A transaction replaces at most so many, with those that build on them. */
+/** The most transactions that one replacement may evict, descendants included. */
 const maxReplaced = 100
-/** What a replacement pays beyond what it replaces: satoshis for every 1,000 virtual bytes of its own. */
+/**
+ * The incremental relay fee that a replacement must add, in satoshis per 1,000 virtual bytes of its own
+ * size.
+ */
 const incrementalFee = 100
 
-/** The transactions in the pool that spend a coin that this one spends too. */
+/** The transactions in the mempool that spend a coin that this one spends too. */
 export function conflictsOf(node: Nakamoto, { spends }: Transaction): Set<Identifier> {
   const conflicts = new Set<Identifier>()
   for (const outpoint of spends) {
@@ -26,7 +30,7 @@ export function conflictsOf(node: Nakamoto, { spends }: Transaction): Set<Identi
   return conflicts
 }
 
-/** Why a transaction may not even bid for the coins of its rivals, if there are any. */
+/** Rejects a conflicting transaction that cannot be a replacement, whatever its fee. */
 export function checkConflicts(
   node: Nakamoto,
   { id, spends }: Transaction,
@@ -45,7 +49,7 @@ export function checkConflicts(
   }
 }
 
-/** Why a transaction may not take the place of its rivals; undefined if it may. */
+/** Checks the RBF rules. Returns undefined if the transaction may replace its conflicts. */
 export function checkReplacement(
   node: Nakamoto,
   { transaction, fee, weight }: MempoolEntry,
@@ -95,7 +99,7 @@ export function checkReplacement(
   return refuse('insufficient fee', `it pays ${fee} satoshis, but must pay ${min} at least`)
 }
 
-/** These transactions and all that build on them, each once. */
+/** These transactions and their descendants, each once. */
 function withDescendants(node: Nakamoto, ids: ReadonlySet<Identifier>): MempoolEntry[] {
   const found = new Set(ids)
   const pooled: MempoolEntry[] = []

@@ -1,8 +1,8 @@
 /**
- * How a node catches up: headers first. If a peer speaks of a block that is not known, it is asked for
- * the headers that lead there. Good headers cost their sender work. So only then are the blocks asked
- * for: from every peer that has them, a few at a time. It does not matter who connected to whom: both
- * say hello, with their tips.
+ * Headers-first synchronisation. When a peer announces an unknown block, the node requests the headers
+ * that lead to it. Valid headers cost work to produce, so the node requests blocks only then, a few at a
+ * time from every peer that has them. Both sides send `hello` with their tips, whichever of them
+ * connected.
  */
 
 import type { BlockHeader } from '../../bitcoin-rules/header.ts'
@@ -33,14 +33,14 @@ import {
 export const maxHeaders = 2_000
 /** The most blocks that one peer is asked for at a time. */
 export const maxInFlight = 16
-/** Blocks are asked for up to so many above the last stored one. */
+/** Blocks are requested up to this far above the last stored one. */
 export const downloadWindow = 1_024
 
-/** What became of a list of headers, each the parent of the next. */
+/** The result of accepting a chain of headers. */
 export interface AcceptedHeaders {
   /** The last that was accepted. */
   readonly end: BlockEntry | undefined
-  /** What the next one breaks. */
+  /** The rule that the next header violates. */
   readonly broken: RuleViolation | undefined
 }
 
@@ -86,9 +86,9 @@ export function receiveHeaders(
 }
 
 /**
- * Does this message announce a block that needs no more work? Most messages do, since every peer tells
- * of every block. If it is the tip, not even the sender matters: the tip has been announced to it
- * already. If it is the best header and its block is on the way, only the sender is noted.
+ * Whether this message announces a block that needs no further action. Most do, because every peer
+ * announces every block. For the tip, the sender does not matter, as the tip has already been announced
+ * to it. For the best header, if its block is in flight, only the sender is noted.
  */
 export function isKnownAnnouncement(
   node: Nakamoto,
@@ -135,7 +135,10 @@ export function resumeHeaders(node: Nakamoto): void {
   if (!node.isIgnored(peer)) requestHeaders(node, peer, bestOf(node, peer))
 }
 
-/** A peer has sent all its headers. Peers that spoke of blocks still unknown are asked next. */
+/**
+ * Called when a peer has sent all of its headers. Peers that announced blocks that are still unknown are
+ * next.
+ */
 function finishHeaders(node: Nakamoto, from: NodeId): void {
   if (node.headersRequest?.peer !== from) return
   node.headersRequest = undefined
@@ -192,7 +195,7 @@ export function fetchFrom(node: Nakamoto, from: NodeId, end = bestOf(node, from)
   if (wanted.length > 0) requestBlocks(node, from, wanted)
 }
 
-/** Asks for the block after the tip in compact form: most of its transactions should be in the pool. */
+/** Asks for the block after the tip in compact form: most of its transactions should be in the mempool. */
 function requestNext(node: Nakamoto, from: NodeId, next: BlockEntry): void {
   if (node.requests.has(next.id) || isEarly(node, next)) return
   expectBlock(node, from, next.id)
@@ -257,14 +260,14 @@ export function receiveNotFound(
     if (node.requests.get(id)?.peer !== from) continue
     settleRequest(node, id)
     peer.unanswered += 1
-    // It does not have what it spoke of. It is asked again only after it has announced a block.
+    // The peer lacks a block that it announced. Request nothing more until it announces another.
     node.peerBest[node.host.peers.indexOf(from)] = node.index.genesis.id
   }
   fetchFromAll(node)
   disarmRequestTimer(node)
 }
 
-// What is overdue.
+// Timeouts.
 
 /** Gives up the requests whose answers should be here by now. */
 export function releaseOverdue(node: Nakamoto): void {
@@ -286,8 +289,8 @@ function headersTimedOut(node: Nakamoto, late: NodeId): void {
 }
 
 /**
- * A peer did not send its headers. Of all that spoke of unknown blocks, asks the one with the fewest
- * unanswered requests.
+ * After a headers request has timed out, tries the peer with the fewest unanswered requests among those
+ * that announced unknown blocks.
  */
 export function requestHeadersFromNextPeer(node: Nakamoto): void {
   const claimants = node.host.peers.filter(

@@ -1,6 +1,6 @@
 /**
- * Passing transactions on. A node names them to all its peers, and sends them to those that lack them. It
- * passes on only what may be in the next block.
+ * Transaction relay. A node announces txids to all of its peers and sends the transactions on request.
+ * It relays only transactions that are valid in the next block.
  */
 
 import type { RuleName } from '../../bitcoin-rules/consensus-rules.ts'
@@ -13,12 +13,15 @@ import type { Message } from './nakamoto.messages.ts'
 import type { Nakamoto } from './nakamoto.ts'
 import { armRequestTimer, deadlineOf, peerOf } from './peer-state.ts'
 
-/** The most transactions that one message may name. */
+/** The most txids in one message. */
 const maxInventory = 50_000
 /** The most transactions that are on their way at once. */
 const maxWanted = 5_000
 
-/** Rules that a transaction breaks by itself, whatever the coins are: no correct node passes that on. */
+/**
+ * Rules that a transaction can violate whatever the UTXO set is. No correct node relays such a
+ * transaction.
+ */
 const provable: ReadonlySet<RuleName> = new Set([
   'inputs-present',
   'outputs-present',
@@ -31,7 +34,7 @@ const provable: ReadonlySet<RuleName> = new Set([
   'input-witness',
 ])
 
-/** Names transactions of the pool to all peers but one. */
+/** Announces mempool transactions to all peers except one. */
 export function offer(
   node: Nakamoto,
   ids: readonly Identifier[],
@@ -95,20 +98,20 @@ export function expireTransactions(node: Nakamoto): void {
   }
 }
 
-/** Takes a transaction of this node's own wallet or client into the pool. */
+/** Adds a transaction from this node's wallet or client to the mempool. */
 export function relayOwn(node: Nakamoto, transaction: Transaction): MempoolRejection | undefined {
   const refused = node.acceptTransaction(transaction)
   if (refused === undefined) mempoolGrew(node)
   return refused
 }
 
-/** Was it refused for its witness, which its name does not cover? */
+/** Whether the transaction was rejected for its witness, which its txid does not cover. */
 export function isWitnessFailure(refused: MempoolRejection | undefined): boolean {
   if (refused?.kind !== 'violation') return false
   return refused.rule === 'input-witness' || refused.rule === 'script'
 }
 
-/** Does it prove that its sender is not a correct node? */
+/** Whether the rejection proves that the sender is not a correct node. */
 export function provesMisbehaviour(refused: MempoolRejection): boolean {
   return refused.kind === 'violation' && provable.has(refused.rule)
 }

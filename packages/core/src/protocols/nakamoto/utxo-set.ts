@@ -1,9 +1,9 @@
 /**
- * The money by the active chain: all unspent outputs. Each block that is connected spends some and
- * creates others. The way back is `disconnectCoins` in `nakamoto.ts`.
+ * Maintains the UTXO set of the active chain. Connecting a block spends some coins and creates others;
+ * `disconnectCoins` in `nakamoto.ts` reverses that.
  *
- * What a block does to the coins is worked out once for all nodes of a host (`block-effects.ts`), and so
- * is the set of coins that it leaves. But each node verifies for itself that the owners signed.
+ * A block's effects (`block-effects.ts`) and the resulting UTXO set are computed once for all nodes of a
+ * host. Each node still verifies the signatures itself.
  */
 
 import type { Block } from '../../bitcoin-rules/block.ts'
@@ -19,8 +19,8 @@ import { isInMempool } from './mempool.ts'
 import type { Nakamoto } from './nakamoto.ts'
 
 /**
- * Spends and creates the coins of the block after the tip.
- * @returns what it breaks; the coins are then as they were
+ * Applies the block after the tip to the UTXO set.
+ * @returns the violated rule, in which case the set is unchanged
  */
 export function connectCoins(
   node: Nakamoto,
@@ -39,7 +39,7 @@ export function reconnectCoins(node: Nakamoto, entry: BlockEntry, block: Block):
   if (broken !== undefined) throw new Error(`block ${entry.id}: ${broken.message}`)
 }
 
-/** What the block after the tip does to the coins, or which rule of money it breaks. */
+/** The effects of the block after the tip, or the UTXO rule that it violates. */
 function computeEffects(
   node: Nakamoto,
   entry: BlockEntry,
@@ -76,7 +76,7 @@ export function effectsOf(node: Nakamoto, entry: BlockEntry): BlockEffects {
   return entry.effects ?? recomputeEffects(node, entry)
 }
 
-/** The block was connected before, but this host has never worked out what it does. */
+/** Recomputes the effects of a block that was connected before this host started. */
 function recomputeEffects(node: Nakamoto, entry: BlockEntry): BlockEffects {
   const { chain, noCoins } = node.index
   let coins = noCoins
@@ -91,7 +91,7 @@ function recomputeEffects(node: Nakamoto, entry: BlockEntry): BlockEffects {
   return entry.effects as BlockEffects
 }
 
-/** Did the owners sign? Transactions in the pool were verified when they came. */
+/** Verifies a block's signatures, except for mempool transactions, which were verified on arrival. */
 function checkSignatures(
   node: Nakamoto,
   entry: BlockEntry,
@@ -110,7 +110,7 @@ function checkSignatures(
   return undefined
 }
 
-/** The rules of Script that a block has to keep. */
+/** The script verification flags for a block. */
 export function scriptFlagsOf(node: Nakamoto, { id, height }: BlockEntry): ScriptFlags {
   return blockScriptFlags(node.chain, height, id)
 }

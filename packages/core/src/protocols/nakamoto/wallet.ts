@@ -1,7 +1,7 @@
 /**
- * The node as a wallet. It pays with its own coins, and answers a client once the transaction is final:
- * deep enough in the chain. Before a transaction leaves the node, a record on disk binds it to its
- * request. So the wallet never pays twice, even if it is asked again after a crash.
+ * The node's wallet. It pays with the node's coins, and replies to a client once the transaction has
+ * enough confirmations. A durable record binds a transaction to its request before the transaction is
+ * sent, so the wallet never pays twice, even if the request is retried after a crash.
  */
 
 import { type Coin, isMature } from '../../bitcoin-rules/coins.ts'
@@ -24,9 +24,9 @@ import { lockToNode, ownerNode } from './node-owner.ts'
 import { offer, relayOwn } from './transaction-relay.ts'
 import { effectsOf } from './utxo-set.ts'
 
-/** A payment spends at most so many coins. */
+/** A payment spends at most this many coins. */
 const maxInputs = 200
-/** Every so many blocks a wallet reminds its peers of payments that are in no block. */
+/** The wallet rebroadcasts unconfirmed payments at this interval, in blocks. */
 const rebroadcastInterval = 2
 
 export function pay(node: Nakamoto, { to, amount, fee }: Command<'pay'>, request: RequestId): void {
@@ -83,7 +83,7 @@ export function decline(node: Nakamoto, request: RequestId, reason: string): voi
   node.host.reply(request, { kind: 'refused', reason, leader: undefined })
 }
 
-/** Own coins worth at least `sum`: mature, spent by no waiting transaction, the oldest first. */
+/** Selects mature coins worth at least `sum` that no mempool transaction spends, oldest first. */
 export function chooseCoins(node: Nakamoto, sum: number): [Outpoint, Coin][] | undefined {
   const height = node.tip.height + 1
   const { chain } = node
@@ -190,7 +190,7 @@ function noteConfirmed(node: Nakamoto, fromHeight: number): void {
   }
 }
 
-/** A node starts: finds its payments of before on the active chain. */
+/** Finds earlier payments on the active chain at startup. */
 export function watchPayments(node: Nakamoto): void {
   for (const payment of node.payments.values()) watchFor(node, payment)
   if (node.payments.size > 0) noteConfirmed(node, 1)
@@ -218,8 +218,8 @@ function answerIfFinal(node: Nakamoto, key: string): void {
 }
 
 /**
- * Can a payment never be made any more? So it is if one of its coins is gone, and was not spent by one of
- * the last blocks, which a reorganisation may still take back.
+ * Whether a payment can never confirm: one of its coins is gone, and was not spent in a recent block
+ * that a reorg could still undo.
  */
 function isLost(node: Nakamoto, key: string): boolean {
   const payment = node.payments.get(key) as Transaction
@@ -234,7 +234,7 @@ function isLost(node: Nakamoto, key: string): boolean {
   })
 }
 
-/** Puts payments that are in no block back into the pool, and names them to the peers once more. */
+/** Returns unconfirmed payments to the mempool and announces them again. */
 export function rebroadcast(node: Nakamoto): void {
   const named: Identifier[] = []
   for (const id of [...node.unconfirmed.keys()].sort()) {

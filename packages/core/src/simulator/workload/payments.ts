@@ -6,10 +6,10 @@ export interface PaymentSettings {
   /** The largest payment, in the chain's smallest unit. */
   readonly maximumAmount: number
   readonly fee: number
-  /** Between an answer, or a refusal, and the next payment. */
+  /** The pause between a reply and the next payment. */
   readonly thinkMicros: Micros
   /**
-   * After this time without an answer, a client asks the same node again: its wallet remembers the
+   * After this time without a reply, a client retries at the same node, whose wallet deduplicates the
    * request.
    */
   readonly timeoutMicros: Micros
@@ -36,7 +36,7 @@ interface ClientState {
     | undefined
 }
 
-/** Clients that each ask a node, drawn anew for each payment, to pay another, and wait until the payment is final. */
+/** Clients that each ask a random node to pay another, and wait until the payment is final. */
 export class PaymentWorkload implements Workload {
   readonly finalPayments: FinalPayment[] = []
   onLatency: ((micros: Micros) => void) | undefined = undefined

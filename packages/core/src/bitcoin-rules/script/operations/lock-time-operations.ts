@@ -13,8 +13,8 @@ import { fail } from '../script-errors.ts'
 const lockTimeBytes = 5
 
 /**
- * OP_CHECKLOCKTIMEVERIFY (BIP65): the transaction's own lock time is at least the number on top, and in
- * force. That the lock time has passed is a rule for all transactions.
+ * OP_CHECKLOCKTIMEVERIFY (BIP65): the transaction's lock time must be enabled and at least the top stack
+ * item. A separate rule checks that the lock time has passed.
  */
 function checkLockTime(execution: Execution): void {
   const { transaction, index } = execution.input
@@ -27,8 +27,8 @@ function checkLockTime(execution: Execution): void {
 }
 
 /**
- * OP_CHECKSEQUENCEVERIFY (BIP112): the input demands of its coin at least the age on top. That the coin
- * has this age is a rule for all transactions (BIP68).
+ * OP_CHECKSEQUENCEVERIFY (BIP112): the input's relative lock time must be at least the top stack item. A
+ * separate rule checks the coin's age (BIP68).
  */
 function checkSequence(execution: Execution): void {
   const { transaction, index } = execution.input
@@ -41,7 +41,7 @@ function checkSequence(execution: Execution): void {
   if (!inForce || !sameKind || !isEnough) fail('UNSATISFIED_LOCKTIME')
 }
 
-/** The number stays, since both instructions did nothing before they got a meaning. */
+/** The number stays on the stack, because both opcodes used to be NOPs. */
 function numberOnTop(execution: Execution): number {
   const number = execution.numberOf(execution.stack.top, lockTimeBytes)
   return number < 0 ? fail('NEGATIVE_LOCKTIME') : number

@@ -4,7 +4,7 @@ import type { Reproduction, Row } from '../reproduction.ts'
 import { measureChainShare } from './chain-share-measurement.ts'
 import { measurePropagation } from './propagation-measurement.ts'
 
-/** So many that it hardly matters who finds a block: the finder has it at once. */
+/** Enough miners that it hardly matters that a block's own miner has it immediately. */
 const miners = 30
 const spacingSeconds = 60
 /** A block takes three messages: its header, the request, the block. */
@@ -13,8 +13,8 @@ const messagesPerBlock = 3
 /** λΔ: how many blocks all miners find while one of them spreads. */
 const growthSettings = [0.1, 0.5, 1] as const
 /**
- * The finder of a block, a thirtieth of all miners, works on it at once. So the chain may grow this
- * much faster than the bound.
+ * A block's miner, a thirtieth of the hash power, extends it immediately, so the chain may exceed the
+ * bound by this much.
  */
 const closeGrowth = 0.05
 

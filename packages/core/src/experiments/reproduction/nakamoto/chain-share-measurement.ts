@@ -12,8 +12,8 @@ import type { Effort } from '../reproduction.ts'
 import { miningWorld } from './mining-world.ts'
 
 /**
- * A world keeps all its blocks in memory, so there are several. They differ only in their seeds, so
- * that their differences show how much is chance.
+ * A simulation keeps all of its blocks in memory, so there are several. They differ only in their seeds,
+ * so their spread measures the sampling error.
  */
 const blocksPerWorld = { quick: 1_000, full: 10_000 }
 const worldsOf = { quick: 10, full: 20 }
@@ -29,15 +29,15 @@ export interface ChainShareMeasurement {
 }
 
 /**
- * The attacker's share of the blocks of the chain, as an honest node has it in the end.
+ * The attacker's share of the blocks in an honest node's final chain.
  *
- * How γ is reached: there are as many honest miners of equal power as it takes. The attacker has
- * the fastest links, and sends its branch at once to each of them with probability g. It wins those
- * that it reaches first, but never the finder of the rival block. Among n honest miners that is a
- * share of g (n − 1) / n on average, which is γ.
- * @param attack one of the protocol's attacks that mine selfishly
+ * To reach γ, the simulation uses as many equal honest miners as necessary. The attacker has the fastest
+ * links, and immediately sends its branch to each of them with probability g. It wins those that it
+ * reaches first, but never the miner of the competing block. With n honest miners the average share is g
+ * (n − 1) / n, which is γ.
+ * @param attack one of the protocol's selfish mining attacks
  * @param hashShare α
- * @param optimum the best policy, for the attack that follows it
+ * @param optimum the optimal policy, for the attack that follows it
  */
 export function measureChainShare(
   attack: 'selfish-mining' | 'optimal-selfish-mining',

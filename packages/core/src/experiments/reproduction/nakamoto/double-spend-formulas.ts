@@ -3,10 +3,9 @@ import { exp, pow } from '../../../model/exact-math.ts'
 export { rosenfeldProbability } from '../../../protocols/nakamoto/presentation/reversal-risk.ts'
 
 /**
- * The probability that a double spend succeeds, as Nakamoto has it (2008, section 11): while the
- * honest chain grows by z blocks the attacker finds a number of blocks that is Poisson distributed
- * about λ = z q/p, and then has to catch up. This takes the time of z blocks for certain. It is an
- * approximation, and its probabilities are too low.
+ * Nakamoto's probability that a double spend succeeds (2008, section 11). While the honest chain grows
+ * by z blocks, the attacker finds a Poisson-distributed number of blocks with mean λ = z q/p, and then
+ * has to catch up. This assumes that z blocks take a fixed time, so it is an approximation and too low.
  * @param hashShare q, the attacker's share of the hash power
  * @param confirmations z
  */

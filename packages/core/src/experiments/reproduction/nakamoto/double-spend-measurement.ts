@@ -30,14 +30,14 @@ export interface DoubleSpendMeasurement {
 }
 
 /**
- * How often the double spend succeeds, as the honest node sees it: it gives up a block with so many
+ * How often the double spend succeeds, as seen by the honest node: it disconnects a block with this many
  * confirmations.
  *
- * Rare successes are measured by importance sampling: the attacker of the simulation has 55% of the
- * hash power. Take a success for which it found T blocks after the payment was sent, and the others
- * H. It counts (q/q′)^T (p/p′)^H: so much less likely are these very blocks with the true shares.
+ * Rare successes are measured by importance sampling, with an attacker that has 55% of the hash power. A
+ * success in which it found T blocks after the payment was sent, and the others found H, has the weight
+ * (q/q′)^T (p/p′)^H: the likelihood ratio of those blocks under the true shares.
  * @param hashShare q
- * @param expected the approximate probability, which tells whether successes are rare
+ * @param expected the approximate probability, which determines whether successes are rare
  */
 export function measureDoubleSpend(
   hashShare: number,

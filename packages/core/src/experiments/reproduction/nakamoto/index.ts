@@ -7,7 +7,7 @@ import { selfishMining } from './selfish-mining.ts'
 import { simBlock } from './sim-block.ts'
 import { staleRates } from './stale-rates.ts'
 
-/** What the papers on Nakamoto consensus state in figures. */
+/** Reproductions of published results on Nakamoto consensus. */
 export const nakamotoReproductions: readonly Reproduction[] = [
   doubleSpend,
   selfishMining,

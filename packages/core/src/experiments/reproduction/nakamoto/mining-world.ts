@@ -15,21 +15,18 @@ const constantDifficulty = 1
  */
 const spacingSeconds = 600
 
-/** What happens between the nodes of these measurements. */
+/** The setting of a mining measurement. */
 export interface MiningSetting {
   /** Each node's share of the hash power; node 0 is the attacker. */
   readonly hashShares: readonly number[]
-  /** One of the protocol's attacks, for node 0; left out: it is as honest as the others. */
+  /** The attack that node 0 runs (default: it is honest). */
   readonly attack?: string
   readonly parameters?: { readonly [name: string]: number }
-  /** Left out: links of 1 ms, but those of node 0 take a thousandth of that. */
+  /** Default: links of 1 ms, and of 1 µs for node 0. */
   readonly network?: NetworkProfile
 }
 
-/**
- * A world of miners with nothing but blocks in it: the real protocol, without clients, faults, and
- * anything that takes time but the search for blocks.
- */
+/** A simulation of miners that runs the real protocol with no clients, faults or processing costs. */
 export function miningWorld(setting: MiningSetting, seed: number): World {
   const { hashShares, attack } = setting
   const parameters = parameterValues(nakamoto.node.schema.parameters, {
@@ -61,9 +58,9 @@ export function miningWorld(setting: MiningSetting, seed: number): World {
 }
 
 /**
- * Everybody is linked with everybody, and messages take a millisecond; those from and to node 0 take a
- * microsecond. So an attacker hears of every block before any other node does, and what it sends at
- * once arrives first: how it wins races is then up to the attacker.
+ * A full mesh in which messages take a millisecond, or a microsecond to and from node 0. The attacker
+ * therefore receives every block first, and its immediate response arrives first, so it controls how
+ * races end.
  */
 export function attackersNetwork(nodes: number): NetworkProfile {
   const indexes = Array.from({ length: nodes }, (_, node) => node)

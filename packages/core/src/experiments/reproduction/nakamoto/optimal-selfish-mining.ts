@@ -23,11 +23,12 @@ const publishedDecimals = 4
 const truncation = 75
 
 /**
- * The least share of the hash power with which an attacker profits. For γ = ½, 0.2321 is often
- * quoted. That is the bound of another protocol, the remedy that Eyal and Sirer proposed, in which
- * nodes draw lots in a tie: γ is ½ then, but the attacker can tie at any time. In Bitcoin nodes
- * stay with what they saw first. There no policy profits below 0.25 at γ = ½, which is where
- * selfish mining begins to. The model gives both bounds.
+ * The smallest share of the hash power with which an attacker profits.
+ *
+ * For γ = ½ the value 0.2321 is often quoted. That is the threshold of a different protocol, Eyal and
+ * Sirer's countermeasure, in which nodes break ties at random: γ is then ½, but the attacker can tie at
+ * any time. Bitcoin nodes keep the block that they saw first, and then no policy profits below 0.25 at γ
+ * = ½, which is also the threshold of plain selfish mining. The model gives both values.
  */
 const thresholds = [
   { ties: 'uniform', threshold: 0.2321, name: 'threshold, lots drawn in ties' },

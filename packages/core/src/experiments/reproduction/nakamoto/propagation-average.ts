@@ -25,7 +25,7 @@ export interface PropagationAverage {
   readonly how: string
 }
 
-/** The figures of several worlds, each of which draws the links and places of its nodes anew. */
+/** Averages several simulations, each with a new random topology and placement. */
 export function averagePropagation(
   setting: PropagationSetting,
   blocksPerWorld: number,

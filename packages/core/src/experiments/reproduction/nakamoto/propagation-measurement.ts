@@ -19,10 +19,7 @@ export interface PropagationMeasurement {
   readonly seconds: number
   /** How long a node lacks a new block, on average over all nodes. */
   readonly meanDelaySeconds: number
-  /**
-   * The time until a half, 90% and all of the nodes have a block, on average over the blocks
-   * without a rival.
-   */
+  /** The time until half, 90% and all of the nodes have a block, averaged over uncontested blocks. */
   readonly reachedSeconds: {
     readonly half: number
     readonly ninety: number
@@ -30,7 +27,7 @@ export interface PropagationMeasurement {
   }
 }
 
-/** Runs until so many blocks are found, and follows how they spread. */
+/** Runs until this many blocks are found, and follows how they spread. */
 export function measurePropagation(
   setting: MiningSetting,
   blocks: number,
@@ -55,7 +52,7 @@ export function measurePropagation(
   const chain = longestChain([...world.alive().values()] as Nakamoto[])
   const onChain = chain.map((id) => found.get(id)).filter((block) => block !== undefined)
   const nodes = setting.hashShares.length
-  // A node that worked on a rival adopts a block only when the race is over, long after hearing of
+  // A node that mined on a competing block adopts this one only when the race ends, long after receiving
   // it.
   const blocksAtHeight = new Map<number, number>()
   for (const { height } of found.values())

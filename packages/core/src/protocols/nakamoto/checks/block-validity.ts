@@ -7,14 +7,16 @@ import { type AuditedBlock, brief, type ChainAuditor } from './chain-auditor.ts'
 interface FoundBlock {
   readonly id: Identifier
   readonly height: number
-  /** Whether its finder has taken it. */
+  /** Whether its miner has recorded it. */
   recorded: boolean
 }
 
 /**
- * Validity: a node's active chain keeps every rule, no block that keeps them all is held invalid,
- * unless somebody ordered that, and what a correct miner finds it takes itself. It also has the auditor
- * judge each block when a node first records it, so it comes before the checkers that ask the auditor.
+ * Validity: every block of a node's active chain obeys the consensus rules, no valid block is marked
+ * invalid unless a client requested it, and a correct miner accepts its own blocks.
+ *
+ * This checker has the auditor validate each block when a node first records it, so it must run before
+ * the other checkers that use the auditor.
  */
 export class BlockValidity implements Checker<Nakamoto> {
   readonly property = 'validity'

@@ -30,9 +30,9 @@ export interface AuditedBlock extends LinkedHeader {
   readonly block: Block
   readonly parent: AuditedBlock | undefined
   readonly chainWork: bigint
-  /** What is wrong with the block or its ancestors, in one line; undefined if nothing is. */
+  /** Why the block or an ancestor is invalid, in one line; undefined if it is valid. */
   readonly fault: string | undefined
-  /** What the block does to the money of its branch; nothing if it has a fault. */
+  /** How the block changes the UTXO set; empty if it is invalid. */
   readonly change: MoneyChange
   /** All money after this block, in satoshis, and in how many coins. */
   readonly supply: number
@@ -42,18 +42,18 @@ export interface AuditedBlock extends LinkedHeader {
 const noChange: MoneyChange = { spent: new Map(), created: new Map() }
 
 /**
- * Judges every block once, by formulas of its own (`specification/`), and uses nothing that a node
- * has computed. So it sees a mistake even if all nodes make it, also one in `rules/`. Proof of work
- * and signatures it takes on trust, since only hosts can judge them.
+ * Validates every block once with an independent implementation of the rules (`specification/`), and
+ * uses nothing that a node has computed. It therefore catches a mistake that all nodes share, including
+ * one in `bitcoin-rules`. It trusts proof of work and signatures, which only hosts can verify.
  */
 export class ChainAuditor {
   readonly chain: ChainParameters
   readonly genesis: AuditedBlock
   private readonly blocks = new Map<Identifier, AuditedBlock>()
-  /** The money after the block `at`. */
+  /** The UTXO set after the block `at`. */
   private readonly money: AuditedCoins = new Map()
   private at: AuditedBlock
-  /** The block asked about last: all nodes record the newest. */
+  /** The block audited last, cached because all nodes record the newest block. */
   private last: AuditedBlock
 
   constructor(parameters: ParameterValues) {
@@ -83,9 +83,8 @@ export class ChainAuditor {
   }
 
   /**
-   * Judges a block whose parent was judged before.
-   * @returns the judgement. Two bodies may have the same name: then it is that of the body given.
-   * It is kept only if it is the first without a fault
+   * Validates a block whose parent has been audited.
+   * @returns the result for this body. Two bodies can share a block hash; the first valid one is kept
    */
   audit(block: Block): AuditedBlock {
     if (block === this.last.block) return this.last
@@ -127,7 +126,7 @@ export class ChainAuditor {
     return { ...placed, fault: undefined, change, supply, coins }
   }
 
-  /** What a block does to the money, or what is wrong with it. */
+  /** The block's change to the UTXO set, or why the block is invalid. */
   private changeBy(block: Block, parent: AuditedBlock): MoneyChange | string {
     const height = parent.height + 1
     const fault =
@@ -140,7 +139,7 @@ export class ChainAuditor {
     return moneyAfter(this.money, block, height, medianTimeAt, this.chain)
   }
 
-  /** Brings the money from where it is to after this block. */
+  /** Moves the UTXO set to the state after this block. */
   private moveTo(target: AuditedBlock): void {
     const ahead: AuditedBlock[] = []
     let goal = target
@@ -165,7 +164,7 @@ function haveSameBody(one: Block, other: Block): boolean {
   )
 }
 
-/** A short name, for sentences: the last digits, in which names differ. */
+/** A short form for messages: the last digits, where hashes differ. */
 export function brief(id: Identifier): string {
   return `…${id.slice(-8)}`
 }

@@ -10,8 +10,8 @@ import {
 import type { Nakamoto } from '../nakamoto.ts'
 
 /**
- * A gap between blocks so many times the target has a chance of e^-60 as long as the hash power is
- * what the difficulty was set for, and still one of 0.2% with a tenth of that.
+ * A gap of this many block intervals has probability e^-60 with the hash power that the difficulty was
+ * set for, and still only 0.2% with a tenth of it.
  */
 const maxGapSpacings = 60
 

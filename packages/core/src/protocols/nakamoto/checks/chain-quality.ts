@@ -13,25 +13,25 @@ const minBlocks = 40
 const minPart = 1 / 3
 /** A shorter chain says nothing about attackers. */
 const minForAttackers = 100
-/** A deeper reorganisation shows that nodes were apart for long, and says nothing about miners. */
+/** A deeper reorg shows that nodes were apart for long, and says nothing about miners. */
 const maxReorgDepth = 10
 
 /**
- * Chain quality (Garay, Kiayias and Leonardos 2015): the chain is made of blocks of all miners, in
- * proportion to their work. Two rough bounds, over the whole run:
+ * Chain quality (Garay, Kiayias and Leonardos 2015): miners contribute blocks in proportion to their
+ * work. This checks two rough bounds over the whole run:
  *
- * - Most of the blocks are honest miners'. The paper has it that attackers with a share β of the
- *   hash power get at most about β / (1 − β) of the blocks: half of them with a third. Whose a block
- *   is, its coinbase tells, once an honest node has the block.
- * - No honest miner is shut out: of its blocks at least a third of the share that is kept of all honest
- *   miners' is in the best chain, if the network was never apart for long.
+ * - Honest miners mined most of the blocks. The paper shows that attackers with a share β of the hash
+ *   power get at most about β / (1 − β) of the blocks, which is half for β = 1/3. The coinbase
+ *   identifies a block's miner once an honest node has the block.
+ * - No honest miner is shut out: the fraction of its blocks in the best chain is at least a third of
+ *   that fraction for all honest miners, unless there was a long partition.
  */
 export class ChainQuality implements Checker<Nakamoto> {
   readonly property = 'chain quality'
   readonly kind = 'safety'
   violation: Violation | undefined
   private readonly byzantine: ReadonlySet<NodeId>
-  /** Kept, since every record asks, and the size of a set costs a call. */
+  /** Cached, because every record needs it and reading a set's size costs a call. */
   private readonly hasAttackers: boolean
   private readonly miners = new Map<Identifier, NodeId>()
   /** Blocks that attackers found, as far as an honest node has them. */

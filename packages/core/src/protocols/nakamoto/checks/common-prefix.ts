@@ -10,7 +10,7 @@ interface FinalBlock {
   readonly event: number
 }
 
-/** The last block of a chain. It stands for the whole: nodes with the same end have the same chain. */
+/** The last block of a chain, which identifies the whole chain. */
 interface ChainEnd {
   readonly id: Identifier
   readonly height: number
@@ -18,9 +18,9 @@ interface ChainEnd {
 }
 
 /**
- * Common prefix at depth k (Garay, Kiayias and Leonardos 2015): chains agree except for their last
- * blocks, now and ever after. Once a block has k confirmations at one node, itself included, no
- * node ever has another block at its height, and no node disconnects it.
+ * Common prefix at depth k (Garay, Kiayias and Leonardos 2015): chains agree, now and later, except for
+ * their last blocks. Once a block has k confirmations at one node, no node ever has another block at
+ * that height or disconnects it.
  */
 export class CommonPrefix implements Checker<Nakamoto> {
   readonly property = 'common prefix'

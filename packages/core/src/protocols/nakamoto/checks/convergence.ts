@@ -14,8 +14,8 @@ import { brief } from './chain-auditor.ts'
 const graceSpacings = 12
 
 /**
- * Convergence: however long the nodes were apart, at the end of the run they are on one chain
- * again. Only the last few blocks may differ, since they may be under way.
+ * Convergence: however long a partition lasted, all nodes are on one chain at the end of the run. Only
+ * the last few blocks may differ, because they may still be in flight.
  */
 export class Convergence implements Checker<Nakamoto> {
   readonly property = 'convergence'

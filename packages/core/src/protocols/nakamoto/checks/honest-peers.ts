@@ -2,8 +2,8 @@ import type { Checker, Moment, NodeId, Violation } from '../../../model/index.ts
 import type { Nakamoto } from '../nakamoto.ts'
 
 /**
- * Honest peers are heard: a node ignores only peers that sent what no correct node would. If an
- * attacker could make one correct node ignore another, it would part them for good.
+ * A node ignores only peers that sent something that no correct node would send. An attacker that could
+ * make one correct node ignore another would partition them permanently.
  */
 export class HonestPeers implements Checker<Nakamoto> {
   readonly property = 'honest peers are heard'

@@ -1,17 +1,16 @@
 import { pow } from '../../../model/exact-math.ts'
 
-/** One in so many outages may undo a block that was final. */
+/** One in this many outages may reverse a final block. */
 const outagesPerLoss = 1_000_000
 
 /**
- * For how long, in block intervals, some nodes may be cut off from others, so that blocks with so
- * many confirmations hardly ever come undone.
+ * How long a partition may last, in block intervals, before it is likely to reverse a block with this
+ * many confirmations.
  *
- * Common prefix is promised where every message arrives within a bound that is small against the
- * time between blocks (Garay, Kiayias and Leonardos 2015; Pass, Seeman and Shelat 2017). While
- * nodes are cut off nothing arrives, and both sides go on. Once k blocks were found in that time, k
- * confirmations are worth nothing. In an outage of μ intervals the chance of that is at most
- * μ^k / k!, and k! is more than (k / e)^k.
+ * Common prefix holds if every message arrives within a bound that is small compared with the block
+ * interval (Garay, Kiayias and Leonardos 2015; Pass, Seeman and Shelat 2017). During a partition nothing
+ * arrives, and both sides keep mining. Once they have found k blocks, k confirmations mean nothing. In μ
+ * intervals the probability of that is at most μ^k / k!, and k! exceeds (k / e)^k.
  */
 export function longestOutageSpacings(confirmations: number): number {
   return (confirmations / Math.E) * pow(1 / outagesPerLoss, 1 / confirmations)

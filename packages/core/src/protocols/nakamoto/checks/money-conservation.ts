@@ -24,7 +24,7 @@ export class MoneyConservation implements Checker<Nakamoto> {
   }
 
   finished(nodes: ReadonlyMap<NodeId, Nakamoto>, moment: Moment): void {
-    // By tip, so that the auditor's money moves along each branch once.
+    // Group by tip, so that the auditor's UTXO set moves along each branch once.
     const byTip = new Map<AuditedBlock, [NodeId, Nakamoto][]>()
     for (const entry of nodes) {
       const tip = this.auditor.get(entry[1].tip.id)
@@ -88,7 +88,10 @@ function coinsByOwner(coins: CoinSet): CoinsByOwner {
   return byOwner
 }
 
-/** Whether a wallet has the coins that its chain gives it, and no others: what is wrong, if anything. */
+/**
+ * Checks that a wallet holds exactly the coins that its chain gives it. Returns what is wrong, if
+ * anything.
+ */
 export function faultOfWallet(
   { coins, ownCoins, host }: Nakamoto,
   byOwner = coinsByOwner(coins),

@@ -3,21 +3,21 @@ import type { NakamotoRecord } from '../nakamoto.messages.ts'
 import type { Nakamoto } from '../nakamoto.ts'
 import { type AuditedBlock, brief, type ChainAuditor } from './chain-auditor.ts'
 
-/** What one node has, by its records. */
+/** What one node has stored, according to its records. */
 interface Holding {
   /** The end of its active chain. */
   tip: AuditedBlock
-  /** The stored block of most work that keeps every rule, and when it came. */
+  /** The valid stored block with the most work, and when it arrived. */
   best: AuditedBlock
   bestEvent: number
-  /** How many blocks are held invalid by order. The best chain may be forbidden then. */
+  /** How many blocks clients have invalidated. If there are any, the best chain may be excluded. */
   orders: number
 }
 
 /**
- * The rule of choice (Bitcoin, section 5): a node never stays on a chain if it has all blocks of
- * another one that has more work and keeps every rule. This is checked when the next block comes,
- * since a node may need a whole step to change over.
+ * The fork-choice rule (Bitcoin, section 5): a node never stays on a chain if it has all blocks of a
+ * valid chain with more work. This is checked when the next block arrives, because switching may take a
+ * node a whole step.
  */
 export class MostWork implements Checker<Nakamoto> {
   readonly property = 'most work'

@@ -11,8 +11,8 @@ import { SelfishMining } from './attacks/selfish-mining.ts'
 import { TimeWarp } from './attacks/time-warp.ts'
 
 /**
- * The known attacks on mining. Each means something for a certain share of the hash power, so none is
- * drawn by chance: a scenario names it, with `hashPower` and the parameters that begin with `attack`.
+ * The known attacks on mining. Each needs a particular share of the hash power, so chaos never selects
+ * one. A scenario names it, together with `hashPower` and the `attack*` parameters.
  */
 export const nakamotoAttacks: readonly Attack<Nakamoto>[] = [
   {

@@ -1,9 +1,9 @@
 import type { BrokenAssumption } from '../../../model/index.ts'
 
-/** Constant difficulty, and no block final: so that only the shares of the hash power tell. */
+/** Constant difficulty and no finality, so that only the shares of hash power matter. */
 const onlyShares = { chain: 1, targetSpacingSeconds: 10, confirmations: 10_000 } as const
 
-/** What is lost one step outside of the promise: an honest majority, and a network that is timely. */
+/** What fails just outside the model's assumptions of an honest majority and a timely network. */
 export const nakamotoBrokenAssumptions: readonly BrokenAssumption[] = [
   {
     name: 'an attacker with most of the hash power',

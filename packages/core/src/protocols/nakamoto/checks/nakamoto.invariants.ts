@@ -13,7 +13,10 @@ import { HonestPeers } from './honest-peers.ts'
 import { faultOfWallet, MoneyConservation } from './money-conservation.ts'
 import { MostWork } from './most-work.ts'
 
-/** Fresh checkers for one run. The first has the auditor judge the blocks that the others ask about. */
+/**
+ * Creates the checkers for one run. The first has the auditor validate the blocks that the others look
+ * up.
+ */
 export function nakamotoCheckers({
   nodes,
   parameters,
@@ -35,7 +38,7 @@ export function nakamotoCheckers({
   ]
 }
 
-/** A property of single nodes: what breaks it, if anything does. */
+/** An invariant of individual nodes. `fault` describes the violation, if there is one. */
 function ofEachNode(
   property: string,
   fault: (node: Nakamoto) => string | undefined,

@@ -1,7 +1,7 @@
 import type { SettledSettings } from '../../../model/protocol.ts'
 import type { Random } from '../../../model/random.ts'
 
-/** The attacks that a small share of the hash power can try. Everything has to hold all the same. */
+/** Attacks for a miner with little hash power. Every property must still hold. */
 const attacks = [
   'selfish-mining',
   'double-spend',

@@ -5,7 +5,7 @@ import { isExpecting, peerOf } from '../peer-state.ts'
 import type { RoutineBlock } from './routine-block.ts'
 import { RoutineChain } from './routine-chain.ts'
 
-/** Does this node do nothing but wait for the next block? */
+/** Whether this node is only waiting for the next block. */
 export function isIdle(node: Nakamoto): boolean {
   return (
     node.bestHeader === node.activeTip &&
@@ -28,8 +28,8 @@ export function isIdle(node: Nakamoto): boolean {
 }
 
 /**
- * The little that changes in quiet nodes as they take one block after another. It is kept in columns, by the
- * node's number, so that it stays in the processor's cache.
+ * The little state that changes in idle nodes as they accept one block after another. It is kept in
+ * arrays indexed by node id, so that it stays in the CPU cache.
  */
 export class IdleNodes {
   /** Their fields are out of date until `writeBack`. */

@@ -6,13 +6,13 @@ import type { Message, NakamotoMessage } from '../nakamoto.messages.ts'
 import type { Nakamoto } from '../nakamoto.ts'
 import { requestTimeoutMicros } from '../peer-state.ts'
 
-/** A valid block that pays only its finder, and what is the same for all nodes that take it. */
+/** A valid block with only a coinbase, and the values that are the same for every node that accepts it. */
 export interface RoutineBlock {
   readonly entry: BlockEntry
   readonly miner: NodeId
   /** Before this time on a node's clock, the block seems to be from the future. */
   readonly earliestMicros: Micros
-  /** From this time on it is long past. */
+  /** From this time on the block is too old to announce. */
   readonly pastMicros: Micros
   /** The difficulty of the block after it. */
   readonly nextBits: number

@@ -5,7 +5,10 @@ import type { BlockEffects } from '../block-effects.ts'
 import type { BlockEntry } from '../block-index.ts'
 import type { Nakamoto } from '../nakamoto.ts'
 
-/** One chain as lists by height. Nodes that are hundreds of routine blocks behind copy from them. */
+/**
+ * One chain as arrays indexed by height. Nodes that are hundreds of routine blocks behind copy from
+ * them.
+ */
 export class RoutineChain {
   private readonly ids: Identifier[] = []
   private readonly blocks: Block[] = []

@@ -67,7 +67,7 @@ export class ScriptedNetwork {
   delivered = 0
   readonly random: Random
   readonly signatures: IdealSignatures
-  /** What becomes of a message: `undefined` if it is lost. */
+  /** Filters each message. Return `undefined` to drop it. */
   pass: (envelope: Envelope) => Envelope | undefined = (envelope) => envelope
   private readonly worked = new Map<Identifier, number>()
   private readonly options: NetworkOptions

@@ -275,7 +275,7 @@ describe('time warp', () => {
   })
 })
 
-test('unlawful blocks are refused, whatever they break, and their finder with them', () => {
+test('unlawful blocks are refused, whatever they break, and their miner with them', () => {
   const offences = new Set<string | undefined>()
   for (let blocks = 1; blocks <= 40; blocks += 1) {
     const network = attackedBy(InvalidBlocks)

@@ -2,13 +2,13 @@ import { foundBlock } from '../../mining.ts'
 import { Nakamoto } from '../../nakamoto.ts'
 
 /**
- * Block withholding from a pool (Rosenfeld, "Analysis of Bitcoin Pooled Mining Reward Systems", 2011,
- * section 6.2; Eyal, "The Miner's Dilemma", 2015): a member of a pool proves its work by the nearly
- * good headers that it sends in, is paid for them, and throws away those that are good.
+ * Block withholding (Rosenfeld, "Analysis of Bitcoin Pooled Mining Reward Systems", 2011, section 6.2;
+ * Eyal, "The Miner's Dilemma", 2015). A member of a mining pool is paid for the shares that it submits,
+ * and discards the full solutions.
  *
- * What is modelled is what the chain sees: this node works, and none of its blocks is ever published.
- * Pools, their proofs and how they share what they earn are no part of the protocol: who wants to
- * know what the pool loses divides the blocks of its other members by the hash power of all.
+ * Only the effect on the chain is modelled: this node mines, and never publishes a block. Pools, shares
+ * and payouts are not part of the protocol. To find the pool's loss, divide the blocks of its other
+ * members by the hash power of all members.
  */
 export class BlockWithholding extends Nakamoto {
   override mined(bytes: Uint8Array): void {

@@ -9,9 +9,9 @@ import { SecretBranch } from './secret-branch.ts'
 const price = 1_000
 
 /**
- * An attacker that spends one coin twice: `payment` gives it to a merchant, `refund` back to the
- * attacker. On a branch that has the one, the other is void. Until the attacker has a coin that it
- * can spend, it mines like anybody.
+ * An attacker that spends one coin twice: `payment` sends it to a merchant, and `refund` back to the
+ * attacker. A branch can contain only one of the two. The attacker mines honestly until it has a
+ * spendable coin.
  */
 export class ConflictingPayments extends withFields(SecretBranch, {
   payment: option(transactionType),
@@ -25,7 +25,7 @@ export class ConflictingPayments extends withFields(SecretBranch, {
     return this.host.nodes.find((node) => node !== this.host.self) ?? this.host.self
   }
 
-  /** The transactions are made, and nobody has seen them: the attack may begin. */
+  /** Called when both transactions exist and nobody has seen them, so the attack can begin. */
   ready(): void {}
 
   /** Makes both transactions, if there is a coin for them. */
@@ -66,9 +66,9 @@ export class ConflictingPayments extends withFields(SecretBranch, {
     else this.prepare()
   }
 
-  /** A block was added to the secret branch of an attack that goes on. */
+  /** Called when the secret branch grows during an attack. */
   secretBlockFound(): void {}
 
-  /** Others have a new tip while an attack goes on. */
+  /** Called when the public chain has a new tip during an attack. */
   publicBlockFound(): void {}
 }

@@ -3,14 +3,14 @@ import { bool, natural, withFields } from '../../../../model/index.ts'
 import { ConflictingPayments } from './conflicting-payments.ts'
 
 /**
- * Double spend by a private chain (Nakamoto 2008, section 11; Rosenfeld, "Analysis of hashrate-based
+ * Double spend with a private chain (Nakamoto 2008, section 11; Rosenfeld, "Analysis of hashrate-based
  * double-spending", 2012, section 3):
  *
- * 1. The attacker mines `attackPremined` secret blocks, of which the first holds the refund. If
- *    another finds a block before, it begins again on top of that.
- * 2. It sends the payment, and goes on in secret. The merchant waits for `attackConfirmations`.
- * 3. Once the payment has these, and the secret branch is the longer one, it shows the branch: the
- *    payment is void. If the branch falls `attackGiveUp` blocks behind before, it gives up.
+ * 1. The attacker mines `attackPremined` secret blocks, the first of which contains the refund. If
+ * another miner finds a block first, it starts again on top of that block.
+ * 2. It sends the payment and keeps mining in secret. The merchant waits for `attackConfirmations`.
+ * 3. Once the payment has them and the secret branch is longer, the attacker publishes the branch, which
+ * reverses the payment. It gives up if the branch first falls `attackGiveUp` blocks behind.
  *
  * Then it tries again. With more than half of the hash power it always succeeds: the 51% attack.
  */
@@ -37,7 +37,7 @@ export class DoubleSpend extends withFields(ConflictingPayments, {
 
   override publicBlockFound(): void {
     if (!this.sent || this.isVoid) return this.beginAgain()
-    // Who lacked the latest block may have refused it before.
+    // A peer that lacked the latest block may have rejected the transaction earlier.
     if (this.confirmationsOfPayment === 0) this.sendOut(this.payment as Transaction)
     const { own, others } = this.lengths()
     if (others - own >= this.parameters.attackGiveUp) this.end(false)
@@ -57,7 +57,7 @@ export class DoubleSpend extends withFields(ConflictingPayments, {
     this.end(true)
   }
 
-  /** The number of blocks of the public chain from the payment's on; 0 if it is in none. */
+  /** The payment's confirmations on the public chain; 0 if it is in no block. */
   get confirmationsOfPayment(): number {
     const height = this.confirmedHeight(this.payment as Transaction)
     return height === 0 ? 0 : this.tip.height - height + 1

@@ -9,15 +9,14 @@ import { maxHeaders } from '../../synchronisation.ts'
 import { ConflictingPayments } from './conflicting-payments.ts'
 
 /**
- * Eclipse of a node (Heilman, Kendler, Zohar and Goldberg, "Eclipse Attacks on Bitcoin's Peer-to-Peer
- * Network", 2015): all links of the victim end at the attacker, which decides what the victim knows.
- * How it came to have the links is not modelled: a partition that only the attacker bridges stands
- * for it.
+ * Eclipse attack (Heilman, Kendler, Zohar and Goldberg, "Eclipse Attacks on Bitcoin's Peer-to-Peer
+ * Network", 2015). All of the victim's connections lead to the attacker, which controls what the victim
+ * sees. How it got them is not modelled: a partition that only the attacker bridges has the same effect.
  *
- * The victim is shown a branch of its own, on which the attacker pays it; everybody else is sent the
- * refund of the same coin. The victim's own blocks help to confirm the payment. Once it has
- * `attackConfirmations`, the goods are handed over, and the attacker lets the victim see the public
- * chain, in which the payment never was.
+ * The victim sees a separate branch on which the attacker pays it, while everybody else receives a
+ * refund of the same coin. The victim's own blocks help to confirm the payment. After
+ * `attackConfirmations` the goods are handed over, and the attacker reveals the public chain, which
+ * never contained the payment.
  */
 export class Eclipse extends withFields(ConflictingPayments, {
   /** The victim has been deceived once, which is enough. */
@@ -37,7 +36,7 @@ export class Eclipse extends withFields(ConflictingPayments, {
   }
 
   override ready(): void {
-    // From here on the victim's chain is another: later on the refund has spent the coin.
+    // The victim's chain must fork here, because later public blocks contain the refund.
     this.secretRoot = this.tip.id
     this.sendOut(this.refund as Transaction)
   }
@@ -53,11 +52,11 @@ export class Eclipse extends withFields(ConflictingPayments, {
 
   override publicBlockFound(): void {
     const refund = this.refund as Transaction
-    // Who lacked the latest block may have refused it before.
+    // A peer that lacked the latest block may have rejected the transaction earlier.
     if (this.confirmedHeight(refund) === 0) this.sendOut(refund)
   }
 
-  /** The honest half has nothing to say to the victim. */
+  /** The attacker's honest side sends nothing to the victim. */
   override isIgnored(peer: NodeId): boolean {
     return (this.attacking && peer === this.victim) || super.isIgnored(peer)
   }
@@ -106,7 +105,7 @@ export class Eclipse extends withFields(ConflictingPayments, {
     if (enough && blocks.includes(this.secretTip.id)) this.releaseVictim()
   }
 
-  /** The victim has found a block: it may be of use. */
+  /** Requests a block that the victim has mined, which may extend the secret branch. */
   requestFromVictim(headers: readonly BlockHeader[]): void {
     const header = headers[headers.length - 1]
     if (header?.previous !== this.secretTip.id) return
@@ -123,7 +122,7 @@ export class Eclipse extends withFields(ConflictingPayments, {
     return this.isSecret(id) ? this.index.entries.get(id) : this.entryOf(id)
   }
 
-  /** The goods are here. */
+  /** Ends the attack once the goods have been handed over. */
   releaseVictim(): void {
     this.over = true
     this.abandon()

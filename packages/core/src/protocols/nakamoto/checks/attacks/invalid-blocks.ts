@@ -7,7 +7,7 @@ import { assemble, foundBlock } from '../../mining.ts'
 import { Nakamoto } from '../../nakamoto.ts'
 import { chooseCoins, signedPayment } from '../../wallet.ts'
 
-/** By how little a block breaks the law. */
+/** The smallest possible violations of the consensus rules. */
 const offences = [
   'a satoshi too much',
   'a second too early',
@@ -20,8 +20,8 @@ const offences = [
 type Offence = (typeof offences)[number]
 
 /**
- * By how many satoshis the reward differs from what it may be. A node that has no coins for its
- * offence takes too large a reward instead.
+ * How many satoshis the coinbase claims beyond the allowed reward. A node without coins for its
+ * violation claims too large a reward instead.
  */
 function excessOf(offence: Offence, hasPayments: boolean): number {
   switch (offence) {
@@ -39,9 +39,9 @@ function excessOf(offence: Offence, hasPayments: boolean): number {
 }
 
 /**
- * Makes blocks that break one rule, by as little as can be. A node that takes such a block does not
- * keep that rule. Which rule it is follows from the block before. Correct nodes never listen to the
- * attacker again, so it mines like any other node until it has a coin to offend with.
+ * Mines blocks that violate one rule by the smallest possible margin, to find nodes that do not enforce
+ * it. The previous block determines which rule. Correct nodes ignore the attacker afterwards, so it
+ * mines honestly until it has a coin to use.
  */
 export class InvalidBlocks extends Nakamoto {
   offenceAfter({ header }: BlockEntry): Offence | undefined {

@@ -4,9 +4,9 @@ import type { Message } from '../../nakamoto.messages.ts'
 import { Nakamoto } from '../../nakamoto.ts'
 
 /**
- * Passes payments on with a witness added, which neither their names nor their signatures cover. It
- * sends them unasked, so that its peers meet the bad copy before the good one. A miner that takes
- * one makes blocks that no other node takes.
+ * Relays transactions with an added witness, which neither the txid nor the signatures cover. It sends
+ * them unsolicited, so that peers see the malleated copy before the original. A miner that accepts one
+ * mines blocks that no other node accepts.
  */
 export class MalleatedPayments extends Nakamoto {
   override receiveTransaction(from: NodeId, message: Message<'transaction'>): void {
@@ -17,7 +17,7 @@ export class MalleatedPayments extends Nakamoto {
   }
 }
 
-/** The same payment by the same name, with a witness that nothing asks for. */
+/** A copy with the same txid and an unexpected witness. */
 export function withWitness({ version, inputs, outputs, lockTime }: Transaction): Transaction {
   const witnessed = inputs.map((input) => ({ ...input, witness: [Uint8Array.of(1)] }))
   return new Transaction({ version, inputs: witnessed, outputs, lockTime })

@@ -3,8 +3,8 @@ import type { BlockEntry } from '../../block-index.ts'
 import { Nakamoto } from '../../nakamoto.ts'
 
 /**
- * Passes blocks on with their last transactions repeated, wherever that leaves the merkle root as it
- * is (CVE-2012-2459). It sends them unasked, so that its peers meet the bad copy before the good one.
+ * Relays blocks with their last transactions repeated, where that leaves the merkle root unchanged
+ * (CVE-2012-2459). It sends them unsolicited, so that peers see the mutated copy before the original.
  */
 export class MutatedCopies extends Nakamoto {
   override announce(tip: BlockEntry, fork: BlockEntry): void {
@@ -17,8 +17,9 @@ export class MutatedCopies extends Nakamoto {
 }
 
 /**
- * A copy of the block with the same name and the same merkle root, but other contents; undefined if
- * there is none. A level of odd width takes its last hash twice: so do the transactions under it.
+ * A copy of the block with the same hash and merkle root but different contents; undefined if there is
+ * none. A level of odd width repeats its last hash, so the copy repeats the transactions under that
+ * hash.
  */
 export function mutatedCopy(block: Block): Block | undefined {
   const { header, transactions } = block

@@ -8,16 +8,15 @@ import {
 } from './selfish-mining-policy.ts'
 
 /**
- * Selfish mining as well as it can be done (Sapirshtein, Sompolinsky and Zohar 2016): what to do in
- * each state is looked up in the best policy for the attacker's share of the hash power
- * (`attackHashShare`) and for the γ that it can expect.
+ * Optimal selfish mining (Sapirshtein, Sompolinsky and Zohar 2016). The action in each state comes from
+ * the optimal policy for the attacker's hash power (`attackHashShare`) and the γ that it can expect.
  */
 export class OptimalSelfishMining extends SelfishMining {
   override choose({ own, others }: BranchLengths, race: Race): SelfishAction {
     return this.policy.action(own, others, race)
   }
 
-  /** A pure function of the parameters, worked out once a host. */
+  /** A pure function of the parameters, computed once per host. */
   get policy(): SelfishMiningPolicy {
     const { arena, peers } = this.host
     const model = modelOf(this.parameters, peers.length)
@@ -31,8 +30,8 @@ export class OptimalSelfishMining extends SelfishMining {
 }
 
 /**
- * What the attacker plans for. It can win only some of its peers, and never the finder of the rival
- * block.
+ * The model that the attacker plans for. It can win only some of its peers, and never the miner of the
+ * competing block.
  */
 export function modelOf(
   { attackHashShare, attackGamma, attackTruncation }: NakamotoParameters,
@@ -46,7 +45,7 @@ export function modelOf(
   }
 }
 
-/** Under what name a host's arena has the best policy. */
+/** The key under which a host's arena caches the optimal policy. */
 export function policyKey({ hashShare, gamma, truncation, ties }: SelfishMiningModel): string {
   return `optimal selfish mining ${hashShare} ${gamma} ${truncation} ${ties}`
 }

@@ -15,29 +15,29 @@ const NakamotoWithSecrets = withFields(Nakamoto, {
   secretRoot: identifierType,
   /** The attacker's own branch from there on, lowest first. */
   secret: list(blockType),
-  /** How many of its blocks others have been shown: they are in the public half too. */
+  /** How many of its blocks have been published. The honest side has these too. */
   shown: natural,
 })
 
-/** How many blocks two branches have, from where they part. */
+/** The lengths of two branches from their fork point. */
 export interface BranchLengths {
   readonly own: number
   readonly others: number
 }
 
 /**
- * An attacker that mines in secret. It has two halves. To others it is an honest node, which
- * follows the public chain (`tip`). Behind that is a miner that works on a branch of its own and
- * keeps what it finds. When the attack decides to show some of it, the honest half takes it in and
- * passes it on like any block. The attacker knows of others only what an honest node is told.
+ * An attacker that mines in secret. To its peers it is an honest node that follows the public chain
+ * (`tip`). Behind that honest side, a miner extends a private branch. When the attack publishes some of
+ * the branch, the honest side accepts and relays those blocks like any others.
  *
- * A crash loses the secrets: nothing of them is on disk.
+ * The attacker knows only what an honest node would receive. A crash loses the private branch, which is
+ * never written to disk.
  */
 export class SecretBranch extends NakamotoWithSecrets {
-  /** The secret branch has one block more, the last. */
+  /** Called when a block has been appended to the secret branch. */
   secretGrew(): void {}
 
-  /** Others have a new tip. */
+  /** Called when the public chain has a new tip. */
   publicGrew(): void {}
 
   /** Where the secret branch ends: what the attacker works on. */
@@ -48,7 +48,7 @@ export class SecretBranch extends NakamotoWithSecrets {
     return known ?? this.secretEntry(this.secret.length)
   }
 
-  /** The place of the last of the first `count` secret blocks. */
+  /** The index entry of secret block number `count`. */
   secretEntry(count: number): BlockEntry {
     let entry = this.entry(this.secretRoot)
     for (let i = 0; i < count; i += 1) {
@@ -67,13 +67,16 @@ export class SecretBranch extends NakamotoWithSecrets {
     return { own: secretTip.height - fork.height, others: tip.height - fork.height }
   }
 
-  /** Would others change over to the secret branch? Work decides, not length: the difficulty may differ. */
+  /**
+   * Whether other nodes would switch to the secret branch. Work decides, not length, because the
+   * difficulty may differ.
+   */
   get isAhead(): boolean {
     return this.isBetter(this.secretTip, this.tip)
   }
 
   /**
-   * How many secret blocks to show so that others change over: one more than they have, or more if
+   * How many secret blocks to publish so that other nodes switch: one more than they have, or more if
    * that is not enough work.
    */
   countAhead(others: number): number {
@@ -116,7 +119,7 @@ export class SecretBranch extends NakamotoWithSecrets {
     this.mineOn(this.tip)
   }
 
-  // The honest half.
+  // The honest side.
 
   override tipChanged(before: BlockEntry, after: BlockEntry, fork: BlockEntry): void {
     super.tipChanged(before, after, fork)
@@ -138,8 +141,8 @@ export class SecretBranch extends NakamotoWithSecrets {
   }
 
   /**
-   * Gives the first `count` blocks to the honest half. If they make the better chain, it adopts and
-   * announces them.
+   * Passes the first `count` blocks to the honest side, which adopts and announces them if they make the
+   * better chain.
    */
   show(count: number): void {
     for (let i = this.shown; i < count; i += 1) {

@@ -1,6 +1,6 @@
 import { type Race, races, type SelfishAction, selfishActions } from './selfish-mining.ts'
 
-/** The setting of a selfish miner, as its decision problem has it. */
+/** The parameters of a selfish miner's Markov decision process. */
 export interface SelfishMiningModel {
   /** α: the attacker's share of all hash power. */
   readonly hashShare: number
@@ -9,9 +9,9 @@ export interface SelfishMiningModel {
   /** T: a branch this long is shown or given up. */
   readonly truncation: number
   /**
-   * What honest nodes do in a tie. `first seen`: they stay on the branch they heard of first, so that
-   * the attacker can tie only at once, by being faster. `uniform`: they draw lots among the branches
-   * they know of, as Eyal and Sirer proposed (γ is ½ then), so that it can tie whenever it likes.
+   * How honest nodes break ties. `first seen`: they stay on the branch that they received first, so the
+   * attacker can tie only immediately, by being faster. `uniform`: they choose at random, as Eyal and
+   * Sirer proposed (γ is then ½), so it can tie at any time.
    */
   readonly ties: 'first seen' | 'uniform'
 }
@@ -27,11 +27,11 @@ const wait = selfishActions.indexOf('wait')
 
 /** The search for ρ ends when it is known this closely. */
 const revenuePrecision = 1e-6
-/** What a value may still change in a sweep when an average is all but known. */
+/** Value iteration stops when the average reward is known to this precision. */
 const gainPrecision = 1e-8
 const maxSweeps = 200_000
 
-/** What to do in each state, and what it brings in. */
+/** The action for each state, and the resulting revenue. */
 export class SelfishMiningPolicy {
   /** The attacker's share of the blocks of the chain in the long run. */
   readonly revenue: number
@@ -55,12 +55,14 @@ export class SelfishMiningPolicy {
 }
 
 /**
- * The best that a selfish miner can do (Sapirshtein, Sompolinsky and Zohar, "Optimal Selfish Mining
- * Strategies in Bitcoin", 2016, section 4). The revenue is a ratio of two averages, so the paper asks
- * instead whether some policy earns more than ρ: blocks of the attacker's count 1 − ρ then, those of
- * others −ρ, and the best average is above zero as long as ρ is below the best revenue. That average
- * is found by value iteration, ρ by bisection. Branches are truncated in the way that is to the
- * attacker's disadvantage, so the revenue is a lower bound; one that grows no more with T.
+ * The optimal selfish mining policy (Sapirshtein, Sompolinsky and Zohar, "Optimal Selfish Mining
+ * Strategies in Bitcoin", 2016, section 4).
+ *
+ * Revenue is a ratio of two averages, so the paper asks instead whether some policy earns more than ρ.
+ * With a reward of 1 − ρ for the attacker's blocks and −ρ for the others, the best average reward is
+ * positive as long as ρ is below the best revenue. Value iteration finds that average, and bisection
+ * finds ρ. Branches are truncated to the attacker's disadvantage, so the revenue is a lower bound, which
+ * converges as T grows.
  */
 export function optimalSelfishMining(model: SelfishMiningModel): SelfishMiningPolicy {
   const solver = new AverageReward(model)
@@ -76,7 +78,10 @@ export function optimalSelfishMining(model: SelfishMiningModel): SelfishMiningPo
   return new SelfishMiningPolicy(low, model.truncation, solver.policy(low))
 }
 
-/** The decision problem for one ρ at a time; the values of the last one are where the next begins. */
+/**
+ * Solves the decision process for one ρ at a time. Each solution starts from the values of the previous
+ * one.
+ */
 class AverageReward {
   private readonly model: SelfishMiningModel
   private readonly width: number
@@ -167,7 +172,7 @@ class AverageReward {
     return race === relevant || (race === irrelevant && this.model.ties === 'uniform')
   }
 
-  /** What each action brings in and leads to (table 1 of the paper). */
+  /** Computes each action's reward and successor states (table 1 of the paper). */
   private weigh(own: number, others: number): void {
     const { worth, rho } = this
     const { hashShare, gamma, truncation } = this.model

@@ -20,15 +20,14 @@ export type SelfishAction = (typeof selfishActions)[number]
 
 /**
  * Selfish mining (Eyal and Sirer, "Majority is not Enough: Bitcoin Mining is Vulnerable", 2014,
- * algorithm 1): the pool keeps what it finds to itself, and shows just enough of it to make others
- * waste their work. The pool gets more than its share of the blocks once it has more than
- * (1 − γ) / (3 − 2γ) of the hash power.
+ * algorithm 1). The pool withholds its blocks, and publishes just enough of them to waste the work of
+ * others. It earns more than its share once it has more than (1 − γ) / (3 − 2γ) of the hash power.
  *
- * γ is the share of the honest hash power that works on the pool's branch in a tie. It is not a
- * setting, but a result of the run. When the pool hears of a rival block, it sends its own branch
- * at once to each of its peers with probability `attackGamma`. It wins those that it reaches before
- * the rival does, for which its links must be fast enough. It never wins the finder of the rival
- * block. The others learn of its branch when that has won. The pool passes on no blocks of others.
+ * γ is the share of the honest hash power that mines on the pool's branch in a tie. It is a result of
+ * the run, not a setting. When the pool receives a competing block, it immediately sends its own branch
+ * to each peer with probability `attackGamma`. It wins the peers that it reaches first, which requires
+ * fast links, and never the miner of the competing block. The other peers learn of its branch once that
+ * has won. The pool does not relay other miners' blocks.
  */
 export class SelfishMining extends withFields(SecretBranch, { race: oneOf(...races) }) {
   override secretGrew(): void {

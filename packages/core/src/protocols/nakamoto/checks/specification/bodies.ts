@@ -10,8 +10,8 @@ import type { Transaction } from '../../../../bitcoin-rules/transaction.ts'
 import { doubleSha256 } from '../../../../model/sha256.ts'
 
 /**
- * What Bitcoin demands of a block's transactions, money aside, written down a second time for the
- * auditor, like `headers.ts`.
+ * Bitcoin's rules for a block's transactions, other than the UTXO rules. Like `headers.ts`, this is an
+ * independent implementation for the auditor.
  */
 
 const coinSatoshis = 100_000_000
@@ -20,7 +20,10 @@ const finalSequence = 2 ** 32 - 1
 /** Lock times from here on are seconds, those below are heights. */
 const firstLockInSeconds = 500_000_000
 
-/** Each hash of a level is that of two below it; the last of an odd number is its own neighbour. */
+/**
+ * Each hash of a level covers two below it. In a level of odd width, the last hash is paired with
+ * itself.
+ */
 export function merkleRootOf(ids: readonly Identifier[]): Identifier {
   if (ids.length <= 1) return ids[0] ?? nullIdentifier
   const above: Identifier[] = []

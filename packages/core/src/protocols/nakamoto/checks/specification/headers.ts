@@ -2,19 +2,19 @@ import type { ChainParameters } from '../../../../bitcoin-rules/chain-parameters
 import type { HeaderFields } from '../../../../bitcoin-rules/header.ts'
 
 /**
- * What Bitcoin demands of headers, written down a second time in the plainest way, for the auditor:
- * nothing here calls `rules/`, so that a mistake there shows as a difference. Exceptions of test
- * networks are left out.
+ * Bitcoin's rules for headers, implemented a second time, as simply as possible, for the auditor.
+ * Nothing here calls `bitcoin-rules`, so a mistake there shows up as a difference. The exceptions of
+ * test networks are omitted.
  */
 
-/** A header in its place. */
+/** A header with its height and parent. */
 export interface LinkedHeader {
   readonly header: HeaderFields
   readonly height: number
   readonly parent: LinkedHeader | undefined
 }
 
-/** A target is a number of three bytes, followed by as many zeros as `nBits` says first, less those three. */
+/** Decodes `nBits`: a three-byte mantissa, and an exponent that gives the target's length in bytes. */
 export function targetOf(bits: number): bigint {
   const mantissa = BigInt(bits % 2 ** 24)
   const zeros = Math.floor(bits / 2 ** 24) - 3

@@ -3,8 +3,8 @@ import type { ChainParameters } from '../../../../bitcoin-rules/chain-parameters
 import type { Outpoint } from '../../../../bitcoin-rules/transaction.ts'
 
 /**
- * What Bitcoin demands of money, written down a second time for the auditor, like `headers.ts`: a
- * table of who was paid what and when, from which a block takes coins and to which it adds others.
+ * Bitcoin's UTXO rules. Like `headers.ts`, this is an independent implementation for the auditor: a
+ * table of unspent outputs, from which a block removes coins and to which it adds others.
  */
 
 /** An unspent output, as far as the rules ask about it. */
@@ -16,13 +16,13 @@ export interface AuditedCoin {
 
 export type AuditedCoins = Map<Outpoint, AuditedCoin>
 
-/** What a block did to the money, so that it can be taken back. */
+/** A block's change to the UTXO set, in a form that can be undone. */
 export interface MoneyChange {
   readonly spent: ReadonlyMap<Outpoint, AuditedCoin>
   readonly created: ReadonlyMap<Outpoint, AuditedCoin>
 }
 
-/** New money is halved every so many blocks, without the fractions of a satoshi. */
+/** New money is halved every this many blocks, without the fractions of a satoshi. */
 export function subsidyOf(height: number, chain: ChainParameters): number {
   let subsidy = chain.initialSubsidy
   for (let at = chain.halvingInterval; at <= height && subsidy > 0; at += chain.halvingInterval) {
