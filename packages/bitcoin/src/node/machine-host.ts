@@ -69,6 +69,7 @@ export class MachineHost implements Host<NakamotoMessage, NakamotoRecord, TimerN
   #node: HostedNode | undefined
   #log: RecordLog | undefined
   #insideStep = false
+  #stepStartMicros: Micros = 0
   #recorded = 0
   #stopped = false
 
@@ -96,6 +97,7 @@ export class MachineHost implements Host<NakamotoMessage, NakamotoRecord, TimerN
   step<T>(act: () => T): T {
     if (this.#insideStep) throw new Error('a node must not be entered twice at once')
     if (this.#stopped) throw new Error('the node has stopped')
+    this.#stepStartMicros = this.now()
     this.#insideStep = true
     let result: T
     try {
@@ -161,8 +163,9 @@ export class MachineHost implements Host<NakamotoMessage, NakamotoRecord, TimerN
     throw new Error('a chain keeps its own ledger')
   }
 
+  /** Time stands still during a step, as `Host` requires. */
   now(): Micros {
-    return Math.round(performance.now() * 1_000)
+    return this.#insideStep ? this.#stepStartMicros : Math.round(performance.now() * 1_000)
   }
 
   random(): number {
