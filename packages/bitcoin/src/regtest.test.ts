@@ -41,7 +41,7 @@ describe('the faucet', () => {
 })
 
 describe('incidents', () => {
-  test('a reorg takes payments out of their block, and they wait again', async () => {
+  test('a reorg returns the payments of a block to the mempool', async () => {
     const regtest = await start()
     const payment = await regtest.faucet(someone, coin)
     await regtest.mine(2)

@@ -3,7 +3,7 @@ import { Regtest } from '../regtest.ts'
 import { DebianWallet, withoutElectrum } from './testing/debian-wallet.ts'
 
 /** The wallet asks the server in its own time. */
-const patience = { timeout: 30_000, interval: 100 }
+const polling = { timeout: 30_000, interval: 100 }
 
 describe.skipIf(withoutElectrum !== '')(`Debian's Electrum${withoutElectrum}`, () => {
   let regtest: Regtest
@@ -26,10 +26,10 @@ describe.skipIf(withoutElectrum !== '')(`Debian's Electrum${withoutElectrum}`, (
   test('receives, sees it confirmed, pays, and follows a reorg', async () => {
     const address = await wallet.ask<string>('getunusedaddress', {})
     await regtest.faucet(address, 1_000_000)
-    await expect.poll(balance, patience).toEqual({ confirmed: '0', unconfirmed: '0.01' })
+    await expect.poll(balance, polling).toEqual({ confirmed: '0', unconfirmed: '0.01' })
     // It checks the header's work and the proof that the payment is in the block.
     await regtest.mine()
-    await expect.poll(balance, patience).toEqual({ confirmed: '0.01' })
+    await expect.poll(balance, polling).toEqual({ confirmed: '0.01' })
 
     const payment = await wallet.ask<string>('payto', {
       destination: regtest.faucetAddress,
@@ -38,11 +38,11 @@ describe.skipIf(withoutElectrum !== '')(`Debian's Electrum${withoutElectrum}`, (
     const id = await wallet.ask<string>('broadcast', { tx: payment })
     expect(regtest.node.machine.pool.has(id)).toBe(true)
     await regtest.mine(2)
-    await expect.poll(async () => await confirmations(id), patience).toBe(2)
+    await expect.poll(async () => await confirmations(id), polling).toBe(2)
 
     await regtest.reorg(2)
-    await expect.poll(async () => await confirmations(id), patience).toBe(0)
+    await expect.poll(async () => await confirmations(id), polling).toBe(0)
     await regtest.mine()
-    await expect.poll(async () => await confirmations(id), patience).toBe(1)
+    await expect.poll(async () => await confirmations(id), polling).toBe(1)
   }, 120_000)
 })

@@ -36,7 +36,7 @@ describe('the Electrum protocol', () => {
     }
   })
 
-  test('a payment is told of when it waits, when it is in a block, and when the block is replaced', async () => {
+  test('a client is notified when a payment enters the mempool, is confirmed, and is reorged out', async () => {
     const pendingNotification = async () => (await client.next())?.params
     const status = (text: string) => hash('sha256', text)
     expect(await client.ask('blockchain.scripthash.subscribe', script)).toBeNull()

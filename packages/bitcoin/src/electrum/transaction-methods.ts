@@ -76,7 +76,7 @@ function transactionIds(node: RegtestNode, height: number): Identifier[] {
 }
 
 function unknownTransaction(): RpcError {
-  return new RpcError('invalidAddressOrKey', 'No such transaction on the chain or in the pool')
+  return new RpcError('invalidAddressOrKey', 'No such transaction on the chain or in the mempool')
 }
 
 function blockView(node: RegtestNode, id: Identifier): object {

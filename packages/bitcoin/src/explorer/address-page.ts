@@ -26,7 +26,7 @@ export function addressPage(
     title: `Address ${address}`,
     headline: [
       `This address has ${coinsText(sumOf(coins))} BTC.`,
-      waiting.length > 0 && `That counts ${counted(waiting.length, 'payment')} in the pool.`,
+      waiting.length > 0 && `That counts ${counted(waiting.length, 'payment')} in the mempool.`,
     ],
     actions: actionButton(`pay?to=${address}`, 'Pay 1 BTC to this address'),
     body: [
@@ -37,7 +37,7 @@ export function addressPage(
         cells: ({ transaction }) => [
           transactionLink(transaction.id),
           coinsText(sumOf(own(transaction.outputs)) - sumOf(own(node.spentBy(transaction)))),
-          node.confirmations(transaction.id) || 'pool',
+          node.confirmations(transaction.id) || 'mempool',
         ],
       }),
       detailList('Details', {

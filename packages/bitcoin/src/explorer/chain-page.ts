@@ -12,8 +12,8 @@ export function chainPage(node: RegtestNode, query: URLSearchParams): Page {
     .map(({ transaction }) => transaction)
   const pool =
     waiting.length === 0
-      ? 'The pool is empty.'
-      : `The pool holds ${counted(waiting.length, 'payment')}.`
+      ? 'The mempool is empty.'
+      : `The mempool holds ${counted(waiting.length, 'payment')}.`
   return {
     title: `Height ${tip.height}`,
     headline: [
@@ -23,7 +23,7 @@ export function chainPage(node: RegtestNode, query: URLSearchParams): Page {
     tree: blockTree(node),
     body: [
       listing(waiting, query, {
-        title: 'Pool',
+        title: 'Mempool',
         empty: 'No payment waits for a block.',
         ...transactionColumns(node),
       }),

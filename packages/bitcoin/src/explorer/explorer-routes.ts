@@ -104,7 +104,7 @@ function pageAt(node: RegtestNode, faucet: Faucet, { pathname, searchParams: que
     if (!(error instanceof AddressError)) throw error
     return notFound(
       `Nothing is found for “${name}”.`,
-      `It is no height and no hash, and ${error.message}.`,
+      `It is not a height or a hash, and ${error.message}.`,
     )
   }
 }

@@ -65,7 +65,7 @@ describe.skipIf(missing !== '')(`the explorer in a browser${missing}`, () => {
     )
     await press('Make a payment')
     await page.waitForURL(/tx/)
-    await moment(page).toContain('waits in the pool')
+    await moment(page).toContain('waits in the mempool')
     await press('Mine a block')
     await moment(page).toMatch(/1 block deep, with 5 to go.* 20%/s)
     await page.keyboard.press('Enter')

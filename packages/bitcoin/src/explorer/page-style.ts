@@ -89,8 +89,8 @@ td a, .pager a { display: inline-flex; align-items: center; min-height: var(--ta
 .tree small { font-size: 0.88rem; line-height: 1.3; white-space: nowrap }
 .tree .active { --stroke: 3px solid var(--chain) }
 .tree .active a { background: var(--chain); color: var(--paper) }
-.tree .competing { --stroke: 2px solid var(--rival) }
-.tree .competing a { background: color-mix(in srgb, var(--rival) 16%, var(--paper)); color: var(--ink) }
+.tree .competing { --stroke: 2px solid var(--competing) }
+.tree .competing a { background: color-mix(in srgb, var(--competing) 16%, var(--paper)); color: var(--ink) }
 .tree .invalid { --stroke: 2px dashed var(--fault) }
 .tree .announced { --stroke: 1px dashed var(--ink-3) }
 .tree [aria-current=true] { box-shadow: 0 0 0 2px var(--paper), 0 0 0 4px var(--ink); outline-offset: 6px }

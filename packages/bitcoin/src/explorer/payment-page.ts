@@ -91,7 +91,7 @@ function progressOf(
   const block = node.history.get(id)?.block
   if (block === undefined)
     return [
-      'The payment waits in the pool.',
+      'The payment waits in the mempool.',
       'Its payer can still replace it by paying a higher fee.',
     ]
   const missing = settings.finalDepth - depth
@@ -102,7 +102,7 @@ function progressOf(
   ]
 }
 
-/** What became of a transaction that is neither in the chain nor in the mempool. */
+/** What happened to a transaction that is in neither the chain nor the mempool. */
 function outcomeOf(node: RegtestNode, transaction: Transaction): Page['headline'] {
   if (transaction === node.chain.genesis.transactions[0])
     return ['This is the reward of the genesis block.', 'The rules let nobody spend it.']
@@ -112,7 +112,7 @@ function outcomeOf(node: RegtestNode, transaction: Transaction): Page['headline'
       'The payment was reversed.',
       html`Transaction ${transactionLink(conflict)} spends the same coin.`,
     ]
-  return ['This transaction does not count.', 'It is neither in the chain nor in the pool.']
+  return ['This transaction does not count.', 'It is neither in the chain nor in the mempool.']
 }
 
 function outputCells(output: TransactionOutput | undefined): Content[] {

@@ -46,7 +46,7 @@ export function riskLadder(settings: RiskSettings, reached: number): Html {
     const risk = rosenfeldProbability(settings.attackerPercent / 100, Math.min(depth, maxDepth))
     const width = 100 * Math.max(0, 1 + Math.log10(risk) / decades)
     return html`<li class="${depth > reached && 'ahead'}" aria-current="${depth === reached ? 'step' : 'false'}">
-      <span>${depth === 0 ? 'Pool' : `Depth ${depth}`}${depth === reached && ', now'}</span>
+      <span>${depth === 0 ? 'Mempool' : `Depth ${depth}`}${depth === reached && ', now'}</span>
       <span class="bar" style="width:${width.toFixed(1)}%"></span>
       <span>${riskText(settings, depth)}</span></li>`
   })

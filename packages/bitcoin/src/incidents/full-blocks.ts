@@ -29,7 +29,7 @@ export function fillBlocks(
     throw new RangeError(`${count} blocks to fill: it must be 1 to ${maxBlocks}`)
   if (!(feeRate >= minRelayFeeRate))
     throw new RangeError(
-      `the fee rate must be at least ${minRelayFeeRate / 1_000} satoshis a virtual byte`,
+      `the fee rate must be at least ${minRelayFeeRate / 1_000} satoshis per virtual byte`,
     )
   const data = new Uint8Array(scriptBytes)
   data.set(scriptStart)

@@ -31,7 +31,7 @@ describe('addresses', () => {
     )
   })
 
-  test('a changed letter is found, and any text is refused with a reason', () => {
+  test('a changed letter is found, and any text is rejectd with a reason', () => {
     fc.assert(
       fc.property(anyScript, fc.nat(), fc.constantFrom(...'qpz1Ab'), (script, at, letter) => {
         const address = addressOf(script, 'regtest') ?? ''
@@ -48,7 +48,7 @@ describe('addresses', () => {
     )
   })
 
-  test('a script of no usual form has no address', () => {
+  test('a non-standard script has no address', () => {
     expect(addressOf(Uint8Array.of(0x51), 'regtest')).toBeUndefined()
     expect(addressOf(Uint8Array.of(0x6a, 1, 2), 'regtest')).toBeUndefined()
     expect(addressOf(Uint8Array.of(0, 2, 1, 1), 'regtest')).toBeUndefined()

@@ -57,7 +57,7 @@ export function scriptOfAddress(address: string, network: TestNetwork): Uint8Arr
     if (prefix === prefixes.scriptHash) return payToScriptHash(hash)
     if (prefix === mainnetPrefixes.keyHash || prefix === mainnetPrefixes.scriptHash) refuseMainnet()
   }
-  throw new AddressError('this is no address of a test network of Bitcoin')
+  throw new AddressError('this is not an address of a Bitcoin test network')
 }
 
 function scriptOfBech32(

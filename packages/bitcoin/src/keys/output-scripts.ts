@@ -35,6 +35,6 @@ export function inWitnessScriptHash(witnessScript: Uint8Array): Uint8Array {
 function taprootKey(publicKey: Uint8Array): Uint8Array {
   const internalKey = publicKey.subarray(1, 33)
   const tweaked = curve.tweakPublicKey(internalKey, taprootTweak(internalKey))
-  if (tweaked === undefined) throw new RangeError('this is no public key')
+  if (tweaked === undefined) throw new RangeError('this is not a public key')
   return tweaked.publicKey
 }

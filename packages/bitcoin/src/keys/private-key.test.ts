@@ -28,7 +28,7 @@ test.each([
     'cMahea7zqjxrtgAbB7LSGbcQUr1uX1ojuat9jZodMN87JcbXMTcB',
     'the private key is mistyped: its checksum is wrong',
   ],
-  ['mfWxJ45yp2SFn7UciZyNpvDKrzbhyfKrY8', 'this is no private key: its length is wrong'],
+  ['mfWxJ45yp2SFn7UciZyNpvDKrzbhyfKrY8', 'this is not a private key: its length is wrong'],
   ['', 'the private key is mistyped: its checksum is wrong'],
 ])('%s is refused: %s', (text, reason) => {
   expect(() => decodePrivateKey(text)).toThrow(reason)

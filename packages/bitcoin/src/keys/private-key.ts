@@ -17,7 +17,7 @@ export class PrivateKeyError extends Error {
 /** @throws PrivateKeyError if these bytes are no private key */
 export function keyPairOf(privateKey: Uint8Array, compressed = true): KeyPair {
   if (!secp256k1.utils.isValidSecretKey(privateKey)) {
-    throw new PrivateKeyError('this number is no private key: it is zero or too large')
+    throw new PrivateKeyError('this number is not a private key: it is zero or too large')
   }
   return { privateKey, publicKey: secp256k1.getPublicKey(privateKey, compressed) }
 }
@@ -36,7 +36,7 @@ export function decodePrivateKey(text: string): KeyPair {
   }
   const compressed = payload.length === 34 && payload[33] === 1
   if (payload.length !== 33 && !compressed) {
-    throw new PrivateKeyError('this is no private key: its length is wrong')
+    throw new PrivateKeyError('this is not a private key: its length is wrong')
   }
   if (payload[0] === mainnetPrefixes.privateKey) {
     throw new PrivateKeyError(
@@ -44,7 +44,7 @@ export function decodePrivateKey(text: string): KeyPair {
     )
   }
   if (payload[0] !== prefixes.privateKey) {
-    throw new PrivateKeyError('this is no private key of a test network of Bitcoin')
+    throw new PrivateKeyError('this is not a private key of a Bitcoin test network')
   }
   return keyPairOf(Uint8Array.from(payload.subarray(1, 33)), compressed)
 }

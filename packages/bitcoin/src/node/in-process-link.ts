@@ -18,7 +18,7 @@ export class InProcessLink {
       const end = node.join((message) => this.#send(to, message))
       if (end === undefined) {
         this.cut()
-        throw new RangeError('a node has no place for another peer')
+        throw new RangeError('a node has no free slot for another peer')
       }
       this.#ends.push(end)
     }

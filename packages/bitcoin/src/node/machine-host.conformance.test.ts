@@ -47,7 +47,7 @@ class MachineHosts implements SystemUnderTest {
     for (const to of this.#ids) {
       host.join((message) => this.#deliver(to, (receiver) => receiver.receive(id + 1, message)))
     }
-    const node = new this.#nodeClass(this.#adapter(id, host) as never, {})
+    const node = new this.#nodeClass(this.#adapter(id, host) as never, {} as never)
     host.adopt({
       receive: (slot, message) => node.receive(slot - 1, message),
       timeout: (timer) => node.timeout(timer),

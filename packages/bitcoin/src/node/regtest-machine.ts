@@ -181,7 +181,7 @@ function forOlderNodes({ transactions }: Block): readonly Transaction[] {
 }
 
 /** Sets the first nonce that meets the header's target. On regtest this takes about two hashes. */
-export function findNonce(header: Uint8Array): void {
+function findNonce(header: Uint8Array): void {
   const view = new DataView(header.buffer, header.byteOffset)
   const bits = view.getUint32(headerOffset.bits, true)
   for (let nonce = 0; ; nonce += 1) {

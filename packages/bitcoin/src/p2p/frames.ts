@@ -50,7 +50,8 @@ export class FrameReader {
 }
 
 function payloadLength(head: Buffer): number {
-  if (head.readUInt32BE() !== regtestMagic) throw new DecodeError('no frame of regtest')
+  if (head.readUInt32BE() !== regtestMagic)
+    throw new DecodeError('a frame without the regtest magic')
   const length = head.readUInt32LE(offset.length)
   if (length > maxPayloadBytes) throw new DecodeError(`a frame of ${length} bytes`)
   return length

@@ -64,7 +64,7 @@ describe('frames', () => {
     )
   })
 
-  test('with a changed or cut payload are decoded or refused, and nothing else', () => {
+  test('with a changed or cut payload are decoded or rejectd, and nothing else', () => {
     fc.assert(
       fc.property(
         fc.constantFrom(...samples),
@@ -87,7 +87,7 @@ describe('frames', () => {
 })
 
 test.for([
-  ['no frame of regtest', () => pingWith(0, 0xf9)],
+  ['a frame without the regtest magic', () => pingWith(0, 0xf9)],
   ['ping before version', () => pingWith(0, 0xfa)],
   ['command is not text', () => greeted(pingWith(12, 1))],
   ['a frame of 4278190088 bytes', () => greeted(pingWith(19, 255))],
@@ -95,7 +95,7 @@ test.for([
   ['end too early', () => greeted(encodeFrame({ command: 'block', payload: nonce }))],
   ['a list of 50001 items', () => greeted(bytesOf([request(50_001)]))],
   [
-    'breaks the rules',
+    'violated a consensus rule',
     () =>
       greeted(
         bytesOf([{ kind: 'block', block: new Block(block.header, otherBlock.transactions) }]),

@@ -27,7 +27,10 @@ export class WireConnection {
   readonly #ours: Version
   readonly #ready: (theirs: Version) => MessageReceiver
   readonly #frames = new FrameReader()
-  readonly #deadline = setTimeout(() => this.close('it did not say hello'), handshakeMs)
+  readonly #deadline = setTimeout(
+    () => this.close('it did not complete the handshake'),
+    handshakeMs,
+  )
   /** Messages are encoded only when the socket has room: until then a block is just a reference. */
   readonly #unsent: WireMessage[] = []
   #unsentItems = 0
@@ -107,7 +110,7 @@ export class WireConnection {
       }
     } catch (error) {
       if (!(error instanceof DecodeError)) throw error
-      this.close(`it sent what cannot be read: ${error.message}`)
+      this.close(`it sent a malformed message: ${error.message}`)
     }
   }
 

@@ -34,7 +34,8 @@ export class WirePeer implements MessageReceiver {
     this.#server = new ChainServer(node, version)
     this.#announcer = new Announcer(node, (message) => connection.send(message))
     this.#connected = node.join((message) => this.#send(message))
-    if (this.#connected === undefined) connection.close('this node has no place for another peer')
+    if (this.#connected === undefined)
+      connection.close('this node has no free slot for another peer')
   }
 
   leave(): void {
@@ -83,7 +84,7 @@ export class WirePeer implements MessageReceiver {
     if (this.#connected === undefined) return
     this.#connected.receive(message)
     if (this.#node.machine.isIgnored(this.#connected.id)) {
-      this.#connection.close('it sent what breaks the rules of Bitcoin')
+      this.#connection.close('it violated a consensus rule')
     }
   }
 

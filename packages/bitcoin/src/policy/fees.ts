@@ -38,7 +38,7 @@ export function isDust({ value, lockingScript }: TransactionOutput): boolean {
   return value < feeFor(size, dustRate)
 }
 
-/** What these outputs or coins are worth, in satoshis. */
+/** The total value of these outputs, in satoshis. */
 export function sumOf(outputs: readonly { readonly value: number }[]): number {
   return outputs.reduce((sum, { value }) => sum + value, 0)
 }

@@ -59,7 +59,7 @@ describe('the form of a transaction', () => {
   })
 
   test.each([
-    ['a usual payment', {}],
+    ['a standard payment', {}],
     ['version 3', { version: 3 }],
     ['one output of dust', { value: 0 }],
     [

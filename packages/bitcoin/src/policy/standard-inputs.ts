@@ -45,8 +45,7 @@ export function checkStandardInputs(
       kind === 'witness_unknown' ||
       redeemOperations > maxRedeemOperations ||
       operations > maxLegacyOperations
-    if (isNonstandard)
-      return rejection('bad-txns-nonstandard-inputs', `input ${i} spends in no usual way`)
+    if (isNonstandard) return rejection('bad-txns-nonstandard-inputs', `input ${i} is non-standard`)
   }
   const nonstandard = transaction.inputs.findIndex(
     (input, i) =>
@@ -55,7 +54,7 @@ export function checkStandardInputs(
   if (nonstandard >= 0) {
     return rejection(
       'bad-witness-nonstandard',
-      `the witness of input ${nonstandard} has no usual form`,
+      `the witness of input ${nonstandard} is non-standard`,
     )
   }
   if (signatureCost <= maxSignatureCost) return undefined

@@ -37,13 +37,10 @@ export function checkStandardTransaction(transaction: Transaction): PolicyReject
   }
   for (const [i, { unlockingScript }] of inputs.entries()) {
     if (unlockingScript.length > maxScriptSigBytes) {
-      return rejection('scriptsig-size', `the unlocking script of input ${i} is too long`)
+      return rejection('scriptsig-size', `the scriptSig of input ${i} is too long`)
     }
     if (!isPushOnly(unlockingScript)) {
-      return rejection(
-        'scriptsig-not-pushonly',
-        `the unlocking script of input ${i} does more than push`,
-      )
+      return rejection('scriptsig-not-pushonly', `the scriptSig of input ${i} is not push-only`)
     }
   }
   const nonstandard = checkStandardOutputs(transaction)
@@ -61,7 +58,7 @@ function checkStandardOutputs({ outputs }: Transaction): PolicyRejection | undef
   for (const [i, { lockingScript }] of outputs.entries()) {
     const kind = scriptKind(lockingScript)
     if (kind === 'nonstandard' || (kind === 'multisig' && keysOf(lockingScript) > maxKeys)) {
-      return rejection('scriptpubkey', `the locking script of output ${i} has no usual form`)
+      return rejection('scriptpubkey', `the scriptPubKey of output ${i} is non-standard`)
     }
     if (kind === 'nulldata') data += lockingScript.length
     if (data > maxData)

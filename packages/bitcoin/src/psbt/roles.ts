@@ -25,7 +25,7 @@ import {
 import { countedBytes, int32Bytes, int64Bytes, listBytes } from '../wire-bytes.ts'
 import { type Fields, fieldsOfType, inputField, outputField, type Psbt } from './psbt.ts'
 
-/** What a wallet, or a list of descriptors, knows of a script. */
+/** Looks up what a wallet or a list of descriptors knows about a script. */
 export type Describe = (scriptPubKey: Uint8Array) => DescribedScript | undefined
 
 /** Adds the UTXOs that the inputs spend, and the known scripts and key derivations. */

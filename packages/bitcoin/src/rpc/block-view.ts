@@ -42,7 +42,7 @@ export function targetOf(bits: number): string {
   return decodeCompact(bits).value.toString(16).padStart(64, '0')
 }
 
-/** How much harder than Bitcoin's easiest target this one is. */
+/** The difficulty, as a multiple of Bitcoin's minimum. */
 export function difficultyOf(bits: number): number {
   const exponent = bits >>> 24
   const mantissa = bits & 0xff_ffff

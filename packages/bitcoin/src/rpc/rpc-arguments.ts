@@ -125,7 +125,7 @@ export class RpcArguments {
   }
 }
 
-/** What Bitcoin Core calls the type of a JSON value. */
+/** Bitcoin Core's name for the type of a JSON value. */
 function typeName(value: unknown): string {
   if (value === null || value === undefined) return 'null'
   if (Array.isArray(value)) return 'array'

@@ -6,7 +6,7 @@ import type { Wallet } from '../wallet/wallet.ts'
 import type { Wallets } from '../wallet/wallets.ts'
 import type { JsonRpc, RpcMethods } from './json-rpc.ts'
 
-/** What the methods work on. */
+/** The state that RPC methods operate on. */
 export interface RpcContext {
   readonly node: RegtestNode
   readonly wallets: Wallets

@@ -54,7 +54,7 @@ export function transactionHex(transaction: Transaction): string {
   return toHex(encodeTransaction(transaction))
 }
 
-/** What a transaction leaves to the miner, in satoshis. */
+/** A transaction's fee, in satoshis. */
 export function feeOf({ outputs }: Transaction, spent: Transaction['outputs']): number {
   return sumOf(spent) - sumOf(outputs)
 }

@@ -68,8 +68,10 @@ describe.skipIf(realHeaders === undefined)(`real headers ${ifPresent}`, () => {
     }
   })
 
-  test('do not say where they begin, so somebody must', () => {
-    expect(() => verify(headers)).toThrow('at which height does it begin? Say --from HEIGHT')
+  test('do not state their height, so the caller must', () => {
+    expect(() => verify(headers)).toThrow(
+      'the starting height is unknown: give it with --from HEIGHT',
+    )
     expect(verify(headers, { from: from - 1 }).broken).toMatchObject({ rule: 'difficulty' })
   })
 })
@@ -78,7 +80,7 @@ describe.skipIf(realBlock === undefined)(`a real block ${ifPresent}`, () => {
   const bytes = realBlock ?? none
   const options = { from: 830_000 }
 
-  test('obeys every rule, and says its height itself', () => {
+  test('obeys every rule, and states its own height', () => {
     expect(verify(bytes)).toMatchObject({ from: 830_000, verified: 1, broken: undefined })
   })
 
@@ -115,7 +117,7 @@ describe.skipIf(firstBlocks === undefined)(`the first blocks ${ifUnpacked}`, () 
   const blockAt = (height: number) =>
     bytes.subarray((indexes[height - 1] as number) - 8, (indexes[height] ?? bytes.length + 8) - 8)
 
-  test('obey every rule, those of money and the scripts of the coins too', () => {
+  test('obey every rule, including the UTXO rules and scripts', () => {
     const report = verify(bytes, { verifyScripts })
     expect(report).toMatchObject({
       from: 1,
@@ -170,7 +172,7 @@ describe.skipIf(firstBlocks === undefined)(`the first blocks ${ifUnpacked}`, () 
   })
 
   test('belong to one network, and begin where they begin', () => {
-    expect(() => verify(bytes, { chain: testnet3 })).toThrow('it is of mainnet, not of testnet3')
+    expect(() => verify(bytes, { chain: testnet3 })).toThrow('it belongs to mainnet, not testnet3')
     expect(() => verify(bytes, { from: 2 })).toThrow('it begins with block 1 of mainnet, not with')
   })
 })

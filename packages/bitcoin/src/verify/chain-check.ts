@@ -17,6 +17,7 @@ import type { BrokenFrame, StoredBlock } from './stored-blocks.ts'
 const headersAtOnce = 10_000
 const bytesAtOnce = 1_000_000
 
+/** Options for `ChainCheck`. */
 export interface ChainCheckOptions {
   /** The height of the first header or block (default: inferred from the data). */
   readonly from?: number
@@ -134,8 +135,8 @@ export class ChainCheck {
   #heightOf(bytes: Uint8Array): number | undefined {
     const { kind } = this.#data
     if (kind === 'headers') return undefined
-    const start = this.#data.blocks.findIndex((block) => block.bytes === bytes)
-    return coinbaseHeightOf(bytes) ?? this.#start.height + start
+    const index = this.#data.blocks.findIndex((block) => block.bytes === bytes)
+    return coinbaseHeightOf(bytes) ?? this.#start.height + index
   }
 }
 

@@ -31,7 +31,7 @@ export interface BrokenRule {
   readonly rule: string
   /** What the rule says. */
   readonly states: string
-  /** What is wrong. */
+  /** A description of the violation. */
   readonly message: string
   /** Bitcoin Core's reject reason. */
   readonly core: string

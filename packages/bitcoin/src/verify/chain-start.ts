@@ -44,7 +44,8 @@ export function chainStartOf(
   }
   const height =
     seen ?? declared.from ?? (data.kind === 'blocks' ? heightInside(data, first) : undefined)
-  if (height === undefined) throw new StartError('at which height does it begin? Say --from HEIGHT')
+  if (height === undefined)
+    throw new StartError('the starting height is unknown: give it with --from HEIGHT')
   return { chain, height, start: startAt(height, chain) }
 }
 
@@ -59,7 +60,7 @@ function chainOf(
       own === magic || genesis.id === first.id || genesis.id === first.previous,
   )
   if (declared !== undefined && seen !== undefined && declared !== seen) {
-    throw new StartError(`it is of ${seen.name}, not of ${declared.name}`)
+    throw new StartError(`it belongs to ${seen.name}, not ${declared.name}`)
   }
   return declared ?? seen ?? mainnet
 }

@@ -73,7 +73,7 @@ export class Wallet {
     return touched.some(({ lockingScript }) => this.keys.ofScript(lockingScript))
   }
 
-  /** Does a transaction spend only what is the wallet's own? */
+  /** Whether every input of a transaction is the wallet's own. */
   hasPaid(transaction: Transaction): boolean {
     const own = this.node
       .spentBy(transaction)

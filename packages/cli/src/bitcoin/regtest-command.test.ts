@@ -26,7 +26,7 @@ async function call(url: string, user: string, method: string): Promise<unknown>
   return ((await response.json()) as { readonly result: unknown }).result
 }
 
-test('a node says where it is, answers there, and ends when it is told to', async () => {
+test('a node prints its address, answers there, and stops on request', async () => {
   const { node, addresses } = await startNode('--user', 'alice', '--password', 'secret')
   const url = addresses['JSON-RPC'] as string
   expect(await call(url, 'alice:secret', 'getblockcount')).toBe(0)

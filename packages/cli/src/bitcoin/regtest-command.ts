@@ -24,20 +24,28 @@ export function addRegtest(bitcoin: Command): void {
   bitcoin
     .option(
       '--port <n>',
-      `for JSON-RPC and the explorer; 0 for a free one [${defaultPort}]`,
+      `port for JSON-RPC and the explorer; 0 picks a free one (default: ${defaultPort})`,
       portNumber('port'),
     )
-    .option('--electrum-port <n>', 'for wallets [a free one]', portNumber('electrum-port'))
-    .option('--peer-port <n>', 'for other nodes [a free one]', portNumber('peer-port'))
+    .option(
+      '--electrum-port <n>',
+      'port for the Electrum protocol (default: a free port)',
+      portNumber('electrum-port'),
+    )
+    .option(
+      '--peer-port <n>',
+      'port for the P2P protocol (default: a free port)',
+      portNumber('peer-port'),
+    )
     .option(
       '--connect <host:port>',
       'a node to stay connected to; may be repeated',
       (address: string, earlier?: readonly string[]) => [...(earlier ?? []), address],
     )
-    .option('--data <dir>', 'where the chain is kept [nowhere]')
-    .option('--seed <text>', 'the same seed gives the same blocks and transaction ids')
-    .option('--user <name>', 'for JSON-RPC [__cookie__]')
-    .option('--password <text>', 'for JSON-RPC [drawn at the start]')
+    .option('--data <dir>', 'data directory (default: keep everything in memory)')
+    .option('--seed <text>', 'random seed, for reproducible blocks and txids')
+    .option('--user <name>', 'JSON-RPC user name (default: __cookie__)')
+    .option('--password <text>', 'JSON-RPC password (default: random)')
     .option('--json', 'print the addresses as one line of JSON')
     .action(async (flags: RegtestFlags) => {
       process.exitCode = await runRegtest(flags)

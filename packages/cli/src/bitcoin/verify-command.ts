@@ -7,24 +7,21 @@ import type { VerifyFlags } from './verify.ts'
 export function addVerify(bitcoin: Command): void {
   bitcoin
     .command('verify')
-    .description('are these headers or blocks what Bitcoin’s rules allow')
-    .argument(
-      '<file>',
-      'headers or blocks, binary or in hexadecimal digits; - is the standard input',
-    )
+    .description('verify headers or blocks against Bitcoin’s consensus rules')
+    .argument('<file>', 'headers or blocks, in binary or hex; - for standard input')
     .option(
       '--from <height>',
-      'the height of the first; need not be said if that is block 0 or 1, or a block that says its height',
+      'height of the first header or block (default: inferred for block 0 or 1, or from a coinbase)',
       numberFlag('from', 2 ** 31),
     )
     .option(
       '--network <name>',
-      `${names.join(', ')}; left out: what the first block or the file says, or else mainnet`,
+      `${names.join(', ')} (default: inferred from the file, or else mainnet)`,
       network,
     )
     .option(
       '--scripts',
-      'also run the scripts of all coins, signatures and all: from block 0 or 1 on',
+      'also verify all scripts and signatures; the file must begin at block 0 or 1',
     )
     .option('--json', 'print one JSON document')
     .addHelpText(
@@ -34,10 +31,10 @@ Files: headers of 80 bytes, one after the other; one block; the files of Bitcoin
 Core, blocks/blk00000.dat; and what bitcoin-cli prints: getblockheader ID false,
 getblock ID 0.
 
-Of headers it checks links, work, difficulty, times and versions. Of blocks also
-their size, merkle root and witness commitment; from block 0 or 1 on, the coins.
+For headers it checks links, work, difficulty, times and versions. For blocks it also
+checks size, merkle root and witness commitment, and from block 0 or 1 on, the UTXO rules.
 
-Exit codes: 0 every rule holds, 1 one is broken, 2 wrong use, or no headers or
+Exit codes: 0 every rule holds, 1 one is broken, 2 usage error, or no headers or
 blocks, 130 interrupted.
 
 Examples:

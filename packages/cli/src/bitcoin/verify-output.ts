@@ -32,7 +32,7 @@ export function verifyText({ file, report, ...ended }: Verified, columns: number
     ...(report.others > 0 ? [row('beside it', othersOf(report))] : []),
     ...(ended.wallSeconds < minSeconds
       ? []
-      : [row('speed', `${rounded(verified / ended.wallSeconds)} ${report.kind} a second`)]),
+      : [row('speed', `${rounded(verified / ended.wallSeconds)} ${report.kind} per second`)]),
   ].join('\n')}\n`
 }
 

@@ -72,9 +72,9 @@ function checkMerkleRoot(block: Block): RuleViolation | undefined {
 }
 
 /**
- * A merkle tree hashes pairs of hashes. Such a pair has 64 bytes, and can be read as a transaction.
- * Then a list of these "transactions" has the same root as the block that they were taken from
- * (IsBlockMutated in Bitcoin Core). A pair that reads as a coinbase takes 2^224 tries to find.
+ * An inner merkle node hashes 64 bytes, which can also be parsed as a transaction. A list of such
+ * "transactions" has the same root as the real block (IsBlockMutated in Bitcoin Core). Finding a pair of
+ * hashes that parses as a coinbase takes 2^224 tries.
  */
 function checkInnerHashes({ id, transactions }: Block): RuleViolation | undefined {
   if (transactions[0]?.isCoinbase === true) return undefined
@@ -95,7 +95,7 @@ function checkSize(block: Block): RuleViolation | undefined {
   if (weight <= maxBlockWeight) return undefined
   return violation(
     'block-size',
-    `block ${block.id} takes ${block.strippedSize} bytes without witnesses, but at most ${maxBlockWeight / witnessScale} may it`,
+    `block ${block.id} takes ${block.strippedSize} bytes without witnesses, but the limit is ${maxBlockWeight / witnessScale}`,
   )
 }
 
@@ -121,7 +121,7 @@ function checkTransactions(block: Block): RuleViolation | undefined {
   if (cost <= maxSignatureCost) return undefined
   return violation(
     'signature-operations',
-    `the signature operations of block ${block.id} cost ${cost}, but at most ${maxSignatureCost} may they`,
+    `the signature operations of block ${block.id} cost ${cost}, but the limit is ${maxSignatureCost}`,
   )
 }
 
@@ -139,6 +139,6 @@ function checkWeight(block: Block): RuleViolation | undefined {
   if (block.weight <= maxBlockWeight) return undefined
   return violation(
     'block-weight',
-    `block ${block.id} weighs ${block.weight}, but at most ${maxBlockWeight} may it`,
+    `block ${block.id} weighs ${block.weight}, but the limit is ${maxBlockWeight}`,
   )
 }

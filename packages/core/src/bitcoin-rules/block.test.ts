@@ -75,7 +75,7 @@ describe.skipIf(realBlock === undefined)(`block 830,000 ${ifPresent}`, () => {
     })
   })
 
-  test('is refused wherever it is cut off', () => {
+  test('is rejectd wherever it is cut off', () => {
     fc.assert(
       fc.property(fc.nat(bytes.length - 1), (length) => {
         expect(typeof tryDecode(bytes.subarray(0, length))).toBe('string')
@@ -104,12 +104,12 @@ describe('the codec', () => {
     )
   })
 
-  test('a count of transactions that cannot be there is refused before anything is allocated', () => {
+  test('a count of transactions that cannot be there is rejectd before anything is allocated', () => {
     const bytes = Uint8Array.of(...encodeBlock(mainnet.genesis).subarray(0, 80), 0xfe, 0, 0, 0, 1)
     expect(tryDecode(bytes)).toBe('a count of 16777216 in the 0 bytes that are left')
   })
 
-  test('whatever comes in, it is refused or encodes to the same bytes again', () => {
+  test('whatever comes in, it is rejectd or encodes to the same bytes again', () => {
     let accepted = 0
     const hostile = fc.oneof(
       damaged(encodeBlock(mainnet.genesis)),

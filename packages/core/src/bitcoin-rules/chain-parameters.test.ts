@@ -4,7 +4,7 @@ import { chains, fast, mainnet, regtest, testnet4 } from './chain-parameters.ts'
 import { decodeCompact, encodeCompact } from './difficulty.ts'
 
 describe.each(chains.map((chain) => [chain.name, chain] as const))('%s', (_, chain) => {
-  test('its genesis block keeps the rules, work included', () => {
+  test('its genesis block obeys the rules, work included', () => {
     expect(checkBlock(chain.genesis, chain)).toBeUndefined()
   })
 

@@ -70,7 +70,7 @@ export interface ChainParameters {
 
 const fourteenDaysOfBlocks = 2_016
 
-/** What the public chains have in common. */
+/** The parameters that the public chains share. */
 const bitcoin = {
   retargetInterval: fourteenDaysOfBlocks,
   targetSpacingSeconds: 600,
@@ -96,6 +96,7 @@ const satoshisKey = fromHex(
     '49f6bc3f4cef38c4f35504e51ec112de5c384df7ba0b8d578a4c702b6bf11d5f',
 )
 
+/** Bitcoin's main network. */
 export const mainnet: ChainParameters = {
   ...bitcoin,
   name: 'mainnet',
@@ -109,6 +110,7 @@ export const mainnet: ChainParameters = {
   ],
 }
 
+/** The third public test network. */
 export const testnet3: ChainParameters = {
   ...bitcoin,
   name: 'testnet3',
@@ -119,6 +121,7 @@ export const testnet3: ChainParameters = {
   activation: { bip34: 21_111, bip65: 581_885, bip66: 330_776, csv: 770_112, segwit: 834_624 },
 }
 
+/** The fourth public test network (BIP94). */
 export const testnet4: ChainParameters = {
   ...bitcoin,
   name: 'testnet4',
@@ -149,6 +152,7 @@ export const signet: ChainParameters = {
   activation: alwaysActive,
 }
 
+/** Bitcoin Core's local test network, with trivial difficulty. */
 export const regtest: ChainParameters = {
   ...bitcoin,
   name: 'regtest',

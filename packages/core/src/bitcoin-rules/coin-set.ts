@@ -71,7 +71,7 @@ export class CoinSet {
     return this.#table.coins
   }
 
-  /** The set after a change, or the first coin to be spent that is not there. */
+  /** The set after a change, or the first spent outpoint that does not exist. */
   after(change: CoinChange): CoinSet | Outpoint {
     for (const known of this.#after) if (known.#change === change) return known
     const { table } = this

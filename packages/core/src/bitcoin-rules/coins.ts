@@ -26,7 +26,7 @@ export function totalSupply(coins: ReadonlyMap<Outpoint, Coin>): number {
   return total
 }
 
-/** May a coin be spent by a block at `height`? */
+/** Whether a block at `height` may spend this coin. */
 export function isMature(coin: Coin, height: number, parameters: ChainParameters): boolean {
   return !coin.coinbase || height - coin.height >= parameters.coinbaseMaturity
 }
@@ -42,7 +42,7 @@ export function coinsOf(
   )
 }
 
-/** Adds a transaction's outputs; returns their sum, without those that no one could spend. */
+/** Adds a transaction's spendable outputs, and returns their total value. */
 export function createCoins(coins: Coins, transaction: Transaction, height: number): number {
   const { creates } = transaction
   const created = transaction.coinsAt(height)

@@ -42,7 +42,7 @@ describe('a compact block', () => {
     )
   })
 
-  test('tells which transactions are missing, and takes them', () => {
+  test('reports which transactions are missing, and accepts them', () => {
     fc.assert(
       fc.property(fc.array(fc.boolean(), { minLength: 1, maxLength: 30 }), (known) => {
         const block = blockWith(known.length)
@@ -61,21 +61,21 @@ describe('a compact block', () => {
     )
   })
 
-  test('asks for the full block where two of its names are the same', () => {
+  test('requests the full block if two short ids collide', () => {
     const compact = compactBlockOf(blockWith(3), nonce)
     const [first, second] = compact.shortIds as [number, number]
     const collided = { ...compact, shortIds: [first, second, first] }
     expect(reconstruct(collided, [])).toEqual({ kind: 'collision' })
   })
 
-  test('asks for the full block where another transaction took the place of its own', () => {
+  test('requests the full block if a short id matched the wrong transaction', () => {
     const block = blockWith(2)
     const result = reconstruct(compactBlockOf(block, nonce), [])
     if (result.kind !== 'missing') throw new Error(result.kind)
     expect(fill(result, [spend(1), spend(7)])).toEqual({ kind: 'collision' })
   })
 
-  test('has other names under another nonce and for another block', () => {
+  test('has different short ids for another nonce or block', () => {
     const block = blockWith(20)
     const names = compactBlockOf(block, nonce).shortIds
     const renamed = compactBlockOf(block, nonce.with(0, 9)).shortIds
@@ -84,7 +84,7 @@ describe('a compact block', () => {
     expect(new Set(names).size).toBe(20)
   })
 
-  test('names transactions by their witnesses too', () => {
+  test('derives short ids from wtxids', () => {
     const key = shortIdKey(blockWith(0).header, nonce)
     const witnessed = (byte: number): Transaction =>
       new Transaction({
@@ -135,7 +135,7 @@ describe('the codec', () => {
     expect(result).toEqual(complete(blockWith(4)))
   })
 
-  test('a prefilled transaction beyond the end is refused', () => {
+  test('a prefilled transaction beyond the end is rejectd', () => {
     const { prefilled, ...rest } = sample()
     const [first, second] = prefilled as [(typeof prefilled)[0], (typeof prefilled)[0]]
     const beyond = { ...rest, prefilled: [first, { ...second, index: 5 }] }
@@ -144,7 +144,7 @@ describe('the codec', () => {
     )
   })
 
-  test('whatever comes in, it is refused or encodes to the same bytes again', () => {
+  test('whatever comes in, it is rejectd or encodes to the same bytes again', () => {
     let accepted = 0
     fc.assert(
       fc.property(damaged(encodeCompactBlock(sample())), (bytes) => {

@@ -25,12 +25,14 @@ const shortIdBytes = 6
 /** A block's transactions are numbered in 16 bits here. */
 const maxTransactions = 0xffff
 
+/** A transaction that a compact block carries in full. */
 export interface PrefilledTransaction {
   /** The index in the block. */
   readonly index: number
   readonly transaction: Transaction
 }
 
+/** A block as its header and the short ids of its transactions (BIP152). */
 export interface CompactBlock {
   readonly header: BlockHeader
   /** Eight bytes, drawn anew for every receiver. */
@@ -139,6 +141,7 @@ function finishReconstruction(
   return { kind: 'complete', block: new Block(header, present) }
 }
 
+/** Serializes a compact block as in a `cmpctblock` message. */
 export function encodeCompactBlock(compact: CompactBlock): Uint8Array {
   const { header, nonce, shortIds, prefilled } = compact
   const skips = prefilled.map(({ index }, i) => index - (prefilled[i - 1]?.index ?? -1) - 1)

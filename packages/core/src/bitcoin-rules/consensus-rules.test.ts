@@ -332,7 +332,7 @@ describe('what is within the consensus rules', () => {
     expect(checkBlockInContext(early, 1, median, chain)?.rule).toBe('witness-reserved-value')
   })
 
-  test('money at the very edge of every rule', () => {
+  test('UTXO rules at their boundaries', () => {
     expect(connect(reward, spending(old, 1_000))).toBeUndefined()
     expect(connect(coinbaseAt(200, [payTo(9, subsidy + 1)]), spending(old, 999))).toBeUndefined()
     expect(connect(reward, spending(old, 1, 50))).toBeUndefined()

@@ -16,7 +16,7 @@ export interface ConsensusRules {
 
 const forEver = 'for ever' as const
 
-/** Rules of a block's header. */
+/** Header rules. */
 const headerRules = {
   'target-range': {
     states: 'nBits encodes a target above zero and not above the limit of the chain',
@@ -32,7 +32,7 @@ const headerRules = {
     remembered: forEver,
   },
   'previous-block': {
-    states: 'a header names the block before it',
+    states: 'a header contains the hash of the previous block',
     source: 'Bitcoin, section 3',
     core: 'prev-blk-not-found',
     remembered: forEver,
@@ -51,7 +51,7 @@ const headerRules = {
   },
   timewarp: {
     states:
-      'the first block of a retarget period is not earlier than the block before it, save a grace',
+      'the first block of a retarget period is not earlier than the block before it, except for a grace period',
     source: 'BIP94',
     core: 'time-timewarp-attack',
     remembered: forEver,
@@ -70,7 +70,7 @@ const headerRules = {
   },
 } as const
 
-/** Rules of a block's body. */
+/** Block body rules. */
 const blockRules = {
   'merkle-root': {
     states: 'the header holds the merkle root of the transactions',
@@ -123,7 +123,8 @@ const blockRules = {
     remembered: forEver,
   },
   'signature-operations': {
-    states: 'the signature operations of all scripts cost at most 80,000, four a legacy operation',
+    states:
+      'the signature operations of all scripts cost at most 80,000, at four per legacy operation',
     source: 'BIP141',
     core: 'bad-blk-sigops',
     remembered: forEver,
@@ -154,7 +155,7 @@ const blockRules = {
   },
 } as const
 
-/** Rules of one transaction by itself. */
+/** Context-free transaction rules. */
 const transactionRules = {
   'inputs-present': {
     states: 'a transaction has an input',
@@ -254,7 +255,7 @@ const ledgerRules = {
     remembered: forEver,
   },
   'unspent-overwrite': {
-    states: 'no transaction takes the id of one that still has unspent outputs',
+    states: 'no transaction has the txid of one that still has unspent outputs',
     source: 'BIP30',
     core: 'bad-txns-BIP30',
     remembered: forEver,
@@ -267,12 +268,14 @@ const ledgerRules = {
   },
 } as const
 
+/** The name of a consensus rule. */
 export type RuleName =
   | keyof typeof headerRules
   | keyof typeof blockRules
   | keyof typeof transactionRules
   | keyof typeof ledgerRules
 
+/** Every consensus rule, by name. */
 export const consensusRules: { readonly [name in RuleName]: ConsensusRules } = {
   ...headerRules,
   ...blockRules,

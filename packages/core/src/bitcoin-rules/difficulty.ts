@@ -21,6 +21,7 @@ export interface CompactNumber {
   readonly overflow: boolean
 }
 
+/** Decodes a target from its compact form, `nBits`. */
 export function decodeCompact(bits: number): CompactNumber {
   const exponent = bits >>> 24
   const shiftRight = exponent <= 3 ? 8 * (3 - exponent) : 0
@@ -51,7 +52,7 @@ export function encodeCompact(value: bigint): number {
   return ((exponent << 24) | mantissa) >>> 0
 }
 
-/** What is wrong with `bits` as a target, or `undefined`; `limit` is the easiest target allowed. */
+/** Checks that `bits` encodes a valid target. `limit` is the easiest target allowed. */
 export function checkTargetRange(bits: number, limit: bigint): RuleViolation | undefined {
   const { value, negative, overflow } = decodeCompact(bits)
   const fault = negative

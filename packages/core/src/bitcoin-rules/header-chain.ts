@@ -26,6 +26,7 @@ export type HeaderChainStart =
       readonly previous: Identifier
     }
 
+/** The result of verifying a sequence of headers. */
 export interface HeaderChainVerdict {
   /** How many headers, counted from the first, are valid. */
   readonly verified: number
@@ -216,7 +217,7 @@ class Target {
   readonly #bytes = new Uint8Array(digestBytes)
   #bits: number | undefined
 
-  /** What is wrong with `bits` as a target, if anything is. */
+  /** Sets the target, or returns why `bits` is invalid. */
   set(bits: number, parameters: ChainParameters): RuleViolation | undefined {
     if (bits === this.#bits) return undefined
     const fault = checkTargetRange(bits, parameters.limit)

@@ -1,8 +1,8 @@
 import type { BlockHeader } from './header.ts'
 
 /**
- * The headers of one branch, from `firstHeight` to the parent of the block in question: what the
- * rules of time and difficulty look back at.
+ * The headers of one branch, from `firstHeight` to the parent of the block being checked, as the time
+ * and difficulty rules need them.
  */
 export interface HeaderHistory {
   /** The lowest height that is known: 0, unless the chain begins at a trusted checkpoint. */
@@ -12,8 +12,8 @@ export interface HeaderHistory {
   /** The compact target of the header at this height. */
   bitsAt(height: number): number
   /**
-   * On a test network: the compact target of the latest header up to this height that made no use of the
-   * exception for a long gap. A history that cannot tell leaves this out, and is searched.
+   * On a test network: the target of the latest header up to this height that is not a
+   * minimum-difficulty block. If a history omits this method, it is searched.
    */
   regularBitsAt?(height: number): number
 }
@@ -26,8 +26,8 @@ export interface HeaderLink {
 }
 
 /**
- * The branch that ends in `tip`, read by following parents. It remembers where it last was: looking
- * further and further back costs a step a height, looking forward starts at the tip again.
+ * The branch that ends in `tip`, read by following parents. It caches its position: moving back costs
+ * one step per height, and moving forward restarts from the tip.
  */
 export class LinkedHistory implements HeaderHistory {
   readonly firstHeight: number

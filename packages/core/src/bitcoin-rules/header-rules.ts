@@ -63,8 +63,8 @@ export function checkMedianTime(
 }
 
 /**
- * The earliest time that a block at this height may have after one of `previousTime`, if it begins a
- * period on a chain that keeps BIP94; else any will do.
+ * The earliest timestamp that BIP94 allows for the first block of a period, after a block at
+ * `previousTime`. It is 0 for any other block or chain.
  */
 export function earliestOfPeriod(
   previousTime: number,
@@ -85,7 +85,7 @@ export function checkTimewarp(
   if (time >= earliest) return undefined
   return violation(
     'timewarp',
-    `block ${height} begins a period at time ${time}, but not before ${earliest} may it`,
+    `block ${height} begins a period at time ${time}, but the earliest allowed time is ${earliest}`,
   )
 }
 

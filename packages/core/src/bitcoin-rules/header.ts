@@ -4,6 +4,7 @@ import { ImmutableValue } from './immutable-value.ts'
 import { WireReader } from './wire-reader.ts'
 import { WireWriter } from './wire-writer.ts'
 
+/** The size of a serialized header. */
 export const headerBytes = 80
 
 /** The offsets of the fields in the 80 bytes. */
@@ -16,6 +17,7 @@ export const headerOffset = {
   nonce: 76,
 } as const
 
+/** The fields of a block header. */
 export interface HeaderFields {
   /** A signed number of 32 bits. */
   readonly version: number

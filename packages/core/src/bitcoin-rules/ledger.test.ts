@@ -212,12 +212,12 @@ const spendAgain = ({ spends }: Transaction): Transaction =>
 const stolen = ({ spends, outputs }: Transaction): Transaction =>
   payment([{ outpoint: spends[0] as string, by: 200 }], outputs)
 
-describe('blocks that create a name anew', () => {
+describe('blocks that repeat a txid', () => {
   const coinbase = coinbaseAt(1, [payTo(1, 7), payTo(2, 5)])
   const first = blockOf([coinbase])
   const second = blockOf([coinbase], { nonce: 1 })
 
-  test('are refused as long as anything of the first is unspent', () => {
+  test('are rejectd as long as anything of the first is unspent', () => {
     const coins: Coins = new Map()
     connect(coins, first, 1)
     const result = connectBlock(coins, second, contextAt(2))

@@ -47,6 +47,7 @@ export interface BlockUndo {
   readonly overwritten: readonly (readonly [Outpoint, Coin])[]
 }
 
+/** The result of connecting a valid block. */
 export interface ConnectedBlock {
   readonly kind: 'connected'
   readonly undo: BlockUndo
@@ -59,12 +60,13 @@ export interface ConnectedBlock {
 /** A transaction that was applied by itself, with what it takes to revert it. */
 export interface AppliedTransaction {
   readonly kind: 'applied'
-  /** Satoshis, which are no one's: outside a block no coinbase takes them. */
+  /** Satoshis. Outside a block no coinbase claims them. */
   readonly fee: number
   /** The coins that were spent, in the order of the inputs. */
   readonly spent: readonly Coin[]
 }
 
+/** The fee and weight of a valid transaction. */
 export interface AcceptedTransaction {
   readonly kind: 'accepted'
   /** Satoshis. */
@@ -75,7 +77,7 @@ export interface AcceptedTransaction {
 /** The undo of a block that spends nothing: most blocks of a simulation share it. */
 const nothingSpent: BlockUndo = { spent: [], overwritten: [] }
 
-/** What connecting a block has done so far. */
+/** The partial result while a block is being connected. */
 interface Progress {
   readonly spent: Coin[]
   readonly overwritten: (readonly [Outpoint, Coin])[]
@@ -84,8 +86,8 @@ interface Progress {
 }
 
 /**
- * Spends and creates the coins of a block. If a rule is broken, the coins are as they were.
- * @param block one that passed `checkBlock` and `checkBlockInContext`
+ * Applies a block to the UTXO set. If it violates a rule, the set is unchanged.
+ * @param block a block that has passed `checkBlock` and `checkBlockInContext`
  */
 export function connectBlock(
   coins: Coins,
@@ -162,7 +164,7 @@ export function applyTransaction(
   return { kind: 'applied', fee: accepted.fee, spent }
 }
 
-/** Takes back the transaction that was applied last. */
+/** Reverts the transaction that was applied last. */
 export function revertTransaction(
   coins: Coins,
   transaction: Transaction,
@@ -279,7 +281,7 @@ function checkCoinbaseValue(
   if (paid <= allowed) return undefined
   return violation(
     'coinbase-value',
-    `the coinbase of block ${block.id} pays out ${paid} satoshis, but at most ${allowed} may it`,
+    `the coinbase of block ${block.id} pays out ${paid} satoshis, but the limit is ${allowed}`,
   )
 }
 
@@ -319,7 +321,7 @@ function explainMissingCoin(
   return violation('double-spend', `transactions ${first.id} and ${id} both spend ${missing}`)
 }
 
-/** Takes back the first `count` transactions of a block, latest first. */
+/** Reverts the first `count` transactions of a block, in reverse order. */
 function revert(
   coins: Coins,
   transactions: readonly Transaction[],

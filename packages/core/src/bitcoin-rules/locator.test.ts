@@ -8,12 +8,12 @@ test('ten heights one by one, then steps that double, then the genesis block', (
   ])
 })
 
-test('a short chain is named in full', () => {
+test('a short chain is listed in full', () => {
   expect(locatorHeights(0)).toEqual([0])
   expect(locatorHeights(3)).toEqual([3, 2, 1, 0])
 })
 
-test('a fork is found to within twice its distance, with few names', () => {
+test('a fork is found to within twice its distance, with few hashes', () => {
   fc.assert(
     fc.property(fc.nat(2_000_000_000), fc.nat(), (tip, pick) => {
       const heights = locatorHeights(tip)

@@ -1,4 +1,4 @@
-/** How many of the latest blocks are named one by one. */
+/** How many of the latest blocks are listed consecutively. */
 const dense = 10
 /** No peer may send a longer locator (MAX_LOCATOR_SZ in Bitcoin Core). */
 export const maxLocator = 101

@@ -42,7 +42,7 @@ describe('a sequence number', () => {
     expect(oldEnough(0, 100, 100)).toBe(true)
   })
 
-  test('with bit 22 asks for so many times 512 seconds since the block before the coin', () => {
+  test('with bit 22 requires that many units of 512 seconds since the block before the coin', () => {
     // The median of block 99 is 990; two units later it is 2,014.
     expect(oldEnough(0x0040_0002, 100, 202)).toBe(false)
     expect(oldEnough(0x0040_0002, 100, 203)).toBe(true)

@@ -97,7 +97,7 @@ describe('a merkle branch', () => {
     )
   })
 
-  test('leads elsewhere from another leaf or another place', () => {
+  test('leads to another root from another leaf or index', () => {
     const leaves = [1, 2, 3, 4, 5, 6, 7].map(leaf)
     const { root } = merkleRoot(leaves)
     const branch = merkleBranch(leaves, 2)

@@ -7,7 +7,7 @@ import { input, owner, payTo, sign, verify } from './testing/sample-blocks.ts'
 import { Transaction } from './transaction.ts'
 
 describe('a scriptPubKey', () => {
-  test('tells its owner, whatever the key', () => {
+  test('identifies its owner, whatever the key', () => {
     fc.assert(
       fc.property(fc.uint8Array({ minLength: 1, maxLength: 255 }), (key) => {
         expect(ownerOf(lockTo(key))).toEqual(key)

@@ -72,7 +72,7 @@ export function checkOwners(
   return undefined
 }
 
-/** Did the owner of `coin` sign `transaction`, in its input at this index? */
+/** Whether the owner of `coin` signed the input at this index. */
 export function isSignedByOwner(
   transaction: Transaction,
   index: number,
@@ -85,7 +85,7 @@ export function isSignedByOwner(
   return verify(owner, transaction.signatureDigest, signature)
 }
 
-/** The bytes that a script of nothing but one push, in its shortest form, pushes. */
+/** The data of a script that consists of one minimal push. */
 function pushedAlone(script: Uint8Array): Uint8Array | undefined {
   if (script.length === 0) return undefined
   const push = instructionAt(script, 0)

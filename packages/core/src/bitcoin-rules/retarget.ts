@@ -50,7 +50,7 @@ export function checkDifficulty(
   )
 }
 
-/** Does every block have the easiest target, as on regtest? Then nothing has to be looked for. */
+/** Whether every block has the easiest target, as on regtest, so that no search is needed. */
 function staysEasiest({ retargets, genesis, limitBits }: ChainParameters): boolean {
   return !retargets && genesis.header.bits === limitBits
 }

@@ -4,7 +4,7 @@ import { consensusRules, type RuleName } from './consensus-rules.ts'
 export interface RuleViolation {
   readonly kind: 'violation'
   readonly rule: RuleName
-  /** What is wrong, where, and what would be right, in one line. */
+  /** A one-line description of what is wrong, and where. */
   readonly message: string
   /** Bitcoin Core's reject reason. */
   readonly core: string
@@ -14,6 +14,7 @@ export interface RuleViolation {
   readonly mutated: boolean
 }
 
+/** Creates a violation of the named rule. */
 export function violation(
   rule: RuleName,
   message: string,

@@ -37,7 +37,7 @@ export function checkSignatureCost(
   if (cost <= maxSignatureCost) return undefined
   return violation(
     'signature-operations',
-    `the signature operations of block ${block.id} cost ${cost}, but at most ${maxSignatureCost} may they`,
+    `the signature operations of block ${block.id} cost ${cost}, but the limit is ${maxSignatureCost}`,
   )
 }
 

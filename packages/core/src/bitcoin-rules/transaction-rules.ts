@@ -17,7 +17,7 @@ export function checkTransactionAlone(transaction: Transaction): RuleViolation |
   if (size > maxStrippedSize) {
     return violation(
       'transaction-size',
-      `transaction ${transaction.id} takes ${size} bytes, but at most ${maxStrippedSize} may it`,
+      `transaction ${transaction.id} takes ${size} bytes, but the limit is ${maxStrippedSize}`,
     )
   }
   return (

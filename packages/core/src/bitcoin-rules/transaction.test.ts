@@ -35,7 +35,7 @@ const witnessExample = fromHex(
 )
 
 describe('real transactions', () => {
-  test('the first payment is decoded, and has its name', () => {
+  test('the first payment is decoded, and has its txid', () => {
     const transaction = decodeTransaction(firstPayment)
     expect(transaction.id).toBe('f4184fc596403b9d638783cf57adfe4c75c605f6356fbc91338530e9831e9e16')
     expect(transaction.witnessId).toBe(transaction.id)
@@ -52,7 +52,7 @@ describe('real transactions', () => {
     expect(encodeTransaction(transaction)).toEqual(firstPayment)
   })
 
-  test('one with witnesses has two names, the first without them', () => {
+  test('one with witnesses has a txid and a different wtxid', () => {
     const transaction = decodeTransaction(witnessExample)
     expect(transaction.id).toBe('e8151a2af31c368a35053ddd4bdb285a8595c769a3ad83e0fa02314a602d4609')
     expect(transaction.witnessId).toBe(
@@ -110,7 +110,7 @@ describe('the codec', () => {
     expect(tryDecode(fromHex(bytes))).toBe(message)
   })
 
-  test('an amount beyond all numbers that are exact is refused', () => {
+  test('an amount beyond all numbers that are exact is rejectd', () => {
     const bytes = firstPayment.slice()
     const value = bytes.length - 4 - 67 - 1 - 8
     bytes.fill(0xff, value, value + 8)
@@ -119,14 +119,14 @@ describe('the codec', () => {
     expect(tryDecode(bytes)).toBe('a value beyond 2^53')
   })
 
-  test('no inputs and no outputs are told apart from the marker of witnesses', () => {
+  test('empty inputs and outputs are distinguished from the segwit marker', () => {
     const bytes = fromHex('02000000' + '00' + '00' + '01000000')
     const transaction = decodeTransaction(bytes)
     expect(transaction).toMatchObject({ version: 2, inputs: [], outputs: [], lockTime: 1 })
     expect(encodeTransaction(transaction)).toEqual(bytes)
   })
 
-  test('whatever comes in, it is refused or encodes to the same bytes again', () => {
+  test('whatever comes in, it is rejectd or encodes to the same bytes again', () => {
     let accepted = 0
     const hostile = fc.oneof(
       damaged(firstPayment),

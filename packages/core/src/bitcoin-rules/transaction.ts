@@ -9,6 +9,7 @@ import { countedSize, countSize, WireWriter } from './wire-writer.ts'
 
 /** Amounts of money are whole satoshis; all that will ever exist fit well in a safe integer. */
 export const satoshisPerCoin = 100_000_000
+/** The largest valid amount, in satoshis. */
 export const maxMoney = 21_000_000 * satoshisPerCoin
 
 /** The index of the output that a coinbase points to, which does not exist. */
@@ -19,6 +20,7 @@ export const finalSequence = 0xffff_ffff
 /** Identifies a transaction output: `<txid>:<index>`. */
 export type Outpoint = string
 
+/** A transaction input. `unlockingScript` is its scriptSig. */
 export interface TransactionInput {
   /** The txid and output index of the spent output. */
   readonly previousId: Identifier
@@ -28,12 +30,14 @@ export interface TransactionInput {
   readonly witness: readonly Uint8Array[]
 }
 
+/** A transaction output. `lockingScript` is its scriptPubKey. */
 export interface TransactionOutput {
   /** Satoshis. */
   readonly value: number
   readonly lockingScript: Uint8Array
 }
 
+/** The fields of a transaction. */
 export interface TransactionFields {
   /** A natural number of 32 bits. */
   readonly version: number
@@ -138,6 +142,7 @@ export class Transaction extends ImmutableValue implements TransactionFields {
   }
 }
 
+/** The outpoint of a txid and an output index. */
 export function outpointOf(id: Identifier, index: number): Outpoint {
   return `${id}:${index}`
 }

@@ -12,7 +12,7 @@ import {
 } from '../model/schema/index.ts'
 import { blockType, transactionType } from './wire-types.ts'
 
-/** What the ledger does. */
+/** The ledger's commands. */
 export const LedgerCommand = union({
   /** One payment, outside any block. Its fee is burnt. */
   transaction: { transaction: transactionType },
@@ -21,7 +21,7 @@ export const LedgerCommand = union({
 })
 export type LedgerCommand = Infer<typeof LedgerCommand>
 
-/** What became of a command. All amounts are in satoshis. */
+/** The result of a command. Amounts are in satoshis. */
 export const LedgerResult = union({
   applied: { fee: natural },
   connected: { height: natural, fees: natural },
@@ -31,9 +31,9 @@ export const LedgerResult = union({
 })
 export type LedgerResult = Infer<typeof LedgerResult>
 
-/** What the ledger can be asked. */
+/** The ledger's queries. */
 export const LedgerQuestion = union({
-  /** How much money there is. */
+  /** The total supply. */
   supply: {},
   /** How much an owner has, mature or not. */
   balance: { owner: bytes },

@@ -84,7 +84,7 @@ describe('the ledger', () => {
     expect(client.ask({ kind: 'supply' })).toEqual(amount(6 * subsidy - 5))
   })
 
-  test('refuses what breaks a rule, by the name of the rule, and changes nothing', () => {
+  test('rejects what breaks a rule, by the name of the rule, and changes nothing', () => {
     const { client, coins } = funded()
     const before = client.ledger.snapshot()
     const [first, , , , , sixth] = coins as [string, string, string, string, string, string]
@@ -180,7 +180,7 @@ describe('snapshots', () => {
     expect(other.ledger.snapshot()).toEqual(client.ledger.snapshot())
   })
 
-  test('that are none are refused, and change nothing', () => {
+  test('that are malformed are rejected, and change nothing', () => {
     const { client } = funded()
     const before = client.ledger.snapshot()
     expect(() => client.ledger.restore(before.subarray(1))).toThrow(DecodeError)

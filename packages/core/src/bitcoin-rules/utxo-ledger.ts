@@ -25,7 +25,7 @@ import {
   LedgerSnapshot,
 } from './utxo-ledger-command.ts'
 
-/** How to take back one command. */
+/** The undo data of one command. */
 type Undo =
   /** It changed nothing. */
   | { readonly kind: 'nothing' }
@@ -112,7 +112,7 @@ export class UtxoLedger implements StateMachine {
     return this.times.length - 1
   }
 
-  /** Where the next block, or the next transaction outside a block, stands. */
+  /** The context of the next block, or of the next transaction outside a block. */
   private get context(): LedgerContext {
     const history = { firstHeight: 0, timeAt: (at: number) => this.times[at] as number }
     return {

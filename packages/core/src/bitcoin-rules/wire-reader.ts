@@ -40,7 +40,7 @@ export class WireReader {
     return this.int32() >>> 0
   }
 
-  /** A signed number of 64 bits. Those beyond 2^53 stand for no amount of money that could ever be, and are refused. */
+  /** A signed 64-bit integer. Values beyond 2^53 are rejected, because no valid amount is that large. */
   int64(): number {
     const low = this.uint32()
     const value = this.int32() * 0x1_0000_0000 + low

@@ -8,8 +8,8 @@ const mark = Uint8Array.of(0x6a, 0x24, 0xaa, 0x21, 0xa9, 0xed)
 const commitmentBytes = mark.length + digestBytes
 
 /**
- * Whether the block's witnesses are those it commits to (CheckWitnessMalleation in Bitcoin Core).
- * @param active whether segregated witness is, at this height
+ * Checks a block's witnesses against its commitment (CheckWitnessMalleation in Bitcoin Core).
+ * @param active whether segwit is active at this height
  */
 export function checkWitnesses(block: Block, active: boolean): RuleViolation | undefined {
   const committed = active ? commitmentOf(block) : undefined

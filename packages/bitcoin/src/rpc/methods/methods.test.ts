@@ -53,7 +53,7 @@ describe('a descriptor', () => {
   })
 })
 
-test('a block is as its template says, has these figures, and proves any of its transactions', async () => {
+test('a block matches its template and statistics, and proves any of its transactions', async () => {
   const regtest = await startFunded()
   const ids: string[] = []
   for (const rate of [1, 2, 3, 10])

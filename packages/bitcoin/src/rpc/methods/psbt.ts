@@ -123,13 +123,13 @@ export function walletPsbt(
 /** The same, signed and finalized as far as the wallet can. */
 export function signedPsbt(wallet: Wallet, transaction: Transaction): Psbt {
   const psbt = walletPsbt(wallet, transaction)
-  sign(psbt, keyFinder(wallet.keys.scripts), hashType.default)
+  sign(psbt, keyLookup(wallet.keys.scripts), hashType.default)
   finalize(psbt)
   return psbt
 }
 
 /** The keys to try on a script. A foreign P2SH or P2WSH may be a multisig with any of them. */
-export function keyFinder(
+export function keyLookup(
   scripts: KnownScripts,
 ): (scriptPubKey: Uint8Array) => SigningData['keys'] {
   const all = [...scripts.values()].flatMap(({ keys }) => keys)
@@ -150,7 +150,7 @@ function updated(psbt: Psbt, node: RegtestNode, scripts: KnownScripts, withOrigi
 
 function processPsbt(node: RegtestNode, scripts: KnownScripts, args: RpcArguments): object {
   const psbt = updated(decodePsbt(args.text('psbt')), node, scripts, args.flag('bip32derivs', true))
-  if (args.flag('sign', true)) sign(psbt, keyFinder(scripts), hashTypeFrom(args))
+  if (args.flag('sign', true)) sign(psbt, keyLookup(scripts), hashTypeFrom(args))
   if (args.flag('finalize', true)) finalize(psbt)
   const transaction = completed(psbt)
   return {

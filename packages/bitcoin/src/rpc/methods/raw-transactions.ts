@@ -17,7 +17,7 @@ import { RpcArguments } from '../rpc-arguments.ts'
 import type { Methods } from '../rpc-context.ts'
 import { signingResult } from '../signing-result.ts'
 import { transactionHex } from '../transaction-view.ts'
-import { keyFinder } from './psbt.ts'
+import { keyLookup } from './psbt.ts'
 
 /** Methods that create, fund and sign raw transactions. */
 export const rawTransactionMethods: Methods = {
@@ -48,7 +48,7 @@ export const rawTransactionMethods: Methods = {
     parameters: ['hexstring', 'prevtxs', 'sighashtype'],
     run: ({ node, wallet }, args) => {
       const { keys } = wallet()
-      const keysFor = keyFinder(keys.scripts)
+      const keysFor = keyLookup(keys.scripts)
       return signDraft(node, args, (script) => keys.ofScript(script) ?? { keys: keysFor(script) })
     },
   },

@@ -3,7 +3,7 @@ import { addressTypes } from '../../keys/output-scripts.ts'
 import { type Answer, coin, newWallet, someone, start, startFunded } from '../../testing/started.ts'
 
 describe('a payment', () => {
-  test('costs its size times the rate, and only those pay who are named', async () => {
+  test('costs its size times the fee rate, and only the selected outputs pay', async () => {
     const regtest = await startFunded()
     const other = await regtest.rpc<string>('getnewaddress')
     await regtest.rpc(
@@ -24,7 +24,7 @@ describe('a payment', () => {
     expect(await regtest.rpc('getbalance')).toBe(0)
   })
 
-  test('is replaced by bumpfee, and the wallet tells of both', async () => {
+  test('is replaced by bumpfee, and the wallet lists both', async () => {
     const regtest = await startFunded()
     const old = await regtest.rpc('sendtoaddress', someone, 1)
     await expect(regtest.rpc('bumpfee', old, { fee_rate: 1 })).rejects.toMatchObject({ code: -8 })

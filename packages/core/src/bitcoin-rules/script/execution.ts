@@ -5,7 +5,7 @@ import { decodeNumber, encodeNumber } from './script-number.ts'
 import type { SharedHashes } from './sighash.ts'
 import type { SignatureCurve } from './signature-curve.ts'
 
-/** The input whose scripts are run, and what its signatures cover. */
+/** The input being verified, and the data that its signatures cover. */
 export interface SpendingInput {
   readonly transaction: Transaction
   readonly index: number
@@ -21,7 +21,7 @@ export interface SpendingInput {
  */
 export type ScriptVersion = 'legacy' | 'witness' | 'tapscript'
 
-/** What only a tapscript knows. */
+/** The state that only a tapscript has. */
 export interface Tapscript {
   readonly leafHash: Uint8Array
   readonly annex: Uint8Array | undefined
@@ -32,7 +32,7 @@ export interface Tapscript {
 /** The limit on non-push opcodes in a script, except in tapscript. */
 const maxOperations = 201
 
-/** A script that is being run: all that its instructions read and change. */
+/** The state of a running script. */
 export class Execution {
   readonly input: SpendingInput
   readonly version: ScriptVersion
@@ -76,7 +76,7 @@ export class Execution {
   }
 }
 
-/** What an instruction does. */
+/** The implementation of an opcode. */
 export type Operation = (execution: Execution) => void
 
 /** Operations by their opcodes. */
@@ -109,7 +109,7 @@ export class ScriptStack {
     this.items.push(value ? trueItem : falseItem)
   }
 
-  /** Takes away the `count` items on top, and returns them with the uppermost last. */
+  /** Pops `count` items, and returns them with the top item last. */
   take(count: number): Uint8Array[] {
     if (this.items.length < count) fail('INVALID_STACK_OPERATION')
     return this.items.splice(this.items.length - count)

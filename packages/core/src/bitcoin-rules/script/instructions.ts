@@ -31,7 +31,7 @@ export function* instructionsOf(script: Uint8Array): Generator<Instruction> {
   }
 }
 
-/** Does the script only push? OP_RESERVED counts as a push, though it fails when it is run. */
+/** Whether the script only pushes data. OP_RESERVED counts as a push, although it fails when executed. */
 export function isPushOnly(script: Uint8Array): boolean {
   let end = 0
   for (const instruction of instructionsOf(script)) {

@@ -83,7 +83,7 @@ function step(execution: Execution, { opcode, data, end }: Instruction, index: n
 function branch(execution: Execution, opcode: number): void {
   const { conditions } = execution
   if (opcode === op.IF || opcode === op.NOTIF) {
-    // What a skipped branch would decide is never asked.
+    // A skipped branch does not evaluate its condition.
     const taken = conditions.allTaken && takeCondition(execution) === (opcode === op.IF)
     conditions.enter(taken)
     return
@@ -104,7 +104,7 @@ function takeCondition({ stack, version, flags }: Execution): boolean {
   return isTrue(condition)
 }
 
-/** Runs a script of a witness, which must leave nothing but one item that is true. */
+/** Runs a witness script, which must leave exactly one true item on the stack. */
 export function runInWitness(execution: Execution): void {
   const { stack } = execution
   if (stack.items.some((item) => item.length > maxItem)) fail('PUSH_SIZE')

@@ -123,7 +123,7 @@ export const op = {
   CHECKSIGADD: 0xba,
 } as const
 
-/** Taken out in 2010: a script that has one fails, even where it would not be executed. */
+/** Disabled in 2010. A script that contains one fails, even in a skipped branch. */
 const disabled: ReadonlySet<number> = new Set([
   op.CAT,
   op.SUBSTR,
@@ -147,8 +147,8 @@ export function isDisabled(opcode: number): boolean {
 }
 
 /**
- * Is it an OP_SUCCESSx, which a later soft fork may give a meaning? A tapscript that has one succeeds,
- * whatever else it says (BIP342).
+ * Whether the opcode is an OP_SUCCESSx, reserved for soft forks. A tapscript that contains one always
+ * succeeds (BIP342).
  */
 export function isSuccess(opcode: number): boolean {
   return (

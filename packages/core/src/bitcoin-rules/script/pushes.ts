@@ -28,7 +28,7 @@ export function pushOfHeight(height: number): Uint8Array {
   return pushOf(encodeNumber(height))
 }
 
-/** Could no shorter instruction push these bytes? (MINIMALDATA of BIP62) */
+/** Whether this is the shortest push of these bytes (MINIMALDATA in BIP62). */
 export function isShortestPush(opcode: number, data: Uint8Array): boolean {
   const { length } = data
   const [first = 0] = data

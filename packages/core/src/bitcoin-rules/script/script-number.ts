@@ -6,9 +6,10 @@ import { fail } from './script-errors.ts'
  */
 
 const signBit = 0x80
-/** What operands of arithmetic may take. Lock times may take five, or none would fit after 2038. */
+/** The size limit of arithmetic operands. Lock times may have five bytes, so that they work after 2038. */
 const defaultBytes = 4
 
+/** Encodes a number as a stack item. */
 export function encodeNumber(value: number): Uint8Array {
   const bytes: number[] = []
   for (let rest = Math.abs(value); rest > 0; rest = Math.floor(rest / 256)) bytes.push(rest % 256)
@@ -19,8 +20,8 @@ export function encodeNumber(value: number): Uint8Array {
 }
 
 /**
- * The number that these bytes are; ends the script if they are none.
- * @param minimal whether the shortest form is demanded
+ * Decodes a number, or fails the script.
+ * @param minimal whether to require the shortest encoding
  */
 export function decodeNumber(bytes: Uint8Array, minimal: boolean, maxBytes = defaultBytes): number {
   if (bytes.length > maxBytes) fail('UNKNOWN_ERROR')

@@ -40,6 +40,7 @@ export function payToScriptHash(scriptHash: Uint8Array): Uint8Array {
   return joined([Uint8Array.of(op.HASH160, hashBytes), scriptHash, Uint8Array.of(op.EQUAL)])
 }
 
+/** Whether a scriptPubKey is P2SH (BIP16). */
 export function isPayToScriptHash(script: Uint8Array): boolean {
   return (
     script.length === hashBytes + 3 &&
@@ -49,6 +50,7 @@ export function isPayToScriptHash(script: Uint8Array): boolean {
   )
 }
 
+/** The version and program of a segwit output (BIP141). */
 export interface WitnessProgram {
   /** 0 to 16. */
   readonly version: number
@@ -61,6 +63,7 @@ export function payToWitnessProgram({ version, program }: WitnessProgram): Uint8
   return joined([Uint8Array.of(opcode, program.length), program])
 }
 
+/** The witness program of a script, if it is one. */
 export function witnessProgramOf(script: Uint8Array): WitnessProgram | undefined {
   const [first = 0, length = 0] = script
   if (script.length < 4 || script.length > 42 || length !== script.length - 2) return undefined

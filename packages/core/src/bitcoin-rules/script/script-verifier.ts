@@ -82,8 +82,8 @@ function runToTrue(input: SpendingInput, script: Uint8Array, stack: ScriptStack)
 }
 
 /**
- * Unlocks a witness program with the input's witness (BIP141).
- * @param inRedeemScript whether the program is the redeem script of a coin, not its scriptPubKey
+ * Verifies a witness program against the input's witness (BIP141).
+ * @param inRedeemScript whether the program is a P2SH redeem script rather than the scriptPubKey
  */
 function runWitnessProgram(
   input: SpendingInput,

@@ -172,7 +172,7 @@ function hashSingleOutput(
   return one === undefined ? zeroHash : doubleSha256(output(one))
 }
 
-/** What a signature for taproot covers beside the transaction. */
+/** The data that a taproot sighash covers besides the transaction. */
 export interface TaprootSpending {
   /** The annex, if the witness has one. */
   readonly annex: Uint8Array | undefined

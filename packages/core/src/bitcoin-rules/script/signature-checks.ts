@@ -56,7 +56,7 @@ export function checkTapscriptSignature(
   }
   if (key.length === 0) fail('TAPSCRIPT_EMPTY_PUBKEY')
   if (key.length !== 32) {
-    // A kind of key that a later soft fork may define: until then all its signatures are right.
+    // An unknown key type, reserved for soft forks. Until then every signature is valid.
     if (input.flags.has('DISCOURAGE_UPGRADABLE_PUBKEYTYPE'))
       fail('DISCOURAGE_UPGRADABLE_PUBKEYTYPE')
     return isSigned

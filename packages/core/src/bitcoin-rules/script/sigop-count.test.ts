@@ -31,7 +31,7 @@ describe('the signature operations that show only in the coins', () => {
     expect(cost(`a914${hash20}87`, `00${'4c69'}${twoOfThree}`)).toBe(12)
   })
 
-  test('a script that does more than push is no redeem script', () => {
+  test('a script that is not push-only is no redeem script', () => {
     expect(cost(`a914${hash20}87`, `61${'4c69'}${twoOfThree}`)).toBe(0)
   })
 

@@ -9,16 +9,16 @@ import { isPayToScriptHash, type WitnessProgram, witnessProgramOf } from './scri
  * so a sigop counts even in a skipped branch.
  */
 
-/** What a multisig counts for where the number of its keys is not read: the most there can be. */
+/** The sigop count of a multisig whose key count is not read: the maximum. */
 const maxKeys = 20
 /** An operation outside a witness costs as much as four inside (BIP141). */
 const legacyCost = 4
-/** What the signature operations of a block may cost. */
+/** The limit on a block's sigop cost. */
 export const maxSignatureCost = 80_000
 
 /**
- * How many signature checks a script names.
- * @param readsKeys whether OP_3 before a multisig makes it count for three, not for twenty
+ * Counts the sigops in a script.
+ * @param readsKeys whether OP_3 before a multisig makes it count as three instead of twenty
  */
 export function countSignatureOperations(script: Uint8Array, readsKeys = false): number {
   let count = 0

@@ -18,11 +18,11 @@ const noRoot = new Uint8Array(0)
 /** A control block: the leaf version and the parity of the output's key, the internal key, the path. */
 const keyEnd = 1 + digestBytes
 const maxPathLength = 128
-/** How many bytes of witness every input has in its budget for signature checks, before its own. */
+/** The part of each input's sigop budget that does not depend on its witness size. */
 const validationWeightOffset = 50
 
 /**
- * Spends a taproot output: by its key, if the witness is one signature, or by a script of its tree
+ * Verifies a taproot spend: the key path if the witness is one signature, or else a script path
  * (BIP341).
  */
 export function runTaproot(input: SpendingInput, outputKey: Uint8Array): void {
@@ -89,14 +89,14 @@ export function hashOfBranch(one: Uint8Array, other: Uint8Array): Uint8Array {
 }
 
 /**
- * What is added to an internal key to make an output's key, in units of the generator.
- * @param root of the tree of scripts; left out where there is none
+ * The tweak that turns an internal key into an output key.
+ * @param root the root of the script tree, if there is one
  */
 export function taprootTweak(internalKey: Uint8Array, root: Uint8Array = noRoot): Uint8Array {
   return taggedHash('TapTweak', [internalKey, root])
 }
 
-/** Does the path of the control block lead from this leaf to the output's key? */
+/** Whether the control block proves that the output key commits to this leaf. */
 function isCommittedTo(
   { curve }: SpendingInput,
   outputKey: Uint8Array,

@@ -13,6 +13,7 @@ export type VerifyScripts = (
   flags: ScriptFlags,
 ) => ScriptFailure | undefined
 
+/** The input whose scripts failed, and why. */
 export interface ScriptFailure {
   readonly inputIndex: number
   /** Bitcoin Core's name for it; its text is in `scriptErrors`. */

@@ -16,16 +16,13 @@ import { ownerNode } from './node-owner.ts'
  */
 export interface BlockEffects extends CoinChange {
   readonly kind: 'effects'
-  /** Which nodes own the created coins; -1 for an owner that is no node. */
+  /** The node that owns each created coin, or -1 if its owner is not a node. */
   readonly createdOwners: readonly NodeId[]
   /** The node that the first coinbase output pays, or -1 if it pays no node. */
   readonly miner: NodeId
   /** @deprecated Use `miner`. */
   readonly finder: NodeId
-  /**
-   * The coins that the transactions spend, in the order of their inputs. Signatures are checked
-   * against them.
-   */
+  /** The coins that the transactions spend, in input order, for checking signatures. */
   readonly inputCoins: readonly Coin[]
   /** Satoshis. */
   readonly fees: number

@@ -19,7 +19,7 @@ export class BlockEntry implements HeaderLink {
   readonly header: BlockHeader
   readonly height: number
   readonly parent: BlockEntry | undefined
-  /** An ancestor much further back: see `ancestor`. */
+  /** A skip pointer to a much earlier ancestor: see `ancestor`. */
   readonly skip: BlockEntry | undefined
   /** The expected number of hashes for this block, and for the chain up to and including it. */
   readonly work: bigint
@@ -34,7 +34,7 @@ export class BlockEntry implements HeaderLink {
   effects: BlockEffects | undefined
   /** A body that has passed every check that does not need the UTXO set. */
   sound: Block | undefined
-  /** The compact form of a block without payments, as all nodes send it. */
+  /** The compact form of a coinbase-only block, which is the same for every node. */
   compact: Message<'compactBlock'> | undefined
   private extensionRecord: RecordOf<'block'> | undefined
   private extensionOutput: Output | undefined
@@ -66,7 +66,7 @@ export class BlockEntry implements HeaderLink {
     return this.extensionRecord
   }
 
-  /** Asks for this block in compact form. */
+  /** The message that requests this block in compact form. */
   get request(): Message<'getData'> {
     this.compactRequest ??= { kind: 'getData', blocks: [this.id], compact: true }
     return this.compactRequest
@@ -93,7 +93,7 @@ export class BlockEntry implements HeaderLink {
     return ancestorOf(this, height)
   }
 
-  /** Is `other` on the branch that ends here? */
+  /** Whether `other` is this block or one of its ancestors. */
   descendsFrom(other: BlockEntry): boolean {
     return other.height <= this.height && this.ancestor(other.height) === other
   }

@@ -80,7 +80,7 @@ describe('announcements', () => {
     expect(announced.length).toBeLessThanOrEqual(2)
   })
 
-  test('the miner of a block waits for its disk, those who pass it on do not', () => {
+  test('the miner of a block waits for its disk, and relays do not', () => {
     const { network, seen, mineNext } = started({
       nodes: 3,
       linked: (a, b) => Math.abs(a - b) === 1,
@@ -152,7 +152,7 @@ describe('compact blocks', () => {
     expect(network.node(1).pool.size).toBe(0)
   })
 
-  test('short ids differ on every link, so that names which collide do so on one', () => {
+  test('short ids differ on every link, so a collision affects only one', () => {
     const { network, seen, mineNext } = started({ nodes: 4 })
     network.ask(0, { kind: 'pay', to: 1, amount: 1_000, fee: 10 })
     network.deliverAll()

@@ -138,7 +138,7 @@ export abstract class BlockStore extends machine({
     return id === this.activeTip || this.activeChain[height] === id
   }
 
-  /** Is the block of this header stored? */
+  /** Whether the block of this header is stored. */
   isStored(entry: BlockEntry): boolean {
     return this.isActive(entry) || (this.sideBlocks.size > 0 && this.sideBlocks.has(entry.id))
   }

@@ -49,7 +49,7 @@ function keepForLater(node: Nakamoto, block: Block): void {
   else siblings.push(block)
 }
 
-/** Stores a block whose parent is stored, and those that waited for it. */
+/** Stores a block whose parent is stored, and then any descendants that arrived early. */
 function store(node: Nakamoto, entry: BlockEntry, block: Block): void {
   storeOne(node, entry, block)
   if (node.early.size === 0) return
@@ -150,7 +150,7 @@ function switchTo(node: Nakamoto, target: BlockEntry): boolean {
   return true
 }
 
-/** The best stored and valid block. In a tie `preferred` comes first, then the order of arrival. */
+/** The best stored valid block. Ties go to `preferred`, then to the earliest arrival. */
 function bestCandidate(node: Nakamoto, preferred: BlockEntry): BlockEntry {
   let best = node.marks.has(preferred.id) ? node.index.genesis : preferred
   for (const { id } of node.blocks) {
@@ -198,7 +198,7 @@ export function restoreActiveChain(node: Nakamoto): void {
 
 // Invalid blocks.
 
-/** Marks a block invalid, and the blocks built on it. Headers without blocks are forgotten. */
+/** Marks a block and its descendants invalid. Headers without blocks are dropped. */
 function markInvalid(
   node: Nakamoto,
   entry: BlockEntry,

@@ -82,7 +82,7 @@ describe('what enters', () => {
     expect(node.acceptTransaction(last)).toMatchObject({ kind: 'policy' })
   })
 
-  test('no more bytes than allowed: what pays least a byte gives way, with what builds on it', () => {
+  test('the size limit evicts the lowest fee rate, with its descendants', () => {
     const size = transactionSize(rich().pay(1))
     const { node, pay, follow, pooled, idsOf } = rich({ mempoolBytes: 3 * size })
     const [cheap, fair, dear] = [pay(1, 100), pay(2, 300), pay(3, 500)]
@@ -119,7 +119,7 @@ describe('what leaves', () => {
 })
 
 describe('after a reorg', () => {
-  test('what the lost branch held waits again', () => {
+  test('the transactions of the stale branch return to the mempool', () => {
     const { network, node, pay, follow, give, pooled, idsOf } = rich()
     const parent = pay(1)
     const child = follow(parent, 1)

@@ -77,7 +77,7 @@ function lowestFeeRateEntry(node: Nakamoto): Identifier {
   for (const pooled of node.pool.values()) {
     if (min === undefined || hasHigherFeeRate(min, pooled)) min = pooled
   }
-  if (min === undefined) throw new Error('the pool is empty')
+  if (min === undefined) throw new Error('the mempool is empty')
   return min.transaction.id
 }
 

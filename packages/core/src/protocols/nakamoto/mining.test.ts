@@ -7,7 +7,7 @@ import { ScriptedNetwork } from './testing/scripted-network.ts'
 const pay = { kind: 'pay', to: 1, amount: 1_000, fee: 700 } as const
 
 describe('a candidate', () => {
-  test('builds on the tip, and keeps all rules but that of work', () => {
+  test('builds on the tip, and obeys all rules but that of work', () => {
     const network = new ScriptedNetwork({ nodes: 2 })
     network.mineChain(0, 8)
     network.ask(0, pay)
@@ -59,7 +59,7 @@ describe('a candidate', () => {
     expect(network.node(0).tip.ancestor(36).header.time).toBe(time)
   })
 
-  test('takes what pays most a byte first, but nothing before what it builds on', () => {
+  test('selects by fee rate, and never a transaction before its ancestors', () => {
     const network = new ScriptedNetwork({ nodes: 2 })
     network.mineChain(0, 9)
     for (const fee of [100, 900, 500]) network.ask(0, { ...pay, fee })
@@ -126,7 +126,7 @@ describe('the work', () => {
     expect(old.previous).not.toBe(tip.id)
   })
 
-  test('is told of: what was found, then what was adopted', () => {
+  test('is reported as mined, then as adopted', () => {
     const network = new ScriptedNetwork({ nodes: 1, linked: () => false })
     network.now += 10_000_000
     const block = network.mine(0)

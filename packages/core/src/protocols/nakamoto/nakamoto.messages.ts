@@ -51,7 +51,7 @@ export const NakamotoMessage = union({
 export type NakamotoMessage = Infer<typeof NakamotoMessage>
 export type Message<K extends NakamotoMessage['kind']> = Extract<NakamotoMessage, { kind: K }>
 
-/** What goes to disk. */
+/** The records of the write-ahead log. */
 export const NakamotoRecord = union({
   /** A block was stored; its parent had been before. If `active`, the active chain ends in it now. */
   block: { block, active: bool },
@@ -86,10 +86,10 @@ export const NakamotoCommand = union({
 export type NakamotoCommand = Infer<typeof NakamotoCommand>
 export type Command<K extends NakamotoCommand['kind']> = Extract<NakamotoCommand, { kind: K }>
 
-/** What `pay`, `submit`, `tip`, `invalidate` and `reconsider` are answered with: a block of the active chain. */
+/** The reply to `pay`, `submit`, `tip`, `invalidate` and `reconsider`: a block of the active chain. */
 export const Receipt = struct({ block: identifier, height: natural })
 export type Receipt = Infer<typeof Receipt>
 
-/** What `balance` is answered with. */
+/** The reply to `balance`. */
 export const Balance = struct({ satoshis: natural, coins: natural })
 export type Balance = Infer<typeof Balance>

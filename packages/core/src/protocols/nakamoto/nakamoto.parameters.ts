@@ -10,7 +10,7 @@ import type { ParameterValues } from '../../model/index.ts'
 /** Parameters that only attackers use. */
 const attackParameters = {
   attackGamma: {
-    what: 'to what share of its peers an attacker in a race sends its own branch at once',
+    what: 'the share of its peers to which an attacker immediately sends its branch in a race',
     unit: 'probability',
     initial: 0,
     minimum: 0,
@@ -31,21 +31,21 @@ const attackParameters = {
     maximum: 120,
   },
   attackConfirmations: {
-    what: 'the merchant hands over the goods after so many confirmations of the payment',
+    what: 'the merchant hands over the goods after this many confirmations of the payment',
     unit: 'blocks',
     initial: 6,
     minimum: 1,
     maximum: 10_000,
   },
   attackPremined: {
-    what: 'so many secret blocks a double spend is ahead when the payment is sent; 1 in Rosenfeld',
+    what: 'the secret blocks that a double-spender mines before sending the payment; 1 in Rosenfeld',
     unit: 'blocks',
     initial: 1,
     minimum: 0,
     maximum: 100,
   },
   attackGiveUp: {
-    what: 'a double spend is given up when its branch is so many blocks behind',
+    what: 'a double spend is given up when its branch is this many blocks behind',
     unit: 'blocks',
     initial: 20,
     minimum: 1,
@@ -87,7 +87,7 @@ export const nakamotoParameters = {
     maximum: 4_294_967_295,
   },
   confirmations: {
-    what: 'a payment is final in a block with so many confirmations, its own the first',
+    what: 'the confirmations after which a payment is final, counting its own block',
     unit: 'blocks',
     initial: 6,
     minimum: 1,
@@ -101,21 +101,21 @@ export const nakamotoParameters = {
     maximum: 1_000_000,
   },
   blockBytes: {
-    what: 'how many bytes of transactions a block stands for beside those it carries',
+    what: 'simulated bytes of transactions in a block, in addition to those it carries',
     unit: 'bytes',
     initial: 0,
     minimum: 0,
     maximum: 4_000_000,
   },
   compactBlockBytes: {
-    what: 'how many bytes a compact block stands for beside those it carries',
+    what: 'simulated bytes in a compact block, in addition to those it carries',
     unit: 'bytes',
     initial: 0,
     minimum: 0,
     maximum: 4_000_000,
   },
   compactBlockUsage: {
-    what: 'how likely the transactions that a compact block only stands for are all at hand',
+    what: 'the probability that the mempool has all simulated transactions of a compact block',
     unit: 'probability',
     initial: 1,
     minimum: 0,
@@ -136,14 +136,14 @@ export const nakamotoParameters = {
     maximum: 3_600_000,
   },
   headersAhead: {
-    what: 'no more headers are asked for while so many wait for their blocks',
+    what: 'the most headers that may be waiting for their blocks',
     unit: 'headers',
     initial: 20_000,
     minimum: 2_000,
     maximum: 1_000_000,
   },
   staleTipSpacings: {
-    what: 'after so many block intervals without a new tip, a node announces the old one again',
+    what: 'after this many block intervals without a new tip, a node announces the old one again',
     unit: 'block intervals',
     initial: 3,
     minimum: 0.01,
@@ -157,14 +157,14 @@ export const nakamotoParameters = {
     maximum: 3_600_000,
   },
   mempoolBytes: {
-    what: 'the most bytes of transactions that wait for a block; the lowest fee rates give way',
+    what: 'the size limit of the mempool; the lowest fee rates are evicted first',
     unit: 'bytes',
     initial: 5_000_000,
     minimum: 0,
     maximum: 300_000_000,
   },
   timewarpGraceSeconds: {
-    what: "a period's first block may be this much earlier than the block before it, and no more (BIP94: 600); -1: as the chain has it",
+    what: "a period's first block may be this much earlier than the block before it, and no more (BIP94: 600); -1: the chain’s own rule",
     unit: 's',
     initial: -1,
     minimum: -1,
@@ -177,7 +177,7 @@ export type NakamotoParameters = ParameterValues<typeof nakamotoParameters>
 
 const chainsByNumber = [fast, regtest, mainnet] as const
 
-/** The rules that these parameters choose; who judges work is always the host. */
+/** The chain that these parameters select. The host always verifies proof of work. */
 export function chainOf(parameters: NakamotoParameters): ChainParameters {
   const chosen = chainsByNumber[parameters.chain]
   if (chosen === undefined) {

@@ -34,10 +34,10 @@ export const nakamoto = completeProtocol<Nakamoto>({
   name: 'nakamoto',
   title: 'Nakamoto consensus',
   summary:
-    'A chain of blocks that takes work to extend: the branch with the most work counts, and what is deep in it is final all but certainly.',
+    'A chain of blocks that takes work to extend: the branch with the most work counts, and deep blocks are almost certainly final.',
   family: 'proof-of-work',
   shape: 'chain',
-  faults: 'anyone may join, crash, lie; the honest have most of the hash power',
+  faults: 'any node may join, crash or be Byzantine; honest nodes have most of the hash power',
   synchrony: 'synchronous',
   channels: 'lossy',
   crashes: 'recover',

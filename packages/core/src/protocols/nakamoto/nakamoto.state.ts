@@ -60,10 +60,10 @@ export type MempoolEntry = Infer<typeof MempoolEntry>
 const Waiting = struct({ client: natural, sequence: natural, transaction: identifier })
 
 export const nakamotoState = {
-  // What survives a crash.
+  // Durable state.
   /** Every stored block but the genesis block, in the order of arrival: no block before its parent. */
   blocks: durable(list(blockType)),
-  /** What the active chain ends in; null until the first block after the genesis block. */
+  /** The hash of the tip; null until there is a block after the genesis block. */
   activeTip: durable(identifier),
   /** The blocks held to be invalid, and those built on them. */
   marks: durable(map(identifier, oneOf('invalid', 'invalid by order', 'on an invalid block'))),
@@ -73,9 +73,9 @@ export const nakamotoState = {
   // The header tree.
   /** The stored blocks that are not on the active chain, with their indexes in order of arrival, from 1. */
   sideBlocks: map(identifier, natural),
-  /** Good headers whose blocks are not stored. */
+  /** Valid headers whose blocks are not stored. */
   headers: map(identifier, headerType),
-  /** The header at the end of the branch that is to be preferred, whether its blocks are here or not. */
+  /** The valid header with the most work, whether or not its blocks have arrived. */
   bestHeader: identifier,
   /** Blocks that came before their parents, by the parent. */
   early: map(identifier, list(blockType)),
@@ -102,16 +102,16 @@ export const nakamotoState = {
   pushTo: list(nodeId),
   /** Peers that sent what no correct node would, in ascending order: they are ignored. */
   misbehaving: list(nodeId),
-  /** The blocks that are on their way. */
+  /** The blocks in flight. */
   requests: map(identifier, BlockRequest),
-  /** Whose answer to `getHeaders` is on its way. */
+  /** The outstanding `getHeaders` request. */
   headersRequest: option(HeadersRequest),
   /** A peer with more headers to send, once fewer are waiting for their blocks. */
   moreHeadersAt: option(nodeId),
   /** While anything is expected the request timer is armed. */
   requestTimerArmed: bool,
   wanted: map(identifier, WantedTransaction),
-  /** Those that were asked to push new blocks, the one least recently of use first. */
+  /** The peers that were asked to push new blocks, least recently useful first. */
   pushing: list(nodeId),
 
   // The miner and the wallet.
@@ -119,7 +119,7 @@ export const nakamotoState = {
   candidate: option(blockType),
   /** The miner knows of transactions that the candidate lacks. */
   refreshDue: bool,
-  /** The transactions of `payments`, and the height of the active chain at which each is; 0 if at none. */
+  /** For each txid in `payments`, its height in the active chain; 0 if it is unconfirmed. */
   confirmedAt: map(identifier, natural),
   /** Those of them that are in no block of the active chain. */
   unconfirmed: map(identifier, transactionType),

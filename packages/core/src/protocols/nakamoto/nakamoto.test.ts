@@ -144,7 +144,7 @@ describe('the declaration', () => {
     expect(initialHashesPerSecond(parameters)).toBeCloseTo(4_295_032_833 / 600, 3)
   })
 
-  test('a chain that is none, and a spacing that no clock has, are refused in one line', () => {
+  test('an unknown chain and a fractional block interval are rejected in one line', () => {
     const make = (given: { readonly [name: string]: number }) => () =>
       initialHashesPerSecond(parameterValues(nakamotoParameters, given))
     expect(make({ chain: 1.5 })).toThrow('parameter chain is 1.5: it must be a whole number')

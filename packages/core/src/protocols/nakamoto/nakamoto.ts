@@ -113,29 +113,29 @@ const maxSignatureOperations = 19_900
  * Nakamoto consensus (Nakamoto, "Bitcoin: A Peer-to-Peer Electronic Cash System", 2008), with the
  * consensus rules and the formats of Bitcoin.
  *
- * Model: nodes come and go as they like. The network is synchronous, by the measure of the time between
- * blocks. Any number of nodes may be malicious, as long as honest ones have the majority of the hash
+ * Model: nodes come and go as they like. The network is synchronous relative to the block
+ * interval. Any number of nodes may be malicious, as long as honest ones have the majority of the hash
  * power (Garay, Kiayias and Leonardos, 2015). How much more they need depends on the network: if messages
  * take up to Δ, and honest nodes find λ blocks in a unit of time, an attacker must find fewer than
  * λ/(1 + λΔ) (Dembo and others, 2020). Nothing is ever decided: a block is final with a probability that
  * grows with the blocks on top of it.
  *
- * This class is section 5 of the paper, step by step, with what decides in each. The parts are functions
- * over a node's state:
+ * This class is section 5 of the paper, step by step, and makes the decisions of each. The other
+ * files are functions over a node's state:
  *
  *   block-store        the blocks and headers that a node has, and what is durable: the base class
- *   transaction-relay  step 1: transactions named, asked for and sent
- *   mempool            step 2: the transactions that wait for a block
- *   mining             steps 2 and 3: the block under work
- *   block-relay        step 4: blocks announced, asked for and sent (BIP130, BIP152)
- *   header-tree        step 5: headers accepted, with their work and their times
- *   utxo-set       step 5: the unspent coins, and who may spend them
+ *   transaction-relay  step 1: announcing, requesting and sending transactions
+ *   mempool            step 2: unconfirmed transactions
+ *   mining             steps 2 and 3: assembling the candidate block
+ *   block-relay        step 4: announcing, requesting and sending blocks (BIP130, BIP152)
+ *   header-tree        step 5: validating headers
+ *   utxo-set           step 5: the UTXO set and signature checks
  *   chain-selection    steps 5 and 6: which chain is the active one
  *   synchronisation    how a node catches up, which the paper leaves open
- *   peer-state       what each peer has, and what it was asked for
+ *   peer-state         each peer's blocks and outstanding requests
  *   wallet             payments, and when they are final
  *
- * The rules of Bitcoin that look at no node are in `bitcoin-rules`.
+ * The consensus rules, which depend on no node, are in `bitcoin-rules`.
  */
 export class Nakamoto extends BlockStore {
   start(): void {
@@ -534,7 +534,7 @@ export class Nakamoto extends BlockStore {
     }
   }
 
-  /** What has to come back when a block is disconnected: every coin that it spent. */
+  /** The coins to restore when a block is disconnected: every coin that it spent. */
   coinsToRestore({ spent, spentCoins }: BlockEffects): (readonly [Outpoint, Coin])[] {
     return spent.map((outpoint, i) => [outpoint, spentCoins[i] as Coin] as const)
   }
@@ -546,7 +546,7 @@ export class Nakamoto extends BlockStore {
   // Finality is probabilistic: the deeper a payment is, the less likely it is to be reversed (section
   // 11).
 
-  /** Is what the active chain holds at this height final? */
+  /** Whether the block at this height of the active chain is final. */
   isFinal(height: number): boolean {
     return height > 0 && this.tip.height - height + 1 >= this.parameters.confirmations
   }
@@ -583,7 +583,7 @@ export class Nakamoto extends BlockStore {
     return this.misbehaving.length > 0 && this.misbehaving.includes(peer)
   }
 
-  /** Ignores a peer from now on, and asks others for what it was asked for. */
+  /** Ignores a peer from now on, and sends its outstanding requests to others. */
   ignore(peer: NodeId): void {
     this.shun(peer)
     fetchFromAll(this)
@@ -597,9 +597,9 @@ export class Nakamoto extends BlockStore {
     releaseRequests(this, peer)
   }
 
-  // Messages may be lost: what is missing is asked for again.
+  // Messages may be lost, so requests are retried.
 
-  /** Gives up what is overdue, and asks others for it. */
+  /** Cancels overdue requests, and retries them with other peers. */
   requestTimedOut(): void {
     this.requestTimerArmed = false
     releaseOverdue(this)

@@ -70,7 +70,7 @@ export function penalizeAnnouncers(node: Nakamoto, entry: BlockEntry): void {
   }
 }
 
-/** Forgets what a peer was asked for, so that others can be. */
+/** Cancels the requests to a peer, so that others can be asked. */
 export function releaseRequests(node: Nakamoto, from: NodeId): void {
   releaseBlocks(node, from)
   if (node.headersRequest?.peer === from) node.headersRequest = undefined
@@ -101,7 +101,7 @@ export function notePeerHas(node: Nakamoto, peer: NodeId, entry: BlockEntry): vo
 
 // Requests.
 
-/** A peer was asked for a block; or, if `compact` is given, for the transactions that are missing in it. */
+/** Records a request for a block, or for its missing transactions if `compact` is given. */
 export function expectBlock(
   node: Nakamoto,
   from: NodeId,
@@ -127,7 +127,7 @@ export function settleRequest(node: Nakamoto, id: Identifier): boolean {
   return true
 }
 
-/** By when a peer should have sent so many answers. */
+/** The deadline for this many responses from a peer. */
 export function deadlineOf(node: Nakamoto, peer: Peer, answers: number): number {
   const backoff = 2 ** Math.min(peer.unanswered, maxBackoff)
   return node.host.now() + Math.round(requestTimeoutMicros(node) * answers * backoff)
@@ -142,7 +142,7 @@ export function isExpecting(node: Nakamoto): boolean {
   return node.requests.size > 0 || node.headersRequest !== undefined || node.wanted.size > 0
 }
 
-/** Armed while anything is expected. When it fires, the node looks for what is overdue. */
+/** The request timer runs while any request is outstanding, and checks for overdue ones. */
 export function armRequestTimer(node: Nakamoto): void {
   if (node.requestTimerArmed) return
   node.requestTimerArmed = true
@@ -155,7 +155,7 @@ export function disarmRequestTimer(node: Nakamoto): void {
   node.host.cancelTimer('request')
 }
 
-/** A peer that was asked for nothing yet. */
+/** The state of a peer that has had no requests yet. */
 const newPeer: Peer = { claimed: nullIdentifier, inFlight: 0, unanswered: 0 }
 
 function remove(list: NodeId[], element: NodeId): void {

@@ -146,7 +146,7 @@ describe('scripts decide who may spend', () => {
     expect([...node.marks.values()]).toEqual(['invalid'])
   })
 
-  test('a bad witness does not spoil the name of the transaction: the next peer is asked', () => {
+  test('a bad witness does not blacklist the txid: the next peer is asked', () => {
     const { network, node, coins } = realChain()
     const good = spend([coins[0] as Outpoint], 10)
     const bad = withWitness(good, Uint8Array.of(9))
@@ -162,7 +162,7 @@ describe('scripts decide who may spend', () => {
 })
 
 describe('replacement by fee', () => {
-  test('who pays more takes the place of another, and of all that builds on it', () => {
+  test('a higher fee replaces a conflict and its descendants', () => {
     const { node, coins } = realChain()
     const [coin] = coins as [Outpoint]
     const first = spend([coin], 1_000)
@@ -204,7 +204,7 @@ describe('replacement by fee', () => {
 })
 
 describe('peers come and go', () => {
-  test('who comes next to a place has no bad name, and is told of the tip', () => {
+  test('the next peer in a slot is not ignored, and is sent the tip', () => {
     const { network, node, mine } = realChain()
     node.ignore(1)
     node.peerLeft(1)

@@ -45,7 +45,7 @@ export function checkConflicts(
   return {
     kind: 'policy',
     core: 'txn-same-nonwitness-data-in-mempool',
-    message: `transaction ${id} is in the pool with another witness`,
+    message: `transaction ${id} is in the mempool with another witness`,
   }
 }
 
@@ -59,13 +59,13 @@ export function checkReplacement(
     ({
       kind: 'policy',
       core,
-      message: `transaction ${transaction.id} replaces none: ${why}`,
+      message: `transaction ${transaction.id} cannot replace its conflicts: ${why}`,
     }) as const
   for (const id of ancestry(node, transaction)) {
     if (conflicts.has(id)) {
       return refuse(
         'bad-txns-spends-conflicting-tx',
-        `it builds on ${id}, whose place it would take`,
+        `it spends an output of ${id}, which it would replace`,
       )
     }
   }
@@ -73,7 +73,7 @@ export function checkReplacement(
   for (const id of conflicts) {
     const conflict = node.pool.get(id) as MempoolEntry
     if (fee * conflict.weight <= conflict.fee * weight) {
-      return refuse('insufficient fee', `it pays no more a byte than ${id}`)
+      return refuse('insufficient fee', `its fee rate is not higher than that of ${id}`)
     }
     for (const { previousId } of conflict.transaction.inputs) parents.add(previousId)
   }
@@ -81,7 +81,7 @@ export function checkReplacement(
   if (replaced.length > maxReplaced) {
     return refuse(
       'too many potential replacements',
-      `${replaced.length} would have to go, but at most ${maxReplaced} may`,
+      `it would evict ${replaced.length} transactions, but the limit is ${maxReplaced}`,
     )
   }
   const added = transaction.inputs.find(
@@ -90,7 +90,7 @@ export function checkReplacement(
   if (added !== undefined) {
     return refuse(
       'replacement-adds-unconfirmed',
-      `it waits for ${added.previousId}, and they do not`,
+      `it adds an unconfirmed input from ${added.previousId}`,
     )
   }
   let min = Math.ceil((incrementalFee * Math.ceil(weight / 4)) / 1_000)

@@ -118,8 +118,8 @@ function requestHeaders(node: Nakamoto, from: NodeId, after?: BlockEntry): void 
 }
 
 /**
- * The peer has more headers. If many wait for their blocks already, the rest is put off: an attacker could
- * fill the memory with headers.
+ * The peer has more headers. If many are already waiting for their blocks, the request is postponed,
+ * because an attacker could otherwise fill memory with headers.
  */
 function requestMoreHeaders(node: Nakamoto, from: NodeId, last: BlockEntry | undefined): void {
   node.headersRequest = undefined
@@ -202,7 +202,7 @@ function requestNext(node: Nakamoto, from: NodeId, next: BlockEntry): void {
   node.host.sendEagerly(from, next.request)
 }
 
-/** Is there a peer that has as much and left fewer requests unanswered? Then that one is asked. */
+/** Whether another peer has as much work and fewer unanswered requests, and should be asked instead. */
 function hasBetterSource(node: Nakamoto, { unanswered }: Peer, end: BlockEntry): boolean {
   return node.host.peers.some(
     (id) =>
@@ -269,7 +269,7 @@ export function receiveNotFound(
 
 // Timeouts.
 
-/** Gives up the requests whose answers should be here by now. */
+/** Cancels overdue requests. */
 export function releaseOverdue(node: Nakamoto): void {
   const now = node.host.now()
   const late = new Set<NodeId>()

@@ -71,7 +71,7 @@ function applyEffects(
   return undefined
 }
 
-/** What a stored and valid block does to the coins of its branch. */
+/** The effects of a stored, valid block. */
 export function effectsOf(node: Nakamoto, entry: BlockEntry): BlockEffects {
   return entry.effects ?? recomputeEffects(node, entry)
 }

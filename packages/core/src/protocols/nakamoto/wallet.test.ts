@@ -125,7 +125,7 @@ describe('a payment', () => {
     expect(receiptOf(network.answer(request)).height).toBe(12)
   })
 
-  test('whose coins another spent for good is refused, and asked for again too', () => {
+  test('whose coins were finally spent by another is rejected, and so is a retry', () => {
     const network = new ScriptedNetwork({ nodes: 2, parameters: { confirmations: 2 } })
     network.mineChain(0, 8)
     const request = network.newRequest()
@@ -150,7 +150,7 @@ describe('a payment', () => {
     expect(network.ask(0, pay, request)?.kind).toBe('refused')
   })
 
-  test('that peers lost is named to them again', () => {
+  test('that peers lost is announced to them again', () => {
     const network = rich()
     const request = network.newRequest()
     network.ask(0, pay, request)
@@ -204,7 +204,7 @@ describe('a submitted transaction', () => {
   })
 })
 
-test('the tip is told to whoever asks', () => {
+test('the tip is returned on request', () => {
   const network = rich()
   expect(receiptOf(network.ask(1, { kind: 'tip' }))).toEqual({
     block: network.node(1).tip.id,

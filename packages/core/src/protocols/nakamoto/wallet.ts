@@ -164,7 +164,7 @@ function waitFor(
   answerIfFinal(node, key)
 }
 
-/** Brings `confirmedAt` in line with a new tip, and answers the clients whose payments are final now. */
+/** Updates `confirmedAt` for a new tip, and replies to the clients whose payments are now final. */
 export function updatePayments(node: Nakamoto, before: BlockEntry, fork: BlockEntry): void {
   if (node.payments.size === 0) return
   if (before !== fork) {

@@ -7,7 +7,7 @@ import { checkEcdsaSignature, checkTapscriptSignature } from '../signature-check
 
 const maxKeys = 20
 
-/** SIGNATURE KEY: is it the key's signature? */
+/** OP_CHECKSIG: SIGNATURE KEY. */
 function checkSignature(execution: Execution): boolean {
   const [signature, key] = execution.stack.take(2) as [Uint8Array, Uint8Array]
   if (execution.version === 'tapscript') return checkTapscriptSignature(execution, signature, key)
@@ -22,8 +22,8 @@ function checkSignature(execution: Execution): boolean {
 }
 
 /**
- * DUMMY SIGNATURE... COUNT KEY... COUNT: is each signature by another of the keys, in the same order?
- * The dummy is there by mistake: the first version took one item too many.
+ * OP_CHECKMULTISIG: DUMMY SIGNATURE... COUNT KEY... COUNT. Each signature must match a different key, in
+ * order. The dummy exists because the first version popped one item too many.
  */
 function checkMultisignature(execution: Execution): boolean {
   const { stack, flags, version } = execution
@@ -38,7 +38,7 @@ function checkMultisignature(execution: Execution): boolean {
   const dummy = stack.pop()
 
   const code = codeWithout(execution, signatures.toReversed())
-  // From the last key to the first: what is tried decides which malformed key or signature is found.
+  // From the last key to the first. The order determines which malformed key or signature is reported.
   let left = signatureCount
   for (let key = keyCount; left > 0 && left <= key; key -= 1) {
     const signature = signatures[left - 1] as Uint8Array
@@ -52,8 +52,8 @@ function checkMultisignature(execution: Execution): boolean {
 }
 
 /**
- * The part of the script that signatures cover. They cannot cover themselves: the first version took
- * them out, and so do its scripts still (FindAndDelete).
+ * The scriptCode. Signatures cannot cover themselves, so legacy scripts remove them first
+ * (FindAndDelete).
  */
 function codeWithout(execution: Execution, signatures: readonly Uint8Array[]): Uint8Array {
   const code = execution.script.subarray(execution.codeStart)
@@ -64,7 +64,7 @@ function codeWithout(execution: Execution, signatures: readonly Uint8Array[]): U
   return rest
 }
 
-/** SIGNATURE NUMBER KEY: the number, and one more if it is the key's signature (BIP342). */
+/** OP_CHECKSIGADD: SIGNATURE NUMBER KEY. Pushes the number, plus one if the signature is valid (BIP342). */
 function addSignature(execution: Execution): void {
   const { stack, version } = execution
   if (version !== 'tapscript') fail('BAD_OPCODE')

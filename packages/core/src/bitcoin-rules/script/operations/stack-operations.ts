@@ -3,10 +3,7 @@ import { op } from '../opcodes.ts'
 import { fail } from '../script-errors.ts'
 import { isTrue } from '../script-number.ts'
 
-/**
- * What an instruction makes of the items on top of the stack, the uppermost last: `ab` to `ba` swaps
- * two of them.
- */
+/** An opcode defined by its stack effect, with the top item last: `ab` to `ba` swaps two items. */
 function effect(before: string, after: string): Operation {
   const indexes = Array.from(after, (name) => before.indexOf(name))
   return ({ stack }) => {
@@ -15,7 +12,7 @@ function effect(before: string, after: string): Operation {
   }
 }
 
-/** The item that lies as deep as the number on top says is copied or moved to the top. */
+/** OP_PICK and OP_ROLL: copies or moves the item at the given depth to the top. */
 function fromBelow(moves: boolean): Operation {
   return (execution) => {
     const { stack } = execution

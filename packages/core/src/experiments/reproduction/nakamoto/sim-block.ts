@@ -55,7 +55,7 @@ const parts = ['half', 'ninety', 'all'] as const
 const partNames = { half: '50%', ninety: '90%', all: '100%' } as const
 /** SimBlock's figures are of one random network, ours of several. */
 const close = 0.25
-/** Seen in SimBlock's BlockMessageTask: it sends the next block when the one before arrives. */
+/** From SimBlock's BlockMessageTask, which sends the next block when the previous one arrives. */
 const whySooner =
   "a node of SimBlock's sends a block to one neighbour after the other, and waits each time until it has arrived; a node of ours has the next on its way once the one before has left, so that the last nodes are reached sooner"
 

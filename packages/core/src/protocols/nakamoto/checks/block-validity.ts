@@ -25,7 +25,7 @@ export class BlockValidity implements Checker<Nakamoto> {
   private readonly auditor: ChainAuditor
   /** The block that each node has found last. */
   private readonly found = new Map<NodeId, FoundBlock>()
-  /** How many blocks were found and not recorded. Mostly none, which saves looking for one. */
+  /** How many mined blocks are not recorded yet. It is usually zero, which saves a lookup. */
   private unrecorded = 0
 
   constructor(auditor: ChainAuditor) {

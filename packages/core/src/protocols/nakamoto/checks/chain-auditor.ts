@@ -34,7 +34,7 @@ export interface AuditedBlock extends LinkedHeader {
   readonly fault: string | undefined
   /** How the block changes the UTXO set; empty if it is invalid. */
   readonly change: MoneyChange
-  /** All money after this block, in satoshis, and in how many coins. */
+  /** The total supply after this block, in satoshis, and the number of coins. */
   readonly supply: number
   readonly coins: number
 }
@@ -104,7 +104,7 @@ export class ChainAuditor {
     return judged
   }
 
-  /** The coins after this block. The caller must not change them. The next call does. */
+  /** The UTXO set after this block. The caller must not change it, and the next call invalidates it. */
   coinsAfter(block: AuditedBlock): ReadonlyMap<Outpoint, AuditedCoin> {
     this.moveTo(block)
     return this.money

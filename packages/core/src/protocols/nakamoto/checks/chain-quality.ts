@@ -6,14 +6,11 @@ import { ownerNode } from '../node-owner.ts'
 
 /** Fewer blocks than this say nothing about a miner. */
 const minBlocks = 40
-/**
- * The share of a miner's blocks that gets into the best chain is at least so much of the same share
- * for all miners.
- */
+/** The minimum fraction of a miner's blocks in the best chain, relative to that fraction for all miners. */
 const minPart = 1 / 3
 /** A shorter chain says nothing about attackers. */
 const minForAttackers = 100
-/** A deeper reorg shows that nodes were apart for long, and says nothing about miners. */
+/** A deeper reorg indicates a long partition, which says nothing about miners. */
 const maxReorgDepth = 10
 
 /**

@@ -31,7 +31,7 @@ export class CommonPrefix implements Checker<Nakamoto> {
   private readonly ends: (ChainEnd | undefined)[]
   /** Every block that any node ever adopted. */
   private readonly known: Map<Identifier, ChainEnd>
-  /** The block asked for last: all nodes adopt the newest. */
+  /** The block looked up last, cached because all nodes adopt the newest block. */
   private last: ChainEnd
   /** By height: the first block that had enough confirmations. */
   private readonly final: FinalBlock[] = []
@@ -107,10 +107,7 @@ export class CommonPrefix implements Checker<Nakamoto> {
     }
   }
 
-  /**
-   * Is the block at this height the final one? Chains that have the same block there are the same
-   * below.
-   */
+  /** Checks the block at this height against the final one. Chains that agree there also agree below. */
   private compare(node: NodeId, end: ChainEnd, height: number, moment: Moment): void {
     const final = this.final[height] as FinalBlock
     const own = at(end, height).id

@@ -10,7 +10,7 @@ import {
 import type { Nakamoto } from '../nakamoto.ts'
 import { brief } from './chain-auditor.ts'
 
-/** A node that restarted so recently, in block intervals, may still be catching up. */
+/** A node that restarted within this many block intervals may still be catching up. */
 const graceSpacings = 12
 
 /**

@@ -8,10 +8,10 @@ import { sumOf } from './specification/money.ts'
 
 /**
  * Conservation of money, for each node:
- * - All its coins together are worth the subsidies up to its tip, less the fees that no coinbase
- *   took.
- * - They are the very coins that an independent computation along its chain finds.
- * - Its wallet has all those that are its own, and no others.
+ *
+ * - Its coins add up to the subsidies up to its tip, less any fees that no coinbase claimed.
+ * - Its UTXO set equals the one that the auditor computes independently.
+ * - Its wallet has exactly the coins that it owns.
  */
 export class MoneyConservation implements Checker<Nakamoto> {
   readonly property = 'conservation of money'

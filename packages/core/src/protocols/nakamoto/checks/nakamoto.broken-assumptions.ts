@@ -52,7 +52,7 @@ export const nakamotoBrokenAssumptions: readonly BrokenAssumption[] = [
   },
   {
     name: 'an eclipsed node',
-    what: 'a node whose links all end at an attacker takes a chain for final that nobody else has',
+    what: 'a node whose links all end at an attacker considers a chain final that nobody else has',
     scenario: {
       nodes: 6,
       network: 'lan',

@@ -116,7 +116,7 @@ describe('validity', () => {
     return forgeBranch(network, parent, [wish])[0] as Block
   }
 
-  test.for(rules)('a node that adopts a block with %s is named', ([, message, make]) => {
+  test.for(rules)('a node that adopts a block with %s is reported', ([, message, make]) => {
     const { network, watch } = withChain(2, 8)
     tellAll(network, watch)
     watch.recorded(1, { kind: 'block', block: make(network, network.node(0).tip), active: true })
@@ -140,7 +140,7 @@ describe('validity', () => {
     expect(watch.broken()[0]?.[0]).toBe('validity')
   })
 
-  test('a good block that is held invalid is named, unless by order', () => {
+  test('a valid block that is marked invalid is reported, unless a client invalidated it', () => {
     const { network, watch } = withChain(2, 2)
     tellAll(network, watch)
     const block = network.node(0).tip.id
@@ -156,7 +156,7 @@ describe('validity', () => {
 describe('validity of what a miner finds', () => {
   const found = (block: Block) => ({ kind: 'mined', block: block.id, height: 3 }) as const
 
-  test('a miner that does not take its own block is named', () => {
+  test('a miner that does not take its own block is reported', () => {
     const { network, watch } = withChain(2, 2)
     tellAll(network, watch)
     const [good, other] = forgeBranch(network, network.node(0).tip, [{}, {}]) as [Block, Block]
@@ -178,7 +178,7 @@ describe('validity of what a miner finds', () => {
   })
 })
 
-test('a correct node that another shuns is named, an attacker is not', () => {
+test('a correct node that another shuns is reported, an attacker is not', () => {
   const { network } = withChain(3, 2)
   network.node(0).shun(1)
   const watch = watching(network, [1])
@@ -192,7 +192,7 @@ test('a correct node that another shuns is named, an attacker is not', () => {
   ])
 })
 
-test('a wallet that lacks a coin of its chain, or has one too many, is named', () => {
+test('a wallet that lacks a coin of its chain, or has one too many, is reported', () => {
   for (const change of [
     (wallet: Map<string, Coin>) => wallet.delete([...wallet.keys()][0] as string),
     (wallet: Map<string, Coin>) => wallet.set('nowhere:0', [...wallet.values()][0] as Coin),
@@ -274,7 +274,7 @@ describe('common prefix', () => {
 })
 
 describe('most work', () => {
-  test('a node that stays on less work is named when the next block comes, or at the end', () => {
+  test('a node that stays on less work is reported when the next block comes, or at the end', () => {
     const { network, watch } = withChain(2, 3)
     tellAll(network, watch)
     const branch = forgeBranch(network, network.node(0).tip.ancestor(2), [{ salt: 1 }, { salt: 1 }])
@@ -304,7 +304,7 @@ describe('most work', () => {
 })
 
 describe('money', () => {
-  test('a coin that is gone, or is another than its chain made, is named', () => {
+  test('a coin that is gone, or is another than its chain made, is reported', () => {
     for (const tamper of [
       (coins: Map<string, Coin>, [name]: [string, Coin]) => coins.delete(name),
       (coins: Map<string, Coin>, [name, coin]: [string, Coin]) =>
@@ -375,7 +375,7 @@ describe('final payments', () => {
 })
 
 describe('liveness', () => {
-  test('a chain that stopped growing is named, if there are miners', () => {
+  test('a chain that stopped growing is reported, if there are miners', () => {
     const spacings = 10_000_000
     for (const [miners, gap, expected] of [
       [2, 59, []],
@@ -389,7 +389,7 @@ describe('liveness', () => {
     }
   })
 
-  test('a node that ends on another chain is named, unless it has just restarted', () => {
+  test('a node that ends on another chain is reported, unless it has just restarted', () => {
     const { network, watch } = withChain(3, 3)
     network.pass = ({ from, to, message }) =>
       from === 2 || to === 2 ? undefined : { from, to, message }
@@ -404,7 +404,7 @@ describe('liveness', () => {
     )
   })
 
-  test('a miner that is shut out is named', () => {
+  test('a miner that is shut out is reported', () => {
     const { network, watch } = withChain(2, 1)
     const { activeChain } = network.node(0)
     for (let i = 0; i < 50; i += 1) {

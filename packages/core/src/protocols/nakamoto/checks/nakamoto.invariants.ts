@@ -121,7 +121,7 @@ const conservation = ofEachNode('conservation of money', (node) => {
   return undefined
 })
 
-/** What holds at every moment, as pure predicates of the nodes that are up. */
+/** The invariants, as pure predicates over the running nodes. */
 export const nakamotoInvariants: readonly Invariant<Nakamoto>[] = [
   commonPrefix,
   mostWork,

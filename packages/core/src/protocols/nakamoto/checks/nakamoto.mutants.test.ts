@@ -52,7 +52,7 @@ describe('mutated copies', () => {
     }
   })
 
-  test('have the name and the merkle root of the block, where that is possible', () => {
+  test('have the hash and the merkle root of the block, where that is possible', () => {
     const network = new ScriptedNetwork({ nodes: 1, linked: () => false })
     network.mineChain(0, 12)
     const node = network.node(0)

@@ -130,7 +130,7 @@ const manyForks = {
 export const nakamotoMutants: readonly Mutant<Nakamoto>[] = [
   {
     name: 'retarget-off-by-one',
-    bug: 'the difficulty is adjusted over one interval more than the 2,015 of 2,016 that the law takes',
+    bug: 'the difficulty is adjusted over one interval more than the 2,015 of 2,016 that the consensus rules specify',
     breaks: ['validity'],
     node: RetargetsOffByOne,
   },
@@ -196,7 +196,7 @@ export const nakamotoMutants: readonly Mutant<Nakamoto>[] = [
   },
   {
     name: 'miner-ignores-the-timewarp-rule',
-    bug: 'the first block of a period may have a time that the rule of BIP94 forbids: its finder throws it away',
+    bug: 'the first block of a period may have a time that the rule of BIP94 forbids: its miner throws it away',
     breaks: ['validity'],
     node: ForgetsTheGrace,
     parameters: { targetSpacingSeconds: 1, timewarpGraceSeconds: 0 },
@@ -210,37 +210,37 @@ export const nakamotoMutants: readonly Mutant<Nakamoto>[] = [
   },
   {
     name: 'witness-of-nobody-taken',
-    bug: 'a payment enters the pool with a witness that anybody may have added, and no block can hold it (BIP141)',
+    bug: 'a payment enters the mempool with a witness that anybody may have added, and no block can hold it (BIP141)',
     breaks: ['validity'],
     node: TakesWitnesses,
   },
   {
     name: 'lost-reward-kept',
-    bug: 'when a block is disconnected, its reward stays in the wallet of its finder',
+    bug: 'when a block is disconnected, its reward stays in the wallet of its miner',
     breaks: ['conservation of money'],
     node: KeepsLostRewards,
   },
   {
     name: 'confirmed-payments-stay-in-the-pool',
-    bug: 'a payment that a block holds stays in the pool, and the next block of the miner has it again',
+    bug: 'a payment that a block contains stays in the mempool, and the next block of the miner has it again',
     breaks: ['validity'],
     node: KeepsConfirmedPayments,
   },
   {
     name: 'collision-taken-for-fraud',
-    bug: 'a compact block that cannot be put together is held against its sender, which BIP152 forbids',
+    bug: 'a compact block that cannot be reconstructed is held against its sender, which BIP152 forbids',
     breaks: ['honest peers are heard'],
     node: BlamesForCollisions,
   },
   {
     name: 'lost-answer-awaited-for-ever',
-    bug: 'what a peer was asked for and never sent is not asked of anybody else',
+    bug: 'a request that a peer never answers is not retried with another peer',
     breaks: ['convergence', 'common prefix'],
     node: WaitsForEver,
   },
   {
     name: 'good-headers-forgotten',
-    bug: 'one header from the future condemns the good ones before it, so that a clock that is behind cuts its node off',
+    bug: 'one header from the future discards the valid ones before it, so that a clock that is behind cuts its node off',
     breaks: ['convergence', 'common prefix'],
     node: ForgetsGoodHeaders,
     parameters: { targetSpacingSeconds: 10, confirmations: 20 },

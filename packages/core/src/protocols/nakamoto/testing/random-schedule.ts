@@ -3,7 +3,7 @@ import { Random } from '../../../model/random.ts'
 import type { Nakamoto } from '../nakamoto.ts'
 import { type NetworkOptions, ScriptedNetwork } from './scripted-network.ts'
 
-/** How often each thing happens, in comparison. */
+/** The relative frequency of each event. */
 const weights = {
   deliver: 40,
   deliverMany: 10,

@@ -44,9 +44,9 @@ export interface NetworkOptions {
 }
 
 /**
- * Nakamoto nodes in a world where nothing happens by itself: a test says which message arrives, who
- * finds a block, when time passes. After every step the durable fields are compared with the fold of
- * the records.
+ * A network of Nakamoto nodes that a test drives by hand: it decides which message arrives, who mines a
+ * block and when time passes. After every step the durable fields are compared with a replay of the
+ * records.
  */
 export class ScriptedNetwork {
   readonly hosts: readonly ScriptedHost[]

@@ -109,7 +109,7 @@ describe('selfish mining', () => {
     expect(heights(network)).toEqual([3, 3, 3])
   })
 
-  test('does not pass on what others find', () => {
+  test('does not relay the blocks of others', () => {
     const apart = (left: number, right: number) => left === 0 || right === 0
     const network = attackedBy(SelfishMining, { linked: apart })
     mine(network, 1)
@@ -275,7 +275,7 @@ describe('time warp', () => {
   })
 })
 
-test('unlawful blocks are refused, whatever they break, and their miner with them', () => {
+test('invalid blocks are rejected, whichever rule they violate, and their miner is ignored', () => {
   const offences = new Set<string | undefined>()
   for (let blocks = 1; blocks <= 40; blocks += 1) {
     const network = attackedBy(InvalidBlocks)
@@ -295,7 +295,7 @@ test('unlawful blocks are refused, whatever they break, and their miner with the
   expect(offences.size).toBe(7)
 })
 
-test('a payment that somebody passes on with a witness is taken as it was made', () => {
+test('a payment that is relayed with an added witness is accepted in its original form', () => {
   const network = attackedBy(MalleatedPayments, { nodes: 4 })
   mine(network, 1, 8)
   network.ask(1, { kind: 'pay', to: 2, amount: 1_000, fee: 10 })

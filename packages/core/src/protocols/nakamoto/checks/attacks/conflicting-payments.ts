@@ -28,7 +28,7 @@ export class ConflictingPayments extends withFields(SecretBranch, {
   /** Called when both transactions exist and nobody has seen them, so the attack can begin. */
   ready(): void {}
 
-  /** Makes both transactions, if there is a coin for them. */
+  /** Creates both transactions, if the attacker has a coin for them. */
   prepare(): void {
     const coins = chooseCoins(this, price)
     if (coins === undefined) return

@@ -63,7 +63,7 @@ export class DoubleSpend extends withFields(ConflictingPayments, {
     return height === 0 ? 0 : this.tip.height - height + 1
   }
 
-  /** Has the attacker's own wallet spent the coin on something else meanwhile? */
+  /** Whether the attacker's own wallet has since spent the coin on something else. */
   get isVoid(): boolean {
     const { spends } = this.payment as Transaction
     return this.confirmationsOfPayment === 0 && spends.some((coin) => !this.coins.has(coin))

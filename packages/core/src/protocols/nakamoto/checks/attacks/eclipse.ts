@@ -81,7 +81,7 @@ export class Eclipse extends withFields(ConflictingPayments, {
     }
   }
 
-  /** The headers of the secret branch, from the last that the victim has. */
+  /** Sends the headers of the secret branch, after the last one that the victim has. */
   sendHeadersToVictim({ locator }: Message<'getHeaders'>): void {
     const { secretTip } = this
     const known = locator

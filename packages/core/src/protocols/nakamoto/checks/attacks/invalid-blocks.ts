@@ -112,7 +112,7 @@ export class InvalidBlocks extends Nakamoto {
     }
   }
 
-  /** Sends the block out as it is, and does not build on it. */
+  /** Sends the block to all peers without validating it, and does not build on it. */
   override mined(bytes: Uint8Array): void {
     if (this.offenceAfter(this.tip) === undefined) return super.mined(bytes)
     const block = foundBlock(this, bytes)

@@ -97,7 +97,7 @@ export class SecretBranch extends NakamotoWithSecrets {
     return assemble(this, this.secretTip, this.secretTransactions(), 0)
   }
 
-  /** What the next secret block carries beside its coinbase; it must leave no fees. */
+  /** The transactions of the next secret block, other than its coinbase. They must pay no fees. */
   secretTransactions(): readonly Transaction[] {
     return []
   }
@@ -155,7 +155,7 @@ export class SecretBranch extends NakamotoWithSecrets {
     this.dropAccepted()
   }
 
-  /** Gives the secret branch up, for the public one. */
+  /** Abandons the secret branch for the public one. */
   abandon(): void {
     this.secret.length = 0
     this.shown = 0

@@ -6,7 +6,7 @@ export interface SelfishMiningModel {
   readonly hashShare: number
   /** γ: the share of the honest hash power that works on the attacker's branch in a tie. */
   readonly gamma: number
-  /** T: a branch this long is shown or given up. */
+  /** T: a branch of this length must be published or abandoned. */
   readonly truncation: number
   /**
    * How honest nodes break ties. `first seen`: they stay on the branch that they received first, so the
@@ -44,7 +44,7 @@ export class SelfishMiningPolicy {
     this.actions = actions
   }
 
-  /** A branch longer than the policy knows of is shown where it is ahead, and given up where not. */
+  /** Beyond the truncation, a branch is published if it is ahead and abandoned otherwise. */
   action(own: number, others: number, race: Race): SelfishAction {
     if (own > this.truncation || others > this.truncation) {
       return own > others ? 'override' : 'adopt'
@@ -87,7 +87,7 @@ class AverageReward {
   private readonly width: number
   private values: Float64Array
   private next: Float64Array
-  /** What each action is worth for the lengths that are looked at; minus infinity for one that cannot be done. */
+  /** The value of each action in the current state; minus infinity if it is not allowed. */
   private readonly worth = new Float64Array(selfishActions.length)
   private rho = 0
 
@@ -100,8 +100,8 @@ class AverageReward {
   }
 
   /**
-   * Is the best average reward above zero? In every sweep the smallest and the largest change of a
-   * value bound it, so most answers are known long before the values are.
+   * Whether the best average reward is positive. In each sweep the smallest and largest change of a
+   * value bound it, so the answer is usually known long before the values converge.
    */
   isPositive(rho: number): boolean {
     this.rho = rho

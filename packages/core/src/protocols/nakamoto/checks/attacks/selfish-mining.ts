@@ -12,8 +12,9 @@ export const races = ['irrelevant', 'relevant', 'active'] as const
 export type Race = (typeof races)[number]
 
 /**
- * What the attacker does: `adopt`: give up its branch for the public one. `override`: show one block
- * more than others have. `match`: show as many as they have, so that some work on its branch.
+ * The attacker's actions. `adopt`: abandon its branch for the public one. `override`: publish one block
+ * more than the others have. `match`: publish as many as they have, so that some of them mine on its
+ * branch.
  */
 export const selfishActions = ['adopt', 'override', 'match', 'wait'] as const
 export type SelfishAction = (typeof selfishActions)[number]

@@ -35,7 +35,7 @@ export function merkleRootOf(ids: readonly Identifier[]): Identifier {
   return merkleRootOf(above)
 }
 
-/** What is wrong with the body of a block, in one line. */
+/** Why a block's body is invalid, in one line; undefined if it is valid. */
 export function faultOfBody(
   block: Block,
   height: number,

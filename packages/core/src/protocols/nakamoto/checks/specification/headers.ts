@@ -63,7 +63,7 @@ export function ancestorOf<Placed extends LinkedHeader>(block: Placed, height: n
   return at
 }
 
-/** What is wrong with a header after this parent, in one line. */
+/** Why a header is invalid after this parent, in one line; undefined if it is valid. */
 export function faultOfHeader(
   { time, bits, version }: HeaderFields,
   parent: LinkedHeader,

@@ -7,7 +7,7 @@ import type { Outpoint } from '../../../../bitcoin-rules/transaction.ts'
  * table of unspent outputs, from which a block removes coins and to which it adds others.
  */
 
-/** An unspent output, as far as the rules ask about it. */
+/** An unspent output, with the fields that the rules need. */
 export interface AuditedCoin {
   readonly value: number
   readonly height: number
@@ -22,7 +22,7 @@ export interface MoneyChange {
   readonly created: ReadonlyMap<Outpoint, AuditedCoin>
 }
 
-/** New money is halved every this many blocks, without the fractions of a satoshi. */
+/** The subsidy halves at a fixed interval, rounding down to whole satoshis. */
 export function subsidyOf(height: number, chain: ChainParameters): number {
   let subsidy = chain.initialSubsidy
   for (let at = chain.halvingInterval; at <= height && subsidy > 0; at += chain.halvingInterval) {
@@ -32,9 +32,9 @@ export function subsidyOf(height: number, chain: ChainParameters): number {
 }
 
 /**
- * What the block at this height does to the coins of the blocks before it, which are left as they are.
- * @param medianTimeAt the median time of the block at a height of this branch
- * @returns the change, or what is wrong in one line
+ * Computes the block's change to the UTXO set, without applying it.
+ * @param medianTimeAt the median time past at a height of this branch
+ * @returns the change, or why the block is invalid
  */
 export function moneyAfter(
   coins: ReadonlyMap<Outpoint, AuditedCoin>,
