@@ -74,7 +74,7 @@ describe.skipIf(!chromiumFound)(`the page in a browser${unlessFound}`, { timeout
   describe.for(isLong ? (['keyboard', 'mouse'] as const) : (['keyboard'] as const))(
     'by %s',
     (way) => {
-      test('the leader crashes, another is elected, the network is cut, and a link opens it where it was', async () => {
+      test('the leader crashes, another is elected, the network is partitioned, and a shared link reproduces the run', async () => {
         const user = await open('', way)
         expect(await user.barriers()).toEqual([])
         await user.press(/^4 leads term 2 ?,/)
@@ -92,7 +92,7 @@ describe.skipIf(!chromiumFound)(`the page in a browser${unlessFound}`, { timeout
         expect(await other.traceHash()).toBe(hashHere(hash))
       })
 
-      test('a message is dropped, which is undone, done again and taken back', async () => {
+      test('dropping a message can be undone, redone and removed', async () => {
         const user = await open('', way)
         await user.press(/from 4 to 2$/)
         await user.press('drop')
@@ -105,7 +105,7 @@ describe.skipIf(!chromiumFound)(`the page in a browser${unlessFound}`, { timeout
         expect(user.fragment).not.toContain('intervene')
       })
 
-      test('a violation names its events and leads there, and the shrunk run opens beside it', async () => {
+      test('a violation links to its events, and the shrunk run opens beside it', async () => {
         const user = await open(broken, way)
         const [first = '', last = ''] = (await user.read('.verdicts')).match(/Step \d+/g) ?? []
         await user.press(first)
@@ -174,7 +174,7 @@ describe.skipIf(!chromiumFound)(`the page in a browser${unlessFound}`, { timeout
   )
 
   test.runIf(isLong)(
-    'the sentence changes the scenario, a drawn line cuts the network, and Back goes back',
+    'the sentence changes the scenario, a drawn line partitions the network, and Back goes back',
     async () => {
       const user = await open()
       const { page } = user
@@ -227,7 +227,7 @@ describe.skipIf(!chromiumFound)(`the page in a browser${unlessFound}`, { timeout
     expect(await user.traceHash()).toBe(traceFile(given).hash)
   })
 
-  test('what is wrong with an address is said in one line, as text', async () => {
+  test('an invalid address gives a one-line error, with markup escaped', async () => {
     const user = await open('#learn')
     for (const [fragment, message] of [
       ['#protocol=<b>rift', "unknown protocol '<b>rift': the protocols are "],

@@ -6,7 +6,7 @@ import { fragmentOf, type Setting, scenarioOf, settingsOf } from './scenario-add
 const scenarioAt = (fragment: string) => scenarioOf(settingsOf(fragment))
 
 describe('a scenario in an address', () => {
-  test('says what the flags of the command line say', () => {
+  test('means the same as the flags of the command line', () => {
     expect(scenarioAt('#protocol=raft&nodes=5&network=wan&seed=7')).toEqual({
       protocol: 'raft',
       nodes: 5,
@@ -15,7 +15,7 @@ describe('a scenario in an address', () => {
     })
   })
 
-  test('has the rest drawn from the seed in chaos, as the command line has it', () => {
+  test('draws missing settings from the seed in a chaos run, as the command line does', () => {
     const scenario = scenarioAt('#protocol=raft&nodes=5&chaos&seed=7')
     expect(scenario).toEqual(
       withDrawnSettings({ protocol: 'raft', nodes: 5, chaos: true, seed: 7 }),
@@ -50,7 +50,7 @@ describe('a scenario in an address', () => {
     )
   })
 
-  test('is refused in one line that says what is wrong and what would be right', () => {
+  test('is rejected with a one-line message that says how to fix it', () => {
     const refused: [string, RegExp][] = [
       ['#nodes=5', /^the scenario has no 'protocol'/],
       ['#protocol=raft&nods=5', /^there is no setting 'nods': there are protocol, nodes, /],
@@ -87,7 +87,7 @@ describe('a scenario in an address', () => {
 })
 
 test.each(['5', '[1]', 'null', '{'])(
-  'exact=%s is refused, because it is no part of a scenario',
+  'exact=%s is refused, because it is not a JSON object',
   (text) => {
     expect(() => scenarioAt(`#protocol=raft&exact=${text}`)).toThrow('exact: write it alone')
   },

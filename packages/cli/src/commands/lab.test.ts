@@ -82,7 +82,7 @@ describe('what the lab shows is in its address', () => {
     )
   })
 
-  test('a history, as the film of its check', async () => {
+  test('a history, as the recording of its check', async () => {
     const folder = temporaryFolder()
     writeFileSync(
       join(folder, 'a b.jsonl'),

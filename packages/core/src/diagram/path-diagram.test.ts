@@ -116,7 +116,7 @@ describe('the diagram of a path', () => {
     ])
   })
 
-  test('says where a protocol stops itself', () => {
+  test('shows where a protocol throws', () => {
     const options = {
       nodeClass: Throws,
       nodes: 3,
@@ -128,7 +128,7 @@ describe('the diagram of a path', () => {
     expect(momentWords(diagram, path.length)).toContain('× node 1 stops itself: 0 asks too late')
   })
 
-  test('says from where a path repeats itself', () => {
+  test('marks the start of a cycle', () => {
     const options = { nodeClass: VotesTwice, nodes: 2, invariants: [], bounds: { timeouts: 1 } }
     const { steps } = replay(options, [{ kind: 'timeout', node: 0, timer: 'stand' }])
     const { moments } = diagramOfPath({ title: '', nodes: 2, steps, lasso: 0 })

@@ -20,7 +20,7 @@ describe('the diagram of a run', () => {
   const last = trace.length - 1
   const diagram = diagramOfRun(experiment, {
     shown: { kind: 'range', from: 0, to: last },
-    most: Number.POSITIVE_INFINITY,
+    maxEvents: Number.POSITIVE_INFINITY,
   })
   const events = Array.from({ length: trace.length }, (_, event) => trace.at(event))
 
@@ -67,7 +67,7 @@ describe('the diagram of a run', () => {
     }
   })
 
-  test('says what messages, requests and faults say', () => {
+  test('describes messages, requests and faults', () => {
     const words = diagram.moments.flatMap((_, index) => momentWords(diagram, index))
     const text = words.join('\n').replaceAll('\u00a0', ' ')
     expect(text).toMatch(/node \d receives requestVote from \d.*: term 1, lastLogIndex 0/)
@@ -80,12 +80,12 @@ describe('the diagram of a run', () => {
     expect(text).toContain('node 0 restarts')
   })
 
-  test('of the past of an event has all that may have caused it, and its faults and losses', () => {
+  test('of a causal past has all its events, faults and losses', () => {
     const event = events.findLast(({ kind }) => kind === 'reply')?.event ?? 0
     const past = causalOrderOf(experiment.world).past(event).events
     const { moments, omitted } = diagramOfRun(experiment, {
       shown: { kind: 'past', of: [event] },
-      most: Number.POSITIVE_INFINITY,
+      maxEvents: Number.POSITIVE_INFINITY,
     })
     const numbers = moments.map(({ number }) => number)
     expect(numbers.at(-1)).toBe(event)
@@ -100,7 +100,7 @@ describe('the diagram of a run', () => {
   test('of too many events has the last ones, and says so', () => {
     const { moments, omitted, arrows } = diagramOfRun(experiment, {
       shown: { kind: 'range', from: 0, to: 99 },
-      most: 30,
+      maxEvents: 30,
     })
     expect(moments.map(({ number }) => number)).toEqual(
       Array.from({ length: 30 }, (_, i) => 70 + i),

@@ -26,6 +26,8 @@ export interface RunDiagramOptions {
   /** The events to draw (default: the causes of the violation or, if there is none, the last events). */
   readonly shown?: ShownEvents
   /** Draw at most this many events, from the end (default: 160). */
+  readonly maxEvents?: number
+  /** @deprecated Use `maxEvents`. */
   readonly most?: number
 }
 
@@ -48,13 +50,13 @@ export function diagramOfRun(
 /** Which events of a run its diagram shows. */
 export function eventsToDraw(
   experiment: Experiment,
-  { shown, most = defaultMaxEvents }: RunDiagramOptions = {},
+  { shown, most, maxEvents = most ?? defaultMaxEvents }: RunDiagramOptions = {},
 ): Selection {
-  if (shown?.kind === 'range') return selectRange(shown, experiment.world.trace.length, most)
+  if (shown?.kind === 'range') return selectRange(shown, experiment.world.trace.length, maxEvents)
   const recorded = experiment.world.causes && experiment.world.trace.recorded
   const { world } = recorded ? experiment : recordedAgain(experiment)
-  const byDefault = () => defaultEvents(world.trace.length, brokenIn(experiment), most)
-  return selectEvents(world, shown ?? byDefault(), most)
+  const byDefault = () => defaultEvents(world.trace.length, brokenIn(experiment), maxEvents)
+  return selectEvents(world, shown ?? byDefault(), maxEvents)
 }
 
 /**
@@ -89,12 +91,12 @@ function recordedAgain({ plan, world }: Experiment): Experiment {
 function defaultEvents(
   length: number,
   broken: PropertyReport | undefined,
-  most: number,
+  maxEvents: number,
 ): ShownEvents {
   const { events = [] } = broken?.witness ?? {}
   const last = events.length === 0 ? length - 1 : greatestOf(events)
-  if (last < most || events.length === 0)
-    return { kind: 'range', from: Math.max(0, last - most + 1), to: last }
+  if (last < maxEvents || events.length === 0)
+    return { kind: 'range', from: Math.max(0, last - maxEvents + 1), to: last }
   return { kind: 'past', of: events }
 }
 

@@ -25,20 +25,20 @@ const maxFaultsOrLosses = 24
 /**
  * Selects the events to draw.
  * @param world must have recorded its trace and causes
- * @param most draw at most this many events, from the end
+ * @param maxEvents draw at most this many events, from the end
  * @throws RangeError for events that do not exist
  */
-export function selectEvents(world: World, shown: ShownEvents, most: number): Selection {
+export function selectEvents(world: World, shown: ShownEvents, maxEvents: number): Selection {
   const { length } = world.trace
-  if (shown.kind === 'range') return selectRange(shown, length, most)
+  if (shown.kind === 'range') return selectRange(shown, length, maxEvents)
   for (const event of shown.of) mustExist(event, length)
   const past = pastOf(world, shown.of)
   const before = (past.at(-1) ?? 0) + 1
-  const said =
+  const notes =
     past.length < before
       ? [`${past.length} of ${before} events: those that may have caused the last.`]
       : []
-  return lastOf(past, past.length, most, said)
+  return lastOf(past, past.length, maxEvents, notes)
 }
 
 /**
@@ -49,14 +49,14 @@ export function selectEvents(world: World, shown: ShownEvents, most: number): Se
 export function selectRange(
   { from, to }: Extract<ShownEvents, { kind: 'range' }>,
   length: number,
-  most = defaultMaxEvents,
+  maxEvents = defaultMaxEvents,
 ): Selection {
   mustExist(from, length)
   mustExist(to, length)
   if (from > to) throw new RangeError(`no events from ${from} to ${to}`)
-  const first = Math.max(from, to - most + 1)
+  const first = Math.max(from, to - maxEvents + 1)
   const events = Array.from({ length: to - first + 1 }, (_, i) => first + i)
-  return lastOf(events, to - from + 1, most, [])
+  return lastOf(events, to - from + 1, maxEvents, [])
 }
 
 function mustExist(event: number, length: number): void {
@@ -68,13 +68,13 @@ function mustExist(event: number, length: number): void {
 function lastOf(
   events: readonly number[],
   chosen: number,
-  most: number,
-  said: readonly string[],
+  maxEvents: number,
+  notes: readonly string[],
 ): Selection {
-  const drawn = events.slice(-most)
+  const drawn = events.slice(-maxEvents)
   const left =
     drawn.length < chosen ? [`Of ${chosen} events the last ${drawn.length} are shown.`] : []
-  const omitted = [...said, ...left].join(' ')
+  const omitted = [...notes, ...left].join(' ')
   return { events: drawn, omitted: omitted === '' ? undefined : omitted }
 }
 

@@ -31,7 +31,7 @@ function overlapping(boxes: readonly Box[]): [Box, Box][] {
 }
 
 describe.each(samples)('the layout of %s', (_, diagram) => {
-  test.each(widths)('at %i pixels has no two texts on each other, and all within', (width) => {
+  test.each(widths)('at %i pixels has no overlapping or clipped text', (width) => {
     const layout = layoutDiagram(diagram, width)
     const words = layout.moments.flatMap(({ lines }) => lines.map(({ box }) => box))
     const labels = layout.arrows.flatMap(({ label }) => label ?? [])
@@ -129,7 +129,7 @@ describe('a drawing', () => {
     expect(svg.match(/<line class="message flight"/g)).toHaveLength(2)
   })
 
-  test('has a name and a description for those who cannot see it', () => {
+  test('has a name and a description for screen readers', () => {
     const svg = svgDiagram(electionPath())
     expect(svg).toContain('role="img" aria-label="Two elected"')
     expect(svg).toContain('<title>Two elected</title>')
@@ -144,7 +144,7 @@ describe('a drawing', () => {
     expect(svgDiagram(diagram, { style: 'none' })).not.toContain('<style>')
   })
 
-  test('writes out what would be markup', () => {
+  test('escapes markup', () => {
     const hostile = '<script>alert("x")</script>&'
     const svg = svgDiagram({
       title: hostile,

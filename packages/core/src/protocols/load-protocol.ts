@@ -49,12 +49,13 @@ export const protocolNames: readonly string[] = Object.keys(loaders)
  * @param name `raft`, or with a planted bug, `raft+vote-not-persisted`
  * @throws RangeError with one line that says which names there are
  */
-export async function loadProtocol(name: string): Promise<DefinedProtocol> {
+export function loadProtocol(name: string): Promise<DefinedProtocol> {
   const { protocolName } = partsOf(name)
   const load = Object.hasOwn(loaders, protocolName) ? loaders[protocolName] : undefined
-  if (!load) throw unknownProtocol(name, protocolNames)
-  const protocol = (await load()) as DefinedProtocol
-  // In the lab, the catalogue holds only the protocols that have been loaded.
-  if (!everyProtocol.includes(protocol)) everyProtocol.push(protocol)
-  return protocol
+  if (!load) return Promise.reject(unknownProtocol(name, protocolNames))
+  return (load() as Promise<DefinedProtocol>).then((protocol) => {
+    // In the lab, the catalogue holds only the protocols that have been loaded.
+    if (!everyProtocol.includes(protocol)) everyProtocol.push(protocol)
+    return protocol
+  })
 }

@@ -4,26 +4,26 @@ import { catalogue } from './catalogue.ts'
 import { CaptionedRun } from './testing/captioned-run.ts'
 
 /** The longest texts that fit in the lab's layout. */
-const most = { role: 24, message: 100, title: 70, reason: 260 }
+const maxLength = { role: 24, message: 100, title: 70, reason: 260 }
 
 test.each(catalogue.filter(({ presentation }) => presentation !== undefined))(
-  '$name has captions that are whole captions and fit the page',
+  '$name has captions that are whole sentences and fit the page',
   ({ name }) => {
     const run = new CaptionedRun(campaignScenario(name, 1)).until(5_000)
     for (const { title, reason } of run.captions) {
       expect(title).toMatch(/^[A-Z].*\.$/)
       expect(reason).toMatch(/^[A-Z].*\.$/)
       expect(`${title} ${reason}`).not.toMatch(/undefined|NaN|\bnull\b| {2}|\.\./)
-      expect(title.length).toBeLessThanOrEqual(most.title)
-      expect(reason.length).toBeLessThanOrEqual(most.reason)
+      expect(title.length).toBeLessThanOrEqual(maxLength.title)
+      expect(reason.length).toBeLessThanOrEqual(maxLength.reason)
     }
     for (const { text } of run.messages.values()) {
       expect(text).toMatch(/^[a-z]/)
       expect(text).not.toMatch(/undefined|NaN|\.$/)
-      expect(text.length).toBeLessThanOrEqual(most.message)
+      expect(text.length).toBeLessThanOrEqual(maxLength.message)
     }
     for (const { role } of run.summaries.values()) {
-      expect(role.length).toBeLessThanOrEqual(most.role)
+      expect(role.length).toBeLessThanOrEqual(maxLength.role)
     }
   },
 )

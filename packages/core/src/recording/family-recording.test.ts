@@ -14,7 +14,7 @@ function recordRun(scenario: Scenario, eventsInWindow?: number): Recording[] {
   return recordings
 }
 
-test('the votes of a height stay whole after it is decided', () => {
+test('all phases of a height are kept after it is decided', () => {
   const [recording] = recordRun({
     protocol: 'tendermint',
     network: 'wan',
@@ -88,7 +88,7 @@ test('each ballot records who promised and who accepted it', () => {
   `)
 })
 
-test('every window has the blocks that its chains end in, with who found them', () => {
+test('every window contains the tips of all nodes, and their ancestors', () => {
   const scenario = { protocol: 'nakamoto', nodes: 4, network: 'lan', seed: 2, until: 20 }
   const attack = {
     byzantine: ['0=double-spend'],

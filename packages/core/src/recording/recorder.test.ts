@@ -117,7 +117,7 @@ test('a node that turns Byzantine is recorded as such from then on, with its twi
   )
 })
 
-test('the changes of the logs give the logs', () => {
+test('replaying the recorded log changes reproduces the logs', () => {
   const recorder = new Recorder(planOf(cutOff))
   while (!recorder.advance(100));
   const { presentation } = recorder.experiment.plan.protocol
@@ -156,7 +156,7 @@ test('a long run is recorded in consecutive windows', () => {
   )
 })
 
-test('any window of a long run can be asked for, in any order', () => {
+test('any window of a long run can be requested, in any order', () => {
   const run = new SeekableRecording(planOf({ ...cutOff, for: '20s', faults: [] }), {
     eventsInWindow: 500,
   })

@@ -19,7 +19,7 @@ test.for(challenges)('$title: doing nothing does not solve it', (challenge) => {
   expect(attempt(challenge, '')).toBe('open')
 })
 
-test('Paxos stays undecided if a few accepts are dropped; to crash it is against the rules', () => {
+test('Paxos stays undecided if a few accepts are dropped; crashing it is against the rules', () => {
   let moves = ''
   for (let drops = 0; drops < 8 && attempt(undecided, moves) === 'open'; drops += 1) {
     const recorder = new Recorder(planOf(scenarioOf(settingsOf(undecided.scenario + moves))))

@@ -145,7 +145,7 @@ test('there are twelve lessons, each with its own name', () => {
 })
 
 describe.for(lessons)('the lesson $name', ({ name, scene, question, claim, page }) => {
-  test('tells what its scene shows', () => {
+  test('describes its scene correctly', () => {
     const recording = recordingOf(scene)
     expect(scene.askSeconds).toBeLessThan(scene.answerSeconds)
     expect(scene.askSeconds * 1_000_000).toBeLessThan(recording.toMicros)

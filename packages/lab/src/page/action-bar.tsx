@@ -12,7 +12,7 @@ interface Offer {
 /** The actions on the selected node or message or, if nothing is selected, on the network. */
 export function ActionBar({
   injector,
-  prompt = 'Pick a node or a message, or drag a line to partition the network.',
+  prompt = 'Pick a node or a message, or draw a partition.',
 }: {
   readonly injector: FaultInjector
   readonly prompt?: string

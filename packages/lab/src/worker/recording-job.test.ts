@@ -32,7 +32,7 @@ test('the window comes first, then the verdict, then all windows without a gap',
   expect(outline?.leaders).toMatchObject([{ toMicros: 30e6 }])
 })
 
-test('packing stops at its limit of memory', async () => {
+test('compression stops at the memory limit', async () => {
   const { windows } = await updatesOf(200_000)
   expect(windows.at(-1)?.isOver).toBe(false)
   expect(windows.reduce((sum, { bytes }) => sum + bytes.byteLength, 0)).toBeLessThan(200_000)

@@ -53,7 +53,10 @@ export function run(scenario: Scenario): Experiment {
 
 /** The events of a range of a run. */
 function runDiagram(scenario: Scenario, from: number, to: number): MessageDiagram {
-  return diagramOfRun(run(scenario), { shown: { kind: 'range', from, to }, most: to - from + 1 })
+  return diagramOfRun(run(scenario), {
+    shown: { kind: 'range', from, to },
+    maxEvents: to - from + 1,
+  })
 }
 
 const lossyRaft: Scenario = {

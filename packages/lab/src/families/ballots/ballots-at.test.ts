@@ -2,7 +2,7 @@ import { expect, test } from 'vitest'
 import { recordRun } from '../testing/record-run.ts'
 import { ballotsAt } from './ballots-at.ts'
 
-test('a ballot is bound by what those who promised it had accepted', () => {
+test('a ballot adopts the value that its promises report', () => {
   const recording = recordRun({
     protocol: 'paxos',
     network: 'wan',

@@ -25,7 +25,7 @@ test('a hidden branch has a row of its own, and its miners work on it', () => {
   ])
 })
 
-test('while the network is cut, each side has a chain, and one of them is the fork', () => {
+test('during a partition, each side has a chain, and one of them is the fork', () => {
   const recording = recordRun({
     protocol: 'nakamoto',
     nodes: 10,

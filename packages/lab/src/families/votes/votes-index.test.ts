@@ -20,7 +20,7 @@ test('values have letters, in the order in which they come up, and keep them', (
   ])
 })
 
-test('what is voted on at a time is what most nodes vote on', () => {
+test('the current subject is the one that most nodes are voting on', () => {
   expect(index.subjectAt(0)).toBeUndefined()
   expect([100, 180, 399].map((durationMs) => index.subjectAt(durationMs * 1000))).toEqual([1, 2, 4])
 })

@@ -74,7 +74,7 @@ function Figures({ report }: { readonly report: RunReport }) {
 
 /** A histogram of client latency. */
 function Latency({ ranges }: { readonly ranges: readonly LatencyRange[] }) {
-  const most = greatestOf(ranges.map(({ count }) => count))
+  const maxCount = greatestOf(ranges.map(({ count }) => count))
   return (
     <section aria-labelledby="latency-title">
       <h2 id="latency-title">Client latency</h2>
@@ -86,7 +86,7 @@ function Latency({ ranges }: { readonly ranges: readonly LatencyRange[] }) {
                 {timeSpan(fromMicros)} to {timeSpan(toMicros)}
               </th>
               <td class="bars">
-                <div style={{ inlineSize: `${(count / most) * 100}%` }} />
+                <div style={{ inlineSize: `${(count / maxCount) * 100}%` }} />
               </td>
               <td>{whole(count)}</td>
             </tr>

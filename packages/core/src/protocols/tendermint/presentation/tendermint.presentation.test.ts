@@ -5,7 +5,7 @@ import { tendermintPresentation } from './tendermint.presentation.ts'
 
 const scenario = { protocol: 'tendermint', network: 'wan', seed: 2, clients: 2, for: '4s' } as const
 
-test('a run tells of locks, and not of every block', () => {
+test('the captions report locks, and do not change with each block', () => {
   const run = new CaptionedRun({ ...scenario, byzantine: ['0=leaves-some-locked'] })
   run.until(500)
   expect([...run.summaries.values()].map(({ role }) => role)).toMatchInlineSnapshot(`
@@ -28,7 +28,7 @@ test('a run tells of locks, and not of every block', () => {
   `)
 })
 
-test('a run tells whose turn was lost', () => {
+test('the captions name the proposer whose round failed', () => {
   const run = new CaptionedRun({ ...scenario, faults: ['crash:0@1s+2s'] }).until()
   expect(run.captions.map(({ title, reason }) => `${title} ${reason}`)).toMatchInlineSnapshot(`
     [
@@ -43,7 +43,7 @@ test('a run tells whose turn was lost', () => {
   `)
 })
 
-test('a validator shows the votes of its round, and keeps the proof of the height before', () => {
+test('a validator shows the votes of its round, and keeps the certificate of the previous height', () => {
   const run = new CaptionedRun({ ...scenario, byzantine: ['0=equivocates'] }).until(240)
   const node = run.experiment.world.alive().get(1) as Tendermint
   const votes = tendermintPresentation
