@@ -106,8 +106,8 @@ function measure(world: World): void {
 
 const chosen = process.argv[2]
 if (chosen === undefined) {
-  for (const place of worlds.keys()) {
-    const again = [...process.execArgv, import.meta.filename, String(place)]
+  for (const index of worlds.keys()) {
+    const again = [...process.execArgv, import.meta.filename, String(index)]
     const { status } = spawnSync(process.execPath, again, { stdio: 'inherit' })
     if (status !== 0) process.exitCode = 1
   }

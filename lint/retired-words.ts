@@ -34,6 +34,7 @@ const keptNames = new Set([
   'largestJumpMicros',
   'longestContinuation',
   'longestOrder',
+  'longestPrefix',
   'longestTimeoutMs',
   'longestTimerSteps',
   'lockingScript',

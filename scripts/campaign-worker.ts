@@ -23,7 +23,7 @@ export type Task =
       readonly kind: 'hunt'
       readonly variant: string
       readonly workload?: string
-      readonly maximumRuns: number
+      readonly maxRuns: number
     }
   /** The search of small worlds for a planted bug that chaos does not find. */
   | { readonly kind: 'check'; readonly variant: string }
@@ -83,7 +83,7 @@ function failureOf(
     because,
     replay: replayCommand(scenario),
     shrunk: shrunk && {
-      how: `${sizeText(shrunk.from)} → ${sizeText(shrunk.to)}${shrunk.complete ? '' : ', not yet the smallest'}`,
+      how: `${sizeText(shrunk.from)} → ${sizeText(shrunk.to)}${shrunk.complete ? '' : ', not yet minimal'}`,
       replay: replayCommand(shrunk.scenario),
     },
   }
@@ -125,8 +125,8 @@ function checked({ variant }: Extract<Task, { kind: 'check' }>): TaskResult {
   return { kind: 'checked', variant, found: undefined }
 }
 
-function hunted({ variant, workload, maximumRuns }: Extract<Task, { kind: 'hunt' }>): TaskResult {
-  const { runs, found } = hunt(variant, maximumRuns, workload)
+function hunted({ variant, workload, maxRuns }: Extract<Task, { kind: 'hunt' }>): TaskResult {
+  const { runs, found } = hunt(variant, maxRuns, workload)
   return {
     kind: 'hunted',
     variant,

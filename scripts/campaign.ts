@@ -66,7 +66,7 @@ function tasksOf(): Task[] {
   const runsAndHunts = [...campaignVariants(), ...storeVariants()]
     .filter(wanted)
     .flatMap(({ planted, ...subject }): Task[] => {
-      if (planted) return [{ kind: 'hunt', ...subject, maximumRuns: maxHunt }]
+      if (planted) return [{ kind: 'hunt', ...subject, maxRuns: maxHunt }]
       return Array.from({ length: Math.ceil(runs / runsPerTask) }, (_, piece) => ({
         kind: 'survive',
         ...subject,

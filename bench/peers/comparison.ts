@@ -76,6 +76,6 @@ function measure({ command, answerIn }: Side): Measurement {
 
 function quantile(values: readonly number[], share: number): number {
   const sorted = values.toSorted((a, b) => a - b)
-  const place = share * (sorted.length - 1)
-  return ((sorted[Math.floor(place)] as number) + (sorted[Math.ceil(place)] as number)) / 2
+  const index = share * (sorted.length - 1)
+  return ((sorted[Math.floor(index)] as number) + (sorted[Math.ceil(index)] as number)) / 2
 }

@@ -1,7 +1,7 @@
 import { Command, CommanderError } from 'commander'
 import { addCommands, commands } from './commands.ts'
 import { plainReason } from './input/text-file.ts'
-import { showTextAlone } from './output/terminal-output.ts'
+import { stripControlSequences } from './output/terminal-output.ts'
 import { exitCodes, oneLine } from './process/exit-codes.ts'
 import { version } from './version.ts'
 
@@ -41,8 +41,8 @@ program.hook('preAction', async (_program, command) => {
   if (loadedFiles().length > 0) process.on('uncaughtException', exitWith)
 })
 
-showTextAlone(process.stdout)
-showTextAlone(process.stderr)
+stripControlSequences(process.stdout)
+stripControlSequences(process.stderr)
 // A closed pipe is not an error (quorate list | head).
 process.stdout.on('error', (error: NodeJS.ErrnoException) => {
   process.exit(

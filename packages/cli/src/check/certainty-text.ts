@@ -8,11 +8,11 @@ export function certaintyText(certainty: Certainty): string | undefined {
       return undefined
     case 'hashed': {
       const { bits, omissionProbability } = certainty
-      return `each state known by a hash of ${bits} bits: the probability that any was passed over is below ${omissionProbability.toExponential(0)}`
+      return `states identified by ${bits}-bit fingerprints: the probability of missing one is below ${omissionProbability.toExponential(0)}`
     }
     case 'bitstate': {
       const { hashFactor, omittedShare } = certainty
-      return `bitstate, with ${rounded(hashFactor)} bits for each state: about ${(omittedShare * 100).toPrecision(2)}% of the states were passed over`
+      return `bitstate, with ${rounded(hashFactor)} bits per state: about ${(omittedShare * 100).toPrecision(2)}% of the states were missed`
     }
     case 'sampled': {
       const { walks, steps, seed } = certainty

@@ -10,7 +10,7 @@ import type {
 } from '@quorate/core/model-checker'
 import { canProve, certaintyText } from './certainty-text.ts'
 import type { CheckedWorld, CheckSubject } from './check-subject.ts'
-import { type ExploredWorld, leftOutOf } from './left-out.ts'
+import { type ExploredWorld, notCoveredBy } from './not-covered.ts'
 import type { Searched } from './search-world.ts'
 
 type CheckVerdict = ExplorationResult['verdict']
@@ -105,7 +105,7 @@ export interface SkippedWorld {
   readonly because: string
 }
 
-/** What the searches of a subject's worlds came to. */
+/** The results of the searches of a subject's worlds. */
 export interface CheckOutcome {
   readonly searched: readonly { readonly world: CheckedWorld; readonly searched: Searched }[]
   readonly skipped: readonly SkippedWorld[]
@@ -157,11 +157,11 @@ function faultsOf(
   if (!result.complete) return []
   // That no state shows a possibility means something only if all states were seen.
   const unseen = properties.find(({ kind, held }) => kind === 'sometimes' && !held)
-  if (unseen) return [{ verdict: 'violated', because: `${unseen.name}: no state shows it` }]
+  if (unseen) return [{ verdict: 'violated', because: `${unseen.name}: no state satisfies it` }]
   // With symmetry, many states count as one, so the number is smaller than the published one.
   const comparable = expectedStates !== undefined && result.symmetry === undefined
   if (comparable && expectedStates !== result.uniqueStates) {
-    const because = `${result.uniqueStates} states, and others have counted ${expectedStates}`
+    const because = `${result.uniqueStates} states, but the published count is ${expectedStates}`
     return [{ verdict: 'violated', because }]
   }
   return []
@@ -171,18 +171,18 @@ function faultsOf(
 function reservations({ result, liveness, interrupted }: Searched): Reason[] {
   const { verdict, bounds, certainty, uniqueStates, endedBy } = result
   if (interrupted) {
-    const because = 'interrupted before all was seen; nothing so far breaks a property'
+    const because = 'interrupted before the search was complete; no violation so far'
     return [{ verdict: 'inconclusive', because }]
   }
   if (verdict === 'held' && liveness?.verdict !== 'inconclusive') return []
-  const seen = `nothing breaks a property in ${counted(uniqueStates, 'state')}`
+  const seen = `no violation in ${counted(uniqueStates, 'state')}`
   const limits = [
     ...(bounds.depth === undefined ? [] : [`${counted(bounds.depth, 'event')} in a row`]),
     ...(bounds.states === undefined ? [] : [counted(bounds.states, 'state')]),
   ]
   const within = limits.length === 0 ? '' : ` within ${limits.join(' and ')}`
   const rest = canProve(certainty)
-    ? `and there is more to see${endedBy === 'memory' ? ', for which --memory leaves no room' : ''}`
+    ? `and the search is incomplete${endedBy === 'memory' ? ', because it reached the limit of --memory' : ''}`
     : `which proves nothing: ${certaintyText(certainty)}`
   return [{ verdict: 'inconclusive', because: `${seen}${within}, ${rest}` }]
 }
@@ -267,7 +267,7 @@ export function checkReport(
     statesPerSecond: perSecond(uniqueStates, seconds),
     worlds,
     skipped,
-    ...(decisive ? {} : { leftOut: leftOutOf(subject.protocol, exploredWorlds(searched)) }),
+    ...(decisive ? {} : { leftOut: notCoveredBy(subject.protocol, exploredWorlds(searched)) }),
   }
 }
 

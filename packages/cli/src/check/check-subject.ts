@@ -142,7 +142,7 @@ function worldsOf(
   if (worldFlagsIn(flags).length === 0) {
     if (own.length > 0) return own
     throw new UsageError(
-      `${variant.protocol.title} comes with no world to explore: make one with flags such as --nodes 3 --timeouts 1`,
+      `${variant.protocol.title} has no default world: describe one with flags such as --nodes 3 --timeouts 1`,
     )
   }
   // What the flags do not say is taken from the protocol's first world, its smallest.
@@ -174,7 +174,7 @@ function goalOf(
 ): Pick<CheckedWorld, 'goal' | 'asked'> {
   if (!liveness && !world.liveness) return {}
   if (!protocol.eventually) {
-    throw new UsageError(`${protocol.title} says nothing of what is reached in the end`)
+    throw new UsageError(`${protocol.title} declares no liveness goal`)
   }
   return { goal: protocol.eventually, asked: liveness }
 }

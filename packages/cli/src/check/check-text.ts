@@ -43,7 +43,7 @@ function heading(report: CheckReport, subject: CheckSubject, columns: number): s
     because === undefined ? `${word}: ${coverageText(report)}` : `${word}: ${because}`,
     columns,
   )
-  const figures = `${counted(uniqueStates, 'state')}, ${counted(generatedStates, 'transition')}, ${wallTime(seconds)}, ${whole(statesPerSecond)} states a second`
+  const figures = `${counted(uniqueStates, 'state')}, ${counted(generatedStates, 'transition')}, ${wallTime(seconds)}, ${whole(statesPerSecond)} states per second`
   return [
     `${styleText('bold', report.subject)}  ${subject.title}, ${report.search}`,
     styledAs(verdict, word) + first.slice(word.length),
@@ -55,7 +55,7 @@ function heading(report: CheckReport, subject: CheckSubject, columns: number): s
 /** How many worlds were explored in full, and how many were not. */
 function coverageText({ worlds, skipped }: CheckReport): string {
   const sampled = worlds.filter((world) => world.sampled).length
-  const explored = `every order of events in ${counted(worlds.length - sampled, 'small world')}`
+  const explored = `every interleaving in ${counted(worlds.length - sampled, 'small world')}`
   const others = [
     ...(sampled > 0 ? [`${counted(sampled, 'large world')} sampled`] : []),
     ...(skipped.length > 0 ? [`${counted(skipped.length, 'world')} skipped`] : []),
@@ -85,7 +85,7 @@ function worldLines(world: CheckedWorldReport, subject: CheckSubject, columns: n
   const isSample = world.sampled && world.verdict !== 'violated'
   const word = verdictWords[world.verdict].slice(0, 1)
   const mark = styledAs(world.verdict, word)
-  const figures = `${counted(world.uniqueStates, 'state')} in up to ${counted(world.depth, 'event')}, ${wallTime(world.seconds)}${world.complete ? '' : ', not all seen'}${world.expectedStates === undefined ? '' : `; others have counted ${whole(world.expectedStates)}${world.symmetry ? ' states, without symmetry' : ''}`}`
+  const figures = `${counted(world.uniqueStates, 'state')} in up to ${counted(world.depth, 'event')}, ${wallTime(world.seconds)}${world.complete ? '' : ', incomplete'}${world.expectedStates === undefined ? '' : `; the published count is ${whole(world.expectedStates)}${world.symmetry ? ' states, without symmetry' : ''}`}`
   // A search that proves nothing says so in its verdict.
   const sure = canProve(world.certainty) ? certaintyText(world.certainty) : undefined
   return [
@@ -110,10 +110,10 @@ function worldLines(world: CheckedWorldReport, subject: CheckSubject, columns: n
 }
 
 const reducedText =
-  'orders of events that make no difference to any output were left out; properties of single states were not checked'
+  'partial-order reduction skipped interleavings that affect no output; state invariants were not checked'
 
 function orbitsText(group: number): string {
-  return `each stands for up to ${whole(group)} states that differ only in which node is which`
+  return `each stands for up to ${whole(group)} symmetric states`
 }
 
 /** What the liveness result assumes; printed once for all worlds. */
@@ -156,7 +156,7 @@ function propertyLine(
   const mark = styledAs(verdict, verdictWords[verdict].slice(0, 1))
   const after = steps === undefined ? '' : ` after ${counted(steps, 'event')}`
   const said = {
-    safety: held ? (complete ? 'always' : 'in all that was seen') : `broken${after}`,
+    safety: held ? (complete ? 'always' : 'in all visited states') : `broken${after}`,
     liveness: held ? 'from every state' : undecided ? 'not decided' : 'never, from some state',
     sometimes: held ? `possible${after}` : undecided ? 'not seen so far' : 'never seen',
   }[kind]
@@ -168,7 +168,7 @@ function propertyLine(
 function counterexampleLines({ worlds }: CheckReport, { diagram }: FoundCounterexample): string[] {
   const world = worlds.find(({ counterexample }) => counterexample)
   const { property, steps = [], cycle = [], foundAfter } = world?.counterexample ?? {}
-  const found = foundAfter === undefined ? '' : ` (reduced from the ${whole(foundAfter)} found)`
+  const found = foundAfter === undefined ? '' : ` (shrunk from the ${whole(foundAfter)} found)`
   const round = cycle.length === 0 ? '' : `, and then ${whole(cycle.length)} again and again`
   const title = `How ${property} breaks in ‘${world?.name}’, in ${counted(steps.length, 'event')}${found}${round}`
   const columns = diagramColumns(process.stdout)

@@ -37,7 +37,7 @@ const defaultSlots = 1 << 20
 const minSlots = 512
 const defaultMaxBytes = 2 ** 32
 /** Room for two thousand million slots: more than any search here needs. */
-const mostBytes = 2 ** 34
+const maxTableBytes = 2 ** 34
 const progressMs = 200
 /** This thread attends to signals and timers after so much searching. */
 const sliceMs = 20
@@ -67,8 +67,8 @@ export async function exploreInThreads(
   const depthLimit = options.bounds?.depth ?? Number.POSITIVE_INFINITY
   const slots = slotsWithin(maxBytes, initialSlots, depthLimit)
   const bytes = FingerprintTable.bytesFor(slots, depthLimit)
-  const most = Math.min(mostBytes, Math.max(bytes, maxBytes))
-  const memory = SharedWork.create(threads, slots, bytes, most)
+  const max = Math.min(maxTableBytes, Math.max(bytes, maxBytes))
+  const memory = SharedWork.create(threads, slots, bytes, max)
   const work = new SharedWork(memory)
   const stop = () => work.stop()
   signal?.addEventListener('abort', stop)
@@ -143,8 +143,8 @@ class OtherThreads {
   invite(task: Omit<ThreadTask, 'thread'>): void {
     if (this.#areInvited) return
     this.#areInvited = true
-    for (const [place, worker] of this.#workers.entries()) {
-      worker.postMessage({ ...task, thread: place + 1 } satisfies ThreadTask)
+    for (const [index, worker] of this.#workers.entries()) {
+      worker.postMessage({ ...task, thread: index + 1 } satisfies ThreadTask)
     }
     Promise.all(this.#tallies).catch(this.#onError)
   }

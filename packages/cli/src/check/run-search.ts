@@ -17,12 +17,12 @@ export interface Search {
   result(): ExplorationResult
 }
 
-/** States between two looks at the clock, the terminal and the signals. */
+/** States between two checks of the clock, the terminal and the signals. */
 const statesPerSlice = 5_000
 /** The remaining time is estimated from the progress of the last few seconds. */
 const windowSeconds = 3
 
-/** The live line of a search that runs in threads. */
+/** The progress line of a search that runs in threads. */
 export class ProgressReport {
   readonly #name: string
   readonly #line = new ProgressLine()
@@ -45,7 +45,7 @@ export class ProgressReport {
   }
 }
 
-/** Searches to the end, with a live line on stderr. Ctrl-C ends it early. */
+/** Searches to the end, with a progress line on stderr. Ctrl-C ends it early. */
 export async function runSearch(search: Search, name: string): Promise<Ended> {
   const outlook = new Outlook()
   return inSlices(
@@ -67,14 +67,14 @@ export async function runLiveness(
     () => !check.advance(statesPerSlice),
     () => {
       const { visited, states } = check.progress()
-      return `${name}: what is reached in the end, ${whole(visited)} of ${whole(states)} states`
+      return `${name}: liveness, ${whole(visited)} of ${whole(states)} states`
     },
   )
   return { ...ended, result: check.result() }
 }
 
 function liveLine(now: SearchProgress, seconds: number, outlook: Outlook): string {
-  const speed = `${whole(Math.round(now.uniqueStates / seconds))} a second`
+  const speed = `${whole(Math.round(now.uniqueStates / seconds))} per second`
   const memory = byteCount(process.memoryUsage().rss)
   const parts = [
     `${whole(now.uniqueStates)} states`,

@@ -2,7 +2,7 @@ import { availableParallelism } from 'node:os'
 import { byteCount } from '@quorate/core/experiments'
 import type { Command } from 'commander'
 import { UsageError } from '../process/exit-codes.ts'
-import { wholeNumber } from '../run/run-flags.ts'
+import { integerFlag } from '../run/run-flags.ts'
 
 const searchNames = ['breadth-first', 'depth-first', 'bitstate', 'guided'] as const
 type SearchName = (typeof searchNames)[number]
@@ -43,11 +43,11 @@ export function addSearchFlags(command: Command): Command {
     .option(
       '--threads <n>',
       'threads for a depth-first search (default: one per core)',
-      wholeNumber('threads', 1, 64),
+      integerFlag('threads', 1, 64),
     )
     .option('--memory <size>', 'max memory for visited states, such as 512MB')
-    .option('--seed <s>', 'random seed for guided walks', wholeNumber('seed'))
-    .option('--steps <n>', 'total number of steps in guided walks', wholeNumber('steps', 1))
+    .option('--seed <s>', 'random seed for guided walks', integerFlag('seed'))
+    .option('--steps <n>', 'total number of steps in guided walks', integerFlag('steps', 1))
     .option(
       '--symmetry [nodes]',
       'symmetry reduction: treat all nodes, or these nodes, as interchangeable',
@@ -113,9 +113,9 @@ const memoryBounds: { readonly [N in SearchName]: { least: number; most: number 
 
 function memoryOf(text: string, search: SearchName): number {
   const bytes = bytesOf(text)
-  const { least, most } = memoryBounds[search]
-  if (bytes >= least && bytes <= most) return bytes
-  const range = bytes < least ? `needs ${byteCount(least)}` : `can use ${byteCount(most)} at most`
+  const { least: min, most: max } = memoryBounds[search]
+  if (bytes >= min && bytes <= max) return bytes
+  const range = bytes < min ? `needs ${byteCount(min)}` : `can use ${byteCount(max)} at most`
   throw new UsageError(`--memory '${text}': a ${search} search ${range}`)
 }
 
@@ -124,7 +124,7 @@ function symmetryOf(given: string | true | undefined): SearchChoice['symmetry'] 
   if (given === true) return 'nodes'
   const nodes = given.split(',').map(Number)
   if (!/^\d+(,\d+)+$/.test(given)) {
-    throw new UsageError(`--symmetry '${given}': write the nodes that are alike, such as 1,2`)
+    throw new UsageError(`--symmetry '${given}': list the interchangeable nodes, such as 1,2`)
   }
   return nodes
 }
@@ -132,5 +132,5 @@ function symmetryOf(given: string | true | undefined): SearchChoice['symmetry'] 
 function reductionOf(given: string | undefined): SearchChoice['reduction'] {
   if (given === undefined || given === 'none') return 'none'
   if (given === 'partial-order') return given
-  throw new UsageError(`--reduction '${given}': there is partial-order`)
+  throw new UsageError(`--reduction '${given}': the only reduction is partial-order`)
 }

@@ -30,7 +30,7 @@ const defaultMemoryShare = 0.5
 const defaultBitstateBytes = 2 ** 27
 
 /**
- * Searches a world in the chosen way, with a live line on stderr. Ctrl-C ends it early.
+ * Searches a world in the chosen way, with a progress line on stderr. Ctrl-C ends it early.
  * @param subject the protocol or model, as the user typed it
  * @throws UsageError for a world that cannot be searched like that
  */

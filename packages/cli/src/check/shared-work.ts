@@ -1,4 +1,4 @@
-/** Places in the shared block `control`. Behind them, each thread has `perThread` numbers of its own. */
+/** Offsets in the shared block `control`. Behind them, each thread has `perThread` numbers of its own. */
 const words = {
   lock: 0,
   stopped: 1,
@@ -40,7 +40,7 @@ export interface ThreadProgress {
 }
 
 /**
- * How threads share a search. A thread with states to spare hands some to a thread that has none. The
+ * How threads share a search. A thread with states to spare hands some to an idle thread (work sharing). The
  * search ends when no thread has any left. When the table of states is full, one thread moves it to a
  * larger array while the others stand still. All of this goes through shared memory, since a thread
  * that searches does not receive messages.

@@ -2,7 +2,7 @@ import { type CheckWorld, worldFrom } from '@quorate/core/model-checker'
 import type { Command } from 'commander'
 import { dataIn } from '../input/data-text.ts'
 import { UsageError } from '../process/exit-codes.ts'
-import { collect, wholeNumber } from '../run/run-flags.ts'
+import { collect, integerFlag } from '../run/run-flags.ts'
 
 type WorldCommand = NonNullable<CheckWorld['commands']>[number]
 
@@ -31,7 +31,7 @@ export interface WorldFlags {
 
 export function addWorldFlags(command: Command): Command {
   return command
-    .option('--nodes <n>', 'number of nodes', wholeNumber('nodes', 1, 64))
+    .option('--nodes <n>', 'number of nodes', integerFlag('nodes', 1, 64))
     .option('--param <name=value>', 'set a protocol parameter (repeatable)', collect)
     .option('--write <value[@node]>', 'add a client that writes this value (repeatable)', collect)
     .option(
@@ -52,8 +52,8 @@ export function addWorldFlags(command: Command): Command {
     .option('--timeouts <n>', 'max timeouts, in total or per timer: election=2,heartbeat=1')
     .option('--crashes <n>', 'max crashes; a crashed node may restart at any moment')
     .option('--losses <n>', 'max lost messages')
-    .option('--duplications <n>', 'max duplicated messages', wholeNumber('duplications'))
-    .option('--blocks <n>', 'max mined blocks', wholeNumber('blocks'))
+    .option('--duplications <n>', 'max duplicated messages', integerFlag('duplications'))
+    .option('--blocks <n>', 'max mined blocks', integerFlag('blocks'))
     .option(
       '--at-most <field=n>',
       'upper bound on a state field, such as currentTerm=2 (repeatable)',
@@ -74,8 +74,8 @@ export function addWorldFlags(command: Command): Command {
     )
     .option('--draws <values>', 'possible results of host.random(), such as 0.25,0.75')
     .option('--property <name>', 'check only this property (repeatable)', collect)
-    .option('--depth <n>', 'max search depth, in events', wholeNumber('depth'))
-    .option('--states <n>', 'max unique states', wholeNumber('states', 1))
+    .option('--depth <n>', 'max search depth, in events', integerFlag('depth'))
+    .option('--states <n>', 'max unique states', integerFlag('states', 1))
 }
 
 /** The flags that change the world itself, and not only how far it is explored. */
@@ -160,14 +160,14 @@ function timeoutsOf(text: string): NonNullable<CheckWorld['bounds']>['timeouts']
   if (!text.includes('=')) return boundOf('timeouts', text)
   const bounds = new Map<string, number | 'any'>()
   for (const pair of text.split(',')) {
-    const [timer = '', most = '', ...more] = pair.split('=')
+    const [timer = '', max = '', ...more] = pair.split('=')
     if (timer === '' || more.length > 0) {
       throw new UsageError(`--timeouts '${text}': write it like election=2,heartbeat=1`)
     }
     if (bounds.has(timer)) {
       throw new UsageError(`--timeouts '${text}': the ${timer} timer is named twice`)
     }
-    bounds.set(timer, boundOf('timeouts', most, text))
+    bounds.set(timer, boundOf('timeouts', max, text))
   }
   return Object.fromEntries(bounds)
 }
@@ -176,7 +176,7 @@ function timeoutsOf(text: string): NonNullable<CheckWorld['bounds']>['timeouts']
 function boundOf(flag: string, text: string, whole = text): number | 'any' {
   if (text === 'any') return text
   if (!/^\d+$/.test(text)) {
-    throw new UsageError(`--${flag} '${whole}': write how many, or any`)
+    throw new UsageError(`--${flag} '${whole}': give a number, or any`)
   }
   if (!Number.isSafeInteger(Number(text))) {
     throw new UsageError(`--${flag} '${whole}': write a smaller number, or any`)
@@ -242,7 +242,7 @@ function twinOf(text: string): { node: number; second: number[] } {
   const [, node, others] = /^(\d+):(\d+(?:,\d+)*)$/.exec(text) ?? []
   if (node === undefined || others === undefined) {
     throw new UsageError(
-      `--twin '${text}': write the node, and who sees its second copy, such as 3:1,2`,
+      `--twin '${text}': give the node, and the nodes that see its second copy, such as 3:1,2`,
     )
   }
   return { node: Number(node), second: others.split(',').map(Number) }

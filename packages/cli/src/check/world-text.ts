@@ -9,8 +9,8 @@ export function worldText(world: CheckWorld): string {
     ...twinWords(world),
     ...attackerWords(world),
   ]
-  const most = boundWords(world)
-  if (most.length > 0) parts.push(`up to ${most.join(', ')}`)
+  const max = boundWords(world)
+  if (max.length > 0) parts.push(`up to ${max.join(', ')}`)
   for (const [field, value] of Object.entries(world.atMost ?? {}))
     parts.push(`${field} up to ${value}`)
   for (const { field, is, nodes } of world.only ?? []) {
@@ -22,7 +22,7 @@ export function worldText(world: CheckWorld): string {
   if (world.driftPpm) parts.push(`clocks drift by ${world.driftPpm.join(', ')} ppm`)
   if (typeof world.opening === 'object')
     parts.push(`after ${counted(world.opening.length, 'event')}`)
-  if (world.disk === 'asynchronous') parts.push('disks that take their time')
+  if (world.disk === 'asynchronous') parts.push('asynchronous disks')
   if (world.draws && world.draws.length > 1) parts.push(`draws of ${world.draws.join(' and ')}`)
   const parameters = Object.entries(world.parameters ?? {})
   if (parameters.length > 0)
@@ -58,20 +58,20 @@ function attackerWords({ attackers = [] }: CheckWorld): string[] {
 
 function boundWords({ bounds = {} }: CheckWorld): string[] {
   const { timeouts = 0, crashes, losses, duplications, blocks, depth, states } = bounds
-  const most = (bound: number | 'any' | undefined, one: string, many = `${one}s`): string[] => {
+  const max = (bound: number | 'any' | undefined, one: string, many = `${one}s`): string[] => {
     if (bound === undefined || bound === 0) return []
     if (bound === 'any') return [`any number of ${many}`]
     return [`${whole(bound)} ${bound === 1 ? one : many}`]
   }
   const perTimer = typeof timeouts === 'object' ? Object.entries(timeouts) : []
   return [
-    ...(typeof timeouts === 'object' ? [] : most(timeouts, 'timeout')),
-    ...perTimer.flatMap(([timer, bound]) => most(bound, `${timer} timeout`)),
-    ...most(crashes, 'crash', 'crashes'),
-    ...most(losses, 'loss', 'losses'),
-    ...most(duplications, 'duplication'),
-    ...most(blocks, 'block'),
-    ...most(depth, 'event'),
-    ...most(states, 'state'),
+    ...(typeof timeouts === 'object' ? [] : max(timeouts, 'timeout')),
+    ...perTimer.flatMap(([timer, bound]) => max(bound, `${timer} timeout`)),
+    ...max(crashes, 'crash', 'crashes'),
+    ...max(losses, 'loss', 'losses'),
+    ...max(duplications, 'duplication'),
+    ...max(blocks, 'block'),
+    ...max(depth, 'event'),
+    ...max(states, 'state'),
   ]
 }

@@ -3,7 +3,7 @@ import { isIP } from 'node:net'
 import { shellWord } from '@quorate/core/experiments'
 import type { Command } from 'commander'
 import { UsageError } from '../process/exit-codes.ts'
-import { collect, wholeNumber } from '../run/run-flags.ts'
+import { collect, integerFlag } from '../run/run-flags.ts'
 import { asTyped } from '../run/run-text.ts'
 import { type CertificateFile, certificateFiles } from '../service/certificate-files.ts'
 import { fillEmptyFolder } from '../service/empty-folder.ts'
@@ -19,7 +19,7 @@ export function addCertificates(program: Command): void {
     .command('certificates')
     .argument('<folder>', 'a new or empty folder')
     .option('--host <name>', 'add a host name or IP address of a node (repeatable)', collect)
-    .option('--days <n>', 'validity in days', wholeNumber('days', 1, 3650), 365)
+    .option('--days <n>', 'validity in days', integerFlag('days', 1, 3650), 365)
     .option('--json', 'print the result as JSON')
     .addHelpText(
       'after',

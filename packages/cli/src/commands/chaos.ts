@@ -13,7 +13,7 @@ import { jsonOf } from '../linearizable/linearizable-document.ts'
 import { columnsOf } from '../output/text-layout.ts'
 import { exitCodes, UsageError } from '../process/exit-codes.ts'
 import { untilInterrupted } from '../process/until-interrupted.ts'
-import { collect, wholeNumber } from '../run/run-flags.ts'
+import { collect, integerFlag } from '../run/run-flags.ts'
 import { asTyped } from '../run/run-text.ts'
 import { checkNodeFlags, defaultNodes, nodesFlag, servedVariant } from '../service/cluster-flags.ts'
 import { durationMs } from '../service/duration-flag.ts'
@@ -49,14 +49,14 @@ export function addChaos(program: Command): void {
     .option(
       '--rounds <n>',
       'stop after this many rounds of faults',
-      wholeNumber('rounds', 1, 10_000),
+      integerFlag('rounds', 1, 10_000),
     )
     .option(
       '--faults <kinds>',
       `faults to inject: ${faultKinds.join(', ')} (default: all)`,
       kindsIn,
     )
-    .option('--seed <n>', 'random seed for faults and requests', wholeNumber('seed'), 1)
+    .option('--seed <n>', 'random seed for faults and requests', integerFlag('seed'), 1)
     .option(
       '--data <folder>',
       'a new or empty folder for data, logs and history (default: a temporary one)',

@@ -30,7 +30,7 @@ describe('quorate check', () => {
   test('explores a world of one’s own, made by flags', async () => {
     const { exitCode, stdout, stderr } = await quorate('check', 'raft', '--timeouts', 'election=1')
     expect({ exitCode, stderr }).toEqual({ exitCode: 0, stderr: '' })
-    expect(stdout).toContain('✓ held: every order of events')
+    expect(stdout).toContain('✓ held: every interleaving')
     expect(stdout).toContain('3 nodes, up to 1 election timeout')
     expect(stdout).toContain('667 states in up to 11 events')
   })
@@ -204,7 +204,7 @@ describe('quorate check', () => {
     const { exitCode, stdout } = await quorate(...asked, '--states', '2000')
     expect(exitCode).toBe(3)
     expect(stdout).toMatch(/… termination +not decided/)
-    expect(stdout).toMatch(/✓ agreement +in all that was seen/)
+    expect(stdout).toMatch(/✓ agreement +in all visited states/)
     const document = await quorateJson(...asked, '--states', '2000')
     const name = 'termination'
     const undecided = { name, kind: 'liveness', held: false, undecided: true }
@@ -268,14 +268,14 @@ describe('quorate check', () => {
     running.process.kill('SIGINT')
     const { exitCode, stdout } = await running.result
     expect(exitCode).toBe(130)
-    expect(stdout).toContain('… inconclusive: two proposers: interrupted before all was seen')
+    expect(stdout).toContain('… inconclusive: two proposers: interrupted before the search was complete')
   })
 
   test.for([
     [['check', 'raft', '--search', 'wide'], "--search 'wide': the searches are breadth-first,"],
     [['check', 'raft', '--search', 'guided', '--threads', '2'], '--threads goes with --search'],
     [['check', 'raft', '--memory', 'big'], "--memory 'big': write it like 512MB"],
-    [['check', 'raft', '--symmetry', '1;2'], "--symmetry '1;2': write the nodes that are alike"],
+    [['check', 'raft', '--symmetry', '1;2'], "--symmetry '1;2': list the interchangeable nodes"],
     [['check', '--model', 'nope'], "unknown model 'nope': the models are paxos-register,"],
     [['check', 'raft', '--model', 'abd-register'], 'a protocol or a --model, not both'],
     [['check', '--model', 'abd-register', '--param', 'clients=99'], 'a whole number from 1 to 6'],
@@ -283,7 +283,7 @@ describe('quorate check', () => {
       ['check', 'raft', '--timeouts', 'elecion=2'],
       "'elecion' is no timer: the timers are election",
     ],
-    [['check', 'raft', '--timeouts', 'x'], "--timeouts 'x': write how many, or any"],
+    [['check', 'raft', '--timeouts', 'x'], "--timeouts 'x': give a number, or any"],
     [['check', 'raft', '--timeouts', 'election=1,'], 'write it like election=2,heartbeat=1'],
     [['check', 'raft', '--timeouts', 'election=1,election=2'], 'the election timer is named twice'],
     [['check', 'raft', '--memory', '1MB'], 'a breadth-first search needs 64 MB'],
@@ -291,7 +291,7 @@ describe('quorate check', () => {
     [['check', 'raft', '--propose', 'x'], 'Raft does not decide on proposals'],
     [['check', 'raft', '--at-most', 'foo=1'], "the node has no field 'foo'"],
     [['check', 'raft', '--at-most', 'foo'], "--at-most 'foo': write it like name=2"],
-    [['check', 'pbft', '--twin', '3'], "--twin '3': write the node, and who sees"],
+    [['check', 'pbft', '--twin', '3'], "--twin '3': give the node, and the nodes that see"],
     [['check', 'pbft', '--twin', '9:1'], 'a twin of node 9: must be 0 to'],
     [['check', 'raft', '--param', 'nope=1'], 'nope'],
     [['check', 'nope'], "unknown protocol 'nope': the protocols are"],

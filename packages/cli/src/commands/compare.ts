@@ -14,7 +14,7 @@ import { csvOption } from '../output/csv.ts'
 import { OutputFile } from '../output/output-file.ts'
 import { columnsOf } from '../output/text-layout.ts'
 import { exitCodes, UsageError } from '../process/exit-codes.ts'
-import { wholeNumber } from '../run/run-flags.ts'
+import { integerFlag } from '../run/run-flags.ts'
 import { asTyped } from '../run/run-text.ts'
 
 interface CompareFlags {
@@ -36,13 +36,13 @@ export function addCompare(program: Command): void {
     .option(
       '--nodes <n>',
       `number of nodes (default: ${defaultComparison.nodes})`,
-      wholeNumber('nodes', 1, 1_000),
+      integerFlag('nodes', 1, 1_000),
     )
     .option(
       '--network <name>',
       `lan, zones, wan or bitcoin (default: ${defaultComparison.network})`,
     )
-    .option('--seed <s>', 'random seed (default: 1)', wholeNumber('seed'))
+    .option('--seed <s>', 'random seed (default: 1)', integerFlag('seed'))
     .option(
       '--clients <list>',
       `client counts at which to measure throughput (default: ${defaultComparison.clients.join(',')})`,

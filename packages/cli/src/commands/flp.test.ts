@@ -71,7 +71,7 @@ describe('quorate run flp', () => {
     expect(await refused('--steps', 'many')).toContain(
       "--steps is 'many': it must be a whole number",
     )
-    expect(await refused('--think-time', '5ms')).toContain('--think-time means nothing to flp')
+    expect(await refused('--think-time', '5ms')).toContain('--think-time does not apply to flp')
   })
 })
 

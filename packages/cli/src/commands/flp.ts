@@ -3,7 +3,7 @@ import type { Command } from 'commander'
 import { flpText } from '../flp/flp-text.ts'
 import { exitCodes, UsageError } from '../process/exit-codes.ts'
 import { inSlices } from '../process/until-interrupted.ts'
-import { wholeNumber } from '../run/run-flags.ts'
+import { integerFlag } from '../run/run-flags.ts'
 
 /** The flags of `quorate run flp`. */
 export interface FlpFlags {
@@ -23,7 +23,7 @@ export function addFlpFlags(command: Command): Command {
     .option(
       '--steps <n>',
       'with flp: the minimum number of steps (default: 200)',
-      wholeNumber('steps'),
+      integerFlag('steps'),
     )
 }
 

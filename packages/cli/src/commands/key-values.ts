@@ -5,7 +5,7 @@ import { visibleLines } from '@quorate/core/settings'
 import type { Command } from 'commander'
 import { oneLine, UsageError } from '../process/exit-codes.ts'
 import { untilInterrupted } from '../process/until-interrupted.ts'
-import { wholeNumber } from '../run/run-flags.ts'
+import { integerFlag } from '../run/run-flags.ts'
 import {
   addConnectionFlags,
   type ConnectionFlags,
@@ -28,7 +28,7 @@ export function addGet(program: Command): void {
     .command('get')
     .argument('<key>', 'the key')
     .option(...prefixFlag)
-    .option('--revision <n>', 'read at this revision', wholeNumber('revision', 1))
+    .option('--revision <n>', 'read at this revision', integerFlag('revision', 1))
     .option('--stale', "read one node's local copy, which works without a quorum")
     .action((key: string, flags: KeyFlags) =>
       withClient(flags, (client) => (flags.prefix ? list : get)(client, key, flags)),
@@ -71,7 +71,7 @@ export function addWatch(program: Command): void {
     .command('watch')
     .argument('<key>', 'the key')
     .option(...prefixFlag)
-    .option('--revision <n>', 'start at this revision', wholeNumber('revision', 1))
+    .option('--revision <n>', 'start at this revision', integerFlag('revision', 1))
     .action((key: string, flags: KeyFlags) =>
       withClient(flags, (client) => watch(client, key, flags)),
     )

@@ -3,7 +3,7 @@ import { subjectAddress } from '../lab/lab-address.ts'
 import type { ServedFiles } from '../lab/lab-server.ts'
 import { showLab } from '../lab/show-lab.ts'
 import { exitCodes, UsageError } from '../process/exit-codes.ts'
-import { addScenarioFlags, givenWords, type RunFlags, wholeNumber } from '../run/run-flags.ts'
+import { addScenarioFlags, givenWords, integerFlag, type RunFlags } from '../run/run-flags.ts'
 
 interface LabFlags extends RunFlags {
   readonly port?: number
@@ -21,7 +21,7 @@ export function addLab(program: Command): void {
     .option(
       '--port <n>',
       'port to serve on (default: any free port)',
-      wholeNumber('port', 1, 65_535),
+      integerFlag('port', 1, 65_535),
     )
     .option('--no-open', 'only print the address')
   addScenarioFlags(command)

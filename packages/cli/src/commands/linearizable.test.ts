@@ -57,7 +57,7 @@ describe('quorate linearizable', () => {
     const { exitCode, stdout, stderr } = await quorate('linearizable', path)
     expect([exitCode, stderr]).toEqual([0, ''])
     expect(stdout).toContain(
-      `${path}  2 operations of 2 clients, model register (guessed), at first nil, format jepsen (guessed)\n✓ linearizable\n`,
+      `${path}  2 operations of 2 clients, model register (guessed), initially nil, format jepsen (guessed)\n✓ linearizable\n`,
     )
   })
 
@@ -228,7 +228,7 @@ describe('quorate linearizable', () => {
     const found = file('{"client":"a","f":"read","value":0,"call":1,"return":2}')
     const { stdout } = await quorate('linearizable', found)
     expect(stdout).toContain(
-      "  unless           no operation writes 0: if it is there at first, say --initial '0'\n",
+      "  unless           no operation writes 0: if it is the initial value, say --initial '0'\n",
     )
     const failed = log(
       '0 :invoke :write 1',
@@ -276,7 +276,7 @@ describe('quorate linearizable', () => {
       '\n… inconclusive: key "a", with 32 operations, takes more than the 1000 states allowed\n',
     )
     expect(await limited('--limit-memory', '64KB')).toContain('takes more than the 65536 bytes')
-    expect(await limited('--limit-seconds', '0.2')).toContain('the 0.2 seconds allowed are over')
+    expect(await limited('--limit-seconds', '0.2')).toContain('the 0.2 seconds allowed ran out')
   })
 
   test('ends at Ctrl-C with what is known', async () => {
@@ -340,7 +340,7 @@ describe('a model of one’s own', () => {
     const { exitCode, stdout } = await quorate('linearizable', file(history), ...flags)
     expect(exitCode).toBe(3)
     expect(stdout).toContain(
-      '… inconclusive: the 0.5 seconds allowed are over, in the code of the model\n',
+      '… inconclusive: the 0.5 seconds allowed ran out in the code of the model\n',
     )
   })
 

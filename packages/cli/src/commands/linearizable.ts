@@ -10,6 +10,7 @@ import { greatestOf } from '@quorate/core/model'
 import type { Command } from 'commander'
 import { type Found, openFlag, showFound } from '../lab/found.ts'
 import { type CheckOptions, checkHistoryFile } from '../linearizable/check-history.ts'
+import { existingModel } from '../linearizable/custom-model.ts'
 import type { HistoryReport } from '../linearizable/history-report.ts'
 import {
   jsonOf,
@@ -18,7 +19,6 @@ import {
 } from '../linearizable/linearizable-document.ts'
 import { linearizablePage } from '../linearizable/linearizable-page.ts'
 import { linearizableText, overviewLine } from '../linearizable/linearizable-text.ts'
-import { existingModel } from '../linearizable/own-model.ts'
 import { OutputFile } from '../output/output-file.ts'
 import { columnsOf } from '../output/text-layout.ts'
 import { exitCodes, oneLine, UsageError } from '../process/exit-codes.ts'

@@ -8,7 +8,7 @@ describe('quorate list', () => {
     const { exitCode, stdout, stderr } = await quorate('list')
     expect([exitCode, stderr]).toEqual([0, ''])
     const lines = stdout.split('\n')
-    const places = catalogue.map(({ name, summary, resilience }) =>
+    const indexes = catalogue.map(({ name, summary, resilience }) =>
       lines.findIndex(
         (line) =>
           line.startsWith(`  ${name} `) &&
@@ -16,11 +16,11 @@ describe('quorate list', () => {
           line.endsWith(`  ${summary}`),
       ),
     )
-    expect(places.every((place) => place > 0)).toBe(true)
-    expect(places).toEqual(places.toSorted((left, right) => left - right))
+    expect(indexes.every((place) => place > 0)).toBe(true)
+    expect(indexes).toEqual(indexes.toSorted((left, right) => left - right))
     const headings = lines.filter((line) => /^[a-zB][a-zA-Z -]+: /.test(line))
     expect(headings.map((heading) => heading.split(':')[0])).toEqual([
-      'the model',
+      'the system model',
       'crash faults',
       'Byzantine faults',
       'proof of work',
@@ -64,6 +64,7 @@ describe('quorate list', () => {
       shape: 'log',
       resilience: 'n > 2f',
       finality: 'immediate',
+      // oxlint-disable-next-line vocabulary/no-retired-words -- a JSON key
       usualNodes: 5,
       paper: { authors: 'Diego Ongaro', year: 2014 },
     })

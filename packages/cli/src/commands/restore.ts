@@ -5,7 +5,7 @@ import { shellWord } from '@quorate/core/experiments'
 import type { Command } from 'commander'
 import { plainReason } from '../input/text-file.ts'
 import { UsageError } from '../process/exit-codes.ts'
-import { wholeNumber } from '../run/run-flags.ts'
+import { integerFlag } from '../run/run-flags.ts'
 import { asTyped } from '../run/run-text.ts'
 import { snapshotIn } from '../service/backup-file.ts'
 import { servedProtocol } from '../service/cluster-flags.ts'
@@ -27,11 +27,11 @@ export function addRestore(program: Command): void {
     .argument('<file>', 'a file written by quorate backup')
     .option('--data <folder>', 'a new or empty folder', defaultFolder)
     .option('--protocol <name>', 'raft or multi-paxos', 'raft')
-    .option('--nodes <n>', 'number of nodes in the new cluster', wholeNumber('nodes', 1, 9), 3)
+    .option('--nodes <n>', 'number of nodes in the new cluster', integerFlag('nodes', 1, 9), 3)
     .option(
       '--id <n>',
       'restore only the data directory of this member, for quorate node',
-      wholeNumber('id'),
+      integerFlag('id'),
     )
     .option('--json', 'print the result as JSON')
     .addHelpText(

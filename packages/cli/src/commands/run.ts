@@ -12,8 +12,8 @@ import { diagramText } from '../counterexample/counterexample-text.ts'
 import { type Found, openFlag, showFound } from '../lab/found.ts'
 import { OutputFile } from '../output/output-file.ts'
 import { exitCodeOf, exitCodes, UsageError } from '../process/exit-codes.ts'
-import { againCommand } from '../run/again-command.ts'
 import { drawnText } from '../run/drawn-text.ts'
+import { rerunCommand } from '../run/rerun-command.ts'
 import {
   addScenarioFlags,
   drawnAround,
@@ -92,7 +92,7 @@ async function run(
   const shrunkFile = flags.shrunk === undefined ? undefined : new OutputFile(flags.shrunk)
   try {
     const { wallSeconds, interrupted } = await runToVerdict(experiment)
-    const replay = againCommand(subject, flags, experiment.plan.scenario)
+    const replay = rerunCommand(subject, flags, experiment.plan.scenario)
     const report = { ...experiment.report(wallSeconds), replay }
     if (!flags.json) process.stdout.write(runText(report, experiment) + drawnText(given, scenario))
     file?.write(traceFilePieces(scenario, experiment.world.trace, experiment.isOver))

@@ -143,7 +143,7 @@ describe('failing seeds', () => {
     expect(failed).toBeGreaterThan(0)
     const [{ property, replay, shrunk }] = failures
     expect(shrunk.to.events).toBeLessThan(shrunk.from.events)
-    expect(readFileSync(page, 'utf8')).toContain('Made smaller: ')
+    expect(readFileSync(page, 'utf8')).toContain('Shrunk from ')
     for (const command of [replay, shrunk.replay]) {
       // As somebody pastes it into a shell.
       const words = spawnSync('sh', ['-c', `printf '%s\\0' ${command.slice('quorate '.length)}`])

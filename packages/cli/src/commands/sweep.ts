@@ -7,10 +7,10 @@ import { OutputFile } from '../output/output-file.ts'
 import { columnsOf } from '../output/text-layout.ts'
 import { exitCodes, UsageError } from '../process/exit-codes.ts'
 import { programName } from '../program.ts'
-import { addScenarioFlags, collect, wholeNumber } from '../run/run-flags.ts'
-import { conductSweep } from '../sweep/conduct-sweep.ts'
+import { addScenarioFlags, collect, integerFlag } from '../run/run-flags.ts'
 import type { Engine } from '../sweep/engine.ts'
 import { ResultsFile } from '../sweep/results-file.ts'
+import { runSweep } from '../sweep/run-sweep.ts'
 import { sweepCsv } from '../sweep/sweep-csv.ts'
 import { type SweepFlags, sweepOf } from '../sweep/sweep-flags.ts'
 import { sweepPage } from '../sweep/sweep-page.ts'
@@ -39,7 +39,7 @@ export function addSweep(program: Command): void {
       '--seeds <first-last>',
       'seeds to run for each combination of settings (default: 1-100)',
     )
-    .option('--runs <n>', 'the same as --seeds 1-n', wholeNumber('runs', 1))
+    .option('--runs <n>', 'the same as --seeds 1-n', integerFlag('runs', 1))
     .option(
       '--vary <field=values>',
       'values to try, such as nodes=3,5,7 or param.heartbeatMs=20,50 (repeatable: every combination is run)',
@@ -58,7 +58,7 @@ export function addSweep(program: Command): void {
     .option(
       '--threads <n>',
       'number of threads (default: one per core)',
-      wholeNumber('threads', 1, 1_024),
+      integerFlag('threads', 1, 1_024),
     )
   addScenarioFlags(command)
   // `sweepOf` refuses --seed, and names the flags to use instead.
@@ -153,7 +153,7 @@ async function untilDone(
   const interrupt = () => interruption.abort()
   for (const signal of ['SIGINT', 'SIGTERM'] as const) process.once(signal, interrupt)
   try {
-    await conductSweep(plan, results, await engineOf(plan, flags, program), interruption.signal)
+    await runSweep(plan, results, await engineOf(plan, flags, program), interruption.signal)
     return interruption.signal.aborted
   } finally {
     for (const signal of ['SIGINT', 'SIGTERM'] as const) process.removeListener(signal, interrupt)

@@ -4,7 +4,7 @@ import { shellWord } from '@quorate/core/experiments'
 import type { Command } from 'commander'
 import { exitCodes, UsageError } from '../process/exit-codes.ts'
 import { untilInterrupted } from '../process/until-interrupted.ts'
-import { collect, wholeNumber } from '../run/run-flags.ts'
+import { collect, integerFlag } from '../run/run-flags.ts'
 import { asTyped } from '../run/run-text.ts'
 import { certificateFiles } from '../service/certificate-files.ts'
 import {
@@ -52,7 +52,7 @@ export function addUp(program: Command): void {
     .option(
       '--port <n>',
       'client port of the first node; the others follow (default: QUORATE_PORT, or 2379)',
-      wholeNumber('port', 1, highestPort),
+      integerFlag('port', 1, highestPort),
     )
     .option('--param <name=value>', 'set a protocol parameter (repeatable)', collect)
     .option('--certificates <folder>', 'use TLS, with the files from quorate certificates')

@@ -7,7 +7,7 @@ import { quorate, quorateIn, type Running, start, temporaryFolder } from '../tes
 import { freePort, RedisServer, redisFound, unlessRedis } from '../testing/redis-server.ts'
 
 /** Processes start and die here one after the other: on a busy machine that takes its time. */
-const patienceMs = 180_000
+const timeoutMs = 180_000
 
 const brief = ['--for', '5s', '--clients', '2', '--think-time', '50ms']
 const swept = ['sweep', 'raft', ...brief, '--vary', 'nodes=3,5', '--runs', '60', '--json']
@@ -53,7 +53,7 @@ function clientOf({ url }: RedisServer): Redis {
   return client
 }
 
-describe.skipIf(!redisFound)(`a sweep over workers${unlessRedis}`, { timeout: patienceMs }, () => {
+describe.skipIf(!redisFound)(`a sweep over workers${unlessRedis}`, { timeout: timeoutMs }, () => {
   test('equals that of one machine, with a worker killed in the middle and another that joins late', async () => {
     const server = await RedisServer.started()
     const folder = temporaryFolder()
@@ -135,7 +135,9 @@ describe.skipIf(!redisFound)(`a sweep over workers${unlessRedis}`, { timeout: pa
       expect(exitCode).toBe(2)
       expect(stdout).toBe('')
       const [said = ''] = stderr.trimEnd().split('\n').slice(-1)
-      expect(said).toMatch(/^quorate: cannot use Redis at 127\.0\.0\.1:\d+: nobody listens there$/)
+      expect(said).toMatch(
+        /^quorate: cannot use Redis at 127\.0\.0\.1:\d+: nothing is listening there$/,
+      )
     }
   })
 })

@@ -4,7 +4,7 @@ import type { Command } from 'commander'
 import { ProgressLine } from '../output/progress-line.ts'
 import { exitCodes, UsageError } from '../process/exit-codes.ts'
 import { programName } from '../program.ts'
-import { wholeNumber } from '../run/run-flags.ts'
+import { integerFlag } from '../run/run-flags.ts'
 
 interface WorkerFlags {
   readonly redis: string
@@ -19,7 +19,7 @@ export function addWorker(program: Command): void {
     .option(
       '--threads <n>',
       'number of threads (default: one per core)',
-      wholeNumber('threads', 1, 1_024),
+      integerFlag('threads', 1, 1_024),
     )
     .option(
       '--sweep <hash>',
@@ -54,10 +54,10 @@ async function serve({ redis, threads = availableParallelism(), sweep }: WorkerF
   if (sweep !== undefined && !/^[0-9a-f]{1,16}$/.test(sweep))
     throw new UsageError(`--sweep is '${sweep}': it must be the hash that the sweep prints`)
   // Imported only here, since it takes long to load.
-  const { SweepServer } = await import('../sweep/bullmq/sweep-server.ts')
-  const server = await SweepServer.connected(redis, programName(), threads, sweep)
+  const { SweepConsumer } = await import('../sweep/bullmq/sweep-consumer.ts')
+  const server = await SweepConsumer.connected(redis, programName(), threads, sweep)
   process.stderr.write(
-    `Serving ${sweep === undefined ? 'any sweep' : `sweep ${sweep}`} at ${server.place} with ${threads} ${threads === 1 ? 'thread' : 'threads'}\n`,
+    `Serving ${sweep === undefined ? 'any sweep' : `sweep ${sweep}`} at ${server.hostAndPort} with ${threads} ${threads === 1 ? 'thread' : 'threads'}\n`,
   )
   const stop = new AbortController()
   const signals = ['SIGINT', 'SIGTERM'] as const

@@ -13,7 +13,7 @@ export function comparisonPage(comparison: Comparison): string {
   const sections: Section[] = [
     {
       title: 'Side by side',
-      text: 'Messages, bytes and delays are those of one write at a time; throughput is the most of the points of the curve below; silent is how long nobody is answered after a fault.',
+      text: 'Messages, bytes and delays are measured with one write at a time. Throughput is the maximum of the curve below. The outage is how long no client gets a reply after a fault.',
       content: table(
         'The protocols side by side',
         ['', ...protocols.map(({ title }) => title)],
@@ -22,23 +22,23 @@ export function comparisonPage(comparison: Comparison): string {
     },
     {
       title: 'What a decision costs',
-      text: 'Every message of the network counts, and every moment until the answer cannot be undone.',
+      text: 'This counts every message on the network, and the time until the result is final.',
       content: figures([messageBars(comparison), finalityBars(comparison)]),
     },
     ...loadSection(protocols),
     {
       title: 'Through a crash and a partition',
-      text: `Operations answered while a fault is in force (shaded) and after it has healed.${hasChain(comparison) ? ' A chain has no leader to lose: blocks go on, on both sides of a cut.' : ''}`,
+      text: `Operations answered while a fault is in force (shaded) and after it has healed.${hasChain(comparison) ? ' A chain has no leader to lose: blocks keep coming on both sides of a partition.' : ''}`,
       content: figures(protocols.flatMap((column, i) => timelines(column, i))),
     },
   ]
   const lead = `${conclusions(comparison).join(' ')} ${nodes} nodes on the network “${network}”, seed ${seed}.`
-  const foot = `The same figures again: ${againCommand(comparison)}`
-  return page(`${names}: one world`, lead, sections, foot)
+  const foot = `To reproduce these figures: ${rerunCommand(comparison)}`
+  return page(`${names}: a comparison`, lead, sections, foot)
 }
 
 /** The command that repeats this comparison. Flags with their default value are left out. */
-function againCommand(comparison: Comparison): string {
+function rerunCommand(comparison: Comparison): string {
   const { nodes, network, seed, protocols, risk, attackerShare } = comparison
   const names = protocols.map(({ protocol }) => protocol)
   const words = ['npx quorate compare', ...names, `--nodes ${nodes} --network ${network}`]
@@ -70,14 +70,14 @@ function messageBars(comparison: Comparison): string {
     text: shortNumber(alone.messagesPerDecision),
     hue,
   }))
-  const title = 'Messages a decision'
+  const title = 'Messages per decision'
   return figure(title, caption, barChart({ title, caption, scale: 'linear', bars }))
 }
 
 function finalityBars(comparison: Comparison): string {
   const { protocols, attackerShare } = comparison
   const against = `; a chain against ${shortNumber(attackerShare * 100)}% of the hash power`
-  const caption = `from the request until the answer is final, half of the time${hasChain(comparison) ? against : ''}; powers of ten`
+  const caption = `median time from the request until the result is final${hasChain(comparison) ? against : ''}; log scale`
   const bars = protocols.map(({ title, latencyMs }, hue) => ({
     name: title,
     value: latencyMs.p50,
@@ -102,14 +102,14 @@ function loadSection(protocols: readonly Compared[]): Section[] {
   const chart = lineChart({
     title,
     caption,
-    x: { label: 'writes a second', scale: 'log' },
+    x: { label: 'writes per second', scale: 'log' },
     y: { label: 'median latency, ms', scale: 'log' },
     series,
   })
   return [
     {
       title: 'Under load',
-      text: 'Clients that ask again as soon as they are answered. Where a line turns upwards, the protocol is saturated: more clients only wait longer.',
+      text: 'Closed-loop clients, which send the next request as soon as they get a reply. Where a line turns upwards, the protocol is saturated: more clients only wait longer.',
       content: figures([figure(title, caption, chart)]),
     },
   ]
@@ -123,7 +123,7 @@ function timelines(column: Compared, hue: number): string[] {
     const hours = chain ? 3600 : 1
     const from = struckSeconds / hours
     const name = `${title}: ${what}`
-    const caption = chain ? 'blocks in ten minutes, by hours' : 'answers in a quarter of a second'
+    const caption = chain ? 'blocks per ten minutes, hourly' : 'replies per quarter second'
     const chart = lineChart({
       title: name,
       caption,

@@ -16,7 +16,7 @@ export function comparisonRows(comparison: Comparison): Row[] {
     cells: protocols.map(cell),
   })
   return [
-    row('survives', (column) => survives(column, nodes)),
+    row('tolerates', (column) => tolerated(column, nodes)),
     row('assumes', ({ synchrony }) => `a ${synchrony} network`.replace('a asyn', 'an asyn')),
     row('messages', (column) => `${shortNumber(column.alone.messagesPerDecision)} ${each(column)}`),
     row('bytes', (column) => `${bytesText(column.alone.bytesPerDecision)} ${each(column)}`),
@@ -25,11 +25,11 @@ export function comparisonRows(comparison: Comparison): Row[] {
         ? 'a block’s work'
         : `${shortNumber(alone.messageDelays)} messages`,
     ),
-    row('latency', ({ latencyMs }) => `${time(latencyMs.p50)}; 99%: ${time(latencyMs.p99)}`),
-    row('throughput', ({ throughput }) => `${shortNumber(throughput.perSecond)} a second`),
-    row('leader crash', ({ leaderCrash }) => silence(leaderCrash)),
-    row('partition', ({ partition }) => silence(partition)),
-    row('final', finality),
+    row('latency', ({ latencyMs }) => `${time(latencyMs.p50)}; p99 ${time(latencyMs.p99)}`),
+    row('throughput', ({ throughput }) => `${shortNumber(throughput.perSecond)} per second`),
+    row('leader crash', ({ leaderCrash }) => outage(leaderCrash)),
+    row('partition', ({ partition }) => outage(partition)),
+    row('finality', finality),
     row('verdict', ({ verdict, because }) =>
       because === undefined ? verdict : `${verdict}: ${because}`,
     ),
@@ -41,31 +41,31 @@ function bytesText(value: number): string {
   return Number.isFinite(value) ? byteCount(value) : '–'
 }
 
-function survives({ family, tolerance }: Compared, nodes: number): string {
+function tolerated({ family, tolerance }: Compared, nodes: number): string {
   switch (family) {
     case 'crash':
     case 'model':
       return `${tolerance.maximumFaulty} of ${nodes} crashed`
     case 'byzantine':
-      return `${tolerance.maximumFaulty} of ${nodes} lying`
+      return `${tolerance.maximumFaulty} of ${nodes} Byzantine`
     case 'proof-of-work':
-      return 'anyone, with less than half of the work'
+      return 'under half of the hash power'
   }
 }
 
 /** What messages and bytes are counted for. */
 function each({ family }: Compared): string {
-  return family === 'proof-of-work' ? 'a block' : 'a write'
+  return family === 'proof-of-work' ? 'per block' : 'per write'
 }
 
-function silence({ secondsWithoutProgress, usualSeconds }: Compared['leaderCrash']): string {
+function outage({ secondsWithoutProgress, usualSeconds }: Compared['leaderCrash']): string {
   // A gap no longer than those before the fault does not count as silence.
-  const usual = secondsWithoutProgress < 1.5 * usualSeconds + 0.05
-  return usual ? 'goes on' : `${time(secondsWithoutProgress * 1000)} silent`
+  const typical = secondsWithoutProgress < 1.5 * usualSeconds + 0.05
+  return typical ? 'no outage' : `${time(secondsWithoutProgress * 1000)} outage`
 }
 
 function finality({ finality: { kind, depth, secondsP50 } }: Compared): string {
-  return kind === 'immediate' ? 'at once' : `${depth} blocks, ${time(secondsP50 * 1000)}`
+  return kind === 'immediate' ? 'immediate' : `${depth} blocks, ${time(secondsP50 * 1000)}`
 }
 
 /** A time in few characters: 12 ms, 1.3 s, 57 min. */
@@ -82,7 +82,7 @@ function times(factor: number): string {
   return `${shortNumber(factor).replace(/ M$/, ' million')} times`
 }
 
-/** The comparison in a few sentences: each says what it costs to trust the nodes less. */
+/** The comparison in a few sentences: each says what a weaker trust assumption costs. */
 export function conclusions(comparison: Comparison): string[] {
   const { protocols, nodes, risk, attackerShare } = comparison
   const crash = protocols.find(({ family }) => family === 'crash')
@@ -97,7 +97,7 @@ export function conclusions(comparison: Comparison): string[] {
     const crashed = crash.tolerance.maximumFaulty
     const survived = `${lying} of ${nodes}${lying === crashed ? ' as well' : ` instead of ${crashed}`}`
     sentences.push(
-      `Against liars rather than crashes: ${byzantineNode.title} survives ${survived}, for ${times(messages)} the messages of ${crash.title} and ${times(latency)} its latency.`,
+      `Against Byzantine faults rather than crashes: ${byzantineNode.title} tolerates ${survived}, at ${times(messages)} the messages of ${crash.title} and ${times(latency)} its latency.`,
     )
   }
   const closed = crash ?? byzantine[0]
@@ -105,7 +105,7 @@ export function conclusions(comparison: Comparison): string[] {
     const latency = chain.latencyMs.p50 / closed.latencyMs.p50
     const throughput = closed.throughput.perSecond / chain.throughput.perSecond
     sentences.push(
-      `Open to anyone rather than to ${nodes} known nodes: ${chain.title} needs no list of members, and pays with ${times(latency)} the latency of ${closed.title}, a throughput ${times(throughput)} smaller, and certainty: what is ${chain.finality.depth} blocks deep is undone with probability ${shortNumber(chain.finality.risk * 100)}% by ${shortNumber(attackerShare * 100)}% of the hash power (asked for: at most ${shortNumber(risk * 100)}%).`,
+      `Open to anyone rather than to ${nodes} known nodes: ${chain.title} needs no list of members. It pays with ${times(latency)} the latency of ${closed.title}, a throughput ${times(throughput)} smaller, and probabilistic finality: a block at depth ${chain.finality.depth} is reversed with probability ${shortNumber(chain.finality.risk * 100)}% by ${shortNumber(attackerShare * 100)}% of the hash power (target: at most ${shortNumber(risk * 100)}%).`,
     )
   }
   return sentences

@@ -19,7 +19,7 @@ export function comparisonText(comparison: Comparison, columns: number): string 
   const rows = comparisonRows(comparison)
   const across = Math.max(1, Math.floor((width - nameWidth) / narrowest))
   const blocks: string[] = [
-    `${styleText('bold', `${nodes} nodes on ${network}`)}, seed ${seed}: the same world and the same requests for each`,
+    `${styleText('bold', `${nodes} nodes on ${network}`)}, seed ${seed}: the same network and the same requests for each`,
   ]
   for (let first = 0; first < protocols.length; first += across) {
     const shown = protocols.slice(first, first + across)
@@ -35,7 +35,7 @@ export function comparisonText(comparison: Comparison, columns: number): string 
   )
   blocks.push(
     wrapped(
-      `Messages, bytes and delays: one write at a time. Latency: ${firstLoad(comparison)}. Throughput: the most of ${loads(comparison)}. Silent: nobody is answered after the fault. ${wallTime(wallSeconds)} of wall time.`,
+      `Messages, bytes and delays: one write at a time. Latency: ${firstLoad(comparison)}. Throughput: the best of ${loads(comparison)}. Outage: how long no client gets a reply after the fault. ${wallTime(wallSeconds)} of wall time.`,
       width,
     ).join('\n'),
   )
@@ -53,12 +53,12 @@ function rowLines({ name, cells }: Row, first: number, count: number, width: num
 
 function firstLoad({ protocols }: Comparison): string {
   const clients = protocols.find(({ load }) => load.length > 0)?.load[0]?.clients
-  return clients === undefined ? 'until final' : `${clients} clients, each after its last answer`
+  return clients === undefined ? 'until final' : `${clients} closed-loop clients`
 }
 
 function loads({ protocols }: Comparison): string {
   const load = protocols.find((column) => column.load.length > 0)?.load ?? []
   return load.length === 0
-    ? 'what blocks hold'
+    ? 'the capacity of the blocks'
     : `${load.map(({ clients }) => clients).join(', ')} clients`
 }

@@ -39,7 +39,7 @@ function heading(report: FlpReport, columns: number): string[] {
   const word = verdictWords[verdict]
   const because =
     verdict === 'held' && schedule
-      ? `${whole(schedule.steps)} steps in which every message is received in its turn, nobody crashes and nobody decides`
+      ? `${whole(schedule.steps)} steps in which every message is eventually received, nobody crashes and nobody decides`
       : report.because
   const [first = '', ...more] = wrapped(`${word}: ${because}`, columns)
   return [
@@ -64,9 +64,9 @@ function initialLines({ initial, start }: FlpReport): string[] {
   const width = greatestOf(initial.map(({ proposals }) => proposals.join(' ').length))
   return [
     title('Initial configurations (lemma 2): what is proposed, and what can be decided'),
-    ...initial.map((one, place) => {
+    ...initial.map((one, index) => {
       const proposals = one.proposals.join(' ').padEnd(width)
-      const here = place === start ? '   ← the schedule begins here' : ''
+      const here = index === start ? '   ← the schedule begins here' : ''
       return `  ${proposals}   ${valencyText(one)}${here}`
     }),
   ]
@@ -88,20 +88,22 @@ function openText(stepsToDecide: StepsToDecide): string {
 function stageLines({ stages }: FlpReport, columns: number): string[] {
   if (stages.length === 0) return []
   const lines = [
-    title('The schedule (theorem 1), and after how many more steps what can still be decided'),
+    title(
+      'The schedule (theorem 1), with the values that can still be decided and the steps that each needs',
+    ),
   ]
   const skipped = stages.length - firstStages - lastStages
   let step = 0
-  for (const [place, stage] of stages.entries()) {
+  for (const [index, stage] of stages.entries()) {
     const events = [...stage.before, ...(stage.event ? [stage.event] : [])]
-    if (skipped <= 0 || place < firstStages || place >= firstStages + skipped)
+    if (skipped <= 0 || index < firstStages || index >= firstStages + skipped)
       addAll(lines, stageText(stage, step, columns))
-    else if (place === firstStages)
+    else if (index === firstStages)
       lines.push(`      ┊   ${counted(skipped, 'more stage')}: --json has them all`)
     step += events.length
   }
   const legend =
-    '* what had waited longest for the process whose turn it is; the steps before it keep the outcome open'
+    '* the oldest pending event of the process whose turn it is; the steps before it keep the configuration bivalent'
   return [...lines, ...wrapped(legend, columns - 2).map((line) => `  ${line}`)]
 }
 
@@ -109,16 +111,16 @@ function stageText(stage: StageReport, stepsBefore: number, columns: number): st
   const { process, before, event, stepsToDecide } = stage
   const last = event ? stepText(event) : `nothing waits for process ${process}`
   const open = `${last}   [${openText(stepsToDecide)}]`
-  const place = stepsBefore + before.length
+  const index = stepsBefore + before.length
   return [
     ...before.map((step, i) => labelled(numbered(stepsBefore + i), 10, stepText(step), columns)),
-    labelled(`${numbered(place)} *`, 10, open, columns),
+    labelled(`${numbered(index)} *`, 10, open, columns),
   ]
 }
 
-/** The number of the step at this place of a schedule. */
-function numbered(place: number): string {
-  return `  ${whole(place + 1).padStart(5)}`
+/** The number of the step at this index of a schedule. */
+function numbered(index: number): string {
+  return `  ${whole(index + 1).padStart(5)}`
 }
 
 /** A step in one line; certificates and the like are cut short. */
@@ -161,7 +163,7 @@ function waysAround({ bounded, coins, protocol }: FlpReport, columns: number): s
         ? `all ${decisions} processes decide within ${rounded(virtualSeconds * 1000)} ms`
         : because
     lines.push(
-      title('Where delays are bounded'),
+      title('With bounded delays'),
       `  ${verdict === 'held' ? '✓' : '×'} ${protocol}: ${how}`,
       labelledCommand('    again', labelWidth, replay, columns),
     )
@@ -176,7 +178,7 @@ function coinLines(coins: CoinReport, columns: number): string[] {
   const span = ({ mean, most }: { mean: number; most: number }) =>
     `${rounded(mean)} on average, ${whole(most)} at most`
   return [
-    title('With coins, against the same adversary'),
+    title('With randomisation, against the same adversary'),
     `  ${decided === runs ? '✓' : '×'} ${protocol}, ${nodes} processes: all decide in ${whole(decided)} of ${counted(runs, 'run')}`,
     row('  open for', `${span(openSteps)}, in steps`),
     row('  decided by', `${span(steps)}, in steps`),

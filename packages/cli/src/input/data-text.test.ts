@@ -38,7 +38,7 @@ describe('data in YAML', () => {
 
   test('in several documents is refused, and says where the second begins', () => {
     expect(() => dataIn('a: 1\n---\nb: 2\n')).toThrow(
-      /^it has several documents, and one is read: a second one begins at line 2, column 1$/,
+      /^it has more than one document: a second one begins at line 2, column 1$/,
     )
   })
 

@@ -63,7 +63,7 @@ const plainFaults = [
   [/^Maximum call stack size exceeded/, 'it is nested too deeply'],
   [
     /^Source contains multiple documents;.*\(\)/,
-    'it has several documents, and one is read: a second one begins',
+    'it has more than one document: a second one begins',
   ],
 ] as const
 
@@ -97,23 +97,23 @@ function quietly(text: string): unknown {
 export function lineMeant(message: string, text: string): number | undefined {
   const lines = text.split(/\r\n|\r|\n/)
   if (lines.length === 1 || text.length > longText) return undefined
-  const [, name = '', places = ''] = /^'?([\w$]+)((?:\[\d+\])+)/.exec(message) ?? []
-  const inside = name === '' ? undefined : lineOfPlace(text, [name, ...numbersIn(places)])
+  const [, name = '', indexes = ''] = /^'?([\w$]+)((?:\[\d+\])+)/.exec(message) ?? []
+  const inside = name === '' ? undefined : lineOfPath(text, [name, ...numbersIn(indexes)])
   if (inside !== undefined) return inside
   const quoted = [...message.matchAll(/'([^']+)'/g)].map(([, words]) => words as string)
   const named = (message.match(/[\w$-]+/g) ?? []).map((word) => `${word}:`)
   for (const words of [...quoted, ...named]) {
-    const place = lines.findIndex((line) => plain(line).includes(plain(words)))
-    if (place !== -1) return place + 1
+    const index = lines.findIndex((line) => plain(line).includes(plain(words)))
+    if (index !== -1) return index + 1
   }
   return undefined
 }
 
-function numbersIn(places: string): number[] {
-  return (places.match(/\d+/g) ?? []).map(Number)
+function numbersIn(indexes: string): number[] {
+  return (indexes.match(/\d+/g) ?? []).map(Number)
 }
 
-function lineOfPlace(text: string, path: readonly (string | number)[]): number | undefined {
+function lineOfPath(text: string, path: readonly (string | number)[]): number | undefined {
   const lineCounter = new LineCounter()
   const node = parseDocument(text, { lineCounter }).getIn(path, true)
   return isNode(node) && node.range ? lineCounter.linePos(node.range[0]).line : undefined

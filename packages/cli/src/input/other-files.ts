@@ -6,7 +6,7 @@ const others: readonly {
   {
     is: (path) => /\.[cm]?[jt]sx?$/i.test(path),
     advice: (path) =>
-      `${path} is a program, and no scenario: give a protocol of quorate list, or a scenario in YAML or JSON`,
+      `${path} is a program, not a scenario: give a protocol of quorate list, or a scenario in YAML or JSON`,
   },
   {
     is: (_, text) => text.startsWith('quorate trace'),
@@ -15,11 +15,11 @@ const others: readonly {
   {
     is: (path) => /\.(csv|tsv)$/i.test(path),
     advice: (path) =>
-      `${path} is a table, and no scenario: a table of latencies is given as --network ${path}`,
+      `${path} is a table, not a scenario: a table of latencies is given as --network ${path}`,
   },
   {
     is: (path) => /\.(edn|jsonl)$/i.test(path),
-    advice: (path) => `${path} is a history, and no scenario: use quorate linearizable ${path}`,
+    advice: (path) => `${path} is a history, not a scenario: use quorate linearizable ${path}`,
   },
 ]
 

@@ -2,7 +2,7 @@ import { readFileSync, statSync } from 'node:fs'
 import { UsageError } from '../process/exit-codes.ts'
 
 /** More than any useful file has: a network of 1,000 regions takes 7 MB. */
-const mostBytes = 32_000_000
+const maxFileBytes = 32_000_000
 
 /**
  * The text of a file that a person has typed or saved: in UTF-8, or in UTF-16 as Windows saves it.
@@ -22,12 +22,12 @@ function readBytes(path: string): Uint8Array {
   try {
     // A pipe has no size until it has been read, so the size is checked again afterwards.
     const size = statSync(path).size
-    const bytes = size > mostBytes ? undefined : readFileSync(path)
-    if (bytes && bytes.length <= mostBytes) return bytes
+    const bytes = size > maxFileBytes ? undefined : readFileSync(path)
+    if (bytes && bytes.length <= maxFileBytes) return bytes
   } catch (error) {
     throw new UsageError(`cannot read '${path}': ${plainReason(error)}`)
   }
-  throw new UsageError(`${path} is too large: such a file may have ${mostBytes / 1e6} MB`)
+  throw new UsageError(`${path} is too large: such a file may have ${maxFileBytes / 1e6} MB`)
 }
 
 /**
@@ -42,7 +42,7 @@ function textOf(bytes: Uint8Array): string {
     const readable = new TextDecoder(encoding).decode(bytes)
     const line = readable.slice(0, readable.indexOf('\ufffd')).split('\n').length
     throw new RangeError(
-      `line ${line} is no text in ${encoding.toUpperCase()}: save the file as UTF-8`,
+      `line ${line} is not valid text in ${encoding.toUpperCase()}: save the file as UTF-8`,
     )
   }
 }
@@ -82,7 +82,7 @@ export function plainReason(error: unknown): string {
     case 'EISDIR':
       return 'it is a folder'
     case 'ENOTDIR':
-      return 'a part of the path is no folder'
+      return 'a part of the path is not a folder'
     case 'ENOSPC':
       return 'the disk is full'
     default:

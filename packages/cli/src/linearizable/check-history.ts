@@ -18,11 +18,11 @@ import {
 } from '@quorate/core/checkers'
 import { ProgressLine } from '../output/progress-line.ts'
 import { UsageError } from '../process/exit-codes.ts'
-import { type Decided, interruptions, liveLine, type Patience, unfinished } from './decision.ts'
+import { decidedInProcess } from './custom-model-process.ts'
+import { type Decided, interruptions, liveLine, type TimeLimit, unfinished } from './decision.ts'
 import { historyText } from './history-file.ts'
 import type { HistoryReport, LaxReading } from './history-report.ts'
 import { MemoryLimit } from './memory-limit.ts'
-import { decidedInProcess } from './own-model-process.ts'
 
 export interface CheckOptions {
   /** Undefined: guessed from the functions in the file. */
@@ -72,19 +72,19 @@ export async function checkHistoryFile(
     const model = options.model ?? guessedObject(recorded)
     const modelled = modelledHistory(model, recorded, options)
     const line = new ProgressLine()
-    const patience: Patience = {
+    const timeLimit: TimeLimit = {
       maxSeconds: options.maxSeconds,
       secondsNow: () => (performance.now() - started) / 1000,
       show: (text) => line.show(text),
     }
     const limits = { maxStates: options.maxStates, maxBytes: memory.searchBytes() }
     const { outcome, parts, interrupted } = await (typeof model === 'string'
-      ? decided(modelled, limits, memory, patience)
+      ? decided(modelled, limits, memory, timeLimit)
       : decidedInProcess(
           modelled.history,
           { modelPath: model.path, text, format, ...limits, maxSeconds: options.maxSeconds },
           memory.heapBytes(text.length),
-          patience,
+          timeLimit,
         )
     ).finally(() => line.clear())
     return {
@@ -131,7 +131,7 @@ function formatHint(text: string, format: HistoryFormat | undefined): string {
   }
 }
 
-/** Stands in for the user's model, which only runs in another process. */
+/** A placeholder for the user's model, which only runs in another process. */
 const unused = sequentialModel<null, OwnCommand, unknown>({ initial: null, step: () => null })
 
 function modelledHistory(
@@ -160,7 +160,7 @@ function laxReadings(
   { failedSwaps = 0, nilReads = 0 }: ModelledHistory<unknown, unknown>,
   options: CheckOptions,
 ): readonly (readonly LaxReading[])[] {
-  if (recorded.operations.length > mostOperationsTwice) return []
+  if (recorded.operations.length > maxOperationsToRecheck) return []
   const possible: readonly LaxReading[] = [
     ...(options.failedSwapCompared === undefined && failedSwaps > 0
       ? (['failed swaps tell nothing'] as const)
@@ -183,7 +183,7 @@ function laxReadings(
 
 /** Limits for checking a history again under another reading: this is only a hint, and must be quick. */
 const secondLook = { maxStates: 50_000, maxBytes: 2 ** 26 }
-const mostOperationsTwice = 200_000
+const maxOperationsToRecheck = 200_000
 
 function isLinearizable({ history, model }: ModelledHistory<unknown, unknown>): boolean {
   return checkLinearizability(history, model, secondLook).verdict === 'linearizable'
@@ -194,7 +194,7 @@ async function decided(
   { history, model }: ModelledHistory<unknown, unknown>,
   limits: LinearizabilityLimits,
   memory: MemoryLimit,
-  { maxSeconds, secondsNow, show }: Patience,
+  { maxSeconds, secondsNow, show }: TimeLimit,
 ): Promise<Decided> {
   const check = linearizabilityCheck(history, model, limits)
   const parts = model.partition(history)
@@ -210,7 +210,7 @@ async function decided(
       const seconds = secondsNow()
       if (interrupted) return { outcome: unfinished(value, 'interrupted'), parts, interrupted }
       if (seconds > maxSeconds) {
-        const reason = `the ${maxSeconds} seconds allowed are over, in ${value.part}`
+        const reason = `the ${maxSeconds} seconds allowed ran out in ${value.part}`
         return { outcome: unfinished(value, reason), parts, interrupted }
       }
       if (memory.isExceeded()) {

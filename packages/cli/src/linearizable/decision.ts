@@ -11,8 +11,8 @@ export interface Decided {
   readonly interrupted: boolean
 }
 
-/** The time limit of a check, and its live line. */
-export interface Patience {
+/** The time limit of a check, and its progress line. */
+export interface TimeLimit {
   readonly maxSeconds: number
   /** Seconds since the check of the file began. */
   secondsNow(): number
@@ -33,7 +33,7 @@ export function liveLine(
   { states, part, partsDone, parts, isViolated }: LinearizabilityProgress,
   seconds: number,
 ): string {
-  const rate = `${whole(Math.round(states / seconds))} a second`
+  const rate = `${whole(Math.round(states / seconds))} per second`
   const where = isViolated ? `${part} is violated: where?` : part
   return `${where}; ${partsDone} of ${parts} parts done, ${whole(states)} states, ${rate}`
 }

@@ -36,7 +36,7 @@ export const drawingStyle = `
 /**
  * The picture of one part: a lane for each process, a bar for each operation from its call to its
  * answer, a mark where it took effect.
- * @param label what it is, for those who cannot see it
+ * @param label what it is, for screen readers
  */
 export function historyDrawing(layout: HistoryLayout, label: string): string {
   const height = headHeight + layout.laneCount * laneHeight

@@ -69,21 +69,24 @@ export function historyLayout(drawn: Drawn): HistoryLayout {
   const { from, until } = windowOf(drawn)
   const { shown, leftOut } = chosen(drawn, from, until)
   const points = pointsOf(drawn.order)
-  const faults = drawn.history.faults.filter(({ place }) => place > from && place <= until)
+  const faults = drawn.history.faults.filter(({ place: index }) => index > from && index <= until)
   const columns = new Columns()
   for (const { call, return: end } of shown) {
     columns.add(call)
     if (end !== undefined) columns.add(end)
   }
-  for (const { place } of faults) columns.add(place)
-  const places = columns.laidOut(
+  for (const { place: index } of faults) columns.add(index)
+  const indexes = columns.laidOut(
     from,
     shown.map((operation) => ({
       from: Math.max(operation.call, from),
       to: operation.return,
       width: labelWidth(drawn, operation),
     })),
-    faults.map(({ place, f }) => ({ place, width: f.length * characterWidth + padding })),
+    faults.map(({ place: index, f }) => ({
+      place: index,
+      width: f.length * characterWidth + padding,
+    })),
     shown.flatMap((operation) => points.get(operation)?.place ?? []),
   )
   const { lanes, laneOf, laneCount } = lanesOf(drawn, shown)
@@ -98,22 +101,22 @@ export function historyLayout(drawn: Drawn): HistoryLayout {
       operation,
       label: drawn.labelOf(operation),
       lane: laneOf.get(operation) as number,
-      left: operation.call > from ? places.at(operation.call) : 0,
+      left: operation.call > from ? indexes.at(operation.call) : 0,
       beginsBefore: operation.call <= from,
-      right: operation.return === undefined ? places.width : places.at(operation.return),
+      right: operation.return === undefined ? indexes.width : indexes.at(operation.return),
       point: point && {
         number: point.number,
-        x: isInside ? places.at(point.place) + offset * pointGap : undefined,
+        x: isInside ? indexes.at(point.place) + offset * pointGap : undefined,
       },
       isUnplaced: operation === drawn.unplaced,
     }
   })
   return {
-    width: places.width,
+    width: indexes.width,
     lanes,
     laneCount,
     bars,
-    faults: faults.map((fault) => ({ fault, label: fault.f, x: places.at(fault.place) })),
+    faults: faults.map((fault) => ({ fault, label: fault.f, x: indexes.at(fault.place) })),
     leftOut,
   }
 }
@@ -132,7 +135,7 @@ function windowOf({ operations, unplaced }: Drawn): { from: number; until: numbe
     return { from: 0, until: returns[maxAnswers - 1] ?? Number.POSITIVE_INFINITY }
   }
   const until = unplaced.return as number
-  const before = returns.filter((place) => place <= until)
+  const before = returns.filter((index) => index <= until)
   return { from: before.at(-maxAnswers - 1) ?? 0, until }
 }
 
@@ -144,13 +147,13 @@ function chosen(
   const before = operations.filter((operation) => (operation.return ?? Infinity) <= from)
   const after = operations.filter(({ call }) => call > until)
   const openBefore = operations.filter(({ call, return: end }) => end === undefined && call <= from)
-  const places = new Map(order.map((operation, place) => [operation, place]))
+  const indexes = new Map(order.map((operation, index) => [operation, index]))
   // Keep the operations that took effect last: they matter most. One that never took effect does not
   // matter.
   const kept = new Set(
     openBefore
-      .filter((operation) => places.has(operation) || order.length === 0)
-      .sort((a, b) => (places.get(b) ?? -1) - (places.get(a) ?? -1) || b.call - a.call)
+      .filter((operation) => indexes.has(operation) || order.length === 0)
+      .sort((a, b) => (indexes.get(b) ?? -1) - (indexes.get(a) ?? -1) || b.call - a.call)
       .slice(0, maxOpenBefore),
   )
   const shown = operations.filter((operation) => {
@@ -179,11 +182,11 @@ interface Point {
 
 /** When each operation takes effect, if it does so as early as the order allows. */
 function pointsOf(order: readonly RecordedOperation[]): ReadonlyMap<RecordedOperation, Point> {
-  let place = 0
+  let position = 0
   return new Map(
     order.map((operation, index) => {
-      place = Math.max(place, operation.call)
-      return [operation, { number: index + 1, place }]
+      position = Math.max(position, operation.call)
+      return [operation, { number: index + 1, place: position }]
     }),
   )
 }
@@ -201,9 +204,9 @@ function pointOffsets(
     .sort((a, b) => a.point.number - b.point.number)
   const counts = new Map<number, number>()
   return new Map(
-    inOrder.map(({ operation, point: { place } }) => {
-      const count = (counts.get(place) ?? 0) + 1
-      counts.set(place, count)
+    inOrder.map(({ operation, point: { place: index } }) => {
+      const count = (counts.get(index) ?? 0) + 1
+      counts.set(index, count)
       return [operation, count]
     }),
   )
@@ -216,25 +219,25 @@ interface Span {
   readonly width: number
 }
 
-/** The places of events, from left to right. */
+/** The positions of events, from left to right. */
 class Columns {
   private readonly places = new Set<number>()
 
-  add(place: number): void {
-    this.places.add(place)
+  add(index: number): void {
+    this.places.add(index)
   }
 
-  /** Sets the places as far apart as the labels and marks between them need. */
+  /** Sets the positions as far apart as the labels and marks between them need. */
   laidOut(
     from: number,
     bars: readonly Span[],
     labels: readonly { readonly place: number; readonly width: number }[],
     points: readonly number[],
-  ): { readonly width: number; at(place: number): number } {
+  ): { readonly width: number; at(index: number): number } {
     const pointCounts = new Map<number, number>()
-    for (const place of points) pointCounts.set(place, (pointCounts.get(place) ?? 0) + 1)
+    for (const index of points) pointCounts.set(index, (pointCounts.get(index) ?? 0) + 1)
     const ending = new Map<number | undefined, Span[]>()
-    const widthOf = new Map(labels.map(({ place, width }) => [place, width]))
+    const widthOf = new Map(labels.map(({ place: index, width }) => [index, width]))
     for (const bar of bars) ending.set(bar.to, [...(ending.get(bar.to) ?? []), bar])
     const xs = new Map<number, number>([[from, 0]])
     let x = 0
@@ -245,15 +248,15 @@ class Columns {
         (spans ?? []).map((span) => (xs.get(span.from) as number) + span.width),
         0,
       )
-    for (const place of [...this.places].filter((known) => known > from).sort((a, b) => a - b)) {
-      const label = widthOf.get(place)
-      x = Math.max(x + needed, reached(ending.get(place)), label === undefined ? 0 : labelEnd)
-      xs.set(place, x)
+    for (const index of [...this.places].filter((known) => known > from).sort((a, b) => a - b)) {
+      const label = widthOf.get(index)
+      x = Math.max(x + needed, reached(ending.get(index)), label === undefined ? 0 : labelEnd)
+      xs.set(index, x)
       if (label !== undefined) labelEnd = x + label
-      needed = gap + pointGap * (pointCounts.get(place) ?? 0)
+      needed = gap + pointGap * (pointCounts.get(index) ?? 0)
     }
     const width = Math.max(x + needed + gap, reached(ending.get(undefined)) + gap, labelEnd)
-    return { width, at: (place) => xs.get(place) as number }
+    return { width, at: (index) => xs.get(index) as number }
   }
 }
 

@@ -23,7 +23,7 @@ export interface HistoryReport {
   readonly format: HistoryFormat
   /** Which of these two were guessed from the file's content. */
   readonly guessed: readonly ('model' | 'format')[]
-  /** What the object held at first; undefined if the user's own model says it. */
+  /** What the object held at first; undefined if a custom model says it. */
   readonly initial: string | undefined
   readonly isInitialGuessed: boolean
   /** For a violation: the other readings under which the history would be linearizable. */
@@ -54,7 +54,7 @@ export type Outcome =
     }
 
 type Violated = Extract<Outcome, { verdict: 'violated' }>
-/** A violation whose place is known. */
+/** A violation that has been located. */
 export type Located = Exclude<Violated, { unplaced: undefined }>
 
 /** The operation of the file that a command comes from. */
@@ -73,7 +73,7 @@ export function doubtsOf(report: HistoryReport): readonly string[] {
   return [
     ...(value === undefined
       ? []
-      : [`no operation writes ${value}: if it is there at first, say --initial '${value}'`]),
+      : [`no operation writes ${value}: if it is the initial value, say --initial '${value}'`]),
     ...laxReadings.map(doubtOf),
   ]
 }

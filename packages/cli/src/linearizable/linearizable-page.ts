@@ -10,7 +10,7 @@ import { certaintyText, contentText, shortReason, verdictNames } from './lineari
 
 /** At most so many parts of a history without a violation are drawn. */
 const maxParts = 3
-const longestLabel = 24
+const maxLabelLength = 24
 
 /**
  * A page with a picture of a history: what happened just before a violation, or the beginnings of the
@@ -83,7 +83,7 @@ function labelsOf(
   const keys = new Set(operations.map(({ key }) => JSON.stringify(key)))
   const shown = (operation: RecordedOperation) =>
     keys.size > 1 ? operation : { ...operation, key: undefined }
-  return (operation) => short(operationText(shown(operation)), longestLabel)
+  return (operation) => short(operationText(shown(operation)), maxLabelLength)
 }
 
 function partSections(report: HistoryReport, part: DrawnPart): Section[] {
@@ -122,7 +122,7 @@ function leftOutText({ leftOut: { before, after, open } }: HistoryLayout): strin
 
 function legend({ bars, faults }: HistoryLayout, { order }: DrawnPart): string {
   const parts = [
-    'From left to right: calls and answers in their order; widths are no durations.',
+    'From left to right: calls and answers in their order; widths are not durations.',
     'A bar is an operation from its call to its answer.',
     ...(order.length > 0 ? ['◆ with a number: where it takes effect in the order found.'] : []),
     ...(bars.some(({ operation }) => operation.return === undefined)
@@ -147,7 +147,7 @@ function tableOf({ name, order, unplaced }: DrawnPart, { bars }: HistoryLayout):
   ])
   return table(
     `The operations of the picture: ${name}`,
-    ['operation', 'process', 'called', 'answered', 'place in the order'],
+    ['operation', 'process', 'called', 'answered', 'position in the order'],
     rows,
   )
 }

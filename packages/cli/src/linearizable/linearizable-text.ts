@@ -63,7 +63,7 @@ export function contentText(report: HistoryReport): string {
     `${counted(operations.length, 'operation')} of ${counted(clients.length, 'client')}`,
     ...(open === 0 ? [] : [`${whole(open)} of them open`]),
     ...(faults.length === 0 ? [] : [counted(faults.length, 'fault')]),
-    `model ${model}${report.isVersioned ? ' with versions' : ''}${guess('model')}${initial === undefined ? '' : `, at first ${initial}`}`,
+    `model ${model}${report.isVersioned ? ' with versions' : ''}${guess('model')}${initial === undefined ? '' : `, initially ${initial}`}`,
     ...(nilReadsLeftOut === 0 ? [] : [`${counted(nilReadsLeftOut, 'read')} of nil left out`]),
     `format ${format}${guess('format')}`,
     ...(codes.length === 0 ? [] : [`functions by number: ${codes.join(', ')}`]),
@@ -98,7 +98,7 @@ function evidence(report: HistoryReport, violated: Located): [string, string][] 
   const { returnLine } = recordedOf(report, violated.unplaced)
   const known = violated.isFirst
     ? 'with it there is none'
-    : 'with it, or with a later one, there is none: the limits did not allow to tell which'
+    : 'with it, or with a later one, there is none: the limits were reached before it was known which'
   return [
     ['why', oneLine(whyUnplaced(report, violated))],
     [

@@ -55,7 +55,7 @@ export class MemoryLimit {
     return Math.max(this.maxBytes - usedBytes(), least)
   }
 
-  /** The heap limit for the process that runs the user's own model: it reads the history again. */
+  /** The heap limit for the process that runs a custom model: it reads the history again. */
   heapBytes(historyCharacters: number): number {
     if (this.maxBytes === undefined) {
       return defaultSearchBytes + 2.5 * programBytes + 40 * historyCharacters

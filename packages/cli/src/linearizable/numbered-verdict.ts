@@ -3,7 +3,7 @@ import type { History, HistoryPart, LinearizabilityVerdict } from '@quorate/core
 type Verdict = LinearizabilityVerdict<unknown, unknown>
 type Found<Kind> = Extract<Verdict, { readonly verdict: Kind }>
 
-/** A verdict that can be sent to another process: it gives operations by their places in the history. */
+/** A verdict that can be sent to another process: it gives operations by their indexes in the history. */
 export type NumberedVerdict =
   | Found<'inconclusive'>
   | (Omit<Found<'linearizable'>, 'orders'> & {
@@ -26,36 +26,36 @@ export function numbered(
   parts: readonly HistoryPart<unknown, unknown>[],
   history: AnyHistory,
 ): { readonly verdict: NumberedVerdict; readonly parts: readonly NumberedPart[] } {
-  const places = new Map(history.map((operation, place) => [operation, place]))
-  const placeOf = (operation: AnyHistory[number]) => places.get(operation) as number
-  const placesOf = (operations: AnyHistory) => operations.map(placeOf)
+  const indexes = new Map(history.map((operation, index) => [operation, index]))
+  const indexOf = (operation: AnyHistory[number]) => indexes.get(operation) as number
+  const indexesOf = (operations: AnyHistory) => operations.map(indexOf)
   return {
-    verdict: numberedVerdict(verdict, placeOf),
-    parts: parts.map(({ name, operations }) => ({ name, operations: placesOf(operations) })),
+    verdict: numberedVerdict(verdict, indexOf),
+    parts: parts.map(({ name, operations }) => ({ name, operations: indexesOf(operations) })),
   }
 }
 
 function numberedVerdict(
   verdict: Verdict,
-  placeOf: (operation: AnyHistory[number]) => number,
+  indexOf: (operation: AnyHistory[number]) => number,
 ): NumberedVerdict {
   switch (verdict.verdict) {
     case 'inconclusive':
       return verdict
     case 'linearizable': {
-      const orders = verdict.orders.map(({ name, order }) => ({ name, order: order.map(placeOf) }))
+      const orders = verdict.orders.map(({ name, order }) => ({ name, order: order.map(indexOf) }))
       return { ...verdict, orders }
     }
     case 'violated':
       return {
         ...verdict,
-        unplaced: placeOf(verdict.unplaced),
-        longestOrder: verdict.longestOrder.map(placeOf),
+        unplaced: indexOf(verdict.unplaced),
+        longestOrder: verdict.longestOrder.map(indexOf),
       }
   }
 }
 
-/** Turns the places in numbered parts back into operations. */
+/** Turns the indexes in numbered parts back into operations. */
 export function partsIn(
   history: AnyHistory,
   parts: readonly NumberedPart[],
@@ -63,7 +63,7 @@ export function partsIn(
   return parts.map(({ name, operations }) => ({ name, operations: at(history, operations) }))
 }
 
-/** Turns the places in a numbered verdict back into operations. */
+/** Turns the indexes in a numbered verdict back into operations. */
 export function verdictIn(history: AnyHistory, verdict: NumberedVerdict): Verdict {
   switch (verdict.verdict) {
     case 'inconclusive':
@@ -81,6 +81,6 @@ export function verdictIn(history: AnyHistory, verdict: NumberedVerdict): Verdic
   }
 }
 
-function at(history: AnyHistory, places: readonly number[]): AnyHistory {
-  return places.map((place) => history[place] as AnyHistory[number])
+function at(history: AnyHistory, indexes: readonly number[]): AnyHistory {
+  return indexes.map((index) => history[index] as AnyHistory[number])
 }

@@ -1,5 +1,5 @@
 /** A command that takes longer than this shows its progress. */
-const patienceMs = 2_000
+const quietMs = 2_000
 const refreshMs = 200
 
 /**
@@ -13,7 +13,7 @@ export class ProgressLine {
 
   show(text: () => string): void {
     const now = performance.now()
-    if (!process.stderr.isTTY || now - this.#started < patienceMs) return
+    if (!process.stderr.isTTY || now - this.#started < quietMs) return
     if (now - this.#shownAt < refreshMs) return
     this.#shownAt = now
     this.#shown = true

@@ -13,7 +13,7 @@ const progressOrStyle = new RegExp(`(\r${sequence}K|${sequence}[\\d;]*m)`)
  * Lets only text and the command's own control sequences pass. Names, titles and values may contain others,
  * which a terminal would obey.
  */
-export function showTextAlone(stream: NodeJS.WriteStream): void {
+export function stripControlSequences(stream: NodeJS.WriteStream): void {
   const write = stream.write.bind(stream) as (chunk: unknown, ...rest: unknown[]) => boolean
   stream.write = (chunk: unknown, ...rest: unknown[]) =>
     write(typeof chunk === 'string' ? textAlone(chunk) : chunk, ...rest)
@@ -21,7 +21,7 @@ export function showTextAlone(stream: NodeJS.WriteStream): void {
 
 function textAlone(output: string): string {
   const styled = styleText('bold', '') !== ''
-  // `split` puts the command's own sequences at the odd places.
+  // `split` puts the command's own sequences at the odd indexes.
   const parts = output.split(styled ? progressOrStyle : progress)
-  return parts.map((part, place) => (place % 2 === 1 ? part : visibleLines(part))).join('')
+  return parts.map((part, index) => (index % 2 === 1 ? part : visibleLines(part))).join('')
 }

@@ -1,6 +1,6 @@
 import { greatestOf } from '@quorate/core/model'
 import { element, escaped } from './markup.ts'
-import { placeOn, type Scale, scaleOf } from './scale.ts'
+import { positionOn, type Scale, scaleOf } from './scale.ts'
 
 export interface BarChart {
   readonly title: string
@@ -35,7 +35,7 @@ export function barChart({ title, caption, scale: kind, bars }: BarChart): strin
   const rows = bars.map(({ name, value, text, hue }, i) => {
     const y = i * rowHeight
     // On a logarithmic scale the smallest value has length 0: its bar must still be visible.
-    const length = Number.isFinite(value) ? Math.max(2, placeOn(scale, value) * longest) : 0
+    const length = Number.isFinite(value) ? Math.max(2, positionOn(scale, value) * longest) : 0
     const bar = { x: nameWidth, y: y + 6, width: length, height: rowHeight - 12 }
     return (
       element(

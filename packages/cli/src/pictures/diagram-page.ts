@@ -24,9 +24,9 @@ export function diagramPage(
 @media(max-width:640px){.for-wide{display:none}.for-phone{display:block}}</style>
 <div class="drawing for-wide wide" tabindex="0" role="region" aria-label="Message diagram">${svgDiagram(diagram, { width: wideWidth, style: 'own' })}</div>
 <div class="drawing for-phone wide" tabindex="0" role="region" aria-label="Message diagram">${svgDiagram(diagram, { width: phoneWidth, style: 'none' })}</div>`
-  const rows = diagram.moments.map((moment, place) => [
+  const rows = diagram.moments.map((moment, index) => [
     String(moment.number),
-    momentWords(diagram, place).join('; '),
+    momentWords(diagram, index).join('; '),
   ])
   const omitted = diagram.omitted === undefined ? '' : ` ${diagram.omitted}`
   return page(
@@ -34,7 +34,7 @@ export function diagramPage(
     lead,
     [
       {
-        title: 'Who told whom',
+        title: 'Message diagram',
         text: `Time runs downwards. An arrow leaves where a message is sent and ends where it is received; a dotted one has not arrived, and a crossed one is lost.${omitted}`,
         content: drawings,
       },

@@ -1,7 +1,7 @@
 import { greatestOf } from '@quorate/core/model'
 import { element, escaped } from './markup.ts'
 import { shortNumber } from './number-text.ts'
-import { placeOn, type Scale, scaleOf, ticksOf } from './scale.ts'
+import { positionOn, type Scale, scaleOf, ticksOf } from './scale.ts'
 
 /** A named estimate with its interval. */
 interface Row {
@@ -44,7 +44,7 @@ export function intervalChart({ title, caption, x, rows }: IntervalChart): strin
   const known = rows.flatMap(({ value, low = value, high = value }) => [value, low, high])
   const scale = scaleOf(x.scale, [...known, ...(x.from ?? [])])
   const across = width - margin.left - margin.right
-  const at = (value: number) => margin.left + Math.max(0, placeOn(scale, value)) * across
+  const at = (value: number) => margin.left + Math.max(0, positionOn(scale, value)) * across
   // Long names have a line of their own.
   const longest = greatestOf(
     rows.map(({ name, text }) => name.length + text.length + 2),

@@ -1,7 +1,7 @@
 import { greatestOf } from '@quorate/core/model'
 import { element, escaped } from './markup.ts'
 import { shortNumber } from './number-text.ts'
-import { placeOn, type Scale, scaleAround, scaleOf, ticksOf } from './scale.ts'
+import { positionOn, type Scale, scaleAround, scaleOf, ticksOf } from './scale.ts'
 
 interface Point {
   readonly x: number
@@ -17,7 +17,7 @@ interface Series {
   readonly points: readonly Point[]
   /** `line`: joined and marked; `curve`: joined only; `points`: marked only. */
   readonly style: 'line' | 'curve' | 'points'
-  /** Which of the five hues, dashes and marks it has; by default its place in the list. */
+  /** Which of the five hues, dashes and marks it has; by default its index in the list. */
   readonly hue?: number
 }
 
@@ -91,8 +91,8 @@ export function lineChart(chart: LineChart): string {
   )
   const axes: Axes = {
     plotWidth,
-    x: (x: number) => frame.left + placeOn(xScale, x) * plotWidth,
-    y: (y: number) => frame.top + (1 - placeOn(yScale, y)) * plotHeight,
+    x: (x: number) => frame.left + positionOn(xScale, x) * plotWidth,
+    y: (y: number) => frame.top + (1 - positionOn(yScale, y)) * plotHeight,
   }
   const content = [
     element('title', {}, escaped(chart.title)),
@@ -217,11 +217,11 @@ function legend(series: readonly Series[]): string[] {
   return series.map(({ name, style, hue }, i) => {
     const y = height + 12 + i * legendLine
     const points = [frame.left, frame.left + 15, frame.left + 30].map((x) => ({ x, y }))
-    const places: Axes = { plotWidth: 0, x: (x) => x, y: (value) => value }
+    const indexes: Axes = { plotWidth: 0, x: (x) => x, y: (value) => value }
     const shown = style === 'points' ? points.slice(1, 2) : points
     const text = { x: frame.left + 40, y: y + 4, class: 'label' }
     return (
-      drawn({ name, style, points: shown }, hue ?? i, places, false) +
+      drawn({ name, style, points: shown }, hue ?? i, indexes, false) +
       element('text', text, escaped(name))
     )
   })

@@ -57,7 +57,7 @@ ${body}
 
 /**
  * A table whose first column names its rows. Columns of numbers are aligned to the right.
- * @param label what the table is, for those who cannot see it
+ * @param label what the table is, for screen readers
  */
 export function table(
   label: string,

@@ -6,7 +6,7 @@ import { lineChart } from './line-chart.ts'
 import { element, escaped } from './markup.ts'
 import { shortNumber } from './number-text.ts'
 import { page, table } from './page.ts'
-import { placeOn, scaleOf, ticksOf } from './scale.ts'
+import { positionOn, scaleOf, ticksOf } from './scale.ts'
 
 describe('a scale', () => {
   const values = fc.array(fc.double({ min: 1e-6, max: 1e9, noNaN: true }), { minLength: 1 })
@@ -16,9 +16,9 @@ describe('a scale', () => {
       fc.property(fc.constantFrom('linear' as const, 'log' as const), values, (kind, some) => {
         const scale = scaleOf(kind, some)
         for (const value of some) {
-          const place = placeOn(scale, value)
-          expect(place).toBeGreaterThan(-1e-6)
-          expect(place).toBeLessThan(1 + 1e-6)
+          const index = positionOn(scale, value)
+          expect(index).toBeGreaterThan(-1e-6)
+          expect(index).toBeLessThan(1 + 1e-6)
         }
         const ticks = ticksOf(scale)
         expect(ticks.length).toBeGreaterThan(1)
@@ -77,9 +77,9 @@ test('points among curves are named in a legend, and no name lies on a curve', (
   // One mark is measured, the other is that of the legend.
   expect(chart.match(/<rect /g)).toHaveLength(2)
   const bottom = Number(/viewBox="0 0 \d+ (\d+)"/.exec(chart)?.[1])
-  const places = [...chart.matchAll(/y="([\d.]+)"[^>]*>(?:formula|measured)<\/text>/g)]
-  expect(places).toHaveLength(2)
-  for (const [, y] of places) expect(Number(y)).toBeLessThan(bottom)
+  const indexes = [...chart.matchAll(/y="([\d.]+)"[^>]*>(?:formula|measured)<\/text>/g)]
+  expect(indexes).toHaveLength(2)
+  for (const [, y] of indexes) expect(Number(y)).toBeLessThan(bottom)
 })
 
 test('numbers stand to the right of their column, and words to the left', () => {
@@ -103,9 +103,9 @@ test('lines that end at the same place are named one under the other', () => {
     y: { label: 'y', scale: 'linear' },
     series: ['one', 'other'].map((name) => ({ name, style: 'line', points: [{ x: 1, y: 1 }] })),
   })
-  const places = [...chart.matchAll(/y="([\d.]+)" class="name/g)].map(([, y]) => Number(y))
-  expect(places).toHaveLength(2)
-  expect(Math.abs((places[0] as number) - (places[1] as number))).toBeGreaterThanOrEqual(14)
+  const indexes = [...chart.matchAll(/y="([\d.]+)" class="name/g)].map(([, y]) => Number(y))
+  expect(indexes).toHaveLength(2)
+  expect(Math.abs((indexes[0] as number) - (indexes[1] as number))).toBeGreaterThanOrEqual(14)
 })
 
 describe('intervals over one axis', () => {
@@ -119,20 +119,20 @@ describe('intervals over one axis', () => {
         { name: 'none', value: Number.NaN, text: '–', hue: 1 },
       ],
     })
-  const placesOf = (chart: string) =>
+  const positionsOf = (chart: string) =>
     /d="M([\d.]+) \d+v10M([\d.]+) \d+v10M[\d.]+ \d+H[\d.]+"/.exec(chart)?.slice(1).map(Number)
 
   test('reach from the low end to the high one, around the mark', () => {
     const chart = chartOf('linear', 25)
     const mark = Number(/<circle cx="([\d.]+)"/.exec(chart)?.[1])
-    const [low = 0, high = 0] = placesOf(chart) ?? []
+    const [low = 0, high = 0] = positionsOf(chart) ?? []
     expect((mark - low) * 2).toBeCloseTo(high - mark, 0)
     expect(chart.match(/<circle/g)).toHaveLength(1)
     expect(chart).not.toContain('NaN')
   })
 
   test('reach the edge if they include zero and the axis is logarithmic', () => {
-    expect(placesOf(chartOf('log', 0))?.[0]).toBe(8)
+    expect(positionsOf(chartOf('log', 0))?.[0]).toBe(8)
   })
 
   test('are named on lines of their own where the names are long', () => {

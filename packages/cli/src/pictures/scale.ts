@@ -29,7 +29,7 @@ export function scaleOf(kind: Scale['kind'], values: readonly number[]): Scale {
 }
 
 /** Where a value is between the ends: from 0 to 1. */
-export function placeOn({ kind, low, high }: Scale, value: number): number {
+export function positionOn({ kind, low, high }: Scale, value: number): number {
   return kind === 'log'
     ? Math.log(value / low) / Math.log(high / low)
     : (value - low) / (high - low)

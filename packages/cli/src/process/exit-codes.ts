@@ -18,7 +18,7 @@ export function exitCodeOf({ verdict, asExpected }: RunReport): number {
 }
 
 /**
- * Wrong use, or input that cannot be used. The user gets one line without a stack trace, and exit code
+ * A usage error, or input that cannot be used. The user gets one line without a stack trace, and exit code
  * 2.
  */
 export class UsageError extends Error {

@@ -4,7 +4,7 @@ import { parentPort, Worker } from 'node:worker_threads'
 import { ProgressLine } from '../output/progress-line.ts'
 import { threadArguments } from './thread-arguments.ts'
 
-/** Work for a thread. The live line shows its name. */
+/** Work for a thread. The progress line shows its name. */
 interface Task {
   readonly name: string
 }
@@ -14,11 +14,11 @@ type Answer<Result> =
   | { readonly kind: 'done'; readonly result: Result }
 
 /**
- * Runs the tasks in as many threads as there are processors, with a live line on stderr. The file of the
+ * Runs the tasks in as many threads as there are processors, with a progress line on stderr. The file of the
  * worker lies beside that of the caller. The results are in the order of the tasks.
  * @param callerUrl the `import.meta.url` of the caller
  * @param worker the name of the worker's file, which calls `answerTasks`: TypeScript in a checkout, JavaScript once built
- * @param what what the tasks are, in the live line
+ * @param what what the tasks are, in the progress line
  */
 export async function inThreads<T extends Task, Result>(
   callerUrl: string,

@@ -7,7 +7,7 @@ import { ProgressLine } from '../output/progress-line.ts'
  */
 const interruptions = ['SIGINT', 'SIGTERM'] as const
 
-/** How work went that Ctrl-C can end early. */
+/** The result of work that Ctrl-C can end early. */
 export interface Ended {
   readonly wallSeconds: number
   readonly interrupted: boolean
@@ -31,7 +31,7 @@ export async function untilInterrupted<T>(
 }
 
 /**
- * Calls `slice` until it returns true, with a live line on stderr. Ctrl-C ends it early.
+ * Calls `slice` until it returns true, with a progress line on stderr. Ctrl-C ends it early.
  * @param live the text of the line, given the seconds since the beginning
  */
 export async function inSlices(

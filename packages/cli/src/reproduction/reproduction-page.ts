@@ -20,10 +20,10 @@ export function reproductionPage(results: readonly Reproduced[], effort: Effort)
   const names = results.map(({ reproduction }) => reproduction.name).join(' ')
   const command = `npx quorate reproduce ${names}${effort === 'quick' ? ' --quick' : ''}`
   return page(
-    'Published results, measured anew',
+    'Published results, reproduced',
     lead,
     sections,
-    `The same figures again: ${command}`,
+    `To reproduce these figures: ${command}`,
   )
 }
 

@@ -84,7 +84,7 @@ export function pastText(document: PastDocument, experiment: Experiment): string
     const rest = others === 0 ? '' : `, and not the other ${whole(others)}`
     addAll(lines, [
       `${whole(past.length)} of the ${whole(event.event)} events before it may have caused it${rest}.`,
-      `The longest chain to it has ${counted(causalDepth, 'event')}, and ${counted(messages.length, 'message')} in a row lie behind it${messages.length > 0 ? ':' : '.'}`,
+      `The longest chain to it has ${counted(causalDepth, 'event')}, and ${counted(messages.length, 'message')} in a row lead to it${messages.length > 0 ? ':' : '.'}`,
       ...messageLines(messages, experiment),
       '',
       'What may have caused it:',

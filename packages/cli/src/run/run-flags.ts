@@ -123,7 +123,7 @@ function settingOf(field: SettingField, name: string, value: unknown, earlier: u
 }
 
 function read(field: SettingField, text: string, name: string, earlier?: unknown): unknown {
-  return usable(() => settingFrom(field, text, `--${name}`, earlier))
+  return withUsageErrors(() => settingFrom(field, text, `--${name}`, earlier))
 }
 
 /** The name that commander gives to a flag's value. */
@@ -157,12 +157,12 @@ export function networkOf(network: string): Scenario['network'] {
 }
 
 /** Makes a function that reads the value of a flag, for commander. */
-export function wholeNumber(flag: string, least = 0, most?: number): (text: string) => number {
-  return (text) => usable(() => wholeNumberIn(text, `--${flag}`, least, most))
+export function integerFlag(flag: string, min = 0, max?: number): (text: string) => number {
+  return (text) => withUsageErrors(() => wholeNumberIn(text, `--${flag}`, min, max))
 }
 
 /** Turns a RangeError into a UsageError, which is shown as one line. */
-export function usable<T>(act: () => T): T {
+export function withUsageErrors<T>(act: () => T): T {
   try {
     return act()
   } catch (error) {

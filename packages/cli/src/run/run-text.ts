@@ -26,7 +26,7 @@ export function runText(
 function heading(report: RunReport, { plan }: Experiment, columns: number): string[] {
   const { scenario } = report
   const parts = [
-    `${counted(report.nodes, 'node')} on ${plan.network.name === 'file' ? 'a network of its own' : plan.network.name}`,
+    `${counted(report.nodes, 'node')} on ${plan.network.name === 'file' ? 'a custom network' : plan.network.name}`,
     ...synchronyWords(plan),
     ...(scenario.chaos ? ['chaos'] : []),
     ...(report.byzantine ? [`Byzantine ${report.byzantine.join(' ')}`] : []),
@@ -37,7 +37,7 @@ function heading(report: RunReport, { plan }: Experiment, columns: number): stri
   const title = scenario.title === undefined ? [] : wrapped(scenario.title, columns)
   const because = becauseOf(report)
   const isOutside = report.verdict !== 'held' && report.outside !== undefined
-  const where = isOutside ? `, outside of what ${plan.protocol.title} assumes` : ''
+  const where = isOutside ? `, outside the assumptions of ${plan.protocol.title}` : ''
   const [verdict = '', ...more] = wrapped(
     `${verdictWords[report.verdict]}${where}${because === undefined ? '' : `: ${because}`}`,
     columns,
@@ -107,7 +107,7 @@ function figures(report: RunReport, experiment: Experiment, columns: number): st
     messagesPerDecision === null
       ? ''
       : `, ${rounded(messagesPerDecision)} a ${answerOf(experiment).each}`
-  const speed = metrics.eventsPerSecond > 0 ? `, ${whole(metrics.eventsPerSecond)} a second` : ''
+  const speed = metrics.eventsPerSecond > 0 ? `, ${whole(metrics.eventsPerSecond)} per second` : ''
   return [
     ...answerRows(report, experiment, row),
     row('messages', `${whole(metrics.messages)}${each}, ${byteCount(metrics.bytes)}`),

@@ -1,15 +1,15 @@
 import { type Experiment, rounded, whole } from '@quorate/core/experiments'
-import { HeapWatch } from '../process/heap-watch.ts'
+import { HeapMonitor } from '../process/heap-monitor.ts'
 import { type Ended, inSlices } from '../process/until-interrupted.ts'
 
-/** Events between two looks at the clock, the terminal and the signals. */
+/** Events between two checks of the clock, the terminal and the signals. */
 const eventsPerSlice = 20_000
 
 /** How long an interrupted run may take to decide its properties. */
 const lastWordMs = 1_000
 
 /**
- * Runs an experiment to its end, or until `untilEvent` events have happened, with a live line on stderr.
+ * Runs an experiment to its end, or until `untilEvent` events have happened, with a progress line on stderr.
  * It ends early on Ctrl-C, or when memory is nearly used up.
  * @param isEnough asked now and then whether to end the run
  */
@@ -19,7 +19,7 @@ export async function runToEnd(
   isEnough: () => boolean = () => false,
 ): Promise<Ended> {
   const { trace } = experiment.world
-  const heap = new HeapWatch()
+  const heap = new HeapMonitor()
   const slice = () => {
     if (heap.nearLimit !== undefined) experiment.halt(heap.nearLimit)
     const left = untilEvent - trace.length
@@ -65,6 +65,6 @@ function liveLine({ world, plan, chain, decisions }: Experiment, seconds: number
       ? [`${virtual} of ${end} s`, `${whole(decisions)} ${what}`]
       : [`${whole(decisions)} of ${whole(plan.until)} ${what}`, `${virtual} s`]
   const events = world.trace.length
-  const speed = `${whole(Math.round(events / seconds))} a second`
+  const speed = `${whole(Math.round(events / seconds))} per second`
   return [...parts, `${whole(events)} events`, speed].join(', ')
 }

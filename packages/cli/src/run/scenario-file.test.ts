@@ -46,7 +46,7 @@ test.each<[string, string | Uint8Array, RegExp]>([
   [
     'latin.yaml',
     Buffer.from(text, 'latin1'),
-    /latin\.yaml: line 1 is no text in UTF-8: save the file as UTF-8$/,
+    /latin\.yaml: line 1 is not valid text in UTF-8: save the file as UTF-8$/,
   ],
   [
     'node.yaml',
@@ -58,9 +58,9 @@ test.each<[string, string | Uint8Array, RegExp]>([
     text.replace('nodes', 'nods'),
     /key\.yaml: the scenario has 'nods'.* \(Did you mean nodes\?\) \(line 3\)$/,
   ],
-  ['mine.ts', 'export class Mine {}', /mine\.ts is a program, and no scenario: /],
-  ['mine.mjs', 'export class Mine {}', /mine\.mjs is a program, and no scenario: /],
-  ['net.csv', ',a\na,0', /net\.csv is a table, and no scenario: .* --network /],
+  ['mine.ts', 'export class Mine {}', /mine\.ts is a program, not a scenario: /],
+  ['mine.mjs', 'export class Mine {}', /mine\.mjs is a program, not a scenario: /],
+  ['net.csv', ',a\na,0', /net\.csv is a table, not a scenario: .* --network /],
 ])('%s is refused in one line that says where and why', (name, content, reason) => {
   expect(() => readScenarioFile(written(name, content))).toThrow(reason)
 })

@@ -23,10 +23,10 @@ export function readScenarioFile(path: string): Scenario {
   return scenarioIn(readTyped(path), path)
 }
 
-/** @param place names the text in errors: the path of its file. Other files are found relative to it. */
-export function scenarioIn(text: string, place: string): Scenario {
-  return within(place, text, () => {
-    const scenario = scenarioFrom(withNetwork(meantSettings(dataIn(text)), place))
+/** @param location names the text in errors: the path of its file. Other files are found relative to it. */
+export function scenarioIn(text: string, location: string): Scenario {
+  return within(location, text, () => {
+    const scenario = scenarioFrom(withNetwork(meantSettings(dataIn(text)), location))
     // Checked here, before flags are added, so that an error names the file.
     planOf(scenario)
     return scenario
@@ -96,8 +96,8 @@ function isTable(path: string, text: string): boolean {
   )
 }
 
-/** @param place names the text in errors, which also say the line that they are about */
-function within<T>(place: string, text: string, read: () => T): T {
+/** @param location names the text in errors, which also say the line that they are about */
+function within<T>(location: string, text: string, read: () => T): T {
   try {
     return read()
   } catch (error) {
@@ -105,7 +105,7 @@ function within<T>(place: string, text: string, read: () => T): T {
     if (!known) throw error
     const { message } = error as Error
     const line = /\bline \d/.test(message) ? undefined : lineMeant(message, text)
-    throw new UsageError(`${place}: ${message}${line === undefined ? '' : ` (line ${line})`}`)
+    throw new UsageError(`${location}: ${message}${line === undefined ? '' : ` (line ${line})`}`)
   }
 }
 

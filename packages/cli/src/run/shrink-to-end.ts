@@ -3,11 +3,11 @@ import { protocolErrorText } from '@quorate/core/model'
 import { oneLine } from '../process/exit-codes.ts'
 import { inSlices } from '../process/until-interrupted.ts'
 
-/** Events between two looks at the clock, the terminal and the signals. */
+/** Events between two checks of the clock, the terminal and the signals. */
 const eventsPerSlice = 20_000
 
 /**
- * Reduces a violated run to its end, with a live line on stderr. Ctrl-C ends it early, with the best so far.
+ * Shrinks a failing run completely, with a progress line on stderr. Ctrl-C ends it early, with the best so far.
  * @returns `shrunk` is undefined if it was interrupted before the original run had been repeated, or
  * if an error in a user's protocol ended it
  */

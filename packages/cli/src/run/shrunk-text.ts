@@ -7,8 +7,8 @@ const labelWidth = 15
 export const maxCommand = 480
 
 /**
- * How far a violated run was reduced, and the command that runs the reduced scenario.
- * @param path of the file that the reduced scenario is written to; undefined if there is none
+ * How far a failing run was shrunk, and the command that runs the shrunk scenario.
+ * @param path of the file that the shrunk scenario is written to; undefined if there is none
  */
 export function shrunkText(
   shrunk: Shrunk,
@@ -21,10 +21,10 @@ export function shrunkText(
   const lines = [
     row('shrunk', `${sizeText(from)} → ${sizeText(to)}`),
     row('', because),
-    ...(complete ? [] : [row('', `not yet the smallest: ${whole(tests)} runs were tried`)]),
+    ...(complete ? [] : [row('', `not yet minimal: ${whole(tests)} runs were tried`)]),
     command.length <= maxCommand
       ? labelledCommand('', labelWidth, asTyped(command), columns)
-      : row('', 'its scenario is long: keep it in a file, with --shrunk smallest.yaml'),
+      : row('', 'its scenario is long: save it to a file with --shrunk smallest.yaml'),
   ]
   return `${lines.join('\n')}\n`
 }

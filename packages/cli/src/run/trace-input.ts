@@ -31,7 +31,7 @@ class FileSource implements TraceSource {
     return this.#window.subarray(start, start + length)
   }
 
-  /** Fills the buffer from this place of the file on; returns the filled part. */
+  /** Fills the buffer from this offset of the file; returns the filled part. */
   #filled(buffer: Buffer, from: number): Buffer {
     let filled = 0
     while (filled < buffer.length) {

@@ -2,13 +2,13 @@ import { type NodeOptions, parseNodeOptions } from '@quorate/cluster'
 import type { Protocol } from '@quorate/core/model'
 import { catalogue, type Variant, variantNamed } from '@quorate/core/protocols'
 import { UsageError } from '../process/exit-codes.ts'
-import { usable, wholeNumber } from '../run/run-flags.ts'
+import { integerFlag, withUsageErrors } from '../run/run-flags.ts'
 
 /** The size of a cluster on this machine, for commander. */
 export const nodesFlag = [
   '--nodes <n>',
   'number of nodes, at most 9 (default: 3, or 4 for Byzantine protocols)',
-  wholeNumber('nodes', 1, 9),
+  integerFlag('nodes', 1, 9),
 ] as const
 
 /** The fewest nodes that survive one faulty node. */
@@ -18,7 +18,7 @@ export function defaultNodes({ family }: Protocol): number {
 
 /** @throws UsageError unless the name is that of a protocol that can replicate the store */
 export function servedVariant(name: string): Variant {
-  const variant = usable(() => variantNamed(name.toLowerCase()))
+  const variant = withUsageErrors(() => variantNamed(name.toLowerCase()))
   if (variant.protocol.shape === 'log') return variant
   const names = catalogue.filter(({ shape }) => shape === 'log').map((known) => known.name)
   throw new UsageError(`${name} keeps no log for a store: name one of ${names.join(', ')}`)

@@ -2,7 +2,7 @@ import { existsSync, renameSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { firstLine, plainReason, readText } from '../input/text-file.ts'
 import { UsageError } from '../process/exit-codes.ts'
-import { wholeNumber } from '../run/run-flags.ts'
+import { integerFlag } from '../run/run-flags.ts'
 
 /** The settings that `quorate up` saves, so that a cluster restarts the same way and clients can find it. */
 export interface ClusterSettings {
@@ -25,7 +25,7 @@ const format = 1
 
 /** etcd's port, where its clients look first. */
 export function defaultPort(): number {
-  return wholeNumber('port (QUORATE_PORT)', 1, highestPort)(process.env.QUORATE_PORT || '2379')
+  return integerFlag('port (QUORATE_PORT)', 1, highestPort)(process.env.QUORATE_PORT || '2379')
 }
 
 export function clientPorts({ nodes, port }: Pick<ClusterSettings, 'nodes' | 'port'>): number[] {

@@ -10,7 +10,7 @@ import {
 import { type Command, Option } from 'commander'
 import { firstLine, readText } from '../input/text-file.ts'
 import { exitCodes, oneLine, UsageError } from '../process/exit-codes.ts'
-import { wholeNumber } from '../run/run-flags.ts'
+import { integerFlag } from '../run/run-flags.ts'
 import { certificateFiles } from './certificate-files.ts'
 import { servedProtocol } from './cluster-flags.ts'
 import {
@@ -44,7 +44,7 @@ export function addConnectionFlags(command: Command, examples: readonly string[]
     .option('--json', 'print JSON')
     .optionsGroup('Connection:')
     .option('--data <folder>', `data folder of quorate up (default: ${defaultFolder})`)
-    .option('--port <n>', 'client port of a local node', wholeNumber('port', 1, 65_535))
+    .option('--port <n>', 'client port of a local node', integerFlag('port', 1, 65_535))
     .option('--endpoints <list>', 'HOST:PORT,... (env: QUORATE_ENDPOINTS)')
     .option('--ca <file>', 'use TLS, and trust this CA certificate')
     .option('--cert <file>', 'client certificate')

@@ -111,13 +111,13 @@ describe('a results file', () => {
   })
 
   test.each(['/dev/null', '/dev/zero'])('cannot be %s', (path) => {
-    expect(() => opened(path)).toThrow(`cannot keep results in '${path}': it is no ordinary file`)
+    expect(() => opened(path)).toThrow(`cannot keep results in '${path}': it is not a regular file`)
   })
 
   test.each([
-    ['of other text', 'my own notes', /holds no results of a sweep/],
-    ['of other text in lines', 'my own\nnotes\n', /holds no results of a sweep/],
-    ['of JSON of another kind', '{"schema":"quorate.run/1"}\n', /holds no results of a sweep/],
+    ['of other text', 'my own notes', /is not a results file of a sweep/],
+    ['of other text in lines', 'my own\nnotes\n', /is not a results file of a sweep/],
+    ['of JSON of another kind', '{"schema":"quorate.run/1"}\n', /is not a results file of a sweep/],
   ])('%s is refused, and left as it is', (_, text, message) => {
     const path = join(temporaryFolder(), 'results')
     writeFileSync(path, text)
@@ -174,7 +174,7 @@ describe('what is known of a sweep', () => {
     expect(known.done).toBe(5)
     const [{ row }] = results as [(typeof results)[0]]
     expect(() => known.keep([{ kind: 'run', row: { ...row, events: row.events + 1 } }])).toThrow(
-      /run 0 gives another result than before .* another version of the program/,
+      /run 0 gives a different result than before .* another version of the program/,
     )
   })
 

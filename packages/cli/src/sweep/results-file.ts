@@ -145,7 +145,7 @@ interface Content {
 function contentOf(path: string, header: string, plan: SweepPlan, program: string): Content {
   const there = attempted(path, 'read', () => statSync(path, { throwIfNoEntry: false }))
   if (there && !there.isFile())
-    throw new UsageError(`cannot keep results in '${path}': it is no ordinary file`)
+    throw new UsageError(`cannot keep results in '${path}': it is not a regular file`)
   const earlier: Kept[] = []
   let others = 0
   let first: unknown
@@ -196,21 +196,21 @@ type Data = { readonly [name: string]: unknown }
 function checkHeader(path: string, data: Data | undefined, plan: SweepPlan): void {
   const another = 'name another file with --results'
   if (data?.schema !== schema)
-    throw new UsageError(`${path} holds no results of a sweep: ${another}`)
+    throw new UsageError(`${path} is not a results file of a sweep: ${another}`)
   if (data.hash !== plan.hash)
     throw new UsageError(
       `${path} belongs to another sweep (${String(data.hash)}, not ${plan.hash}): ${another}`,
     )
 }
 
-function keptFrom(data: Data, plan: SweepPlan, place: string): Kept {
+function keptFrom(data: Data, plan: SweepPlan, location: string): Kept {
   try {
     const result = resultFrom(data)
     checkBelongs(result, plan)
     return result
   } catch (error) {
     if (!(error instanceof ScenarioError)) throw error
-    throw new UsageError(`${place}: ${error.message}`)
+    throw new UsageError(`${location}: ${error.message}`)
   }
 }
 

@@ -7,7 +7,7 @@ import { crashOf, outOfMemory, type Result, type Task } from './task.ts'
 interface Thread {
   readonly worker: Worker
   /**
-   * The place of its current task. The thread writes it to shared memory, so that it is known after the
+   * The index of its current task. The thread writes it to shared memory, so that it is known after the
    * thread has died.
    */
   readonly at: Int32Array
@@ -63,8 +63,8 @@ export class RunThreads {
       this.#all.delete(thread)
       this.#next()
       if (this.#closed || signal?.aborted) throw new ThreadsStopped()
-      const [place] = thread.at as unknown as [number]
-      const task = rest[place] as Task
+      const [index] = thread.at as unknown as [number]
+      const task = rest[index] as Task
       crashed.set(task, crashOf(task, answer, answer.message))
       rest = rest.filter((each) => each !== task)
     }

@@ -23,7 +23,7 @@ const columns: readonly Column[] = [
   { name: 'staleRate', title: 'stale', unit: 'share of blocks', by: 'mean' },
   { name: 'maxReorgDepth', title: 'reorganised', unit: 'blocks', by: 'mean' },
   { name: 'byzantineShare', title: 'Byzantine', unit: 'share of the chain', by: 'mean' },
-  { name: 'messagesPerDecision', title: 'messages a decision', unit: '', by: 'mean' },
+  { name: 'messagesPerDecision', title: 'messages per decision', unit: '', by: 'mean' },
   { name: 'events', title: 'events', unit: 'a run', by: 'mean' },
   { name: 'faults', title: 'faults', unit: 'a run', by: 'mean' },
 ]
@@ -65,11 +65,11 @@ function percent(share: number): string {
 /** Explains the brackets and, if needed, `of 7`. */
 export function intervalsText({ points }: SweepReport): string {
   const text =
-    'In brackets: 95% intervals. Shares are by Wilson’s score, p50, p99 and the longest outage (in ms) medians over the runs by their ranks, other figures means by Student’s t.'
+    'Brackets show 95% confidence intervals: Wilson score intervals for shares, rank intervals for the medians of p50, p99 and the longest outage (in ms), and Student’s t for the means of other figures.'
   const partial = points.some(({ measures, runs }) =>
     Object.values(measures).some((measure) => measure.runs < runs),
   )
   return partial
-    ? `${text} “of 7” is said where only 7 runs have the figure: those in which anything was decided, or answered.`
+    ? `${text} “of 7” means that only 7 runs have the figure, because the others decided or answered nothing.`
     : text
 }

@@ -24,7 +24,7 @@ export function sweepCsv(report: SweepReport): string {
 function settingCells([field, value]: [string, unknown]): Cells {
   const name = fieldName(field)
   if (Array.isArray(value) && value.every((each) => typeof each === 'number'))
-    return Object.fromEntries(value.map((each, place) => [`${name}${place}`, each]))
+    return Object.fromEntries(value.map((each, index) => [`${name}${index}`, each]))
   return { [name]: typeof value === 'number' ? value : valueText(value) }
 }
 

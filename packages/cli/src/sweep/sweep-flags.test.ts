@@ -51,7 +51,7 @@ test('seeds are counted from 1, unless they are named', () => {
 test.each<[string, SweepFlags, RegExp]>([
   ['nosuch', {}, /nosuch/],
   ['raft', { seed: 3 }, /--seeds 1-1000/],
-  ['raft', { seeds: '1-10', runs: 10 }, /--seeds and --runs say the same/],
+  ['raft', { seeds: '1-10', runs: 10 }, /give either --seeds or --runs, not both/],
   ['raft', { seeds: '10-1' }, /seeds are '10-1'/],
   ['raft', { vary: ['nodes'] }, /--vary 'nodes': write it like/],
   ['raft', { vary: ['nodes='] }, /--vary 'nodes=': write it like/],

@@ -20,9 +20,9 @@ export interface SweepFlags extends RunFlags {
 /** The sweep to run: from a sweep's file, a scenario's file or a protocol, changed by the flags. */
 export function sweepOf(subject: string, flags: SweepFlags): Sweep {
   if (flags.seed !== undefined)
-    throw new UsageError('a sweep has no one --seed: write --seeds 1-1000, or --runs 1000')
+    throw new UsageError('a sweep has no single --seed: write --seeds 1-1000, or --runs 1000')
   if (flags.seeds !== undefined && flags.runs !== undefined)
-    throw new UsageError('--seeds and --runs say the same: give one of the two')
+    throw new UsageError('give either --seeds or --runs, not both')
   const base = baseOf(subject)
   const scenario = givenScenario(base ? JSON.stringify(base.scenario) : subject, flags)
   const varied = (flags.vary ?? []).map((text) => variationOf(text, scenario))
@@ -36,7 +36,7 @@ export function sweepOf(subject: string, flags: SweepFlags): Sweep {
     scenario,
     vary,
     seeds: given ?? base?.seeds ?? defaultSeeds,
-    // A scenario says everything itself. For a protocol in chaos, the seed draws the settings that were
+    // A scenario keeps its own settings. For a protocol in chaos, the seed draws the settings that were
     // not given.
     ...(base?.drawSettings || (isName(subject) && inChaos) ? { drawSettings: true } : {}),
   }

@@ -49,7 +49,7 @@ export function sweepPage(report: SweepReport): string {
     ...failureSection(report),
     ...crashSection(report),
     {
-      title: 'The same again',
+      title: 'To repeat this sweep',
       text: 'The sweep as a file: save it, and give its name to quorate sweep. The results are the same, run for run.',
       content: items([{ title: '', sentences: [], commands: [JSON.stringify(sweep)] }]),
     },
@@ -117,7 +117,7 @@ function verdictSection(report: SweepReport): Section[] {
   return [
     {
       title: 'Verdicts',
-      text: 'How the runs of each point ended, and which properties were not kept.',
+      text: 'How the runs of each point ended, and which properties were violated.',
       content:
         figures(charts) +
         (properties.length === 0
@@ -236,7 +236,7 @@ function captionOf({ name, title, unit, by }: Column): { title: string; caption:
     name === 'latencyP50Ms'
       ? 'Median latency'
       : name === 'latencyP99Ms'
-        ? 'Latency of the slowest hundredth'
+        ? '99th percentile of latency'
         : `${title[0]?.toUpperCase()}${title.slice(1)}`
   const of = by === 'median' ? 'half of the runs are below' : 'the mean over the runs'
   return { title: what, caption: unit === '' ? of : `${unit}; ${of}` }
@@ -252,7 +252,7 @@ function distributionSection(report: SweepReport): Section[] {
     points.some(({ latencyQuantilesMs }) => latencyQuantilesMs),
   )
   if (all.length === 0) return []
-  const caption = 'the share of the runs whose median latency is at most so many ms'
+  const caption = 'the share of the runs whose median latency is at most this many ms'
   const plots = all.slice(0, maxPlots).map(([name, points]) => {
     const title = name || 'Median latency of a run'
     const series = points.slice(0, maxLines).map(({ settings, latencyQuantilesMs = [] }) => ({
@@ -273,8 +273,8 @@ function distributionSection(report: SweepReport): Section[] {
   const first = all.length > maxPlots ? ` The first ${maxPlots} of ${all.length} are drawn.` : ''
   return [
     {
-      title: 'Not all runs alike',
-      text: `How the seeds spread: the steeper, the more alike.${first}`,
+      title: 'Variation between runs',
+      text: `The distribution over the seeds: the steeper the curve, the less the runs vary.${first}`,
       content: figures(plots),
     },
   ]
@@ -288,7 +288,7 @@ function failureSection({ failures, failed, points }: SweepReport): Section[] {
       because,
       ...(shrunk
         ? [
-            `Made smaller: ${sizeText(shrunk.from)} to ${sizeText(shrunk.to)}${shrunk.smallest ? ', of which nothing can be left out' : ', where the search ended'}. ${shrunk.because}`,
+            `Shrunk from ${sizeText(shrunk.from)} to ${sizeText(shrunk.to)}${shrunk.smallest ? ', which is minimal' : ', where the search ended'}. ${shrunk.because}`,
           ]
         : []),
     ],
@@ -299,8 +299,8 @@ function failureSection({ failures, failed, points }: SweepReport): Section[] {
       title: counted(failed, 'failure'),
       text:
         failed === failures.length
-          ? 'Each with the command that gives it again, and what it was made smaller to.'
-          : 'The first of each kind at each point, with the command that gives it again, and what it was made smaller to.',
+          ? 'Each with the command that reproduces it, and its shrunk form.'
+          : 'The first of each kind at each point, with the command that reproduces it, and its shrunk form.',
       content: items(all),
     },
   ]
@@ -311,7 +311,7 @@ function crashSection({ crashed }: SweepReport): Section[] {
   return [
     {
       title: `${counted(crashed.length, 'run')} without a result`,
-      text: 'Their simulation itself broke down: please report it, unless it only lacked memory.',
+      text: 'The simulator itself failed in these runs. Please report that, unless it ran out of memory.',
       content: items(
         crashed.map(({ message, replay }) => ({
           title: message.split('\n')[0] ?? '',

@@ -10,12 +10,12 @@ import {
   sweepReport,
 } from '@quorate/core/experiments'
 import { UsageError } from '../process/exit-codes.ts'
-import type { Keeper } from './engine.ts'
+import type { ResultSink } from './engine.ts'
 import { checkBelongs, type ResultsFile } from './results-file.ts'
 import type { Result, Task } from './task.ts'
 
 /** The results of a running sweep, in memory and in its file. */
-export class SweepResults implements Keeper {
+export class SweepResults implements ResultSink {
   readonly #plan: SweepPlan
   readonly #file: ResultsFile
   readonly #rows: (RunRow | undefined)[]
@@ -97,7 +97,7 @@ export class SweepResults implements Keeper {
     const earlier = this.#rows[row.run]
     if (earlier && !isDeepStrictEqual(earlier, row))
       throw new UsageError(
-        `run ${row.run} gives another result than before (trace hash ${row.traceHash}, not ${earlier.traceHash}): ${this.#file.path} comes from another version of the program; name another file with --results`,
+        `run ${row.run} gives a different result than before (trace hash ${row.traceHash}, not ${earlier.traceHash}): ${this.#file.path} comes from another version of the program; name another file with --results`,
       )
     if (earlier) return false
     this.#rows[row.run] = row

@@ -110,7 +110,7 @@ function failureLines({ points }: SweepReport, failure: FailureReport, width: nu
     labelledCommand('    again', labelWidth + 4, asTyped(replay), width),
   ]
   if (!shrunk) return lines
-  const how = shrunk.smallest ? '' : ', not yet the smallest'
+  const how = shrunk.smallest ? '' : ', not yet minimal'
   return [
     ...lines,
     labelled(

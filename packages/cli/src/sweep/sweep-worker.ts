@@ -5,7 +5,7 @@ import { crashOf, type Result, type Task } from './task.ts'
 
 await loadInheritedProtocols()
 
-/** The thread writes the place of its current task here, so that others know which one it died of. */
+/** The thread writes the index of its current task here, so that others know which one it died of. */
 const at = new Int32Array(workerData as SharedArrayBuffer)
 
 parentPort?.on('message', (tasks: readonly Task[]) => {

@@ -39,7 +39,7 @@ export function resultFrom(data: unknown): Exclude<Result, { kind: 'crashed' }> 
     case 'shrink':
       return { kind, row: shrunkRowFrom(row) }
     default:
-      throw new ScenarioError('this is no result of a sweep')
+      throw new ScenarioError('this is not a result of a sweep')
   }
 }
 

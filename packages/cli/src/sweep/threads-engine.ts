@@ -1,4 +1,4 @@
-import type { Engine, Keeper } from './engine.ts'
+import type { Engine, ResultSink } from './engine.ts'
 import { RunThreads } from './run-threads.ts'
 import type { Task } from './task.ts'
 
@@ -23,7 +23,7 @@ export class ThreadsEngine implements Engine {
     return this.#threads.count === 1 ? '1 thread' : `${this.#threads.count} threads`
   }
 
-  async perform(tasks: Iterator<Task>, keeper: Keeper, signal: AbortSignal): Promise<void> {
+  async perform(tasks: Iterator<Task>, sink: ResultSink, signal: AbortSignal): Promise<void> {
     const stop = () => void this.#threads.close()
     signal.addEventListener('abort', stop, { once: true })
     const work = async () => {
@@ -32,7 +32,7 @@ export class ThreadsEngine implements Engine {
         const results = await this.#threads.perform(chunk)
         const durationMs = (performance.now() - started) / chunk.length
         this.#taskMs += (durationMs - this.#taskMs) / 2
-        keeper.keep(results)
+        sink.keep(results)
       }
     }
     try {

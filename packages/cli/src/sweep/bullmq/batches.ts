@@ -1,7 +1,7 @@
 import type { Task } from '../task.ts'
 import { maxInBatch } from './sweep-queue.ts'
 
-/** How long a job should take: much longer than its way to Redis and back, which then hardly counts. */
+/** How long a job should take: much longer than the round trip to Redis, so that the overhead is small. */
 const batchMs = 200
 
 /** Groups the tasks of a sweep into jobs that all take about as long, however short a run is. */

@@ -15,22 +15,22 @@ import { Redis } from 'ioredis'
 import { afterAll, beforeAll, describe, test, vi } from 'vitest'
 import { redisCluster } from '../../testing/redis-cluster.ts'
 import { RedisServer, redisFound, unlessRedis } from '../../testing/redis-server.ts'
-import { conductSweep } from '../conduct-sweep.ts'
 import type { Engine } from '../engine.ts'
 import { ResultsFile } from '../results-file.ts'
+import { runSweep } from '../run-sweep.ts'
 import { SweepResults } from '../sweep-results.ts'
 import { ThreadsEngine } from '../threads-engine.ts'
 import { BullmqEngine } from './bullmq-engine.ts'
+import { SweepConsumer } from './sweep-consumer.ts'
 import {
   batchFrom,
   collectorKey,
-  holding,
   keyPrefix,
+  lockOptions,
   queueName,
   sweepsKey,
   tasksOf,
 } from './sweep-queue.ts'
-import { SweepServer } from './sweep-server.ts'
 
 const version = '1.0.0'
 let server: RedisServer
@@ -84,7 +84,7 @@ async function conducted(
   file.begin()
   const results = new SweepResults(plan, file)
   try {
-    await conductSweep(plan, results, engine, signal)
+    await runSweep(plan, results, engine, signal)
   } finally {
     file.close()
   }
@@ -99,7 +99,7 @@ async function collected(plan: SweepPlan, path?: string, signal?: AbortSignal, u
 
 /** A worker for one sweep, which ends with the tests. */
 async function serve({ hash }: SweepPlan, url = server.url): Promise<void> {
-  const worker = await SweepServer.connected(url, version, 1, hash)
+  const worker = await SweepConsumer.connected(url, version, 1, hash)
   const stop = new AbortController()
   const served = worker.serve(stop.signal)
   served.catch(() => {})
@@ -233,7 +233,9 @@ describe.skipIf(!redisFound)(`the engine for workers${unlessRedis}`, { timeout: 
     const interruption = new AbortController()
     const first = collected(plan, path, interruption.signal)
     await until(async () => (await keysOf(plan)).length > 0)
-    await expect(collected(plan)).rejects.toThrow(/another quorate sweep is at work on this sweep/)
+    await expect(collected(plan)).rejects.toThrow(
+      /another quorate sweep is already running this sweep/,
+    )
     await serve(plan)
     await until(() => resultsIn(path) >= 10)
     interruption.abort()
@@ -257,7 +259,7 @@ describe.skipIf(!redisFound)(`the engine for workers${unlessRedis}`, { timeout: 
   test.concurrent('takes its workers off the runs of a sweep that is over', async ({ expect }) => {
     const plan = planOf({ protocol: 'raft', for: '3000s' }, '401')
     const interruption = new AbortController()
-    const worker = await SweepServer.connected(server.url, version, 1, plan.hash)
+    const worker = await SweepConsumer.connected(server.url, version, 1, plan.hash)
     const stop = new AbortController()
     const served = worker.serve(stop.signal)
     const sweep = collected(plan, newFile(), interruption.signal)
@@ -274,14 +276,14 @@ describe.skipIf(!redisFound)(`the engine for workers${unlessRedis}`, { timeout: 
   test.concurrent('is for workers of its own version', async ({ expect }) => {
     const hash = '0123456789abcdef'
     await client.hset(sweepsKey, hash, JSON.stringify({ version: '9.9.9' }))
-    const only = await SweepServer.connected(server.url, version, 1, hash)
+    const only = await SweepConsumer.connected(server.url, version, 1, hash)
     await expect(only.serve(never)).rejects.toThrow(
-      'sweep 0123456789abcdef is of quorate 9.9.9, and this worker is 1.0.0',
+      'sweep 0123456789abcdef needs quorate 9.9.9, and this worker is 1.0.0',
     )
-    const any = await SweepServer.connected(server.url, version, 1)
+    const any = await SweepConsumer.connected(server.url, version, 1)
     const stop = new AbortController()
     const served = any.serve(stop.signal)
-    await until(() => wordsSaid.includes(`Left to others: sweep ${hash}`))
+    await until(() => wordsSaid.includes(`Skipping sweep ${hash}`))
     stop.abort()
     await served
     await client.hdel(sweepsKey, hash)
@@ -316,7 +318,7 @@ async function addressOf(
  */
 async function dieOf(seed: number, { hash }: SweepPlan, signal: AbortSignal): Promise<number> {
   const queue = queueName(hash)
-  const options = { ...holding, lockDuration: 60_000, stalledInterval: 20, autorun: false }
+  const options = { ...lockOptions, lockDuration: 60_000, stalledInterval: 20, autorun: false }
   const connected = { connection: client, prefix: keyPrefix }
   const worker = new Worker(queue, async () => {}, { ...connected, ...options })
   worker.on('error', () => {})

@@ -11,7 +11,7 @@ import { addAll } from '@quorate/core/model'
 import { type Job, Queue } from 'bullmq'
 import { deferred } from '../../process/deferred.ts'
 import { UsageError } from '../../process/exit-codes.ts'
-import type { Engine, Keeper } from '../engine.ts'
+import type { Engine, ResultSink } from '../engine.ts'
 import { checkBelongs } from '../results-file.ts'
 import { type Result, resultFrom, type Task } from '../task.ts'
 import { Batches } from './batches.ts'
@@ -43,11 +43,11 @@ const heartbeatMs = 1_000
  * Ask the user for workers after so many heartbeats without one: a running worker takes about a second
  * to find the sweep.
  */
-const lonelyHeartbeats = 3
+const idleHeartbeatsBeforeHint = 3
 /** A collector that sends no heartbeat for so long counts as gone. */
 const collectorMs = 5_000
 /** How long a finished sweep waits for the server to clean up. */
-const patienceMs = 5_000
+const cleanupTimeoutMs = 5_000
 
 /** A script, so that a takeover between the comparison and the write cannot be overwritten. */
 const renewClaim = `
@@ -80,7 +80,7 @@ export class BullmqEngine implements Engine {
   #workers = 0
   #heardAt = Number.NEGATIVE_INFINITY
   /** For how many heartbeats in a row there has been no worker. */
-  #lonely = 0
+  #heartbeatsWithoutWorker = 0
   #replaced = false
   /**
    * Whether the sweep ended with all finished jobs collected. Results that arrive later are dropped,
@@ -115,18 +115,18 @@ export class BullmqEngine implements Engine {
   }
 
   get workers(): string {
-    if (this.#workers === 0) return `no worker yet at ${this.#link.place}`
+    if (this.#workers === 0) return `no worker yet at ${this.#link.hostAndPort}`
     return this.#workers === 1 ? '1 worker' : `${this.#workers} workers`
   }
 
-  async perform(tasks: Iterator<Task>, keeper: Keeper, signal: AbortSignal): Promise<void> {
+  async perform(tasks: Iterator<Task>, sink: ResultSink, signal: AbortSignal): Promise<void> {
     // If the user interrupts while the server is away, do not wait for it: open requests may never end.
     const givenUp = deferred<void>()
     const stop = () => this.#redis.status !== 'ready' && givenUp.resolve()
     signal.addEventListener('abort', stop, { once: true })
     try {
       const batches = new Batches(tasks, (run) => this.#plan.pointOf(run))
-      const conducted = this.#link.allowed(() => this.#conduct(batches, keeper, signal), signal)
+      const conducted = this.#link.allowed(() => this.#conduct(batches, sink, signal), signal)
       await Promise.race([conducted, givenUp.promise])
     } catch (error) {
       if (!signal.aborted || error instanceof UsageError) throw error
@@ -138,29 +138,29 @@ export class BullmqEngine implements Engine {
   /** Deletes everything of the sweep from Redis, except results that were not collected. */
   async close(): Promise<void> {
     // All results are here, so there is no need to wait long for a server that has gone away.
-    const patience = delay(patienceMs, undefined, { ref: false })
+    const timeout = delay(cleanupTimeoutMs, undefined, { ref: false })
     try {
       if (this.#redis.status === 'ready')
-        await Promise.race([this.#link.allowed(() => this.#tidy()), patience])
+        await Promise.race([this.#link.allowed(() => this.#tidy()), timeout])
     } finally {
       this.#link.close()
     }
   }
 
-  async #conduct(batches: Batches, keeper: Keeper, signal: AbortSignal): Promise<void> {
+  async #conduct(batches: Batches, sink: ResultSink, signal: AbortSignal): Promise<void> {
     this.#conducted = false
     // First collect the results that an earlier, killed command left, so that they are not computed again.
     await this.#queue.drain()
-    while ((await this.#collect(keeper, batches)) > 0);
+    while ((await this.#collect(sink, batches)) > 0);
     while (!signal.aborted) {
       await this.#heartbeat()
       await this.#fill(batches)
-      const collected = await this.#collect(keeper, batches)
+      const collected = await this.#collect(sink, batches)
       if (batches.ended && this.#outstanding.size === 0 && !(await this.#trySuspect())) break
       if (collected === 0) await delay(idleMs)
     }
     if (signal.aborted) await this.#queue.drain()
-    while ((await this.#collect(keeper, batches)) > 0);
+    while ((await this.#collect(sink, batches)) > 0);
     this.#conducted = true
   }
 
@@ -179,11 +179,11 @@ export class BullmqEngine implements Engine {
    */
   async #becomeCollector(): Promise<void> {
     const key = collectorKey(this.#plan.hash)
-    const patience = performance.now() + collectorMs + heartbeatMs
+    const timeout = performance.now() + collectorMs + heartbeatMs
     while ((await this.#redis.set(key, this.#self, 'PX', collectorMs, 'NX')) === null) {
-      if (performance.now() > patience)
+      if (performance.now() > timeout)
         throw new UsageError(
-          `another quorate sweep is at work on this sweep at ${this.#link.place}: wait for it, or stop it`,
+          `another quorate sweep is already running this sweep at ${this.#link.hostAndPort}: wait for it, or stop it`,
         )
       await delay(heartbeatMs / 4)
     }
@@ -195,7 +195,7 @@ export class BullmqEngine implements Engine {
     if ((await this.#redis.eval(renewClaim, 1, key, this.#self, collectorMs)) === 0) {
       this.#replaced = true
       throw new UsageError(
-        `another quorate sweep has taken over this sweep at ${this.#link.place} while this one was halted`,
+        `another quorate sweep has taken over this sweep at ${this.#link.hostAndPort} while this one was halted`,
       )
     }
   }
@@ -212,10 +212,10 @@ export class BullmqEngine implements Engine {
     await this.#remainCollector()
     await this.#redis.hset(sweepsKey, this.#plan.hash, JSON.stringify(entry))
     this.#workers = await this.#queue.getWorkersCount()
-    this.#lonely = this.#workers === 0 ? this.#lonely + 1 : 0
-    if (this.#lonely === lonelyHeartbeats) {
+    this.#heartbeatsWithoutWorker = this.#workers === 0 ? this.#heartbeatsWithoutWorker + 1 : 0
+    if (this.#heartbeatsWithoutWorker === idleHeartbeatsBeforeHint) {
       process.stderr.write(
-        `Waiting for workers: on any machine, quorate worker --redis ${this.#link.scheme}://${this.#link.place}\n`,
+        `Waiting for workers: on any machine, quorate worker --redis ${this.#link.scheme}://${this.#link.hostAndPort}\n`,
       )
     }
     const counts = await this.#queue.getJobCounts()
@@ -259,11 +259,11 @@ export class BullmqEngine implements Engine {
   }
 
   /** Writes finished results to this machine's disk, and then deletes them from Redis. */
-  async #collect(keeper: Keeper, batches: Batches): Promise<number> {
+  async #collect(sink: ResultSink, batches: Batches): Promise<number> {
     const jobs = await this.#queue.getJobs(['completed', 'failed'], 0, collectedAtOnce - 1)
     const known = jobs.filter((job) => job !== undefined)
-    keeper.keep(known.flatMap((job) => this.#resultsOf(job, batches)))
-    await keeper.durable()
+    sink.keep(known.flatMap((job) => this.#resultsOf(job, batches)))
+    await sink.durable()
     await Promise.all(known.map((job) => this.#queue.remove(job.id as string)))
     for (const job of known) this.#outstanding.delete(job.id as string)
     this.#collected += known.length
@@ -291,7 +291,7 @@ export class BullmqEngine implements Engine {
       return resultsFrom(job.returnvalue, tasks, this.#plan)
     } catch (error) {
       if (!(error instanceof ScenarioError)) throw error
-      return crashed(`a worker sent what is no result: ${error.message}`)
+      return crashed(`a worker sent an invalid result: ${error.message}`)
     }
   }
 

@@ -28,15 +28,15 @@ describe('an address at which there is no Redis is refused in one line', () => {
   })
 
   test('if nothing answers there', async () => {
-    const place = await listening(() => {})
-    await expect(RedisLink.to(`redis://${place}`)).rejects.toThrow(
-      `cannot use Redis at ${place}: it does not answer`,
+    const index = await listening(() => {})
+    await expect(RedisLink.to(`redis://${index}`)).rejects.toThrow(
+      `cannot use Redis at ${index}: it does not answer`,
     )
   })
 
   test('if another kind of server answers', async () => {
-    const place = await listening((socket) => socket.end('HTTP/1.1 400 Bad Request\r\n\r\n'))
-    await expect(RedisLink.to(`redis://${place}`)).rejects.toThrow('what answers there is no Redis')
+    const index = await listening((socket) => socket.end('HTTP/1.1 400 Bad Request\r\n\r\n'))
+    await expect(RedisLink.to(`redis://${index}`)).rejects.toThrow('the server there is not Redis')
   })
 
   test('if TLS is needed but not used, or used but not supported', async () => {
@@ -52,10 +52,10 @@ describe.skipIf(!redisFound)(`a server with a password${unlessRedis}`, () => {
     const { url } = await RedisServer.started('right')
     for (const wrong of [url.replace('right', 'wrong'), url.replace(':right@', '')])
       await expect(RedisLink.to(wrong)).rejects.toThrow(
-        /^cannot use Redis at 127\.0\.0\.1:\d+: it wants another password: write redis:/,
+        /^cannot use Redis at 127\.0\.0\.1:\d+: the password is missing or wrong: write redis:/,
       )
     const link = await RedisLink.to(url)
-    expect(link.place).toBe(new URL(url).host)
+    expect(link.hostAndPort).toBe(new URL(url).host)
     link.close()
   })
 })
@@ -86,6 +86,6 @@ describe.skipIf(!opensslFound || !redisFound)(`a server over TLS${unlessOpenssl}
     )
     // With a trusted certificate, the next error is the wrong password.
     const trusting = start(['worker', '--redis', url], { NODE_EXTRA_CA_CERTS: cert })
-    expect((await trusting.result).stderr).toContain('it wants another password')
+    expect((await trusting.result).stderr).toContain('the password is missing or wrong')
   })
 })

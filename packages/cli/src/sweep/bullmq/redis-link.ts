@@ -14,7 +14,7 @@ export type Connection = Redis | Cluster
  */
 export class RedisLink {
   /** Its host and port, without the password. */
-  readonly place: string
+  readonly hostAndPort: string
   /** `redis` or, over TLS, `rediss`. */
   readonly scheme: string
   readonly #url: string
@@ -23,10 +23,10 @@ export class RedisLink {
   #lost = false
   #closed = false
 
-  private constructor(url: string, place: string, isCluster: boolean) {
+  private constructor(url: string, index: string, isCluster: boolean) {
     this.#url = url
     this.#isCluster = isCluster
-    this.place = place
+    this.hostAndPort = index
     this.scheme = new URL(url).protocol.replace(':', '')
   }
 
@@ -35,7 +35,7 @@ export class RedisLink {
    * replica
    */
   static async to(address: string): Promise<RedisLink> {
-    const { url, place } = addressOf(address)
+    const { url, hostAndPort: index } = addressOf(address)
     const first = new Redis(url, {
       lazyConnect: true,
       connectTimeout: connectMs,
@@ -46,25 +46,25 @@ export class RedisLink {
     first.on('error', (error) => {
       failure = error
     })
-    const patience = new AbortController()
+    const timeout = new AbortController()
     let info: string
     try {
       info = await Promise.race([
         first.connect().then(() => first.info()),
-        delay(connectMs, undefined, { signal: patience.signal }).then(() => {
+        delay(connectMs, undefined, { signal: timeout.signal }).then(() => {
           throw new Error('timeout')
         }),
       ])
     } catch (error) {
-      throw new UsageError(`cannot use Redis at ${place}: ${reasonOf(failure ?? error)}`)
+      throw new UsageError(`cannot use Redis at ${index}: ${reasonOf(failure ?? error)}`)
     } finally {
-      patience.abort()
+      timeout.abort()
       first.disconnect()
     }
     const isCluster = /^cluster_enabled:1/m.test(info)
     if (!isCluster && /^role:slave/m.test(info))
-      throw new UsageError(`cannot use Redis at ${place}: it is a replica: name its primary`)
-    return new RedisLink(url, place, isCluster)
+      throw new UsageError(`cannot use Redis at ${index}: it is a replica: name its primary`)
+    return new RedisLink(url, index, isCluster)
   }
 
   /** Opens a connection. Requests wait while the server is away. */
@@ -109,7 +109,9 @@ export class RedisLink {
       } catch (error) {
         if (!(error instanceof Error) || error.name !== 'ReplyError') throw error
         if (!isOfFailover(error) || signal?.aborted || this.#closed)
-          throw new UsageError(`Redis at ${this.place} refuses: ${error.message.split('\n')[0]}`)
+          throw new UsageError(
+            `Redis at ${this.hostAndPort} refuses: ${error.message.split('\n')[0]}`,
+          )
         await delay(retryMs)
       }
     }
@@ -124,11 +126,11 @@ export class RedisLink {
   #gone(): void {
     if (this.#lost || this.#closed) return
     this.#lost = true
-    process.stderr.write(`Redis at ${this.place} does not answer: trying again\n`)
+    process.stderr.write(`Redis at ${this.hostAndPort} does not answer: trying again\n`)
   }
 
   #back(): void {
-    if (this.#lost) process.stderr.write(`Redis at ${this.place} answers again\n`)
+    if (this.#lost) process.stderr.write(`Redis at ${this.hostAndPort} answers again\n`)
     this.#lost = false
   }
 }
@@ -148,26 +150,26 @@ function isOfFailover({ message }: Error): boolean {
   return /\b(READONLY|UNBLOCKED|MASTERDOWN|LOADING|CLUSTERDOWN)\b/.test(message)
 }
 
-function addressOf(address: string): { url: string; place: string } {
+function addressOf(address: string): { url: string; hostAndPort: string } {
   const url = address.replace(/^valkey(s?):/, 'redis$1:')
   const parsed = URL.canParse(url) ? new URL(url) : undefined
   if (!parsed || !/^rediss?:$/.test(parsed.protocol) || parsed.hostname === '')
     throw new UsageError('--redis must be an address such as redis://127.0.0.1:6379')
-  return { url, place: `${parsed.hostname}:${parsed.port || 6379}` }
+  return { url, hostAndPort: `${parsed.hostname}:${parsed.port || 6379}` }
 }
 
 function reasonOf(error: unknown): string {
   const { code, message = '' } = error as { readonly code?: string; readonly message?: string }
-  if (code === 'ECONNREFUSED') return 'nobody listens there'
+  if (code === 'ECONNREFUSED') return 'nothing is listening there'
   if (code === 'ENOTFOUND' || code === 'EAI_AGAIN') return 'there is no such host'
   if (code === 'ETIMEDOUT' || /timeout/i.test(message)) return 'it does not answer'
   if (code === 'ECONNRESET' || code === 'EPIPE')
-    return 'it ends the connection: over TLS, write rediss://'
+    return 'it closed the connection: for TLS, write rediss://'
   if (code === 'EPROTO' || /SSL/.test(message)) return 'it does not speak TLS: write redis://'
   if (/certificate/i.test(message))
-    return `its certificate is not trusted (${message.split(/[;\n]/)[0]}): name the authority’s in NODE_EXTRA_CA_CERTS`
-  if (/RESP type/.test(message)) return 'what answers there is no Redis'
+    return `its certificate is not trusted (${message.split(/[;\n]/)[0]}): add the CA certificate to NODE_EXTRA_CA_CERTS`
+  if (/RESP type/.test(message)) return 'the server there is not Redis'
   if (/NOAUTH|WRONGPASS|invalid password|no password/i.test(message))
-    return 'it wants another password: write redis://:PASSWORD@HOST'
+    return 'the password is missing or wrong: write redis://:PASSWORD@HOST'
   return message.split('\n')[0] || String(code)
 }

@@ -39,7 +39,7 @@ export function notedKeys(sweepHash: string): string[] {
 }
 
 /**
- * A job: one run or, if runs are short, enough of them to be worth the way to Redis and back. They
+ * A job: one run or, if runs are short, enough of them to be worth the round trip to Redis. They
  * share one scenario, and their seeds follow each other.
  */
 export interface Batch {
@@ -93,7 +93,7 @@ export function batchFrom(data: unknown): Batch {
   const known = kind === 'run' || kind === 'shrink'
   const counted = Array.isArray(runs) && runs.length > 0 && runs.length <= maxInBatch
   if (!known || !counted || !runs.every((run) => Number.isSafeInteger(run) && run >= 0))
-    throw new ScenarioError('this is no task of a sweep')
+    throw new ScenarioError('this is not a task of a sweep')
   const drawn = drawSettings === true ? { drawSettings } : {}
   return { kind, scenario: scenarioFrom(scenario), runs, ...drawn }
 }
@@ -102,7 +102,7 @@ export function batchFrom(data: unknown): Batch {
  * How a worker locks a job. Its main thread, which never runs a simulation, renews the lock. If the worker
  * dies, another one can take the job some seconds later; after a second death, the job is given up.
  */
-export const holding = {
+export const lockOptions = {
   lockDuration: 5_000,
   stalledInterval: 2_000,
   maxStalledCount: 1,

@@ -11,7 +11,7 @@ const youngBytes = 96 * 1024 * 1024
 const usableShare = 0.65
 
 /** Watches how much of the heap is in use, so that a run can end before Node.js runs out of memory. */
-export class HeapWatch {
+export class HeapMonitor {
   private usedBytes = 0
   private readonly limitBytes = getHeapStatistics().heap_size_limit - youngBytes
   /** The heap is measured after each garbage collection: before one, garbage counts as used. */

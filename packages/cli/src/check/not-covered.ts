@@ -11,11 +11,11 @@ export interface ExploredWorld {
 }
 
 /**
- * What a protocol has or may meet, and none of these worlds contains. It is derived from the protocol's
- * schema, so it is also right for a protocol of one's own.
+ * The features and faults of a protocol that none of these worlds contains. It is derived from the protocol's
+ * schema, so it is also right for a user's protocol.
  * @param protocol undefined for a reference model
  */
-export function leftOutOf(
+export function notCoveredBy(
   protocol: Protocol | undefined,
   explored: readonly ExploredWorld[],
 ): string[] {

@@ -5,9 +5,9 @@ import type { History, LinearizabilityProgress } from '@quorate/core/checkers'
 import { deferred } from '../process/deferred.ts'
 import { UsageError } from '../process/exit-codes.ts'
 import { threadArguments } from '../process/thread-arguments.ts'
-import { type Decided, interruptions, liveLine, type Patience, unfinished } from './decision.ts'
+import type { CustomModelMessage, CustomModelTask } from './custom-model-worker.ts'
+import { type Decided, interruptions, liveLine, type TimeLimit, unfinished } from './decision.ts'
 import { partsIn, verdictIn } from './numbered-verdict.ts'
-import type { OwnModelAnswer, OwnModelTask } from './own-model-worker.ts'
 
 /**
  * Without memory, V8 aborts the process by a signal. Some systems report that as an exit code of at
@@ -16,7 +16,7 @@ import type { OwnModelAnswer, OwnModelTask } from './own-model-worker.ts'
 const abortedCode = 134
 
 /**
- * Checks a history with the user's own model, in a separate process. The user's code may loop for ever, or
+ * Checks a history with a custom model, in a separate process. The user's code may loop for ever, or
  * use up all memory: then only that process is ended. (A thread is not enough: if a large allocation fails,
  * V8 aborts the whole process.)
  *
@@ -26,13 +26,13 @@ const abortedCode = 134
  */
 export async function decidedInProcess(
   history: History<unknown, unknown>,
-  task: OwnModelTask,
+  task: CustomModelTask,
   heapBytes: number,
-  { maxSeconds, secondsNow, show }: Patience,
+  { maxSeconds, secondsNow, show }: TimeLimit,
 ): Promise<Decided> {
   const heapMegabytes = Math.ceil(heapBytes / 2 ** 20)
   const file = new URL(
-    `./own-model-worker${extname(new URL(import.meta.url).pathname)}`,
+    `./custom-model-worker${extname(new URL(import.meta.url).pathname)}`,
     import.meta.url,
   )
   const worker = fork(fileURLToPath(file), {
@@ -50,12 +50,12 @@ export async function decidedInProcess(
   const timer = setTimeout(
     () => {
       const where = last === undefined ? 'the code of the model' : last.part
-      giveUp(`the ${maxSeconds} seconds allowed are over, in ${where}`)
+      giveUp(`the ${maxSeconds} seconds allowed ran out in ${where}`)
     },
     Math.min(Math.max(0, 1000 * (maxSeconds - secondsNow())), 0x7fffffff),
   )
   for (const signal of interruptions) process.once(signal, interrupt)
-  worker.on('message', (answer: OwnModelAnswer) => {
+  worker.on('message', (answer: CustomModelMessage) => {
     switch (answer.kind) {
       case 'progress': {
         const { progress } = answer

@@ -7,9 +7,9 @@ import type { Result, Task } from '../task.ts'
 import { type Connection, RedisLink } from './redis-link.ts'
 import {
   batchFrom,
-  holding,
   jobName,
   keyPrefix,
+  lockOptions,
   notedKeys,
   queueName,
   type SweepEntry,
@@ -27,7 +27,7 @@ interface Served {
 }
 
 /** Takes jobs from the sweeps of a Redis server, and runs them in threads of this process. */
-export class SweepServer {
+export class SweepConsumer {
   readonly #link: RedisLink
   readonly #redis: Connection
   readonly #version: string
@@ -55,12 +55,12 @@ export class SweepServer {
     version: string,
     threads: number,
     only?: string,
-  ): Promise<SweepServer> {
-    return new SweepServer(await RedisLink.to(address), version, threads, only)
+  ): Promise<SweepConsumer> {
+    return new SweepConsumer(await RedisLink.to(address), version, threads, only)
   }
 
-  get place(): string {
-    return this.#link.place
+  get hostAndPort(): string {
+    return this.#link.hostAndPort
   }
 
   get done(): number {
@@ -120,9 +120,9 @@ export class SweepServer {
     if (version === this.#version) return true
     const what = version?.startsWith(`${this.#version}+`)
       ? `sweep ${hash} has a protocol in a file: start the worker with --protocol and the same path`
-      : `sweep ${hash} is of quorate ${version ?? 'unknown'}, and this worker is ${this.#version}: use the same version for both`
+      : `sweep ${hash} needs quorate ${version ?? 'unknown'}, and this worker is ${this.#version}: use the same version for both`
     if (this.#only !== undefined) throw new UsageError(what)
-    if (!this.#refused.has(hash)) process.stderr.write(`Left to others: ${what}\n`)
+    if (!this.#refused.has(hash)) process.stderr.write(`Skipping ${what}\n`)
     this.#refused.add(hash)
     return false
   }
@@ -135,7 +135,7 @@ export class SweepServer {
       prefix: keyPrefix,
       // Take no more jobs than there are threads, so that none waits here while another worker is idle.
       concurrency: this.#threads.count,
-      ...holding,
+      ...lockOptions,
     })
     worker.on('error', () => {})
     return { worker, abandoned }
@@ -157,7 +157,7 @@ function tasksIn({ id, data }: Job): Task[] {
   try {
     const batch = batchFrom(data)
     if (jobName(batch) === id) return tasksOf(batch)
-    throw new UnrecoverableError('the job is not named like its runs')
+    throw new UnrecoverableError('the name of the job does not match its runs')
   } catch (error) {
     if (error instanceof ScenarioError) throw new UnrecoverableError(error.message)
     throw error

@@ -6,10 +6,10 @@ import type { SweepResults } from './sweep-results.ts'
 const refreshMs = 250
 
 /**
- * Does what is left of a sweep, with a live line on stderr. First the missing runs; then it is known which
+ * Does what is left of a sweep, with a progress line on stderr. First the missing runs; then it is known which
  * failures are to be listed, and those are shrunk.
  */
-export async function conductSweep(
+export async function runSweep(
   plan: SweepPlan,
   results: SweepResults,
   engine: Engine,
@@ -48,7 +48,7 @@ function liveLine(
 ): string {
   return [
     `${whole(done)} of ${whole(runs)} runs`,
-    `${rounded(rate)} a second`,
+    `${rounded(rate)} per second`,
     ...(rate > 0 ? [`${timeLeft((runs - done) / rate)} left`] : []),
     ...(failed > 0 ? [`${whole(failed)} failed`] : []),
     ...(crashed > 0 ? [`${whole(crashed)} crashed`] : []),

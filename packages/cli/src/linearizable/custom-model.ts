@@ -3,7 +3,7 @@ import type { ModelDefinition, OwnCommand } from '@quorate/core/checkers'
 import { UsageError } from '../process/exit-codes.ts'
 import { importFile } from '../user-files/import-file.ts'
 
-export type OwnModel = ModelDefinition<unknown, OwnCommand, unknown>
+export type CustomModel = ModelDefinition<unknown, OwnCommand, unknown>
 
 const example = 'export default { initial: 0, step: (state, command, result, impossible) => ... }'
 
@@ -22,7 +22,7 @@ export function existingModel(path: string): string {
  * The model that a module defines, as its default export or as `model`.
  * @throws UsageError if it exports none
  */
-export async function ownModel(path: string): Promise<OwnModel> {
+export async function loadCustomModel(path: string): Promise<CustomModel> {
   let exported: { readonly default?: unknown; readonly model?: unknown }
   try {
     exported = await importFile(path)
@@ -34,7 +34,7 @@ export async function ownModel(path: string): Promise<OwnModel> {
   throw new UsageError(`--model ${path} exports no model; expected ${example}`)
 }
 
-function isDefinition(value: unknown): value is OwnModel {
+function isDefinition(value: unknown): value is CustomModel {
   const fields = fieldsOf(value)
   const isFunction = (field: unknown) => field === undefined || typeof field === 'function'
   return (

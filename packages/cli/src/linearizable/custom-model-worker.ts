@@ -11,11 +11,11 @@ import {
   sequentialModel,
 } from '@quorate/core/checkers'
 import { UsageError } from '../process/exit-codes.ts'
+import { type CustomModel, loadCustomModel } from './custom-model.ts'
 import { type NumberedPart, type NumberedVerdict, numbered } from './numbered-verdict.ts'
-import { type OwnModel, ownModel } from './own-model.ts'
 
 /** The task that the process is sent. */
-export interface OwnModelTask {
+export interface CustomModelTask {
   readonly modelPath: string
   readonly text: string
   readonly format: HistoryFormat
@@ -25,7 +25,7 @@ export interface OwnModelTask {
 }
 
 /** The messages that the process sends back. */
-export type OwnModelAnswer =
+export type CustomModelMessage =
   | { readonly kind: 'progress'; readonly progress: LinearizabilityProgress }
   | {
       readonly kind: 'decided'
@@ -36,14 +36,14 @@ export type OwnModelAnswer =
   | { readonly kind: 'refused'; readonly what: string }
   | { readonly kind: 'failed'; readonly what: string }
 
-function answer(message: OwnModelAnswer, whenSent?: () => void): void {
+function answer(message: CustomModelMessage, whenSent?: () => void): void {
   process.send?.(message, undefined, undefined, whenSent)
 }
 
 function check(
-  definition: OwnModel,
-  { text, format, maxStates, maxBytes }: OwnModelTask,
-): OwnModelAnswer {
+  definition: CustomModel,
+  { text, format, maxStates, maxBytes }: CustomModelTask,
+): CustomModelMessage {
   const recorded = readHistory(text, format)
   const model = sequentialModel(definition, (client) => processIn(recorded, client))
   const { history } = ownHistory(model, recorded)
@@ -68,16 +68,16 @@ function processIn({ clients }: RecordedHistory, client: number): number | strin
  */
 const graceSeconds = 10
 
-function checkInTime(model: OwnModel, task: OwnModelTask): OwnModelAnswer {
+function checkInTime(model: CustomModel, task: CustomModelTask): CustomModelMessage {
   const timeout = Math.min(Math.ceil(1000 * (task.maxSeconds + graceSeconds)), 0x7fffffff)
   const context = createContext({ check: () => check(model, task) })
   return new Script('check()').runInContext(context, { timeout })
 }
 
-async function answerOf(task: OwnModelTask): Promise<OwnModelAnswer> {
+async function answerOf(task: CustomModelTask): Promise<CustomModelMessage> {
   const { modelPath } = task
   try {
-    return checkInTime(await ownModel(modelPath), task)
+    return checkInTime(await loadCustomModel(modelPath), task)
   } catch (error) {
     if (error instanceof ModelError) {
       return { kind: 'refused', what: `--model ${modelPath}: ${error.message}` }
@@ -91,6 +91,6 @@ async function answerOf(task: OwnModelTask): Promise<OwnModelAnswer> {
 
 // Ctrl-C reaches all processes of the terminal. Only the parent reacts to it.
 process.on('SIGINT', () => undefined)
-process.on('message', (task: OwnModelTask) => {
+process.on('message', (task: CustomModelTask) => {
   void answerOf(task).then((last) => answer(last, () => process.disconnect?.()))
 })

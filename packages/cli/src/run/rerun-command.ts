@@ -7,7 +7,7 @@ import { givenWords, isInline, isName, type RunFlags } from './run-flags.ts'
  * The command that repeats a run. If the scenario came from a file, the command names that file and the
  * flags that were given with it.
  */
-export function againCommand(subject: string, flags: RunFlags, scenario: Scenario): string {
+export function rerunCommand(subject: string, flags: RunFlags, scenario: Scenario): string {
   if (isName(subject) || isInline(subject) || !canBeReadAgain(subject))
     return replayCommand(scenario)
   const command = ['quorate run', shellWord(subject), ...givenWords(flags)].join(' ')

@@ -4,7 +4,7 @@ import { join } from 'node:path'
 import { planOf, replayCommand, type Scenario } from '@quorate/core/experiments'
 import { expect, test } from 'vitest'
 import { temporaryFolder } from '../testing/command.ts'
-import { againCommand } from './again-command.ts'
+import { rerunCommand } from './rerun-command.ts'
 import { givenScenario, type RunFlags } from './run-flags.ts'
 
 const network = {
@@ -31,7 +31,7 @@ test('names the scenario’s file and the flags beside it, whatever they are cal
   const faults = Array.from({ length: 10_000 }, (_, i) => `loss:1%@${i}ms`)
   const path = written(`it's "my" $(scenario) \\ 1.json`, { protocol: 'raft', faults })
   const flags: RunFlags = { seed: 7, fault: ['crash:0,1@1s'], chaos: true, network: 'wan' }
-  const command = againCommand(path, flags, givenScenario(path, flags))
+  const command = rerunCommand(path, flags, givenScenario(path, flags))
   expect(command.length).toBeLessThan(300)
   expect(wordsOf(command)).toEqual([
     'run',
@@ -49,7 +49,7 @@ test('names the scenario’s file and the flags beside it, whatever they are cal
 test('names the file of a network, beside flags and beside a scenario that no flags can say', () => {
   const path = written('my network.json', network)
   const scenario = givenScenario('raft', { network: path, nodes: 3 })
-  expect(wordsOf(againCommand('raft', {}, planOf(scenario).scenario))).toEqual([
+  expect(wordsOf(rerunCommand('raft', {}, planOf(scenario).scenario))).toEqual([
     'run',
     'raft',
     '--nodes',
@@ -70,8 +70,8 @@ test('names the file of a network, beside flags and beside a scenario that no fl
 test('contains the scenario itself if there is no file to name', () => {
   const scenario = { protocol: 'raft', nodes: 3 }
   const path = written('a\x1b[31m\n.json', scenario)
-  expect(againCommand(path, {}, scenario)).toBe('quorate run raft --nodes 3')
-  expect(againCommand('/dev/null', {}, scenario)).toBe('quorate run raft --nodes 3')
+  expect(rerunCommand(path, {}, scenario)).toBe('quorate run raft --nodes 3')
+  expect(rerunCommand('/dev/null', {}, scenario)).toBe('quorate run raft --nodes 3')
   const inline = JSON.stringify({ ...scenario, title: 'long '.repeat(1_000) })
-  expect(againCommand(inline, {}, scenario)).toBe('quorate run raft --nodes 3')
+  expect(rerunCommand(inline, {}, scenario)).toBe('quorate run raft --nodes 3')
 })
