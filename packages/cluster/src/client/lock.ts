@@ -2,9 +2,10 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import { BadRequestError, CompactedError } from './client-errors.ts'
 import type { Entry, Value } from './entries.ts'
 import { isOutage } from './failures.ts'
+import type { KeyValues } from './key-values.ts'
 import type { Lease } from './lease.ts'
-import type { Store } from './store.ts'
 import type { Condition } from './transactions.ts'
+import type { Change, WatchOptions } from './watch.ts'
 
 /**
  * Distributed locks, compatible with `etcdctl lock`. Each contender puts the key `NAME/LEASE` with its
@@ -30,12 +31,18 @@ export interface Lock {
   release(): Promise<void>
 }
 
+/** The part of a `Store` that locks are built on. */
+interface LockStore extends KeyValues {
+  lease(ttlSeconds: number): Promise<Lease>
+  watch(key: string, options: WatchOptions): Promise<AsyncGenerator<Change, void>>
+}
+
 const defaultTtlSeconds = 10
 const retryMs = 100
 
 /** Waits for a lock, through any outage of the cluster, until `stop` aborts. */
 export async function acquire(
-  store: Store,
+  store: LockStore,
   contender: {
     readonly name: string
     readonly value: Value
@@ -68,7 +75,7 @@ export async function acquire(
 }
 
 /** The contenders for a lock, the holder first. */
-export async function contenders(store: Store, name: string): Promise<Entry[]> {
+export async function contenders(store: LockStore, name: string): Promise<Entry[]> {
   const { entries } = await store.list(`${name}/`)
   // The keys of the lock `a/b` are not contenders for `a`.
   return entries
@@ -78,7 +85,7 @@ export async function contenders(store: Store, name: string): Promise<Entry[]> {
 
 /** Returns undefined if the contender lost its position in the queue. */
 async function waitForLock(
-  store: Store,
+  store: LockStore,
   name: string,
   value: Value,
   lease: Lease,
@@ -107,7 +114,7 @@ async function waitForLock(
 
 /** Returns when the entry is gone, or the signal aborts. */
 async function untilDeleted(
-  store: Store,
+  store: LockStore,
   { key, createRevision }: Entry,
   signal: AbortSignal,
 ): Promise<void> {

@@ -1,9 +1,9 @@
 import { types } from 'node:util'
 import { EtcdStore, encodeAnswer, type StoreState } from '@quorate/core/machines/etcd'
 import { bytes, decode, encode, natural, struct } from '@quorate/core/model'
+import { DevalueError, parse, stringify } from 'devalue'
 import { BadRequestError } from '../client/client-errors.ts'
 import { CommandError, type Commands, type Machine } from './machine.ts'
-import { pack, unpack } from './plain-data.ts'
 
 /** The first byte of a command for the user's state machine. The store's commands use lower values. */
 const userCall = 64
@@ -90,4 +90,26 @@ export class MachineStore<State extends object> extends EtcdStore {
       return pack({ thrown: error instanceof Error ? error.message : String(error) }, name)
     }
   }
+}
+
+/**
+ * Serializes a user's value. JSON would silently turn a Map into `{}`, and `node:v8` an instance of a
+ * class into a plain object. A replica that starts from such a snapshot would then differ from the others.
+ * @param what the value's name in the error
+ * @throws BadRequestError if the value would not survive the round trip
+ */
+function pack(value: unknown, what: string): Uint8Array {
+  try {
+    return Buffer.from(stringify(value))
+  } catch (cause) {
+    if (!(cause instanceof DevalueError)) throw cause
+    throw new BadRequestError(
+      `${what}${cause.path} is not plain data: functions, symbols and instances of classes cannot be replicated`,
+      { cause },
+    )
+  }
+}
+
+function unpack(bytes: Uint8Array): unknown {
+  return parse(new TextDecoder().decode(bytes))
 }
