@@ -28,14 +28,14 @@ export class ScriptIndex {
     const confirmed = this.#node.history
       .ofScript(scriptHash)
       .map(({ transaction, block }) => ({ tx_hash: transaction.id, height: block.height }))
-    return [...confirmed, ...this.waiting(scriptHash)]
+    return [...confirmed, ...this.unconfirmed(scriptHash)]
   }
 
   /**
    * The script's mempool transactions. Those with unconfirmed parents come last, and ties go to the
    * lower txid.
    */
-  waiting(scriptHash: string): HistoryItem[] {
+  unconfirmed(scriptHash: string): HistoryItem[] {
     const { pool } = this.#node.machine
     return this.#pool
       .of(scriptHash)

@@ -17,7 +17,7 @@ export const scriptMethods: RpcMethods<ElectrumSession> = {
   },
   'blockchain.scripthash.get_mempool': {
     parameters,
-    run: ({ scripts }, args) => scripts.waiting(scriptHash(args)),
+    run: ({ scripts }, args) => scripts.unconfirmed(scriptHash(args)),
   },
   'blockchain.scripthash.listunspent': {
     parameters,

@@ -23,7 +23,7 @@ export class RegtestClientRoute implements HttpRoute {
   readonly prefix = '/1/'
   readonly #node: RegtestNode
   readonly #faucet: Faucet
-  /** By the method and the path, in which `*` stands for one word. */
+  /** Handlers by method and path, where `*` matches one path segment. */
   readonly #answers: { readonly [route: string]: Answer }
 
   constructor(node: RegtestNode, faucet: Faucet) {

@@ -104,7 +104,7 @@ test('amounts have eight decimals, as text and as number', async () => {
 /** Of `someone`'s script. */
 const scriptHash = '9623df75239b5daa7f5f03042d325b51498c4bb7059c7748b17049bf96f73888'
 
-test('addresses of the main network are rejectd with the reason', async () => {
+test('addresses of the main network are rejected with the reason', async () => {
   const { error } = await call('faucet', 'bc1qw508d6qejxtdg4y5r3zarvary0c5xw7kv8f3t4', 1)
   expect(error).toMatchObject({ code: -5, message: expect.stringContaining('main network') })
 })

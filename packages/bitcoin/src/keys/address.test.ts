@@ -31,7 +31,7 @@ describe('addresses', () => {
     )
   })
 
-  test('a changed letter is found, and any text is rejectd with a reason', () => {
+  test('a changed letter is found, and any text is rejected with a reason', () => {
     fc.assert(
       fc.property(anyScript, fc.nat(), fc.constantFrom(...'qpz1Ab'), (script, at, letter) => {
         const address = addressOf(script, 'regtest') ?? ''

@@ -28,7 +28,7 @@ export function encodePrivateKey({ privateKey, publicKey }: KeyPair): string {
   return encodeBase58Check(Uint8Array.of(prefixes.privateKey, ...privateKey, ...compressed))
 }
 
-/** @throws PrivateKeyError if the text is no private key of a test network */
+/** @throws PrivateKeyError if the text is not a private key of a test network */
 export function decodePrivateKey(text: string): KeyPair {
   const payload = decodeBase58Check(text)
   if (payload === undefined) {

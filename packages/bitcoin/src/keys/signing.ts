@@ -130,7 +130,7 @@ export class Signer {
 
 /**
  * The private key of a taproot output (BIP341).
- * @param root of its tree of scripts; left out where it has none
+ * @param root the root of its script tree, if it has one
  */
 export function taprootPrivateKey(privateKey: Uint8Array, root?: Uint8Array): Uint8Array {
   const [parity, ...internalKey] = secp256k1.getPublicKey(privateKey)

@@ -11,7 +11,7 @@ describe.skipIf(missing !== '')(`bcoin${missing}`, () => {
     async (who) => {
       const regtest = await start({})
       const ours = await regtest.faucet(someone, coin)
-      // A second payment, which only bcoin is told of.
+      // A second payment, which is sent only to bcoin.
       const snapshot = regtest.snapshot()
       const theirs = await regtest.faucet(someone, coin)
       const hex = await regtest.rpc<string>('getrawtransaction', theirs)

@@ -64,7 +64,7 @@ describe('frames', () => {
     )
   })
 
-  test('with a changed or cut payload are decoded or rejectd, and nothing else', () => {
+  test('with a changed or cut payload are decoded or rejected, and nothing else', () => {
     fc.assert(
       fc.property(
         fc.constantFrom(...samples),

@@ -90,8 +90,8 @@ export class PeerManager {
 
   /**
    * Keeps a connection to this address from now on.
-   * @returns false if it was added before
-   * @throws RangeError if it is no address
+   * @returns false if it was already added
+   * @throws RangeError if the address is malformed
    */
   add(address: string): boolean {
     peerAddressOf(address)
@@ -109,9 +109,9 @@ export class PeerManager {
   }
 
   /**
-   * Connects once, unless there is a connection to this address.
+   * Connects once, unless this address is already connected.
    * @returns undefined while the network is switched off
-   * @throws RangeError if it is no address
+   * @throws RangeError if the address is malformed
    */
   dial(address: string): WireConnection | undefined {
     const target = peerAddressOf(address)

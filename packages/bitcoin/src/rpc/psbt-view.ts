@@ -49,7 +49,7 @@ function inputView(fields: Fields): object {
   }
 }
 
-/** What inputs and outputs both have. */
+/** The fields that inputs and outputs share. */
 function sharedView(fields: Fields, types: typeof inputField | typeof outputField): object {
   const inner = (script: Uint8Array) => ({
     asm: scriptText(script),

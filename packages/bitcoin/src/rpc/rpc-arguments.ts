@@ -41,8 +41,8 @@ export class RpcArguments {
   }
 
   /**
-   * The members of an object within a call.
-   * @throws RpcError if it is no object
+   * The members of an object argument.
+   * @throws RpcError if it is not an object
    */
   static of(object: unknown): RpcArguments {
     if (typeName(object) !== 'object')
@@ -57,7 +57,7 @@ export class RpcArguments {
     return [...this.#values]
   }
 
-  /** Whether the argument was given: `null` stands for none. */
+  /** Whether the argument was given. `null` counts as absent. */
   has(name: string): boolean {
     return this.value(name) !== undefined
   }

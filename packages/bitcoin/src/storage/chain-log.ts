@@ -27,7 +27,7 @@ export class ChainLog implements RecordLog {
   /** Records that came while the file was being replaced. */
   #waiting: NakamotoRecord[] = []
 
-  /** @throws LogDamageError if the file is damaged, or is no log of such a node */
+  /** @throws LogDamageError if the file is damaged, or is not the log of a regtest node */
   static async open(options: ChainLogOptions): Promise<ChainLog> {
     const log = new ChainLog(options)
     log.#log = await log.#openFile(options.directory, (record) => options.replay(record))

@@ -76,7 +76,7 @@ test('clients of Bitcoin Core find the cookie file', async () => {
   await regtest.stop()
 })
 
-test('a directory in use, or with another seed, is rejectd', async () => {
+test('a directory in use, or with another seed, is rejected', async () => {
   const regtest = await Regtest.start({ directory, seed: 1 })
   await expect(Regtest.start({ directory })).rejects.toThrow(/is in use by process/)
   await regtest.stop()

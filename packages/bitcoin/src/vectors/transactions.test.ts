@@ -61,7 +61,7 @@ describe.skipIf(invalid === undefined)(`Bitcoin Core's invalid transactions ${if
     expect(broken).toBeUndefined()
     const flags = flagsOf(demanded)
     expect(isAccepted(transaction, coins, withDependences(flags))).toBe(false)
-    // What breaks some rules breaks them still where others hold too.
+    // A transaction that is invalid under some flags stays invalid under more.
     for (const flag of allFlags) {
       const more = withDependences(new Set([...flags, flag]))
       expect(isAccepted(transaction, coins, more), `with ${flag}`).toBe(false)

@@ -69,7 +69,7 @@ function areLinked(bytes: Uint8Array): boolean {
   return bytes.length === 2 * headerBytes
 }
 
-/** A hash that begins with so many zeros is no accident. */
+/** A hash with this many leading zeros is not an accident. */
 const minZeros = 8
 
 function startsWithWork(bytes: Uint8Array): boolean {

@@ -10,7 +10,7 @@ import { ifPresent, realBlock } from './testing/reference-data.ts'
 import { blockOf } from './testing/sample-blocks.ts'
 import { Transaction } from './transaction.ts'
 
-/** The block, or the message of why these bytes are none. Any other error fails the test. */
+/** The block, or the decoding error's message. Any other error fails the test. */
 function tryDecode(bytes: Uint8Array): Block | string {
   try {
     return decodeBlock(bytes)
@@ -75,7 +75,7 @@ describe.skipIf(realBlock === undefined)(`block 830,000 ${ifPresent}`, () => {
     })
   })
 
-  test('is rejectd wherever it is cut off', () => {
+  test('is rejected wherever it is cut off', () => {
     fc.assert(
       fc.property(fc.nat(bytes.length - 1), (length) => {
         expect(typeof tryDecode(bytes.subarray(0, length))).toBe('string')
@@ -104,12 +104,12 @@ describe('the codec', () => {
     )
   })
 
-  test('a count of transactions that cannot be there is rejectd before anything is allocated', () => {
+  test('a count of transactions that cannot be there is rejected before anything is allocated', () => {
     const bytes = Uint8Array.of(...encodeBlock(mainnet.genesis).subarray(0, 80), 0xfe, 0, 0, 0, 1)
     expect(tryDecode(bytes)).toBe('a count of 16777216 in the 0 bytes that are left')
   })
 
-  test('whatever comes in, it is rejectd or encodes to the same bytes again', () => {
+  test('whatever comes in, it is rejected or encodes to the same bytes again', () => {
     let accepted = 0
     const hostile = fc.oneof(
       damaged(encodeBlock(mainnet.genesis)),

@@ -120,7 +120,7 @@ describe('the codec', () => {
   const sample = () => {
     const block = blockWith(4)
     const { header, shortIds, prefilled } = compactBlockOf(block, nonce)
-    // The third payment in full as well: the gaps between places are what is written.
+    // The third payment is prefilled too, because indexes are encoded as differences.
     const extra = { index: 3, transaction: block.transactions[3] as Transaction }
     return { header, nonce, shortIds: shortIds.toSpliced(2, 1), prefilled: [...prefilled, extra] }
   }
@@ -135,7 +135,7 @@ describe('the codec', () => {
     expect(result).toEqual(complete(blockWith(4)))
   })
 
-  test('a prefilled transaction beyond the end is rejectd', () => {
+  test('a prefilled transaction beyond the end is rejected', () => {
     const { prefilled, ...rest } = sample()
     const [first, second] = prefilled as [(typeof prefilled)[0], (typeof prefilled)[0]]
     const beyond = { ...rest, prefilled: [first, { ...second, index: 5 }] }
@@ -144,7 +144,7 @@ describe('the codec', () => {
     )
   })
 
-  test('whatever comes in, it is rejectd or encodes to the same bytes again', () => {
+  test('whatever comes in, it is rejected or encodes to the same bytes again', () => {
     let accepted = 0
     fc.assert(
       fc.property(damaged(encodeCompactBlock(sample())), (bytes) => {

@@ -35,7 +35,7 @@ export interface PrefilledTransaction {
 /** A block as its header and the short ids of its transactions (BIP152). */
 export interface CompactBlock {
   readonly header: BlockHeader
-  /** Eight bytes, drawn anew for every receiver. */
+  /** Eight random bytes, different for every receiver. */
   readonly nonce: Uint8Array
   /** The 48-bit short ids of all transactions that are not prefilled, in order. */
   readonly shortIds: readonly number[]

@@ -32,7 +32,7 @@ export interface HeaderChainVerdict {
   readonly verified: number
   /** The sum of their work. */
   readonly work: bigint
-  /** The identifier of the last of them; `undefined` if there is none. */
+  /** The hash of the last of them; `undefined` if there is none. */
   readonly tip: Identifier | undefined
   /** The rule that the next header violates. The message gives its height. */
   readonly violation: RuleViolation | undefined
@@ -211,7 +211,7 @@ class HeaderSequence implements HeaderHistory {
   }
 }
 
-/** A target laid out for comparison with a hash, decoded anew only when `bits` change. */
+/** A target as bytes, for comparison with a hash. It is decoded again only when `bits` changes. */
 class Target {
   work = 0n
   readonly #bytes = new Uint8Array(digestBytes)

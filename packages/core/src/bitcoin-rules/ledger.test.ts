@@ -217,7 +217,7 @@ describe('blocks that repeat a txid', () => {
   const first = blockOf([coinbase])
   const second = blockOf([coinbase], { nonce: 1 })
 
-  test('are rejectd as long as anything of the first is unspent', () => {
+  test('are rejected as long as anything of the first is unspent', () => {
     const coins: Coins = new Map()
     connect(coins, first, 1)
     const result = connectBlock(coins, second, contextAt(2))

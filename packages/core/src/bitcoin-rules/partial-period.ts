@@ -20,7 +20,7 @@ export function reachesPeriod(
   return !retargets || firstHeight <= parent - (parent % retargetInterval)
 }
 
-/** Can this be the difficulty at `height`, as far as the history tells? */
+/** Checks the difficulty at `height` as far as a partial history allows. */
 export function checkDifficultyWithin(
   bits: number,
   history: HeaderHistory,

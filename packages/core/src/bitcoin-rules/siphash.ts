@@ -69,7 +69,7 @@ function round(): void {
   swapHalves(4)
 }
 
-/** `a += b; b <<<= bits; b ^= a`, where a and b are places in the state. */
+/** `a += b; b <<<= bits; b ^= a`, where a and b are indexes into the state. */
 function mix(a: number, b: number, bits: number): void {
   const low = v[b] as number
   const high = v[b + 1] as number

@@ -9,7 +9,7 @@ export function subsidyAt(height: number, parameters: ChainParameters): number {
   return Math.floor(parameters.initialSubsidy / 2 ** halvings)
 }
 
-/** All the money that blocks up to this height may have created; the genesis block's was never spendable. */
+/** The maximum supply at this height. It excludes the genesis block's output, which was never spendable. */
 export function maxSupplyAt(height: number, parameters: ChainParameters): number {
   let supply = 0
   let from = 1

@@ -72,7 +72,7 @@ describe('real transactions', () => {
   })
 })
 
-/** The transaction, or the message of why these bytes are none. Any other error fails the test. */
+/** The transaction, or the decoding error's message. Any other error fails the test. */
 function tryDecode(bytes: Uint8Array): Transaction | string {
   try {
     return decodeTransaction(bytes)
@@ -110,7 +110,7 @@ describe('the codec', () => {
     expect(tryDecode(fromHex(bytes))).toBe(message)
   })
 
-  test('an amount beyond all numbers that are exact is rejectd', () => {
+  test('an amount beyond all numbers that are exact is rejected', () => {
     const bytes = firstPayment.slice()
     const value = bytes.length - 4 - 67 - 1 - 8
     bytes.fill(0xff, value, value + 8)
@@ -126,7 +126,7 @@ describe('the codec', () => {
     expect(encodeTransaction(transaction)).toEqual(bytes)
   })
 
-  test('whatever comes in, it is rejectd or encodes to the same bytes again', () => {
+  test('whatever comes in, it is rejected or encodes to the same bytes again', () => {
     let accepted = 0
     const hostile = fc.oneof(
       damaged(firstPayment),

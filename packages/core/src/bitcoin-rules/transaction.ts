@@ -90,7 +90,7 @@ export class Transaction extends ImmutableValue implements TransactionFields {
     return this.#witnessId
   }
 
-  /** What the owners of the spent coins sign: see `ownership.ts`. */
+  /** The digest that owners sign on Quorate's own chains: see `ownership.ts`. */
   get signatureDigest(): Uint8Array {
     this.#signatureDigest ??= doubleSha256(encodeWithoutWitness(withoutScriptSigs(this)))
     return this.#signatureDigest
@@ -100,7 +100,7 @@ export class Transaction extends ImmutableValue implements TransactionFields {
     return this.inputs.some((input) => input.witness.length > 0)
   }
 
-  /** Creates new money: its only input spends nothing. */
+  /** Whether this is a coinbase: its only input spends the null outpoint. */
   get isCoinbase(): boolean {
     const input = this.inputs[0]
     return this.inputs.length === 1 && input !== undefined && isNullInput(input)

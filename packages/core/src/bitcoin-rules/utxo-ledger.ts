@@ -74,8 +74,8 @@ export class UtxoLedger implements StateMachine {
   }
 
   /**
-   * Replaces the state, and forgets all undo data.
-   * @throws DecodeError if `snapshot` is none; the ledger is then left as it was
+   * Replaces the state, and drops all undo data.
+   * @throws DecodeError if the snapshot is malformed, in which case the ledger is unchanged
    */
   restore(snapshot: Uint8Array): void {
     const { tip, times, coins } = decode(LedgerSnapshot, snapshot)

@@ -31,7 +31,7 @@ export class LineClient {
     this.socket.write(`${text}\n`)
   }
 
-  /** What the server says next; undefined once it has closed the connection. */
+  /** The server's next message; undefined once it has closed the connection. */
   async next(): Promise<ServerMessage | undefined> {
     const { value, done } = await this.#lines.next().catch(() => ({ value: '', done: true }))
     return done === true ? undefined : JSON.parse(value)

@@ -11,7 +11,7 @@ import { transactionHex, transactionView } from '../transaction-view.ts'
 import { categoryOf, WalletHistory, walletTransaction } from '../wallet-history.ts'
 import { addressBook } from './wallet-addresses.ts'
 
-/** What a wallet has paid and received. */
+/** Methods for a wallet's transaction history. */
 export const walletTransactionMethods: Methods = {
   gettransaction: {
     parameters: ['txid', 'include_watchonly', 'verbose'],

@@ -7,7 +7,7 @@ const folder =
   process.env.QUORATE_DATA ??
   fileURLToPath(new URL('../../../../../../shared/data', import.meta.url))
 
-/** What to say in the name of a test that is skipped without the vectors. */
+/** The suffix for the name of a test that is skipped without the vectors. */
 export const ifPresent = '(needs the reference data: shared/data beside the repository)'
 
 /** One of the files of test vectors; undefined where it is missing. */

@@ -16,7 +16,7 @@ import { counted, int64, joined, outpoint, output, uint32 } from './serializatio
  * covers; adding `anyoneCanPay` excludes the other inputs.
  */
 export const hashType = {
-  /** Only in taproot, where the byte is left out: the same as `all`. */
+  /** Taproot only, where the byte is omitted. It means the same as `all`. */
   default: 0,
   all: 1,
   none: 2,

@@ -12,8 +12,8 @@ export interface SignatureCurve {
   /** Schnorr's signature of 64 bytes, by a key of 32 bytes (BIP340). */
   verifySchnorr(publicKey: Uint8Array, digest: Uint8Array, signature: Uint8Array): boolean
   /**
-   * The point of a key of 32 bytes, plus `tweak` times the generator (BIP341): its x-coordinate, and
-   * whether y is odd. `undefined` if the key is no point, or the tweak is not below the curve's order.
+   * Adds `tweak` times the generator to an x-only key (BIP341). Returns the x-coordinate and the parity
+   * of y, or `undefined` if the key is not on the curve or the tweak is not below the curve's order.
    */
   tweakPublicKey(publicKey: Uint8Array, tweak: Uint8Array): TweakedKey | undefined
 }

@@ -30,7 +30,7 @@ export class BlockEntry implements HeaderLink {
   readonly announcement: Message<'headers'>
   readonly tipRecord: RecordOf<'tip'>
   // Values derived from the block, cached by the first node that needs them.
-  /** What connecting the block does to the coins of its branch. */
+  /** How connecting the block changes the UTXO set. */
   effects: BlockEffects | undefined
   /** A body that has passed every check that does not need the UTXO set. */
   sound: Block | undefined

@@ -183,7 +183,7 @@ describe('invalid blocks', () => {
     expect(node.bestHeader).toBe(branch[2]?.id)
   })
 
-  test('a block on an invalid one is rejectd, also after a crash', () => {
+  test('a block on an invalid one is rejected, also after a crash', () => {
     const { network, give, parent, coin } = withMoney()
     const thief = forgePayment(network, 1, [coin], [{ to: 1, value: 1 }])
     const [bad, child] = forgeBranch(network, parent, [{ transactions: [thief] }, {}]) as [
@@ -256,7 +256,7 @@ describe('invalid blocks', () => {
     expect(node.tip.id).toBe(honest.id)
   })
 
-  test('a block from too far in the future is rejectd now and adopted later', () => {
+  test('a block from too far in the future is rejected now and adopted later', () => {
     const { network, node, give, genesis } = alone()
     const [future] = forgeBranch(network, genesis, [{ time: 1_000 + 121 }]) as [Block]
     give(future)

@@ -9,7 +9,7 @@ import { ScriptedNetwork } from './testing/scripted-network.ts'
 
 const subsidy = 5_000_000_000
 
-/** Node 0 with coins of its own, and a second node that never hears of anything but what a test sends. */
+/** Node 0 with its own coins, and a second node that receives only what a test sends. */
 function rich(parameters?: { readonly [name: string]: number }) {
   const network = new ScriptedNetwork({ nodes: 3, parameters: { miners: 1, ...parameters } })
   network.mineChain(0, 10)

@@ -68,7 +68,7 @@ export const NakamotoRecord = union({
 export type NakamotoRecord = Infer<typeof NakamotoRecord>
 export type RecordOf<K extends NakamotoRecord['kind']> = Extract<NakamotoRecord, { kind: K }>
 
-/** What a client may ask for. Amounts are in satoshis. */
+/** The commands that a client can send. Amounts are in satoshis. */
 export const NakamotoCommand = union({
   /** Pay from the asked node's wallet. Done once the payment is final: see `Receipt`. */
   pay: { to: nodeId, amount: natural, fee: natural },

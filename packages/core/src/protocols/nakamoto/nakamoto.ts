@@ -551,7 +551,10 @@ export class Nakamoto extends BlockStore {
     return height > 0 && this.tip.height - height + 1 >= this.parameters.confirmations
   }
 
-  /** The height of the block that holds a transaction, as far as its unspent coins tell; 0 if none does. */
+  /**
+   * The height of the block that contains a transaction, found through its unspent outputs; 0 if there
+   * is none.
+   */
   confirmedHeight(transaction: Transaction): number {
     for (const outpoint of transaction.creates) {
       const coin = this.coins.get(outpoint)

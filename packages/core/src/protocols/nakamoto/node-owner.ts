@@ -12,7 +12,7 @@ export function lockToNode(node: NodeId): Uint8Array {
   return lockTo(Uint8Array.of(node, node >>> 8, node >>> 16, node >>> 24))
 }
 
-/** The node that a script locks to, or -1 if it is none. */
+/** The node that owns a scriptPubKey, or -1 if no node does. */
 export function ownerNode(scriptPubKey: Uint8Array): NodeId {
   const owner = ownerOf(scriptPubKey)
   return owner === undefined ? -1 : nodeOfKey(owner)

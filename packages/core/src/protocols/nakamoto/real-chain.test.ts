@@ -18,7 +18,7 @@ import type { BlockOrder } from './mining.ts'
 import { Nakamoto } from './nakamoto.ts'
 import { ScriptedNetwork } from './testing/scripted-network.ts'
 
-/** A small language in the place of Script: a coin is spent by whoever repeats its scriptPubKey. */
+/** A small substitute for Script: a coin is spent by repeating its scriptPubKey. */
 const verifyScripts: VerifyScripts = ({ inputs }, spentOutputs) => {
   const inputIndex = inputs.findIndex(({ unlockingScript, witness }, i) => {
     const key = witness[0] ?? unlockingScript

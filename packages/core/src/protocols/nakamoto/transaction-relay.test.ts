@@ -17,7 +17,7 @@ describe('a payment to which somebody added a witness', () => {
     return { network, good, bad }
   }
 
-  test('is rejectd when a client hands it in, waiting and confirmed alike', () => {
+  test('is rejected when a client hands it in, waiting and confirmed alike', () => {
     const { network, good, bad } = started()
     const submit = (transaction: Transaction) =>
       network.ask(2, { kind: 'submit', transaction: encodeTransaction(transaction) })

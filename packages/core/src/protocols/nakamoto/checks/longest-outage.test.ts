@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest'
 import { longestOutageSpacings } from './longest-outage.ts'
 
-/** The chance that at least this many blocks are found where so many are expected. */
+/** The probability of finding at least this many blocks, given the expected number. */
 function chanceOf(atLeast: number, expected: number): number {
   let sum = 0
   let chance = Math.exp(-expected)

@@ -58,7 +58,7 @@ function watching(network: ScriptedNetwork, attackers: readonly NodeId[] = []) {
   }
 }
 
-/** Tells the checkers of everything that nodes have recorded and put out so far. */
+/** Passes every record and output so far to the checkers. */
 function tellAll(network: ScriptedNetwork, watch: ReturnType<typeof watching>): void {
   for (const { self, records } of network.hosts) {
     let told = 0

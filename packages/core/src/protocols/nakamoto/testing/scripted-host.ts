@@ -31,7 +31,7 @@ export class ScriptedHost implements Host<NakamotoMessage, NakamotoRecord, Timer
   durable: LogPosition = 0
   /** While true nothing reaches the disk. */
   diskStuck = false
-  /** What the node mines at; undefined if it does not. */
+  /** The difficulty that the node mines at; undefined if it is not mining. */
   difficulty: number | undefined = undefined
   /** How far this node's clock is from the network's. */
   clockOffset: Micros = 0

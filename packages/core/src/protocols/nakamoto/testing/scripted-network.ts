@@ -33,11 +33,11 @@ export interface NetworkOptions {
   readonly parameters?: { readonly [name: string]: number }
   /** The class of each node. */
   readonly classOf?: (node: NodeId) => typeof Nakamoto
-  /** Which nodes have a link; all if left out. */
+  /** Which nodes are linked (default: all). */
   readonly linked?: (left: NodeId, right: NodeId) => boolean
   /** One arena for all nodes, as in a simulation; one each, as in a cluster; or none that lasts. */
   readonly arenas?: 'shared' | 'own' | 'forgetful'
-  /** Compare the durable fields with the fold of the records after every step; true if left out. */
+  /** Compare the durable fields with a replay of the records after every step (default: true). */
   readonly verifyFold?: boolean
   /** Send every message through its codec. */
   readonly encoded?: boolean
@@ -50,14 +50,14 @@ export interface NetworkOptions {
  */
 export class ScriptedNetwork {
   readonly hosts: readonly ScriptedHost[]
-  /** What is on its way, oldest first. */
+  /** The messages in flight, oldest first. */
   readonly inFlight: Envelope[] = []
   readonly replies: {
     readonly node: NodeId
     readonly request: RequestId
     readonly outcome: Outcome
   }[] = []
-  /** What nodes put out, with how many records each had by then. */
+  /** The nodes' outputs, with the number of records that each node had by then. */
   readonly outputs: {
     readonly node: NodeId
     readonly output: Output

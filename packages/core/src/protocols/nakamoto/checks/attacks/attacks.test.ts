@@ -217,7 +217,7 @@ describe('eclipse', () => {
     mine(network, 0)
     mine(network, 1, 5)
     const attacker = network.node(0) as Eclipse
-    // In block 6 the attacker's coin can be spent: it is the first that the victim is not told of.
+    // The attacker's coin matures in block 6, which is the first block that the victim does not receive.
     expect(heights(network)).toEqual([6, 6, 6, 5])
     const payment = attacker.payment as never
     const refund = attacker.refund as never
