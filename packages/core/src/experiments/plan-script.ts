@@ -13,7 +13,7 @@ export function scriptOf(
   scenario: Scenario,
   { protocol, node, nodes, workload }: Pick<Plan, 'protocol' | 'node' | 'nodes' | 'workload'>,
 ): Pick<Plan, 'faults' | 'requests' | 'interventions' | 'timedInterventions'> {
-  // The lab's small worker has no list of triggers, and faults at fixed times need none.
+  // Faults at fixed times need no list of triggers.
   const needsTriggers = scenario.faults?.some(hasChain) || scenario.requests?.length
   const triggers = needsTriggers ? triggerNamesOf(protocol, workload) : []
   const faultOf = (spec: string, known: readonly string[]) =>
