@@ -153,7 +153,10 @@ export const commands: { readonly [name: string]: CommandEntry } = {
   completion: {
     group: other,
     description: 'print a tab completion script for bash, zsh or fish',
-    load: async () => (await import('./commands/completion.ts')).addCompletion,
+    load: async () => {
+      const { addCompletion } = await import('./commands/completion.ts')
+      return (program) => addCompletion(program, (other) => addCommands(other, () => true))
+    },
   },
 }
 

@@ -1,8 +1,8 @@
 import { Command, CommanderError } from 'commander'
 import { addCommands, commands } from './commands.ts'
+import { exitCodes, oneLine } from './exit-codes.ts'
 import { plainReason } from './input/text-file.ts'
 import { stripControlSequences } from './output/terminal-output.ts'
-import { exitCodes, oneLine } from './process/exit-codes.ts'
 import { version } from './version.ts'
 
 const program = new Command('quorate')

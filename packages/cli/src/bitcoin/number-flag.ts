@@ -1,5 +1,5 @@
 import { wholeNumberIn } from '@quorate/core/settings'
-import { UsageError } from '../process/exit-codes.ts'
+import { UsageError } from '../exit-codes.ts'
 
 /** Parses a non-negative integer flag. The parser in `run-flags.ts` would load the whole simulator. */
 export function numberFlag(flag: string, max: number): (text: string) => number {

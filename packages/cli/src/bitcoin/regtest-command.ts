@@ -1,7 +1,7 @@
 import type { Regtest, RegtestOptions } from '@quorate/bitcoin'
 import type { Command } from 'commander'
+import { exitCodes, UsageError } from '../exit-codes.ts'
 import { plainReason } from '../input/text-file.ts'
-import { exitCodes, UsageError } from '../process/exit-codes.ts'
 import { numberFlag } from './number-flag.ts'
 
 interface RegtestFlags {

@@ -1,6 +1,6 @@
 import { type ChainParameters, chains } from '@quorate/core/bitcoin-rules'
 import type { Command } from 'commander'
-import { UsageError } from '../process/exit-codes.ts'
+import { UsageError } from '../exit-codes.ts'
 import { numberFlag } from './number-flag.ts'
 import type { VerifyFlags } from './verify.ts'
 

@@ -10,9 +10,9 @@ import {
 } from '@quorate/bitcoin/verify'
 import type { ChainParameters } from '@quorate/core/bitcoin-rules'
 import { whole } from '@quorate/core/experiments'
+import { exitCodes, UsageError } from '../exit-codes.ts'
 import { plainReason } from '../input/text-file.ts'
 import { columnsOf } from '../output/text-layout.ts'
-import { exitCodes, UsageError } from '../process/exit-codes.ts'
 import { inSlices } from '../process/until-interrupted.ts'
 import { verifyDocument, verifyText } from './verify-output.ts'
 

@@ -8,7 +8,7 @@ import {
   worldOptions,
 } from '@quorate/core/model-checker'
 import { type Variant, variantNamed } from '@quorate/core/protocols'
-import { UsageError } from '../process/exit-codes.ts'
+import { UsageError } from '../exit-codes.ts'
 import { readDataFile } from '../run/scenario-file.ts'
 import { limited, type SearchLimits } from './search-limits.ts'
 import { numbersOf, type WorldFlags, worldFlagsIn, worldWith } from './world-flags.ts'

@@ -1,7 +1,7 @@
 import { availableParallelism } from 'node:os'
 import { byteCount } from '@quorate/core/experiments'
 import type { Command } from 'commander'
-import { UsageError } from '../process/exit-codes.ts'
+import { UsageError } from '../exit-codes.ts'
 import { integerFlag } from '../run/run-flags.ts'
 
 const searchNames = ['breadth-first', 'depth-first', 'bitstate', 'guided'] as const

@@ -268,7 +268,9 @@ describe('quorate check', () => {
     running.process.kill('SIGINT')
     const { exitCode, stdout } = await running.result
     expect(exitCode).toBe(130)
-    expect(stdout).toContain('… inconclusive: two proposers: interrupted before the search was complete')
+    expect(stdout).toContain(
+      '… inconclusive: two proposers: interrupted before the search was complete',
+    )
   })
 
   test.for([

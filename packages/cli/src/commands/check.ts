@@ -31,8 +31,8 @@ import {
 import { searchWorld } from '../check/search-world.ts'
 import { addWorldFlags, type WorldFlags, worldFlagsIn } from '../check/world-flags.ts'
 import { worldText } from '../check/world-text.ts'
+import { exitCodes, UsageError } from '../exit-codes.ts'
 import { type Found, openFlag, showFound } from '../lab/found.ts'
-import { exitCodes, UsageError } from '../process/exit-codes.ts'
 import { untilInterrupted } from '../process/until-interrupted.ts'
 
 interface CheckFlags extends WorldFlags, SearchFlags {

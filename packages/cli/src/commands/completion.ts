@@ -1,10 +1,12 @@
 import { catalogue } from '@quorate/core/protocols'
 import { Command } from 'commander'
-import { addCommands } from '../commands.ts'
 import { type Completion, type Shell, scripts } from '../completion/completion-scripts.ts'
-import { exitCodes, UsageError } from '../process/exit-codes.ts'
+import { exitCodes, UsageError } from '../exit-codes.ts'
 
-export function addCompletion(program: Command): void {
+/** Adds every command, with its flags, to a program. */
+type AddAll = (program: Command) => Promise<void>
+
+export function addCompletion(program: Command, addAll: AddAll): void {
   program
     .command('completion')
     .argument('<shell>', 'bash, zsh or fish')
@@ -21,14 +23,14 @@ Examples:
     .action(async (shell: string) => {
       if (!Object.hasOwn(scripts, shell))
         throw new UsageError(`the shell is '${shell}': it must be bash, zsh or fish`)
-      process.stdout.write(scripts[shell as Shell](await completion()))
+      process.stdout.write(scripts[shell as Shell](await completion(addAll)))
       process.exitCode = exitCodes.held
     })
 }
 
-async function completion(): Promise<Completion> {
+async function completion(addAll: AddAll): Promise<Completion> {
   const program = new Command()
-  await addCommands(program, () => true)
+  await addAll(program)
   return {
     commands: program.commands.map((command) => ({
       name: command.name(),

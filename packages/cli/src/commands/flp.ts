@@ -1,7 +1,7 @@
 import { FlpDemonstration, flpSettings } from '@quorate/core/flp'
 import type { Command } from 'commander'
+import { exitCodes, UsageError } from '../exit-codes.ts'
 import { flpText } from '../flp/flp-text.ts'
-import { exitCodes, UsageError } from '../process/exit-codes.ts'
 import { inSlices } from '../process/until-interrupted.ts'
 import { integerFlag } from '../run/run-flags.ts'
 

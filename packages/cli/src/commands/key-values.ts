@@ -3,7 +3,7 @@ import { once } from 'node:events'
 import type { Client, Entry } from '@quorate/cluster'
 import { visibleLines } from '@quorate/core/settings'
 import type { Command } from 'commander'
-import { oneLine, UsageError } from '../process/exit-codes.ts'
+import { oneLine, UsageError } from '../exit-codes.ts'
 import { untilInterrupted } from '../process/until-interrupted.ts'
 import { integerFlag } from '../run/run-flags.ts'
 import {

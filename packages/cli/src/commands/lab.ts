@@ -1,8 +1,8 @@
 import type { Command } from 'commander'
+import { exitCodes, UsageError } from '../exit-codes.ts'
 import { subjectAddress } from '../lab/lab-address.ts'
 import type { ServedFiles } from '../lab/lab-server.ts'
 import { showLab } from '../lab/show-lab.ts'
-import { exitCodes, UsageError } from '../process/exit-codes.ts'
 import { addScenarioFlags, givenWords, integerFlag, type RunFlags } from '../run/run-flags.ts'
 
 interface LabFlags extends RunFlags {

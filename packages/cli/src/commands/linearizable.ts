@@ -8,6 +8,7 @@ import {
 import { shellWord } from '@quorate/core/experiments'
 import { greatestOf } from '@quorate/core/model'
 import type { Command } from 'commander'
+import { exitCodes, oneLine, UsageError } from '../exit-codes.ts'
 import { type Found, openFlag, showFound } from '../lab/found.ts'
 import { type CheckOptions, checkHistoryFile } from '../linearizable/check-history.ts'
 import { existingModel } from '../linearizable/custom-model.ts'
@@ -21,7 +22,6 @@ import { linearizablePage } from '../linearizable/linearizable-page.ts'
 import { linearizableText, overviewLine } from '../linearizable/linearizable-text.ts'
 import { OutputFile } from '../output/output-file.ts'
 import { columnsOf } from '../output/text-layout.ts'
-import { exitCodes, oneLine, UsageError } from '../process/exit-codes.ts'
 
 interface LinearizableFlags {
   readonly model?: string

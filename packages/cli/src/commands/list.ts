@@ -5,6 +5,7 @@ import { catalogue, protocolNamed as knownProtocol } from '@quorate/core/protoco
 import { didYouMean, plainName } from '@quorate/core/settings'
 import { faultKinds, networkProfiles } from '@quorate/core/simulator'
 import type { Command } from 'commander'
+import { exitCodes, UsageError } from '../exit-codes.ts'
 import {
   columnsOf,
   labelled,
@@ -13,7 +14,6 @@ import {
   shortened,
   wrapped,
 } from '../output/text-layout.ts'
-import { exitCodes, UsageError } from '../process/exit-codes.ts'
 
 export function addList(program: Command): void {
   program

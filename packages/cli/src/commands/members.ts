@@ -1,7 +1,7 @@
 import type { Client } from '@quorate/cluster'
 import { Argument, type Command } from 'commander'
+import { UsageError } from '../exit-codes.ts'
 import { inColumns } from '../output/text-layout.ts'
-import { UsageError } from '../process/exit-codes.ts'
 import {
   addConnectionFlags,
   type ConnectionFlags,

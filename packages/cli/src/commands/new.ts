@@ -1,6 +1,6 @@
 import { readFileSync, writeFileSync } from 'node:fs'
 import type { Command } from 'commander'
-import { exitCodes, UsageError } from '../process/exit-codes.ts'
+import { exitCodes, UsageError } from '../exit-codes.ts'
 
 export function addNew(program: Command): void {
   program

@@ -15,9 +15,9 @@ import {
   type TraceDiagramFlags,
   wantsDiagram,
 } from '../counterexample/trace-diagram.ts'
+import { exitCodeOf, exitCodes, UsageError } from '../exit-codes.ts'
 import { plainReason } from '../input/text-file.ts'
 import { columnsOf } from '../output/text-layout.ts'
-import { exitCodeOf, exitCodes, UsageError } from '../process/exit-codes.ts'
 import {
   concurrencyOf,
   concurrencyText,

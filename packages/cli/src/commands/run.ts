@@ -9,9 +9,9 @@ import {
 } from '@quorate/core/experiments'
 import type { Command } from 'commander'
 import { diagramText } from '../counterexample/counterexample-text.ts'
+import { exitCodeOf, exitCodes, UsageError } from '../exit-codes.ts'
 import { type Found, openFlag, showFound } from '../lab/found.ts'
 import { OutputFile } from '../output/output-file.ts'
-import { exitCodeOf, exitCodes, UsageError } from '../process/exit-codes.ts'
 import { drawnText } from '../run/drawn-text.ts'
 import { rerunCommand } from '../run/rerun-command.ts'
 import {

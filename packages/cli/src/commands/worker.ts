@@ -1,8 +1,8 @@
 import { availableParallelism } from 'node:os'
 import { whole } from '@quorate/core/experiments'
 import type { Command } from 'commander'
+import { exitCodes, UsageError } from '../exit-codes.ts'
 import { ProgressLine } from '../output/progress-line.ts'
-import { exitCodes, UsageError } from '../process/exit-codes.ts'
 import { programName } from '../program.ts'
 import { integerFlag } from '../run/run-flags.ts'
 

@@ -7,7 +7,7 @@ import {
   describeStep,
   replayCounterexample,
 } from '@quorate/core/model-checker'
-import { exitCodes, UsageError } from '../process/exit-codes.ts'
+import { exitCodes, UsageError } from '../exit-codes.ts'
 import { counterexampleText, worldName } from './counterexample-text.ts'
 import { writeDiagram } from './diagram-files.ts'
 import { stepMoment, stepMomentText } from './step-moment.ts'

@@ -8,7 +8,7 @@ import {
   WatchedRun,
 } from '@quorate/core/diagram'
 import { planOf, type RecordedRun, type RunReport, whole } from '@quorate/core/experiments'
-import { exitCodeOf, exitCodes, UsageError } from '../process/exit-codes.ts'
+import { exitCodeOf, exitCodes, UsageError } from '../exit-codes.ts'
 import { compared, partUpTo, replayed, wholeOf } from '../run/recorded-run.ts'
 import { runToEnd, toVerdict } from '../run/run-to-end.ts'
 import { diagramText } from './counterexample-text.ts'

@@ -1,5 +1,5 @@
 import { isNode, LineCounter, parseDocument } from 'yaml'
-import { UsageError } from '../process/exit-codes.ts'
+import { UsageError } from '../exit-codes.ts'
 import { withoutRows, withRows } from './number-rows.ts'
 import { firstLine } from './text-file.ts'
 

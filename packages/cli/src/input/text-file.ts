@@ -1,5 +1,5 @@
 import { readFileSync, statSync } from 'node:fs'
-import { UsageError } from '../process/exit-codes.ts'
+import { UsageError } from '../exit-codes.ts'
 
 /** More than any useful file has: a network of 1,000 regions takes 7 MB. */
 const maxFileBytes = 32_000_000

@@ -4,7 +4,7 @@ import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { greatestOf } from '@quorate/core/model'
 import { appFolder } from '@quorate/lab'
-import { UsageError } from '../process/exit-codes.ts'
+import { UsageError } from '../exit-codes.ts'
 import type { ServedFiles } from './lab-server.ts'
 
 const isCheckout = import.meta.url.endsWith('.ts')

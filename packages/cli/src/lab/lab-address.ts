@@ -5,9 +5,9 @@ import { recordHistory } from '@quorate/core/recording'
 import { nameOf, type SettingField, settingFields } from '@quorate/core/settings'
 import { protocolFile } from '@quorate/core/user-protocols'
 import { fragmentOf, openedPath, recordingSetting, settingsIn } from '@quorate/lab'
+import { UsageError } from '../exit-codes.ts'
 import { checkHistoryFile, defaultCheck } from '../linearizable/check-history.ts'
 import type { HistoryReport } from '../linearizable/history-report.ts'
-import { UsageError } from '../process/exit-codes.ts'
 import {
   drawnAround,
   givenScenario,

@@ -16,8 +16,8 @@ import {
   readHistory,
   sequentialModel,
 } from '@quorate/core/checkers'
+import { UsageError } from '../exit-codes.ts'
 import { ProgressLine } from '../output/progress-line.ts'
-import { UsageError } from '../process/exit-codes.ts'
 import { decidedInProcess } from './custom-model-process.ts'
 import { type Decided, interruptions, liveLine, type TimeLimit, unfinished } from './decision.ts'
 import { historyText } from './history-file.ts'

@@ -10,7 +10,7 @@ import {
   readHistory,
   sequentialModel,
 } from '@quorate/core/checkers'
-import { UsageError } from '../process/exit-codes.ts'
+import { UsageError } from '../exit-codes.ts'
 import { type CustomModel, loadCustomModel } from './custom-model.ts'
 import { type NumberedPart, type NumberedVerdict, numbered } from './numbered-verdict.ts'
 

@@ -1,6 +1,6 @@
 import { existsSync } from 'node:fs'
 import type { ModelDefinition, OwnCommand } from '@quorate/core/checkers'
-import { UsageError } from '../process/exit-codes.ts'
+import { UsageError } from '../exit-codes.ts'
 import { importFile } from '../user-files/import-file.ts'
 
 export type CustomModel = ModelDefinition<unknown, OwnCommand, unknown>

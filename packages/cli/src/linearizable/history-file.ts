@@ -1,7 +1,7 @@
 import { readFileSync, statSync } from 'node:fs'
 import { gunzipSync } from 'node:zlib'
+import { UsageError } from '../exit-codes.ts'
 import { plainReason } from '../input/text-file.ts'
-import { UsageError } from '../process/exit-codes.ts'
 import type { MemoryLimit } from './memory-limit.ts'
 
 /** The size of the largest history that is read: the operations of a larger one do not fit into memory. */

@@ -1,9 +1,9 @@
 import { styleText } from 'node:util'
 import { operationText, partName } from '@quorate/core/checkers'
 import { counted, whole } from '@quorate/core/experiments'
+import { oneLine } from '../exit-codes.ts'
 import { labelled } from '../output/text-layout.ts'
 import { styledAs } from '../output/verdict-style.ts'
-import { oneLine } from '../process/exit-codes.ts'
 import {
   certaintyOf,
   doubtsOf,

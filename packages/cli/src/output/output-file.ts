@@ -9,8 +9,8 @@ import {
   statSync,
   writeFileSync,
 } from 'node:fs'
+import { UsageError } from '../exit-codes.ts'
 import { plainReason } from '../input/text-file.ts'
-import { UsageError } from '../process/exit-codes.ts'
 
 /**
  * A file that is written at the end of a command, whole or not at all: first under another name, then

@@ -7,7 +7,7 @@ import {
   type RecordedRun,
 } from '@quorate/core/experiments'
 import type { TraceEvent } from '@quorate/core/simulator'
-import { exitCodes } from '../process/exit-codes.ts'
+import { exitCodes } from '../exit-codes.ts'
 import type { Ended } from '../process/until-interrupted.ts'
 import { eventText } from './event-text.ts'
 import { runToEnd } from './run-to-end.ts'

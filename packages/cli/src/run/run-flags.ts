@@ -16,7 +16,7 @@ import {
   wholeNumberIn,
 } from '@quorate/core/settings'
 import type { Command } from 'commander'
-import { UsageError } from '../process/exit-codes.ts'
+import { UsageError } from '../exit-codes.ts'
 import { looksLikeFile, readNetworkFile, readScenarioFile, scenarioIn } from './scenario-file.ts'
 
 type CamelCase<Name extends string> = Name extends `${infer First}-${infer Rest}`

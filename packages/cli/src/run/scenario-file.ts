@@ -10,10 +10,10 @@ import { meantSettings } from '@quorate/core/settings'
 import { latencyPairs, latencyTable, meantNetwork, parseNetwork } from '@quorate/core/simulator'
 import { protocolFile } from '@quorate/core/user-protocols'
 import { stringify } from 'yaml'
+import { UsageError } from '../exit-codes.ts'
 import { dataIn, lineMeant } from '../input/data-text.ts'
 import { otherFile } from '../input/other-files.ts'
 import { canBeReadAgain, readText } from '../input/text-file.ts'
-import { UsageError } from '../process/exit-codes.ts'
 
 /**
  * Reads a scenario from a file in YAML or JSON.

@@ -1,6 +1,6 @@
 import { type Scenario, Shrinking, type Shrunk, sizeText, whole } from '@quorate/core/experiments'
 import { protocolErrorText } from '@quorate/core/model'
-import { oneLine } from '../process/exit-codes.ts'
+import { oneLine } from '../exit-codes.ts'
 import { inSlices } from '../process/until-interrupted.ts'
 
 /** Events between two checks of the clock, the terminal and the signals. */

@@ -1,6 +1,6 @@
 // A backup is one line that names its format, the store's snapshot, and the SHA-256 of that snapshot.
 import { createHash } from 'node:crypto'
-import { UsageError } from '../process/exit-codes.ts'
+import { UsageError } from '../exit-codes.ts'
 
 const heading = Buffer.from('quorate backup 1\n')
 const checksumBytes = 32

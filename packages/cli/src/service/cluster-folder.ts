@@ -1,7 +1,7 @@
 import { existsSync, renameSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
+import { UsageError } from '../exit-codes.ts'
 import { firstLine, plainReason, readText } from '../input/text-file.ts'
-import { UsageError } from '../process/exit-codes.ts'
 import { integerFlag } from '../run/run-flags.ts'
 
 /** The settings that `quorate up` saves, so that a cluster restarts the same way and clients can find it. */

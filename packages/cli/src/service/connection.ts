@@ -8,8 +8,8 @@ import {
   UnknownOutcomeError,
 } from '@quorate/cluster'
 import { type Command, Option } from 'commander'
+import { exitCodes, oneLine, UsageError } from '../exit-codes.ts'
 import { firstLine, readText } from '../input/text-file.ts'
-import { exitCodes, oneLine, UsageError } from '../process/exit-codes.ts'
 import { integerFlag } from '../run/run-flags.ts'
 import { certificateFiles } from './certificate-files.ts'
 import { servedProtocol } from './cluster-flags.ts'

@@ -1,6 +1,6 @@
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'
-import { exitCodes } from '../process/exit-codes.ts'
+import { exitCodes } from '../exit-codes.ts'
 
 /**
  * Runs this command again without `--detach`, in a process that outlives this one. It waits for that process to

@@ -1,5 +1,5 @@
 import { parseDuration } from '@quorate/core/simulator'
-import { UsageError } from '../process/exit-codes.ts'
+import { UsageError } from '../exit-codes.ts'
 import { withUsageErrors } from '../run/run-flags.ts'
 
 /** Reads a flag such as `--timeout 5s`, for commander. */

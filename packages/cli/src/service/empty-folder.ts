@@ -1,7 +1,7 @@
 import { existsSync, mkdirSync, readdirSync, rmSync } from 'node:fs'
 import { dirname, join, resolve } from 'node:path'
+import { UsageError } from '../exit-codes.ts'
 import { plainReason } from '../input/text-file.ts'
-import { UsageError } from '../process/exit-codes.ts'
 
 /**
  * Makes a folder unless it exists, and returns the names in it.

@@ -1,5 +1,5 @@
 import { isLoopback, type NodeOptions } from '@quorate/cluster'
-import { UsageError } from '../process/exit-codes.ts'
+import { UsageError } from '../exit-codes.ts'
 
 /** The flag that skips `refuseExposure`, for commander. */
 export const insecureFlag = [

@@ -8,8 +8,8 @@ import {
   type Supervisor,
 } from '@quorate/cluster'
 import type { NodeId } from '@quorate/core/model'
+import { UsageError } from '../exit-codes.ts'
 import { plainReason, readText } from '../input/text-file.ts'
-import { UsageError } from '../process/exit-codes.ts'
 import { sleepUnlessAborted } from '../process/until-interrupted.ts'
 
 /** Long enough to see that the others serve without the node. */

@@ -1,7 +1,7 @@
 import { once } from 'node:events'
 import { createServer } from 'node:net'
 import { freePorts } from '@quorate/cluster'
-import { UsageError } from '../process/exit-codes.ts'
+import { UsageError } from '../exit-codes.ts'
 import { type ClusterSettings, clientPorts } from './cluster-folder.ts'
 
 /** The ports for peers stay the same while they are free, since members that joined later know them. */

@@ -10,8 +10,8 @@ import {
 } from 'node:fs'
 import { promisify } from 'node:util'
 import { ScenarioError, type SweepPlan } from '@quorate/core/experiments'
+import { UsageError } from '../exit-codes.ts'
 import { plainReason } from '../input/text-file.ts'
-import { UsageError } from '../process/exit-codes.ts'
 import { type Result, resultFrom } from './task.ts'
 
 const schema = 'quorate.sweep-results/1'

@@ -6,7 +6,7 @@ import {
   type SettingField,
   settings,
 } from '@quorate/core/settings'
-import { UsageError } from '../process/exit-codes.ts'
+import { UsageError } from '../exit-codes.ts'
 import { givenScenario, isName, networkOf, type RunFlags } from '../run/run-flags.ts'
 import { looksLikeFile, readDataFile } from '../run/scenario-file.ts'
 

@@ -9,7 +9,7 @@ import {
   type SweepReport,
   sweepReport,
 } from '@quorate/core/experiments'
-import { UsageError } from '../process/exit-codes.ts'
+import { UsageError } from '../exit-codes.ts'
 import type { ResultSink } from './engine.ts'
 import { checkBelongs, type ResultsFile } from './results-file.ts'
 import type { Result, Task } from './task.ts'

@@ -4,7 +4,7 @@ import { basename, dirname, resolve } from 'node:path'
 import { getEnvironmentData, setEnvironmentData } from 'node:worker_threads'
 import { thrownText } from '@quorate/core/model'
 import { protocolFile, registerProtocolFile } from '@quorate/core/user-protocols'
-import { oneLine, UsageError } from '../process/exit-codes.ts'
+import { oneLine, UsageError } from '../exit-codes.ts'
 import { importFile } from './import-file.ts'
 
 /** The key under which new threads find the list of protocol files that are loaded here. */

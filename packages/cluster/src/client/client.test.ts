@@ -1,9 +1,9 @@
 import { once } from 'node:events'
 import { describe, expect, test } from 'vitest'
 import { startService } from '../etcd/testing/service-cluster.ts'
+import { freePorts } from '../runtime/free-ports.ts'
 import { clientOf, pollOptions, startRelay, take } from '../testing/library-clients.ts'
 import { startSingleNode } from '../testing/single-node.ts'
-import { freePorts } from '../util/free-ports.ts'
 import {
   BadRequestError,
   CompactedError,

@@ -21,10 +21,11 @@ import {
 import { meetsTarget } from '@quorate/core/protocols'
 import { ProofOfWork } from '../mining/proof-of-work.ts'
 import type { NodeKeys } from '../network/node-keys.ts'
+import { monotonicMicros } from '../runtime/monotonic-clock.ts'
+import { PooledEncoder } from '../runtime/pooled-encoder.ts'
 import { Disk } from '../storage/disk.ts'
 import { NodeStorage } from '../storage/node-storage.ts'
-import { monotonicMicros } from '../util/monotonic-clock.ts'
-import { PooledEncoder } from '../util/pooled-encoder.ts'
+import { statusFromFieldNames } from './deprecated-status.ts'
 import { Outbox, type OutboxItem } from './outbox.ts'
 import { PendingReplies } from './pending-replies.ts'
 import { Timers } from './timers.ts'
@@ -153,12 +154,10 @@ export class ProcessHost implements Host<unknown, unknown, string> {
     return this.#options.protocol
   }
 
-  /** The node's current status. If the protocol has no `statusOf`, only a leader knows who leads. */
+  /** The node's current status. */
   get status(): NodeStatus {
     const { protocol, node } = this
-    if (protocol.statusOf) return protocol.statusOf(node)
-    const isLeader = protocol.roleOf(node) === protocol.leader
-    return { isLeader, leader: isLeader ? this.self : undefined, term: 0, appliedIndex: 0 }
+    return protocol.statusOf?.(node) ?? statusFromFieldNames(protocol, node)
   }
 
   get isRunning(): boolean {

@@ -1,6 +1,6 @@
 import { Worker } from 'node:worker_threads'
 import { equalBytes } from '@quorate/core/model'
-import { siblingModule } from '../util/sibling-module.ts'
+import { siblingModule } from '../runtime/sibling-module.ts'
 import type { MinerCommand, MinerResult } from './miner-worker.ts'
 import type { Target } from './target.ts'
 

@@ -6,9 +6,9 @@ import fc from 'fast-check'
 import { expect, onTestFinished, test } from 'vitest'
 import { ProcessHost } from '../host/process-host.ts'
 import { Transport, type TransportEvent } from '../network/transport.ts'
+import { freePorts } from '../runtime/free-ports.ts'
 import { RawPeer, until } from '../testing/raw-peer.ts'
 import { temporaryDirectory } from '../testing/temporary-directory.ts'
-import { freePorts } from '../util/free-ports.ts'
 
 const { protocol } = variantNamed('raft')
 const messageType = protocol.node.schema.message as Type<unknown>

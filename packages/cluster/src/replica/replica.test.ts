@@ -1,8 +1,8 @@
 import { expect, expectTypeOf, onTestFinished, test } from 'vitest'
+import { freePorts } from '../runtime/free-ports.ts'
 import { pollOptions, take } from '../testing/library-clients.ts'
 import { quickRaft } from '../testing/start-cluster.ts'
 import { temporaryDirectory } from '../testing/temporary-directory.ts'
-import { freePorts } from '../util/free-ports.ts'
 import { createReplica, type ReplicaOptions } from './create-replica.ts'
 import { CommandError } from './machine.ts'
 

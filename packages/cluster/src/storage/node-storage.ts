@@ -7,7 +7,7 @@ import {
   Reader,
   type Type,
 } from '@quorate/core/model'
-import { PooledEncoder } from '../util/pooled-encoder.ts'
+import { PooledEncoder } from '../runtime/pooled-encoder.ts'
 import { checkpointChunks } from './checkpoint-chunks.ts'
 import type { CommitEvents } from './group-commit.ts'
 import { LogDamageError } from './log-format.ts'

@@ -7,8 +7,8 @@ import { fileURLToPath } from 'node:url'
 import { catalogue } from '@quorate/core/protocols'
 import { expect, onTestFinished, test } from 'vitest'
 import { nodeUsage } from '../config/node-options.ts'
+import { freePorts } from '../runtime/free-ports.ts'
 import { temporaryDirectory } from '../testing/temporary-directory.ts'
-import { freePorts } from '../util/free-ports.ts'
 
 const modulePath = fileURLToPath(new URL('./node-process.ts', import.meta.url))
 

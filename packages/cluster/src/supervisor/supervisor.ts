@@ -14,8 +14,8 @@ import { ClusterClient, type ClusterClientOptions } from '../client/legacy/clust
 import type { Address } from '../network/address.ts'
 import { addressText } from '../network/address.ts'
 import { ensureNodeKey, writePublicKeys } from '../network/node-keys.ts'
-import { freePorts } from '../util/free-ports.ts'
-import { siblingModule } from '../util/sibling-module.ts'
+import { freePorts } from '../runtime/free-ports.ts'
+import { siblingModule } from '../runtime/sibling-module.ts'
 import { ensureClientKey } from '../wire/client-keys.ts'
 
 /** The options of `Supervisor.start`. */

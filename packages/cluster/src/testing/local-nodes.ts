@@ -5,7 +5,7 @@ import { type NodeOptions, parseNodeOptions } from '../config/node-options.ts'
 import { internalRequest } from '../members/internal-request.ts'
 import { MembershipError } from '../members/membership.ts'
 import { ClusterNode } from '../node/cluster-node.ts'
-import { freePorts } from '../util/free-ports.ts'
+import { freePorts } from '../runtime/free-ports.ts'
 import { until } from './raw-peer.ts'
 import { temporaryDirectory } from './temporary-directory.ts'
 

@@ -2,7 +2,7 @@ import { connect, type Socket } from 'node:net'
 import { onTestFinished } from 'vitest'
 import { type NodeOptions, parseNodeOptions } from '../config/node-options.ts'
 import { ClusterNode, type NodeEvents } from '../node/cluster-node.ts'
-import { freePorts } from '../util/free-ports.ts'
+import { freePorts } from '../runtime/free-ports.ts'
 import { quickRaft } from './start-cluster.ts'
 import { temporaryDirectory } from './temporary-directory.ts'
 

@@ -1,6 +1,6 @@
 import { setTimeout as delay } from 'node:timers/promises'
 import { Cluster, Redis } from 'ioredis'
-import { UsageError } from '../../process/exit-codes.ts'
+import { UsageError } from '../../exit-codes.ts'
 
 const connectMs = 5_000
 const retryMs = 1_000

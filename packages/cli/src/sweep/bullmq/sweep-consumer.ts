@@ -1,7 +1,7 @@
 import { ScenarioError } from '@quorate/core/experiments'
 import { type Job, UnrecoverableError, WaitingError, Worker } from 'bullmq'
+import { UsageError } from '../../exit-codes.ts'
 import { deferred } from '../../process/deferred.ts'
-import { UsageError } from '../../process/exit-codes.ts'
 import { RunThreads, ThreadsStopped } from '../run-threads.ts'
 import type { Result, Task } from '../task.ts'
 import { type Connection, RedisLink } from './redis-link.ts'

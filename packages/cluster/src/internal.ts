@@ -1,0 +1,35 @@
+/**
+ * Exports for Quorate's own packages. They stay importable, but are not documented.
+ * @internal
+ */
+
+export { ClusterClient, type ClusterClientOptions } from './client/legacy/cluster-client.ts'
+export {
+  type NodeOptions,
+  NodeOptionsError,
+  nodeUsage,
+  parseNodeOptions,
+} from './config/node-options.ts'
+export { readPasswordFile } from './config/password-file.ts'
+export { type Network, ProcessHost, type ProcessHostOptions } from './host/process-host.ts'
+export { NotAMemberError } from './members/member-identity.ts'
+export { type Membership, MembershipError } from './members/membership.ts'
+export { Miner, type MinerOptions } from './mining/miner.ts'
+export { type Address, isLoopback } from './network/address.ts'
+export {
+  ensureNodeKey,
+  type NodeKeys,
+  NodeKeysError,
+  readNodeKeys,
+  writePublicKeys,
+} from './network/node-keys.ts'
+export { Transport, type TransportEvent, type TransportOptions } from './network/transport.ts'
+export { ClusterNode, type NodeEvents } from './node/cluster-node.ts'
+export { type SeedOptions, seedDataDirectory } from './node/seed-directory.ts'
+export { freePorts } from './runtime/free-ports.ts'
+export { ClientPort, type ClientPortOptions } from './server/client-port.ts'
+export { DirectoryInUseError, DirectoryLock } from './storage/directory-lock.ts'
+export { Disk, DiskFile } from './storage/disk.ts'
+export { LogDamageError } from './storage/log-format.ts'
+export { WriteAheadLog, type WriteAheadLogOptions } from './storage/write-ahead-log.ts'
+export { ensureClientKey } from './wire/client-keys.ts'

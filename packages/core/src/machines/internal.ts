@@ -1,0 +1,23 @@
+/**
+ * Exports for Quorate's own packages. They stay importable, but are not documented.
+ * @internal
+ */
+
+export { UtxoLedger } from '../bitcoin-rules/utxo-ledger.ts'
+export {
+  LedgerAnswer,
+  LedgerCommand,
+  LedgerQuestion,
+  LedgerResult,
+} from '../bitcoin-rules/utxo-ledger-command.ts'
+export { splitInlineSnapshot } from './inline-snapshots.ts'
+export type { KeyValueEntry } from './key-value-command.ts'
+export {
+  KeyValueFormatError,
+  maxKeyBytes,
+  maxRangeBytes,
+  maxRangeLimit,
+  maxValueBytes,
+} from './key-value-encoding.ts'
+export { joinPieces, PieceReader, withoutPauses } from './pieces.ts'
+export { SharedCommands } from './shared-commands.ts'
