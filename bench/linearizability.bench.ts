@@ -18,7 +18,7 @@ import {
   objectHistory,
   readHistory,
 } from '@quorate/core/checkers'
-import { whole } from '@quorate/core/experiments'
+import { formatInteger } from '@quorate/core/experiments'
 import { leastOf } from '@quorate/core/model'
 import { Random } from '../packages/core/src/model/random.ts'
 
@@ -42,7 +42,7 @@ function measure(what: string, check: () => Checked): void {
   }
   const [first = 0, ...more] = seconds
   process.stdout.write(
-    `${what.padEnd(44)} ${first.toFixed(3)} s at first, ${leastOf(more).toFixed(3)} s warm; ${whole(last.operations)} operations, ${whole(last.states)} states\n`,
+    `${what.padEnd(44)} ${first.toFixed(3)} s at first, ${leastOf(more).toFixed(3)} s warm; ${formatInteger(last.operations)} operations, ${formatInteger(last.states)} states\n`,
   )
 }
 

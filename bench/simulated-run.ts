@@ -2,7 +2,7 @@
  * One simulated run with its times. Rates are given for a second of processor time as well as of wall
  * time, since machines are shared. The first run lets the compiler warm up, and is not counted.
  */
-import { Experiment, planOf, type Scenario, whole } from '@quorate/core/experiments'
+import { Experiment, formatInteger, planOf, type Scenario } from '@quorate/core/experiments'
 
 export interface Run {
   readonly events: number
@@ -64,6 +64,6 @@ export function show(what: string, result: Run): void {
   const processor = million(result.events / result.processorSeconds)
   const wall = million(result.events / result.wallSeconds)
   process.stdout.write(
-    `${what.padEnd(34)} ${processor} events a processor second, ${wall} a second; ${whole(result.events)} events, hash ${result.traceHash}\n`,
+    `${what.padEnd(34)} ${processor} events a processor second, ${wall} a second; ${formatInteger(result.events)} events, hash ${result.traceHash}\n`,
   )
 }

@@ -16,13 +16,13 @@ import {
   decodeTraceFile,
   Experiment,
   encodeTraceFile,
+  formatInteger,
   planOf,
   type RunRow,
   type Scenario,
   SweepPlan,
   sweepReport,
   sweepRun,
-  whole,
 } from '@quorate/core/experiments'
 import { greatestOf, leastOf } from '@quorate/core/model'
 import { Exploration, referenceModels } from '@quorate/core/model-checker'
@@ -208,7 +208,7 @@ function measure(job: Job): void {
   const time = times(large.seconds / small.seconds)
   // A small amount cannot be told from the memory of the engine itself.
   const memory = small.bytes < fewBytes ? 'little' : times(large.bytes / small.bytes)
-  const sizes = `${whole(size)} and ${whole(size * timesLarger)}`
+  const sizes = `${formatInteger(size)} and ${formatInteger(size * timesLarger)}`
   const spent = `${small.seconds.toFixed(2)} and ${large.seconds.toFixed(2)} s`
   const held = `${(small.bytes / 1e6).toFixed(1)} and ${(large.bytes / 1e6).toFixed(1)} MB`
   process.stdout.write(

@@ -9,7 +9,7 @@ import { existsSync, mkdtempSync, readFileSync, rmSync, statSync } from 'node:fs
 import { createServer } from 'node:net'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { rounded, whole } from '@quorate/core/experiments'
+import { formatInteger, formatNumber } from '@quorate/core/experiments'
 
 const launcher = new URL('../packages/cli/bin/quorate.js', import.meta.url).pathname
 const runs = 10_000
@@ -75,11 +75,11 @@ async function compare(words: readonly string[], url: string): Promise<void> {
   if (many.printed !== one.printed) throw new Error('the reports differ')
   if (linesOf(shared) !== linesOf(alone)) throw new Error('the results differ')
   const rate = (seconds: number) =>
-    `${rounded(seconds)} s, ${whole(Math.round(runs / seconds))} runs a second`
+    `${formatNumber(seconds)} s, ${formatInteger(Math.round(runs / seconds))} runs a second`
   process.stdout.write(
-    `${words.join(' ')}: ${whole(runs)} runs, the same report and the same results
+    `${words.join(' ')}: ${formatInteger(runs)} runs, the same report and the same results
   two threads of one process   ${rate(one.seconds)}
-  two workers on Redis, one killed and replaced   ${rate(many.seconds)}, ${rounded(many.seconds / one.seconds)} times as long\n`,
+  two workers on Redis, one killed and replaced   ${rate(many.seconds)}, ${formatNumber(many.seconds / one.seconds)} times as long\n`,
   )
 }
 

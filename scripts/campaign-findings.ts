@@ -1,4 +1,4 @@
-import { counted, whole } from '@quorate/core/experiments'
+import { formatInteger, pluralize } from '@quorate/core/experiments'
 import { greatestOf } from '@quorate/core/model'
 
 /** The outcome of the search for one planted bug. */
@@ -39,13 +39,13 @@ function bugOf({ variant }: Finding): string {
 
 function howSoon({ by, after, property }: Finding): string {
   if (property === undefined)
-    return by === 'chaos' ? `not found in ${counted(after, 'run')}` : 'not found by check'
-  return by === 'chaos' ? `chaos, ${counted(after, 'run')}` : `check, ${counted(after, 'step')}`
+    return by === 'chaos' ? `not found in ${pluralize(after, 'run')}` : 'not found by check'
+  return by === 'chaos' ? `chaos, ${pluralize(after, 'run')}` : `check, ${pluralize(after, 'step')}`
 }
 
 function foundText(findings: readonly Finding[]): string {
   const found = findings.filter(({ property }) => property !== undefined)
-  return `${whole(found.length)} of ${whole(findings.length)} found`
+  return `${formatInteger(found.length)} of ${formatInteger(findings.length)} found`
 }
 
 function totalText(findings: readonly Finding[]): string {
@@ -59,6 +59,6 @@ function totalText(findings: readonly Finding[]): string {
   const soon =
     median === undefined
       ? ''
-      : ` (half of them within ${counted(median, 'run')}, all within ${whole(runs.at(-1) as number)})`
-  return `${foundText(findings)}, ${whole(runs.length)} by chaos${soon}, ${whole(byCheck)} by check`
+      : ` (half of them within ${pluralize(median, 'run')}, all within ${formatInteger(runs.at(-1) as number)})`
+  return `${foundText(findings)}, ${formatInteger(runs.length)} by chaos${soon}, ${formatInteger(byCheck)} by check`
 }

@@ -11,7 +11,12 @@
 import { availableParallelism } from 'node:os'
 import { parseArgs } from 'node:util'
 import { Worker } from 'node:worker_threads'
-import { campaignVariants, counted, storeVariants, whole } from '@quorate/core/experiments'
+import {
+  campaignVariants,
+  formatInteger,
+  pluralize,
+  storeVariants,
+} from '@quorate/core/experiments'
 import { addAll } from '@quorate/core/model'
 import { catalogue } from '@quorate/core/protocols'
 import { type Finding, findingsText } from './campaign-findings.ts'
@@ -134,7 +139,7 @@ function noteCheck({ variant, found }: Extract<TaskResult, { kind: 'checked' }>)
   findings.push({ variant, by: 'check', after: found?.steps ?? 0, property: found?.property })
   if (!found) failed++
   const outcome = found
-    ? `found by the explorer, in ${counted(found.steps, 'step')}\n    ${found.property}\n    quorate check ${variant}`
+    ? `found by the explorer, in ${pluralize(found.steps, 'step')}\n    ${found.property}\n    quorate check ${variant}`
     : 'not found in any of its small worlds'
   process.stdout.write(`${found ? '✓' : '×'} ${variant.padEnd(44)} ${outcome}\n`)
 }
@@ -146,7 +151,7 @@ function noteHunt({ variant, runs: tried, found }: Extract<TaskResult, { kind: '
     process.stdout.write(`× ${variant.padEnd(44)} not found in ${tried} runs\n`)
     return
   }
-  const seeds = `found by seed ${found.seed}, in ${counted(tried, 'run')}`
+  const seeds = `found by seed ${found.seed}, in ${pluralize(tried, 'run')}`
   process.stdout.write(`✓ ${variant.padEnd(44)} ${seeds}\n    ${found.because}\n${waysBack(found)}`)
 }
 
@@ -161,7 +166,7 @@ function waysBack({ replay, shrunk }: Failure): string {
 function report(): void {
   for (const [variant, survival] of survivals) {
     const { failures } = survival
-    const figures = `${whole(survival.runs)} runs, ${whole(survival.faults)} faults, ${whole(survival.decisions)} decisions, ${whole(survival.events)} events`
+    const figures = `${formatInteger(survival.runs)} runs, ${formatInteger(survival.faults)} faults, ${formatInteger(survival.decisions)} decisions, ${formatInteger(survival.events)} events`
     failed += failures.length
     const mark = failures.length === 0 ? '✓' : '×'
     const outcome = failures.length === 0 ? 'all held' : `${failures.length} did not hold`

@@ -1,7 +1,7 @@
 import { styleText } from 'node:util'
 import type { BrokenRule, ChainReport } from '@quorate/bitcoin/verify'
 import { satoshisPerCoin } from '@quorate/core/bitcoin-rules'
-import { counted, rounded, whole } from '@quorate/core/experiments'
+import { formatInteger, formatNumber, pluralize } from '@quorate/core/experiments'
 import { labelled } from '../output/text-layout.ts'
 import { styledAs } from '../output/verdict-style.ts'
 import type { Ended } from '../process/until-interrupted.ts'
@@ -32,29 +32,31 @@ export function verifyText({ file, report, ...ended }: Verified, columns: number
     ...(report.others > 0 ? [row('beside it', othersOf(report))] : []),
     ...(ended.wallSeconds < minSeconds
       ? []
-      : [row('speed', `${rounded(verified / ended.wallSeconds)} ${report.kind} per second`)]),
+      : [row('speed', `${formatNumber(verified / ended.wallSeconds)} ${report.kind} per second`)]),
   ].join('\n')}\n`
 }
 
 function contentOf({ chain, kind, from, total }: ChainReport): string {
-  const what = counted(total, kind === 'headers' ? 'header' : 'block')
+  const what = pluralize(total, kind === 'headers' ? 'header' : 'block')
   const heights =
-    total === 1 ? `height ${whole(from)}` : `heights ${whole(from)} to ${whole(from + total - 1)}`
+    total === 1
+      ? `height ${formatInteger(from)}`
+      : `heights ${formatInteger(from)} to ${formatInteger(from + total - 1)}`
   return `${what} of ${chain.name}, ${heights}`
 }
 
 function successLine({ verified, total }: ChainReport, interrupted: boolean): string {
   if (!interrupted) return styledAs('held', '✓ every rule holds')
-  return `${styledAs('inconclusive', '… interrupted')}: every rule holds for the first ${whole(verified)} of ${whole(total)}`
+  return `${styledAs('inconclusive', '… interrupted')}: every rule holds for the first ${formatInteger(verified)} of ${formatInteger(total)}`
 }
 
 function failureLine({ height, rule }: BrokenRule): string {
-  const where = height === undefined ? 'a block' : `block ${whole(height)}`
+  const where = height === undefined ? 'a block' : `block ${formatInteger(height)}`
   return `${styledAs('violated', '× broken')}: ${where} breaks the rule ${rule}`
 }
 
 function tipOf({ from, verified, tip }: ChainReport): string {
-  return `block ${whole(from + verified - 1)}, ${tip}`
+  return `block ${formatInteger(from + verified - 1)}, ${tip}`
 }
 
 function moneyRows({ money, transactions, scriptsRun }: ChainReport): string[] {
@@ -62,12 +64,12 @@ function moneyRows({ money, transactions, scriptsRun }: ChainReport): string[] {
   const coins = money.satoshis / satoshisPerCoin
   const scripts = scriptsRun ? ', every script run' : ', scripts not run (--scripts)'
   return [
-    `${whole(coins)} BTC in ${counted(money.coins, 'coin')} after ${counted(transactions, 'transaction')}${scripts}`,
+    `${formatInteger(coins)} BTC in ${pluralize(money.coins, 'coin')} after ${pluralize(transactions, 'transaction')}${scripts}`,
   ]
 }
 
 function othersOf({ others }: ChainReport): string {
-  return `${counted(others, 'block')} of other branches or files, each checked by itself`
+  return `${pluralize(others, 'block')} of other branches or files, each checked by itself`
 }
 
 /** The `--json` output. Work is a string, because it exceeds the numbers of most JSON parsers. */

@@ -9,7 +9,7 @@ import {
   withoutMask,
 } from '@quorate/bitcoin/verify'
 import type { ChainParameters } from '@quorate/core/bitcoin-rules'
-import { whole } from '@quorate/core/experiments'
+import { formatInteger } from '@quorate/core/experiments'
 import { exitCodes, UsageError } from '../exit-codes.ts'
 import { plainReason } from '../input/text-file.ts'
 import { columnsOf } from '../output/text-layout.ts'
@@ -30,7 +30,7 @@ export async function verify(file: string, flags: VerifyFlags): Promise<number> 
     () => !check.advance(),
     (seconds) => {
       const { verified, total } = check
-      return `${whole(verified)} of ${whole(total)} in ${seconds.toFixed(0)} s`
+      return `${formatInteger(verified)} of ${formatInteger(total)} in ${seconds.toFixed(0)} s`
     },
   )
   const verified = { ...ended, file, report: check.report }

@@ -1,4 +1,4 @@
-import { counted, rounded, whole } from '@quorate/core/experiments'
+import { formatInteger, formatNumber, pluralize } from '@quorate/core/experiments'
 import type { Certainty } from '@quorate/core/model-checker'
 
 /** How certain a search is, in words; undefined if it is exact. */
@@ -12,11 +12,11 @@ export function certaintyText(certainty: Certainty): string | undefined {
     }
     case 'bitstate': {
       const { hashFactor, omittedShare } = certainty
-      return `bitstate, with ${rounded(hashFactor)} bits per state: about ${(omittedShare * 100).toPrecision(2)}% of the states were missed`
+      return `bitstate, with ${formatNumber(hashFactor)} bits per state: about ${(omittedShare * 100).toPrecision(2)}% of the states were missed`
     }
     case 'sampled': {
       const { walks, steps, seed } = certainty
-      return `${counted(walks, 'random walk')} of ${whole(steps)} steps in all, from seed ${seed}`
+      return `${pluralize(walks, 'random walk')} of ${formatInteger(steps)} steps in all, from seed ${seed}`
     }
   }
 }

@@ -1,5 +1,5 @@
 import { diagramOfCounterexample, type MessageDiagram } from '@quorate/core/diagram'
-import { counted } from '@quorate/core/experiments'
+import { pluralize } from '@quorate/core/experiments'
 import type { View } from '@quorate/core/model'
 import {
   decodeCounterexample,
@@ -72,7 +72,7 @@ export class CounterexampleFiles {
     this.#trace?.write(Buffer.from(text))
     this.#pictures.write(diagram, {
       title: `${report.subject}: how ${property} breaks`,
-      lead: `In ${counted(steps.length, 'step')}: ${message}.`,
+      lead: `In ${pluralize(steps.length, 'step')}: ${message}.`,
       counts: 'step',
       foot: `Quorate ${version}; ${world?.name}; found by quorate check, ${report.search}.`,
     })

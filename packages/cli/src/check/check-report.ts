@@ -1,4 +1,4 @@
-import { counted } from '@quorate/core/experiments'
+import { pluralize } from '@quorate/core/experiments'
 import { greatestOf } from '@quorate/core/model'
 import type {
   Certainty,
@@ -175,10 +175,10 @@ function reservations({ result, liveness, interrupted }: Searched): Reason[] {
     return [{ verdict: 'inconclusive', because }]
   }
   if (verdict === 'held' && liveness?.verdict !== 'inconclusive') return []
-  const seen = `no violation in ${counted(uniqueStates, 'state')}`
+  const seen = `no violation in ${pluralize(uniqueStates, 'state')}`
   const limits = [
-    ...(bounds.depth === undefined ? [] : [`${counted(bounds.depth, 'event')} in a row`]),
-    ...(bounds.states === undefined ? [] : [counted(bounds.states, 'state')]),
+    ...(bounds.depth === undefined ? [] : [`${pluralize(bounds.depth, 'event')} in a row`]),
+    ...(bounds.states === undefined ? [] : [pluralize(bounds.states, 'state')]),
   ]
   const within = limits.length === 0 ? '' : ` within ${limits.join(' and ')}`
   const rest = canProve(certainty)

@@ -1,4 +1,4 @@
-import { counted } from '@quorate/core/experiments'
+import { pluralize } from '@quorate/core/experiments'
 import type { Goal, Protocol } from '@quorate/core/model'
 import {
   type CheckWorld,
@@ -95,9 +95,9 @@ export function modelSubject(name: string, flags: WorldFlags): CheckSubject {
   return asUsage(() => {
     const options = model.options(parameters)
     const expectedStates = model.expectedStates(parameters)
-    // The names of parameters are plural, and `counted` wants the singular.
+    // The names of parameters are plural, and `pluralize` wants the singular.
     const values = Object.entries(model.parameters).map(([parameter, { usual }]) =>
-      counted(parameters[parameter] ?? usual, parameter.replace(/s$/, '')),
+      pluralize(parameters[parameter] ?? usual, parameter.replace(/s$/, '')),
     )
     const by = expectedStates === undefined ? 'by nobody else' : `by ${model.source}`
     const world: CheckedWorld = {

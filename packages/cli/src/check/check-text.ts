@@ -1,6 +1,6 @@
 import { styleText } from 'node:util'
 import { textDiagram } from '@quorate/core/diagram'
-import { counted, wallTime, whole } from '@quorate/core/experiments'
+import { formatInteger, pluralize, wallTime } from '@quorate/core/experiments'
 import { diagramColumns } from '../counterexample/counterexample-text.ts'
 import { columnsOf, labelled, wrapped } from '../output/text-layout.ts'
 import { styledAs, verdictWords } from '../output/verdict-style.ts'
@@ -43,7 +43,7 @@ function heading(report: CheckReport, subject: CheckSubject, columns: number): s
     because === undefined ? `${word}: ${coverageText(report)}` : `${word}: ${because}`,
     columns,
   )
-  const figures = `${counted(uniqueStates, 'state')}, ${counted(generatedStates, 'transition')}, ${wallTime(seconds)}, ${whole(statesPerSecond)} states per second`
+  const figures = `${pluralize(uniqueStates, 'state')}, ${pluralize(generatedStates, 'transition')}, ${wallTime(seconds)}, ${formatInteger(statesPerSecond)} states per second`
   return [
     `${styleText('bold', report.subject)}  ${subject.title}, ${report.search}`,
     styledAs(verdict, word) + first.slice(word.length),
@@ -55,10 +55,10 @@ function heading(report: CheckReport, subject: CheckSubject, columns: number): s
 /** How many worlds were explored in full, and how many were not. */
 function coverageText({ worlds, skipped }: CheckReport): string {
   const sampled = worlds.filter((world) => world.sampled).length
-  const explored = `every interleaving in ${counted(worlds.length - sampled, 'small world')}`
+  const explored = `every interleaving in ${pluralize(worlds.length - sampled, 'small world')}`
   const others = [
-    ...(sampled > 0 ? [`${counted(sampled, 'large world')} sampled`] : []),
-    ...(skipped.length > 0 ? [`${counted(skipped.length, 'world')} skipped`] : []),
+    ...(sampled > 0 ? [`${pluralize(sampled, 'large world')} sampled`] : []),
+    ...(skipped.length > 0 ? [`${pluralize(skipped.length, 'world')} skipped`] : []),
   ]
   return [explored, ...others].join('; ')
 }
@@ -85,7 +85,7 @@ function worldLines(world: CheckedWorldReport, subject: CheckSubject, columns: n
   const isSample = world.sampled && world.verdict !== 'violated'
   const word = verdictWords[world.verdict].slice(0, 1)
   const mark = styledAs(world.verdict, word)
-  const figures = `${counted(world.uniqueStates, 'state')} in up to ${counted(world.depth, 'event')}, ${wallTime(world.seconds)}${world.complete ? '' : ', incomplete'}${world.expectedStates === undefined ? '' : `; the published count is ${whole(world.expectedStates)}${world.symmetry ? ' states, without symmetry' : ''}`}`
+  const figures = `${pluralize(world.uniqueStates, 'state')} in up to ${pluralize(world.depth, 'event')}, ${wallTime(world.seconds)}${world.complete ? '' : ', incomplete'}${world.expectedStates === undefined ? '' : `; the published count is ${formatInteger(world.expectedStates)}${world.symmetry ? ' states, without symmetry' : ''}`}`
   // A search that proves nothing says so in its verdict.
   const sure = canProve(world.certainty) ? certaintyText(world.certainty) : undefined
   return [
@@ -113,7 +113,7 @@ const reducedText =
   'partial-order reduction skipped interleavings that affect no output; state invariants were not checked'
 
 function orbitsText(group: number): string {
-  return `each stands for up to ${whole(group)} symmetric states`
+  return `each stands for up to ${formatInteger(group)} symmetric states`
 }
 
 /** What the liveness result assumes; printed once for all worlds. */
@@ -133,12 +133,12 @@ function livenessLines({ liveness }: CheckedWorldReport, columns: number): strin
     ...(deadEnds.count === 0
       ? []
       : [
-          `the bounds cut ${counted(deadEnds.count, 'run')} off before it; continued fairly, each reaches it in at most ${counted(deadEnds.longestContinuation, 'step')} more`,
+          `the bounds cut ${pluralize(deadEnds.count, 'run')} off before it; continued fairly, each reaches it in at most ${pluralize(deadEnds.longestContinuation, 'step')} more`,
         ]),
     ...(detours.example === undefined
       ? []
       : [
-          `an unfair or unlucky schedule can avoid it for ever: after ${counted(detours.example.path.length, 'event')}, the same ${counted(detours.example.cycle.length, 'event')} again and again`,
+          `an unfair or unlucky schedule can avoid it for ever: after ${pluralize(detours.example.path.length, 'event')}, the same ${pluralize(detours.example.cycle.length, 'event')} again and again`,
         ]),
   ]
   return sentences.map((sentence) => labelled('', 2, sentence, columns))
@@ -154,7 +154,7 @@ function propertyLine(
 ): string {
   const verdict = held ? 'held' : undecided ? 'inconclusive' : 'violated'
   const mark = styledAs(verdict, verdictWords[verdict].slice(0, 1))
-  const after = steps === undefined ? '' : ` after ${counted(steps, 'event')}`
+  const after = steps === undefined ? '' : ` after ${pluralize(steps, 'event')}`
   const said = {
     safety: held ? (complete ? 'always' : 'in all visited states') : `broken${after}`,
     liveness: held ? 'from every state' : undecided ? 'not decided' : 'never, from some state',
@@ -168,9 +168,11 @@ function propertyLine(
 function counterexampleLines({ worlds }: CheckReport, { diagram }: FoundCounterexample): string[] {
   const world = worlds.find(({ counterexample }) => counterexample)
   const { property, steps = [], cycle = [], foundAfter } = world?.counterexample ?? {}
-  const found = foundAfter === undefined ? '' : ` (shrunk from the ${whole(foundAfter)} found)`
-  const round = cycle.length === 0 ? '' : `, and then ${whole(cycle.length)} again and again`
-  const title = `How ${property} breaks in ‘${world?.name}’, in ${counted(steps.length, 'event')}${found}${round}`
+  const found =
+    foundAfter === undefined ? '' : ` (shrunk from the ${formatInteger(foundAfter)} found)`
+  const round =
+    cycle.length === 0 ? '' : `, and then ${formatInteger(cycle.length)} again and again`
+  const title = `How ${property} breaks in ‘${world?.name}’, in ${pluralize(steps.length, 'event')}${found}${round}`
   const columns = diagramColumns(process.stdout)
   return [styleText('bold', title), ...textDiagram(diagram, { columns, ascii: false })]
 }

@@ -1,4 +1,4 @@
-import { counted } from '@quorate/core/experiments'
+import { pluralize } from '@quorate/core/experiments'
 import type { Protocol, Type } from '@quorate/core/model'
 import type { CheckWorld } from '@quorate/core/model-checker'
 import type { CheckedWorld } from './check-subject.ts'
@@ -71,7 +71,7 @@ function sizeText(worlds: readonly CheckWorld[]): string {
     const max = worlds.reduce((so, world) => Math.max(so, of(world)), 0)
     return max === 0 || !Number.isFinite(max)
       ? []
-      : [max === 1 ? counted(1, one) : `${max} ${many}`]
+      : [max === 1 ? pluralize(1, one) : `${max} ${many}`]
   }
   const limits = [
     ...limit(({ nodes }) => nodes, 'node'),

@@ -1,4 +1,4 @@
-import { byteCount, rounded, wallTime, whole } from '@quorate/core/experiments'
+import { byteCount, formatInteger, formatNumber, wallTime } from '@quorate/core/experiments'
 import type { AnyNode } from '@quorate/core/model'
 import type {
   ExplorationResult,
@@ -67,21 +67,21 @@ export async function runLiveness(
     () => !check.advance(statesPerSlice),
     () => {
       const { visited, states } = check.progress()
-      return `${name}: liveness, ${whole(visited)} of ${whole(states)} states`
+      return `${name}: liveness, ${formatInteger(visited)} of ${formatInteger(states)} states`
     },
   )
   return { ...ended, result: check.result() }
 }
 
 function liveLine(now: SearchProgress, seconds: number, outlook: Outlook): string {
-  const speed = `${whole(Math.round(now.uniqueStates / seconds))} per second`
+  const speed = `${formatInteger(Math.round(now.uniqueStates / seconds))} per second`
   const memory = byteCount(process.memoryUsage().rss)
   const parts = [
-    `${whole(now.uniqueStates)} states`,
-    `depth ${whole(now.depth)}`,
+    `${formatInteger(now.uniqueStates)} states`,
+    `depth ${formatInteger(now.depth)}`,
     speed,
     memory,
-    `${whole(now.waiting)} to expand, ${outlook.text()}`,
+    `${formatInteger(now.waiting)} to expand, ${outlook.text()}`,
   ]
   return parts.join(', ')
 }
@@ -124,6 +124,6 @@ class Outlook {
     if (seconds === undefined) return 'growing'
     return seconds < 1
       ? 'nearly done'
-      : `about ${wallTime(Number(rounded(seconds).replaceAll(',', '')))} left`
+      : `about ${wallTime(Number(formatNumber(seconds).replaceAll(',', '')))} left`
   }
 }

@@ -1,10 +1,10 @@
-import { counted, whole } from '@quorate/core/experiments'
+import { formatInteger, pluralize } from '@quorate/core/experiments'
 import type { CheckWorld } from '@quorate/core/model-checker'
 
 /** A world and its bounds, in words: `3 nodes, 2 writes, up to 2 election timeouts and 1 crash`. */
 export function worldText(world: CheckWorld): string {
   const parts = [
-    counted(world.nodes, 'node'),
+    pluralize(world.nodes, 'node'),
     ...commandWords(world),
     ...twinWords(world),
     ...attackerWords(world),
@@ -21,7 +21,7 @@ export function worldText(world: CheckWorld): string {
   if (world.clock === 'global') parts.push('no timer fires early')
   if (world.driftPpm) parts.push(`clocks drift by ${world.driftPpm.join(', ')} ppm`)
   if (typeof world.opening === 'object')
-    parts.push(`after ${counted(world.opening.length, 'event')}`)
+    parts.push(`after ${pluralize(world.opening.length, 'event')}`)
   if (world.disk === 'asynchronous') parts.push('asynchronous disks')
   if (world.draws && world.draws.length > 1) parts.push(`draws of ${world.draws.join(' and ')}`)
   const parameters = Object.entries(world.parameters ?? {})
@@ -38,7 +38,7 @@ function commandWords({ commands = [] }: CheckWorld): string[] {
     return `${command?.kind as string} command`
   })
   return [...new Set(nouns)].map((noun) =>
-    counted(nouns.filter((one) => one === noun).length, noun),
+    pluralize(nouns.filter((one) => one === noun).length, noun),
   )
 }
 
@@ -61,7 +61,7 @@ function boundWords({ bounds = {} }: CheckWorld): string[] {
   const max = (bound: number | 'any' | undefined, one: string, many = `${one}s`): string[] => {
     if (bound === undefined || bound === 0) return []
     if (bound === 'any') return [`any number of ${many}`]
-    return [`${whole(bound)} ${bound === 1 ? one : many}`]
+    return [`${formatInteger(bound)} ${bound === 1 ? one : many}`]
   }
   const perTimer = typeof timeouts === 'object' ? Object.entries(timeouts) : []
   return [

@@ -1,5 +1,5 @@
 import { styleText } from 'node:util'
-import { replayCommand, shellWord, triggersOf, whole } from '@quorate/core/experiments'
+import { formatInteger, replayCommand, shellWord, triggersOf } from '@quorate/core/experiments'
 import { type DefinedProtocol, greatestOf } from '@quorate/core/model'
 import { catalogue, protocolNamed as knownProtocol } from '@quorate/core/protocols'
 import { didYouMean, plainName } from '@quorate/core/settings'
@@ -187,7 +187,7 @@ function guarantees(protocol: DefinedProtocol, columns: number): string[] {
     ...(paper.title === ''
       ? []
       : [row('paper', `${paper.authors}, ${paper.title}, ${paper.year}`)]),
-    row('planted bugs', mutants.length === 0 ? 'none' : whole(mutants.length)),
+    row('planted bugs', mutants.length === 0 ? 'none' : formatInteger(mutants.length)),
   ]
 }
 
@@ -196,7 +196,7 @@ function parameters(protocol: DefinedProtocol, columns: number): string[] {
   if (declared.length === 0) return []
   const width = widest(declared.map(([name]) => name))
   const rows = declared.map(([name, { what, initial, unit }]) => {
-    const initialText = `[${whole(initial)} ${unit}]`.replaceAll(' ', noBreakSpace)
+    const initialText = `[${formatInteger(initial)} ${unit}]`.replaceAll(' ', noBreakSpace)
     return labelled(`    ${name}`, width + 6, `${what} ${initialText}`, columns)
   })
   return ['', '  parameters, set by --param NAME=VALUE [default]', ...rows]

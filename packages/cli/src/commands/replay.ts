@@ -1,6 +1,6 @@
 import { causalOrderOf } from '@quorate/core/causality'
 import {
-  counted,
+  pluralize,
   type RecordedRun,
   readTraceFile,
   type TraceSource,
@@ -149,7 +149,7 @@ async function again(recorded: RecordedRun, flags: ReplayFlags): Promise<number>
   const { experiment } = run
   const { wallSeconds, interrupted } = await toVerdict(experiment, run)
   const report = experiment.report(wallSeconds)
-  const same = `  ${counted(experiment.world.trace.length, 'event')}, the same as recorded\n`
+  const same = `  ${pluralize(experiment.world.trace.length, 'event')}, the same as recorded\n`
   process.stdout.write(flags.json ? json(report) : `${runText(report, experiment)}${same}`)
   return interrupted ? exitCodes.interrupted : exitCodeOf(report)
 }

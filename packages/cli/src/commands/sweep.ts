@@ -1,5 +1,5 @@
 import { availableParallelism } from 'node:os'
-import { counted, SweepPlan, type SweepReport } from '@quorate/core/experiments'
+import { pluralize, SweepPlan, type SweepReport } from '@quorate/core/experiments'
 import type { Command } from 'commander'
 import { exitCodes, UsageError } from '../exit-codes.ts'
 import { type Found, showFound } from '../lab/found.ts'
@@ -109,7 +109,7 @@ async function sweep(subject: string, flags: Flags): Promise<number> {
         : `${path} has ${results.done} of ${plan.runs} runs`,
     )
     if (file.others > 0)
-      inform(`Not counted, because other code made them: ${counted(file.others, 'result')}`)
+      inform(`Not counted, because other code made them: ${pluralize(file.others, 'result')}`)
     const interrupted = await untilDone(plan, results, flags, program)
     file.close()
     const report = results.report()

@@ -1,5 +1,5 @@
 import { availableParallelism } from 'node:os'
-import { whole } from '@quorate/core/experiments'
+import { formatInteger } from '@quorate/core/experiments'
 import type { Command } from 'commander'
 import { exitCodes, UsageError } from '../exit-codes.ts'
 import { ProgressLine } from '../output/progress-line.ts'
@@ -68,7 +68,7 @@ async function serve({ redis, threads = availableParallelism(), sweep }: WorkerF
   for (const signal of signals) process.on(signal, halt)
   const progress = new ProgressLine()
   const refresh = setInterval(() => {
-    progress.show(() => `${whole(server.done)} runs done, ${server.sweeps} sweeps to serve`)
+    progress.show(() => `${formatInteger(server.done)} runs done, ${server.sweeps} sweeps to serve`)
   }, 250)
   try {
     await server.serve(stop.signal)
@@ -76,6 +76,6 @@ async function serve({ redis, threads = availableParallelism(), sweep }: WorkerF
     clearInterval(refresh)
     progress.clear()
   }
-  process.stderr.write(`Stopped after ${whole(server.done)} runs\n`)
+  process.stderr.write(`Stopped after ${formatInteger(server.done)} runs\n`)
   return exitCodes.held
 }

@@ -1,6 +1,6 @@
 import { styleText } from 'node:util'
 import { type MessageDiagram, textDiagram } from '@quorate/core/diagram'
-import { counted } from '@quorate/core/experiments'
+import { pluralize } from '@quorate/core/experiments'
 import type { Counterexample, CounterexampleReplay } from '@quorate/core/model-checker'
 import { columnsOf, wrapped } from '../output/text-layout.ts'
 import { styledAs, verdictWords } from '../output/verdict-style.ts'
@@ -33,7 +33,7 @@ export function counterexampleText(
   const word = verdictWords.violated
   const round = steps.length - lasso
   const again = round === 0 ? '' : `, and then ${round} again and again`
-  const after = `after ${counted(lasso, 'step')}${again}`
+  const after = `after ${pluralize(lasso, 'step')}${again}`
   const [first = '', ...more] = wrapped(
     `${word}: ${property} ${after}: ${broken?.message}`,
     columns,

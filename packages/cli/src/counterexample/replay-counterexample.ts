@@ -1,5 +1,5 @@
 import { diagramOfCounterexample, type MessageDiagram } from '@quorate/core/diagram'
-import { counted } from '@quorate/core/experiments'
+import { pluralize } from '@quorate/core/experiments'
 import {
   type Counterexample,
   type CounterexampleReplay,
@@ -30,13 +30,13 @@ export function showCounterexample(path: string, text: string, flags: Counterexa
   const to = flags.to === undefined ? undefined : stepCount(flags.to, found)
   const replayed = within(path, () => retaken(found))
   if (!replayed.broken) {
-    const after = counted(found.steps.length, 'step')
+    const after = pluralize(found.steps.length, 'step')
     throw new UsageError(`${path}: ${found.property} holds after its ${after}: ${otherwise(found)}`)
   }
   const diagram = diagramOfCounterexample(found, replayed, to)
   writeDiagram(diagram, flags, {
     title: diagram.title,
-    lead: `In ${counted(found.steps.length, 'step')}: ${replayed.broken.message}.`,
+    lead: `In ${pluralize(found.steps.length, 'step')}: ${replayed.broken.message}.`,
     counts: 'step',
     foot: `Quorate ${found.quorate}; ${worldName(found)}; quorate replay shows it again.`,
   })

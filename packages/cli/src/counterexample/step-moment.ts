@@ -1,4 +1,4 @@
-import { counted } from '@quorate/core/experiments'
+import { pluralize } from '@quorate/core/experiments'
 import type { AnyNode, NodeId } from '@quorate/core/model'
 import {
   type Counterexample,
@@ -55,6 +55,6 @@ export function stepMomentText(moment: StepMoment): string {
   const title = `after step ${step} of ${of}${what === '' ? '' : `: ${what}`}`
   const sentences = [title, now].filter((sentence) => sentence !== '')
   const lines = sentences.flatMap((sentence) => wrapped(sentence, columns))
-  if (step === 0) lines[0] = `at the start of ${counted(of, 'step')}`
+  if (step === 0) lines[0] = `at the start of ${pluralize(of, 'step')}`
   return `${[...lines, ...nodeLines(nodes, columns)].join('\n')}\n`
 }

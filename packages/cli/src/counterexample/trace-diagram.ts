@@ -7,7 +7,7 @@ import {
   selectRange,
   WatchedRun,
 } from '@quorate/core/diagram'
-import { planOf, type RecordedRun, type RunReport, whole } from '@quorate/core/experiments'
+import { planOf, type RecordedRun, type RunReport, formatInteger } from '@quorate/core/experiments'
 import { exitCodeOf, exitCodes, UsageError } from '../exit-codes.ts'
 import { compared, partUpTo, replayed, wholeOf } from '../run/recorded-run.ts'
 import { runToEnd, toVerdict } from '../run/run-to-end.ts'
@@ -104,7 +104,7 @@ async function drawnRange(
   const run = await compared(recorded, part, watched.experiment)
   if (typeof run === 'number') return run
   if ((await toVerdict(run.experiment, run)).interrupted) return exitCodes.interrupted
-  const about = `Events ${range.from} to ${range.to} of ${whole(recorded.events)}.`
+  const about = `Events ${range.from} to ${range.to} of ${formatInteger(recorded.events)}.`
   return {
     diagram: diagramOfWatched(watched, selection, brokenIn(run.experiment)),
     report: run.experiment.report(0),

@@ -1,5 +1,5 @@
 import { styleText } from 'node:util'
-import { counted, rounded, wallTime, whole } from '@quorate/core/experiments'
+import { formatInteger, formatNumber, pluralize, wallTime } from '@quorate/core/experiments'
 import type {
   CoinReport,
   FlpReport,
@@ -39,7 +39,7 @@ function heading(report: FlpReport, columns: number): string[] {
   const word = verdictWords[verdict]
   const because =
     verdict === 'held' && schedule
-      ? `${whole(schedule.steps)} steps in which every message is eventually received, nobody crashes and nobody decides`
+      ? `${formatInteger(schedule.steps)} steps in which every message is eventually received, nobody crashes and nobody decides`
       : report.because
   const [first = '', ...more] = wrapped(`${word}: ${because}`, columns)
   return [
@@ -81,7 +81,7 @@ function valencyText({ valency, stepsToDecide }: InitialReport): string {
 function openText(stepsToDecide: StepsToDecide): string {
   const found = Object.entries(stepsToDecide).filter(([, steps]) => steps !== null)
   return found
-    .map(([value, steps], i) => `${value} in ${i === 0 ? counted(steps ?? 0, 'step') : steps}`)
+    .map(([value, steps], i) => `${value} in ${i === 0 ? pluralize(steps ?? 0, 'step') : steps}`)
     .join(', ')
 }
 
@@ -99,7 +99,7 @@ function stageLines({ stages }: FlpReport, columns: number): string[] {
     if (skipped <= 0 || index < firstStages || index >= firstStages + skipped)
       addAll(lines, stageText(stage, step, columns))
     else if (index === firstStages)
-      lines.push(`      ┊   ${counted(skipped, 'more stage')}: --json has them all`)
+      lines.push(`      ┊   ${pluralize(skipped, 'more stage')}: --json has them all`)
     step += events.length
   }
   const legend =
@@ -120,7 +120,7 @@ function stageText(stage: StageReport, stepsBefore: number, columns: number): st
 
 /** The number of the step at this index of a schedule. */
 function numbered(index: number): string {
-  return `  ${whole(index + 1).padStart(5)}`
+  return `  ${formatInteger(index + 1).padStart(5)}`
 }
 
 /** A step in one line; certificates and the like are cut short. */
@@ -136,20 +136,23 @@ function scheduleLines(report: FlpReport, schedule: ScheduleReport, columns: num
   const waiting =
     pending === 0
       ? 'none waits now'
-      : `${counted(pending, 'message')} wait now, the oldest for ${counted(oldestPendingSteps, 'step')}`
+      : `${pluralize(pending, 'message')} wait now, the oldest for ${pluralize(oldestPendingSteps, 'step')}`
   const ends = Object.entries(schedule.witnesses).map(
-    ([value, path]) => `${value} after ${counted(path.length, 'step')}`,
+    ([value, path]) => `${value} after ${pluralize(path.length, 'step')}`,
   )
   return [
     row(
       'steps',
-      `${whole(steps)} in ${counted(report.stages.length, 'stage')}: ${counted(received, 'message')} received, ${counted(timeouts, 'timer')} fired`,
+      `${formatInteger(steps)} in ${pluralize(report.stages.length, 'stage')}: ${pluralize(received, 'message')} received, ${pluralize(timeouts, 'timer')} fired`,
     ),
     row(
       'fairness',
-      `no message waited more than ${counted(longestWaitSteps, 'step')}, and no timer more than ${whole(longestTimerSteps)}; ${waiting}`,
+      `no message waited more than ${pluralize(longestWaitSteps, 'step')}, and no timer more than ${formatInteger(longestTimerSteps)}; ${waiting}`,
     ),
-    row('taken by', schedule.stepsOfProcess.map((taken, i) => `${i}: ${whole(taken)}`).join(', ')),
+    row(
+      'taken by',
+      schedule.stepsOfProcess.map((taken, i) => `${i}: ${formatInteger(taken)}`).join(', '),
+    ),
     row('at the end', `some process can still decide ${ends.join(', and ')}`),
   ]
 }
@@ -160,7 +163,7 @@ function waysAround({ bounded, coins, protocol }: FlpReport, columns: number): s
     const { verdict, decisions, virtualSeconds, because, replay } = bounded
     const how =
       verdict === 'held'
-        ? `all ${decisions} processes decide within ${rounded(virtualSeconds * 1000)} ms`
+        ? `all ${decisions} processes decide within ${formatNumber(virtualSeconds * 1000)} ms`
         : because
     lines.push(
       title('With bounded delays'),
@@ -176,10 +179,10 @@ function coinLines(coins: CoinReport, columns: number): string[] {
   const { protocol, nodes, runs, decided, steps, openSteps, rounds } = coins
   const row = (label: string, text: string) => labelled(`  ${label}`, labelWidth, text, columns)
   const span = ({ mean, most }: { mean: number; most: number }) =>
-    `${rounded(mean)} on average, ${whole(most)} at most`
+    `${formatNumber(mean)} on average, ${formatInteger(most)} at most`
   return [
     title('With randomisation, against the same adversary'),
-    `  ${decided === runs ? '✓' : '×'} ${protocol}, ${nodes} processes: all decide in ${whole(decided)} of ${counted(runs, 'run')}`,
+    `  ${decided === runs ? '✓' : '×'} ${protocol}, ${nodes} processes: all decide in ${formatInteger(decided)} of ${pluralize(runs, 'run')}`,
     row('  open for', `${span(openSteps)}, in steps`),
     row('  decided by', `${span(steps)}, in steps`),
     row('  rounds', span(rounds)),

@@ -1,5 +1,5 @@
 import type { HistoryPart, LinearizabilityProgress } from '@quorate/core/checkers'
-import { whole } from '@quorate/core/experiments'
+import { formatInteger } from '@quorate/core/experiments'
 import type { Outcome } from './history-report.ts'
 
 /** The outcome of a check. */
@@ -33,7 +33,7 @@ export function liveLine(
   { states, part, partsDone, parts, isViolated }: LinearizabilityProgress,
   seconds: number,
 ): string {
-  const rate = `${whole(Math.round(states / seconds))} per second`
+  const rate = `${formatInteger(Math.round(states / seconds))} per second`
   const where = isViolated ? `${part} is violated: where?` : part
-  return `${where}; ${partsDone} of ${parts} parts done, ${whole(states)} states, ${rate}`
+  return `${where}; ${partsDone} of ${parts} parts done, ${formatInteger(states)} states, ${rate}`
 }

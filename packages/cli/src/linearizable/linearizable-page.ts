@@ -1,6 +1,6 @@
 import type { RecordedOperation } from '@quorate/core/checkers'
 import { operationText } from '@quorate/core/checkers'
-import { counted } from '@quorate/core/experiments'
+import { pluralize } from '@quorate/core/experiments'
 import { element, escaped } from '../pictures/markup.ts'
 import { page, type Section, table } from '../pictures/page.ts'
 import { drawingStyle, historyDrawing, short } from './history-drawing.ts'
@@ -26,7 +26,7 @@ export function linearizablePage(report: HistoryReport): string {
       ...drawn.flatMap((part) => partSections(report, part)),
       {
         title: 'The check',
-        text: `${sentence(contentText(report))}. ${counted(outcome.states, 'state')} searched in ${report.seconds.toFixed(2)} s.`,
+        text: `${sentence(contentText(report))}. ${pluralize(outcome.states, 'state')} searched in ${report.seconds.toFixed(2)} s.`,
         content: [`Certainty: ${certaintyText(report)}.`, ...doubtsOf(report).map(doubtSentence)]
           .map((text) => element('p', {}, escaped(text)))
           .join(''),
@@ -93,7 +93,7 @@ function partSections(report: HistoryReport, part: DrawnPart): Section[] {
   const title = isLocated ? `Where it fails: ${part.name}` : sentence(part.name)
   const what = isLocated
     ? `${sentence(whyUnplaced(report, outcome))}.`
-    : `${counted(part.operations.length, 'operation')}.`
+    : `${pluralize(part.operations.length, 'operation')}.`
   return [
     {
       title,
@@ -113,9 +113,9 @@ function partSections(report: HistoryReport, part: DrawnPart): Section[] {
 
 function leftOutText({ leftOut: { before, after, open } }: HistoryLayout): string {
   const parts = [
-    ...(before > 0 ? [`${counted(before, 'operation')} answered earlier`] : []),
-    ...(after > 0 ? [`${counted(after, 'operation')} called later`] : []),
-    ...(open > 0 ? [`${counted(open, 'operation')} left open earlier`] : []),
+    ...(before > 0 ? [`${pluralize(before, 'operation')} answered earlier`] : []),
+    ...(after > 0 ? [`${pluralize(after, 'operation')} called later`] : []),
+    ...(open > 0 ? [`${pluralize(open, 'operation')} left open earlier`] : []),
   ]
   return parts.length === 0 ? '' : ` Left out of the picture: ${parts.join(', ')}.`
 }

@@ -1,6 +1,6 @@
 import { styleText } from 'node:util'
 import { operationText, partName } from '@quorate/core/checkers'
-import { counted, whole } from '@quorate/core/experiments'
+import { pluralize, formatInteger } from '@quorate/core/experiments'
 import { oneLine } from '../exit-codes.ts'
 import { labelled } from '../output/text-layout.ts'
 import { styledAs } from '../output/verdict-style.ts'
@@ -47,7 +47,7 @@ export function linearizableText(report: HistoryReport, columns: number): string
 /** Several histories, a line each. */
 export function overviewLine(report: HistoryReport, width: number): string {
   const { outcome, file, recorded } = report
-  const figures = `${counted(recorded.operations.length, 'operation')}, ${counted(outcome.states, 'state')}`
+  const figures = `${pluralize(recorded.operations.length, 'operation')}, ${pluralize(outcome.states, 'state')}`
   const name = verdictNames[outcome.verdict]
   const padding = ' '.repeat(verdictNames.violated.length - name.length)
   return `${styled(outcome.verdict)}${padding}  ${file.padEnd(width)}  ${figures}${shortReason(report)}\n`
@@ -60,14 +60,14 @@ export function contentText(report: HistoryReport): string {
   const open = operations.filter(({ outcome }) => outcome === 'info').length
   const guess = (what: 'model' | 'format') => (guessed.includes(what) ? ' (guessed)' : '')
   return [
-    `${counted(operations.length, 'operation')} of ${counted(clients.length, 'client')}`,
-    ...(open === 0 ? [] : [`${whole(open)} of them open`]),
-    ...(faults.length === 0 ? [] : [counted(faults.length, 'fault')]),
+    `${pluralize(operations.length, 'operation')} of ${pluralize(clients.length, 'client')}`,
+    ...(open === 0 ? [] : [`${formatInteger(open)} of them open`]),
+    ...(faults.length === 0 ? [] : [pluralize(faults.length, 'fault')]),
     `model ${model}${report.isVersioned ? ' with versions' : ''}${guess('model')}${initial === undefined ? '' : `, initially ${initial}`}`,
-    ...(nilReadsLeftOut === 0 ? [] : [`${counted(nilReadsLeftOut, 'read')} of nil left out`]),
+    ...(nilReadsLeftOut === 0 ? [] : [`${pluralize(nilReadsLeftOut, 'read')} of nil left out`]),
     `format ${format}${guess('format')}`,
     ...(codes.length === 0 ? [] : [`functions by number: ${codes.join(', ')}`]),
-    ...(parts.length < 2 ? [] : [counted(parts.length, 'part')]),
+    ...(parts.length < 2 ? [] : [pluralize(parts.length, 'part')]),
   ].join(', ')
 }
 
@@ -103,13 +103,13 @@ function evidence(report: HistoryReport, violated: Located): [string, string][] 
     ['why', oneLine(whyUnplaced(report, violated))],
     [
       'longest prefix',
-      `up to the answer of line ${returnLine}, which is left out, ${partName(violated.part)} has an order, of ${counted(violated.longestOrder.length, 'operation')}; ${known}`,
+      `up to the answer of line ${returnLine}, which is left out, ${partName(violated.part)} has an order, of ${pluralize(violated.longestOrder.length, 'operation')}; ${known}`,
     ],
   ]
 }
 
 function searchedText({ outcome, seconds }: HistoryReport): string {
-  return `${counted(outcome.states, 'state')} in ${seconds.toFixed(seconds < 10 ? 2 : 0)} s`
+  return `${pluralize(outcome.states, 'state')} in ${seconds.toFixed(seconds < 10 ? 2 : 0)} s`
 }
 
 export function certaintyText(report: HistoryReport): string {

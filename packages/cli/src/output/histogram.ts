@@ -1,4 +1,4 @@
-import { timeSpan, whole } from '@quorate/core/experiments'
+import { formatInteger, timeSpan } from '@quorate/core/experiments'
 import type { LatencyRange } from '@quorate/core/simulator'
 
 const barWidth = 32
@@ -12,7 +12,7 @@ export function histogramLines(ranges: readonly LatencyRange[]): string[] {
     ({ fromMicros, toMicros }) => `${timeSpan(fromMicros)} to ${timeSpan(toMicros)}`,
   )
   const labelWidth = labels.reduce((longest, label) => Math.max(longest, label.length), 0)
-  const countWidth = whole(most).length
+  const countWidth = formatInteger(most).length
   const lines: string[] = []
   for (let i = 0; i < ranges.length; i++) {
     const { count } = ranges[i] as LatencyRange
@@ -24,7 +24,7 @@ export function histogramLines(ranges: readonly LatencyRange[]): string[] {
     }
     const bar = '█'.repeat(Math.ceil((count / most) * barWidth))
     const label = (labels[i] as string).padStart(labelWidth)
-    lines.push(`${label}  ${bar.padEnd(barWidth)}  ${whole(count).padStart(countWidth)}`)
+    lines.push(`${label}  ${bar.padEnd(barWidth)}  ${formatInteger(count).padStart(countWidth)}`)
   }
   return lines
 }

@@ -1,4 +1,11 @@
-import { byteCount, counted, rounded, timeSpan, wallTime, whole } from '@quorate/core/experiments'
+import {
+  byteCount,
+  formatInteger,
+  formatNumber,
+  pluralize,
+  timeSpan,
+  wallTime,
+} from '@quorate/core/experiments'
 import { describe, expect, test } from 'vitest'
 import { histogramLines } from './histogram.ts'
 import { labelled, labelledCommand, noBreakSpace, shortened, wrapped } from './text-layout.ts'
@@ -70,12 +77,12 @@ test('a histogram has a bar for each range, and one mark for many empty ones', (
 })
 
 test('numbers are written as people read them', () => {
-  expect([whole(1_234_567), counted(1, 'node'), counted(20, 'node')]).toEqual([
+  expect([formatInteger(1_234_567), pluralize(1, 'node'), pluralize(20, 'node')]).toEqual([
     '1,234,567',
     '1 node',
     '20 nodes',
   ])
-  expect([0, 0.789, 22.31, 1_798.4].map(rounded)).toEqual(['0', '0.79', '22.3', '1,798'])
+  expect([0, 0.789, 22.31, 1_798.4].map(formatNumber)).toEqual(['0', '0.79', '22.3', '1,798'])
   expect([999, 40_400, 1.5e9, 3e21].map(byteCount)).toEqual([
     '999 B',
     '40.4 kB',

@@ -1,5 +1,5 @@
 import type { Effort, Row } from '@quorate/core/experiments'
-import { whole } from '@quorate/core/experiments'
+import { formatInteger } from '@quorate/core/experiments'
 import { lineChart } from '../pictures/line-chart.ts'
 import { page, figure as picture, table } from '../pictures/page.ts'
 import { figure, isCompared, type Reproduced, tally } from './reproduction-text.ts'
@@ -54,7 +54,7 @@ function tableOf({ reproduction: { title }, rows }: Reproduced): string {
       figure(row.ours),
       row.standardError === undefined ? '' : figure(row.standardError),
       row.tolerance,
-      whole(row.runs),
+      formatInteger(row.runs),
       agreement(row),
       row.how,
     ]),

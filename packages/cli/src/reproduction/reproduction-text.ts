@@ -1,5 +1,5 @@
 import { styleText } from 'node:util'
-import { type Reproduction, type Row, wallTime, whole } from '@quorate/core/experiments'
+import { formatInteger, type Reproduction, type Row, wallTime } from '@quorate/core/experiments'
 import { greatestOf } from '@quorate/core/model'
 import { labelled, wrapped } from '../output/text-layout.ts'
 import { shortNumber } from '../pictures/number-text.ts'
@@ -66,7 +66,7 @@ function tableLines(rows: readonly Row[], columns: number): string[] {
 /** Name, theirs, ours, its error, and the tolerance. */
 function cellsOf({ name, theirs, ours, standardError, tolerance, runs }: Row): string[] {
   const error = standardError === undefined ? '' : `± ${shortNumber(standardError)}`
-  const sample = runs > 1 ? `, ${whole(runs)} runs` : ''
+  const sample = runs > 1 ? `, ${formatInteger(runs)} runs` : ''
   return [name, figure(theirs), figure(ours), error, tolerance + sample]
 }
 
@@ -85,9 +85,9 @@ function markOf(row: Row): string {
 /** A figure to five digits, as many as published tables have. */
 export function figure(value: number): string {
   if (!Number.isFinite(value)) return '–'
-  if (Number.isInteger(value)) return whole(value)
+  if (Number.isInteger(value)) return formatInteger(value)
   const [integer = '', fraction] = String(Number(value.toPrecision(5))).split('.')
-  const grouped = Number.isSafeInteger(Number(integer)) ? whole(Number(integer)) : integer
+  const grouped = Number.isSafeInteger(Number(integer)) ? formatInteger(Number(integer)) : integer
   return fraction === undefined ? grouped : `${grouped}.${fraction}`
 }
 

@@ -1,5 +1,11 @@
 import type { CausalOrder, EventOrder, PairCount, SentMessage } from '@quorate/core/causality'
-import { counted, type Experiment, eventNamesOf, type Plan, whole } from '@quorate/core/experiments'
+import {
+  type Experiment,
+  eventNamesOf,
+  formatInteger,
+  type Plan,
+  pluralize,
+} from '@quorate/core/experiments'
 import { addAll } from '@quorate/core/model'
 import type { TraceEvent } from '@quorate/core/simulator'
 import { eventLines, eventText } from './event-text.ts'
@@ -81,17 +87,19 @@ export function pastText(document: PastDocument, experiment: Experiment): string
   if (past.length === 0) lines.push('Nothing happened before it.')
   else {
     const others = event.event - past.length
-    const rest = others === 0 ? '' : `, and not the other ${whole(others)}`
+    const rest = others === 0 ? '' : `, and not the other ${formatInteger(others)}`
     addAll(lines, [
-      `${whole(past.length)} of the ${whole(event.event)} events before it may have caused it${rest}.`,
-      `The longest chain to it has ${counted(causalDepth, 'event')}, and ${counted(messages.length, 'message')} in a row lead to it${messages.length > 0 ? ':' : '.'}`,
+      `${formatInteger(past.length)} of the ${formatInteger(event.event)} events before it may have caused it${rest}.`,
+      `The longest chain to it has ${pluralize(causalDepth, 'event')}, and ${pluralize(messages.length, 'message')} in a row lead to it${messages.length > 0 ? ':' : '.'}`,
       ...messageLines(messages, experiment),
       '',
       'What may have caused it:',
     ])
     const shown = past.slice(-maxShown)
     if (shown.length < past.length)
-      lines.push(`  … ${whole(past.length - shown.length)} earlier events (--json has them all)`)
+      lines.push(
+        `  … ${formatInteger(past.length - shown.length)} earlier events (--json has them all)`,
+      )
     const events = shown.map((number) => world.trace.at(number))
     addAll(
       lines,
@@ -108,7 +116,7 @@ export function orderText(document: OrderDocument, experiment: Experiment): stri
   const lead =
     messages.length === 0
       ? 'both are steps of one process.'
-      : `${counted(messages.length, 'message')} ${messages.length === 1 ? 'leads' : 'lead'} from the one to the other:`
+      : `${pluralize(messages.length, 'message')} ${messages.length === 1 ? 'leads' : 'lead'} from the one to the other:`
   const verdict = (): string => {
     switch (order) {
       case 'before':
@@ -126,14 +134,14 @@ export function orderText(document: OrderDocument, experiment: Experiment): stri
 
 export function concurrencyText({ nodes, clients, pairs }: ConcurrencyDocument): string {
   const { steps, ordered, concurrent } = pairs
-  const of = clients === 0 ? '' : ` and ${counted(clients, 'client')}`
+  const of = clients === 0 ? '' : ` and ${pluralize(clients, 'client')}`
   const share = (count: number) =>
     `${((100 * count) / Math.max(1, ordered + concurrent)).toFixed(2)}%`
-  const width = Math.max(whole(ordered).length, whole(concurrent).length)
+  const width = Math.max(formatInteger(ordered).length, formatInteger(concurrent).length)
   return `${[
-    `${counted(steps, 'step')} of ${counted(nodes, 'node')}${of}: ${whole(ordered + concurrent)} pairs`,
-    `  ordered     ${whole(ordered).padStart(width)}, ${share(ordered)}`,
-    `  concurrent  ${whole(concurrent).padStart(width)}, ${share(concurrent)}`,
+    `${pluralize(steps, 'step')} of ${pluralize(nodes, 'node')}${of}: ${formatInteger(ordered + concurrent)} pairs`,
+    `  ordered     ${formatInteger(ordered).padStart(width)}, ${share(ordered)}`,
+    `  concurrent  ${formatInteger(concurrent).padStart(width)}, ${share(concurrent)}`,
   ].join('\n')}\n`
 }
 
@@ -155,5 +163,5 @@ function messageLines(
   })
   return left === 0
     ? lines
-    : [`  … ${whole(left)} earlier messages (--json has them all)`, ...lines]
+    : [`  … ${formatInteger(left)} earlier messages (--json has them all)`, ...lines]
 }

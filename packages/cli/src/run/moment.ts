@@ -1,5 +1,5 @@
 import type { Experiment } from '@quorate/core/experiments'
-import { whole } from '@quorate/core/experiments'
+import { formatInteger } from '@quorate/core/experiments'
 import { greatestOf } from '@quorate/core/model'
 import { faultStateOf } from '@quorate/core/recording'
 import { wrapped } from '../output/text-layout.ts'
@@ -68,6 +68,6 @@ export function nodeLines(nodes: readonly NodeMoment[], columns: number): string
 function shortly(value: unknown, longest: number): string {
   const text = JSON.stringify(value) ?? 'none'
   if (text.length <= longest) return text
-  const length = ` … (${whole(text.length)} characters)`
+  const length = ` … (${formatInteger(text.length)} characters)`
   return text.slice(0, Math.max(10, longest - length.length)) + length
 }

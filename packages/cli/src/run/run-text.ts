@@ -1,6 +1,13 @@
 import { styleText } from 'node:util'
 import type { ChainReport, Experiment, PropertyReport, RunReport } from '@quorate/core/experiments'
-import { byteCount, counted, rounded, timeSpan, wallTime, whole } from '@quorate/core/experiments'
+import {
+  byteCount,
+  formatInteger,
+  formatNumber,
+  pluralize,
+  timeSpan,
+  wallTime,
+} from '@quorate/core/experiments'
 import { addAll } from '@quorate/core/model'
 import { histogramLines } from '../output/histogram.ts'
 import { columnsOf, labelled, labelledCommand, wrapped } from '../output/text-layout.ts'
@@ -26,7 +33,7 @@ export function runText(
 function heading(report: RunReport, { plan }: Experiment, columns: number): string[] {
   const { scenario } = report
   const parts = [
-    `${counted(report.nodes, 'node')} on ${plan.network.name === 'file' ? 'a custom network' : plan.network.name}`,
+    `${pluralize(report.nodes, 'node')} on ${plan.network.name === 'file' ? 'a custom network' : plan.network.name}`,
     ...synchronyWords(plan),
     ...(scenario.chaos ? ['chaos'] : []),
     ...(report.byzantine ? [`Byzantine ${report.byzantine.join(' ')}`] : []),
@@ -106,18 +113,19 @@ function figures(report: RunReport, experiment: Experiment, columns: number): st
   const each =
     messagesPerDecision === null
       ? ''
-      : `, ${rounded(messagesPerDecision)} a ${answerOf(experiment).each}`
-  const speed = metrics.eventsPerSecond > 0 ? `, ${whole(metrics.eventsPerSecond)} per second` : ''
+      : `, ${formatNumber(messagesPerDecision)} a ${answerOf(experiment).each}`
+  const speed =
+    metrics.eventsPerSecond > 0 ? `, ${formatInteger(metrics.eventsPerSecond)} per second` : ''
   return [
     ...answerRows(report, experiment, row),
-    row('messages', `${whole(metrics.messages)}${each}, ${byteCount(metrics.bytes)}`),
-    ...(metrics.faults > 0 ? [row('faults', whole(metrics.faults))] : []),
+    row('messages', `${formatInteger(metrics.messages)}${each}, ${byteCount(metrics.bytes)}`),
+    ...(metrics.faults > 0 ? [row('faults', formatInteger(metrics.faults))] : []),
     ...(report.outside ?? []).map((what, i) => row(i === 0 ? 'outside' : '', what)),
     ...requestLines(report).map((line, i) => row(i === 0 ? 'requests' : '', line)),
     ...(report.missed ?? []).map((what, i) => row(i === 0 ? 'missed' : '', what)),
     ...latencyLines(report, experiment, row),
     ...(chain ? chainLines(chain, row) : []),
-    row('events', `${whole(metrics.events)} in ${wallTime(metrics.wallSeconds)}${speed}`),
+    row('events', `${formatInteger(metrics.events)} in ${wallTime(metrics.wallSeconds)}${speed}`),
     row('trace hash', report.traceHash),
     labelledCommand('  again', labelWidth, asTyped(report.replay), columns),
   ]
@@ -147,13 +155,13 @@ function answerRows(report: RunReport, experiment: Experiment, row: Row): string
   switch (experiment.plan.protocol.shape) {
     case 'chain':
     case 'log':
-      return [row(label, `${whole(metrics.decisions)} in ${time}`)]
+      return [row(label, `${formatInteger(metrics.decisions)} in ${time}`)]
     case 'decision': {
       const all = report.nodes - (byzantine?.length ?? 0)
       const kind = byzantine ? 'correct node' : 'node'
       const values = (decided ?? []).map(({ value, nodes }, i, { length }) => {
         const who = length === 1 ? '' : `: ${listed(nodes)}`
-        const by = `${nodes.length} of ${counted(all, kind)}${who}`
+        const by = `${nodes.length} of ${pluralize(all, kind)}${who}`
         return row(i === 0 ? label : '', `'${value}' by ${by}`)
       })
       return [...(values.length > 0 ? values : [row(label, 'nothing')]), row('ran', time)]
@@ -174,10 +182,10 @@ function latencyLines({ metrics }: RunReport, { latency }: Experiment, row: Row)
   const { latencyMs, givenUp, stillWaiting, longestOutageMs } = metrics
   if (!latencyMs) return []
   const { p50, p99, max } = latencyMs
-  const figures = `p50 ${rounded(p50)} ms, p99 ${rounded(p99)} ms, at most ${rounded(max)} ms`
+  const figures = `p50 ${formatNumber(p50)} ms, p99 ${formatNumber(p99)} ms, at most ${formatNumber(max)} ms`
   const without = [
-    ...(givenUp > 0 ? [`${whole(givenUp)} given up`] : []),
-    ...(stillWaiting > 0 ? [`${whole(stillWaiting)} still waiting at the end`] : []),
+    ...(givenUp > 0 ? [`${formatInteger(givenUp)} given up`] : []),
+    ...(stillWaiting > 0 ? [`${formatInteger(stillWaiting)} still waiting at the end`] : []),
   ].join(', ')
   const outage = timeSpan(Math.round((longestOutageMs ?? 0) * 1000))
   const rows = [
@@ -192,14 +200,14 @@ function latencyLines({ metrics }: RunReport, { latency }: Experiment, row: Row)
 
 function chainLines(chain: ChainReport, row: Row): string[] {
   const { p50, p90, p100 } = chain.propagationSeconds
-  const stale = `${rounded(chain.staleRate * 100)}% of ${counted(chain.blocks, 'block')} mined`
+  const stale = `${formatNumber(chain.staleRate * 100)}% of ${pluralize(chain.blocks, 'block')} mined`
   const depth = chain.maxReorgDepth
   const lines = [
     row('stale', stale),
-    row('reorg', depth === 0 ? 'none' : `at most ${counted(depth, 'block')} deep`),
+    row('reorg', depth === 0 ? 'none' : `at most ${pluralize(depth, 'block')} deep`),
   ]
   if (p100 > 0) {
-    const times = `50% of nodes in ${rounded(p50)} s, 90% in ${rounded(p90)} s, all in ${rounded(p100)} s`
+    const times = `50% of nodes in ${formatNumber(p50)} s, 90% in ${formatNumber(p90)} s, all in ${formatNumber(p100)} s`
     lines.push(row('propagation', times))
   }
   if (chain.lastForks.length > 0)
@@ -212,7 +220,7 @@ function forkLines(chain: ChainReport): string[] {
   const indent = ' '.repeat(labelWidth)
   const name = (block: { block: string; miner: number }) =>
     `${block.block.slice(-8)} of ${block.miner}`
-  const heightWidth = whole(chain.height).length
+  const heightWidth = formatInteger(chain.height).length
   const lines: string[] = []
   let previous: number | undefined
   for (const { height, chain: winner, stale } of chain.lastForks) {
@@ -222,7 +230,9 @@ function forkLines(chain: ChainReport): string[] {
     const kept = winner ? `■ ${name(winner)}` : '? still open'
     const [first, ...rest] = stale
     const hanging = first ? `──□ ${name(first)}` : ''
-    lines.push(`${indent}${whole(height).padStart(heightWidth)}  ${kept.padEnd(19)}${hanging}`)
+    lines.push(
+      `${indent}${formatInteger(height).padStart(heightWidth)}  ${kept.padEnd(19)}${hanging}`,
+    )
     for (const block of rest) lines.push(`${margin}  │${''.padEnd(18)}└─□ ${name(block)}`)
   }
   return lines

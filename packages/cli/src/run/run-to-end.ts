@@ -1,4 +1,4 @@
-import { type Experiment, rounded, whole } from '@quorate/core/experiments'
+import { type Experiment, formatInteger, formatNumber } from '@quorate/core/experiments'
 import { HeapMonitor } from '../process/heap-monitor.ts'
 import { type Ended, inSlices } from '../process/until-interrupted.ts'
 
@@ -59,12 +59,12 @@ export async function toVerdict(experiment: Experiment, run: Ended): Promise<End
 function liveLine({ world, plan, chain, decisions }: Experiment, seconds: number): string {
   const what = chain ? 'blocks' : 'decisions'
   const virtual = (world.nowMicros / 1_000_000).toFixed(1)
-  const end = rounded(plan.endMicros / 1_000_000)
+  const end = formatNumber(plan.endMicros / 1_000_000)
   const parts =
     plan.until === undefined
-      ? [`${virtual} of ${end} s`, `${whole(decisions)} ${what}`]
-      : [`${whole(decisions)} of ${whole(plan.until)} ${what}`, `${virtual} s`]
+      ? [`${virtual} of ${end} s`, `${formatInteger(decisions)} ${what}`]
+      : [`${formatInteger(decisions)} of ${formatInteger(plan.until)} ${what}`, `${virtual} s`]
   const events = world.trace.length
-  const speed = `${whole(Math.round(events / seconds))} per second`
-  return [...parts, `${whole(events)} events`, speed].join(', ')
+  const speed = `${formatInteger(Math.round(events / seconds))} per second`
+  return [...parts, `${formatInteger(events)} events`, speed].join(', ')
 }

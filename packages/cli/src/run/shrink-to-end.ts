@@ -1,4 +1,10 @@
-import { type Scenario, Shrinking, type Shrunk, sizeText, whole } from '@quorate/core/experiments'
+import {
+  formatInteger,
+  type Scenario,
+  Shrinking,
+  type Shrunk,
+  sizeText,
+} from '@quorate/core/experiments'
 import { protocolErrorText } from '@quorate/core/model'
 import { oneLine } from '../exit-codes.ts'
 import { inSlices } from '../process/until-interrupted.ts'
@@ -32,5 +38,5 @@ export async function shrinkToEnd(
 
 function liveLine({ result, tests }: Shrinking): string {
   const so = result ? `shrinking, so far to ${sizeText(result.to)}` : 'shrinking'
-  return `${so}, ${whole(tests)} runs tried`
+  return `${so}, ${formatInteger(tests)} runs tried`
 }

@@ -1,4 +1,4 @@
-import { replayCommand, type Shrunk, sizeText, whole } from '@quorate/core/experiments'
+import { formatInteger, replayCommand, type Shrunk, sizeText } from '@quorate/core/experiments'
 import { columnsOf, labelled, labelledCommand } from '../output/text-layout.ts'
 import { asTyped } from './run-text.ts'
 
@@ -21,7 +21,7 @@ export function shrunkText(
   const lines = [
     row('shrunk', `${sizeText(from)} → ${sizeText(to)}`),
     row('', because),
-    ...(complete ? [] : [row('', `not yet minimal: ${whole(tests)} runs were tried`)]),
+    ...(complete ? [] : [row('', `not yet minimal: ${formatInteger(tests)} runs were tried`)]),
     command.length <= maxCommand
       ? labelledCommand('', labelWidth, asTyped(command), columns)
       : row('', 'its scenario is long: save it to a file with --shrunk smallest.yaml'),

@@ -1,4 +1,4 @@
-import { counted, rounded, type SweepPlan, whole } from '@quorate/core/experiments'
+import { formatInteger, formatNumber, pluralize, type SweepPlan } from '@quorate/core/experiments'
 import { ProgressLine } from '../output/progress-line.ts'
 import type { Engine } from './engine.ts'
 import type { SweepResults } from './sweep-results.ts'
@@ -23,7 +23,7 @@ export async function runSweep(
     progress.show(() => {
       const seconds = (performance.now() - started) / 1000
       return shrinking > 0
-        ? `${whole(plan.runs)} runs; making ${counted(shrinking, 'failure')} smaller, ${engine.workers}`
+        ? `${formatInteger(plan.runs)} runs; making ${pluralize(shrinking, 'failure')} smaller, ${engine.workers}`
         : liveLine(plan, results, engine, (results.done - before) / seconds)
     })
   }, refreshMs)
@@ -47,11 +47,11 @@ function liveLine(
   rate: number,
 ): string {
   return [
-    `${whole(done)} of ${whole(runs)} runs`,
-    `${rounded(rate)} per second`,
+    `${formatInteger(done)} of ${formatInteger(runs)} runs`,
+    `${formatNumber(rate)} per second`,
     ...(rate > 0 ? [`${timeLeft((runs - done) / rate)} left`] : []),
-    ...(failed > 0 ? [`${whole(failed)} failed`] : []),
-    ...(crashed > 0 ? [`${whole(crashed)} crashed`] : []),
+    ...(failed > 0 ? [`${formatInteger(failed)} failed`] : []),
+    ...(crashed > 0 ? [`${formatInteger(crashed)} crashed`] : []),
     workers,
   ].join(', ')
 }
@@ -59,5 +59,5 @@ function liveLine(
 function timeLeft(seconds: number): string {
   if (seconds < 100) return `${Math.ceil(seconds)} s`
   const minutes = Math.ceil(seconds / 60)
-  return minutes < 100 ? `${minutes} min` : `${rounded(minutes / 60)} h`
+  return minutes < 100 ? `${minutes} min` : `${formatNumber(minutes / 60)} h`
 }

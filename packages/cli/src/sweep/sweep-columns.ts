@@ -1,9 +1,9 @@
 import {
   type Estimate,
+  formatInteger,
   type MeasureName,
   type PointReport,
   type SweepReport,
-  whole,
 } from '@quorate/core/experiments'
 import { shortNumber } from '../pictures/number-text.ts'
 
@@ -39,7 +39,7 @@ export function columnsOfSweep({ points }: SweepReport): Column[] {
 export function figureText({ measures, runs }: PointReport, { name, by }: Column): string {
   const measure = measures[name]
   if (!measure) return '–'
-  const of = measure.runs < runs ? ` of ${whole(measure.runs)}` : ''
+  const of = measure.runs < runs ? ` of ${formatInteger(measure.runs)}` : ''
   return estimateText(measure[by], shortNumber) + of
 }
 

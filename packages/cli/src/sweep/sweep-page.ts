@@ -1,13 +1,13 @@
 import {
-  counted,
   type Estimate,
   fieldName,
+  formatInteger,
   type PointReport,
+  pluralize,
   type SweepReport,
   seedsText,
   sizeText,
   valueText,
-  whole,
 } from '@quorate/core/experiments'
 import { greatestOf, leastOf } from '@quorate/core/model'
 import { intervalChart } from '../pictures/interval-chart.ts'
@@ -32,11 +32,11 @@ export function sweepPage(report: SweepReport): string {
   const points = report.points.length
   const seeds = seedsText(sweep.seeds)
   const what =
-    points === 1 ? seeds.replace('s', 'S') : `${whole(points)} points, each with ${seeds}`
+    points === 1 ? seeds.replace('s', 'S') : `${formatInteger(points)} points, each with ${seeds}`
   const lead = `${verdictSentence(report)} ${what}.`
   const partial = complete
     ? ''
-    : ` It was interrupted: ${whole(doneRuns)} of ${whole(plannedRuns)} runs.`
+    : ` It was interrupted: ${formatInteger(doneRuns)} of ${formatInteger(plannedRuns)} runs.`
   const sections: Section[] = [
     {
       title: 'Every point',
@@ -56,7 +56,7 @@ export function sweepPage(report: SweepReport): string {
   ]
   const foot = `Sweep ${hash}; the hash of all results is ${runsHash}.`
   return page(
-    `${sweep.scenario.protocol}: ${counted(plannedRuns, 'run')}`,
+    `${sweep.scenario.protocol}: ${pluralize(plannedRuns, 'run')}`,
     lead + partial,
     sections,
     foot,
@@ -66,13 +66,13 @@ export function sweepPage(report: SweepReport): string {
 function verdictSentence({ doneRuns, verdicts, sweep, failed }: SweepReport): string {
   const { held, violated, inconclusive } = verdicts
   if (sweep.scenario.expect !== undefined)
-    return `${whole(doneRuns - failed)} of ${whole(doneRuns)} runs were ${sweep.scenario.expect.verdict}, as expected.`
+    return `${formatInteger(doneRuns - failed)} of ${formatInteger(doneRuns)} runs were ${sweep.scenario.expect.verdict}, as expected.`
   const rest = [
-    ...(violated > 0 ? [`${whole(violated)} violated a property`] : []),
-    ...(inconclusive > 0 ? [`${whole(inconclusive)} were inconclusive`] : []),
+    ...(violated > 0 ? [`${formatInteger(violated)} violated a property`] : []),
+    ...(inconclusive > 0 ? [`${formatInteger(inconclusive)} were inconclusive`] : []),
   ]
   const but = rest.length > 0 ? `; ${rest.join(', ')}` : ''
-  return `${whole(held)} of ${whole(doneRuns)} runs held${but}.`
+  return `${formatInteger(held)} of ${formatInteger(doneRuns)} runs held${but}.`
 }
 
 function pointTable(report: SweepReport): [string[], string[][]] {
@@ -83,7 +83,7 @@ function pointTable(report: SweepReport): [string[], string[][]] {
     [...heads, ...columns.map(heading)],
     report.points.map((point) => [
       point.label || 'all runs',
-      whole(point.runs),
+      formatInteger(point.runs),
       ...(['held', 'violated', ...(open ? (['inconclusive'] as const) : [])] as const).map(
         (verdict) => (point.verdicts ? shareText(point.verdicts[verdict]) : '–'),
       ),
@@ -132,8 +132,8 @@ function propertyRows(points: readonly PointReport[]): string[][] {
     properties.map(({ name, violated, undecided }) => [
       name,
       label || 'all runs',
-      whole(violated),
-      whole(undecided),
+      formatInteger(violated),
+      formatInteger(undecided),
     ]),
   )
 }
@@ -296,7 +296,7 @@ function failureSection({ failures, failed, points }: SweepReport): Section[] {
   }))
   return [
     {
-      title: counted(failed, 'failure'),
+      title: pluralize(failed, 'failure'),
       text:
         failed === failures.length
           ? 'Each with the command that reproduces it, and its shrunk form.'
@@ -310,7 +310,7 @@ function crashSection({ crashed }: SweepReport): Section[] {
   if (crashed.length === 0) return []
   return [
     {
-      title: `${counted(crashed.length, 'run')} without a result`,
+      title: `${pluralize(crashed.length, 'run')} without a result`,
       text: 'The simulator itself failed in these runs. Please report that, unless it ran out of memory.',
       content: items(
         crashed.map(({ message, replay }) => ({

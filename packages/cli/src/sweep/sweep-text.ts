@@ -1,13 +1,13 @@
 import { styleText } from 'node:util'
 import {
   type CrashedRun,
-  counted,
   type FailureReport,
+  formatInteger,
   type PointReport,
+  pluralize,
   type SweepReport,
   seedsText,
   sizeText,
-  whole,
 } from '@quorate/core/experiments'
 import { greatestOf } from '@quorate/core/model'
 import { labelled, labelledCommand, wrapped } from '../output/text-layout.ts'
@@ -38,12 +38,12 @@ export function sweepText(report: SweepReport, columns: number): string {
 
 function head({ sweep, points, plannedRuns, doneRuns, complete, hash }: SweepReport): string {
   const runs = complete
-    ? counted(doneRuns, 'run')
-    : `${whole(doneRuns)} of ${whole(plannedRuns)} runs so far`
+    ? pluralize(doneRuns, 'run')
+    : `${formatInteger(doneRuns)} of ${formatInteger(plannedRuns)} runs so far`
   const what =
     points.length === 1
       ? seedsText(sweep.seeds)
-      : `${whole(points.length)} points, each with ${seedsText(sweep.seeds)}`
+      : `${formatInteger(points.length)} points, each with ${seedsText(sweep.seeds)}`
   return `${styleText('bold', sweep.scenario.protocol)}: ${runs}, ${what} (sweep ${hash})`
 }
 
@@ -52,12 +52,12 @@ function verdictLines({ verdicts, failed, doneRuns, sweep }: SweepReport): strin
     .filter((verdict) => verdicts[verdict] > 0)
     .map((verdict) => {
       const word = styledAs(verdict, verdictWords[verdict])
-      return `  ${word}  ${whole(verdicts[verdict])}`
+      return `  ${word}  ${formatInteger(verdicts[verdict])}`
     })
   const expected = sweep.scenario.expect
   if (expected)
     lines.push(
-      `  as expected (${expected.verdict})  ${whole(doneRuns - failed)} of ${whole(doneRuns)}`,
+      `  as expected (${expected.verdict})  ${formatInteger(doneRuns - failed)} of ${formatInteger(doneRuns)}`,
     )
   return lines
 }
@@ -97,7 +97,7 @@ function failureBlocks(report: SweepReport, width: number): string[] {
   if (failed === 0) return []
   const listed = failed === failures.length ? '' : '; the first of each kind at each point'
   return [
-    `${styleText('bold', counted(failed, 'failure'))}${listed}`,
+    `${styleText('bold', pluralize(failed, 'failure'))}${listed}`,
     ...failures.map((failure) => failureLines(report, failure, width).join('\n')),
   ]
 }
@@ -143,7 +143,7 @@ function crashBlocks({ crashed }: SweepReport, width: number): string[] {
       ].join('\n'),
     )
   if (crashed.length <= crashesTold) return told
-  return [...told, `${counted(crashed.length, 'run')} without a result in all; --json has each`]
+  return [...told, `${pluralize(crashed.length, 'run')} without a result in all; --json has each`]
 }
 
 function crashText({ message, inProtocol }: CrashedRun): string {

@@ -15,7 +15,7 @@ import { answerText, commandText } from '../checkers/operation-text.ts'
 import { formatDuration } from '../simulator/faults/units.ts'
 import type { ToldClients } from './client-history-check.ts'
 import { linearizability, undecided } from './linearizability-report.ts'
-import { counted, whole } from './quantity.ts'
+import { formatInteger, pluralize } from './quantity.ts'
 import type { PropertyReport } from './report.ts'
 
 /** What the search may take: states for each key, memory, and steps for all keys together. */
@@ -41,7 +41,7 @@ export function* searchHistory(
   while (left === undefined) {
     const { done, value } = ordering.next()
     if (done) left = value
-    else yield `${whole(value.partsDone)} of ${counted(value.parts, 'key')} checked`
+    else yield `${formatInteger(value.partsDone)} of ${pluralize(value.parts, 'key')} checked`
   }
   if (left.length === 0) return { ...linearizability, held: true }
   return yield* search(clients, left, limits)
@@ -76,7 +76,7 @@ function* search(
     if (done) return reportOf(value, clients)
     const { part, isViolated } = value
     if (steps >= limits.maxSteps) {
-      const within = `within the ${whole(limits.maxSteps)} steps allowed`
+      const within = `within the ${formatInteger(limits.maxSteps)} steps allowed`
       if (!isViolated) return undecided(`${part}: no order of its operations was found ${within}`)
       const message = `${part}: no order of its operations explains what the clients were told; where it fails was not found ${within}`
       return { ...linearizability, held: false, witness: { message, nodes: [], events: [] } }
@@ -84,7 +84,7 @@ function* search(
     const what = isViolated
       ? 'looking for the first answer that fits no order'
       : 'looking for an order'
-    yield `${part}: ${what}, ${whole(value.states)} states`
+    yield `${part}: ${what}, ${formatInteger(value.states)} states`
   }
 }
 

@@ -3,4 +3,12 @@ export {
   /** @deprecated Use `defaultComparison`. */
   defaultComparison as usualComparison,
 } from './comparison/comparison.ts'
+export {
+  /** @deprecated Use `formatInteger`. */
+  formatInteger as whole,
+  /** @deprecated Use `formatNumber`. */
+  formatNumber as rounded,
+  /** @deprecated Use `pluralize`. */
+  pluralize as counted,
+} from './quantity.ts'
 export * from './sweep/deprecated.ts'

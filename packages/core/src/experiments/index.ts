@@ -20,7 +20,14 @@ export { type EventNames, eventNamesOf } from './event-names.ts'
 export { Experiment, type ExperimentOptions } from './experiment.ts'
 export { rememberSource } from './network-source.ts'
 export { type Plan, planOf } from './plan.ts'
-export { byteCount, counted, rounded, timeSpan, wallTime, whole } from './quantity.ts'
+export {
+  byteCount,
+  formatInteger,
+  formatNumber,
+  pluralize,
+  timeSpan,
+  wallTime,
+} from './quantity.ts'
 export { replayCommand, shellWord } from './replay-command.ts'
 export type { ChainReport, PropertyReport, RunReport, Verdict } from './report.ts'
 export { reproductions } from './reproduction/index.ts'

@@ -5,7 +5,7 @@ import { formatFault } from '../simulator/faults/fault-spec.ts'
 import { defaultDelayBound } from '../simulator/network/synchrony.ts'
 import { formatStrategy } from './adversaries.ts'
 import type { Plan } from './plan.ts'
-import { counted, timeSpan } from './quantity.ts'
+import { pluralize, timeSpan } from './quantity.ts'
 
 /**
  * What has happened in a run so far that its protocol assumes never happens, each in one sentence.
@@ -150,7 +150,7 @@ function nodesOutside(
   const most = resilience.maximumFaulty(nodes)
   if (faulty.size === 0) return []
   const which = [...faulty].sort((left, right) => left - right)
-  const among = `${counted(faulty.size, 'faulty node')} (${which.join(', ')}) among ${nodes}`
+  const among = `${pluralize(faulty.size, 'faulty node')} (${which.join(', ')}) among ${nodes}`
   if (faulty.size > most) return [`${among}: ${title} (${resilience.bound}) tolerates ${most}`]
   const assumption = protocol.brokenByFaulty?.(which, nodes, parameters)
   return assumption === undefined ? [] : [`${among}: ${title} assumes that ${assumption}`]

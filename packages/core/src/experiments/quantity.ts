@@ -1,12 +1,12 @@
 /** Numbers as people read them: the same in a terminal and on a page, whatever the place. */
 
 /** `4,489`. */
-export function whole(value: number): string {
+export function formatInteger(value: number): string {
   return grouped(String(value))
 }
 
 /** With about three significant digits: `0.79`, `22.3`, `1,798`. */
-export function rounded(value: number): string {
+export function formatNumber(value: number): string {
   const digits = value >= 100 ? 0 : value >= 10 ? 1 : 2
   return grouped(String(Number(value.toFixed(digits))))
 }
@@ -27,22 +27,22 @@ export function byteCount(value: number): string {
     scaled /= 1000
     unit += 1
   }
-  return `${rounded(scaled)} ${units[unit]}`
+  return `${formatNumber(scaled)} ${units[unit]}`
 }
 
 /** `200 µs`, `5 ms`, `1 s`. */
 export function timeSpan(micros: number): string {
-  if (micros < 1_000) return `${rounded(micros)} µs`
-  if (micros < 1_000_000) return `${rounded(micros / 1_000)} ms`
-  return `${rounded(micros / 1_000_000)} s`
+  if (micros < 1_000) return `${formatNumber(micros)} µs`
+  if (micros < 1_000_000) return `${formatNumber(micros / 1_000)} ms`
+  return `${formatNumber(micros / 1_000_000)} s`
 }
 
 /** `4.2 ms`, `1.35 s`, `1,025 s`. */
 export function wallTime(seconds: number): string {
-  return seconds < 1 ? `${rounded(seconds * 1000)} ms` : `${rounded(seconds)} s`
+  return seconds < 1 ? `${formatNumber(seconds * 1000)} ms` : `${formatNumber(seconds)} s`
 }
 
 /** `1 block`, `20 blocks`. */
-export function counted(count: number, one: string): string {
-  return `${whole(count)} ${count === 1 ? one : `${one}s`}`
+export function pluralize(count: number, one: string): string {
+  return `${formatInteger(count)} ${count === 1 ? one : `${one}s`}`
 }

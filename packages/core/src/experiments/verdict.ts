@@ -1,7 +1,7 @@
 import type { Checker, Micros, Protocol } from '../model/index.ts'
 import { formatDuration } from '../simulator/faults/units.ts'
 import type { LemmaChecker } from './lemma-checker.ts'
-import { whole } from './quantity.ts'
+import { formatInteger } from './quantity.ts'
 import type { PropertyReport, Verdict } from './report.ts'
 
 /** Why a run ended sooner than its scenario asks for, if it did. */
@@ -36,7 +36,8 @@ export function endingOf({ nowMicros, isOver, halted, mostOperations, missed }: 
     }
   }
   const full =
-    mostOperations && `the run ended at ${at}, at its limit of ${whole(mostOperations)} operations`
+    mostOperations &&
+    `the run ended at ${at}, at its limit of ${formatInteger(mostOperations)} operations`
   const shortfall = missed && `the run ended after ${missed}`
   return { interrupted: undefined, shortfall: full || shortfall }
 }

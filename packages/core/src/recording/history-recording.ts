@@ -6,7 +6,7 @@ import {
   type RecordedOperation,
   unplacedText,
 } from '../checkers/index.ts'
-import { counted } from '../experiments/index.ts'
+import { pluralize } from '../experiments/index.ts'
 import { type Caption, type Micros, microsPerSecond } from '../model/index.ts'
 import type { RecordedVerdict, Recording, RecordingStep } from './recording.ts'
 import { emptyRecording } from './recording.ts'
@@ -58,7 +58,7 @@ export function recordHistory(checked: CheckedHistory): Recording {
   const { size } = checked.origins
   const scope =
     part && shown.length < size
-      ? ` This shows ${shown.length} of ${counted(size, 'operation')}, all on ${partName(part.name)}.`
+      ? ` This shows ${shown.length} of ${pluralize(size, 'operation')}, all on ${partName(part.name)}.`
       : ''
   return {
     ...emptyRecording,

@@ -1,16 +1,16 @@
-import { type RunReport, rounded, whole } from '@quorate/core/experiments'
+import { formatInteger, formatNumber, type RunReport } from '@quorate/core/experiments'
 import { titleOf } from '../page/scenario/sentence.tsx'
 import { VerdictMark } from '../ui/verdict-mark.tsx'
 import type { Column } from './comparison.ts'
 
 const figures: { readonly [title: string]: (report: RunReport) => string } = {
-  decisions: ({ metrics, chain }) => `${whole(metrics.decisions)}${chain ? ' blocks' : ''}`,
+  decisions: ({ metrics, chain }) => `${formatInteger(metrics.decisions)}${chain ? ' blocks' : ''}`,
   'messages per decision': ({ metrics: { messagesPerDecision: each } }) =>
-    each === null ? '–' : rounded(each),
+    each === null ? '–' : formatNumber(each),
   'median latency': ({ metrics: { latencyMs } }) =>
-    latencyMs ? `${rounded(latencyMs.p50)} ms` : '–',
+    latencyMs ? `${formatNumber(latencyMs.p50)} ms` : '–',
   'maximum latency': ({ metrics: { latencyMs } }) =>
-    latencyMs ? `${rounded(latencyMs.max)} ms` : '–',
+    latencyMs ? `${formatNumber(latencyMs.max)} ms` : '–',
 }
 
 /** The final results of each run. */

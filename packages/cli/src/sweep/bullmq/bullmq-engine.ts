@@ -1,7 +1,7 @@
 import { randomUUID } from 'node:crypto'
 import { setTimeout as delay } from 'node:timers/promises'
 import {
-  counted,
+  pluralize,
   type Scenario,
   ScenarioError,
   type SweepPlan,
@@ -324,7 +324,7 @@ function isSameRun(left: Scenario, right: Scenario): boolean {
  */
 function resultsFrom(data: unknown, tasks: readonly Task[], plan: SweepPlan): Result[] {
   if (!Array.isArray(data) || data.length !== tasks.length)
-    throw new ScenarioError(`there must be ${counted(tasks.length, 'result')}`)
+    throw new ScenarioError(`there must be ${pluralize(tasks.length, 'result')}`)
   return tasks.map(({ kind, run }, i) => {
     const {
       kind: which,

@@ -1,5 +1,5 @@
 import type { Experiment } from '../experiment.ts'
-import { counted } from '../quantity.ts'
+import { pluralize } from '../quantity.ts'
 
 /** How much happens in a run. */
 export interface RunSize {
@@ -32,10 +32,12 @@ export function sizeOf({ plan, faults, world }: Experiment): RunSize {
 /** `5 nodes, 41 faults, 310 commands, 18,204 events`; zeros are left out. */
 export function sizeText({ nodes, byzantine, faults, commands, events }: RunSize): string {
   const parts = [
-    byzantine > 0 ? `${counted(nodes, 'node')} (${byzantine} Byzantine)` : counted(nodes, 'node'),
-    ...(faults > 0 ? [counted(faults, 'fault')] : []),
-    ...(commands > 0 ? [counted(commands, 'command')] : []),
-    counted(events, 'event'),
+    byzantine > 0
+      ? `${pluralize(nodes, 'node')} (${byzantine} Byzantine)`
+      : pluralize(nodes, 'node'),
+    ...(faults > 0 ? [pluralize(faults, 'fault')] : []),
+    ...(commands > 0 ? [pluralize(commands, 'command')] : []),
+    pluralize(events, 'event'),
   ]
   return parts.join(', ')
 }

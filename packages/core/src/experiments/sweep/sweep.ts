@@ -2,7 +2,7 @@ import type { JsonShape } from '../../model/json-shape.ts'
 import { didYouMean } from '../../model/nearest-name.ts'
 import { withDrawnSettings } from '../drawn-settings.ts'
 import { planOf } from '../plan.ts'
-import { counted, whole } from '../quantity.ts'
+import { formatInteger, pluralize } from '../quantity.ts'
 import { type Scenario, ScenarioError, scenarioSchema } from '../scenario.ts'
 import { checkData, scenarioFrom } from '../scenario-shape.ts'
 import { fingerprint } from './fingerprint.ts'
@@ -71,7 +71,7 @@ export class SweepPlan {
     this.points = pointsOf(this.sweep)
     if (this.runs > maxRuns)
       throw new ScenarioError(
-        `${counted(this.points.length, 'point')} with ${counted(this.seedCount, 'seed')} each ${this.runs === 1 ? 'is' : 'are'} ${whole(this.runs)} runs: at most ${whole(maxRuns)} are possible`,
+        `${pluralize(this.points.length, 'point')} with ${pluralize(this.seedCount, 'seed')} each ${this.runs === 1 ? 'is' : 'are'} ${formatInteger(this.runs)} runs: at most ${formatInteger(maxRuns)} are possible`,
       )
     const planned = given.drawSettings ? maxRunsPlanned : this.points.length
     for (let run = 0; run < Math.min(planned, this.runs); run++)

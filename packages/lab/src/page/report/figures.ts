@@ -1,11 +1,11 @@
 import {
   byteCount,
   type ChainReport,
-  counted,
+  formatInteger,
+  formatNumber,
+  pluralize,
   type RunReport,
-  rounded,
   timeSpan,
-  whole,
 } from '@quorate/core/experiments'
 import { greatestOf } from '@quorate/core/model'
 
@@ -29,21 +29,21 @@ export function figuresOf(report: RunReport): readonly Figure[] {
   } = metrics
   return [
     {
-      value: whole(metrics.decisions),
+      value: formatInteger(metrics.decisions),
       label: `${what}s`,
-      note: `in ${rounded(virtualSeconds)} s of virtual time`,
+      note: `in ${formatNumber(virtualSeconds)} s of virtual time`,
     },
     ...decided.map(({ value, nodes }) => ({
       value,
       label: 'decided',
-      note: `by ${counted(nodes.length, 'node')}`,
+      note: `by ${pluralize(nodes.length, 'node')}`,
     })),
     ...(latencyMs
       ? [
           {
-            value: `${rounded(latencyMs.p50)} ms`,
+            value: `${formatNumber(latencyMs.p50)} ms`,
             label: 'median latency',
-            note: `p99 ${rounded(latencyMs.p99)} ms, at most ${rounded(latencyMs.max)} ms`,
+            note: `p99 ${formatNumber(latencyMs.p99)} ms, at most ${formatNumber(latencyMs.max)} ms`,
           },
           {
             value: timeSpan(Math.round((longestOutageMs ?? 0) * 1000)),
@@ -53,16 +53,16 @@ export function figuresOf(report: RunReport): readonly Figure[] {
         ]
       : []),
     {
-      value: whole(messages),
+      value: formatInteger(messages),
       label: 'messages',
-      note: `${each === null ? '' : `${rounded(each)} per ${what}, `}${byteCount(metrics.bytes)}`,
+      note: `${each === null ? '' : `${formatNumber(each)} per ${what}, `}${byteCount(metrics.bytes)}`,
     },
-    { value: whole(events), label: 'events' },
-    ...(faults > 0 ? [{ value: whole(faults), label: 'faults' }] : []),
+    { value: formatInteger(events), label: 'events' },
+    ...(faults > 0 ? [{ value: formatInteger(faults), label: 'faults' }] : []),
     ...(byzantine.length > 0
       ? [
           {
-            value: counted(byzantine.length, 'node'),
+            value: pluralize(byzantine.length, 'node'),
             label: 'Byzantine',
             note: byzantine.join(', '),
           },
@@ -77,18 +77,18 @@ function chainFigures(chain: ChainReport): readonly Figure[] {
   const largest = greatestOf(chain.minerShares, 0)
   return [
     {
-      value: `${rounded(chain.staleRate * 100)}%`,
+      value: `${formatNumber(chain.staleRate * 100)}%`,
       label: 'stale',
-      note: `of ${counted(chain.blocks, 'block')} mined`,
+      note: `of ${pluralize(chain.blocks, 'block')} mined`,
     },
-    { value: counted(chain.maxReorgDepth, 'block'), label: 'deepest reorganisation' },
+    { value: pluralize(chain.maxReorgDepth, 'block'), label: 'deepest reorganisation' },
     {
-      value: `${rounded(p50)} s`,
+      value: `${formatNumber(p50)} s`,
       label: 'to reach half of the nodes',
-      note: `90% in ${rounded(p90)} s, all in ${rounded(p100)} s`,
+      note: `90% in ${formatNumber(p90)} s, all in ${formatNumber(p100)} s`,
     },
     {
-      value: `${rounded(largest * 100)}%`,
+      value: `${formatNumber(largest * 100)}%`,
       label: 'mined by the top miner',
       note: `node ${chain.minerShares.indexOf(largest)}`,
     },

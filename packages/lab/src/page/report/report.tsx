@@ -1,9 +1,9 @@
 import {
+  formatInteger,
+  formatNumber,
   type PropertyReport,
   type RunReport,
-  rounded,
   timeSpan,
-  whole,
 } from '@quorate/core/experiments'
 import { greatestOf } from '@quorate/core/model'
 import type { LatencyRange } from '@quorate/core/simulator'
@@ -16,7 +16,7 @@ import { figuresOf } from './figures.ts'
 /** The report of a finished run: its properties, its metrics, and the command that reproduces it. */
 export default function Report({ run }: { readonly run: Run }) {
   const ended = run.outcome.value
-  if (!ended) return <p role="status">Finishing the run: {rounded(run.share.value * 100)}%.</p>
+  if (!ended) return <p role="status">Finishing the run: {formatNumber(run.share.value * 100)}%.</p>
   const { report, latency } = ended
   return (
     <>
@@ -88,7 +88,7 @@ function Latency({ ranges }: { readonly ranges: readonly LatencyRange[] }) {
               <td class="bars">
                 <div style={{ inlineSize: `${(count / maxCount) * 100}%` }} />
               </td>
-              <td>{whole(count)}</td>
+              <td>{formatInteger(count)}</td>
             </tr>
           ))}
         </tbody>
