@@ -35,7 +35,7 @@ export function layerViolation(layers: Layers, file: string, source: string): st
     const layer = list.findIndex((names) => names.includes(from))
     if (layer < 0) {
       if (`${folder}/${from}` === file) continue
-      return `${folder}/${from} is in no layer: add it to layers.json and to ARCHITECTURE.md.`
+      return `${folder}/${from} is in no layer: add it to layers.json.`
     }
     const below = list.slice(0, layer).flat()
     if (below.includes(to)) continue

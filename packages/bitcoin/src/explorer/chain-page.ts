@@ -24,6 +24,7 @@ export function chainPage(node: RegtestNode, query: URLSearchParams): Page {
     body: [
       listing(waiting, query, {
         title: 'Mempool',
+        queryKey: 'pool',
         empty: 'No payment waits for a block.',
         ...transactionColumns(node),
       }),

@@ -33,6 +33,8 @@ export function detailList(title: string, all: { readonly [name: string]: Conten
 }
 
 interface Listing<Item> {
+  /** The query parameter that gives the first row (default: the title in lower case). */
+  readonly queryKey?: string
   readonly title: string
   readonly columns: readonly string[]
   readonly cells: (item: Item) => readonly Content[]
@@ -40,15 +42,15 @@ interface Listing<Item> {
   readonly empty?: string
 }
 
-/** A table with twenty rows per page. The query parameter named after its title gives the first row. */
+/** A table with twenty rows per page. */
 export function listing<Item>(
   items: readonly Item[],
   query: URLSearchParams,
-  { title, columns, cells, empty }: Listing<Item>,
+  { title, queryKey, columns, cells, empty }: Listing<Item>,
 ): Html {
   if (items.length === 0)
     return html`<section><h2>${title}</h2><p class="quiet">${empty}</p></section>`
-  const key = title.toLowerCase()
+  const key = queryKey ?? title.toLowerCase()
   const asked = Number(query.get(key))
   const first = items[asked] === undefined ? 0 : asked
   const end = Math.min(items.length, first + rowsOfPage)

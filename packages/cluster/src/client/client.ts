@@ -16,6 +16,7 @@ import { finalError } from './failures.ts'
 import { Store } from './store.ts'
 import { streamMessages } from './stream-messages.ts'
 
+/** A member of the cluster, as `client.members()` lists it. */
 export interface Member {
   /** The member id, in hexadecimal. */
   readonly id: string

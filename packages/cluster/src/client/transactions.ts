@@ -29,6 +29,7 @@ export type Step =
   | { readonly get: string }
   | { readonly delete: string }
 
+/** An atomic if-then-else over keys, as in etcd. */
 export interface Transaction {
   readonly when?: readonly Condition[]
   /** Runs if all conditions hold. */
