@@ -3,9 +3,9 @@
  * a second. For each event that is taken out, a new one is put in, as in a run with a steady load.
  */
 import { Random } from '../packages/core/src/model/random.ts'
-import { EventHeap } from '../packages/core/src/simulator/event-heap.ts'
-import { ScheduledEvent } from '../packages/core/src/simulator/scheduled-event.ts'
-import { TimingWheel } from '../packages/core/src/simulator/timing-wheel.ts'
+import { EventHeap } from '../packages/core/src/simulator/event-queue/event-heap.ts'
+import { ScheduledEvent } from '../packages/core/src/simulator/event-queue/scheduled-event.ts'
+import { TimingWheel } from '../packages/core/src/simulator/event-queue/timing-wheel.ts'
 
 type Queue = Pick<TimingWheel, 'schedule' | 'pop'>
 

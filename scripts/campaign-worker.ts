@@ -74,9 +74,7 @@ function failureOf(
   shrinks: boolean,
 ): Failure {
   const shrunk =
-    shrinks && verdict === 'violated'
-      ? shrink(scenario, { maximumEvents: shrinkingEvents })
-      : undefined
+    shrinks && verdict === 'violated' ? shrink(scenario, { maxEvents: shrinkingEvents }) : undefined
   return {
     seed,
     property: properties.find(({ witness }) => witness)?.name,

@@ -6,8 +6,8 @@ import {
   ScenarioError,
   scenarioFrom,
 } from '@quorate/core/experiments'
-import { meantSettings } from '@quorate/core/settings'
-import { latencyPairs, latencyTable, meantNetwork, parseNetwork } from '@quorate/core/simulator'
+import { normalizeSettings } from '@quorate/core/settings'
+import { latencyPairs, latencyTable, normalizeNetwork, parseNetwork } from '@quorate/core/simulator'
 import { protocolFile } from '@quorate/core/user-protocols'
 import { stringify } from 'yaml'
 import { UsageError } from '../exit-codes.ts'
@@ -26,7 +26,7 @@ export function readScenarioFile(path: string): Scenario {
 /** @param location names the text in errors: the path of its file. Other files are found relative to it. */
 export function scenarioIn(text: string, location: string): Scenario {
   return within(location, text, () => {
-    const scenario = scenarioFrom(withNetwork(meantSettings(dataIn(text)), location))
+    const scenario = scenarioFrom(withNetwork(normalizeSettings(dataIn(text)), location))
     // Checked here, before flags are added, so that an error names the file.
     planOf(scenario)
     return scenario
@@ -81,7 +81,7 @@ export function readNetworkFile(path: string): { readonly [key: string]: unknown
 function networkIn(data: unknown): { readonly [key: string]: unknown } {
   if (typeof data !== 'object' || data === null || Array.isArray(data))
     throw new UsageError('a network is an object with regions and roundTripMs, or a table')
-  return { ...(latencyPairs(data) ?? meantNetwork(data)) }
+  return { ...(latencyPairs(data) ?? normalizeNetwork(data)) }
 }
 
 /**

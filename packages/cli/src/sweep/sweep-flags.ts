@@ -2,7 +2,7 @@ import { defaultSeeds, type Scenario, type Sweep, sweepFrom } from '@quorate/cor
 import {
   fieldNamed,
   isDecimal,
-  meantSettings,
+  normalizeSettings,
   type SettingField,
   settings,
 } from '@quorate/core/settings'
@@ -47,7 +47,7 @@ function baseOf(subject: string): Sweep | undefined {
   if (!looksLikeFile(subject) || subject.trimStart().startsWith('{')) return undefined
   return readDataFile(subject, (data) =>
     typeof data === 'object' && data !== null && 'scenario' in data
-      ? sweepFrom({ ...data, scenario: meantSettings(data.scenario) })
+      ? sweepFrom({ ...data, scenario: normalizeSettings(data.scenario) })
       : undefined,
   )
 }

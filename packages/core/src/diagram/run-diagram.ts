@@ -1,6 +1,6 @@
 import { commandWords } from '../checkers/value-text.ts'
 import { Experiment, type Plan, type PropertyReport } from '../experiments/index.ts'
-import { mainViolation } from '../experiments/verdict.ts'
+import { mainViolation } from '../experiments/verdict/verdict.ts'
 import { outputText } from '../experiments/words/output-words.ts'
 import { answerWords, faultWords } from '../experiments/words/run-words.ts'
 import { type ViewWords, wordsOf } from '../experiments/words/view-words.ts'

@@ -1,5 +1,5 @@
-import { formatStrategy } from '../experiments/adversaries.ts'
 import type { Plan } from '../experiments/index.ts'
+import { formatStrategy } from '../experiments/scenario/byzantine-spec.ts'
 import type { TraceEvent } from '../simulator/trace.ts'
 import type { Lane } from './message-diagram.ts'
 import { laneOf } from './path-diagram.ts'

@@ -1,11 +1,11 @@
 import { catalogue } from '../protocols/catalogue.ts'
 import { storeBugs } from '../settings/store-bugs.ts'
-import { campaignScenario } from './drawn-settings.ts'
 import { Experiment } from './experiment.ts'
-import { planOf } from './plan.ts'
+import { planOf } from './plan/plan.ts'
 import type { RunReport } from './report.ts'
+import { campaignScenario } from './scenario/drawn-settings.ts'
 
-export { campaignScenario } from './drawn-settings.ts'
+export { campaignScenario } from './scenario/drawn-settings.ts'
 
 /**
  * The variants that campaigns run: each protocol, and each of its planted bugs except those that
@@ -46,10 +46,10 @@ export interface Hunt {
 }
 
 /** Runs seeds one after the other until one shows a violation. */
-export function hunt(variant: string, maximumRuns: number, workload?: string): Hunt {
-  for (let seed = 1; seed <= maximumRuns; seed++) {
+export function hunt(variant: string, maxRuns: number, workload?: string): Hunt {
+  for (let seed = 1; seed <= maxRuns; seed++) {
     const report = campaignRun(variant, seed, workload)
     if (report.verdict === 'violated') return { runs: seed, found: report }
   }
-  return { runs: maximumRuns, found: undefined }
+  return { runs: maxRuns, found: undefined }
 }

@@ -1,9 +1,9 @@
 import { describe, expect, test } from 'vitest'
 import { hunt } from './campaign.ts'
 import { Experiment, type ExperimentOptions } from './experiment.ts'
-import { planOf } from './plan.ts'
+import { planOf } from './plan/plan.ts'
 import type { RunReport } from './report.ts'
-import type { Scenario } from './scenario.ts'
+import type { Scenario } from './scenario/scenario.ts'
 
 /** A run to its end, in slices of so many events. */
 function run(scenario: Scenario, slice = 1e9, options: ExperimentOptions = {}): RunReport {
@@ -269,11 +269,11 @@ describe('a verdict is inconclusive', () => {
   })
 
   test('if its clients reached the limit of operations, however the run is sliced', () => {
-    const [report, same] = [1e9, 7].map((slice) => run(quiet, slice, { mostOperations: 50 }))
+    const [report, same] = [1e9, 7].map((slice) => run(quiet, slice, { maxOperations: 50 }))
     expect(report?.verdict).toBe('inconclusive')
     expect(report?.because).toMatch(/^the run ended at [\d.]+m?s, at its limit of 50 operations$/)
     expect(same).toEqual(report)
-    expect(run(quiet, 1e9, { mostOperations: 5_000 }).verdict).toBe('held')
+    expect(run(quiet, 1e9, { maxOperations: 5_000 }).verdict).toBe('held')
   })
 
   test('if a limit of the machine ended the run, which the report names', () => {

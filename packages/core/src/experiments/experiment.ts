@@ -2,40 +2,39 @@ import { ExactlyOnce } from '../checkers/exactly-once.ts'
 import type { Checker, Micros, NodeId, Output } from '../model/index.ts'
 import type { Fault } from '../simulator/faults/fault.ts'
 import { FaultDriver } from '../simulator/faults/fault-driver.ts'
-import { LatencyHistogram } from '../simulator/percentiles.ts'
+import { LatencyHistogram } from '../simulator/latency-histogram.ts'
 import { World } from '../simulator/world.ts'
-import { ChainFigures, longestChainOf } from './chain-figures.ts'
-import { ClientHistoryCheck } from './client-history-check.ts'
-import { Clients } from './clients.ts'
-import { Decisions } from './decisions.ts'
-import { isAsExpected } from './expectation.ts'
-import { completePlan, type GivenPlan } from './given-plan.ts'
+import { ClientHistoryCheck } from './clients/client-history-check.ts'
+import { Clients } from './clients/clients.ts'
+import { ScriptedRequests } from './clients/scripted-requests.ts'
 import { lateProperty } from './late-property.ts'
-import { withLemmas } from './lemma-checker.ts'
-import { missedFaults } from './missed-faults.ts'
-import { obstacleOf } from './obstacle.ts'
-import { Outages } from './outages.ts'
-import { outsideOf } from './outside-model.ts'
-import type { Plan } from './plan.ts'
+import { ChainMetrics, longestChainOf } from './metrics/chain-metrics.ts'
+import { latencyMetrics, withWaiting } from './metrics/client-latency.ts'
+import { Decisions } from './metrics/decisions.ts'
+import { Outages } from './metrics/outages.ts'
 import {
   byzantineOf,
   chaosOf,
   faultsEndOf,
   hasFault,
   healingMicrosOf,
-  lastTroubleOf,
+  lastDisruptionOf,
   progressBoundOf,
-} from './plan-figures.ts'
-import { type Liveness, Progress } from './progress.ts'
-import { propertiesOf } from './properties.ts'
-import { replayCommand } from './replay-command.ts'
+} from './plan/derived-settings.ts'
+import type { Plan } from './plan/plan.ts'
+import { completePlan, type GivenPlan } from './plan/plan.ts'
+import { triggerWatcherOf } from './plan/run-triggers.ts'
+import { type ExperimentOptions, worldOptionsOf } from './plan/world-options.ts'
 import type { PropertyReport, RunReport } from './report.ts'
-import { RememberedForms } from './request-text.ts'
-import { triggerWatcherOf } from './run-triggers.ts'
-import { ScriptedRequests } from './scripted-requests.ts'
-import { type Ending, endingOf, reportOf, verdictOf } from './verdict.ts'
-import { latencyFigures, withWaiting } from './waiting.ts'
-import { type ExperimentOptions, worldOptionsOf } from './world-options.ts'
+import { replayCommand } from './scenario/replay-command.ts'
+import { RememberedForms } from './scenario/request-text.ts'
+import { brokenAssumptionsOf } from './verdict/broken-assumptions.ts'
+import { withLemmas } from './verdict/lemma-checker.ts'
+import { obstacleOf } from './verdict/liveness-premise.ts'
+import { missedFaults } from './verdict/missed-faults.ts'
+import { type Liveness, Progress } from './verdict/progress.ts'
+import { propertiesOf } from './verdict/properties.ts'
+import { type Ending, endingOf, isAsExpected, reportOf, verdictOf } from './verdict/verdict.ts'
 
 export type { ExperimentOptions }
 
@@ -51,7 +50,7 @@ export class Experiment {
   readonly plan: Plan
   readonly world: World
   readonly clients: Clients
-  readonly chain: ChainFigures | undefined
+  readonly chain: ChainMetrics | undefined
   /** Commands that were committed and ran, the height of the chain, or the nodes that have decided. */
   decisions = 0
   /** Remembers what clients asked for; undefined if that is not recorded. */
@@ -83,12 +82,14 @@ export class Experiment {
     const plan = completePlan(given)
     this.plan = plan
     this.limitMicros = plan.endMicros
-    this.chain = plan.protocol.shape === 'chain' ? new ChainFigures(plan.nodes) : undefined
-    this.progress = new Progress(faultsEndOf(plan), lastTroubleOf(plan), progressBoundOf(plan))
+    this.chain = plan.protocol.shape === 'chain' ? new ChainMetrics(plan.nodes) : undefined
+    this.progress = new Progress(faultsEndOf(plan), lastDisruptionOf(plan), progressBoundOf(plan))
     this.asked = options.recordSendings ? new RememberedForms(plan.protocol.requests) : undefined
     // Bound, here and below: V8 makes an arrow that is assigned to a property among its old objects.
     const onLatency = this.operationEnded.bind(this)
-    this.clients = new Clients(plan, onLatency, this.asked?.forms, options.mostOperations)
+    // `mostOperations` is @deprecated, but still accepted.
+    const maxOperations = options.maxOperations ?? options.mostOperations
+    this.clients = new Clients(plan, onLatency, this.asked?.forms, maxOperations)
     if (this.clients.proposals) this.clients.proposals.onAnswer = this.stopOnceAllDecided.bind(this)
     this.checkers = withLemmas(
       propertiesOf(plan, () => this.progress.sinceMicros, this.clients.store?.checkers),
@@ -147,7 +148,7 @@ export class Experiment {
 
   /** Adds a fault now. Progress is then demanded only once this one is over too. */
   private intervene(fault: Fault): void {
-    this.faults.strike(fault)
+    this.faults.inject(fault)
     this.postponeProgress(this.world.nowMicros + (fault.forMicros ?? 0))
   }
 
@@ -190,9 +191,9 @@ export class Experiment {
    * Advances by at most so many events.
    * @returns true once the run is over
    */
-  advance(maximumEvents: number): boolean {
+  advance(maxEvents: number): boolean {
     const { world } = this
-    const target = world.trace.length + maximumEvents
+    const target = world.trace.length + maxEvents
     while (!this.isOver && this.halted === undefined && world.trace.length < target) {
       const intervention = this.plan.interventions[this.nextIntervention]
       const left = target - world.trace.length
@@ -324,11 +325,11 @@ export class Experiment {
         messagesPerDecision:
           this.decisions === 0 ? null : world.transmission.messages / this.decisions,
         bytes: world.transmission.bytes,
-        latencyMs: latencyFigures(latency),
+        latencyMs: latencyMetrics(latency),
         givenUp: clients.served?.givenUp ?? 0,
         stillWaiting,
         longestOutageMs: latency.count === 0 ? null : outageMicros / 1000,
-        faults: this.faults.strikes.length,
+        faults: this.faults.injected.length,
         events,
         wallSeconds,
         eventsPerSecond: wallSeconds > 0 ? Math.round(events / wallSeconds) : 0,
@@ -347,7 +348,7 @@ export class Experiment {
       nowMicros: this.world.nowMicros,
       isOver,
       halted,
-      mostOperations: this.clients.served?.reachedLimit,
+      maxOperations: this.clients.served?.reachedLimit,
       missed:
         plan.until !== undefined && decisions < plan.until
           ? `${decisions} of ${plan.until} ${this.chain ? 'blocks' : 'decisions'}`
@@ -357,7 +358,7 @@ export class Experiment {
 
   /** What has happened in the run so far that the protocol assumes never happens. */
   private outside(): string[] {
-    return outsideOf(this.plan, this.faults.strikes)
+    return brokenAssumptionsOf(this.plan, this.faults.injected)
   }
 
   /**

@@ -3,15 +3,15 @@ import { Random } from '../model/random.ts'
 import { RelayFastPath } from '../protocols/nakamoto/fast-path/relay-fast-path.ts'
 import { nakamoto } from '../protocols/nakamoto/nakamoto.protocol.ts'
 import { Nakamoto } from '../protocols/nakamoto/nakamoto.ts'
-import type { Disk } from '../simulator/disk.ts'
+import type { Disk } from '../simulator/node/disk.ts'
 import { Experiment, type ExperimentOptions } from './experiment.ts'
-import { planOf } from './plan.ts'
-import type { Scenario } from './scenario.ts'
+import { planOf } from './plan/plan.ts'
+import type { Scenario } from './scenario/scenario.ts'
 import { shrink } from './shrinking/shrinking.ts'
 
 afterEach(() => vi.restoreAllMocks())
 
-const usual: Scenario = {
+const base: Scenario = {
   protocol: 'nakamoto',
   nodes: 16,
   network: 'bitcoin',
@@ -20,7 +20,7 @@ const usual: Scenario = {
 }
 
 function scenarioWith(settings: Partial<Scenario>): Scenario {
-  return { ...usual, ...settings, parameters: { ...usual.parameters, ...settings.parameters } }
+  return { ...base, ...settings, parameters: { ...base.parameters, ...settings.parameters } }
 }
 
 function summaryOf(disk: Disk): string {
@@ -101,7 +101,7 @@ const settings: { readonly [name: string]: Partial<Scenario> } = {
   'a synchronous network': { synchrony: 'sync' },
   'a network that becomes timely': { synchrony: 'partial:40s' },
   'an asynchronous network': { synchrony: 'async' },
-  liars: { byzantine: ['0=twins@50s', '1=delayed:500ms', '2=corrupting:10%', '3=silent'] },
+  byzantineNodes: { byzantine: ['0=twins@50s', '1=delayed:500ms', '2=corrupting:10%', '3=silent'] },
   ...Object.fromEntries(
     nakamoto.attacks.map(({ name }) => [
       `the attack ${name}`,
@@ -141,7 +141,7 @@ describe('a run is the same as if the class handled every message', () => {
       parameters: { confirmations: 2 },
       faults: ['partition:0,1,2|3,4,5@40s+120s'],
     })
-    const shrunk = () => shrink(scenario, { maximumEvents: 20_000 })
+    const shrunk = () => shrink(scenario, { maxEvents: 20_000 })
     const quick = shrunk()
     vi.spyOn(RelayFastPath.prototype, 'takeOver').mockReturnValue(false)
     expect(quick?.property).toBe('common prefix')
@@ -150,7 +150,7 @@ describe('a run is the same as if the class handled every message', () => {
 
   test('for somebody who looks at a node in the middle of its step', () => {
     const seen = (fastPath: boolean) => {
-      const experiment = new Experiment(planOf(usual), { fastPath })
+      const experiment = new Experiment(planOf(base), { fastPath })
       const { world } = experiment
       const tips: string[] = []
       world.onOutput = (id) => tips.push((world.hostOf(id).node as Nakamoto).activeTip)
@@ -193,7 +193,7 @@ describe('the class handles', () => {
     const receive = vi.spyOn(Nakamoto.prototype, 'receive')
     const handled = (eventsPerSlice: number) => {
       receive.mockClear()
-      const experiment = new Experiment(planOf(usual))
+      const experiment = new Experiment(planOf(base))
       while (!experiment.advance(eventsPerSlice));
       return receive.mock.calls.length
     }

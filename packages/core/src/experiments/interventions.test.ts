@@ -3,8 +3,8 @@ import { catalogue } from '../protocols/catalogue.ts'
 import { faultKinds } from '../simulator/faults/fault-kinds.ts'
 import type { TraceEvent } from '../simulator/trace.ts'
 import { Experiment } from './experiment.ts'
-import { planOf } from './plan.ts'
-import type { Scenario } from './scenario.ts'
+import { planOf } from './plan/plan.ts'
+import type { Scenario } from './scenario/scenario.ts'
 import { shrink } from './shrinking/shrinking.ts'
 
 /** An election on a wide network: node 2 asks for votes, and is elected. */

@@ -1,8 +1,8 @@
 import { afterEach, expect, test, vi } from 'vitest'
-import { RecordFolding } from '../simulator/record-folding.ts'
+import { RecordFolding } from '../simulator/node/record-folding.ts'
 import { Experiment } from './experiment.ts'
-import { planOf } from './plan.ts'
-import type { Scenario } from './scenario.ts'
+import { planOf } from './plan/plan.ts'
+import type { Scenario } from './scenario/scenario.ts'
 
 afterEach(() => vi.restoreAllMocks())
 

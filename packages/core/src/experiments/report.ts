@@ -1,5 +1,5 @@
 import type { NodeId, Violation } from '../model/index.ts'
-import type { Scenario } from './scenario.ts'
+import type { Scenario } from './scenario/scenario.ts'
 
 export type Verdict = 'held' | 'violated' | 'inconclusive'
 

@@ -1,16 +1,16 @@
 import { describe, expect, test } from 'vitest'
 import { catalogue, protocolNamed } from '../protocols/catalogue.ts'
-import type { Strike } from '../simulator/faults/fault-driver.ts'
+import type { InjectedFault } from '../simulator/faults/fault-driver.ts'
 import { formatFault } from '../simulator/faults/fault-spec.ts'
-import { campaignScenario, withDrawnSettings } from './drawn-settings.ts'
 import { Experiment } from './experiment.ts'
-import { planOf } from './plan.ts'
-import { replayCommand } from './replay-command.ts'
-import { triggersOf } from './run-triggers.ts'
-import type { Scenario } from './scenario.ts'
+import { planOf } from './plan/plan.ts'
+import { triggersOf } from './plan/run-triggers.ts'
+import { campaignScenario, withDrawnSettings } from './scenario/drawn-settings.ts'
+import { replayCommand } from './scenario/replay-command.ts'
+import type { Scenario } from './scenario/scenario.ts'
+import { toleratesTriggeredChaos } from './scenario/triggered-chaos.ts'
 import { explicitScenario } from './shrinking/explicit-scenario.ts'
 import { shrink } from './shrinking/shrinking.ts'
-import { toleratesTriggeredChaos } from './triggered-chaos.ts'
 
 const raft = {
   protocol: 'raft',
@@ -35,13 +35,13 @@ describe('a triggered fault', () => {
     const leader = () =>
       [...calm.world.alive()].find(([, node]) => calm.plan.protocol.roleOf(node) === 'leader')
     while (!leader()) calm.advance(1)
-    const { strikes } = run({ ...raft, faults: ['crash:it@elected+1s'] }).faults
-    expect(strikes).toMatchObject([{ atMicros: calm.world.nowMicros + 1, nodes: [leader()?.[0]] }])
+    const { injected } = run({ ...raft, faults: ['crash:it@elected+1s'] }).faults
+    expect(injected).toMatchObject([{ atMicros: calm.world.nowMicros + 1, nodes: [leader()?.[0]] }])
   })
 
   test('waits for the links of its chain in order', () => {
     const faults = ['crash:1@100ms+100ms', 'crash:2@1s+100ms', 'pause:it@500ms,restarted,5ms+1ms']
-    expect(run({ ...raft, faults }).faults.strikes[2]).toMatchObject({
+    expect(run({ ...raft, faults }).faults.injected[2]).toMatchObject({
       atMicros: 1_105_000,
       nodes: [2],
     })
@@ -50,7 +50,7 @@ describe('a triggered fault', () => {
   test('can wait for the same node again', () => {
     const crashes = ['crash:1@100ms+1ms', 'crash:2@200ms+1ms', 'crash:1@300ms+1ms']
     const struck = (chain: string) =>
-      run({ ...raft, faults: [...crashes, `pause:it@${chain}+1ms`] }).faults.strikes.find(
+      run({ ...raft, faults: [...crashes, `pause:it@${chain}+1ms`] }).faults.injected.find(
         ({ action }) => action.kind === 'pause',
       )
     expect(struck('restarted,crashed')).toMatchObject({ atMicros: 200_001, nodes: [2] })
@@ -58,13 +58,13 @@ describe('a triggered fault', () => {
   })
 
   test('repeats once in each period', () => {
-    const { strikes } = run({ ...raft, faults: ['reset:it@every:700ms,committed'] }).faults
-    expect(strikes.map(({ atMicros }) => Math.floor(atMicros / 700_000))).toEqual([1, 2, 3, 4])
+    const { injected } = run({ ...raft, faults: ['reset:it@every:700ms,committed'] }).faults
+    expect(injected.map(({ atMicros }) => Math.floor(atMicros / 700_000))).toEqual([1, 2, 3, 4])
   })
 
   test('stops repeating when chaos heals the run', () => {
-    const { strikes } = run({ ...raft, chaos: true, faults: ['reset:all@every:500ms'] }).faults
-    const resets = strikes.filter(({ action }) => action.kind === 'reset')
+    const { injected } = run({ ...raft, chaos: true, faults: ['reset:all@every:500ms'] }).faults
+    const resets = injected.filter(({ action }) => action.kind === 'reset')
     expect(resets.map(({ atMicros }) => atMicros)).toEqual([500_000, 1_000_000, 1_500_000])
   })
 
@@ -102,13 +102,13 @@ describe('the sides of a partition', () => {
   test('follow a joint configuration', () => {
     const parameters = { ...raft.parameters, initialVoters: 3, initialLearners: 2 }
     const faults = ['partition:old-voters|new-voters@joint-entered+1s']
-    const { strikes } = run({
+    const { injected } = run({
       ...raft,
       parameters,
       faults,
       requests: ['configure 2,3,4@1s'],
     }).faults
-    expect(strikes.map(({ action }) => action)).toEqual([
+    expect(injected.map(({ action }) => action)).toEqual([
       {
         kind: 'partition',
         groups: [
@@ -127,8 +127,9 @@ describe('the sides of a partition', () => {
   })
 
   test('take each node once, and `rest` last', () => {
-    const [strike] = run({ ...raft, faults: ['partition:rest|3,random@1s+1s'] }).faults.strikes
-    const [rest = [], pair = []] = strike?.action.kind === 'partition' ? strike.action.groups : []
+    const [injection] = run({ ...raft, faults: ['partition:rest|3,random@1s+1s'] }).faults.injected
+    const [rest = [], pair = []] =
+      injection?.action.kind === 'partition' ? injection.action.groups : []
     expect(pair).toEqual(expect.arrayContaining([3]))
     expect([pair.length, [...rest, ...pair].sort((a, b) => a - b)]).toEqual([2, [0, 1, 2, 3, 4]])
   })
@@ -144,7 +145,7 @@ describe('the sides of a partition', () => {
 test('a reset loses what a new leader has sent, which a partition alone lets through', () => {
   const appendsDelivered = (faults: string[]) => {
     const experiment = run({ ...raft, faults })
-    const { atMicros, action } = experiment.faults.strikes[0] as Strike
+    const { atMicros, action } = experiment.faults.injected[0] as InjectedFault
     const leader = action.kind === 'partition' ? action.groups[0]?.[0] : undefined
     return eventsOf(experiment).filter(
       ({ kind, peer, detail, timeMicros }) =>

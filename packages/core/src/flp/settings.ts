@@ -1,4 +1,4 @@
-import { ScenarioError } from '../experiments/scenario.ts'
+import { ScenarioError } from '../experiments/scenario/scenario.ts'
 import type { Protocol } from '../model/index.ts'
 import { type Variant, variantNamed } from '../protocols/catalogue.ts'
 

@@ -24,11 +24,11 @@ export function checkShape(data: unknown, schema: JsonShape, root: string): void
   check(data, schema, root, root)
 }
 
-function check(value: unknown, schema: JsonShape, place: string, root: string): void {
+function check(value: unknown, schema: JsonShape, path: string, root: string): void {
   if (schema.enum) {
     if (!schema.enum.includes(value as string))
       fail(
-        place,
+        path,
         `must be one of ${schema.enum.join(', ')}`,
         value,
         didYouMean(String(value), schema.enum.map(String)),
@@ -37,24 +37,24 @@ function check(value: unknown, schema: JsonShape, place: string, root: string): 
   }
   const types = typeof schema.type === 'string' ? [schema.type] : (schema.type ?? [])
   if (!types.some((type) => isOfType(value, type)))
-    fail(place, `must be ${types.map(article).join(' or ')}`, value)
+    fail(path, `must be ${types.map(article).join(' or ')}`, value)
   if (typeof value === 'number') {
     if (schema.minimum !== undefined && value < schema.minimum)
-      fail(place, `must be at least ${schema.minimum}`, value)
+      fail(path, `must be at least ${schema.minimum}`, value)
     if (schema.maximum !== undefined && value > schema.maximum)
-      fail(place, `must be at most ${schema.maximum}`, value)
+      fail(path, `must be at most ${schema.maximum}`, value)
   }
   if (Array.isArray(value)) {
     const { items } = schema
-    if (items) for (const [i, item] of value.entries()) check(item, items, `${place}[${i}]`, root)
-  } else if (typeof value === 'object' && value !== null) checkObject(value, schema, place, root)
+    if (items) for (const [i, item] of value.entries()) check(item, items, `${path}[${i}]`, root)
+  } else if (typeof value === 'object' && value !== null) checkObject(value, schema, path, root)
 }
 
-function checkObject(value: object, schema: JsonShape, place: string, root: string): void {
-  const inside = (name: string) => (place === root ? name : `${place}.${name}`)
+function checkObject(value: object, schema: JsonShape, path: string, root: string): void {
+  const inside = (name: string) => (path === root ? name : `${path}.${name}`)
   for (const name of schema.required ?? []) {
     if (!Object.hasOwn(value, name))
-      throw new RangeError(`${place} has no '${name}', which it must have`)
+      throw new RangeError(`${path} has no '${name}', which it must have`)
   }
   const properties = schema.properties ?? {}
   for (const [name, content] of Object.entries(value)) {
@@ -65,7 +65,7 @@ function checkObject(value: object, schema: JsonShape, place: string, root: stri
     } else if (schema.additionalProperties === false) {
       const known = Object.keys(properties)
       throw new RangeError(
-        `${place} has '${name}', which is not known: it may have ${known.join(', ')}${didYouMean(name, known)}`,
+        `${path} has '${name}', which is not known: it may have ${known.join(', ')}${didYouMean(name, known)}`,
       )
     }
   }
@@ -90,8 +90,8 @@ function article(type: string): string {
   return /^[aeiou]/.test(type) ? `an ${type}` : `a ${type}`
 }
 
-function fail(place: string, rule: string, value: unknown, hint = ''): never {
+function fail(path: string, rule: string, value: unknown, hint = ''): never {
   const shown = typeof value === 'number' ? String(value) : (JSON.stringify(value) ?? String(value))
   const short = shown.length > 60 ? `${shown.slice(0, 57)}...` : shown
-  throw new RangeError(`${place} ${rule}, not ${short}${hint}`)
+  throw new RangeError(`${path} ${rule}, not ${short}${hint}`)
 }

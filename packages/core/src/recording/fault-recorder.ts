@@ -1,6 +1,6 @@
 import type { Micros, NodeId } from '../model/index.ts'
 import type { FaultAction } from '../simulator/faults/fault.ts'
-import type { Strike } from '../simulator/faults/fault-driver.ts'
+import type { InjectedFault } from '../simulator/faults/fault-driver.ts'
 import { formatFault, isMomentary } from '../simulator/faults/fault-spec.ts'
 import { faultText } from './fault-text.ts'
 import type { FaultInterval } from './recording.ts'
@@ -19,16 +19,16 @@ export class FaultRecorder {
   }
 
   /** Takes all faults injected so far, and records and returns the new ones. */
-  note(strikes: readonly Strike[]): readonly Strike[] {
-    const latest = strikes.slice(this.#all.length)
-    for (const strike of latest) {
-      const { action, atMicros, forMicros, nodes } = strike
+  note(injected: readonly InjectedFault[]): readonly InjectedFault[] {
+    const latest = injected.slice(this.#all.length)
+    for (const injection of latest) {
+      const { action, atMicros, forMicros, nodes } = injection
       this.#end(action, nodes, atMicros)
       const isOver = isMomentary(action) || 'message' in action
       this.#all.push({
         action,
-        spec: formatFault(strike),
-        text: faultText(strike),
+        spec: formatFault(injection),
+        text: faultText(injection),
         atMicros,
         endMicros: isOver ? atMicros : forMicros === undefined ? undefined : atMicros + forMicros,
         nodes,

@@ -1,12 +1,12 @@
 import { listText } from '../model/caption-text.ts'
 import type { NodeId } from '../model/index.ts'
-import type { Strike } from '../simulator/faults/fault-driver.ts'
+import type { InjectedFault } from '../simulator/faults/fault-driver.ts'
 import { formatDuration, formatShare } from '../simulator/faults/units.ts'
 import type { MessageName } from '../simulator/in-flight/message-name.ts'
 
 /** A short description of a fault: `partition 0 1 from 2 3 4`, `crash 1`. */
-export function faultText(strike: Strike): string {
-  const { action, nodes } = strike
+export function faultText(injection: InjectedFault): string {
+  const { action, nodes } = injection
   const whom = nodes.length === 0 ? 'nobody' : listText(nodes.map(String))
   switch (action.kind) {
     case 'partition':
@@ -52,7 +52,7 @@ export function faultText(strike: Strike): string {
     case 'deliver':
       return `deliver ${messageText(action.message)} now`
     case 'hold':
-      return `delay ${messageText(action.message)} by ${formatDuration(strike.forMicros ?? 0)}`
+      return `delay ${messageText(action.message)} by ${formatDuration(injection.forMicros ?? 0)}`
     case 'repeat':
       return `duplicate ${messageText(action.message)}`
     case 'reseed':

@@ -1,6 +1,6 @@
 import type { AnyNodeClass, MessageSummary, Micros, NodeId, Presentation } from '../model/index.ts'
-import type { Taken } from '../simulator/causes.ts'
-import type { Strike } from '../simulator/faults/fault-driver.ts'
+import type { SentMessage } from '../simulator/causes.ts'
+import type { InjectedFault } from '../simulator/faults/fault-driver.ts'
 import { formatMessageName } from '../simulator/in-flight/message-name.ts'
 import type { RecordedMessage } from './recording.ts'
 
@@ -41,7 +41,7 @@ export class MessageRecorder {
    * Records a message that the network has accepted.
    * @returns its index, or undefined if a node sent it to itself
    */
-  take(taken: Taken): number | undefined {
+  take(taken: SentMessage): number | undefined {
     const { from, to, message, lostBecause } = taken
     if (from === to) return undefined
     const kind = this.#type.kinds[this.#type.kindOf(message as never)] as string
@@ -86,7 +86,7 @@ export class MessageRecorder {
   }
 
   /** Records an intervention that delayed, delivered or duplicated a message in flight. */
-  reached({ action, arrivesMicros }: Strike): void {
+  reached({ action, arrivesMicros }: InjectedFault): void {
     if (arrivesMicros === undefined || !('message' in action)) return
     const { to } = action.message
     const name = formatMessageName(action.message)

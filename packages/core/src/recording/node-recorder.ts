@@ -1,6 +1,6 @@
-import { formatStrategy } from '../experiments/adversaries.ts'
+import { formatStrategy } from '../experiments/scenario/byzantine-spec.ts'
 import type { Micros, NodeId, NodeSummary, Presentation } from '../model/index.ts'
-import type { SimulatedNode } from '../simulator/simulated-node.ts'
+import type { SimulatedNode } from '../simulator/node/simulated-node.ts'
 import type { World } from '../simulator/world.ts'
 import { FieldChanges } from './field-changes.ts'
 import { LogChanges } from './log-changes.ts'

@@ -1,6 +1,6 @@
 import { Experiment, type Plan } from '../experiments/index.ts'
 import type { Caption, FaultState, Micros, NodeId, Output, Presentation } from '../model/index.ts'
-import { noEvent, type Taken } from '../simulator/causes.ts'
+import { noEvent, type SentMessage } from '../simulator/causes.ts'
 import type { TraceEvent } from '../simulator/trace.ts'
 import { CauseTracker } from './cause-tracker.ts'
 import { defaultPresentation } from './default-presentation.ts'
@@ -44,7 +44,7 @@ export class Recorder {
 
   // What the simulator has reported since the last observation.
   readonly #contents = new Map<number, unknown>()
-  #taken: Taken[] = []
+  #taken: SentMessage[] = []
   readonly #outputs = new Map<number, Output[]>()
 
   /** How many trace events have been processed. */
@@ -212,7 +212,7 @@ export class Recorder {
   #noteFaults(): void {
     const { faults, world } = this.experiment
     const { nowMicros } = world
-    for (const strike of this.#faults.note(faults.strikes)) this.#messages.reached(strike)
+    for (const injection of this.#faults.note(faults.injected)) this.#messages.reached(injection)
     if ([...this.#contents.values()].includes('heal for good')) this.#faults.endAll(nowMicros)
     this.#faultState = faultStateOf(world, this.#faults.isCut(nowMicros))
     for (const node of this.#nodes) node.observe(nowMicros)
@@ -298,7 +298,7 @@ export class Recorder {
     this.#marks.push({ ...mark, kind: 'committed', text })
   }
 
-  #take(taken: Taken): void {
+  #take(taken: SentMessage): void {
     const index = this.#messages.take(taken)
     if (index === undefined) return
     const step = this.#stepIndexes.get(taken.sentIn)

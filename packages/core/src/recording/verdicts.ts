@@ -1,5 +1,5 @@
 import type { Experiment, PropertyReport } from '../experiments/index.ts'
-import { propertiesOf } from '../experiments/properties.ts'
+import { propertiesOf } from '../experiments/verdict/properties.ts'
 import { greatestOf } from '../model/index.ts'
 import type { RecordedVerdict } from './recording.ts'
 

@@ -1,6 +1,7 @@
 export { didYouMean } from '../model/nearest-name.ts'
 export { visibleLines, visibleText } from '../model/visible-text.ts'
-export { meantSettings } from './meant-settings.ts'
+export * from './deprecated.ts'
+export { normalizeSettings } from './normalize-settings.ts'
 export {
   isDecimal,
   isRepeatable,

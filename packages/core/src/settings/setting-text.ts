@@ -4,13 +4,13 @@ import { type Setting, type SettingField, settings } from './settings.ts'
 /**
  * The value of a setting after a text was given for it, with its flag or in an address.
  * @param earlier its value before that: texts and parameters are given one by one
- * @param place what errors call the setting: `--nodes`, `nodes`
+ * @param label what errors call the setting: `--nodes`, `nodes`
  * @throws RangeError with one line that says what would be right
  */
 export function settingFrom(
   field: SettingField,
   text: string,
-  place: string,
+  label: string,
   earlier?: unknown,
 ): unknown {
   const setting: Setting = settings[field]
@@ -23,26 +23,26 @@ export function settingFrom(
     case 'protocol':
       return plainName(text)
     case 'whole':
-      return wholeNumberIn(text, place, setting.least, setting.most)
+      return wholeNumberIn(text, label, setting.least, setting.most)
     case 'decimal':
-      return decimalIn(text, place, setting.least, setting.most)
+      return decimalIn(text, label, setting.least, setting.most)
     case 'switch':
       if (text === '' || text === 'true') return true
       if (text === 'false') return false
-      throw new RangeError(`${place} is '${text}': write ${place} alone, or =true or =false`)
+      throw new RangeError(`${label} is '${text}': write ${label} alone, or =true or =false`)
     case 'texts':
       return [
         ...((earlier as readonly string[] | undefined) ?? []),
         setting.verbatim ? text : plainWord(text),
       ]
     case 'shares':
-      return sharesIn(text, place)
+      return sharesIn(text, label)
     case 'parameters':
-      return { ...(earlier as object | undefined), ...parameterIn(text, place) }
+      return { ...(earlier as object | undefined), ...parameterIn(text, label) }
     case 'network':
-      return text.startsWith('{') ? networkIn(text, place) : plainName(text)
+      return text.startsWith('{') ? networkIn(text, label) : plainName(text)
     case 'data':
-      throw new RangeError(`${place} can only be set in a scenario file`)
+      throw new RangeError(`${label} can only be set in a scenario file`)
   }
 }
 
@@ -99,18 +99,18 @@ export function isRepeatable(field: SettingField): boolean {
  * A whole number as people write it.
  * @throws RangeError that says the range
  */
-export function wholeNumberIn(text: string, place: string, least: number, most?: number): number {
+export function wholeNumberIn(text: string, label: string, least: number, most?: number): number {
   const value = Number(text)
   const possible = value >= least && value <= (most ?? Number.MAX_SAFE_INTEGER)
   if (/^\d+$/.test(text) && possible) return value
   const range = most === undefined ? `, ${least} or more` : ` from ${least} to ${most}`
-  throw new RangeError(`${place} is '${text}': it must be a whole number${range}`)
+  throw new RangeError(`${label} is '${text}': it must be a whole number${range}`)
 }
 
-function decimalIn(text: string, place: string, least: number, most: number): number {
+function decimalIn(text: string, label: string, least: number, most: number): number {
   const value = Number(text)
   if (isDecimal(text) && value >= least && value <= most) return value
-  throw new RangeError(`${place} is '${text}': it must be a number from ${least} to ${most}`)
+  throw new RangeError(`${label} is '${text}': it must be a number from ${least} to ${most}`)
 }
 
 /** A finite number, with a point for its decimals. */
@@ -118,25 +118,25 @@ export function isDecimal(text: string): boolean {
   return /^[+-]?(\d+(\.\d*)?|\.\d+)(e[+-]?\d+)?$/i.test(text) && Number.isFinite(Number(text))
 }
 
-function sharesIn(text: string, place: string): number[] {
+function sharesIn(text: string, label: string): number[] {
   return text.split(',').map((share) => {
     if (!isDecimal(share) || Number(share) < 0)
-      throw new RangeError(`${place} '${text}': write one number for each node, such as 3,1,1`)
+      throw new RangeError(`${label} '${text}': write one number for each node, such as 3,1,1`)
     return Number(share)
   })
 }
 
-function parameterIn(text: string, place: string): { [name: string]: number } {
+function parameterIn(text: string, label: string): { [name: string]: number } {
   const [name = '', value = '', ...more] = text.split('=')
   if (name === '' || !isDecimal(value) || more.length > 0)
-    throw new RangeError(`${place} '${text}': write it like heartbeatMs=50`)
+    throw new RangeError(`${label} '${text}': write it like heartbeatMs=50`)
   return Object.fromEntries([[name, Number(value)]])
 }
 
-function networkIn(text: string, place: string): unknown {
+function networkIn(text: string, label: string): unknown {
   try {
     return JSON.parse(text)
   } catch {
-    throw new RangeError(`${place}: what begins with { must be a network in JSON`)
+    throw new RangeError(`${label}: what begins with { must be a network in JSON`)
   }
 }

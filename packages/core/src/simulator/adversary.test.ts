@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest'
 import type { AttackerHost, Checker, NodeId } from '../model/index.ts'
 import { natural, withFields } from '../model/index.ts'
-import type { ByzantineStrategy } from './byzantine.ts'
+import type { ByzantineStrategy } from './adversary.ts'
 import { type Action, Script, script } from './testing/script.protocol.ts'
 import { ScriptWorld } from './testing/script-world.ts'
 

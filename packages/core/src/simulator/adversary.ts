@@ -1,16 +1,37 @@
+import type { Micros } from '../model/index.ts'
 import {
   type AnyNodeClass,
   DecodeError,
   decode,
   encode,
-  type Micros,
   mix,
   type NodeId,
   type Outcome,
   type Type,
 } from '../model/index.ts'
 import type { Random } from '../model/random.ts'
-import type { ByzantineStrategy } from './byzantine.ts'
+
+/** How a node that does not follow its protocol behaves. It still cannot sign for another. */
+export type ByzantineStrategy = ByzantineBehaviour & {
+  /** Until then the node follows its protocol; if left out, it never does. */
+  readonly sinceMicros?: Micros
+}
+
+type ByzantineBehaviour =
+  /** Runs the protocol and never sends anything. */
+  | { readonly kind: 'silent' }
+  /** Runs the protocol and sends everything late. */
+  | { readonly kind: 'delayed'; readonly delayMicros: Micros }
+  /**
+   * Two honest copies under one identity, each seen by part of the network: equivocation without a
+   * line of attack code (Bano et al., "Twins: BFT Systems Made Robust", 2020). Who sees which copy is
+   * drawn anew every period.
+   */
+  | { readonly kind: 'twins'; readonly periodMicros: Micros }
+  /** Runs the protocol, but some bits are wrong in this share of what it sends. */
+  | { readonly kind: 'corrupting'; readonly probability: number }
+  /** Runs an attack that was written for the protocol: one of its `attacks`. */
+  | { readonly kind: 'attack'; readonly name: string }
 
 /** How many of a hundred honest nodes see both twins at once. The others see one of them. */
 const seesBothPercent = 10
@@ -57,10 +78,10 @@ export class Adversary {
   }
 
   /**
-   * When a message leaves that the copy of a node at `place` sends now; undefined if it never does.
+   * When a message leaves that the copy of a node at `hostIndex` sends now; undefined if it never does.
    * @param to a node, or undefined for a client
    */
-  leaves(from: NodeId, place: number, to: NodeId | undefined, now: Micros): Micros | undefined {
+  leaves(from: NodeId, hostIndex: number, to: NodeId | undefined, now: Micros): Micros | undefined {
     const strategy = this.#strategies.get(from)
     switch (strategy?.kind) {
       case 'silent':
@@ -68,7 +89,7 @@ export class Adversary {
       case 'delayed':
         return now + strategy.delayMicros
       case 'twins':
-        return to === undefined || this.#reaches(from, place, to, now) ? now : undefined
+        return to === undefined || this.#reaches(from, hostIndex, to, now) ? now : undefined
       case undefined:
       case 'corrupting':
       case 'attack':
@@ -76,13 +97,13 @@ export class Adversary {
     }
   }
 
-  /** Whether the copy at `place` hears what reaches its node at this time. */
-  hears(from: NodeId, fromPlace: number, to: NodeId, place: number, now: Micros): boolean {
+  /** Whether the copy at `hostIndex` hears what reaches its node at this time. */
+  hears(from: NodeId, fromIndex: number, to: NodeId, hostIndex: number, now: Micros): boolean {
     const strategy = this.#strategies.get(to)
     if (strategy?.kind !== 'twins') return true
     // Twins of the same side hear each other.
-    if (this.#secondCopies.has(from)) return this.#copyAt(fromPlace) === this.#copyAt(place)
-    return this.#sees(from, this.#copyAt(place), now, strategy.periodMicros)
+    if (this.#secondCopies.has(from)) return this.#copyAt(fromIndex) === this.#copyAt(hostIndex)
+    return this.#sees(from, this.#copyAt(hostIndex), now, strategy.periodMicros)
   }
 
   /** The place of a node's second copy, where it has one. */
@@ -119,21 +140,22 @@ export class Adversary {
     // An odd number, so that they do not undo each other.
     const flips = 1 + 2 * this.#random.below(2)
     for (let flip = 0; flip < flips; flip++) {
-      const place = this.#random.below(bytes.length)
-      bytes[place] = (bytes[place] as number) ^ (1 << this.#random.below(8))
+      const hostIndex = this.#random.below(bytes.length)
+      bytes[hostIndex] = (bytes[hostIndex] as number) ^ (1 << this.#random.below(8))
     }
     return bytes
   }
 
-  #copyAt(place: number): 0 | 1 {
-    return place < this.#nodes ? 0 : 1
+  #copyAt(hostIndex: number): 0 | 1 {
+    return hostIndex < this.#nodes ? 0 : 1
   }
 
-  #reaches(from: NodeId, place: number, to: NodeId, now: Micros): boolean {
+  #reaches(from: NodeId, hostIndex: number, to: NodeId, now: Micros): boolean {
     if (this.#secondCopies.has(to)) return true
     const strategy = this.#strategies.get(from)
     return (
-      strategy?.kind === 'twins' && this.#sees(to, this.#copyAt(place), now, strategy.periodMicros)
+      strategy?.kind === 'twins' &&
+      this.#sees(to, this.#copyAt(hostIndex), now, strategy.periodMicros)
     )
   }
 

@@ -8,7 +8,7 @@ export const noEvent = -1
 export type OnContent = (event: number, content: unknown) => void
 
 /** A message between two nodes as the network takes it. One that the network doubles is taken twice. */
-export interface Taken {
+export interface SentMessage {
   readonly from: NodeId
   readonly to: NodeId
   readonly message: unknown
@@ -33,9 +33,9 @@ export class Causes {
   readonly #answeredIn: number[] = []
   readonly #onContent: OnContent | undefined
   /** Called with every message as it leaves. */
-  readonly onTaken: ((taken: Taken) => void) | undefined
+  readonly onTaken: ((taken: SentMessage) => void) | undefined
 
-  constructor(onContent?: OnContent, onTaken?: (taken: Taken) => void) {
+  constructor(onContent?: OnContent, onTaken?: (taken: SentMessage) => void) {
     this.#onContent = onContent
     this.onTaken = onTaken
   }

@@ -10,14 +10,14 @@ import type {
   RequestId,
   Violation,
 } from '../model/index.ts'
-import type { Disk } from './disk.ts'
+import type { Disk } from './node/disk.ts'
 import type { Trace } from './trace.ts'
 
 /**
  * Checkers are asked for violations once in this many events. A violation names its own events, so
  * it does not matter when.
  */
-const eventsPerLook = 64
+const eventsPerPoll = 64
 
 /** The properties that the host itself checks. */
 export const hostProperties = {
@@ -158,13 +158,18 @@ export class Observers {
   }
 
   /** Looks for violations now and then. */
-  glance(): void {
-    if (this.#trace.length % eventsPerLook === 0) this.look()
+  poll(): void {
+    if (this.#trace.length % eventsPerPoll === 0) this.look()
   }
 
   look(): void {
     for (const checker of this.#checkers) {
       if (checker.violation) this.violation ??= checker.violation
     }
+  }
+
+  /** @deprecated Use `poll`. */
+  glance(): void {
+    this.poll()
   }
 }

@@ -6,9 +6,9 @@ import { ProtocolError, thrownText } from '../model/protocol-error.ts'
 const firstMessages = 100
 const messagesApart = 1_000
 /** How many nodes' states are checked when the run is over. */
-const nodesLookedAt = 8
+const maxNodesChecked = 8
 /** After this many bytes no further state is checked: long runs of chains would take seconds. */
-const stateBytesLookedAt = 200_000
+const maxStateBytesChecked = 200_000
 
 /**
  * Checks some messages and states for parts that their schema does not declare. The simulator would
@@ -33,10 +33,10 @@ export class SchemaSamples {
   /** @throws ForgottenPart, or ProtocolError for a field whose value has the wrong type */
   states(nodes: Iterable<AnyNode>): void {
     const { state } = this.#class
-    let left = nodesLookedAt
+    let left = maxNodesChecked
     let bytes = 0
     for (const node of nodes) {
-      if (left === 0 || bytes > stateBytesLookedAt) return
+      if (left === 0 || bytes > maxStateBytesChecked) return
       try {
         checkNoFieldForgotten(state, node as never)
       } catch (error) {

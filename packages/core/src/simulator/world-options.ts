@@ -7,14 +7,14 @@ import type {
   Protocol,
   StateMachine,
 } from '../model/index.ts'
-import type { ByzantineStrategy } from './byzantine.ts'
-import type { OnContent, Taken } from './causes.ts'
-import type { Costs } from './costs.ts'
-import type { DiskModel } from './disk.ts'
+import type { ByzantineStrategy } from './adversary.ts'
+import type { OnContent, SentMessage } from './causes.ts'
 import type { NetworkProfile } from './network/profiles.ts'
 import type { Synchrony } from './network/synchrony.ts'
+import type { Passing } from './network/transmission.ts'
+import type { Costs } from './node/costs.ts'
+import type { DiskModel } from './node/disk.ts'
 import type { Schedule } from './steps/schedule.ts'
-import type { Passing } from './transmission.ts'
 
 /** What a simulated world is made from. */
 export interface WorldOptions {
@@ -50,7 +50,7 @@ export interface WorldOptions {
   /** Called with what each event received, where causes are recorded. */
   readonly onContent?: OnContent | undefined
   /** Called with every message between nodes as it leaves, where causes are recorded. */
-  readonly onTaken?: ((taken: Taken) => void) | undefined
+  readonly onTaken?: ((taken: SentMessage) => void) | undefined
   /** Keeps what was sent, from which the list of the run's steps is made. */
   readonly recordSendings?: boolean
   /**

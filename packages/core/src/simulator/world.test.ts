@@ -2,7 +2,7 @@ import { describe, expect, test } from 'vitest'
 import type { Checker } from '../model/index.ts'
 import {
   latencyMicros,
-  placeOf,
+  networkWith,
   record,
   ScriptWorld,
   send,
@@ -10,7 +10,7 @@ import {
 } from './testing/script-world.ts'
 import type { WorldOptions } from './world.ts'
 
-const jittery = placeOf({ kind: 'uniform', lowMicros: 100, highMicros: 10_000 })
+const jittery = networkWith({ kind: 'uniform', lowMicros: 100, highMicros: 10_000 })
 
 /** A world in which much goes on at once. */
 function busyWorld(options: Partial<WorldOptions> = {}): ScriptWorld {

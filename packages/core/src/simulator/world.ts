@@ -10,28 +10,28 @@ import type {
 } from '../model/index.ts'
 import { mix, mixBytes, mixNumber, mixText } from '../model/index.ts'
 import { Random } from '../model/random.ts'
+import type { ByzantineStrategy } from './adversary.ts'
 import { Adversary, classOf } from './adversary.ts'
-import type { ByzantineStrategy } from './byzantine.ts'
 import { Causes, noEvent } from './causes.ts'
+import { queuedKind } from './event-queue/queued-kind.ts'
+import type { ScheduledEvent } from './event-queue/scheduled-event.ts'
+import { type Timer, TimingWheel } from './event-queue/timing-wheel.ts'
 import { type FastPathDriver, fastPathDriverOf } from './fast-path/fast-path-driver.ts'
-import { hostsOf } from './hosts.ts'
 import { InFlight, type MessageInFlight } from './in-flight/in-flight.ts'
 import type { MessageName } from './in-flight/message-name.ts'
-import { Lottery } from './lottery.ts'
-import { Mining } from './mining.ts'
+import { Lottery } from './mining/lottery.ts'
+import { Mining } from './mining/mining.ts'
 import { Network } from './network/network.ts'
+import type { Packet } from './network/packets.ts'
+import { type Request, type SentReply, Transmission } from './network/transmission.ts'
+import { hostsOf } from './node/hosts.ts'
+import type { SimulatedNode } from './node/simulated-node.ts'
 import { hostProperties, Observers } from './observers.ts'
-import type { Parcel } from './parcels.ts'
-import { queuedKind } from './queued-kind.ts'
-import type { ScheduledEvent } from './scheduled-event.ts'
 import { SchemaSamples } from './schema-samples.ts'
 import { IdealSignatures } from './signatures.ts'
-import type { SimulatedNode } from './simulated-node.ts'
 import { Journal } from './steps/journal.ts'
 import { Streams } from './streams.ts'
-import { type Timer, TimingWheel } from './timing-wheel.ts'
 import { eventCode, Trace } from './trace.ts'
-import { type Request, type SentReply, Transmission } from './transmission.ts'
 import type { WorldOptions } from './world-options.ts'
 
 export type { WorldOptions }
@@ -64,11 +64,11 @@ export class World {
   /** Undefined where what is sent is not recorded. */
   readonly journal: Journal | undefined
   /** Undefined where the class handles every message. */
-  readonly standingIn: FastPathDriver | undefined
+  readonly fastPathDriver: FastPathDriver | undefined
   /** The nodes, by number. */
   readonly hosts: readonly SimulatedNode[]
   /** The nodes, and after them the second copies of twins, by place. */
-  readonly #places: readonly SimulatedNode[]
+  readonly #allHosts: readonly SimulatedNode[]
   readonly #adversary: Adversary | undefined
   readonly #samples: SchemaSamples | undefined
   /**
@@ -86,7 +86,7 @@ export class World {
   /** Set by whoever wants to see what nodes put out. */
   onOutput: ((node: NodeId, output: Output) => void) | undefined = undefined
   /** Called whenever a node is about to handle a message. */
-  readonly deliveryListeners: ((to: NodeId, from: NodeId, parcel: Parcel) => void)[] = []
+  readonly deliveryListeners: ((to: NodeId, from: NodeId, packet: Packet) => void)[] = []
   readonly #workload: Workload | undefined
   /** Each client's alarm, in the timing wheel. */
   readonly #alarms: readonly Timer[]
@@ -135,9 +135,9 @@ export class World {
     const expectedHashes = protocol.expectedHashes ?? (() => Number.POSITIVE_INFINITY)
     const lottery = new Lottery(random.split('lottery'), options.hashesPerSecond, expectedHashes)
     this.mining = new Mining(lottery, wheel)
-    this.standingIn = protocol.fastPath && fastPathDriverOf(this)
-    this.#places = hostsOf(this, random, this.#adversary, this.#unobserved)
-    this.hosts = this.#places.slice(0, nodes)
+    this.fastPathDriver = protocol.fastPath && fastPathDriverOf(this)
+    this.#allHosts = hostsOf(this, random, this.#adversary, this.#unobserved)
+    this.hosts = this.#allHosts.slice(0, nodes)
     for (const [byzantineNode, strategy] of byzantine) {
       const { sinceMicros } = strategy
       if (sinceMicros !== undefined) this.at(sinceMicros, () => this.#turn(byzantineNode, strategy))
@@ -153,7 +153,7 @@ export class World {
 
   /** Starts every node and the workload. Comes once, before anything else. */
   start(): void {
-    for (const host of this.#places)
+    for (const host of this.#allHosts)
       if (this.copiesOf(host.self).includes(host)) host.boot(eventCode.start)
     this.mining.settle(this.nowMicros)
     this.#workload?.start(this)
@@ -162,37 +162,37 @@ export class World {
   /** A node that has followed the protocol until now begins to lie. */
   #turn(byzantineNode: NodeId, strategy: ByzantineStrategy): void {
     const { node, protocol } = this.options
-    const lie = strategy.kind === 'attack' ? strategy.name : strategy.kind
-    this.noteFault(`node ${byzantineNode} lies: ${lie}`)
+    const behaviour = strategy.kind === 'attack' ? strategy.name : strategy.kind
+    this.noteFault(`node ${byzantineNode} lies: ${behaviour}`)
     this.#adversary?.begin(byzantineNode, strategy)
     const [host, secondCopy] = this.copiesOf(byzantineNode)
-    host?.lie(classOf(strategy, node, protocol.attacks), this.#unobserved)
+    host?.turnByzantine(classOf(strategy, node, protocol.attacks), this.#unobserved)
     if (host) secondCopy?.startFrom(host.disk)
   }
 
   /**
-   * Runs until `limitMicros` is reached, `maximumEvents` more have happened, or somebody stopped the
+   * Runs until `limitMicros` is reached, `maxEvents` more have happened, or somebody stopped the
    * world (a workload that has all it wanted, or a violation).
    */
   advance(
     limitMicros: Micros,
-    maximumEvents = Number.POSITIVE_INFINITY,
+    maxEvents = Number.POSITIVE_INFINITY,
   ): 'time' | 'events' | 'stopped' {
-    const ended = this.#run(limitMicros, this.trace.length + maximumEvents)
-    this.standingIn?.showAgain()
+    const ended = this.#run(limitMicros, this.trace.length + maxEvents)
+    this.fastPathDriver?.flushObservedNodes()
     return ended
   }
 
   #run(limitMicros: Micros, last: number): 'time' | 'events' | 'stopped' {
     // The caller may have stopped a miner since the last call.
     this.mining.settle(this.nowMicros)
-    const { standingIn } = this
+    const { fastPathDriver } = this
     for (;;) {
-      standingIn?.wave.run(standingIn, limitMicros, last)
+      fastPathDriver?.queue.run(fastPathDriver, limitMicros, last)
       if (this.stopped) return 'stopped'
       if (this.trace.length >= last) return 'events'
-      const untilMicros = standingIn
-        ? Math.min(limitMicros, standingIn.wave.firstMicros - 1)
+      const untilMicros = fastPathDriver
+        ? Math.min(limitMicros, fastPathDriver.queue.firstMicros - 1)
         : limitMicros
       const event = this.wheel.take(untilMicros)
       if (event !== undefined) {
@@ -209,7 +209,7 @@ export class World {
   /** What follows every event. */
   endEvent(): void {
     this.mining.settle(this.nowMicros)
-    this.observers.glance()
+    this.observers.poll()
     if (this.observers.violation) this.stopped = true
   }
 
@@ -217,8 +217,8 @@ export class World {
   #dispatch({ kind, node, a, payload }: ScheduledEvent): void {
     switch (kind) {
       case queuedKind.deliver:
-        if (this.standingIn) return this.standingIn.deliver(node, a, payload as Parcel)
-        return this.hostAt(node).arriveParcel(a, payload as Parcel)
+        if (this.fastPathDriver) return this.fastPathDriver.deliver(node, a, payload as Packet)
+        return this.hostAt(node).arrivePacket(a, payload as Packet)
       case queuedKind.request:
         return this.hostAt(node).arriveRequest(payload as Request)
       case queuedKind.timeout:
@@ -226,7 +226,7 @@ export class World {
       case queuedKind.turn:
         return this.hostAt(node).begin(a)
       case queuedKind.sync:
-        if (this.standingIn) return this.standingIn.synced(node, a)
+        if (this.fastPathDriver) return this.fastPathDriver.synced(node, a)
         return this.hostAt(node).synced(a)
       case queuedKind.lottery:
         return this.hostOf(this.mining.drawWinner()).mined()
@@ -235,18 +235,18 @@ export class World {
       case queuedKind.wake:
         return this.#workload?.woken(this, node)
       default:
-        this.standingIn?.showAgain()
+        this.fastPathDriver?.flushObservedNodes()
         return (payload as () => void)()
     }
   }
 
   /** Notes in the trace that a node handles a message now. */
-  noteDelivery(to: NodeId, from: NodeId, parcel: Parcel): void {
-    const { message, kind, hash, sentIn } = parcel
+  noteDelivery(to: NodeId, from: NodeId, packet: Packet): void {
+    const { message, kind, hash, sentIn } = packet
     this.trace.add(eventCode.deliver, this.nowMicros, to, from, kind, hash)
     this.causes?.note(this.trace.current, sentIn, message)
     if (this.deliveryListeners.length > 0)
-      for (const listener of this.deliveryListeners) listener(to, from, parcel)
+      for (const listener of this.deliveryListeners) listener(to, from, packet)
   }
 
   #replied(client: number, from: NodeId, reply: SentReply): void {
@@ -301,7 +301,7 @@ export class World {
   drop(name: MessageName): boolean {
     const dropped = this.flights.drop(name)
     if (!dropped) return false
-    const { message, kind, hash, sentIn } = dropped.payload as Parcel
+    const { message, kind, hash, sentIn } = dropped.payload as Packet
     this.trace.add(eventCode.lost, this.nowMicros, name.to, name.from, kind, hash)
     this.causes?.note(this.trace.length - 1, sentIn, message)
     return true
@@ -309,7 +309,7 @@ export class World {
 
   /** Lets everything that is drawn from now on come from another seed. */
   reseed(seed: number): void {
-    for (const { self } of this.hosts) this.standingIn?.handBack(self)
+    for (const { self } of this.hosts) this.fastPathDriver?.handBack(self)
     this.#streams.reseed(seed)
   }
 
@@ -359,9 +359,9 @@ export class World {
   }
 
   /** A node, or the second copy of a twin. */
-  hostAt(place: number): SimulatedNode {
-    const host = this.#places[place]
-    if (!host) throw new RangeError(`nobody is at place ${place}`)
+  hostAt(hostIndex: number): SimulatedNode {
+    const host = this.#allHosts[hostIndex]
+    if (!host) throw new RangeError(`nobody is at place ${hostIndex}`)
     return host
   }
 
@@ -369,5 +369,10 @@ export class World {
     const host = this.hosts[id]
     if (!host) throw new RangeError(`no node ${id}: the nodes are 0 to ${this.hosts.length - 1}`)
     return host
+  }
+
+  /** @deprecated Use `fastPathDriver`. */
+  get standingIn(): FastPathDriver | undefined {
+    return this.fastPathDriver
   }
 }

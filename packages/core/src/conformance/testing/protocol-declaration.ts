@@ -1,5 +1,5 @@
-import { planOf } from '../../experiments/plan.ts'
-import { propertiesKnown } from '../../experiments/properties.ts'
+import { planOf } from '../../experiments/plan/plan.ts'
+import { propertiesKnown } from '../../experiments/verdict/properties.ts'
 import { decode, encode, parameterValues, type Type } from '../../model/index.ts'
 import type { ProtocolTest } from './protocol-conformance.ts'
 import type { ProtocolUnderTest } from './protocol-under-test.ts'

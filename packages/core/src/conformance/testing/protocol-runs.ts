@@ -12,7 +12,7 @@ import {
   Writer,
 } from '../../model/index.ts'
 import { Random } from '../../model/random.ts'
-import type { Passing } from '../../simulator/transmission.ts'
+import type { Passing } from '../../simulator/network/transmission.ts'
 import { decodeHostile, HostileBytes, simplestOf } from './hostile-decoding.ts'
 import type { Effort, ProtocolTest } from './protocol-conformance.ts'
 import { type ProtocolUnderTest, runOf, trafficOf, watchRun } from './protocol-under-test.ts'
@@ -179,10 +179,10 @@ function corporaOf(
   const { message, record, command } = under.protocol.node.schema
   const corpora = new Map([message, record, command].map((type) => [type, [] as Uint8Array[]]))
   const unseen = (type: UnionType<Kinds>, corpus: readonly Uint8Array[]): number[] =>
-    [...type.kinds.keys()].filter((place) => !corpus.some((bytes) => bytes[0] === place))
+    [...type.kinds.keys()].filter((path) => !corpus.some((bytes) => bytes[0] === path))
   const add = (type: UnionType<Kinds>, corpus: Uint8Array[]): void => {
-    for (const place of unseen(type, corpus)) {
-      const simplest = simplestOf(type as Type<unknown>, place)
+    for (const path of unseen(type, corpus)) {
+      const simplest = simplestOf(type as Type<unknown>, path)
       if (simplest) corpus.push(simplest)
     }
   }
@@ -215,7 +215,7 @@ function survivesHostileBytes(under: ProtocolUnderTest, effort: Effort): void {
       hostile.keep(bytes)
       accepted.add(bytes[0] as number)
     }
-    const missed = union.kinds.filter((_, place) => !accepted.has(place))
+    const missed = union.kinds.filter((_, path) => !accepted.has(path))
     mustEqual('kinds of which no hostile input was accepted', missed, [])
   }
 }

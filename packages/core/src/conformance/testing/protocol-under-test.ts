@@ -1,5 +1,5 @@
 import { Experiment } from '../../experiments/experiment.ts'
-import type { Plan } from '../../experiments/plan.ts'
+import type { Plan } from '../../experiments/plan/plan.ts'
 import {
   type AnyNode,
   type AnyNodeClass,
@@ -11,7 +11,7 @@ import {
   type RequestId,
   type Type,
 } from '../../model/index.ts'
-import type { Passing } from '../../simulator/transmission.ts'
+import type { Passing } from '../../simulator/network/transmission.ts'
 
 /** A protocol, and chaos runs of it. */
 export interface ProtocolUnderTest {
@@ -37,9 +37,9 @@ export class Traffic {
   /** Keeps short encodings rather than long ones: they are as telling, and cost less. */
   note(into: Map<string, Uint8Array>, type: Type<unknown>, value: unknown): void {
     const { kind } = value as { readonly kind: string }
-    const place = `${kind} ${finish(type.hash(0, value)) & (keptOfAKind - 1)}`
-    const known = into.get(place)
-    if (known === undefined || type.size(value) < known.length) into.set(place, encode(type, value))
+    const key = `${kind} ${finish(type.hash(0, value)) & (keptOfAKind - 1)}`
+    const known = into.get(key)
+    if (known === undefined || type.size(value) < known.length) into.set(key, encode(type, value))
   }
 }
 

@@ -40,7 +40,7 @@ function shown(value: unknown): string {
   )
 }
 
-export const usual: Setting = {
+export const defaultSetting: Setting = {
   nodes: 3,
   seed: 1,
   passing: 'reference',
@@ -49,7 +49,7 @@ export const usual: Setting = {
 }
 /** Long enough for messages to come and go while a sync is on its way. */
 const slowSyncMicros = 150_000
-export const slowDisk: Setting = { ...usual, syncMicros: slowSyncMicros }
+export const slowDisk: Setting = { ...defaultSetting, syncMicros: slowSyncMicros }
 /** Well within a slow sync, and well beyond a few messages. */
 export const shortMicros = 20_000
 /** Long enough for everything that was begun to end, even a slow sync. */
@@ -70,7 +70,7 @@ export class Trial {
 
   static async start(
     host: HostUnderTest,
-    setting: Setting = usual,
+    setting: Setting = defaultSetting,
     nodeClass: AnyNodeClass = Probe,
   ): Promise<Trial> {
     const log: Entry[] = []

@@ -1,9 +1,9 @@
 import { Experiment } from '../experiment.ts'
-import { longestGap } from '../longest-gap.ts'
-import { planOf } from '../plan.ts'
+import { longestGap } from '../metrics/longest-gap.ts'
+import { planOf } from '../plan/plan.ts'
 import type { Verdict } from '../report.ts'
-import type { Scenario } from '../scenario.ts'
-import type { Through } from './outage.ts'
+import type { Scenario } from '../scenario/scenario.ts'
+import type { OutageResult } from './outage.ts'
 
 /** Bitcoin's: a megabyte of payments of a quarter of a kilobyte, ten minutes apart. */
 const blockBytes = 1_000_000
@@ -18,7 +18,7 @@ const struckBlocks = 40
 const lastingBlocks = 2
 
 /** What one block costs. */
-export interface ChainAlone {
+export interface BlockCost {
   readonly messagesPerDecision: number
   readonly bytesPerDecision: number
   /** Null: a block is not a round of messages. */
@@ -32,13 +32,13 @@ export interface ChainAlone {
   readonly because?: string
 }
 
-interface Place {
+interface Deployment {
   readonly nodes: number
   readonly network: string
   readonly seed: number
 }
 
-function scenarioOf(protocol: string, { nodes, network, seed }: Place): Scenario {
+function scenarioOf(protocol: string, { nodes, network, seed }: Deployment): Scenario {
   return {
     protocol,
     nodes,
@@ -51,8 +51,8 @@ function scenarioOf(protocol: string, { nodes, network, seed }: Place): Scenario
   }
 }
 
-export function chainAlone(protocol: string, place: Place): ChainAlone {
-  const experiment = new Experiment(planOf(scenarioOf(protocol, place))).complete()
+export function blockCostOf(protocol: string, deployment: Deployment): BlockCost {
+  const experiment = new Experiment(planOf(scenarioOf(protocol, deployment))).complete()
   const { metrics, chain, verdict, because } = experiment.report(0)
   return {
     messagesPerDecision: metrics.messages / metrics.decisions,
@@ -71,14 +71,18 @@ export function chainAlone(protocol: string, place: Place): ChainAlone {
  * A chain has no leader to lose. When a node crashes, or some are cut off, blocks go on more
  * slowly.
  */
-export function chainThrough(protocol: string, place: Place, what: 'crash' | 'partition'): Through {
-  const scenario = scenarioOf(protocol, place)
+export function chainThrough(
+  protocol: string,
+  deployment: Deployment,
+  what: 'crash' | 'partition',
+): OutageResult {
+  const scenario = scenarioOf(protocol, deployment)
   const { maximumFaulty } = planOf(scenario).protocol.resilience
   const struckSeconds = struckBlocks * spacingSeconds
   const lastingSeconds = lastingBlocks * spacingSeconds
   const when = `@${struckSeconds}s+${lastingSeconds}s`
-  const all = Array.from({ length: place.nodes }, (_, node) => node)
-  const most = maximumFaulty(place.nodes)
+  const all = Array.from({ length: deployment.nodes }, (_, node) => node)
+  const most = maximumFaulty(deployment.nodes)
   const fault =
     what === 'crash'
       ? `crash:0${when}`
@@ -112,7 +116,7 @@ export function chainThrough(protocol: string, place: Place, what: 'crash' | 'pa
     what:
       what === 'crash'
         ? 'one node crashes'
-        : `${most} of ${place.nodes} nodes are cut off: both sides go on, and ${undoing} afterwards`,
+        : `${most} of ${deployment.nodes} nodes are cut off: both sides go on, and ${undoing} afterwards`,
     timeline,
     bucketSeconds: spacingSeconds,
     struckSeconds,

@@ -1,9 +1,9 @@
 import { describe, expect, test } from 'vitest'
 import { nakamoto } from '../../protocols/nakamoto/nakamoto.protocol.ts'
 import { raft } from '../../protocols/raft/raft.protocol.ts'
-import { longestGap } from '../longest-gap.ts'
-import { aloneWith } from './alone.ts'
+import { longestGap } from '../metrics/longest-gap.ts'
 import { checkComparison, compared, defaultComparison } from './comparison.ts'
+import { decisionCostOf } from './decision-cost.ts'
 import { finalityOf } from './finality.ts'
 
 const settings = { ...defaultComparison, nodes: 4, network: 'lan', clients: [4, 32] }
@@ -16,7 +16,7 @@ describe('one write at a time', () => {
       ['pbft', 24, 3],
       ['tendermint', 24, 3],
     ] as const) {
-      const alone = aloneWith(protocol, 4, 1)
+      const alone = decisionCostOf(protocol, 4, 1)
       expect(alone.verdict).toBe('held')
       expect(alone.messagesPerDecision / messages).toBeGreaterThan(0.99)
       expect(alone.messagesPerDecision / messages).toBeLessThan(1.3)

@@ -1,13 +1,13 @@
 import type { Protocol } from '../../model/index.ts'
 import { variantNamed } from '../../protocols/catalogue.ts'
-import { planOf } from '../plan.ts'
+import { planOf } from '../plan/plan.ts'
 import type { Verdict } from '../report.ts'
-import { ScenarioError } from '../scenario.ts'
-import { type Alone, aloneWith } from './alone.ts'
-import { type ChainAlone, chainAlone, chainThrough } from './chain.ts'
+import { ScenarioError } from '../scenario/scenario.ts'
+import { type BlockCost, blockCostOf, chainThrough } from './chain.ts'
+import { type DecisionCost, decisionCostOf } from './decision-cost.ts'
 import { type Finality, finalityOf } from './finality.ts'
 import { type LoadPoint, underLoad } from './load.ts'
-import { type Through, throughLeaderCrash, throughPartition } from './outage.ts'
+import { type OutageResult, throughLeaderCrash, throughPartition } from './outage.ts'
 
 /** What is compared: the same world, seed and workload for all. */
 export interface ComparisonSettings {
@@ -42,7 +42,7 @@ export interface Compared {
   readonly synchrony: string
   readonly tolerance: { readonly bound: string; readonly maximumFaulty: number }
   /** One request at a time, on a network where every message takes the same time. */
-  readonly alone: Alone | ChainAlone
+  readonly alone: DecisionCost | BlockCost
   /**
    * Throughput and latency for each number of clients; with the last one the protocol is saturated,
    * or nearly.
@@ -51,8 +51,8 @@ export interface Compared {
   readonly throughput: { readonly perSecond: number; readonly how: string }
   /** With the fewest clients, in milliseconds; of a chain, until a payment is final. */
   readonly latencyMs: { readonly p50: number; readonly p99: number }
-  readonly leaderCrash: Through
-  readonly partition: Through
+  readonly leaderCrash: OutageResult
+  readonly partition: OutageResult
   readonly finality: Finality
   /** The worst of all the runs that this column is made of. */
   readonly verdict: Verdict
@@ -121,7 +121,7 @@ function comparedLog(
   progress: (part: string) => void,
 ): Compared {
   progress('one request at a time')
-  const alone = aloneWith(name, settings.nodes, settings.seed)
+  const alone = decisionCostOf(name, settings.nodes, settings.seed)
   const load = settings.clients.map((clients) => {
     progress(clients === 1 ? '1 client' : `${clients} clients`)
     return underLoad(name, clients, settings)
@@ -152,7 +152,7 @@ function comparedChain(
   progress: (part: string) => void,
 ): Compared {
   progress('blocks')
-  const alone = chainAlone(name, settings)
+  const alone = blockCostOf(name, settings)
   progress('a crash')
   const leaderCrash = chainThrough(name, settings, 'crash')
   progress('a partition')

@@ -1,8 +1,8 @@
-import { LatencyHistogram } from '../../simulator/percentiles.ts'
+import { LatencyHistogram } from '../../simulator/latency-histogram.ts'
 import { Experiment } from '../experiment.ts'
-import { planOf } from '../plan.ts'
+import { withWaiting } from '../metrics/client-latency.ts'
+import { planOf } from '../plan/plan.ts'
 import type { Verdict } from '../report.ts'
-import { withWaiting } from '../waiting.ts'
 
 /** Measuring begins then: a leader is elected, and the queues have reached their length. */
 const warmUpMicros = 4_000_000

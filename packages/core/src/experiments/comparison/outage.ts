@@ -1,9 +1,9 @@
 import type { Micros, NodeId, Protocol } from '../../model/index.ts'
 import { Experiment } from '../experiment.ts'
-import { longestGap } from '../longest-gap.ts'
-import { planOf } from '../plan.ts'
+import { longestGap } from '../metrics/longest-gap.ts'
+import { planOf } from '../plan/plan.ts'
 import type { Verdict } from '../report.ts'
-import type { Scenario } from '../scenario.ts'
+import type { Scenario } from '../scenario/scenario.ts'
 
 const struckMicros = 6_000_000
 const lastingMicros = 6_000_000
@@ -11,7 +11,7 @@ const endMicros = 20_000_000
 const bucketMicros = 250_000
 
 /** How a protocol gets through a fault. */
-export interface Through {
+export interface OutageResult {
   /** The longest time, from the fault on, in which nobody was answered. */
   readonly secondsWithoutProgress: number
   /** The same before the fault, for comparison. */
@@ -28,14 +28,14 @@ export interface Through {
   readonly because?: string
 }
 
-interface Place {
+interface Deployment {
   readonly nodes: number
   readonly network: string
   readonly seed: number
 }
 
 /** A few clients who ask now and then: enough to see when nobody is answered. */
-function quiet(protocol: string, { nodes, network, seed }: Place): Scenario {
+function quiet(protocol: string, { nodes, network, seed }: Deployment): Scenario {
   const seconds = endMicros / 1_000_000
   return {
     protocol,
@@ -50,8 +50,8 @@ function quiet(protocol: string, { nodes, network, seed }: Place): Scenario {
 }
 
 /** The node that leads, or whose turn it is, is down for some seconds. */
-export function throughLeaderCrash(protocol: string, place: Place): Through {
-  const scenario = quiet(protocol, place)
+export function throughLeaderCrash(protocol: string, deployment: Deployment): OutageResult {
+  const scenario = quiet(protocol, deployment)
   const [leader] = leadersOf(scenario)
   const who = leader === undefined ? 0 : leader
   return through(
@@ -61,14 +61,18 @@ export function throughLeaderCrash(protocol: string, place: Place): Through {
 }
 
 /** As many nodes as may be faulty, the leader among them, are cut off from the others for some seconds. */
-export function throughPartition(protocol: string, declared: Protocol, place: Place): Through {
-  const scenario = quiet(protocol, place)
-  const most = declared.resilience.maximumFaulty(place.nodes)
-  const all = Array.from({ length: place.nodes }, (_, node) => node)
+export function throughPartition(
+  protocol: string,
+  declared: Protocol,
+  deployment: Deployment,
+): OutageResult {
+  const scenario = quiet(protocol, deployment)
+  const most = declared.resilience.maximumFaulty(deployment.nodes)
+  const all = Array.from({ length: deployment.nodes }, (_, node) => node)
   // The nodes before the leader are cut off with it. If the nodes lead in turn, the next leader is
   // then on the other side.
   const [leader = 0] = leadersOf(scenario)
-  const order = all.map((i) => (leader - i + place.nodes) % place.nodes)
+  const order = all.map((i) => (leader - i + deployment.nodes) % deployment.nodes)
   const away = order.slice(0, most).sort((left, right) => left - right)
   const rest = all.filter((node) => !away.includes(node))
   const groups = `${away.join(',')}|${rest.join(',')}`
@@ -78,7 +82,7 @@ export function throughPartition(protocol: string, declared: Protocol, place: Pl
       ...scenario,
       faults: [`partition:${groups}@${seconds(struckMicros)}+${seconds(lastingMicros)}`],
     },
-    `${away.length} of ${place.nodes} nodes are cut off${leads}`,
+    `${away.length} of ${deployment.nodes} nodes are cut off${leads}`,
   )
 }
 
@@ -95,7 +99,7 @@ function leadersOf(scenario: Scenario): NodeId[] {
     .map(([id]) => id)
 }
 
-function through(scenario: Scenario, what: string): Through {
+function through(scenario: Scenario, what: string): OutageResult {
   const experiment = new Experiment(planOf(scenario)).complete()
   const answered = (experiment.clients.keyValue?.history.history() ?? [])
     .flatMap(({ return: returned }) => (returned === undefined ? [] : [returned]))

@@ -1,13 +1,13 @@
 import type { Fault, FaultAction } from '../../simulator/faults/fault.ts'
-import type { Strike } from '../../simulator/faults/fault-driver.ts'
+import type { InjectedFault } from '../../simulator/faults/fault-driver.ts'
 import { formatFault, isMomentary } from '../../simulator/faults/fault-spec.ts'
 import { formatDuration } from '../../simulator/faults/units.ts'
 import { defaultDelayBound } from '../../simulator/network/synchrony.ts'
-import { formatStrategy } from '../adversaries.ts'
 import type { Experiment } from '../experiment.ts'
-import type { Plan } from '../plan.ts'
-import { faultsEndOf } from '../plan-figures.ts'
-import type { Scenario } from '../scenario.ts'
+import { faultsEndOf } from '../plan/derived-settings.ts'
+import type { Plan } from '../plan/plan.ts'
+import { formatStrategy } from '../scenario/byzantine-spec.ts'
+import type { Scenario } from '../scenario/scenario.ts'
 
 /**
  * The scenario of a finished run, with everything written out that was drawn or decided for it: the
@@ -24,7 +24,9 @@ export function explicitScenario({ plan, faults, requests, world }: Experiment):
       seed: plan.seed,
       nodes: plan.nodes,
       ...(typeof scenario.network === 'object' ? {} : { network: plan.network.name }),
-      faults: faults.strikes.flatMap((strike) => explicitFaults(strike, plan)).map(formatFault),
+      faults: faults.injected
+        .flatMap((injection) => explicitFaults(injection, plan))
+        .map(formatFault),
       ...(requests && { requests: requests.explicit() }),
       chaos: false,
       byzantine: byzantineSpecs(plan),
@@ -48,7 +50,7 @@ export function byzantineSpecs({ byzantine }: Plan): string[] {
  * it, which would apply otherwise.
  */
 export function withoutEmptySettings(scenario: Scenario, { mutant }: Plan): Scenario {
-  const usual = (mutant?.scenario ?? {}) as Partial<Scenario>
+  const defaults = (mutant?.scenario ?? {}) as Partial<Scenario>
   const isEmpty = (value: unknown) =>
     value === undefined ||
     value === false ||
@@ -56,7 +58,7 @@ export function withoutEmptySettings(scenario: Scenario, { mutant }: Plan): Scen
   const said = Object.entries(scenario).filter(
     // An empty list of steps stays: it means that nothing happens.
     ([name, value]) =>
-      !isEmpty(value) || name === 'steps' || (Object.hasOwn(usual, name) && value !== undefined),
+      !isEmpty(value) || name === 'steps' || (Object.hasOwn(defaults, name) && value !== undefined),
   )
   return Object.fromEntries(said) as unknown as Scenario
 }
@@ -84,17 +86,17 @@ function decidedParameters(plan: Plan): { [name: string]: number } {
  * A fault as it struck: the nodes that it hit, and how long it lasted before chaos healed it. A
  * fault that hit nobody is left out.
  */
-function explicitFaults(strike: Strike, plan: Plan): Fault[] {
-  const action = aimed(strike)
+function explicitFaults(injection: InjectedFault, plan: Plan): Fault[] {
+  const action = aimed(injection)
   if (!action) return []
-  const { atMicros } = strike
+  const { atMicros } = injection
   if (isMomentary(action)) return [{ action, atMicros, forMicros: undefined }]
   const healedMicros = plan.chaos ? faultsEndOf(plan) : Number.POSITIVE_INFINITY
   const leftMicros = Math.max(0, healedMicros - atMicros)
   const isForGood = plan.protocol.crashes === 'stop' && action.kind === 'crash'
   const outlivesHealing = isForGood || 'message' in action
   const longest = outlivesHealing ? Number.POSITIVE_INFINITY : leftMicros
-  const forMicros = Math.min(strike.forMicros ?? Number.POSITIVE_INFINITY, longest)
+  const forMicros = Math.min(injection.forMicros ?? Number.POSITIVE_INFINITY, longest)
   return [{ action, atMicros, forMicros: Number.isFinite(forMicros) ? forMicros : undefined }]
 }
 
@@ -102,7 +104,7 @@ function explicitFaults(strike: Strike, plan: Plan): Fault[] {
  * The action, with its target as node numbers; undefined if it hit no node and no message, or
  * separated none.
  */
-function aimed({ action, nodes, arrivesMicros }: Strike): FaultAction | undefined {
+function aimed({ action, nodes, arrivesMicros }: InjectedFault): FaultAction | undefined {
   if ('message' in action) return arrivesMicros === undefined ? undefined : action
   if (action.kind === 'cut' && (action.from.length === 0 || action.to.length === 0))
     return undefined

@@ -1,7 +1,7 @@
 import type { Step } from '../../simulator/steps/step.ts'
 import { formatStep } from '../../simulator/steps/step-spec.ts'
-import type { Plan } from '../plan.ts'
-import type { Scenario } from '../scenario.ts'
+import type { Plan } from '../plan/plan.ts'
+import type { Scenario } from '../scenario/scenario.ts'
 
 /**
  * The scenario of a plan with listed steps, without the clients that no step names. The others are

@@ -3,8 +3,8 @@ import type { Fault, FaultAction } from '../../simulator/faults/fault.ts'
 import { formatFault } from '../../simulator/faults/fault-spec.ts'
 import type { Step } from '../../simulator/steps/step.ts'
 import { formatStep } from '../../simulator/steps/step-spec.ts'
-import type { Plan } from '../plan.ts'
-import type { Scenario } from '../scenario.ts'
+import type { Plan } from '../plan/plan.ts'
+import type { Scenario } from '../scenario/scenario.ts'
 import { byzantineSpecs, withoutEmptySettings } from './explicit-scenario.ts'
 
 /**

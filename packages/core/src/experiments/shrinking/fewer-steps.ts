@@ -2,11 +2,11 @@ import { causalOrderOf } from '../../causality/index.ts'
 import { formatFault } from '../../simulator/faults/fault-spec.ts'
 import type { Step } from '../../simulator/steps/step.ts'
 import { formatStep } from '../../simulator/steps/step-spec.ts'
-import { scriptedClientsOf } from '../clients.ts'
+import { scriptedClientsOf } from '../clients/clients.ts'
 import { type RecordedStep, recordedSteps } from './recorded-steps.ts'
 import { type Candidate, edited, fewest, type Reductions, type Search } from './reduction.ts'
-import type { Shown } from './shrinking.ts'
-import { happensMicros, inOrder, sortsOf } from './step-sorts.ts'
+import type { FailingRun } from './shrinking.ts'
+import { categoriesOf, happensMicros, inOrder } from './step-categories.ts'
 
 /** Each round divides the length of the pieces by this. */
 const pieceDivisor = 4
@@ -61,7 +61,7 @@ export class FewerSteps {
    */
   *inPieces(): Reductions {
     yield* this.keepPast()
-    for (const sort of sortsOf(this.list)) {
+    for (const sort of categoriesOf(this.list)) {
       const left = this.list.filter((step) => !sort(step))
       if (left.length < this.list.length && (yield this.with(left))) yield* this.keepPast()
     }
@@ -82,11 +82,11 @@ export class FewerSteps {
    */
   *oneByOne(): Reductions {
     let end = this.list.length
-    for (let inVain = 0; inVain < this.list.length; ) {
+    for (let fruitless = 0; fruitless < this.list.length; ) {
       const { length } = this.list
       if (end === 0) end = length
       end = yield* this.withoutPiece(end - 1, end)
-      inVain = this.list.length < length ? 0 : inVain + 1
+      fruitless = this.list.length < length ? 0 : fruitless + 1
     }
   }
 
@@ -126,7 +126,7 @@ export class FewerSteps {
 }
 
 /** The events that may have caused the violation; undefined if its witness names no events. */
-function pastOfViolation({ experiment, property }: Shown): ReadonlySet<number> | undefined {
+function pastOfViolation({ experiment, property }: FailingRun): ReadonlySet<number> | undefined {
   const { world } = experiment
   const events = (property.witness?.events ?? []).filter((event) => event < world.trace.length)
   if (events.length === 0) return undefined

@@ -1,9 +1,9 @@
 import { mixNumber } from '../../model/index.ts'
 import { classOf } from '../../simulator/adversary.ts'
-import type { Asking } from '../../simulator/steps/journal.ts'
+import type { JournalRequest } from '../../simulator/steps/journal.ts'
 import type { Step } from '../../simulator/steps/step.ts'
 import type { TraceEvent } from '../../simulator/trace.ts'
-import { clientsOf } from '../clients.ts'
+import { clientsOf } from '../clients/clients.ts'
 import type { Experiment } from '../experiment.ts'
 
 /** A step, and its event in the trace. */
@@ -22,9 +22,9 @@ export interface RecordedStep {
  */
 export function recordedSteps(experiment: Experiment): RecordedStep[] {
   const { trace } = experiment.world
-  const sent = sentThings(experiment)
-  const asked = askedThings(experiment)
-  const steps: RecordedStep[] = drawnThings(experiment).map((step) => ({ step, event: undefined }))
+  const sent = messageFinder(experiment)
+  const asked = requestFinder(experiment)
+  const steps: RecordedStep[] = drawFinder(experiment).map((step) => ({ step, event: undefined }))
   const seen = new Set<string>()
   for (let number = 0; number < trace.length; number++) {
     const step = stepOf(experiment, trace.at(number), sent, asked)
@@ -48,7 +48,7 @@ interface Sent {
   readonly nth: number
 }
 
-function sentThings({ world, plan }: Experiment): Found<Sent> {
+function messageFinder({ world, plan }: Experiment): Found<Sent> {
   const { trace, journal } = world
   const counts = new Map<string, number>()
   const things = new Map<string, Sent[]>()
@@ -67,7 +67,7 @@ function sentThings({ world, plan }: Experiment): Found<Sent> {
  * For each step, the values that were drawn in it. Steps that drew only zeros are left out: an
  * unlisted draw gives zero.
  */
-function drawnThings({ world }: Experiment): Step[] {
+function drawFinder({ world }: Experiment): Step[] {
   const values = new Map<string, number[]>()
   const drawn: Extract<Step, { readonly kind: 'draw' }>[] = []
   for (const { node, timeMicros, value } of world.journal?.drawings ?? []) {
@@ -83,13 +83,13 @@ function drawnThings({ world }: Experiment): Step[] {
   return drawn.filter((step) => step.values.some((value) => value !== 0))
 }
 
-type Asked = Asking & { readonly operation: number; readonly command: string }
+type Asked = JournalRequest & { readonly operation: number; readonly command: string }
 
 /**
  * Finds the latest request of a name that a node may have received by some time. A client may
  * repeat a request, and both copies of a twin may receive it.
  */
-function askedThings({
+function requestFinder({
   world,
   plan,
   asked,
@@ -132,7 +132,7 @@ function stepOf(
   { world, plan }: Experiment,
   { event, kind, node, peer, detail, payload, timeMicros }: TraceEvent,
   sent: Found<Sent>,
-  asked: ReturnType<typeof askedThings>,
+  asked: ReturnType<typeof requestFinder>,
 ): Step | undefined {
   const sentIn = world.causes?.of(event)
   switch (kind) {

@@ -1,11 +1,11 @@
 import { greatestOf } from '../../model/index.ts'
-import { Minimisation } from '../../shrinking/minimise.ts'
+import { DeltaDebugger } from '../../shrinking/delta-debugging.ts'
 import { formatDuration } from '../../simulator/faults/units.ts'
-import type { Plan } from '../plan.ts'
-import { faultsEndOf, progressBoundOf } from '../plan-figures.ts'
-import type { Scenario } from '../scenario.ts'
+import { faultsEndOf, progressBoundOf } from '../plan/derived-settings.ts'
+import type { Plan } from '../plan/plan.ts'
+import type { Scenario } from '../scenario/scenario.ts'
 import { withoutEmptySettings } from './explicit-scenario.ts'
-import type { Shown } from './shrinking.ts'
+import type { FailingRun } from './shrinking.ts'
 
 /** A run to try. */
 export interface Candidate {
@@ -33,7 +33,7 @@ export type Reductions = Generator<Candidate, void, boolean>
 /** What reductions can see of the search. */
 export interface Search {
   /** The run that is being reduced: the last one that showed the violation. */
-  best(): Shown
+  best(): FailingRun
   /**
    * Says that nothing more can be left out of the best. It is the result, unless another start
    * leads to a smaller one.
@@ -46,11 +46,11 @@ export interface Search {
 }
 
 /** The events of a run. */
-export function lengthOf({ experiment }: Pick<Shown, 'experiment'>): number {
+export function lengthOf({ experiment }: Pick<FailingRun, 'experiment'>): number {
   return experiment.world.trace.length
 }
 
-export function edited({ scenario, plan }: Shown, changes: Partial<Scenario>): Candidate {
+export function edited({ scenario, plan }: FailingRun, changes: Partial<Scenario>): Candidate {
   return { scenario: withoutEmptySettings({ ...scenario, ...changes }, plan) }
 }
 
@@ -79,7 +79,7 @@ export function* fewest<T>(
   withList: (part: readonly T[]) => Candidate,
   smallest = 1,
 ): Reductions {
-  const minimisation = new Minimisation(list, smallest)
+  const minimisation = new DeltaDebugger(list, smallest)
   while (!minimisation.over) minimisation.answer(yield withList(minimisation.candidate))
   yield* untilViolation(search)
 }

@@ -1,9 +1,9 @@
 import { microsPerSecond } from '../../model/index.ts'
-import { Minimisation } from '../../shrinking/minimise.ts'
+import { DeltaDebugger } from '../../shrinking/delta-debugging.ts'
 import type { Fault } from '../../simulator/faults/fault.ts'
 import { formatFault } from '../../simulator/faults/fault-spec.ts'
-import { whyNotToWithhold } from '../plan.ts'
-import type { Scenario } from '../scenario.ts'
+import { whyNotToWithhold } from '../plan/plan.ts'
+import type { Scenario } from '../scenario/scenario.ts'
 import { byzantineSpecs, explicitScenario } from './explicit-scenario.ts'
 import { withoutIdleClients } from './fewer-clients.ts'
 import { leastNamed, withoutNodes } from './fewer-nodes.ts'
@@ -19,7 +19,7 @@ import {
 } from './reduction.ts'
 import { ReseededRuns } from './reseeded-runs.ts'
 import { shorterLiveness } from './shorter-liveness.ts'
-import type { Shown } from './shrinking.ts'
+import type { FailingRun } from './shrinking.ts'
 import { TimeTable } from './time-table.ts'
 
 /**
@@ -46,11 +46,11 @@ export function* reductions(search: Search): Reductions {
   const drawn = search.best()
   yield* smallest(search, given)
   search.settle()
-  if (isDrawn) yield* otherStarts(search, { given, first, drawn })
+  if (isDrawn) yield* restarts(search, { given, first, drawn })
 }
 
 /** Leaves out everything that it can. */
-function* smallest(search: Search, given: Shown, isWorthwhile = () => true): Reductions {
+function* smallest(search: Search, given: FailingRun, isWorthwhile = () => true): Reductions {
   const steps = new FewerSteps(search)
   if (!search.best().plan.steps) {
     const listsSteps = mayWithhold(search.best())
@@ -78,7 +78,7 @@ function* smallest(search: Search, given: Shown, isWorthwhile = () => true): Red
 /** A result with at most this many steps is small enough: no other starts are tried. */
 const fewSteps = 40
 /** Other starts are tried until this share of the budget is spent. */
-const startsShare = 0.5
+const restartShare = 0.5
 /**
  * Another start is given up if its first reductions leave more than this many times the steps of
  * the smallest result.
@@ -86,25 +86,29 @@ const startsShare = 0.5
 const worthwhileFactor = 1.5
 
 /**
- * A run of more than `maxStart` events is no other start. The search for one ends after
- * `startsInVain` times the events of the best drawn run were tried in vain.
+ * A run of more than `maxRestartEvents` events is no other start. The search for one ends after
+ * `restartSearchFactor` times the events of the best drawn run were tried in vain.
  */
-const maxStart = 5_000
-const startsInVain = 500
+const maxRestartEvents = 5_000
+const restartSearchFactor = 500
 
 /**
  * If the result is still long, reduces other runs that show the same violation. Where one run needs
  * a hundred steps another may need twenty, and the length of a run does not tell which.
  */
-function* otherStarts(
+function* restarts(
   search: Search,
-  { given, first, drawn }: { readonly given: Shown; readonly first: Shown; readonly drawn: Shown },
+  {
+    given,
+    first,
+    drawn,
+  }: { readonly given: FailingRun; readonly first: FailingRun; readonly drawn: FailingRun },
 ): Reductions {
   const tries = new ReseededRuns(given, 'starts')
-  let isFirst = first !== drawn && lengthOf(first) < maxStart
-  for (let least = stepsOf(search); least > fewSteps && search.spentShare() < startsShare; ) {
-    const share = startsShare - search.spentShare()
-    const events = startsInVain * lengthOf(drawn)
+  let isFirst = first !== drawn && lengthOf(first) < maxRestartEvents
+  for (let least = stepsOf(search); least > fewSteps && search.spentShare() < restartShare; ) {
+    const share = restartShare - search.spentShare()
+    const events = restartSearchFactor * lengthOf(drawn)
     if (isFirst) yield { scenario: first.scenario, longest: lengthOf(first) }
     else if (yield* firstToShow(search, () => tries.next(drawn), events, share))
       yield* madeExplicit(search)
@@ -135,28 +139,35 @@ function* madeExplicit(search: Search): Reductions {
 const shortEnough = 300
 /**
  * The search for a shorter run ends once this share of the budget was spent in vain, or
- * `timesInVain` times the events of the run: a short run has less to gain.
+ * `fruitlessFactor` times the events of the run: a short run has less to gain.
  */
-const shareInVain = 0.35
+const fruitlessShare = 0.35
 /**
  * The same share for a liveness violation. It does not depend on luck in a short run, so a few
  * tries are enough.
  */
 const shareForLiveness = 0.1
-const timesInVain = 60
+const fruitlessFactor = 60
 /** The search ends in any case once this share of the budget is spent. */
 const shareInAll = 0.5
 /** It also ends after this many tries in vain: scenarios that cannot be run cost nothing. */
-const maxInVain = 2_000
+const maxFruitlessTries = 2_000
 
 /** Looks for a shorter run that shows the same violation. */
-function* shorterReseeded(search: Search, given: Shown): Reductions {
+function* shorterReseeded(search: Search, given: FailingRun): Reductions {
   const tries = new ReseededRuns(given, 'shorter')
-  const share = given.property.kind === 'liveness' ? shareForLiveness : shareInVain
+  const share = given.property.kind === 'liveness' ? shareForLiveness : fruitlessShare
   while (search.spentShare() < shareInAll) {
     const { length } = search.best().experiment.world.trace
     if (length <= shortEnough) return
-    if (!(yield* firstToShow(search, () => tries.next(search.best()), timesInVain * length, share)))
+    if (
+      !(yield* firstToShow(
+        search,
+        () => tries.next(search.best()),
+        fruitlessFactor * length,
+        share,
+      ))
+    )
       return
     yield* madeExplicit(search)
   }
@@ -175,14 +186,14 @@ function* firstToShow(
 ): Generator<Candidate, boolean, boolean> {
   const lastShare = search.spentShare() + share
   const lastEvents = search.spentEvents() + events
-  for (let inVain = 0; inVain < maxInVain; inVain++) {
+  for (let fruitless = 0; fruitless < maxFruitlessTries; fruitless++) {
     if (search.spentShare() > lastShare || search.spentEvents() > lastEvents) return false
     if (yield next()) return true
   }
   return false
 }
 
-function textOf({ scenario }: Shown): string {
+function textOf({ scenario }: FailingRun): string {
   return JSON.stringify(scenario)
 }
 
@@ -191,7 +202,7 @@ function textOf({ scenario }: Shown): string {
  * happen must not happen then either. But what must happen eventually may be missing only because
  * of what was withheld.
  */
-function mayWithhold({ plan, property }: Shown): boolean {
+function mayWithhold({ plan, property }: FailingRun): boolean {
   return property.kind === 'safety' && whyNotToWithhold(plan) === undefined
 }
 
@@ -320,8 +331,8 @@ function* simplerWorld(search: Search): Reductions {
  */
 function* plainNetwork(search: Search): Reductions {
   const { plan, scenario } = search.best()
-  const usual = (plan.mutant?.scenario ?? {}) as Partial<Scenario>
-  if (plan.steps && usual.network === undefined) {
+  const defaults = (plan.mutant?.scenario ?? {}) as Partial<Scenario>
+  if (plan.steps && defaults.network === undefined) {
     const { network, ...rest } = scenario
     if (network !== undefined) yield { scenario: rest }
     return
@@ -359,7 +370,7 @@ function* shorterWaits(search: Search): Reductions {
   // long gaps are tried first.
   const gaps = new TimeTable(search.best().plan)
   if (!(yield { scenario: gaps.with(gaps.longGaps) })) return
-  const waits = new Minimisation(gaps.longGaps)
+  const waits = new DeltaDebugger(gaps.longGaps)
   while (!waits.over) waits.answer(yield { scenario: gaps.with(waits.candidate) })
 }
 

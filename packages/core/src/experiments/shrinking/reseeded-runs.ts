@@ -3,13 +3,13 @@ import { leastOf } from '../../model/index.ts'
 import { Random } from '../../model/random.ts'
 import { formatFault } from '../../simulator/faults/fault-spec.ts'
 import { formatDuration } from '../../simulator/faults/units.ts'
-import type { Plan } from '../plan.ts'
-import type { Scenario } from '../scenario.ts'
+import type { Plan } from '../plan/plan.ts'
+import type { Scenario } from '../scenario/scenario.ts'
 import type { Candidate } from './reduction.ts'
-import type { Shown } from './shrinking.ts'
+import type { FailingRun } from './shrinking.ts'
 
 /** Every run that is tried may have at least this many events. */
-const shortestTry = 100
+const minTrialEvents = 100
 /**
  * How long a run that is tried may be: one of these shares of the best run, and at most `longest`
  * events. A shorter run costs less, and gains more if it shows the violation.
@@ -29,26 +29,26 @@ const longest = 4_000
  * @param name seeds the variations: another name gives others
  */
 export class ReseededRuns {
-  private readonly given: Shown
+  private readonly given: FailingRun
   private readonly random: Random
 
-  constructor(given: Shown, name: string) {
+  constructor(given: FailingRun, name: string) {
     this.given = given
     this.random = new Random(given.plan.seed).split(name)
   }
 
   /** The next run to try, which is shorter than the best. */
-  next(best: Shown): Candidate {
+  next(best: FailingRun): Candidate {
     const { random } = this
     const { length } = best.experiment.world.trace
     const like = random.pick([this.given, best])
     const scenario = { ...like.scenario, ...variationOf(like, random) }
     const events = Math.min(longest, Math.floor(length * random.pick(shares)))
-    return { scenario, longest: Math.max(shortestTry, events) }
+    return { scenario, longest: Math.max(minTrialEvents, events) }
   }
 }
 
-function variationOf({ plan, property }: Shown, random: Random): Partial<Scenario> {
+function variationOf({ plan, property }: FailingRun, random: Random): Partial<Scenario> {
   const { scenario, nodes, endMicros } = plan
   const seed = random.below(2 ** 31)
   const fewerNodes = random.bernoulli(0.4) ? 1 + random.below(nodes) : nodes

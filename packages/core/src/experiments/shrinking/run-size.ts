@@ -23,7 +23,7 @@ export function sizeOf({ plan, faults, world }: Experiment): RunSize {
   return {
     nodes: plan.nodes,
     byzantine: plan.byzantine.size,
-    faults: faults.strikes.length,
+    faults: faults.injected.length,
     commands,
     events: trace.length,
   }

@@ -1,6 +1,6 @@
 import type { Experiment } from '../experiment.ts'
 import type { PropertyReport } from '../report.ts'
-import { mainViolation } from '../verdict.ts'
+import { mainViolation } from '../verdict/verdict.ts'
 
 /**
  * The violation in a run that counts as the same as `original`; without an original, the one that the

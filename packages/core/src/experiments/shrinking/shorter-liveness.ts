@@ -1,11 +1,11 @@
 import { edited, lengthOf, type Reductions, type Search } from './reduction.ts'
-import type { Shown } from './shrinking.ts'
+import type { FailingRun } from './shrinking.ts'
 
 /**
  * Shortens a run in which something that must happen does not. The run waits only as long as it
  * takes to show that, on a network where less happens meanwhile.
  */
-export function* shorterLiveness(search: Search, given: Shown): Reductions {
+export function* shorterLiveness(search: Search, given: FailingRun): Reductions {
   const { plan, property } = search.best()
   if (property.kind !== 'liveness') return
   if (property.name !== 'progress' && property.name !== 'termination') {

@@ -1,8 +1,8 @@
 import { describe, expect, test } from 'vitest'
 import { hunt } from '../campaign.ts'
 import { Experiment } from '../experiment.ts'
-import { planOf } from '../plan.ts'
-import type { Scenario } from '../scenario.ts'
+import { planOf } from '../plan/plan.ts'
+import type { Scenario } from '../scenario/scenario.ts'
 import { explicitScenario } from './explicit-scenario.ts'
 import { withoutNodes } from './fewer-nodes.ts'
 import { Shrinking, type Shrunk, shrink } from './shrinking.ts'
@@ -112,7 +112,7 @@ test('a run of one node, whose partitions separate nobody, has an explicit scena
 
 test('a limit is kept, and the result says that it is not complete', () => {
   const { found } = hunt('raft+stale-log-elected', 300)
-  const limited = shrink(found?.scenario as Scenario, { maximumEvents: 20_000 }) as Shrunk
+  const limited = shrink(found?.scenario as Scenario, { maxEvents: 20_000 }) as Shrunk
   expect(limited.complete).toBe(false)
   // The run itself, a last test, both without the bug too, and the run that makes sure of the result come on top.
   expect(limited.testedEvents).toBeLessThan(20_000 + 5 * (limited.from.events * 1.25 + 300))

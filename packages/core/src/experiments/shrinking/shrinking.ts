@@ -1,9 +1,9 @@
 import { ProtocolError, protocolErrorText } from '../../model/protocol-error.ts'
 import { userProtocolNamed } from '../../user-protocols/registry.ts'
 import { Experiment } from '../experiment.ts'
-import { type Plan, planOf } from '../plan.ts'
+import { type Plan, planOf } from '../plan/plan.ts'
 import type { PropertyReport } from '../report.ts'
-import { type Scenario, ScenarioError, scenarioSchema } from '../scenario.ts'
+import { type Scenario, ScenarioError, scenarioSchema } from '../scenario/scenario.ts'
 import { type Candidate, lengthOf, type Reductions, type Search } from './reduction.ts'
 import { reductions } from './reductions.ts'
 import { type RunSize, sizeOf } from './run-size.ts'
@@ -26,6 +26,8 @@ const setupEvents = 200
 
 export interface ShrinkOptions {
   /** How many events all tests together may simulate; if left out, in proportion to the run. */
+  readonly maxEvents?: number
+  /** @deprecated Use `maxEvents`. */
   readonly maximumEvents?: number
 }
 
@@ -51,7 +53,7 @@ export interface Shrunk {
 }
 
 /** A run that was tried, and showed the violation. */
-export interface Shown {
+export interface FailingRun {
   readonly scenario: Scenario
   readonly plan: Plan
   readonly experiment: Experiment
@@ -76,10 +78,10 @@ export class Shrinking {
    * The run that is being reduced; undefined until the given run has ended, and if that is not
    * violated.
    */
-  best: Shown | undefined = undefined
+  best: FailingRun | undefined = undefined
   private from: RunSize | undefined
   /** The smallest run from which nothing more can be left out. */
-  private settled: Shown | undefined
+  private settled: FailingRun | undefined
   private readonly given: Scenario
   private readonly givenBudget: number | undefined
   private budget = Number.POSITIVE_INFINITY
@@ -93,7 +95,7 @@ export class Shrinking {
   /** The current run is the last one: it verifies the result, from its data alone. */
   private verifying = false
   /** A run that showed the violation, while its scenario runs again without the planted bug. */
-  private doubted: Shown | undefined
+  private unconfirmed: FailingRun | undefined
   /** True if the violation needs the planted bug. Every reduced run must then need it too. */
   private needsBug = true
   /** The current run only drops steps, so it cannot violate anything new. */
@@ -102,7 +104,8 @@ export class Shrinking {
   /** @throws ScenarioError for a scenario that cannot be run */
   constructor(scenario: Scenario, options: ShrinkOptions = {}) {
     this.given = scenario
-    this.givenBudget = options.maximumEvents
+    // `maximumEvents` is @deprecated, but still accepted.
+    this.givenBudget = options.maxEvents ?? options.maximumEvents
     this.running = experimentOf(planOf(scenario))
   }
 
@@ -110,8 +113,8 @@ export class Shrinking {
    * Advances by about so many events.
    * @returns true once it is over
    */
-  advance(maximumEvents: number): boolean {
-    let left = maximumEvents
+  advance(maxEvents: number): boolean {
+    let left = maxEvents
     while (!this.over && left > 0) {
       if (!this.running) {
         this.over = true
@@ -173,34 +176,34 @@ export class Shrinking {
     this.testedEvents += lengthOf({ experiment }) + setupEvents
     const property = isFailed
       ? undefined
-      : violatedIn(experiment, (this.doubted ?? this.best)?.property)
+      : violatedIn(experiment, (this.unconfirmed ?? this.best)?.property)
     const { plan } = experiment
-    if (this.doubted) this.settleDoubt(this.doubted, property !== undefined)
+    if (this.unconfirmed) this.judgeWithoutBug(this.unconfirmed, property !== undefined)
     else if (this.verifying) this.verified(experiment, property)
     else if (!property) this.tried(undefined, plan.scenario)
     else {
       const shown = { scenario: plan.scenario, plan, experiment, property }
-      if (plan.mutant && this.needsBug && !this.isOfSteps) this.doubt(shown)
+      if (plan.mutant && this.needsBug && !this.isOfSteps) this.checkWithoutBug(shown)
       else this.tried(shown, plan.scenario)
     }
   }
 
   /** Runs the scenario without the planted bug, to see whether the violation needs the bug. */
-  private doubt(shown: Shown): void {
+  private checkWithoutBug(shown: FailingRun): void {
     const { plan } = shown
-    this.doubted = shown
+    this.unconfirmed = shown
     if (this.best) this.longest = notMuchLonger(lengthOf(shown))
     this.running = trialOf({ ...plan, node: plan.protocol.node, mutant: undefined })
   }
 
-  private settleDoubt(doubted: Shown, isShownWithout: boolean): void {
-    this.doubted = undefined
+  private judgeWithoutBug(unconfirmed: FailingRun, isShownWithout: boolean): void {
+    this.unconfirmed = undefined
     const isGiven = !this.best
     if (isGiven) this.needsBug = !isShownWithout
     // The violation does not need the planted bug here, so the scenario is not tried again for more
     // events either.
     if (isShownWithout && !isGiven) this.longest = Number.POSITIVE_INFINITY
-    this.tried(isShownWithout && !isGiven ? undefined : doubted, doubted.plan.scenario)
+    this.tried(isShownWithout && !isGiven ? undefined : unconfirmed, unconfirmed.plan.scenario)
   }
 
   private verified(experiment: Experiment, property: PropertyReport | undefined): void {
@@ -218,7 +221,7 @@ export class Shrinking {
     this.running = undefined
   }
 
-  private tried(shown: Shown | undefined, scenario: Scenario): void {
+  private tried(shown: FailingRun | undefined, scenario: Scenario): void {
     const isGiven = !this.search
     if (shown) this.best = shown
     else this.failed.add(scenario, this.longest)
@@ -226,18 +229,18 @@ export class Shrinking {
     this.running = this.next(shown !== undefined)
   }
 
-  private begin({ experiment }: Shown): void {
+  private begin({ experiment }: FailingRun): void {
     if (!this.best) return
     this.from = sizeOf(experiment)
     const { events } = this.from
-    const usual = Math.min(maxBudget, Math.max(minBudget, events * budgetFactor))
-    this.budget = this.testedEvents + (this.givenBudget ?? usual)
+    const defaultBudget = Math.min(maxBudget, Math.max(minBudget, events * budgetFactor))
+    this.budget = this.testedEvents + (this.givenBudget ?? defaultBudget)
     this.mayLeaveModel = !isWithinModel(experiment.plan)
     this.best = { ...this.best, scenario: this.given }
     this.search = reductions(this.searchFrom(this.best))
   }
 
-  private searchFrom(first: Shown): Search {
+  private searchFrom(first: FailingRun): Search {
     const spentBefore = this.testedEvents
     const budget = Math.max(1, this.budget - spentBefore)
     return {
@@ -338,7 +341,7 @@ function notMuchLonger(events: number): number {
   return events * longerFactor + longerEvents
 }
 
-function isSmaller(one: Shown, other: Shown): boolean {
+function isSmaller(one: FailingRun, other: FailingRun): boolean {
   return lengthOf(one) < lengthOf(other)
 }
 

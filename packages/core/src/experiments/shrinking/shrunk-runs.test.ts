@@ -3,9 +3,9 @@ import { expect, test } from 'vitest'
 import { diagramOfRun, textDiagram } from '../../diagram/index.ts'
 import { campaignScenario, campaignVariants } from '../campaign.ts'
 import { Experiment } from '../experiment.ts'
-import { planOf } from '../plan.ts'
-import type { Scenario } from '../scenario.ts'
-import { decodeTraceFile, encodeTraceFile } from '../trace-file.ts'
+import { planOf } from '../plan/plan.ts'
+import type { Scenario } from '../scenario/scenario.ts'
+import { decodeTraceFile, encodeTraceFile } from '../trace-file/trace-file.ts'
 import { withoutNodes } from './fewer-nodes.ts'
 import { type Shrunk, shrink } from './shrinking.ts'
 
@@ -74,7 +74,7 @@ test('any reduced run shows its violation again, also from a trace file, can be 
     fc.property(anyRun, ({ variant, seed }) => {
       const given = violated(variant, seed)
       fc.pre(given !== undefined)
-      const shrunk = shrink(given as Scenario, { maximumEvents: 40_000 }) as Shrunk
+      const shrunk = shrink(given as Scenario, { maxEvents: 40_000 }) as Shrunk
       const { scenario, property, to } = shrunk
       const run = new Experiment(planOf(scenario), { recordTrace: true, recordCauses: true })
       const report = run.complete().report(0)

@@ -1,5 +1,5 @@
 import { mix, mixText } from '../../model/schema/hash.ts'
-import type { Scenario } from '../scenario.ts'
+import type { Scenario } from '../scenario/scenario.ts'
 
 /**
  * Scenarios that were tried in vain, and how many events each had to show the violation. One that

@@ -1,5 +1,5 @@
 import type { NodeId } from '../../model/index.ts'
-import type { Plan } from '../plan.ts'
+import type { Plan } from '../plan/plan.ts'
 
 /**
  * Whether the scenario has no more faulty nodes than the protocol tolerates. Faulty are liars and,

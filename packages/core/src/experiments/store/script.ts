@@ -16,7 +16,7 @@ export type Script<Result = void> = Generator<Wait, Result, Outcome | undefined>
 const restMicros = 20_000
 
 /** Sends the requests of one script. Names are given as in `KeyValueWorkload`: stream 1 reads, the others write. */
-export class Asker {
+export class ScriptClient {
   /** The node that is asked next; after an answer, the one that gave it. */
   node: NodeId
   private readonly world: World

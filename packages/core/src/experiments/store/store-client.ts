@@ -23,7 +23,7 @@ import type { Micros, NodeId } from '../../model/index.ts'
 import type { Random } from '../../model/random.ts'
 import type { World } from '../../simulator/world.ts'
 import { DrawnCalls } from './drawn-calls.ts'
-import { Asker, type Script } from './script.ts'
+import { type Script, ScriptClient } from './script.ts'
 import type { FireStoreTrigger } from './store.triggers.ts'
 import type { StoreServer } from './store-server.ts'
 
@@ -50,7 +50,7 @@ export class StoreClient {
   private readonly client: number
   private readonly parts: StoreClientParts
   private readonly random: Random
-  private readonly asker: Asker
+  private readonly asker: ScriptClient
   private watch: { node: NodeId; cursor: WatchCursor } | undefined
   /** The revision of the latest answer. */
   private revision = 1
@@ -67,7 +67,7 @@ export class StoreClient {
     this.client = client
     this.parts = parts
     this.random = parts.world.workloadRandom
-    this.asker = new Asker(parts.world, client, parts.timeoutMicros)
+    this.asker = new ScriptClient(parts.world, client, parts.timeoutMicros)
     this.drawn = new DrawnCalls(this.random, {
       keys,
       revision: () => this.recentRevision(),

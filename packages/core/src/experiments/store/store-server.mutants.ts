@@ -4,8 +4,8 @@ import type { Event } from '../../machines/etcd/messages.ts'
 import { EtcdStore } from '../../machines/etcd/store.ts'
 import type { WatchCursor } from '../../machines/etcd/watch.ts'
 import { type StoreBug, storeBugs } from '../../settings/store-bugs.ts'
-import type { Scenario } from '../scenario.ts'
-import type { Asker, Script } from './script.ts'
+import type { Scenario } from '../scenario/scenario.ts'
+import type { Script, ScriptClient } from './script.ts'
 import { StoreServer } from './store-server.ts'
 
 /** The honest server, or the one with a planted bug. */
@@ -43,7 +43,7 @@ const mutants: { readonly [name in StoreBug]: typeof StoreServer } = {
   /** A node answers from its own store, however far behind that is. */
   'read-without-quorum': class extends StoreServer {
     override *read(
-      asker: Asker,
+      asker: ScriptClient,
       question: Uint8Array,
       attempts: number,
     ): Script<Answer | undefined> {

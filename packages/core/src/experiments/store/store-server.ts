@@ -6,10 +6,10 @@ import { EtcdStore } from '../../machines/etcd/store.ts'
 import { nextEvents, type WatchCursor } from '../../machines/etcd/watch.ts'
 import type { NodeId } from '../../model/index.ts'
 import type { World } from '../../simulator/world.ts'
-import type { Asker, Script } from './script.ts'
+import type { Script, ScriptClient } from './script.ts'
 import type { FireStoreTrigger } from './store.triggers.ts'
 
-const lookMicros = 50_000
+const pollMicros = 50_000
 
 /**
  * What a node does for clients beside its protocol: it serves watches from its own store, and keeps the time of
@@ -41,7 +41,7 @@ export class StoreServer {
     return this.world.nowMicros / 1_000
   }
 
-  *read(asker: Asker, question: Uint8Array, attempts: number): Script<Answer | undefined> {
+  *read(asker: ScriptClient, question: Uint8Array, attempts: number): Script<Answer | undefined> {
     return yield* asker.read(question, attempts)
   }
 
@@ -67,9 +67,9 @@ export class StoreServer {
    * A new leader names its clock in the log. Then it ends leases by commands that count only with that clock.
    * @param expiryAttempts with more than one, such a command may reach a later leader
    */
-  *keepLeases(asker: Asker, expiryAttempts: number): Script {
+  *keepLeases(asker: ScriptClient, expiryAttempts: number): Script {
     for (;;) {
-      yield { micros: lookMicros }
+      yield { micros: pollMicros }
       const { store, clock } = this
       if (store === undefined || !this.leads) continue
       asker.node = this.node

@@ -2,9 +2,9 @@ import { StoreCheckers } from '../../checkers/store/store-checkers.ts'
 import type { Micros, NodeId, Outcome, Reply } from '../../model/index.ts'
 import type { TriggerWatcher } from '../../simulator/triggers/trigger-watcher.ts'
 import type { Workload, World } from '../../simulator/world.ts'
-import type { Plan } from '../plan.ts'
-import { clientTimeoutOf } from '../plan-figures.ts'
-import { Asker, type Script, type Wait } from './script.ts'
+import { clientTimeoutOf } from '../plan/derived-settings.ts'
+import type { Plan } from '../plan/plan.ts'
+import { type Script, ScriptClient, type Wait } from './script.ts'
 import type { FireStoreTrigger } from './store.triggers.ts'
 import { StoreClient } from './store-client.ts'
 import { storeServerOf } from './store-server.mutants.ts'
@@ -27,16 +27,16 @@ export class StoreWorkload implements Workload {
   /** Set before the start if the run waits for triggers. */
   triggers: TriggerWatcher | undefined = undefined
   private readonly plan: Plan
-  private readonly mostOperations: number
+  private readonly maxOperations: number
   private operations = 0
   private clients: readonly StoreClient[] = []
   private scripts: readonly Script[] = []
   private readonly waiting = new Map<number, Wait>()
 
-  constructor(plan: Plan, mostOperations: number) {
+  constructor(plan: Plan, maxOperations: number) {
     this.plan = plan
     this.checkers = new StoreCheckers(plan.variedRequests)
-    this.mostOperations = mostOperations
+    this.maxOperations = maxOperations
     this.completedSinceMark = new Array<number>(plan.clients).fill(0)
   }
 
@@ -64,7 +64,7 @@ export class StoreWorkload implements Workload {
     this.scripts = [
       ...this.clients.map((client) => client.run()),
       ...servers.map((server, node) =>
-        server.keepLeases(new Asker(world, clients + node, timeoutMicros), isVaried ? 5 : 1),
+        server.keepLeases(new ScriptClient(world, clients + node, timeoutMicros), isVaried ? 5 : 1),
       ),
     ]
     for (const client of this.scripts.keys()) this.woken(world, client)
@@ -102,8 +102,8 @@ export class StoreWorkload implements Workload {
     if (isAnswered) this.completedSinceMark[client] = (this.completedSinceMark[client] ?? 0) + 1
     else this.givenUp += 1
     this.operations += 1
-    if (this.operations < this.mostOperations) return
-    this.reachedLimit = this.mostOperations
+    if (this.operations < this.maxOperations) return
+    this.reachedLimit = this.maxOperations
     world.stopped = true
   }
 }

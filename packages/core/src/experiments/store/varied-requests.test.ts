@@ -4,8 +4,8 @@ import { transaction } from '../../machines/etcd/messages.ts'
 import type { StoreState } from '../../machines/etcd/snapshot.ts'
 import { EtcdStore } from '../../machines/etcd/store.ts'
 import { World } from '../../simulator/world.ts'
-import { planOf } from '../plan.ts'
-import { worldOptionsOf } from '../world-options.ts'
+import { planOf } from '../plan/plan.ts'
+import { worldOptionsOf } from '../plan/world-options.ts'
 import { StoreWorkload } from './store-workload.ts'
 
 class IgnoresComparisons extends EtcdStore {

@@ -1,10 +1,10 @@
 import type { JsonShape } from '../../model/json-shape.ts'
 import { Experiment } from '../experiment.ts'
-import { planOf } from '../plan.ts'
+import { planOf } from '../plan/plan.ts'
 import type { ChainReport, RunReport, Verdict } from '../report.ts'
-import type { Scenario } from '../scenario.ts'
-import { checkData } from '../scenario-shape.ts'
-import { mainViolation } from '../verdict.ts'
+import type { Scenario } from '../scenario/scenario.ts'
+import { checkData } from '../scenario/scenario.ts'
+import { mainViolation } from '../verdict/verdict.ts'
 import { count, record, text } from './row-shape.ts'
 
 /**

@@ -1,5 +1,5 @@
-import { replayCommand } from '../replay-command.ts'
 import type { Verdict } from '../report.ts'
+import { replayCommand } from '../scenario/replay-command.ts'
 import { fingerprint } from './fingerprint.ts'
 import { confidence, type Estimate, mean, median, proportion, quantile } from './intervals.ts'
 import type { RunRow } from './run-row.ts'

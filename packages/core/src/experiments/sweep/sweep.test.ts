@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest'
-import { withDrawnSettings } from '../drawn-settings.ts'
+import { withDrawnSettings } from '../scenario/drawn-settings.ts'
 import { type Sweep, SweepPlan, scenarioName, sweepFrom } from './sweep.ts'
 
 const sweep: Sweep = {
@@ -55,9 +55,9 @@ describe('the runs of a sweep', () => {
     expect(new Set(runs.map(({ network }) => network)).size).toBe(3)
     expect(runs[7]).toEqual(withDrawnSettings({ protocol: 'raft', chaos: true, nodes: 9, seed: 4 }))
     expect(plan.givenOf(7)).toEqual({ protocol: 'raft', chaos: true, nodes: 9, seed: 4 })
-    const usual = new SweepPlan({ ...given, seeds: '1-20' })
-    expect(usual.scenarioOf(7)).toEqual(plan.givenOf(7))
-    expect(usual.hash).not.toBe(plan.hash)
+    const undrawn = new SweepPlan({ ...given, seeds: '1-20' })
+    expect(undrawn.scenarioOf(7)).toEqual(plan.givenOf(7))
+    expect(undrawn.hash).not.toBe(plan.hash)
     // A sweep in a file may ask for it too.
     expect(new SweepPlan(sweepFrom(JSON.parse(JSON.stringify(plan.sweep)))).hash).toBe(plan.hash)
   })

@@ -1,10 +1,15 @@
 import type { JsonShape } from '../../model/json-shape.ts'
 import { didYouMean } from '../../model/nearest-name.ts'
-import { withDrawnSettings } from '../drawn-settings.ts'
-import { planOf } from '../plan.ts'
+import { planOf } from '../plan/plan.ts'
 import { formatInteger, pluralize } from '../quantity.ts'
-import { type Scenario, ScenarioError, scenarioSchema } from '../scenario.ts'
-import { checkData, scenarioFrom } from '../scenario-shape.ts'
+import { withDrawnSettings } from '../scenario/drawn-settings.ts'
+import {
+  checkData,
+  type Scenario,
+  ScenarioError,
+  scenarioFrom,
+  scenarioSchema,
+} from '../scenario/scenario.ts'
 import { fingerprint } from './fingerprint.ts'
 
 /** Many runs as data: one scenario, what is varied in it, and the seeds that every variation gets. */

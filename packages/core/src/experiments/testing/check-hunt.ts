@@ -3,12 +3,12 @@ import { variantNamed } from '../../protocols/catalogue.ts'
 import { campaignRun, hunt } from '../campaign.ts'
 
 /** Every planted bug is found well within these runs; the full campaign allows many more. */
-const maximumRuns = 600
+const maxRuns = 600
 
 /** Makes sure that chaos finds a planted bug, by a property that it is known to break. */
 export function checkHunt(variant: string): void {
   const mutant = variantNamed(variant).mutant
-  const { found, runs } = hunt(variant, maximumRuns)
+  const { found, runs } = hunt(variant, maxRuns)
   expect(found, `not found in ${runs} runs`).toBeDefined()
   const broken = found?.properties.filter((property) => property.witness).map(({ name }) => name)
   // One mistake may break more than it is known for.

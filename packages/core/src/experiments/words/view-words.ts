@@ -4,7 +4,7 @@ import type { View } from '../../model/schema/type.ts'
 /** Of a longer list, only the first elements are shown. */
 const maxElements = 4
 /** Fields that are nested deeper are not shown. */
-const deepest = 3
+const maxDepth = 3
 /** Of a longer description, only the beginning is shown. */
 const maxDetail = 200
 
@@ -56,7 +56,7 @@ function fieldText(name: string, value: View, depth: number, read: ReadBytes): s
 function valueText(value: View, depth: number, read: ReadBytes): string {
   if (typeof value === 'string') return value === '' ? '""' : read(value)
   if (typeof value !== 'object' || value === null) return String(value)
-  if (depth === deepest) return '…'
+  if (depth === maxDepth) return '…'
   if (Array.isArray(value)) return listText(value, depth, read)
   const { kind, ...fields } = value
   const inside = fieldsText(fields, depth + 1, read)

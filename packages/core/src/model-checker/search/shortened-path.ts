@@ -1,6 +1,6 @@
 import type { NodeId } from '../../model/identity.ts'
 import type { AnyNode } from '../../model/machine.ts'
-import { minimise } from '../../shrinking/minimise.ts'
+import { minimise } from '../../shrinking/delta-debugging.ts'
 import type { ExploredNode } from '../node/explored-node.ts'
 import type { ExploreOptions } from '../setup/options.ts'
 import { type Setting, settingOf } from '../setup/setting.ts'

@@ -179,10 +179,10 @@ export function union<const K extends Kinds>(alternatives: K): UnionType<K> {
   const kindOf = (value: Value): number => {
     const kind = value.kind as string
     // Names of kinds are constants of the program, which compare by address: quicker than a map.
-    for (let place = 0; place < kinds.length; place += 1) if (kinds[place] === kind) return place
+    for (let index = 0; index < kinds.length; index += 1) if (kinds[index] === kind) return index
     throw new RangeError(`'${String(kind)}' is not one of ${kinds.join(', ')}`)
   }
-  const fieldsOf = (place: number): FieldOperations => operations[place] as FieldOperations
+  const fieldsOf = (index: number): FieldOperations => operations[index] as FieldOperations
   return {
     kinds,
     kindOf,
@@ -195,26 +195,26 @@ export function union<const K extends Kinds>(alternatives: K): UnionType<K> {
       throw new RangeError(`a union has no initial value: declare option(${kinds.join(' | ')})`)
     },
     write: (writer, value) => {
-      const place = kindOf(value)
-      writer.byte(place)
-      fieldsOf(place).write(writer, value as FieldObject)
+      const index = kindOf(value)
+      writer.byte(index)
+      fieldsOf(index).write(writer, value as FieldObject)
     },
     read: (reader) => {
-      const place = reader.byte()
-      const kind = kinds[place]
+      const index = reader.byte()
+      const kind = kinds[index]
       if (kind === undefined)
-        throw new DecodeError(`kind ${place}, which is none of ${kinds.join(', ')}`)
-      return fieldsOf(place).readKind(kind, reader) as Value
+        throw new DecodeError(`kind ${index}, which is none of ${kinds.join(', ')}`)
+      return fieldsOf(index).readKind(kind, reader) as Value
     },
     size: (value) => 1 + fieldsOf(kindOf(value)).size(value as FieldObject),
     copy: (value) => value,
     hash: (hash, value) => {
-      const place = kindOf(value)
-      return fieldsOf(place).hash(mix(hash, place), value as FieldObject)
+      const index = kindOf(value)
+      return fieldsOf(index).hash(mix(hash, index), value as FieldObject)
     },
     measure: (value, into) => {
-      const place = kindOf(value)
-      fieldsOf(place).measure(mix(0, place), value as FieldObject, into)
+      const index = kindOf(value)
+      fieldsOf(index).measure(mix(0, index), value as FieldObject, into)
       into.bytes += 1
     },
     equal: (left, right) =>

@@ -12,21 +12,21 @@ import { Writer } from './writer.ts'
 export class ForgottenPart extends RangeError {
   override readonly name = 'ForgottenPart'
 
-  /** @param place where it is: `state.log[2].leader` */
-  constructor(place: string) {
-    super(`the schema forgets ${place}: declare it there, or do not keep it`)
+  /** @param path where it is: `state.log[2].leader` */
+  constructor(path: string) {
+    super(`the schema forgets ${path}: declare it there, or do not keep it`)
   }
 }
 
 /**
  * Checks that a value holds nothing that its type does not declare, by comparing it with a copy
  * made by the codec.
- * @param place what the value is, for the message
+ * @param path what the value is, for the message
  * @throws ForgottenPart that names the first part which the copy lacks
  */
-export function checkNothingForgotten<T>(type: Type<T>, value: T, place: string): void {
+export function checkNothingForgotten<T>(type: Type<T>, value: T, path: string): void {
   const forgotten = firstForgotten(value, decode(type, encode(type, value)))
-  if (forgotten !== undefined) throw new ForgottenPart(place + forgotten)
+  if (forgotten !== undefined) throw new ForgottenPart(path + forgotten)
 }
 
 const writer = new Writer()

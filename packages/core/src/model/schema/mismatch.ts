@@ -4,12 +4,12 @@ import { Writer } from './writer.ts'
 /**
  * Checks that a value has the type that its schema declares. TypeScript does the same, but Node.js
  * runs a user's protocol without checking its types.
- * @param place what the value is, for the message
+ * @param path what the value is, for the message
  * @throws RangeError that names the first wrong part: `message.term is -1, but its type is natural`
  */
-export function checkMatches(type: Type<unknown>, value: unknown, place: string): void {
+export function checkMatches(type: Type<unknown>, value: unknown, path: string): void {
   const mismatch = mismatchOf(type, value)
-  if (mismatch !== undefined) throw new RangeError(place + mismatch)
+  if (mismatch !== undefined) throw new RangeError(path + mismatch)
 }
 
 /** Any JavaScript value in a few words, for an error message. */

@@ -1,6 +1,6 @@
 import type { AnyNode, FastPath, NodeId } from '../../model/index.ts'
 import { noLink } from '../network/connections.ts'
-import type { Parcel } from '../parcels.ts'
+import type { Packet } from '../network/packets.ts'
 import type { World } from '../world.ts'
 import { FastPathQueue } from './fast-path-queue.ts'
 import { type HostParts, HostRows } from './host-rows.ts'
@@ -8,38 +8,38 @@ import { type HostParts, HostRows } from './host-rows.ts'
 /** A protocol's stand-in at work in one world. Nobody outside sees a node or a host that is out of date. */
 export class FastPathDriver {
   readonly fastPath: FastPath<AnyNode>
-  readonly wave: FastPathQueue
+  readonly queue: FastPathQueue
   readonly #world: World
   readonly #rows: HostRows
   /** By place: the parts of its host while a node is stood in for. */
   readonly #taken: (HostParts | undefined)[]
   /** The nodes that somebody has looked at, and so may have kept. */
-  readonly #seen = new Set<NodeId>()
+  readonly #observed = new Set<NodeId>()
 
-  constructor(world: World, fastPath: FastPath<AnyNode>, wave: FastPathQueue, rows: HostRows) {
+  constructor(world: World, fastPath: FastPath<AnyNode>, queue: FastPathQueue, rows: HostRows) {
     this.fastPath = fastPath
-    this.wave = wave
+    this.queue = queue
     this.#world = world
     this.#rows = rows
     this.#taken = new Array<undefined>(world.options.nodes).fill(undefined)
   }
 
   /** A message arrives now. */
-  deliver(place: number, from: NodeId, parcel: Parcel): void {
+  deliver(hostIndex: number, from: NodeId, packet: Packet): void {
     const world = this.#world
-    const { message } = parcel
-    const link = world.network.connections.linkOf(place, from)
-    if (link === noLink || !(this.standsInFor(place) || this.#takeOver(place, message))) {
-      this.handBack(place)
-      return world.hostAt(place).arriveParcel(from, parcel)
+    const { message } = packet
+    const link = world.network.connections.linkOf(hostIndex, from)
+    if (link === noLink || !(this.handles(hostIndex) || this.#takeOver(hostIndex, message))) {
+      this.handBack(hostIndex)
+      return world.hostAt(hostIndex).arrivePacket(from, packet)
     }
-    world.noteDelivery(place, from, parcel)
-    if (!this.fastPath.takesAsOldNews(place, link, message))
-      this.receive(place, from, link, message)
+    world.noteDelivery(hostIndex, from, packet)
+    if (!this.fastPath.takesAsOldNews(hostIndex, link, message))
+      this.receive(hostIndex, from, link, message)
   }
 
-  standsInFor(place: number): boolean {
-    return this.#taken[place] !== undefined
+  handles(hostIndex: number): boolean {
+    return this.#taken[hostIndex] !== undefined
   }
 
   /** A node that is stood in for gets news. */
@@ -47,37 +47,37 @@ export class FastPathDriver {
     const handling = this.fastPath.receive(to, from, link, message)
     if (handling === 'done') return
     // Somebody may have looked at the node in the middle of its step.
-    if (handling === 'recorded' && this.standsInFor(to)) this.#rows.startSync(to)
-    else this.#world.hostAt(to).afterStandIn(handling, from, message)
+    if (handling === 'recorded' && this.handles(to)) this.#rows.startSync(to)
+    else this.#world.hostAt(to).finishFastPathStep(handling, from, message)
   }
 
   /** Returns whether the stand-in has handled a timer. */
-  timeout(place: number, timer: number): boolean {
-    return this.standsInFor(place) && this.fastPath.timeout(place, timer)
+  timeout(hostIndex: number, timer: number): boolean {
+    return this.handles(hostIndex) && this.fastPath.timeout(hostIndex, timer)
   }
 
   /** A sync has ended. */
-  synced(place: number, life: number): void {
-    if (!this.#rows.synced(place, life)) this.#world.hostAt(place).synced(life)
+  synced(hostIndex: number, life: number): void {
+    if (!this.#rows.synced(hostIndex, life)) this.#world.hostAt(hostIndex).synced(life)
   }
 
   /** Brings a node and its host up to date. Its class handles what comes next. */
-  handBack(place: number): void {
-    const parts = this.#taken[place]
+  handBack(hostIndex: number): void {
+    const parts = this.#taken[hostIndex]
     if (parts === undefined) return
-    this.#taken[place] = undefined
-    this.#rows.writeBack(place, parts, this.fastPath.handBack(place))
+    this.#taken[hostIndex] = undefined
+    this.#rows.writeBack(hostIndex, parts, this.fastPath.handBack(hostIndex))
   }
 
   /** Somebody is about to look at a node, its clock or its disk. */
-  show(id: NodeId): void {
+  observe(id: NodeId): void {
     this.handBack(id)
-    this.#seen.add(id)
+    this.#observed.add(id)
   }
 
   /** Code from outside is about to run, and may use what it has kept. */
-  showAgain(): void {
-    for (const id of this.#seen) this.handBack(id)
+  flushObservedNodes(): void {
+    for (const id of this.#observed) this.handBack(id)
   }
 
   #takeOver(id: NodeId, message: unknown): boolean {
@@ -89,6 +89,26 @@ export class FastPathDriver {
     this.#rows.read(id, parts)
     this.#taken[id] = parts
     return true
+  }
+
+  /** @deprecated Use `queue`. */
+  get wave(): FastPathQueue {
+    return this.queue
+  }
+
+  /** @deprecated Use `handles`. */
+  standsInFor(hostIndex: number): boolean {
+    return this.handles(hostIndex)
+  }
+
+  /** @deprecated Use `observe`. */
+  show(id: NodeId): void {
+    this.observe(id)
+  }
+
+  /** @deprecated Use `flushObservedNodes`. */
+  showAgain(): void {
+    this.flushObservedNodes()
   }
 }
 
@@ -105,8 +125,8 @@ export function fastPathDriverOf(world: World): FastPathDriver | undefined {
     return undefined
   if (options.passing !== 'reference' || Object.values(costs).some((cost) => cost > 0))
     return undefined
-  const wave = new FastPathQueue(world)
-  const rows = new HostRows(world, wave)
+  const queue = new FastPathQueue(world)
+  const rows = new HostRows(world, queue)
   const fastPath = protocol.fastPath?.(options.node, rows)
-  return fastPath && new FastPathDriver(world, fastPath, wave, rows)
+  return fastPath && new FastPathDriver(world, fastPath, queue, rows)
 }

@@ -1,10 +1,10 @@
 import type { Micros, NodeId } from '../../model/index.ts'
+import { queuedKind } from '../event-queue/queued-kind.ts'
+import { ScheduledEvent } from '../event-queue/scheduled-event.ts'
 import type { PlanOnLinks } from '../network/calm-links.ts'
 import { meanLatency } from '../network/latency.ts'
 import type { Network } from '../network/network.ts'
-import type { Parcel } from '../parcels.ts'
-import { queuedKind } from '../queued-kind.ts'
-import { ScheduledEvent } from '../scheduled-event.ts'
+import type { Packet } from '../network/packets.ts'
 import { eventCode } from '../trace.ts'
 import type { World } from '../world.ts'
 import type { FastPathDriver } from './fast-path-driver.ts'
@@ -15,12 +15,12 @@ const sequenceAt = 2
 const nodeAt = 3
 const aAt = 4
 const bAt = 5
-const parcelAt = 6
+const packetAt = 6
 
 /** In place of a parcel's number: the row is the end of a sync. */
-const noParcel = -1
+const noPacket = -1
 /** The wave carries at most so many different messages, until it has run empty. */
-const maxParcels = 64
+const maxPackets = 64
 
 /**
  * The events of a stand-in on a calm network: its messages, and the syncs of its records.
@@ -38,7 +38,7 @@ export class FastPathQueue {
   declare private readonly plan: PlanOnLinks
   declare private readonly connections: Network['connections']
   declare private readonly arrivalMicros: Float64Array
-  #parcels: Parcel[] = []
+  #packets: Packet[] = []
   /** The times of rows count from here, so that they fit into 32 bits. */
   #originMicros: Micros = Number.NaN
 
@@ -63,11 +63,11 @@ export class FastPathQueue {
     const { connections, arrivalMicros } = this
     const rows = this.rows
     if (rows.size === 0) this.#begin()
-    const number = transmission.isUndisturbed ? this.#numberOf(message) : noParcel
-    if (number === noParcel) return this.#sendOneByOne(from, links, count, message)
-    const parcel = this.#parcels[number] as Parcel
-    transmission.count(parcel, count)
-    this.plan(from, links, count, parcel.bytes)
+    const number = transmission.isUndisturbed ? this.#numberOf(message) : noPacket
+    if (number === noPacket) return this.#sendOneByOne(from, links, count, message)
+    const packet = this.#packets[number] as Packet
+    transmission.count(packet, count)
+    this.plan(from, links, count, packet.bytes)
     const { horizon } = rows
     for (let i = 0; i < count; i++) {
       const to = connections.receiverOf(links[i] as number)
@@ -75,7 +75,7 @@ export class FastPathQueue {
       const time = (arrivalMicros[i] as number) - this.#originMicros
       const row = time < horizon ? rows.add(time | 0) : noRow
       if (row !== noRow) this.#fill(row, to, from, linkBack, number)
-      else wheel.schedule(arrivalMicros[i] as number, queuedKind.deliver, to, from, 0, parcel)
+      else wheel.schedule(arrivalMicros[i] as number, queuedKind.deliver, to, from, 0, packet)
     }
   }
 
@@ -86,15 +86,15 @@ export class FastPathQueue {
     if (rows.size === 0) this.#begin()
     const time = nowMicros + takesMicros - this.#originMicros
     const row = time < rows.horizon ? rows.add(time | 0) : noRow
-    if (row !== noRow) this.#fill(row, place, life, 0, noParcel)
+    if (row !== noRow) this.#fill(row, place, life, 0, noPacket)
     else wheel.schedule(nowMicros + takesMicros, queuedKind.sync, place, life, 0, undefined)
   }
 
   /** Lets its events happen until the wheel has an earlier one, the world stops, or a limit is reached. */
-  readonly run = (standingIn: FastPathDriver, limitMicros: Micros, lastEvent: number): void => {
+  readonly run = (fastPathDriver: FastPathDriver, limitMicros: Micros, lastEvent: number): void => {
     const world = this.world
     const { wheel, trace } = world
-    const { fastPath } = standingIn
+    const { fastPath } = fastPathDriver
     const rows = this.rows
     if (rows.size > 0) wheel.lookAhead()
     while (rows.size > 0 && trace.length < lastEvent && !world.stopped) {
@@ -112,12 +112,12 @@ export class FastPathQueue {
       const node = cells[row + nodeAt] as number
       const a = cells[row + aAt] as number
       const b = cells[row + bAt] as number
-      const number = cells[row + parcelAt] as number
-      const parcel = number === noParcel ? undefined : this.#parcels[number]
-      if (parcel === undefined) standingIn.synced(node, a)
-      else if (!standingIn.standsInFor(node)) standingIn.deliver(node, a, parcel)
+      const number = cells[row + packetAt] as number
+      const packet = number === noPacket ? undefined : this.#packets[number]
+      if (packet === undefined) fastPathDriver.synced(node, a)
+      else if (!fastPathDriver.handles(node)) fastPathDriver.deliver(node, a, packet)
       else {
-        const { kind, hash, message } = parcel
+        const { kind, hash, message } = packet
         trace.addInHalves(
           eventCode.deliver,
           micros | 0,
@@ -127,7 +127,7 @@ export class FastPathQueue {
           kind,
           hash,
         )
-        if (!fastPath.takesAsOldNews(node, b, message)) standingIn.receive(node, a, b, message)
+        if (!fastPath.takesAsOldNews(node, b, message)) fastPathDriver.receive(node, a, b, message)
       }
       world.endEvent()
     }
@@ -135,25 +135,25 @@ export class FastPathQueue {
 
   #begin(): void {
     this.#originMicros = this.world.nowMicros
-    this.#parcels = []
+    this.#packets = []
     this.rows.rewind()
   }
 
   #numberOf(message: unknown): number {
-    const parcels = this.#parcels
-    for (let number = parcels.length - 1; number >= 0; number--)
-      if ((parcels[number] as Parcel).message === message) return number
-    if (parcels.length === maxParcels) return noParcel
-    return parcels.push(this.world.transmission.parcelOf(message)) - 1
+    const packets = this.#packets
+    for (let number = packets.length - 1; number >= 0; number--)
+      if ((packets[number] as Packet).message === message) return number
+    if (packets.length === maxPackets) return noPacket
+    return packets.push(this.world.transmission.packetOf(message)) - 1
   }
 
-  #fill(row: number, node: number, a: number, b: number, parcel: number): void {
+  #fill(row: number, node: number, a: number, b: number, packet: number): void {
     const { cells } = this.rows
     cells[row + sequenceAt] = this.world.wheel.nextSequence++
     cells[row + nodeAt] = node
     cells[row + aAt] = a
     cells[row + bAt] = b
-    cells[row + parcelAt] = parcel
+    cells[row + packetAt] = packet
   }
 
   #sendOneByOne(from: NodeId, links: Int32Array, count: number, message: unknown): void {
@@ -168,12 +168,12 @@ export class FastPathQueue {
   #giveToWheel(row: number): void {
     const { wheel } = this.world
     const cell = (at: number) => this.rows.cells[row + at] as number
-    const parcel = this.#parcels[cell(parcelAt)]
-    const kind = parcel ? queuedKind.deliver : queuedKind.sync
+    const packet = this.#packets[cell(packetAt)]
+    const kind = packet ? queuedKind.deliver : queuedKind.sync
     // The row has only the lowest 32 bits of its sequence number.
     const sequence = wheel.nextSequence - ((wheel.nextSequence - cell(sequenceAt)) >>> 0)
     wheel.insert(
-      new ScheduledEvent(wheel.idleUntil, sequence, kind, cell(nodeAt), cell(aAt), 0, parcel),
+      new ScheduledEvent(wheel.idleUntil, sequence, kind, cell(nodeAt), cell(aAt), 0, packet),
     )
   }
 }

@@ -1,9 +1,9 @@
 import type { FastPathHost, Micros, NodeId, Output, Type } from '../../model/index.ts'
 import { nextInRow, type Random, type RandomState } from '../../model/random.ts'
-import type { Clock } from '../clock.ts'
-import { type Disk, syncMicrosOf } from '../disk.ts'
-import { deadlineAfter } from '../node-services.ts'
-import type { Timer } from '../timing-wheel.ts'
+import type { Timer } from '../event-queue/timing-wheel.ts'
+import type { Clock } from '../node/clock.ts'
+import { type Disk, syncMicrosOf } from '../node/disk.ts'
+import { deadlineAfter } from '../node/node-services.ts'
 import { eventCode } from '../trace.ts'
 import type { World } from '../world.ts'
 import type { FastPathQueue } from './fast-path-queue.ts'
@@ -38,17 +38,17 @@ const syncing = 2
 export class HostRows implements FastPathHost {
   readonly connections: FastPathHost['connections']
   readonly #world: World
-  readonly #wave: FastPathQueue
+  readonly #queue: FastPathQueue
   readonly #cells: Int32Array
   readonly #clockOffsetsMicros: Float64Array
   /** The record that was persisted last. All nodes persist the same one. */
   #record: unknown = undefined
   #recordBytes = 0
 
-  constructor(world: World, wave: FastPathQueue) {
+  constructor(world: World, queue: FastPathQueue) {
     this.connections = world.network.connections
     this.#world = world
-    this.#wave = wave
+    this.#queue = queue
     this.#cells = new Int32Array(world.options.nodes * rowLength)
     this.#clockOffsetsMicros = new Float64Array(world.options.nodes)
   }
@@ -84,7 +84,7 @@ export class HostRows implements FastPathHost {
   }
 
   sendOnLinks(from: NodeId, links: Int32Array, count: number, message: unknown): void {
-    this.#wave.send(from, links, count, message)
+    this.#queue.send(from, links, count, message)
   }
 
   now(id: NodeId): Micros {
@@ -134,7 +134,7 @@ export class HostRows implements FastPathHost {
     const drawn = nextInRow(cells, row + diskRandomAt)
     const takesMicros = syncMicrosOf(this.#world.options.disk, this.#recordBytes, drawn)
     cells[row + diskAt] = syncing
-    this.#wave.addSync(Math.round(takesMicros), id, cells[row + lifeAt] as number)
+    this.#queue.addSync(Math.round(takesMicros), id, cells[row + lifeAt] as number)
   }
 
   /** A sync has ended. False if it is not that of the node's row. */

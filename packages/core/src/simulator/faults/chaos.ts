@@ -25,14 +25,14 @@ export interface ChaosLimits {
 }
 
 /** The limits of a run, with the share of its faults that are aimed at the leader. */
-interface Aim extends ChaosLimits {
+interface ChaosContext extends ChaosLimits {
   readonly leaderShare: number
 }
 
-type Maker = (draw: Random, limits: Aim) => FaultAction
+type FaultGenerator = (draw: Random, limits: ChaosContext) => FaultAction
 
 /** Every kind of fault that chaos knows, and how one is drawn. */
-const makers: { readonly [kind: string]: Maker } = {
+const generators: { readonly [kind: string]: FaultGenerator } = {
   crash: (draw, limits) => ({ kind: 'crash', target: drawTarget(draw, limits) }),
   'crash-all': () => ({ kind: 'crash', target: { kind: 'all' } }),
   'crash-majority': () => ({ kind: 'crash', target: { kind: 'majority' } }),
@@ -73,16 +73,16 @@ export function drawChaos(draw: Random, limits: ChaosLimits): Fault[] {
   const last = limits.assumes.crashes === 'stop' ? crashesForGood(draw, limits) : []
   const kinds = kindsWithin(limits)
   if (kinds.length === 0) return last
-  const mayCoup =
+  const mayChurn =
     limits.leader !== undefined && kinds.includes('crash') && kinds.includes('isolate')
-  const style = mayCoup && draw.bernoulli(0.25) ? coups(draw) : swarm(draw, kinds)
+  const style = mayChurn && draw.bernoulli(0.25) ? leaderChurn(draw) : swarm(draw, kinds)
   const paceMicros = limits.paceMicros * style.pace
   const aim = { ...limits, leaderShare: style.leaderShare }
   const faults: Fault[] = []
   let atMicros = Math.round(draw.exponential(paceMicros))
   while (atMicros < limits.untilMicros) {
     const kind = style.kinds[draw.weighted(style.weights)] as string
-    const make = makers[kind] as Maker
+    const make = generators[kind] as FaultGenerator
     const lasting = draw.exponential(paceMicros * draw.pick(style.lasting))
     const longest = limits.longestOutageMicros ?? Number.POSITIVE_INFINITY
     const forMicros = Math.max(1_000, Math.round(Math.min(lasting, longest)))
@@ -95,7 +95,7 @@ export function drawChaos(draw: Random, limits: ChaosLimits): Fault[] {
 
 /** The kinds of faults that leave a run within what its protocol assumes. */
 function kindsWithin({ assumes, maxClockJumpMicros }: ChaosLimits): string[] {
-  return Object.keys(makers).filter((kind) => {
+  return Object.keys(generators).filter((kind) => {
     switch (kind) {
       case 'crash':
       case 'crash-all':
@@ -163,7 +163,7 @@ function swarm(draw: Random, kinds: readonly string[]): Style {
 }
 
 /** Leaders fall as soon as they rise: what is half done in one term meets the next (Raft's figure 8). */
-function coups(draw: Random): Style {
+function leaderChurn(draw: Random): Style {
   const kinds = draw.pick([['crash'], ['isolate'], ['crash', 'isolate', 'pause']])
   return {
     kinds,
@@ -174,7 +174,7 @@ function coups(draw: Random): Style {
   }
 }
 
-function drawTarget(draw: Random, limits: Aim): Target {
+function drawTarget(draw: Random, limits: ChaosContext): Target {
   if (limits.leader !== undefined && draw.bernoulli(limits.leaderShare)) {
     return { kind: 'role', role: limits.leader }
   }

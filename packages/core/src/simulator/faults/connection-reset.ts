@@ -1,6 +1,6 @@
 import type { NodeId } from '../../model/index.ts'
-import type { Parcel } from '../parcels.ts'
-import { queuedKind } from '../queued-kind.ts'
+import { queuedKind } from '../event-queue/queued-kind.ts'
+import type { Packet } from '../network/packets.ts'
 import { eventCode } from '../trace.ts'
 import type { World } from '../world.ts'
 
@@ -14,7 +14,7 @@ export function resetConnections(world: World, nodes: readonly NodeId[]): void {
     const from = event.a
     const to = world.hostAt(event.node).self
     if (from === to || !(nodes.includes(from) || nodes.includes(to))) continue
-    const { message, kind, hash, sentIn } = event.payload as Parcel
+    const { message, kind, hash, sentIn } = event.payload as Packet
     wheel.cancel(event)
     trace.add(eventCode.lost, world.nowMicros, to, from, kind, hash)
     world.causes?.note(trace.length - 1, sentIn, message)

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest'
-import { noCosts } from '../costs.ts'
+import { noCosts } from '../node/costs.ts'
 import type { Action } from '../testing/script.protocol.ts'
 import { record, ScriptWorld, send, setTimer } from '../testing/script-world.ts'
 import type { WorldOptions } from '../world.ts'
@@ -197,7 +197,7 @@ describe('a fault of a node', () => {
     })
     // The first driver met a clock without drift, the second one that runs fast by 50 ppm.
     expect(rates).toEqual([50, 100_000, -500_000, 100_000, 0, 100, 50])
-    expect(own.strikes.length).toBe(1)
+    expect(own.injected.length).toBe(1)
   })
 
   test('disk-slow and disk-lies: syncs take longer, or count for nothing, until the end', () => {
@@ -281,25 +281,25 @@ describe('healing for good', () => {
       expect(world.world.network.connected(2, 3)).toBe(true)
       expect([...world.world.alive().keys()]).toEqual([0, 1, 2, 3, 4])
       const { paused } = world.world.hostOf(1)
-      const { occupation, disk } = world.world.hostOf(4)
+      const { cpu, disk } = world.world.hostOf(4)
       const { clock } = world.world.hostOf(3)
       expect({
         paused,
-        slowness: occupation.slowness,
+        slowness: cpu.slowness,
         lying: disk.lying,
         disk: disk.slowness,
         drifts: clock.driftPpm !== 0,
       }).toEqual({ paused: false, slowness: 1, lying: false, disk: 1, drifts: false })
       expect(world.world.hostOf(4).now()).toBe(at)
     }
-    expect(driver.strikes.length).toBe(8)
+    expect(driver.injected.length).toBe(8)
     expect(world.world.trace.length).toBe(events)
   })
 
   test('leaves what strikes by hand afterwards its whole length', () => {
     const { world, driver } = underFaults([])
     driver.healForGood()
-    driver.strike(parseFault('crash:1@0s+20ms', 5, []))
+    driver.inject(parseFault('crash:1@0s+20ms', 5, []))
     world.until(10_000)
     expect(isDown(world)).toBe(true)
     expect(isDown(world.until(30_000))).toBe(false)

@@ -11,7 +11,7 @@ import { OldMessages } from './old-messages.ts'
 import { nodesOf, sidesOf } from './target-nodes.ts'
 
 /** A fault that has struck, with the nodes that its target stood for then. */
-export interface Strike extends Fault {
+export interface InjectedFault extends Fault {
   readonly nodes: readonly NodeId[]
   /**
    * For a fault of one message: when it now arrives, or was taken out; undefined if it was not on its
@@ -51,7 +51,7 @@ interface ActiveFault {
  */
 export class FaultDriver {
   /** The faults that have struck so far. */
-  readonly strikes: Strike[] = []
+  readonly injected: InjectedFault[] = []
   /** The faults whose chain of triggers has not reached its end yet. */
   readonly untriggered = new Set<Fault>()
   /** The partitions and cuts that had nodes on one side only, as they were about to strike. */
@@ -79,14 +79,14 @@ export class FaultDriver {
     const { action, chain, forMicros } = fault
     if (!chain) {
       world.at(fault.atMicros, () => {
-        if (!this.over) this.strike(fault)
+        if (!this.over) this.inject(fault)
       })
       return
     }
     this.untriggered.add(fault)
     this.follow(chain, (it) => {
       this.untriggered.delete(fault)
-      this.strike({ action, atMicros: world.nowMicros, forMicros }, it)
+      this.inject({ action, atMicros: world.nowMicros, forMicros }, it)
       this.options.onTriggered?.(world.nowMicros + (forMicros ?? 0))
     })
   }
@@ -110,16 +110,16 @@ export class FaultDriver {
    * Strikes now.
    * @param it the node that fired the fault's trigger
    */
-  strike(given: Fault, it?: NodeId): void {
+  inject(given: Fault, it?: NodeId): void {
     const action = this.withSidesDecided(given.action, it)
     if (!action) {
       this.oneSided.push(given)
       return
     }
     const fault = { ...given, action }
-    if ('message' in action) return this.reach(fault, action)
+    if ('message' in action) return this.injectIntoMessage(fault, action)
     const nodes = 'target' in action ? nodesOf(this.world, action.target, it) : []
-    this.strikes.push({ ...fault, atMicros: this.world.nowMicros, nodes })
+    this.injected.push({ ...fault, atMicros: this.world.nowMicros, nodes })
     this.world.noteFault(`${formatFault(fault)} ${nodes.join(',')}`)
     const begun = { action, nodes }
     this.begin(begun)
@@ -141,16 +141,16 @@ export class FaultDriver {
   }
 
   /** Does something to one message, if it is on its way. */
-  private reach(fault: Fault, action: MessageAction): void {
+  private injectIntoMessage(fault: Fault, action: MessageAction): void {
     const { world } = this
     const { nowMicros } = world
     world.noteFault(formatFault(fault))
     const arrivesMicros = this.changed(action, fault.forMicros ?? 0)
     const strike = { ...fault, atMicros: nowMicros, nodes: [], arrivesMicros }
-    if (arrivesMicros !== undefined) this.strikes.push(strike)
+    if (arrivesMicros !== undefined) this.injected.push(strike)
     else {
       const otherMessages = world.flights.similarTo(action.message).slice(0, maxOthers)
-      this.strikes.push({ ...strike, otherMessages })
+      this.injected.push({ ...strike, otherMessages })
     }
   }
 
@@ -280,7 +280,7 @@ export class FaultDriver {
     }
     for (const host of this.world.copiesOf(node)) {
       const { disk, clock } = host
-      host.occupation.slowness = slowness
+      host.cpu.slowness = slowness
       disk.slowness = diskSlowness
       disk.lying = lying
       if (clock.driftPpm !== driftPpm) clock.setDrift(this.world.nowMicros, driftPpm)
@@ -310,6 +310,16 @@ export class FaultDriver {
     network.setDuplication(duplication)
     network.setReordering(reordering)
     network.setExtraDelay(extraMicros)
+  }
+
+  /** @deprecated Use `injected`. */
+  get strikes(): InjectedFault[] {
+    return this.injected
+  }
+
+  /** @deprecated Use `inject`. */
+  strike(given: Fault, it?: NodeId): void {
+    this.inject(given, it)
   }
 }
 

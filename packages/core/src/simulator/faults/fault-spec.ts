@@ -1,7 +1,7 @@
 import type { NodeId } from '../../model/index.ts'
 import { didYouMean } from '../../model/nearest-name.ts'
-import { largestDriftPpm } from '../clock.ts'
 import { formatMessageName, type MessageName, parseMessageName } from '../in-flight/message-name.ts'
+import { largestDriftPpm } from '../node/clock.ts'
 import { formatTiming, parseTiming, triggersIn } from '../triggers/timing.ts'
 import type { Fault, FaultAction, MessageAction, Side, Target } from './fault.ts'
 import { faultForms } from './fault-forms.ts'

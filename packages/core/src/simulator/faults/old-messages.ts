@@ -1,6 +1,6 @@
 import type { AnyNode, NodeId } from '../../model/index.ts'
-import type { Parcel } from '../parcels.ts'
-import { queuedKind } from '../queued-kind.ts'
+import { queuedKind } from '../event-queue/queued-kind.ts'
+import type { Packet } from '../network/packets.ts'
 import type { World } from '../world.ts'
 
 /** So many of the first messages of a kind are kept, and as many of the latest. */
@@ -8,7 +8,7 @@ const sampleSize = 3
 
 interface Received {
   readonly from: NodeId
-  readonly parcel: Parcel
+  readonly packet: Packet
 }
 
 /** Some of the messages of one kind that a node received between a start and a crash. */
@@ -31,29 +31,29 @@ export class OldMessages {
   constructor(world: World) {
     this.#world = world
     this.#samples = world.hosts.map(() => new Map())
-    world.deliveryListeners.push((to, from, parcel) => this.#keep(to, { from, parcel }))
+    world.deliveryListeners.push((to, from, packet) => this.#keep(to, { from, packet }))
   }
 
   /** Delivers the kept messages to a node once more, now. */
   redeliver(to: NodeId): void {
     const { wheel, nowMicros } = this.#world
-    for (const { from, parcel } of [...(this.#samples[to]?.values() ?? [])].flatMap(messagesOf))
-      wheel.schedule(nowMicros, queuedKind.deliver, to, from, 0, parcel)
+    for (const { from, packet } of [...(this.#samples[to]?.values() ?? [])].flatMap(messagesOf))
+      wheel.schedule(nowMicros, queuedKind.deliver, to, from, 0, packet)
   }
 
   #keep(to: NodeId, received: Received): void {
-    const { from, parcel } = received
+    const { from, packet } = received
     // What a node sends to itself does not cross the network.
     if (from === to) return
     const byKind = this.#samples[to] as Map<number, Sample[]>
-    const samples = byKind.get(parcel.kind) ?? []
-    const isKept = (one: Received) => one.parcel === parcel && one.from === from
+    const samples = byKind.get(packet.kind) ?? []
+    const isKept = (one: Received) => one.packet === packet && one.from === from
     if (samples.some(({ first, latest }) => first.some(isKept) || latest.some(isKept))) return
     const { node: incarnation } = this.#world.hostOf(to)
     const sample = samples.at(-1)
     if (!sample || sample.incarnation !== incarnation) {
       const begun = { incarnation, first: [received], latest: [] }
-      byKind.set(parcel.kind, [...samples.slice(-1), begun])
+      byKind.set(packet.kind, [...samples.slice(-1), begun])
     } else if (sample.first.length < sampleSize) sample.first.push(received)
     else if (sample.latest.push(received) > sampleSize) sample.latest.shift()
   }

@@ -1,12 +1,12 @@
 import type { Micros } from '../../model/index.ts'
-import type { Parcel } from '../parcels.ts'
-import { queuedKind } from '../queued-kind.ts'
-import type { ScheduledEvent } from '../scheduled-event.ts'
-import type { TimingWheel } from '../timing-wheel.ts'
+import { queuedKind } from '../event-queue/queued-kind.ts'
+import type { ScheduledEvent } from '../event-queue/scheduled-event.ts'
+import type { TimingWheel } from '../event-queue/timing-wheel.ts'
+import type { Packet } from '../network/packets.ts'
 import { isSameMessage, type MessageName } from './message-name.ts'
 
 /** A message on its way to a node, where messages have names. */
-interface Letter extends Parcel {
+interface NamedPacket extends Packet {
   readonly name: MessageName
 }
 
@@ -30,8 +30,8 @@ export class InFlight {
 
   /** All of them, in the order of their arrival. */
   list(): MessageInFlight[] {
-    return this.#letters().map(({ timeMicros, payload }) => {
-      const { name, message } = payload as Letter
+    return this.#packets().map(({ timeMicros, payload }) => {
+      const { name, message } = payload as NamedPacket
       return { name, arrivesMicros: timeMicros, content: message }
     })
   }
@@ -74,13 +74,15 @@ export class InFlight {
   }
 
   #copiesOf(name: MessageName): ScheduledEvent[] {
-    return this.#letters().filter(({ payload }) => isSameMessage((payload as Letter).name, name))
+    return this.#packets().filter(({ payload }) =>
+      isSameMessage((payload as NamedPacket).name, name),
+    )
   }
 
-  #letters(): ScheduledEvent[] {
+  #packets(): ScheduledEvent[] {
     return this.#wheel
       .scheduledOf(queuedKind.deliver)
-      .filter(({ payload }) => (payload as Parcel).name !== undefined)
+      .filter(({ payload }) => (payload as Packet).name !== undefined)
       .sort((left, right) => left.timeMicros - right.timeMicros || left.sequence - right.sequence)
   }
 

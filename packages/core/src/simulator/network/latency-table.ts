@@ -56,27 +56,27 @@ export function latencyTable(text: string): MeasuredNetwork {
     )
   for (const heading of [...title, { line: header.line, cells: header.cells.slice(0, corner) }])
     checkHeading(heading, rows)
-  const places = placesOf(regions, header.line)
+  const columns = columnsOf(regions, header.line)
   const decimal = decimalSign(rows)
   const table: (number | undefined)[][] = regions.map(() => [])
   const lines: number[] = []
   for (const { line, cells } of rows) {
     const [name = '', ...values] = cells
-    const place = places.get(plainName(name))
-    if (name === '' || (place === undefined && numberCell.test(name)))
+    const column = columns.get(plainName(name))
+    if (name === '' || (column === undefined && numberCell.test(name)))
       throw new RangeError(
         `line ${line} does not begin with the name of its region: add a first column with the names of line ${header.line}`,
       )
-    if (place === undefined)
+    if (column === undefined)
       throw new RangeError(`line ${line}: '${name}' is none of the regions in line ${header.line}`)
-    if (lines[place] !== undefined)
-      throw new RangeError(`line ${line}: '${name}' has a row already, in line ${lines[place]}`)
+    if (lines[column] !== undefined)
+      throw new RangeError(`line ${line}: '${name}' has a row already, in line ${lines[column]}`)
     if (values.length > regions.length)
       throw new RangeError(
         `line ${line} has ${values.length} latencies for ${regions.length} regions`,
       )
-    lines[place] = line
-    table[place] = values.map((cell) => msIn(cell, line, decimal))
+    lines[column] = line
+    table[column] = values.map((cell) => msIn(cell, line, decimal))
   }
   return { regions, roundTripMs: completed(regions, (from, to) => table[from]?.[to]) }
 }
@@ -145,15 +145,15 @@ function completed(
   )
 }
 
-function placesOf(regions: readonly string[], line: number): Map<string, number> {
-  const places = new Map<string, number>()
-  for (const [place, name] of regions.entries()) {
-    if (name === '') throw new RangeError(`line ${line}: column ${place + 2} has no name`)
-    if (places.has(plainName(name)))
+function columnsOf(regions: readonly string[], line: number): Map<string, number> {
+  const columns = new Map<string, number>()
+  for (const [column, name] of regions.entries()) {
+    if (name === '') throw new RangeError(`line ${line}: column ${column + 2} has no name`)
+    if (columns.has(plainName(name)))
       throw new RangeError(`line ${line}: the region '${name}' is named twice`)
-    places.set(plainName(name), place)
+    columns.set(plainName(name), column)
   }
-  return places
+  return columns
 }
 
 function plainName(name: string): string {

@@ -17,7 +17,7 @@ const linksPerPage = 1 << pageBits
  */
 export class Links {
   /** No link has a fault. It is kept up to date, since it is read for every message. */
-  areSound = true
+  areHealthy = true
   readonly #endpoints: number
   #cuts: readonly { readonly id: CutId; readonly crosses: Crosses }[] = []
   #nextCut: CutId = 1
@@ -38,7 +38,7 @@ export class Links {
   }
 
   #faultsChanged(): void {
-    this.areSound = this.#cuts.length + this.#loss.size + this.#delay.size === 0
+    this.areHealthy = this.#cuts.length + this.#loss.size + this.#delay.size === 0
   }
 
   isCut(from: number, to: number): boolean {
@@ -100,10 +100,10 @@ export class Links {
   /** The same for a link whose number is known. */
   inOrderOn(link: number, arrival: number): number {
     const page = this.latest[link >> pageBits] ?? this.#addPage(link)
-    const place = link & (linksPerPage - 1)
-    const latest = page[place] as number
+    const index = link & (linksPerPage - 1)
+    const latest = page[index] as number
     if (arrival < latest) return latest
-    page[place] = arrival
+    page[index] = arrival
     return arrival
   }
 

@@ -20,8 +20,8 @@ export class Mesh implements Connections {
   }
 
   receiverOf(link: number): NodeId {
-    const place = link % this.nodes
-    return place < Math.floor(link / this.nodes) ? place : place + 1
+    const index = link % this.nodes
+    return index < Math.floor(link / this.nodes) ? index : index + 1
   }
 
   reverseOf(link: number): number {

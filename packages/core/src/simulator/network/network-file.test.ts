@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest'
 import wanFile from '../../../data/network/wan-ten-cities-2024.json' with { type: 'json' }
-import { meantNetwork, parseNetwork } from './network-file.ts'
+import { normalizeNetwork, parseNetwork } from './network-file.ts'
 import { wan } from './profiles.ts'
 
 const two = {
@@ -140,5 +140,7 @@ test('a network file is refused if its name is empty, its unit is another, or a 
   for (const unit of ['seconds', 'µs', 'ms, one way', 1]) {
     expect(() => parseNetwork({ ...file, unit })).toThrow('it must be milliseconds, round trip')
   }
-  expect(() => meantNetwork({ ...file, jitter: 0, Jitter: 1 })).toThrow("'Jitter' is there twice")
+  expect(() => normalizeNetwork({ ...file, jitter: 0, Jitter: 1 })).toThrow(
+    "'Jitter' is there twice",
+  )
 })

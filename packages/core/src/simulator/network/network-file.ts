@@ -86,11 +86,11 @@ export function checkUnit(unit: unknown, matrix: 'roundTripMs' | 'oneWayLatencyM
 
 /** Whether a key of a network file changes the network, and is not only a description. */
 export function isNetworkSetting(typed: string): boolean {
-  const key = keyMeant(typed)
+  const key = normalizeKey(typed)
   return keys.some((known) => known === key) && !['what', 'source', 'unit'].includes(key)
 }
 
-function keyMeant(typed: string): string {
+function normalizeKey(typed: string): string {
   const plain = typed.trim().toLowerCase()
   return keys.find((known) => known.toLowerCase() === plain) ?? typed
 }
@@ -100,19 +100,19 @@ function keyMeant(typed: string): string {
  * quotes. Keys without a value are left out.
  * @throws RangeError for a key that is there in two spellings
  */
-export function meantNetwork(data: object): { readonly [key: string]: unknown } {
+export function normalizeNetwork(data: object): { readonly [key: string]: unknown } {
   const meant = new Map<string, unknown>()
   for (const [typed, value] of Object.entries(data)) {
     if (value === null) continue
-    const key = keyMeant(typed)
+    const key = normalizeKey(typed)
     if (meant.has(key)) throw new RangeError(`'${typed}' is there twice, as '${key}': give it once`)
-    meant.set(key, texts.includes(key) ? value : numbersMeant(value))
+    meant.set(key, texts.includes(key) ? value : normalizeNumbers(value))
   }
   return Object.fromEntries(meant)
 }
 
-function numbersMeant(value: unknown): unknown {
-  if (Array.isArray(value)) return value.map(numbersMeant)
+function normalizeNumbers(value: unknown): unknown {
+  if (Array.isArray(value)) return value.map(normalizeNumbers)
   if (typeof value !== 'string') return value
   return /^\s*\d+(\.\d+)?\s*$/.test(value) ? Number(value) : value
 }
@@ -139,10 +139,10 @@ function oneWayMs(file: NetworkFile, regions: number): readonly (readonly number
   return matrix(oneWayLatencyMs, 'oneWayLatencyMs', regions)
 }
 
-function matrix(rows: unknown, place: string, regions: number): number[][] {
-  check(Array.isArray(rows), place, rows, `a list of ${regions} lists`)
-  checkLength(rows, place, regions)
-  return rows.map((row, from) => numbers(row, `${place}[${from}]`, regions, 0, 'from 0'))
+function matrix(rows: unknown, path: string, regions: number): number[][] {
+  check(Array.isArray(rows), path, rows, `a list of ${regions} lists`)
+  checkLength(rows, path, regions)
+  return rows.map((row, from) => numbers(row, `${path}[${from}]`, regions, 0, 'from 0'))
 }
 
 function bandwidths(
@@ -166,25 +166,25 @@ function placementOf(file: NetworkFile, regions: number): Placement {
 function topologyOf(file: NetworkFile): Topology {
   const given = file.outboundDegreeCumulative
   if (given === undefined) return { kind: 'mesh' }
-  const place = 'outboundDegreeCumulative'
-  check(Array.isArray(given) && given.length > 0, place, given, 'a list of numbers that rise to 1')
-  const cumulative = numbers(given, place, given.length, 0, 'from 0')
+  const path = 'outboundDegreeCumulative'
+  check(Array.isArray(given) && given.length > 0, path, given, 'a list of numbers that rise to 1')
+  const cumulative = numbers(given, path, given.length, 0, 'from 0')
   const rising = cumulative.every((share, i) => i === 0 || share >= (cumulative[i - 1] as number))
-  check(rising && cumulative.at(-1) === 1, place, given, 'a list of numbers that rise to 1')
+  check(rising && cumulative.at(-1) === 1, path, given, 'a list of numbers that rise to 1')
   return { kind: 'peers', outboundDegreeCumulative: cumulative }
 }
 
 function numbers(
   list: unknown,
-  place: string,
+  path: string,
   length: number,
   least: number,
   range: string,
 ): number[] {
-  check(Array.isArray(list), place, list, `a list of ${length} numbers`)
-  checkLength(list, place, length)
+  check(Array.isArray(list), path, list, `a list of ${length} numbers`)
+  checkLength(list, path, length)
   list.forEach((number: unknown, i) => {
-    check(isNumber(number, least), `${place}[${i}]`, number, `a number ${range}`)
+    check(isNumber(number, least), `${path}[${i}]`, number, `a number ${range}`)
   })
   return list
 }
@@ -193,14 +193,14 @@ function isNumber(value: unknown, least: number, most: number = Number.MAX_VALUE
   return typeof value === 'number' && value >= least && value <= most
 }
 
-function checkLength(list: readonly unknown[], place: string, length: number): void {
+function checkLength(list: readonly unknown[], path: string, length: number): void {
   if (list.length === length) return
-  throw new RangeError(`'${place}' of the network file has ${list.length} elements: give ${length}`)
+  throw new RangeError(`'${path}' of the network file has ${list.length} elements: give ${length}`)
 }
 
-function check(right: boolean, place: string, value: unknown, wanted: string): asserts right {
+function check(right: boolean, path: string, value: unknown, wanted: string): asserts right {
   if (right) return
   const shown = JSON.stringify(value) ?? 'missing'
   const short = shown.length > 60 ? `${shown.slice(0, 57)}...` : shown
-  throw new RangeError(`'${place}' of the network file is ${short}: it must be ${wanted}`)
+  throw new RangeError(`'${path}' of the network file is ${short}: it must be ${wanted}`)
 }

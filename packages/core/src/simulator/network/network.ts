@@ -131,7 +131,7 @@ export class Network {
     return (
       this.#lossProbability + this.#duplication + this.#reordering === 0 &&
       this.#extraDelays === undefined &&
-      this.#links.areSound &&
+      this.#links.areHealthy &&
       this.#scheduler.stabilisationMicros === 0 &&
       this.#ordered
     )

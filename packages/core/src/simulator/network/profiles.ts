@@ -5,7 +5,7 @@ import { didYouMean } from '../../model/nearest-name.ts'
 import { halved, measuredLatencies } from './latency.ts'
 import type { NetworkProfile } from './profile.ts'
 
-export { meantNetwork, parseNetwork } from './network-file.ts'
+export { normalizeNetwork, parseNetwork } from './network-file.ts'
 export type { NetworkProfile } from './profile.ts'
 
 // The figures and their sources are in data/network, with what is assumed here beyond them.

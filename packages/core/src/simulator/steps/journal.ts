@@ -1,7 +1,7 @@
 import type { NodeId, RequestId } from '../../model/index.ts'
 
 /** A message, or an answer to a client, as it left its sender. */
-export interface Sending {
+export interface JournalMessage {
   /** The event in which it was sent. */
   readonly sentIn: number
   /** The kind of message, or −1 for an answer. */
@@ -14,7 +14,7 @@ export interface Sending {
 }
 
 /** A request as its client sent it. */
-export interface Asking {
+export interface JournalRequest {
   readonly sentMicros: number
   readonly client: number
   readonly to: NodeId
@@ -23,7 +23,7 @@ export interface Asking {
 }
 
 /** What a node drew. */
-export interface Drawing {
+export interface JournalDraw {
   readonly node: NodeId
   readonly timeMicros: number
   readonly value: number
@@ -34,7 +34,7 @@ export interface Drawing {
  * list of the run's steps.
  */
 export class Journal {
-  readonly sendings: Sending[] = []
-  readonly askings: Asking[] = []
-  readonly drawings: Drawing[] = []
+  readonly sendings: JournalMessage[] = []
+  readonly askings: JournalRequest[] = []
+  readonly drawings: JournalDraw[] = []
 }

@@ -22,7 +22,7 @@ export class Schedule {
    * What arrives, by the time at which it was sent. Most messages are not listed, which their time
    * alone tells.
    */
-  private readonly sendings = new Map<Micros, Sending[]>()
+  private readonly sendings = new Map<Micros, JournalMessage[]>()
   private readonly timeouts = new Map<string, Micros[]>()
   /** The numbers that each step is still to draw. */
   private readonly draws = new Map<string, number[]>()
@@ -54,7 +54,7 @@ export class Schedule {
 
   private list(
     { sentMicros, takesMicros, nth }: Extract<Step, { readonly kind: 'deliver' | 'answer' }>,
-    what: Pick<Sending, 'kind' | 'from' | 'to'>,
+    what: Pick<JournalMessage, 'kind' | 'from' | 'to'>,
   ): void {
     const ofTime = this.sendings.get(sentMicros) ?? []
     this.sendings.set(sentMicros, ofTime)
@@ -105,7 +105,7 @@ const answerKind = 'answer'
 const nothing: readonly never[] = []
 
 /** The listed arrivals of the messages of one kind that are sent on one link at one time. */
-interface Sending {
+interface JournalMessage {
   readonly kind: string
   readonly from: NodeId
   readonly to: number
@@ -114,7 +114,7 @@ interface Sending {
   readonly arrivals: { readonly nth: number; readonly takesMicros: Micros }[]
 }
 
-function isSame(sending: Sending, kind: string, from: NodeId, to: number): boolean {
+function isSame(sending: JournalMessage, kind: string, from: NodeId, to: number): boolean {
   return sending.from === from && sending.to === to && sending.kind === kind
 }
 

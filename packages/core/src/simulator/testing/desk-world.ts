@@ -1,9 +1,9 @@
 import { KeyValueStore } from '../../machines/key-value-store.ts'
-import { noCosts } from '../costs.ts'
-import { instantDisk } from '../disk.ts'
+import { noCosts } from '../node/costs.ts'
+import { instantDisk } from '../node/disk.ts'
 import { type Workload, World, type WorldOptions } from '../world.ts'
 import { Desk, desk } from './desk.protocol.ts'
-import { placeOf } from './script-world.ts'
+import { networkWith } from './script-world.ts'
 
 /** A world of three desks, a millisecond apart from their clients, in which nothing else takes time. */
 export function deskWorld(
@@ -22,7 +22,7 @@ export function deskWorld(
       clients,
       seed: 1,
       parameters: {},
-      network: placeOf({ kind: 'constant', micros: 1_000 }),
+      network: networkWith({ kind: 'constant', micros: 1_000 }),
       synchrony: { kind: 'measured' },
       costs: noCosts,
       disk: instantDisk,

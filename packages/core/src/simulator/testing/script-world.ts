@@ -1,7 +1,7 @@
 import type { Checker, Reply, StateMachine } from '../../model/index.ts'
-import { noCosts } from '../costs.ts'
 import type { LatencyModel } from '../network/latency.ts'
 import type { NetworkProfile } from '../network/profile.ts'
+import { noCosts } from '../node/costs.ts'
 import { type Workload, World, type WorldOptions } from '../world.ts'
 import { type Action, Script, script } from './script.protocol.ts'
 
@@ -11,7 +11,7 @@ export const latencyMicros = 1_000
 const syncMicros = 200
 
 /** One place, one latency, no limit. */
-export function placeOf(latency: LatencyModel): NetworkProfile {
+export function networkWith(latency: LatencyModel): NetworkProfile {
   return {
     name: 'place',
     summary: 'for a test',
@@ -63,7 +63,7 @@ export class ScriptWorld {
         clients: 1,
         seed: 1,
         parameters: {},
-        network: placeOf({ kind: 'constant', micros: latencyMicros }),
+        network: networkWith({ kind: 'constant', micros: latencyMicros }),
         synchrony: { kind: 'measured' },
         costs: noCosts,
         disk: {

@@ -25,12 +25,16 @@ export interface KeyValueSettings {
   /**
    * After this many operations the run ends, since its whole history is kept until it is checked.
    */
-  readonly mostOperations: number
+  readonly maxOperations?: number
+  /** @deprecated Use `maxOperations`. */
+  readonly mostOperations?: number
   /** Further clients, after the others, that send only what is submitted to them. */
   readonly scriptedClients?: number
   /** Each read goes to a random node, instead of the one that the client takes for the leader. */
   readonly spreadsReads?: boolean
 }
+
+export const defaultMaxOperations = 6_000_000
 
 export const defaultKeyValueSettings: KeyValueSettings = {
   clients: 5,
@@ -42,5 +46,4 @@ export const defaultKeyValueSettings: KeyValueSettings = {
   operationsPerSecond: undefined,
   timeoutMicros: 2_000_000,
   attempts: 8,
-  mostOperations: 6_000_000,
 }

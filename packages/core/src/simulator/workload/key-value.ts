@@ -25,7 +25,7 @@ import {
 import type { Workload, World } from '../world.ts'
 import { Answers } from './answers.ts'
 import { DrawnCommands } from './drawn-commands.ts'
-import type { KeyValueSettings } from './key-value-settings.ts'
+import { defaultMaxOperations, type KeyValueSettings } from './key-value-settings.ts'
 import { MatchingAnswers } from './matching-answers.ts'
 
 /** An operation that a scenario scripts. */
@@ -58,7 +58,7 @@ interface ClientState {
 }
 
 /** The rule for clients whose nodes do not lie. */
-export const trustingClients: ClientRule = { asks: 'one', matchingReplies: () => 1, signs: false }
+export const crashFaultClients: ClientRule = { asks: 'one', matchingReplies: () => 1, signs: false }
 
 interface Pending {
   readonly operation: number
@@ -106,6 +106,7 @@ export class KeyValueWorkload implements Workload {
   /** Told how long a client waited for each operation, until it was answered or given up. */
   onLatency: ((micros: Micros, isGivenUp?: boolean) => void) | undefined = undefined
   private readonly settings: KeyValueSettings
+  private readonly maxOperations: number
   private readonly forms: Required<Pick<RequestForms, 'read' | 'write'>>
   private readonly rule: ClientRule
   private readonly clients: ClientState[]
@@ -116,9 +117,11 @@ export class KeyValueWorkload implements Workload {
   constructor(
     settings: KeyValueSettings,
     forms: Required<Pick<RequestForms, 'read' | 'write'>>,
-    rule: ClientRule = trustingClients,
+    rule: ClientRule = crashFaultClients,
   ) {
     this.settings = settings
+    // `mostOperations` is @deprecated, but still accepted.
+    this.maxOperations = settings.maxOperations ?? settings.mostOperations ?? defaultMaxOperations
     this.forms = forms
     this.rule = rule
     this.commands = new DrawnCommands(settings)
@@ -225,8 +228,8 @@ export class KeyValueWorkload implements Workload {
   }
 
   private begin(world: World, state: ClientState): void {
-    if (this.history.length >= this.settings.mostOperations) {
-      this.reachedLimit = this.settings.mostOperations
+    if (this.history.length >= this.maxOperations) {
+      this.reachedLimit = this.maxOperations
       world.stopped = true
       return
     }

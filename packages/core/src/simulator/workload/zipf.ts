@@ -8,9 +8,9 @@ export class Zipf {
   constructor(n: number, exponent: number) {
     this.cumulative = new Float64Array(n)
     let sum = 0
-    for (let place = 0; place < n; place++) {
-      sum += 1 / pow(place + 1, exponent)
-      this.cumulative[place] = sum
+    for (let index = 0; index < n; index++) {
+      sum += 1 / pow(index + 1, exponent)
+      this.cumulative[index] = sum
     }
   }
 

@@ -3,7 +3,7 @@ import { sha256 } from '../../../model/sha256.ts'
 import type { DutyTest } from '../host-conformance.ts'
 import type { HostUnderTest } from '../host-under-test.ts'
 import type { ProbeTimer } from '../probe.protocol.ts'
-import { mustEqual, mustHold, shortMicros, Trial, usual } from '../trial.ts'
+import { defaultSetting, mustEqual, mustHold, shortMicros, Trial } from '../trial.ts'
 
 /** Half of the work that a block takes in Bitcoin's regression test network: two hashes. */
 const easiest = 0x207fffff
@@ -11,7 +11,7 @@ const easiest = 0x207fffff
 const noCancel = { cancels: false } as const
 
 async function identity(host: HostUnderTest): Promise<void> {
-  await Trial.run(host, usual, async (trial) => {
+  await Trial.run(host, defaultSetting, async (trial) => {
     for (const node of [0, 1, 2]) await trial.tell(node, { kind: 'look' })
     for (const node of [0, 1, 2]) {
       await trial.until(`node ${node} looks`, () => trial.sightings(node, 'looked').length > 0)
@@ -26,7 +26,7 @@ async function identity(host: HostUnderTest): Promise<void> {
 }
 
 async function oneTimeAStep(host: HostUnderTest): Promise<void> {
-  await Trial.run(host, usual, async (trial) => {
+  await Trial.run(host, defaultSetting, async (trial) => {
     for (let round = 1; round <= 10; round += 1) {
       await trial.tell(0, { kind: 'look' })
       await trial.until('node 0 looks', () => trial.sightings(0, 'looked').length === round)
@@ -42,7 +42,7 @@ async function oneTimeAStep(host: HostUnderTest): Promise<void> {
 }
 
 async function timersAreDue(host: HostUnderTest): Promise<void> {
-  await Trial.run(host, usual, async (trial) => {
+  await Trial.run(host, defaultSetting, async (trial) => {
     const delayMicros = 20_000
     await trial.tell(0, { kind: 'setTimer', timer: 'first', delayMicros, ...noCancel })
     const fired = () => trial.sightings(0, 'fired')
@@ -56,7 +56,7 @@ async function timersAreDue(host: HostUnderTest): Promise<void> {
 }
 
 async function timersMove(host: HostUnderTest): Promise<void> {
-  await Trial.run(host, usual, async (trial) => {
+  await Trial.run(host, defaultSetting, async (trial) => {
     const delayMicros = 60_000
     // Set again and again before it is due, and at last left alone.
     for (let i = 0; i < 6; i += 1) {
@@ -82,7 +82,7 @@ async function timersMove(host: HostUnderTest): Promise<void> {
 }
 
 async function cancelledTimers(host: HostUnderTest): Promise<void> {
-  await Trial.run(host, usual, async (trial) => {
+  await Trial.run(host, defaultSetting, async (trial) => {
     const delayMicros = 20_000
     const set = (timer: ProbeTimer) =>
       ({ kind: 'setTimer', timer, delayMicros, ...noCancel }) as const
@@ -102,7 +102,7 @@ async function cancelledTimers(host: HostUnderTest): Promise<void> {
 }
 
 async function undeclaredTimers(host: HostUnderTest): Promise<void> {
-  await Trial.run(host, usual, async (trial) => {
+  await Trial.run(host, defaultSetting, async (trial) => {
     await trial.tell(0, { kind: 'setUndeclaredTimer' })
     const tried = (kind: 'prevented' | 'allowed') => trial.sightings(0, kind).length
     await trial.until('it is tried', () => tried('prevented') + tried('allowed') > 0)
@@ -114,7 +114,7 @@ async function undeclaredTimers(host: HostUnderTest): Promise<void> {
  * Both timers of a paused node are due when it resumes, and the first to go off cancels the other.
  */
 async function cancelledAfterAPause(host: HostUnderTest): Promise<void> {
-  await Trial.run(host, usual, async (trial) => {
+  await Trial.run(host, defaultSetting, async (trial) => {
     const set = (timer: ProbeTimer, delayMicros: number) =>
       ({ kind: 'setTimer', timer, delayMicros, cancels: true }) as const
     await trial.tell(0, set('first', 20_000), set('second', 21_000))
@@ -132,7 +132,7 @@ async function cancelledAfterAPause(host: HostUnderTest): Promise<void> {
 }
 
 async function chance(host: HostUnderTest): Promise<void> {
-  await Trial.run(host, usual, async (trial) => {
+  await Trial.run(host, defaultSetting, async (trial) => {
     const nodes: NodeId[] = [0, 1, 2]
     for (const node of nodes) await trial.tell(node, { kind: 'look' }, { kind: 'look' })
     for (const node of nodes) {
@@ -149,7 +149,7 @@ async function chance(host: HostUnderTest): Promise<void> {
 }
 
 async function oracles(host: HostUnderTest): Promise<void> {
-  await Trial.run(host, usual, async (trial) => {
+  await Trial.run(host, defaultSetting, async (trial) => {
     const content = Uint8Array.of(1, 2, 3)
     await trial.tell(1, { kind: 'hash', content }, { kind: 'sign', content })
     await trial.until('the signature arrives', () => trial.sightings(0, 'verified').length > 0)
@@ -161,7 +161,7 @@ async function oracles(host: HostUnderTest): Promise<void> {
 }
 
 async function work(host: HostUnderTest): Promise<void> {
-  await Trial.run(host, usual, async (trial) => {
+  await Trial.run(host, defaultSetting, async (trial) => {
     await trial.pass(shortMicros)
     await trial.tell(1, { kind: 'mine', nBits: easiest })
     await trial.until('two blocks', () => trial.sightings(1, 'mined').length >= 2)
@@ -183,7 +183,7 @@ async function work(host: HostUnderTest): Promise<void> {
 async function sameSeed(host: HostUnderTest): Promise<void> {
   const logOf = async (seed: number): Promise<string> => {
     let log = ''
-    await Trial.run(host, { ...usual, seed, syncMicros: 2_000 }, async (trial) => {
+    await Trial.run(host, { ...defaultSetting, seed, syncMicros: 2_000 }, async (trial) => {
       for (let round = 0; round < 30; round += 1) {
         const node = round % 3
         const to = (node + 1) % 3

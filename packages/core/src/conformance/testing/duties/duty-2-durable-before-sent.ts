@@ -2,7 +2,15 @@ import type { RequestId } from '../../../model/index.ts'
 import { Random } from '../../../model/random.ts'
 import type { DutyTest } from '../host-conformance.ts'
 import type { HostUnderTest } from '../host-under-test.ts'
-import { longMicros, mustEqual, mustHold, shortMicros, slowDisk, Trial, usual } from '../trial.ts'
+import {
+  defaultSetting,
+  longMicros,
+  mustEqual,
+  mustHold,
+  shortMicros,
+  slowDisk,
+  Trial,
+} from '../trial.ts'
 
 async function heldUntilDurable(host: HostUnderTest): Promise<void> {
   await Trial.run(host, slowDisk, async (trial) => {
@@ -71,7 +79,7 @@ async function eagerlyAtOnce(host: HostUnderTest): Promise<void> {
 }
 
 async function positionsInOrder(host: HostUnderTest): Promise<void> {
-  await Trial.run(host, { ...usual, syncMicros: 5_000 }, async (trial) => {
+  await Trial.run(host, { ...defaultSetting, syncMicros: 5_000 }, async (trial) => {
     const records = 30
     for (let i = 1; i <= records; i += 1) {
       await trial.tell(0, { kind: 'record', note: `r${i}` })
@@ -98,7 +106,7 @@ async function positionsInOrder(host: HostUnderTest): Promise<void> {
 /** Records, messages, answers and crashes at random moments: what others were told survives. */
 async function toldIsKept(host: HostUnderTest, seed: number): Promise<void> {
   const random = new Random(seed)
-  await Trial.run(host, { ...usual, seed, syncMicros: 4_000 }, async (trial) => {
+  await Trial.run(host, { ...defaultSetting, seed, syncMicros: 4_000 }, async (trial) => {
     const requests: RequestId[] = []
     const check = (): void => {
       const kept = trial.recovered(0)

@@ -1,6 +1,14 @@
 import type { DutyTest } from '../host-conformance.ts'
 import type { HostUnderTest } from '../host-under-test.ts'
-import { longMicros, mustEqual, mustHold, shortMicros, slowDisk, Trial, usual } from '../trial.ts'
+import {
+  defaultSetting,
+  longMicros,
+  mustEqual,
+  mustHold,
+  shortMicros,
+  slowDisk,
+  Trial,
+} from '../trial.ts'
 
 const notes = ['a', 'b', 'c', 'd', 'e', 'f']
 
@@ -8,7 +16,7 @@ const isPrefix = (some: readonly string[], all: readonly string[]): boolean =>
   some.length <= all.length && some.every((note, i) => note === all[i])
 
 async function durableComesBack(host: HostUnderTest): Promise<void> {
-  await Trial.run(host, usual, async (trial) => {
+  await Trial.run(host, defaultSetting, async (trial) => {
     for (const note of notes) await trial.tell(0, { kind: 'record', note })
     await trial.until('every record is durable', () =>
       trial.sightings(0, 'durable').some(({ seen }) => seen.position === notes.length),
@@ -61,7 +69,7 @@ async function prefixComesBack(host: HostUnderTest): Promise<void> {
 }
 
 async function nothingElse(host: HostUnderTest): Promise<void> {
-  await Trial.run(host, usual, async (trial) => {
+  await Trial.run(host, defaultSetting, async (trial) => {
     const first = trial.sightings(0, 'started')[0]?.seen
     await trial.tell(1, { kind: 'sendBytes', to: 0, content: Uint8Array.of(1, 2, 3) })
     await trial.tell(0, { kind: 'apply', command: Uint8Array.of(0, 1) })
@@ -77,7 +85,7 @@ async function nothingElse(host: HostUnderTest): Promise<void> {
 }
 
 async function timersDie(host: HostUnderTest): Promise<void> {
-  await Trial.run(host, usual, async (trial) => {
+  await Trial.run(host, defaultSetting, async (trial) => {
     const delayMicros = 50_000
     await trial.tell(0, { kind: 'setTimer', timer: 'first', delayMicros, cancels: false })
     await trial.tell(0, { kind: 'setTimer', timer: 'second', delayMicros: 200_000, cancels: false })
@@ -119,7 +127,7 @@ async function downIsDown(host: HostUnderTest): Promise<void> {
 }
 
 async function startsOnceAndFirst(host: HostUnderTest): Promise<void> {
-  await Trial.run(host, { ...usual, syncMicros: 4_000 }, async (trial) => {
+  await Trial.run(host, { ...defaultSetting, syncMicros: 4_000 }, async (trial) => {
     for (let life = 0; life < 4; life += 1) {
       for (let i = 0; i < 4; i += 1) {
         await trial.tell(0, { kind: 'record', note: `${life}.${i}` })

@@ -2,7 +2,7 @@ import type { FieldObject } from '../../../model/index.ts'
 import type { DutyTest } from '../host-conformance.ts'
 import type { HostUnderTest } from '../host-under-test.ts'
 import { Probe } from '../probe.protocol.ts'
-import { mustEqual, mustHold, Trial, usual } from '../trial.ts'
+import { defaultSetting, mustEqual, mustHold, Trial } from '../trial.ts'
 
 const { state } = Probe
 
@@ -10,7 +10,7 @@ async function busyTrial(
   host: HostUnderTest,
   test: (trial: Trial) => Promise<void>,
 ): Promise<void> {
-  await Trial.run(host, usual, async (trial) => {
+  await Trial.run(host, defaultSetting, async (trial) => {
     for (let round = 0; round < 5; round += 1) {
       await trial.tell(
         0,

@@ -1,9 +1,9 @@
 import type { DutyTest } from '../host-conformance.ts'
 import type { HostUnderTest, Setting } from '../host-under-test.ts'
-import { mustEqual, shortMicros, Trial, usual } from '../trial.ts'
+import { defaultSetting, mustEqual, shortMicros, Trial } from '../trial.ts'
 
 /** Nothing takes any time, which tempts a host most to call back at once. */
-const instant: Setting = { ...usual, linkMicros: 0, syncMicros: 0 }
+const instant: Setting = { ...defaultSetting, linkMicros: 0, syncMicros: 0 }
 
 async function mustNotReenter(trial: Trial): Promise<void> {
   await trial.pass(shortMicros)

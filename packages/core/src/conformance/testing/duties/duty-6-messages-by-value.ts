@@ -1,12 +1,20 @@
 import type { DutyTest } from '../host-conformance.ts'
 import type { HostUnderTest, Setting } from '../host-under-test.ts'
 import { everythingSeen } from '../probe.protocol.ts'
-import { longMicros, mustEqual, mustHold, shortMicros, slowDisk, Trial, usual } from '../trial.ts'
+import {
+  defaultSetting,
+  longMicros,
+  mustEqual,
+  mustHold,
+  shortMicros,
+  slowDisk,
+  Trial,
+} from '../trial.ts'
 
 const modes: readonly Setting['passing'][] = ['reference', 'frozen', 'encoded']
 
 async function asItWasSent(host: HostUnderTest): Promise<void> {
-  await Trial.run(host, usual, async (trial) => {
+  await Trial.run(host, defaultSetting, async (trial) => {
     await trial.tell(0, { kind: 'sendEverything', to: 1 })
     await trial.until('it arrives', () => trial.received(1).length > 0)
     mustEqual('what arrived', trial.received(1), [everythingSeen])
@@ -15,7 +23,7 @@ async function asItWasSent(host: HostUnderTest): Promise<void> {
 
 /** A node may keep what it has of a message: the host must not reuse the frame that it came in. */
 async function forGood(host: HostUnderTest): Promise<void> {
-  await Trial.run(host, usual, async (trial) => {
+  await Trial.run(host, defaultSetting, async (trial) => {
     const contents = Array.from({ length: 20 }, (_, i) => new Uint8Array(10 + (i % 3)).fill(i))
     for (const content of contents) {
       await trial.tell(0, { kind: 'sendBytes', to: 1, content })
@@ -33,7 +41,7 @@ async function forGood(host: HostUnderTest): Promise<void> {
 
 /** The same for what records and requests hold. */
 async function recordsForGood(host: HostUnderTest): Promise<void> {
-  await Trial.run(host, usual, async (trial) => {
+  await Trial.run(host, defaultSetting, async (trial) => {
     const notes = Array.from({ length: 20 }, (_, i) => `note ${i} ${'x'.repeat(i)}`)
     for (const note of notes) await trial.tell(0, { kind: 'record', note })
     await trial.until('all are durable', () =>
@@ -49,7 +57,7 @@ async function recordsForGood(host: HostUnderTest): Promise<void> {
 async function sameInEveryMode(host: HostUnderTest): Promise<void> {
   const logs: string[] = []
   for (const passing of modes) {
-    await Trial.run(host, { ...usual, passing }, async (trial) => {
+    await Trial.run(host, { ...defaultSetting, passing }, async (trial) => {
       for (let round = 0; round < 20; round += 1) {
         await trial.tell(
           round % 3,
@@ -71,7 +79,7 @@ async function sameInEveryMode(host: HostUnderTest): Promise<void> {
 
 /** By reference, a node that changes a message changes it for all. The other modes are there to find it. */
 async function changesAreFound(host: HostUnderTest): Promise<void> {
-  for (const setting of [usual, slowDisk]) {
+  for (const setting of [defaultSetting, slowDisk]) {
     for (const passing of ['frozen', 'encoded'] as const) {
       await Trial.run(host, { ...setting, passing }, async (trial) => {
         const notes = ['a', 'b']
@@ -97,7 +105,7 @@ async function changesAreFound(host: HostUnderTest): Promise<void> {
 /** The same for records, which the disk gives back. */
 async function changedRecordsAreFound(host: HostUnderTest): Promise<void> {
   for (const passing of ['frozen', 'encoded'] as const) {
-    await Trial.run(host, { ...usual, passing }, async (trial) => {
+    await Trial.run(host, { ...defaultSetting, passing }, async (trial) => {
       await trial.tell(0, { kind: 'recordList', notes: ['a', 'b'] })
       await trial.until('it is durable', () => trial.sightings(0, 'durable').length > 0)
       await trial.crash(0)

@@ -2,9 +2,9 @@ import { KeyValueStore } from '../../../machines/key-value-store.ts'
 import { parameterValues } from '../../../model/index.ts'
 import { nakamoto } from '../../../protocols/nakamoto/nakamoto.protocol.ts'
 import { Nakamoto } from '../../../protocols/nakamoto/nakamoto.ts'
-import { noCosts } from '../../../simulator/costs.ts'
-import { instantDisk } from '../../../simulator/disk.ts'
 import type { NetworkProfile } from '../../../simulator/network/profile.ts'
+import { noCosts } from '../../../simulator/node/costs.ts'
+import { instantDisk } from '../../../simulator/node/disk.ts'
 import { World } from '../../../simulator/world.ts'
 
 /** Bitcoin's regtest: its difficulty never changes, so the hash power is all that decides. */

@@ -1,7 +1,7 @@
 import { addAll } from '../../../model/index.ts'
-import { aloneWith } from '../../comparison/alone.ts'
+import { decisionCostOf } from '../../comparison/decision-cost.ts'
 import { Experiment } from '../../experiment.ts'
-import { planOf } from '../../plan.ts'
+import { planOf } from '../../plan/plan.ts'
 import type { Effort, Reproduction, Row } from '../reproduction.ts'
 import { exponentOf } from './exponent.ts'
 
@@ -30,7 +30,7 @@ interface Point {
 
 function measuredLog(protocol: string, effort: Effort): Point[] {
   const sizes = effort === 'full' ? [4, 7, 10, 16, 25, 40, 64] : [4, 7, 16, 31]
-  return sizes.map((n) => ({ n, y: aloneWith(protocol, n, 1).messagesPerDecision }))
+  return sizes.map((n) => ({ n, y: decisionCostOf(protocol, n, 1).messagesPerDecision }))
 }
 
 /** All messages of one run of OM(m) among n loyal generals. */

@@ -1,4 +1,4 @@
-import { aloneWith } from '../../comparison/alone.ts'
+import { decisionCostOf } from '../../comparison/decision-cost.ts'
 import type { Reproduction } from '../reproduction.ts'
 
 /**
@@ -30,7 +30,7 @@ export const messageDelays: Reproduction = {
   run(_effort, progress) {
     return published.map(({ protocol, delays, why }, i) => {
       progress?.(i + 1, published.length)
-      const { messageDelays: ours } = aloneWith(protocol, nodes, 1)
+      const { messageDelays: ours } = decisionCostOf(protocol, nodes, 1)
       return {
         name: protocol,
         theirs: delays,

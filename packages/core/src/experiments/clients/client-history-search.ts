@@ -1,0 +1,111 @@
+import type { ExactlyOnce } from '../../checkers/exactly-once.ts'
+import type { History, Operation } from '../../checkers/history.ts'
+import {
+  type KeyValueAction,
+  type KeyValueOutcome,
+  keyValueModel,
+} from '../../checkers/linearizability/key-value-model.ts'
+import {
+  type LinearizabilityVerdict,
+  linearizabilityCheck,
+} from '../../checkers/linearizability/linearizability.ts'
+import { unexplainedByLog } from '../../checkers/linearizability/log-order.ts'
+import { stepsPerSlice } from '../../checkers/linearizability/search.ts'
+import { answerText, commandText } from '../../checkers/operation-text.ts'
+import { formatDuration } from '../../simulator/faults/units.ts'
+import { formatInteger, pluralize } from '../quantity.ts'
+import type { PropertyReport } from '../report.ts'
+import type { ClientObservations } from './client-history-check.ts'
+import { linearizability, undecided } from './linearizability-report.ts'
+
+/** What the search may take: states for each key, memory, and steps for all keys together. */
+export interface SearchLimits {
+  readonly maxStates: number
+  readonly maxBytes: number
+  readonly maxSteps: number
+}
+
+/**
+ * Looks for a linearization of the clients' history: first in the order of the log, then by a search
+ * for the keys that this order does not explain. Yields its progress, in words.
+ */
+export function* searchHistory(
+  clients: ClientObservations,
+  log: ExactlyOnce | undefined,
+  limits: SearchLimits,
+): Generator<string, PropertyReport, void> {
+  const byNumber = clients.history.byNumber()
+  const history = byNumber.filter((operation) => operation !== undefined)
+  const ordering = unexplainedByLog(history, inLogOrder(clients, log, byNumber), keyValueModel)
+  let left: History<KeyValueAction, KeyValueOutcome> | undefined
+  while (left === undefined) {
+    const { done, value } = ordering.next()
+    if (done) left = value
+    else yield `${formatInteger(value.partsDone)} of ${pluralize(value.parts, 'key')} checked`
+  }
+  if (left.length === 0) return { ...linearizability, held: true }
+  return yield* search(clients, left, limits)
+}
+
+type KeyValueOperation = Operation<KeyValueAction, KeyValueOutcome>
+
+/** The writes that the state machine ran, in the order of the log. */
+function inLogOrder(
+  { writes }: ClientObservations,
+  log: ExactlyOnce | undefined,
+  byNumber: readonly (KeyValueOperation | undefined)[],
+): History<KeyValueAction, KeyValueOutcome> {
+  const byIndex: (KeyValueOperation | undefined)[] = []
+  for (const [session, numbers] of writes ?? []) {
+    for (let position = 0; position < numbers.length; position++) {
+      const index = log?.indexOf(session, position + 1)
+      if (index !== undefined) byIndex[index] = byNumber[numbers[position] as number]
+    }
+  }
+  return byIndex.filter((operation) => operation !== undefined)
+}
+
+function* search(
+  clients: ClientObservations,
+  history: History<KeyValueAction, KeyValueOutcome>,
+  limits: SearchLimits,
+): Generator<string, PropertyReport, void> {
+  const check = linearizabilityCheck(history, keyValueModel, limits)
+  for (let steps = 0; ; steps += stepsPerSlice) {
+    const { done, value } = check.next()
+    if (done) return reportOf(value, clients)
+    const { part, isViolated } = value
+    if (steps >= limits.maxSteps) {
+      const within = `within the ${formatInteger(limits.maxSteps)} steps allowed`
+      if (!isViolated) return undecided(`${part}: no order of its operations was found ${within}`)
+      const message = `${part}: no order of its operations explains what the clients were told; where it fails was not found ${within}`
+      return { ...linearizability, held: false, witness: { message, nodes: [], events: [] } }
+    }
+    const what = isViolated
+      ? 'looking for the first answer that fits no order'
+      : 'looking for an order'
+    yield `${part}: ${what}, ${formatInteger(value.states)} states`
+  }
+}
+
+function reportOf(
+  result: LinearizabilityVerdict<KeyValueAction, KeyValueOutcome>,
+  clients: ClientObservations,
+): PropertyReport {
+  switch (result.verdict) {
+    case 'linearizable':
+      return { ...linearizability, held: true }
+    case 'inconclusive':
+      return undecided(result.reason)
+    case 'violated': {
+      const { client, call, command, result: answer } = result.unplaced
+      const from = clients.answers.to(client, call)
+      const message = `${result.part}: client ${client} asked at ${formatDuration(call)} to ${commandText(command)} and was told ${answerText(answer)}, which no order of the ${result.longestOrder.length + 1} operations allows`
+      return {
+        ...linearizability,
+        held: false,
+        witness: { message, nodes: from ? [from.node] : [], events: from ? [from.event] : [] },
+      }
+    }
+  }
+}

@@ -1,0 +1,162 @@
+import type { Micros, RequestForms } from '../../model/index.ts'
+import { Administrator } from '../../simulator/workload/administrator.ts'
+import { ClientGroups } from '../../simulator/workload/client-groups.ts'
+import { KeyValueWorkload } from '../../simulator/workload/key-value.ts'
+import {
+  defaultKeyValueSettings,
+  defaultMaxOperations,
+} from '../../simulator/workload/key-value-settings.ts'
+import { PaymentWorkload } from '../../simulator/workload/payments.ts'
+import { ProposalWorkload } from '../../simulator/workload/proposals.ts'
+import { ScriptedCommands } from '../../simulator/workload/scripted-commands.ts'
+import type { Workload, World } from '../../simulator/world.ts'
+import { clientTimeoutOf, faultyShare } from '../plan/derived-settings.ts'
+import type { Plan } from '../plan/plan.ts'
+import { usesKeys } from '../scenario/request-spec.ts'
+import { StoreWorkload } from '../store/simulated-store.ts'
+import { ListedClients } from './listed-clients.ts'
+
+/** Proposals are made within this time from the start, unless nodes begin in lockstep. */
+const proposalSpreadMicros = 10_000
+
+/** With few keys, a read that misses a write is likely to be of the key that was written. */
+const variedKeys = 3
+
+/** How many clients there are: those of the workload, those of scripted requests, and the administrator. */
+export function clientsOf(plan: Plan): number {
+  const { clients, workload, nodes, membershipChanges } = plan
+  const ofWorkload = clients + (workload === 'store' ? nodes : 0)
+  return ofWorkload + scriptedClientsOf(plan) + (membershipChanges ? 1 : 0)
+}
+
+/** One for each request that reads or writes keys, and after them one for all other requests. */
+export function scriptedClientsOf({ requests = [] }: Plan): number {
+  const ofKeys = requests.filter(usesKeys).length
+  return ofKeys + (ofKeys < requests.length ? 1 : 0)
+}
+
+/** The clients of a run: those of its workload, and an administrator if the members change. */
+export class Clients {
+  readonly keyValue: KeyValueWorkload | undefined
+  readonly store: StoreWorkload | undefined
+  readonly proposals: ProposalWorkload | undefined
+  readonly payments: PaymentWorkload | undefined
+  /** Sends the scripted requests that do not read or write keys. */
+  scripted: ScriptedCommands | undefined
+  /** Turns requests into the protocol's commands. */
+  readonly forms: RequestForms
+  /** Takes the place of all others if the steps of the run are listed. */
+  readonly listed: ListedClients | undefined
+  /** The clients whose waits are measured. */
+  private readonly measured:
+    | KeyValueWorkload
+    | StoreWorkload
+    | ProposalWorkload
+    | PaymentWorkload
+    | undefined
+  /** All of them together; undefined if there are none. */
+  readonly all: Workload | undefined
+
+  /**
+   * @param onLatency told how long a client waited for each operation, until it was answered or
+   * given up
+   * @param maxOperations after which the run ends
+   * @param requests turns commands into the protocol's own: its forms, or ones that also remember
+   * each command
+   */
+  constructor(
+    plan: Plan,
+    onLatency: (micros: Micros, isGivenUp?: boolean) => void,
+    requests: RequestForms = plan.protocol.requests,
+    maxOperations = defaultMaxOperations,
+  ) {
+    this.forms = requests
+    if (plan.steps) {
+      const asks = plan.steps.filter((step) => step.kind === 'ask')
+      const { nodes } = plan
+      const size = { nodes, endpoints: clientsOf(plan) }
+      this.listed = new ListedClients(asks, requests, plan.protocol.clients, size)
+      this.all = this.listed
+      return
+    }
+    const { read, write, propose, pay } = requests
+    if (plan.workload === 'key-value' && read && write) {
+      this.keyValue = new KeyValueWorkload(
+        {
+          ...defaultKeyValueSettings,
+          clients: plan.clients,
+          thinkMicros: plan.thinkMicros ?? defaultKeyValueSettings.thinkMicros,
+          operationsPerSecond: plan.operationsPerSecond,
+          readShare: plan.readShare ?? defaultKeyValueSettings.readShare,
+          maxOperations,
+          keys: plan.variedRequests ? variedKeys : defaultKeyValueSettings.keys,
+          timeoutMicros: clientTimeoutOf(plan, defaultKeyValueSettings.timeoutMicros),
+          scriptedClients: plan.requests?.filter(usesKeys).length ?? 0,
+          spreadsReads: plan.variedRequests ?? false,
+        },
+        { read, write },
+        plan.protocol.clients,
+      )
+    }
+    if (plan.workload === 'proposals' && propose) {
+      this.proposals = new ProposalWorkload(
+        {
+          clients: plan.clients,
+          values: plan.protocol.proposedValues,
+          spreadMicros: plan.protocol.synchrony === 'synchronous' ? 0 : proposalSpreadMicros,
+          timeoutMicros: 2_000_000,
+        },
+        propose,
+      )
+    }
+    if (plan.workload === 'payments' && pay) {
+      const spacingMicros = (plan.parameters.targetSpacingSeconds ?? 1) * 1_000_000
+      this.payments = new PaymentWorkload(
+        {
+          clients: plan.clients,
+          maximumAmount: 1_000_000,
+          fee: 1_000,
+          thinkMicros: plan.thinkMicros ?? spacingMicros,
+          timeoutMicros: 5 * spacingMicros,
+        },
+        pay,
+      )
+    }
+    if (plan.workload === 'store') this.store = new StoreWorkload(plan, maxOperations)
+    const ofWorkload = this.served ?? this.proposals ?? this.payments
+    if (ofWorkload) ofWorkload.onLatency = onLatency
+    this.measured = ofWorkload
+    this.all = this.together(plan, ofWorkload, requests)
+  }
+
+  /** The clients that must all be served again once the faults are over. */
+  get served(): KeyValueWorkload | StoreWorkload | undefined {
+    return this.keyValue ?? this.store
+  }
+
+  /** For each unanswered operation, how long its client has waited so far. */
+  waits(world: World): Iterable<Micros> {
+    return this.measured?.waits(world) ?? []
+  }
+
+  private together(
+    plan: Plan,
+    ofWorkload: Workload | undefined,
+    requests: RequestForms,
+  ): Workload | undefined {
+    const groups = ofWorkload ? [{ workload: ofWorkload, firstClient: 0 }] : []
+    if (plan.requests?.some((request) => !usesKeys(request))) {
+      const client = clientsOf(plan) - (plan.membershipChanges ? 2 : 1)
+      this.scripted = new ScriptedCommands(client)
+      groups.push({ workload: this.scripted, firstClient: client })
+    }
+    if (plan.membershipChanges) {
+      const pace = Math.max(200_000, plan.endMicros / 20)
+      const until = plan.endMicros * faultyShare
+      const last = clientsOf(plan) - 1
+      const administrator = new Administrator(requests, last, pace, until)
+      groups.push({ workload: administrator, firstClient: last })
+    }
+    return groups.length > 0 ? new ClientGroups(groups) : undefined
+  }
+}

@@ -1,0 +1,111 @@
+import { answerText } from '../../checkers/operation-text.ts'
+import type { Micros, NodeId, Outcome } from '../../model/index.ts'
+import type { FaultDriver } from '../../simulator/faults/fault-driver.ts'
+import { leaderOf, membershipOf, nodesOf } from '../../simulator/faults/target-nodes.ts'
+import { resultOf } from '../../simulator/workload/key-value.ts'
+import type { World } from '../../simulator/world.ts'
+import type { Plan } from '../plan/plan.ts'
+import { timeSpan } from '../quantity.ts'
+import { drawChange } from '../scenario/random-change.ts'
+import {
+  formatScriptedRequest,
+  isKeyValue,
+  randomChange,
+  type ScriptedRequest,
+  usesKeys,
+} from '../scenario/request-spec.ts'
+import { commandOf, type ParsedRequest, parseRequest } from '../scenario/request-text.ts'
+import type { Clients } from './clients.ts'
+
+interface Sent {
+  readonly scripted: ScriptedRequest
+  /** The request with its time, its node and its command written out. */
+  readonly explicit: ScriptedRequest
+  answer?: { readonly outcome: Outcome; readonly atMicros: Micros }
+}
+
+/** Sends the requests that a scenario scripts, each at its time or trigger, and keeps their answers. */
+export class ScriptedRequests {
+  readonly #plan: Plan
+  readonly #world: World
+  readonly #clients: Clients
+  readonly #sent: Sent[] = []
+
+  constructor(plan: Plan, world: World, clients: Clients, faults: FaultDriver) {
+    this.#plan = plan
+    this.#world = world
+    this.#clients = clients
+    const ofKeys = plan.requests?.filter(usesKeys) ?? []
+    for (const request of plan.requests ?? []) {
+      const send = (it: NodeId | undefined) => this.#send(request, it, ofKeys.indexOf(request))
+      if (request.chain) faults.follow(request.chain, send)
+      else world.at(request.atMicros, () => send(undefined))
+    }
+  }
+
+  /** The requests as they were sent, and as they are written if they were not. */
+  explicit(): string[] {
+    return [...this.#sent.map(({ explicit }) => explicit), ...this.#unsent()].map(
+      formatScriptedRequest,
+    )
+  }
+
+  /** What became of each request, in one line each. */
+  report(): string[] {
+    return [
+      ...this.#sent.map((sent) => `${formatScriptedRequest(sent.explicit)}: ${outcomeText(sent)}`),
+      ...this.#unsent().map((request) => `${formatScriptedRequest(request)}: never sent`),
+    ]
+  }
+
+  #unsent(): ScriptedRequest[] {
+    const sent = new Set(this.#sent.map(({ scripted }) => scripted))
+    return this.#plan.requests?.filter((request) => !sent.has(request)) ?? []
+  }
+
+  /** @param index its place among the requests that read or write keys */
+  #send(scripted: ScriptedRequest, it: NodeId | undefined, index: number): void {
+    const world = this.#world
+    const [to] = scripted.target ? nodesOf(world, scripted.target, it) : []
+    if (scripted.target && to === undefined) return
+    const command =
+      scripted.command === randomChange ? this.#drawChange(to ?? it) : scripted.command
+    if (command === undefined) return
+    const target = to === undefined ? undefined : ({ kind: 'nodes', nodes: [to] } as const)
+    const sent: Sent = { scripted, explicit: { command, target, atMicros: world.nowMicros } }
+    this.#sent.push(sent)
+    const onOutcome = (outcome: Outcome) => {
+      sent.answer = { outcome, atMicros: world.nowMicros }
+    }
+    const request = parseRequest(command)
+    const { keyValue, scripted: sender, forms } = this.#clients
+    if (isKeyValue(request)) {
+      const lease = request.kind === 'read' && request.lease
+      keyValue?.submit(world, index, { command: request.command, lease, to, onOutcome })
+    } else sender?.send(world, commandOf(request, forms), to, onOutcome)
+  }
+
+  /** Undefined while every node is down. */
+  #drawChange(node: NodeId | undefined): string | undefined {
+    const world = this.#world
+    const membership = membershipOf(world, node)
+    const leader = node ?? leaderOf(world) ?? 0
+    const unreachable = world.hosts
+      .filter((host) => !host.node || !world.network.connected(leader, host.self))
+      .map((host) => host.self)
+    return membership && drawChange(membership, this.#plan.nodes, unreachable, world.faultRandom)
+  }
+}
+
+function outcomeText({ explicit, answer }: Sent): string {
+  if (!answer) return 'no answer'
+  const { outcome, atMicros } = answer
+  if (outcome.kind === 'refused') return `refused (${outcome.reason})`
+  const took = timeSpan(atMicros - explicit.atMicros)
+  return `done after ${took}${resultText(parseRequest(explicit.command), outcome.result)}`
+}
+
+function resultText(request: ParsedRequest, bytes: Uint8Array): string {
+  const result = isKeyValue(request) ? resultOf(request.command, bytes) : undefined
+  return result && result.kind !== 'put' ? `, answered ${answerText(result)}` : ''
+}

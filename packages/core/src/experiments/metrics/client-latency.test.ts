@@ -1,0 +1,13 @@
+import { expect, test } from 'vitest'
+import { LatencyHistogram } from '../../simulator/latency-histogram.ts'
+import { withWaiting } from './client-latency.ts'
+
+test('an open wait counts once it is longer than usual, and ended ones stay as they are', () => {
+  const ended = new LatencyHistogram()
+  for (let i = 0; i < 1_000; i++) ended.record(100)
+  const { latency, stillWaiting } = withWaiting(ended, [5, 99, 100, 7_000, 9_000])
+  expect([latency.count, latency.maxMicros, stillWaiting]).toEqual([1_002, 9_000, 2])
+  expect([ended.count, ended.maxMicros]).toEqual([1_000, 100])
+  expect(withWaiting(new LatencyHistogram(), [5]).stillWaiting).toBe(1)
+  expect(withWaiting(new LatencyHistogram(), []).latency.count).toBe(0)
+})

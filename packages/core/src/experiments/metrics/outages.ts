@@ -1,0 +1,38 @@
+import type { Micros } from '../../model/index.ts'
+import { LongestGap } from './longest-gap.ts'
+
+/**
+ * Measures the longest outage of a run. An outage begins when a client waits for an answer, and ends
+ * when any client gets one. A client that gives up does not end it, and a pause in which no client
+ * asks for anything does not begin one.
+ */
+export class Outages {
+  private readonly gap = new LongestGap(0, this.startOfOutage.bind(this))
+  /** The earliest due time of the operations that were given up or answered in the current gap. */
+  private firstDueMicros = Number.POSITIVE_INFINITY
+  private readonly waits: () => Iterable<Micros>
+
+  /** @param waits returns how long each unanswered operation has waited so far */
+  constructor(waits: () => Iterable<Micros>) {
+    this.waits = waits
+  }
+
+  /** Records an operation that was answered or given up. */
+  ended(nowMicros: Micros, waitedMicros: Micros, isGivenUp: boolean): void {
+    this.firstDueMicros = Math.min(this.firstDueMicros, nowMicros - waitedMicros)
+    if (isGivenUp) return
+    this.gap.add(nowMicros)
+    this.firstDueMicros = Number.POSITIVE_INFINITY
+  }
+
+  /** The longest outage, including one that still lasts. */
+  maxMicros(nowMicros: Micros): Micros {
+    return this.gap.until(nowMicros)
+  }
+
+  private startOfOutage(lastAnswerMicros: Micros, nowMicros: Micros): Micros {
+    let firstMicros = Math.min(this.firstDueMicros, nowMicros)
+    for (const micros of this.waits()) firstMicros = Math.min(firstMicros, nowMicros - micros)
+    return Math.max(lastAnswerMicros, firstMicros)
+  }
+}

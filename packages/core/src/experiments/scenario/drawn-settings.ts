@@ -1,0 +1,143 @@
+import type { SettledSettings } from '../../model/protocol.ts'
+import { Random } from '../../model/random.ts'
+import { variantNamed } from '../../protocols/catalogue.ts'
+import { parseDuration } from '../../simulator/faults/units.ts'
+import {
+  bitcoin,
+  lan,
+  type NetworkProfile,
+  parseNetwork,
+  profileNamed,
+  wan,
+  zones,
+} from '../../simulator/network/profiles.ts'
+import { defaultDelayBound } from '../../simulator/network/synchrony.ts'
+import { hasReads, type Plan, planOf } from '../plan/plan.ts'
+import { type Scenario, ScenarioError } from './scenario.ts'
+import { toleratesTriggeredChaos, withTriggeredChaos } from './triggered-chaos.ts'
+
+/**
+ * Smaller seeds draw no triggered faults. They are the seeds that people try first and share in
+ * commands and lab addresses, which so keep their meaning, and their runs are easier to follow.
+ */
+const firstTriggeredSeed = 12
+const triggeredShare = 2 / 3
+
+/**
+ * The scenario of one run of a campaign: chaos, with settings that the seed draws too. A planted bug
+ * brings the settings that make it reachable.
+ * @param variant `raft`, or `raft+vote-not-persisted`
+ * @param settled what is not drawn
+ */
+export function campaignScenario(
+  variant: string,
+  seed: number,
+  settled?: SettledSettings & Pick<Scenario, 'workload'>,
+): Scenario {
+  const { protocol, mutant } = variantNamed(variant)
+  const { workload, ...sizes } = settled ?? {}
+  const plain: Partial<Scenario> = protocol.swarmSettings(new Random(seed).split('variety'), sizes)
+  const draw = new Random(seed).split('triggers')
+  const isTriggered =
+    seed >= firstTriggeredSeed &&
+    toleratesTriggeredChaos(protocol) &&
+    draw.bernoulli(triggeredShare)
+  const swarmSettings = isTriggered
+    ? withTriggeredChaos(plain, protocol, workload?.split('+')[0], draw)
+    : plain
+  return {
+    ...swarmSettings,
+    ...(mutant?.scenario as Partial<Scenario> | undefined),
+    ...(workload && { workload }),
+    protocol: variant,
+    seed,
+    chaos: true,
+    parameters: { ...swarmSettings.parameters, ...mutant?.parameters },
+  }
+}
+
+/**
+ * A chaos run with all its settings. Those that are not given are drawn from the seed, as a
+ * campaign draws them. To give a setting the value that would be drawn changes nothing. Nothing is
+ * drawn for a scenario without chaos, or if the given settings leave no room for the rest.
+ */
+export function withDrawnSettings(given: Scenario): Scenario {
+  if (!given.chaos) return given
+  try {
+    const drawn = drawnFor(given)
+    const parameters = { ...drawn.parameters, ...given.parameters }
+    const scenario = { ...drawn, ...given, parameters }
+    const plan = planOf(scenario)
+    const isShortened = plan.endMicros < parseDuration(drawn.for ?? '0s')
+    return isShortened ? { ...withoutLastingFaults(plan), ...given, parameters } : scenario
+  } catch (error) {
+    // If the given settings are wrong by themselves, planning the run will say so.
+    if (error instanceof ScenarioError || error instanceof RangeError) return given
+    throw error
+  }
+}
+
+/**
+ * The settings without what breaks the network until the end of the run or longer: nothing could be
+ * said of progress.
+ */
+function withoutLastingFaults({ scenario, faults, synchrony, endMicros }: Plan): Partial<Scenario> {
+  const isOver = (_: string, i: number) => {
+    const { atMicros = 0, forMicros = 0 } = faults[i] ?? {}
+    return atMicros + forMicros < endMicros
+  }
+  const isTimely = synchrony.kind !== 'partial' || synchrony.gstMicros < endMicros
+  const settings = isTimely ? scenario : without(scenario, ['synchrony'])
+  return scenario.faults ? { ...settings, faults: scenario.faults.filter(isOver) } : settings
+}
+
+/** The settings that depend on the speed of the network. */
+const timedSettings = ['synchrony', 'for', 'thinkTime', 'parameters'] as const
+
+function drawnFor(given: Scenario) {
+  const { protocol, seed = 1, nodes, network, until, rate, workload, membershipChanges } = given
+  const ofWorkload = workload === undefined ? {} : { workload }
+  const drawn = campaignScenario(protocol, seed, ofWorkload)
+  const left: (keyof Scenario)[] = ['seed']
+  // A run has either `until` or `for`, and either `rate` or `thinkTime`.
+  if (until !== undefined) left.push('for')
+  if (rate !== undefined) left.push('thinkTime')
+  // A share of reads would make the plan invalid, and then nothing would be drawn.
+  if (workload !== undefined && !hasReads(workload)) left.push('reads')
+  // The requests that chaos draws are membership changes.
+  if (membershipChanges === false) left.push('requests')
+  const asDrawn =
+    (nodes ?? drawn.nodes) === drawn.nodes && (network ?? drawn.network) === drawn.network
+  if (asDrawn) return without(drawn, left)
+  const known = variantNamed(protocol).protocol.shape === 'chain' ? chainNetworks : networks
+  const similar = network === undefined ? undefined : similarNetwork(network, known)
+  const settled = {
+    ...ofWorkload,
+    ...(nodes === undefined ? {} : { nodes }),
+    ...(similar ? { network: similar.name } : {}),
+  }
+  const untimed = similar?.slower ? timedSettings : []
+  return without(campaignScenario(protocol, seed, settled), [...left, ...untimed])
+}
+
+function without(scenario: Scenario, left: readonly (keyof Scenario)[]): Partial<Scenario> {
+  const fields = Object.entries(scenario) as [keyof Scenario, unknown][]
+  return Object.fromEntries(fields.filter(([name]) => !left.includes(name)))
+}
+
+/** The networks that campaigns use, the fastest first. */
+const networks = [lan, zones, wan]
+const chainNetworks = [...networks, bitcoin]
+
+/**
+ * The fastest of these networks that is no faster than the given one. If the given one is slower
+ * than all of them, it is `wan`, and `slower` is true.
+ */
+function similarNetwork(
+  network: NonNullable<Scenario['network']>,
+  known: readonly NetworkProfile[],
+): { readonly name: string; readonly slower: boolean } {
+  const profile = typeof network === 'string' ? profileNamed(network) : parseNetwork(network)
+  const similar = known.find((one) => defaultDelayBound(one) >= defaultDelayBound(profile))
+  return { name: (similar ?? wan).name, slower: similar === undefined }
+}

@@ -1,0 +1,105 @@
+import type { Protocol } from '../../model/index.ts'
+import type { Target } from '../../simulator/faults/fault.ts'
+import { formatTarget, parseNodes, parseTarget } from '../../simulator/faults/target-spec.ts'
+import {
+  formatTiming,
+  parseTiming,
+  type Timing,
+  triggersIn,
+} from '../../simulator/triggers/timing.ts'
+import { commandOf, type ParsedRequest, parseRequest } from './request-text.ts'
+
+/** A membership change that is drawn when it is sent, from the configuration in force. */
+export const randomChange = 'configure random'
+
+/** A request that a scenario scripts: `configure 0,1,2@3s`, `get k1 at 2@restarted`. */
+export interface ScriptedRequest extends Timing {
+  /** The command alone: `get k1`. */
+  readonly command: string
+  /** The node to ask; undefined: the client finds the leader. */
+  readonly target: Target | undefined
+}
+
+/** What the requests of a run may name. */
+export interface RequestNames {
+  readonly protocol: Protocol
+  readonly nodes: number
+  readonly workload: string
+  readonly triggers: readonly string[]
+}
+
+/** @throws RangeError with one line that says what is wrong, where, and what would be right */
+export function parseScriptedRequest(spec: string, names: RequestNames): ScriptedRequest {
+  try {
+    const [, what, when] = /^(.+)@([^@]+)$/.exec(spec) ?? []
+    if (what === undefined || when === undefined)
+      throw new RangeError(`say when to send it: write it like 'put k1 v1@3s'`)
+    const timing = parseTiming(when.replace(/\s/g, ''), names.triggers)
+    const words = what.trim().split(/\s+/)
+    const asked = words.length > 2 && words.at(-2) === 'at' && !hasAtAsArgument(words)
+    const command = (asked ? words.slice(0, -2) : words).join(' ')
+    checkCommand(command, names)
+    const target = asked ? parseAskedNode(words.at(-1) as string, timing, names) : undefined
+    return { ...timing, command, target }
+  } catch (error) {
+    if (error instanceof RangeError) throw new RangeError(`request '${spec}': ${error.message}`)
+    throw error
+  }
+}
+
+/** In `put at 2` and `swap k at 2`, the word `at` is a key or a value. */
+function hasAtAsArgument(words: readonly string[]): boolean {
+  return words.length === (words[0] === 'put' ? 3 : words[0] === 'swap' ? 4 : 0)
+}
+
+function parseAskedNode(text: string, timing: Timing, { nodes, protocol }: RequestNames): Target {
+  const hasTrigger = triggersIn(timing).length > 0
+  const { roles } = protocol
+  const target = parseTarget(text, { nodes, roles, hasMembership: false, hasTrigger })
+  const isOneNode =
+    target.kind === 'nodes'
+      ? target.nodes.length === 1
+      : ['it', 'role', 'random', 'non-leader'].includes(target.kind)
+  if (!isOneNode)
+    throw new RangeError(`'${text}' is not one node: write its number, a role, random or it`)
+  if (protocol.clients?.asks === 'all')
+    throw new RangeError(`a client of ${protocol.title} asks every node: leave out 'at ${text}'`)
+  return target
+}
+
+function checkCommand(command: string, { protocol, nodes, workload }: RequestNames): void {
+  if (command === randomChange) {
+    if (protocol.requests.configure && protocol.membershipOf) return
+    throw new RangeError(`${protocol.title} has no such command`)
+  }
+  const request = parseRequest(command)
+  if (commandOf(request, protocol.requests) === undefined)
+    throw new RangeError(`${protocol.title} has no such command`)
+  if (request.kind === 'configure')
+    parseNodes((command.split(' ')[1] as string).replaceAll('|', ','), nodes)
+  if (request.kind === 'transfer' && request.to !== undefined) parseNodes(`${request.to}`, nodes)
+  if (request.kind === 'write' && command.includes(' in session '))
+    throw new RangeError(`a scripted write has a session of its own: leave out 'in session'`)
+  const { proposedValues } = protocol
+  if (request.kind === 'propose' && proposedValues && !proposedValues.includes(request.value))
+    throw new RangeError(`${protocol.title} decides among ${proposedValues.join(', ')}`)
+  if (isKeyValue(request) && workload !== 'key-value')
+    throw new RangeError(`it needs the workload key-value, which checks it; this is '${workload}'`)
+}
+
+type KeyValueRequest = Extract<ParsedRequest, { readonly kind: 'read' | 'write' }>
+
+export function isKeyValue(request: ParsedRequest): request is KeyValueRequest {
+  return request.kind === 'read' || request.kind === 'write'
+}
+
+/** Whether a request reads or writes keys. Each such request has a client of its own. */
+export function usesKeys({ command }: ScriptedRequest): boolean {
+  return command !== randomChange && isKeyValue(parseRequest(command))
+}
+
+/** Writes a request as `parseScriptedRequest` reads it. */
+export function formatScriptedRequest(request: ScriptedRequest): string {
+  const { command, target } = request
+  return `${command}${target ? ` at ${formatTarget(target)}` : ''}@${formatTiming(request)}`
+}

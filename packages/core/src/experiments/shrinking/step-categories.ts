@@ -1,0 +1,43 @@
+import type { Micros } from '../../model/index.ts'
+import type { Step } from '../../simulator/steps/step.ts'
+
+/** Whether a step is of some sort. */
+type StepCategory = (step: Step) => boolean
+
+/**
+ * Sorts of steps that may all be needless at once: those of one kind, client, node or link,
+ * messages of one kind, and timeouts of one timer.
+ */
+export function categoriesOf(steps: readonly Step[]): StepCategory[] {
+  const names = new Set(steps.flatMap((step) => namesOf(step)))
+  return [...names].map((name) => (step) => namesOf(step).includes(name))
+}
+
+/** The names of the sorts that a step belongs to, the most general first. */
+function namesOf(step: Step): string[] {
+  const { kind } = step
+  switch (kind) {
+    case 'ask':
+      return [kind, `client ${step.client}`, `node ${step.to}`]
+    case 'deliver': {
+      const link = `link ${step.from}>${step.to}`
+      return [`node ${step.from}`, `node ${step.to}`, `${kind} ${step.message}`, link]
+    }
+    case 'answer':
+      return [kind, `client ${step.client}`, `node ${step.from}`]
+    case 'draw':
+      return [kind, `node ${step.node}`]
+    case 'timeout':
+      return [`node ${step.node}`, `${kind} ${step.timer}`, `${kind} ${step.timer} ${step.node}`]
+  }
+}
+
+/** When a step happens; for a message, when it arrives. */
+export function happensMicros(step: Step): Micros {
+  return 'atMicros' in step ? step.atMicros : step.sentMicros + step.takesMicros
+}
+
+/** Steps in the order in which they happen. */
+export function inOrder(steps: readonly Step[]): Step[] {
+  return [...steps].sort((left, right) => happensMicros(left) - happensMicros(right))
+}

@@ -1,0 +1,152 @@
+import { encode, text, Writer } from '../../model/index.ts'
+import {
+  readTraceEvent,
+  type Trace,
+  type TraceEvent,
+  traceEventBytes,
+} from '../../simulator/trace.ts'
+import { type Scenario, ScenarioError, scenarioFrom } from '../scenario/scenario.ts'
+import { Checksum } from './checksum.ts'
+import { currentNames, type EventNames, firstFormatNames, namesFrom } from './event-names.ts'
+import { Fields, sourceOf, type TraceSource, TruncatedError } from './trace-source.ts'
+
+/** What the first line of a trace file says before its version. */
+const magic = 'quorate trace '
+const latestVersion = 2
+/** The most bytes that a version has, with the end of its line. */
+const maxVersion = 8
+const checksumBytes = 4
+/** The trace hash: how many digits, and the digits. */
+const hashBytes = 17
+const bytesPerCheck = 1 << 20
+
+/** A recorded run: what was run, each event in 24 bytes, and the hash of them all. */
+export interface RecordedRun {
+  readonly scenario: Scenario
+  /** What the protocol's messages, commands and timers were called when it was recorded. */
+  readonly names: EventNames
+  /** False for a run that was interrupted. */
+  readonly complete: boolean
+  readonly events: number
+  readonly traceHash: string
+  at(event: number): TraceEvent
+}
+
+/**
+ * A run as a trace file, piece by piece: the first line, the scenario as JSON, the names of the
+ * protocol's messages, commands and timers as JSON, whether the run is complete (1 or 0), the number of
+ * events, the events, the trace hash, and four bytes of a checksum of all that.
+ */
+export function* traceFilePieces(
+  scenario: Scenario,
+  trace: Trace,
+  complete: boolean,
+): Iterable<Uint8Array> {
+  const head = new Writer()
+  head.raw(encode(text, `${magic}${latestVersion}\n`).subarray(1))
+  head.text(JSON.stringify(scenario))
+  head.text(JSON.stringify(currentNames(scenario.protocol)))
+  head.natural(complete ? 1 : 0)
+  head.natural(trace.length)
+  const checksum = new Checksum(head.length + trace.length * traceEventBytes + hashBytes)
+  for (const pieces of [[head.finish()], trace.pieces(), [encode(text, trace.hash)]]) {
+    for (const piece of pieces) {
+      checksum.add(piece)
+      yield piece
+    }
+  }
+  const end = new Uint8Array(checksumBytes)
+  new DataView(end.buffer).setInt32(0, checksum.value, true)
+  yield end
+}
+
+/** A run as a trace file: see `traceFilePieces`. */
+export function encodeTraceFile(scenario: Scenario, trace: Trace, complete: boolean): Uint8Array {
+  const writer = new Writer()
+  for (const piece of traceFilePieces(scenario, trace, complete)) writer.raw(piece)
+  return writer.finish()
+}
+
+/** @throws ScenarioError, one line, for anything but a whole trace file */
+export function decodeTraceFile(bytes: Uint8Array): RecordedRun {
+  return readTraceFile(sourceOf(bytes))
+}
+
+/**
+ * Reads a trace file of any length: events are read when they are asked for.
+ * @throws ScenarioError, one line, for anything but a whole trace file
+ */
+export function readTraceFile(source: TraceSource): RecordedRun {
+  const version = versionOf(source)
+  let run: RecordedRun | undefined
+  let problem: unknown
+  try {
+    run = readRun(source, version)
+  } catch (error) {
+    problem = error
+  }
+  if (!hasValidChecksum(source))
+    throw new ScenarioError(problem instanceof TruncatedError ? cutOff : damaged)
+  if (run) return run
+  const why = problem instanceof Error ? problem.message : String(problem)
+  throw new ScenarioError(`the trace cannot be read (${why}): ${recordAgain}`)
+}
+
+const recordAgain = 'record it again with run --trace'
+const cutOff = `the trace is cut off, its end is missing: ${recordAgain}`
+const damaged = `the trace is damaged, its checksum is wrong: ${recordAgain}`
+
+function versionOf(source: TraceSource): number {
+  if (source.length === 0) throw new ScenarioError('the file is empty: give a trace')
+  const bytes = source.read(0, Math.min(source.length, magic.length + maxVersion))
+  const start = Array.from(bytes, (byte) => String.fromCharCode(byte)).join('')
+  const [, digits] = /^quorate trace (\d+)\n/.exec(start) ?? []
+  if (digits === undefined) {
+    const begins = `${magic}${latestVersion}\n`.startsWith(start)
+    const other = `not a trace file: it does not begin with "${magic}${latestVersion}"`
+    throw new ScenarioError(begins ? cutOff : other)
+  }
+  const version = Number(digits)
+  if (version >= 1 && version <= latestVersion) return version
+  throw new ScenarioError(
+    `the trace has format ${digits}, and this version of Quorate reads 1 to ${latestVersion}: open it with the version that recorded it`,
+  )
+}
+
+function readRun(source: TraceSource, version: number): RecordedRun {
+  const fields = new Fields(source, magic.length + String(version).length + 1)
+  const scenario = scenarioFrom(JSON.parse(fields.text()))
+  const names = version === 1 ? firstFormatNames(scenario.protocol) : namesFrom(fields.text())
+  const complete = fields.natural() === 1
+  const events = fields.natural()
+  const { at: start } = fields
+  fields.at += events * traceEventBytes
+  const traceHash = fields.text()
+  fields.raw(checksumBytes)
+  const left = source.length - fields.at
+  if (left > 0) throw new RangeError(`${left} bytes after its end`)
+  return {
+    scenario,
+    names,
+    complete,
+    events,
+    traceHash,
+    at(event) {
+      if (!(event >= 0 && event < events))
+        throw new RangeError(`no event ${event}: the trace has ${events}`)
+      const record = source.read(start + event * traceEventBytes, traceEventBytes)
+      return readTraceEvent(new DataView(record.buffer, record.byteOffset), 0, event)
+    },
+  }
+}
+
+/** Whether the checksum at the end is that of all before it. */
+function hasValidChecksum(source: TraceSource): boolean {
+  const end = source.length - checksumBytes
+  if (end < 0) return false
+  const checksum = new Checksum(end)
+  for (let at = 0; at < end; at += bytesPerCheck)
+    checksum.add(source.read(at, Math.min(bytesPerCheck, end - at)))
+  const last = source.read(end, checksumBytes)
+  return new DataView(last.buffer, last.byteOffset).getInt32(0, true) === checksum.value
+}

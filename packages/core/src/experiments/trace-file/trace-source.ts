@@ -1,0 +1,59 @@
+import { Reader } from '../../model/index.ts'
+import { readUtf8 } from '../../model/utf8.ts'
+
+/** Where the bytes of a trace file come from: from memory, or from a file as they are needed. */
+export interface TraceSource {
+  /** In bytes. */
+  readonly length: number
+  /**
+   * The `length` bytes from a place on, all of which must exist. The next call may overwrite them.
+   */
+  read(from: number, length: number): Uint8Array
+}
+
+export function sourceOf(bytes: Uint8Array): TraceSource {
+  return { length: bytes.length, read: (from, length) => bytes.subarray(from, from + length) }
+}
+
+/** The source ends earlier than its content says. */
+export class TruncatedError extends Error {
+  override readonly name = 'CutOff'
+}
+
+const maxNatural = 8
+
+/** Reads fields one after the other. */
+export class Fields {
+  readonly #source: TraceSource
+  /** Where the next field begins. */
+  at: number
+
+  constructor(source: TraceSource, at: number) {
+    this.#source = source
+    this.at = at
+  }
+
+  /** @throws TruncatedError if there are not so many bytes */
+  raw(length: number): Uint8Array {
+    if (this.at + length > this.#source.length) throw new TruncatedError('it ends too early')
+    const bytes = this.#source.read(this.at, length)
+    this.at += length
+    return bytes
+  }
+
+  natural(): number {
+    const left = this.#source.length - this.at
+    // A whole file never ends with a number: after the last one come more bytes than a number can
+    // have.
+    if (left < maxNatural) throw new TruncatedError('it ends too early')
+    const reader = new Reader(this.#source.read(this.at, maxNatural))
+    const value = reader.natural()
+    this.at += maxNatural - reader.left
+    return value
+  }
+
+  text(): string {
+    const length = this.natural()
+    return readUtf8(this.raw(length), 0, length)
+  }
+}

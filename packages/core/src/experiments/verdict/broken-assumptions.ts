@@ -1,0 +1,166 @@
+import type { Micros, NodeId } from '../../model/index.ts'
+import type { Fault, FaultAction, MessageAction } from '../../simulator/faults/fault.ts'
+import type { InjectedFault } from '../../simulator/faults/fault-driver.ts'
+import { formatFault } from '../../simulator/faults/fault-spec.ts'
+import { defaultDelayBound } from '../../simulator/network/synchrony.ts'
+import type { Plan } from '../plan/plan.ts'
+import { pluralize, timeSpan } from '../quantity.ts'
+import { formatStrategy } from '../scenario/byzantine-spec.ts'
+
+/**
+ * What has happened in a run so far that its protocol assumes never happens, each in one sentence.
+ * A property that breaks after that is still violated, but it does not show a bug in the protocol.
+ * The assumptions are taken from the protocol's declaration.
+ * @param injected the faults that have struck
+ */
+export function brokenAssumptionsOf(plan: Plan, injected: readonly InjectedFault[]): string[] {
+  const { title } = plan.protocol
+  const sentences = injected.flatMap((injection) => {
+    const assumption =
+      'message' in injection.action
+        ? brokenByMessage(injection, injection.action, plan)
+        : brokenAssumption(injection, plan)
+    return assumption === undefined
+      ? []
+      : [`${formatFault(injection)}: ${title} assumes that ${assumption}`]
+  })
+  return [...new Set([...nodesOutside(plan, injected), ...networkOutside(plan), ...sentences])]
+}
+
+/**
+ * The assumption of the protocol that a fault breaks, as the rest of a sentence; undefined if the
+ * protocol tolerates the fault.
+ */
+export function brokenAssumption(
+  { action, forMicros }: Pick<Fault, 'action' | 'forMicros'>,
+  { protocol, parameters }: Pick<Plan, 'protocol' | 'parameters'>,
+): string | undefined {
+  const recovers = protocol.crashes === 'recover'
+  const staysDown = 'who crashes does not come back'
+  switch (action.kind) {
+    case 'heal':
+    case 'duplicate':
+    case 'deliver':
+    case 'repeat':
+    case 'reseed':
+      return undefined
+    case 'drop':
+    case 'reset':
+      return protocol.channels === 'reliable' ? 'every message arrives' : undefined
+    case 'redeliver':
+      return protocol.synchrony === 'synchronous' && protocol.shape !== 'chain'
+        ? 'nodes and messages are never late'
+        : undefined
+    case 'restart':
+      return recovers ? undefined : staysDown
+    case 'crash':
+      return recovers || forMicros === undefined ? undefined : staysDown
+    case 'disk-corrupt':
+      // The checksum finds it, and the node stays down: a crash for good.
+      return undefined
+    case 'disk-loss':
+    case 'disk-lies':
+      return recovers ? 'a disk keeps what it has acknowledged' : undefined
+    case 'clock':
+    case 'drift':
+      return assumedOfClocks(action, protocol.clocks)
+    case 'partition':
+    case 'cut':
+    case 'isolate':
+    case 'loss':
+      if (protocol.channels === 'reliable') return 'every message arrives'
+      return assumedOfOutages(forMicros, protocol.longestOutageMicros?.(parameters))
+    case 'pause':
+    case 'slow':
+    case 'disk-slow':
+    case 'delay':
+    case 'hold':
+    case 'reorder':
+      if (protocol.synchrony === 'synchronous' && protocol.shape !== 'chain')
+        return 'nodes and messages are never late'
+      return assumedOfOutages(forMicros, protocol.longestOutageMicros?.(parameters))
+  }
+}
+
+/**
+ * The same for a fault of one message. One that was not on its way breaks nothing, and one that still
+ * arrived within the bound of the network was not late.
+ */
+function brokenByMessage(
+  injection: InjectedFault,
+  { kind, message }: MessageAction,
+  plan: Plan,
+): string | undefined {
+  const { arrivesMicros } = injection
+  if (arrivesMicros === undefined) return undefined
+  const { synchrony, network } = plan
+  const bound = 'boundMicros' in synchrony ? synchrony.boundMicros : undefined
+  const tookMicros = arrivesMicros - message.sentMicros
+  if (kind === 'hold' && tookMicros <= (bound ?? defaultDelayBound(network))) return undefined
+  return brokenAssumption(injection, plan)
+}
+
+function assumedOfClocks(
+  action: Extract<FaultAction, { readonly kind: 'clock' | 'drift' }>,
+  { largestJumpMicros, largestDriftPpm }: Plan['protocol']['clocks'],
+): string | undefined {
+  if (action.kind === 'drift') {
+    const bound = `clocks drift by ${largestDriftPpm} ppm at the most`
+    return Math.abs(action.ppm) > largestDriftPpm ? bound : undefined
+  }
+  if (Math.abs(action.jumpMicros) <= largestJumpMicros) return undefined
+  return largestJumpMicros === 0
+    ? 'clocks do not jump'
+    : `clocks jump by ${timeSpan(largestJumpMicros)} at the most`
+}
+
+function assumedOfOutages(
+  forMicros: Micros | undefined,
+  maxMicros: Micros | undefined,
+): string | undefined {
+  if (maxMicros === undefined || (forMicros ?? Number.POSITIVE_INFINITY) <= maxMicros)
+    return undefined
+  return `the network is not broken for longer than ${timeSpan(maxMicros)}`
+}
+
+/** More nodes that lie, or have failed for good, than the protocol tolerates. */
+function nodesOutside(
+  { protocol, nodes, byzantine, hashShares, parameters }: Plan,
+  injected: readonly InjectedFault[],
+): string[] {
+  const { title, family, resilience } = protocol
+  if (family === 'proof-of-work') {
+    const power = [...byzantine.keys()].reduce((sum, node) => sum + (hashShares[node] ?? 0), 0)
+    const share = `${Math.round(power * 100)}% of the hash power`
+    return power >= 0.5 ? [`liars have ${share}: ${title} assumes ${resilience.bound}`] : []
+  }
+  if (family !== 'byzantine') {
+    // A silent or late node does nothing that a crashed or slow one does not do.
+    const byzantineNodes = [...byzantine].filter(
+      ([, { kind }]) => kind !== 'silent' && kind !== 'delayed',
+    )
+    return byzantineNodes.map(
+      ([node, strategy]) =>
+        `${node}=${formatStrategy(strategy)}: ${title} assumes that no node lies`,
+    )
+  }
+  const faulty = new Set<NodeId>(byzantine.keys())
+  if (protocol.crashes === 'stop') {
+    for (const { action, nodes: struck } of injected)
+      if (action.kind === 'crash') for (const node of struck) faulty.add(node)
+  }
+  const most = resilience.maximumFaulty(nodes)
+  if (faulty.size === 0) return []
+  const which = [...faulty].sort((left, right) => left - right)
+  const among = `${pluralize(faulty.size, 'faulty node')} (${which.join(', ')}) among ${nodes}`
+  if (faulty.size > most) return [`${among}: ${title} (${resilience.bound}) tolerates ${most}`]
+  const assumption = protocol.brokenByFaulty?.(which, nodes, parameters)
+  return assumption === undefined ? [] : [`${among}: ${title} assumes that ${assumption}`]
+}
+
+/** A network without a bound under a protocol that counts on one. */
+function networkOutside({ protocol, synchrony }: Plan): string[] {
+  if (protocol.synchrony !== 'synchronous' || protocol.shape === 'chain') return []
+  if (synchrony.kind === 'synchronous') return []
+  return [`a network without a bound on delays: ${protocol.title} assumes one`]
+}

@@ -1,0 +1,75 @@
+import { checkerObservations } from '../../model/checker.ts'
+import type { Checker, Violation } from '../../model/index.ts'
+import type { Plan } from '../plan/plan.ts'
+import { brokenAssumptionsOf } from './broken-assumptions.ts'
+
+/** A checker of a lemma: a step of a protocol's proof. */
+export interface LemmaChecker extends Checker {
+  /**
+   * How the lemma broke while the run was outside of what the protocol assumes. It is kept apart
+   * from `violation`, which would end the run.
+   */
+  readonly beyond: Violation | undefined
+}
+
+/**
+ * The checkers of a run. A lemma that breaks outside of what the protocol assumes does not end the
+ * run. Faults that chaos draws are never outside, so a run with no others keeps its checkers as
+ * they are.
+ */
+export function withLemmas(
+  checkers: readonly Checker[],
+  plan: Plan,
+  isOutside: () => boolean,
+): readonly Checker[] {
+  const { lemmas = [] } = plan.protocol
+  const { faults, interventions, timedInterventions } = plan
+  const given = faults.length + interventions.length + timedInterventions.length
+  const mayLeave = given > 0 || brokenAssumptionsOf(plan, []).length > 0
+  if (!mayLeave) return checkers
+  return checkers.map((checker) =>
+    lemmas.includes(checker.property) ? new Lemma(checker, isOutside) : checker,
+  )
+}
+
+/**
+ * Does the same as `checker`, except while the run is outside of what the protocol assumes. A
+ * violation is then reported as `beyond`, so the run goes on and shows whether a property that the
+ * protocol promises to its users breaks as well.
+ *
+ * It is a class, since the getters of an object literal would keep each finished run alive until a full collection.
+ */
+class Lemma implements LemmaChecker {
+  readonly property: string
+  readonly kind: Checker['kind']
+  private readonly checker: Checker
+  private wasOutside: boolean | undefined
+
+  constructor(checker: Checker, isOutside: () => boolean) {
+    this.property = checker.property
+    this.kind = checker.kind
+    this.checker = checker
+    for (const name of checkerObservations) {
+      const observe = checker[name] as ((...told: unknown[]) => void) | undefined
+      if (!observe) continue
+      Object.assign(this, {
+        [name]: (...told: unknown[]) => {
+          observe.apply(checker, told)
+          if (this.wasOutside === undefined && checker.violation) this.wasOutside = isOutside()
+        },
+      })
+    }
+  }
+
+  get violation(): Violation | undefined {
+    return this.wasOutside ? undefined : this.checker.violation
+  }
+
+  get undecided(): Checker['undecided'] {
+    return this.checker.undecided
+  }
+
+  get beyond(): Violation | undefined {
+    return this.wasOutside ? this.checker.violation : undefined
+  }
+}

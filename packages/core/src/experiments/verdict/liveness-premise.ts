@@ -1,0 +1,36 @@
+import type { FaultDriver } from '../../simulator/faults/fault-driver.ts'
+import { formatDuration } from '../../simulator/faults/units.ts'
+import type { Step } from '../../simulator/steps/step.ts'
+import type { World } from '../../simulator/world.ts'
+import type { Plan } from '../plan/plan.ts'
+
+/**
+ * Why no progress can be demanded now: something that the protocol needs for it is missing.
+ * Undefined if nothing is.
+ */
+export function obstacleOf(plan: Plan, world: World, faults: FaultDriver): string | undefined {
+  if (plan.steps) return obstacleOfSteps(plan.steps)
+  const faulty = world.hosts.filter(
+    (host) => !host.node || host.paused || plan.byzantine.has(host.self),
+  )
+  const maximum = plan.protocol.resilience.maximumFaulty(plan.nodes)
+  if (faulty.length > maximum) {
+    return `${faulty.length} of ${plan.nodes} nodes are down or faulty, and ${plan.protocol.title} promises progress with at most ${maximum}`
+  }
+  if (plan.synchrony.kind === 'asynchronous' && plan.protocol.synchrony !== 'asynchronous') {
+    return `${plan.protocol.title} promises progress only once the network is timely`
+  }
+  if (faults.networkBroken) return 'the network is still broken at the end'
+  return undefined
+}
+
+/** Steps that list only requests were most likely meant as `requests`, so the text shows that form. */
+function obstacleOfSteps(steps: readonly Step[]): string {
+  const asks = steps.filter((step) => step.kind === 'ask')
+  if (asks.length === 0 || asks.length < steps.length)
+    return 'what the steps of the run do not list is still to come'
+  const requests = asks.map(
+    ({ command, sentMicros }) => `'${command}@${formatDuration(sentMicros)}'`,
+  )
+  return `steps list all that happens, and these list no message or timeout; to script a request in a normal run, replace them with requests: [${requests.slice(0, 3).join(', ')}${requests.length > 3 ? ', ...' : ''}]`
+}

@@ -1,0 +1,90 @@
+import type { Micros } from '../../model/index.ts'
+import { formatDuration } from '../../simulator/faults/units.ts'
+import type { PropertyReport } from '../report.ts'
+
+/** What a run had to get over before progress can be demanded, as it is called in a sentence. */
+export type Disruption = 'the start' | 'the last fault' | 'the network became timely'
+
+/**
+ * How long a protocol may take after that to serve every client again, unless its timeouts need
+ * longer.
+ */
+export const defaultProgressBoundMicros = 60_000_000
+
+/** What is demanded, of whom, and of how many. */
+export interface Liveness {
+  readonly property: 'progress' | 'termination'
+  readonly all: number
+  /** As they are called in a sentence. */
+  readonly some: string
+  /** What they lack, in a sentence: `had no answer`. */
+  readonly lack: string
+}
+
+/**
+ * The liveness that is demanded of a run: once the faults are over, every client gets an answer
+ * within a bound. It is demanded only if enough nodes are up and the network is timely.
+ */
+export class Progress {
+  /** When the faults are over; progress counts from then. */
+  sinceMicros: Micros
+  private markedAtMicros: Micros | undefined
+  private disruption: Disruption
+  private readonly boundMicros: Micros
+
+  constructor(
+    sinceMicros: Micros,
+    disruption: Disruption,
+    boundMicros = defaultProgressBoundMicros,
+  ) {
+    this.sinceMicros = sinceMicros
+    this.boundMicros = boundMicros
+    this.disruption = disruption
+  }
+
+  /** Adds a fault that ends at this time. Returns false if others end no earlier. */
+  postpone(untilMicros: Micros): boolean {
+    if (untilMicros <= this.sinceMicros) return false
+    this.sinceMicros = untilMicros
+    this.disruption = 'the last fault'
+    this.markedAtMicros = undefined
+    return true
+  }
+
+  get marked(): boolean {
+    return this.markedAtMicros !== undefined
+  }
+
+  mark(nowMicros: Micros): void {
+    this.markedAtMicros = nowMicros
+  }
+
+  get deadlineMicros(): Micros {
+    return (this.markedAtMicros ?? this.sinceMicros) + this.boundMicros
+  }
+
+  /**
+   * @param waiting how many have waited in vain since the mark
+   * @param who those that wait, and for what: clients for an answer, nodes for a decision
+   * @param obstacle why progress cannot be demanded, if it cannot
+   */
+  report(
+    waiting: number,
+    who: Liveness,
+    nowMicros: Micros,
+    obstacle: string | undefined,
+  ): PropertyReport {
+    const { all, some, lack } = who
+    const property = { name: who.property, kind: 'liveness' } as const
+    if (waiting === 0) return { ...property, held: true }
+    if (obstacle !== undefined) return { ...property, held: false, undecided: obstacle }
+    if (!this.marked || nowMicros < this.deadlineMicros) {
+      const undecided = this.marked
+        ? `the run ended too soon after ${this.disruption}: ${waiting} of ${all} ${some} ${lack}`
+        : `the run ended before ${this.disruption}`
+      return { ...property, held: false, undecided }
+    }
+    const message = `${waiting} of ${all} ${some} ${lack} within ${formatDuration(this.boundMicros)} after ${this.disruption}`
+    return { ...property, held: false, witness: { message, nodes: [], events: [] } }
+  }
+}

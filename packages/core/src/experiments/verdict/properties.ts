@@ -1,0 +1,79 @@
+import { Agreement } from '../../checkers/agreement.ts'
+import { BatchedStateMachineSafety } from '../../checkers/batched-state-machine-safety.ts'
+import { ExactlyOnce } from '../../checkers/exactly-once.ts'
+import { Integrity } from '../../checkers/integrity.ts'
+import { PrefixOrder } from '../../checkers/prefix-order.ts'
+import { StateMachineSafety } from '../../checkers/state-machine-safety.ts'
+import type { Checker, Protocol } from '../../model/index.ts'
+import { defaultDelayBound } from '../../simulator/network/synchrony.ts'
+import { hostProperties } from '../../simulator/observers.ts'
+import { lateProperty } from '../late-property.ts'
+import { faultsEndOf } from '../plan/derived-settings.ts'
+import type { Plan } from '../plan/plan.ts'
+import { StoreCheckers } from '../store/simulated-store.ts'
+
+const withSettledMicros = lateProperty('settledMicros')
+
+/**
+ * The checkers of a run: what every protocol of its shape promises, and what its own paper adds.
+ * @param settled returns when the faults of the run are over; that is certain only when the run
+ * ends
+ * @param store the checkers to which the clients of the workload `store` report
+ */
+export function propertiesOf(
+  plan: Plan,
+  settled = () => faultsEndOf(plan),
+  store = plan.workload === 'store' ? new StoreCheckers(plan.variedRequests) : undefined,
+): Checker[] {
+  const nodes = Array.from({ length: plan.nodes }, (_, node) => node)
+  const context = {
+    nodes,
+    parameters: plan.parameters,
+    byzantine: new Set(plan.byzantine.keys()),
+    boundMicros: defaultDelayBound(plan.network),
+    hasLastingFaults: hasLastingFaults(plan),
+  }
+  const own = plan.protocol.checkers(withSettledMicros(context, settled))
+  switch (plan.protocol.shape) {
+    case 'decision':
+      return [...own, new Agreement(), new Integrity()]
+    case 'log':
+      return [
+        ...own,
+        stateMachineSafetyOf(plan.protocol),
+        new PrefixOrder(),
+        new ExactlyOnce(),
+        ...(store?.all ?? []),
+      ]
+    case 'chain':
+    case 'none':
+      return own
+  }
+}
+
+/** Chaos heals every fault. Without chaos, a fault that has no duration may never end. */
+function hasLastingFaults(plan: Plan): boolean {
+  if (plan.steps || plan.synchrony.kind === 'asynchronous') return true
+  const faults = [
+    ...(plan.chaos ? [] : plan.faults),
+    ...plan.timedInterventions,
+    ...plan.interventions.map(({ fault }) => fault),
+  ]
+  return faults.some(({ forMicros }) => forMicros === undefined)
+}
+
+function stateMachineSafetyOf(protocol: Protocol): Checker {
+  const executedBy = protocol.executedBatches?.bind(protocol)
+  return executedBy ? new BatchedStateMachineSafety(executedBy) : new StateMachineSafety()
+}
+
+/** The names of all the properties that a run of this plan may report. */
+export function propertiesKnown(plan: Plan): string[] {
+  return [
+    ...propertiesOf(plan).map(({ property }) => property),
+    ...(plan.workload === 'key-value' ? ['linearizability', 'progress'] : []),
+    ...(plan.workload === 'store' ? ['progress'] : []),
+    ...(plan.workload === 'proposals' ? ['termination'] : []),
+    ...Object.values(hostProperties),
+  ]
+}

@@ -1,0 +1,121 @@
+import type { Checker, Micros, Protocol } from '../../model/index.ts'
+import { formatDuration } from '../../simulator/faults/units.ts'
+import { formatInteger } from '../quantity.ts'
+import type { PropertyReport, Verdict } from '../report.ts'
+import type { Scenario } from '../scenario/scenario.ts'
+import type { LemmaChecker } from './lemma-checker.ts'
+
+/** Why a run ended sooner than its scenario asks for, if it did. */
+export interface Ending {
+  /** Set if it was not over. */
+  readonly interrupted: string | undefined
+  /** Set if it was over, but had not reached its goal. */
+  readonly shortfall: string | undefined
+}
+
+/** What there is to know of a run's end. */
+interface End {
+  readonly nowMicros: Micros
+  readonly isOver: boolean
+  /** The limit of the machine that stopped it. */
+  readonly halted: string | undefined
+  /** The limit of operations that ended it. */
+  readonly maxOperations: number | undefined
+  /** How much of its goal it reached, if not all of it. */
+  readonly missed: string | undefined
+}
+
+export function endingOf({ nowMicros, isOver, halted, maxOperations, missed }: End): Ending {
+  const at = formatDuration(Math.round(nowMicros / 1_000) * 1_000)
+  if (!isOver) {
+    return {
+      interrupted:
+        halted === undefined
+          ? `interrupted at ${at}, before the run was over`
+          : `the run was stopped at ${at}: ${halted}`,
+      shortfall: undefined,
+    }
+  }
+  const full =
+    maxOperations &&
+    `the run ended at ${at}, at its limit of ${formatInteger(maxOperations)} operations`
+  const shortfall = missed && `the run ended after ${missed}`
+  return { interrupted: undefined, shortfall: full || shortfall }
+}
+
+/**
+ * The violated property that the verdict names, and that is drawn and shrunk. One that ended the run
+ * comes before the lemmas that the run went on after.
+ */
+export function mainViolation(properties: readonly PropertyReport[]): PropertyReport | undefined {
+  const violated = properties.filter(({ witness }) => witness)
+  return violated.find(({ beyond }) => !beyond) ?? violated[0]
+}
+
+/**
+ * The verdict of a run, and why it is not `held`.
+ * @param outside what happened in the run that the protocol assumes never happens
+ */
+export function verdictOf(
+  properties: readonly PropertyReport[],
+  outside: readonly string[],
+  { title }: Protocol,
+  { interrupted, shortfall }: Ending,
+): { readonly verdict: Verdict; readonly because?: string } {
+  const violated = mainViolation(properties)
+  if (violated) {
+    const because = `${violated.name}: ${violated.witness?.message}`
+    const [first] = outside
+    if (first === undefined) return { verdict: 'violated', because }
+    return {
+      verdict: 'violated',
+      because: `${because}; outside of what ${title} assumes (${first})`,
+    }
+  }
+  const open = properties.find((property) => property.undecided)
+  const undecided = open && `${open.name}: ${open.undecided}`
+  const because = interrupted ?? undecided ?? shortfall
+  return because === undefined ? { verdict: 'held' } : { verdict: 'inconclusive', because }
+}
+
+/**
+ * The report on a checker's property.
+ * @param obstacle why the premise of liveness is not met, if it is not
+ */
+export function reportOf(
+  checker: Checker | LemmaChecker,
+  obstacle: string | undefined,
+): PropertyReport {
+  const { property: name, kind, violation } = checker
+  const broken = 'beyond' in checker ? checker.beyond : undefined
+  if (broken) {
+    const { property: _, ...beyond } = broken
+    return { name, kind, held: false, witness: beyond, beyond }
+  }
+  const undecided = violation && kind === 'liveness' ? obstacle : checker.undecided
+  if (undecided !== undefined) return { name, kind, held: false, undecided }
+  if (!violation) return { name, kind, held: true }
+  const { property: _, ...witness } = violation
+  return { name, kind, held: false, witness }
+}
+
+/**
+ * Whether a run showed what its scenario expects: the verdict, and if a property is named, the
+ * verdict on that property.
+ */
+export function isAsExpected(
+  expect: NonNullable<Scenario['expect']>,
+  verdict: Verdict,
+  properties: readonly PropertyReport[],
+): boolean {
+  if (expect.verdict === 'violated') {
+    const broken = properties.filter(({ witness }) => witness)
+    return broken.some(({ name }) => name === (expect.property ?? name))
+  }
+  if (verdict !== expect.verdict) return false
+  if (expect.property === undefined) return true
+  const property = properties.find(({ name }) => name === expect.property)
+  // Some properties, such as assertions, are reported only if they are broken. Without a report
+  // they hold.
+  return verdict === 'held' ? (property?.held ?? true) : property?.undecided !== undefined
+}

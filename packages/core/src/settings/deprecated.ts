@@ -1,0 +1,5 @@
+/** The names of earlier releases. */
+export {
+  /** @deprecated Use `normalizeSettings`. */
+  normalizeSettings as meantSettings,
+} from './normalize-settings.ts'

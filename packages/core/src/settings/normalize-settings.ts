@@ -1,0 +1,100 @@
+import { isDecimal, plainName, plainWord, settingFrom } from './setting-text.ts'
+import { nameOf, type Setting, type SettingField, settingFields, settings } from './settings.ts'
+
+const yes = ['true', 'yes', 'on']
+const no = ['false', 'no', 'off']
+
+/**
+ * A scenario as a person has typed it, with the names and values that are meant: `Network: LAN`,
+ * `nodes: "7"`, one fault without a list around it. What is not clear stays as it is, and the
+ * scenario's own rules refuse it.
+ * @throws RangeError for a setting that is there twice, or that has no value and needs one
+ */
+export function normalizeSettings(data: unknown): unknown {
+  if (typeof data !== 'object' || data === null || Array.isArray(data)) return data
+  const meant = new Map<string, unknown>()
+  for (const [key, value] of Object.entries(data)) {
+    const field = normalizeField(key)
+    const name = field ?? key
+    if (meant.has(name)) throw new RangeError(`'${key}' is there twice, as '${name}': give it once`)
+    const content = field === undefined ? value : normalizeValue(field, value)
+    // What is left empty is left out.
+    if (content !== null) meant.set(name, content)
+  }
+  return Object.fromEntries(meant)
+}
+
+/** The names that a setting may go by: its own, and that of its flag. */
+function normalizeField(key: string): SettingField | undefined {
+  const plain = letters(key)
+  return settingFields.find(
+    (field) => letters(field) === plain || letters(nameOf(field) ?? '') === plain,
+  )
+}
+
+function letters(name: string): string {
+  return plainWord(name).replace(/[-_]/g, '')
+}
+
+function normalizeValue(field: SettingField, value: unknown): unknown {
+  const setting: Setting = settings[field]
+  if (value === null) {
+    if (setting.kind === 'switch') throw new RangeError(`'${field}' is empty: write true or false`)
+    return null
+  }
+  switch (setting.kind) {
+    case 'note':
+      return isPlain(value) ? String(value) : value
+    case 'text':
+    case 'choice':
+      return isPlain(value) ? plainWord(String(value)) : value
+    case 'protocol':
+    case 'network':
+      return typeof value === 'string' ? plainName(value) : value
+    case 'whole':
+    case 'decimal':
+      return normalizeNumber(value)
+    case 'switch':
+      return normalizeBoolean(value)
+    case 'texts':
+      return setting.verbatim ? [value].flat() : [value].flat().map(normalizeText)
+    case 'shares':
+      return typeof value === 'string'
+        ? settingFrom(field, value, field)
+        : [value].flat().map(normalizeNumber)
+    case 'parameters':
+      return normalizeParameters(value)
+    case 'data':
+      return value
+  }
+}
+
+function isPlain(value: unknown): value is string | number | boolean {
+  return typeof value === 'string' || typeof value === 'number' || typeof value === 'boolean'
+}
+
+function normalizeNumber(value: unknown): unknown {
+  if (typeof value !== 'string') return value
+  const text = plainWord(value)
+  return isDecimal(text) ? Number(text) : value
+}
+
+function normalizeBoolean(value: unknown): unknown {
+  const word = plainWord(String(value))
+  if (yes.includes(word)) return true
+  return no.includes(word) ? false : value
+}
+
+/** For YAML, `- crash: leader@5s` is a key with a value: it has a space too many. */
+function normalizeText(value: unknown): unknown {
+  if (typeof value === 'string') return plainWord(value)
+  if (typeof value !== 'object' || value === null) return value
+  const [[key, rest] = [], ...more] = Object.entries(value)
+  return typeof rest === 'string' && more.length === 0 ? plainWord(`${key}:${rest}`) : value
+}
+
+function normalizeParameters(value: unknown): unknown {
+  if (typeof value !== 'object' || value === null || Array.isArray(value)) return value
+  const pairs = Object.entries(value).filter(([, number]) => number !== null)
+  return Object.fromEntries(pairs.map(([name, number]) => [name.trim(), normalizeNumber(number)]))
+}

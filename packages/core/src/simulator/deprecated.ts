@@ -1,0 +1,5 @@
+/** The names of earlier releases. */
+export {
+  /** @deprecated Use `normalizeNetwork`. */
+  normalizeNetwork as meantNetwork,
+} from './network/profiles.ts'

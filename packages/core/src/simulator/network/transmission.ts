@@ -1,0 +1,350 @@
+import {
+  type AnyNodeClass,
+  decode,
+  encode,
+  type Micros,
+  type NodeId,
+  type Outcome,
+  type Reply,
+  type RequestId,
+  type Type,
+} from '../../model/index.ts'
+import type { Adversary } from '../adversary.ts'
+import type { Causes } from '../causes.ts'
+import { queuedKind } from '../event-queue/queued-kind.ts'
+import type { TimingWheel } from '../event-queue/timing-wheel.ts'
+import { MessageCount } from '../in-flight/message-count.ts'
+import type { MessageName } from '../in-flight/message-name.ts'
+import type { SchemaSamples } from '../schema-samples.ts'
+import type { Journal } from '../steps/journal.ts'
+import type { Schedule } from '../steps/schedule.ts'
+import { eventCode, type Trace } from '../trace.ts'
+import type { Network } from './network.ts'
+import { type Packet, PacketCache } from './packets.ts'
+
+/** How messages pass between nodes, and records to disks. All three give the same trace: a protocol that changes what it has handed over is found by the others. */
+export type Passing = 'reference' | 'frozen' | 'encoded'
+
+/** A request on its way to a node. */
+export interface Request {
+  readonly command: unknown
+  readonly request: RequestId
+  /** The latest event of the client before it, where causes are recorded. */
+  readonly sentIn: number
+}
+
+/** An answer on its way to a client. */
+export interface SentReply extends Reply {
+  /** The event in which it was sent. */
+  readonly sentIn: number
+}
+
+/** The kind that the journal notes for an answer, which is not a message between nodes. */
+const noMessage = -1
+/** Bytes that a request or a reply takes besides its content: who asks, and which request it is. */
+const envelopeBytes = 16
+
+/** Puts messages, requests and replies on the network, and counts them. */
+export class Transmission {
+  messages = 0
+  bytes = 0
+  readonly #packets: PacketCache
+  readonly #schema: AnyNodeClass['schema']
+  readonly #passing: Passing
+  readonly #network: Network
+  readonly #wheel: TimingWheel
+  readonly #trace: Trace
+  /** Undefined where every node follows the protocol. */
+  readonly #adversary: Adversary | undefined
+  readonly #nodes: number
+  readonly #clients: number
+  /** Undefined where causes are not recorded. */
+  readonly #causes: Causes | undefined
+  /** Undefined where what is sent is not recorded. */
+  readonly #journal: Journal | undefined
+  /** The steps that the run must follow, if any: this then takes the network's place. */
+  readonly #steps: Schedule | undefined
+  /** Undefined where messages have no names. */
+  readonly #count: MessageCount | undefined
+  /** The event in which the current message was sent, and its time. */
+  #sentIn = 0
+  #sentMicros: Micros = 0
+  /** The name of the current message, where messages have names. */
+  #name: MessageName | undefined = undefined
+  /** Nobody copies, changes, names or lists messages. */
+  readonly #isPlain: boolean
+
+  constructor(parts: {
+    readonly schema: AnyNodeClass['schema']
+    readonly samples: SchemaSamples | undefined
+    readonly passing: Passing
+    readonly network: Network
+    readonly wheel: TimingWheel
+    readonly trace: Trace
+    readonly adversary: Adversary | undefined
+    readonly nodes: number
+    readonly clients: number
+    readonly causes: Causes | undefined
+    readonly journal: Journal | undefined
+    readonly schedule: Schedule | undefined
+    /** Whether each message is to have a name, by which faults can reach it. */
+    readonly namesMessages: boolean
+  }) {
+    this.#schema = parts.schema
+    this.#packets = new PacketCache(parts.schema.message, parts.samples)
+    this.#passing = parts.passing
+    this.#network = parts.network
+    this.#wheel = parts.wheel
+    this.#trace = parts.trace
+    this.#adversary = parts.adversary
+    this.#nodes = parts.nodes
+    this.#clients = parts.clients
+    this.#causes = parts.causes
+    this.#journal = parts.journal
+    this.#steps = parts.schedule
+    this.#count = parts.namesMessages ? new MessageCount() : undefined
+    const watcher =
+      parts.adversary ?? parts.causes ?? parts.journal ?? parts.schedule ?? this.#count
+    this.#isPlain = parts.passing === 'reference' && watcher === undefined
+  }
+
+  /** Nothing can happen to a message that is sent now, and nobody watches it. */
+  get isUndisturbed(): boolean {
+    return this.#isPlain && this.#network.isCalm
+  }
+
+  packetOf(message: unknown): Packet {
+    return this.#packets.of(message)
+  }
+
+  /** Counts a message that is sent to so many nodes. */
+  count({ bytes }: Packet, receivers: number): void {
+    this.messages += receivers
+    this.bytes += receivers * bytes
+  }
+
+  /**
+   * @param hostIndex the sender's place among the nodes of the world: its number, except for second
+   * copies
+   * @param departure when the message leaves the sender, in microseconds of the world
+   * @param sentIn the event in which it was sent: an earlier one, where it had to wait for the disk
+   * @param sentMicros the time of that event
+   */
+  message(
+    from: NodeId,
+    hostIndex: number,
+    to: NodeId,
+    sent: unknown,
+    departure: Micros,
+    sentIn: number,
+    sentMicros: Micros = departure,
+  ): void {
+    if (this.isUndisturbed) return this.#carryPlainly(from, to, sent, departure)
+    this.#sentIn = sentIn
+    this.#sentMicros = sentMicros
+    const message = this.#passing === 'reference' ? sent : this.handOver(sent)
+    if (this.#adversary)
+      this.#tamperedMessage(this.#adversary, from, hostIndex, to, message, departure)
+    else this.#carry(from, hostIndex, to, message, departure, departure)
+  }
+
+  /** What is left of `#carry` for an undisturbed message. */
+  #carryPlainly(from: NodeId, to: NodeId, message: unknown, departure: Micros): void {
+    const packet = this.#packets.of(message)
+    this.count(packet, 1)
+    const arrival = this.#network.calmArrival(from, to, packet.bytes, departure)
+    this.#wheel.schedule(arrival, queuedKind.deliver, to, from, 0, packet)
+  }
+
+  #tamperedMessage(
+    adversary: Adversary,
+    from: NodeId,
+    hostIndex: number,
+    to: NodeId,
+    message: unknown,
+    departure: Micros,
+  ): void {
+    const leaves = adversary.leaves(from, hostIndex, to, departure)
+    if (leaves === undefined) return
+    const tampered = adversary.tampered(from, message, this.#schema.message as Type<unknown>)
+    if (tampered !== undefined) this.#carry(from, hostIndex, to, tampered, departure, leaves)
+  }
+
+  #carry(
+    from: NodeId,
+    hostIndex: number,
+    to: NodeId,
+    message: unknown,
+    departure: Micros,
+    leaves: Micros,
+  ): void {
+    const packet = this.#packets.of(message)
+    const { kind, bytes, hash } = packet
+    this.count(packet, 1)
+    if (this.#journal) this.#note(kind, from, to, hash)
+    if (this.#count) this.#name = this.#nameOf(this.#count, from, to, kind)
+    if (this.#steps && from !== to) {
+      const arrivals = this.#arrivals(
+        this.#steps,
+        this.#schema.message.kinds[kind] as string,
+        from,
+        to,
+        leaves,
+      )
+      for (const arrival of arrivals) {
+        this.#taken(from, to, message, leaves, arrival)
+        this.#deliver(from, hostIndex, to, packet, arrival, leaves)
+      }
+      return
+    }
+    const copies = this.#network.plan(from, to, bytes, leaves)
+    if (copies === 0) {
+      this.#trace.add(eventCode.lost, departure, to, from, kind, hash)
+      this.#causes?.note(this.#trace.length - 1, this.#sentIn, message)
+      this.#taken(from, to, message, leaves, this.#network.arrivalMicros[0] as number)
+    }
+    for (let copy = 0; copy < copies; copy++) {
+      const arrival = this.#network.arrivalMicros[copy] as number
+      this.#taken(from, to, message, leaves, arrival)
+      this.#deliver(from, hostIndex, to, packet, arrival, leaves)
+    }
+  }
+
+  /** Tells whoever watches that the network has taken a message. */
+  #taken(from: NodeId, to: NodeId, message: unknown, leaves: Micros, arrival: Micros): void {
+    this.#causes?.onTaken?.({
+      from,
+      to,
+      message,
+      name: this.#name as MessageName,
+      sentIn: this.#sentIn,
+      leavesMicros: leaves,
+      arrivesMicros: arrival,
+      lostBecause: this.#network.lostBecause,
+    })
+  }
+
+  #nameOf(count: MessageCount, from: NodeId, to: NodeId, kind: number): MessageName {
+    const sentMicros = this.#sentMicros
+    const nth = count.next(kind, from, to, sentMicros)
+    return { from, to, message: this.#schema.message.kinds[kind] as string, nth, sentMicros }
+  }
+
+  #note(kind: number, from: NodeId, to: number, hash: number): void {
+    this.#journal?.sendings.push({ sentIn: this.#sentIn, kind, from, to, hash })
+  }
+
+  /** When the copies of what is sent arrive, according to the schedule. */
+  #arrivals(
+    schedule: Schedule,
+    kind: string,
+    from: NodeId,
+    to: number,
+    leaves: Micros,
+  ): readonly Micros[] {
+    return schedule.arrivals(kind, from, to, this.#trace.at(this.#sentIn).timeMicros, leaves)
+  }
+
+  /** Delivers to the node, or to those of its twins that hear the sender. */
+  #deliver(
+    from: NodeId,
+    fromIndex: number,
+    to: NodeId,
+    packet: Packet,
+    arrival: Micros,
+    leaves: Micros,
+  ): void {
+    const adversary = this.#adversary
+    const second = adversary?.secondCopyOf(to)
+    if (!adversary || second === undefined) {
+      this.#schedule(arrival, to, from, packet)
+      return
+    }
+    for (const hostIndex of [to, second]) {
+      if (adversary.hears(from, fromIndex, to, hostIndex, leaves))
+        this.#schedule(arrival, hostIndex, from, packet)
+    }
+  }
+
+  #schedule(arrival: Micros, hostIndex: number, from: NodeId, packet: Packet): void {
+    const named = this.#name ? { ...packet, name: this.#name, sentIn: this.#sentIn } : packet
+    this.#wheel.schedule(arrival, queuedKind.deliver, hostIndex, from, 0, named)
+  }
+
+  /** Sends a client's request to a node. It may be lost without notice. */
+  request(client: number, to: NodeId, request: Request, departure: Micros): void {
+    const bytes = this.#schema.command.size(request.command as never) + envelopeBytes
+    const copies = this.#network.plan(this.#nodes + client, to, bytes, departure)
+    if (copies === 0) return
+    // Clients have connections: what arrives, arrives once. So a refusal is final for its attempt.
+    this.arrive(to, request, this.#network.arrivalMicros[0] as number)
+  }
+
+  /** Lets a request arrive at a time: at both copies of a twin. */
+  arrive(to: NodeId, request: Request, arrival: Micros): void {
+    this.#wheel.schedule(arrival, queuedKind.request, to, 0, 0, request)
+    const second = this.#adversary?.secondCopyOf(to)
+    if (second !== undefined)
+      this.#wheel.schedule(arrival, queuedKind.request, second, 0, 0, request)
+  }
+
+  /**
+   * Answers a client. Its number is that of the request's client, modulo the number of clients (see
+   * the workloads).
+   */
+  reply(
+    from: NodeId,
+    hostIndex: number,
+    request: RequestId,
+    given: Outcome,
+    departure: Micros,
+    sentIn: number,
+  ): void {
+    if (this.#clients === 0) return
+    const adversary = this.#adversary
+    const leaves = adversary ? adversary.leaves(from, hostIndex, undefined, departure) : departure
+    if (leaves === undefined) return
+    const outcome = adversary ? adversary.tamperedOutcome(from, given) : given
+    const client = request.client % this.#clients
+    const carried = outcome.kind === 'done' ? outcome.result.length : outcome.reason.length
+    const endpoint = this.#nodes + client
+    const reply: SentReply = { request, outcome, sentIn }
+    this.#sentIn = sentIn
+    if (this.#journal) this.#note(noMessage, from, client, 0)
+    if (this.#steps) {
+      for (const arrival of this.#arrivals(this.#steps, 'answer', from, client, leaves))
+        this.#wheel.schedule(arrival, queuedKind.reply, client, from, 0, reply)
+      return
+    }
+    const copies = this.#network.plan(from, endpoint, carried + envelopeBytes, leaves)
+    if (copies === 0) return
+    const arrival = this.#network.arrivalMicros[0] as number
+    this.#wheel.schedule(arrival, queuedKind.reply, client, from, 0, reply)
+  }
+
+  /** The message as it was when it was sent, even if it has to wait before it leaves. */
+  handOver(message: unknown): unknown {
+    return handOver(this.#passing, this.#schema.message as Type<unknown>, message)
+  }
+
+  /** @deprecated Use `packetOf`. */
+  parcelOf(message: unknown): Packet {
+    return this.packetOf(message)
+  }
+}
+
+/**
+ * A message or a record as its node hands it over. The node must not change it afterwards: `frozen`
+ * and `encoded` show it if the node does.
+ */
+export function handOver(passing: Passing, type: Type<unknown>, value: unknown): unknown {
+  switch (passing) {
+    case 'reference':
+      return value
+    case 'frozen':
+      type.freeze(value)
+      return value
+    case 'encoded':
+      return decode(type, encode(type, value))
+  }
+}

@@ -1,0 +1,53 @@
+import type { NodeId } from '../../model/index.ts'
+import { type Adversary, classOf } from '../adversary.ts'
+import type { Observers } from '../observers.ts'
+import type { Streams } from '../streams.ts'
+import type { World } from '../world.ts'
+import { CheckedNode } from './checked-node.ts'
+import { Clock } from './clock.ts'
+import { Disk } from './disk.ts'
+import { SimulatedNode } from './simulated-node.ts'
+
+/**
+ * The nodes of a world, by number, and after them the second copies of twins.
+ * @param unobserved for nodes that do not follow the protocol
+ */
+export function hostsOf(
+  world: World,
+  random: Streams,
+  adversary: Adversary | undefined,
+  unobserved: Observers,
+): SimulatedNode[] {
+  const { options, observers } = world
+  // Filled afterwards, so that V8 keeps it as a list of any values. It would otherwise convert it in the middle
+  // of the run, when a schema first measures it, and throw away all code that has seen it.
+  const nodes = Array.from<NodeId>({ length: options.nodes })
+  for (let node = 0; node < nodes.length; node++) nodes[node] = node
+  const arena = new Map<string, unknown>()
+  const clocks = random.split('clocks')
+  const Host = options.checksCalls ? CheckedNode : SimulatedNode
+  const build = (self: NodeId, hostIndex: number): SimulatedNode => {
+    const own = random.under(hostIndex === self ? `node ${self}` : `twin ${self}`)
+    const strategy = adversary?.strategyOf(self)
+    const isHonest = strategy === undefined && hostIndex === self
+    return new Host(world, self, {
+      place: hostIndex,
+      nodeClass: classOf(strategy, options.node, options.protocol.attacks),
+      accomplices: adversary?.accomplices ?? [],
+      observers: isHonest ? observers : unobserved,
+      nodes,
+      arena,
+      clock: new Clock({
+        offsetMicros: Math.round(clocks.uniform(-1, 1) * options.clockOffsetMicros),
+        driftPpm: Math.round(clocks.uniform(-1, 1) * options.clockDriftPpm),
+      }),
+      disk: new Disk(options.disk, own.split('disk')),
+      random: own.split('protocol'),
+    })
+  }
+  const twins = adversary?.twins ?? []
+  return [
+    ...nodes.map((self) => build(self, self)),
+    ...twins.map((self, i) => build(self, options.nodes + i)),
+  ]
+}

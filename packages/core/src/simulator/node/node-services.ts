@@ -1,0 +1,177 @@
+import { checkDelay } from '../../model/host-calls.ts'
+import type { AnyNodeClass, Digest, Micros, NodeId, Signature } from '../../model/index.ts'
+import type { Random } from '../../model/random.ts'
+import { sha256 } from '../../model/sha256.ts'
+import type { Packet } from '../network/packets.ts'
+import type { Observers } from '../observers.ts'
+import type { World } from '../world.ts'
+import type { Clock } from './clock.ts'
+import { CpuModel } from './cpu-model.ts'
+import type { Disk } from './disk.ts'
+import { NodeTimers } from './node-timers.ts'
+
+/** What a simulated node is made of. */
+export interface SimulatedNodeParts {
+  /** Its place among the nodes of the world: its number, except for the second copy of a twin. */
+  readonly place: number
+  /** The class that it runs: the protocol's own, or an attack's. */
+  readonly nodeClass: AnyNodeClass
+  /** All Byzantine nodes. */
+  readonly accomplices: readonly NodeId[]
+  /** Who is told what the node does: nobody, if it does not follow the protocol. */
+  readonly observers: Observers
+  readonly nodes: readonly NodeId[]
+  readonly arena: Map<string, unknown>
+  readonly clock: Clock
+  readonly disk: Disk
+  readonly random: Random
+}
+
+/** The longest delay of a timer, 142 years: a longer one counts as this, and never goes off. */
+const maxDelayMicros = 2 ** 52
+
+/** When a timer goes off. Its delay is measured by the clock, if one is given. */
+export function deadlineAfter(nowMicros: Micros, delay: Micros, clock?: Clock): Micros {
+  const localDelay = Math.min(Math.max(0, Math.round(delay)), maxDelayMicros)
+  const deadline = nowMicros + (clock ? clock.globalDelay(localDelay) : localDelay)
+  return Math.min(deadline, Number.MAX_SAFE_INTEGER)
+}
+
+/**
+ * What a simulated node has besides messages and a disk: what it knows of the others, a clock, timers,
+ * random numbers, and signatures, hashes and proof of work, which cost it time.
+ */
+export abstract class NodeServices {
+  readonly self: NodeId
+  /** The index among the world's hosts: the node's id, except for the second copy of a twin. */
+  readonly hostIndex: number
+  readonly accomplices: readonly NodeId[]
+  readonly nodes: readonly NodeId[]
+  readonly arena: Map<string, unknown>
+  protected readonly ownClock: Clock
+  readonly cpu: CpuModel
+  protected readonly stream: Random
+  readonly timers: NodeTimers
+  protected readonly world: World
+
+  /** Made when they are asked for: most nodes of a large mesh speak to few. */
+  #peers: readonly NodeId[] | undefined = undefined
+
+  constructor(world: World, self: NodeId, parts: SimulatedNodeParts) {
+    this.world = world
+    this.self = self
+    this.hostIndex = parts.place
+    this.accomplices = parts.accomplices
+    this.nodes = parts.nodes
+    this.arena = parts.arena
+    this.ownClock = parts.clock
+    this.stream = parts.random
+    this.timers = new NodeTimers(world, self, this.hostIndex, parts.nodeClass.schema.timers)
+    this.cpu = new CpuModel(world, this.hostIndex)
+  }
+
+  get clock(): Clock {
+    this.world.fastPathDriver?.observe(this.self)
+    return this.ownClock
+  }
+
+  /** Use this to read the drift. Reading `clock` would hand the node back from its stand-in after every slice. */
+  get driftPpm(): number {
+    return this.ownClock.driftPpm
+  }
+
+  get peers(): readonly NodeId[] {
+    this.#peers ??= this.world.network.connections.neighboursOf(this.self)
+    return this.#peers
+  }
+
+  /** A message has reached the node: it is handled now, or when the node has time. */
+  abstract arrivePacket(from: NodeId, packet: Packet): void
+  abstract finishFastPathStep(
+    handling: 'recorded' | 'not routine',
+    from: NodeId,
+    message: unknown,
+  ): void
+  abstract turnByzantine(nodeClass: AnyNodeClass, observers: Observers): void
+
+  /** The same as `arrivePacket`, for a parcel or for its parts. */
+  arriveMessage(from: NodeId, packet: Packet): void
+  arriveMessage(from: NodeId, message: unknown, hash: number, sentIn: number): void
+  arriveMessage(from: NodeId, content: unknown, hash?: number, sentIn?: number): void {
+    if (hash === undefined || sentIn === undefined)
+      return this.arrivePacket(from, content as Packet)
+    this.arrivePacket(from, { ...this.world.transmission.packetOf(content), hash, sentIn })
+  }
+
+  now(): Micros {
+    return this.ownClock.localNow(this.world.nowMicros)
+  }
+
+  setTimer(timer: string, delay: Micros): void {
+    checkDelay(timer, delay)
+    this.timers.set(timer, deadlineAfter(this.world.nowMicros, delay, this.ownClock))
+  }
+
+  cancelTimer(timer: string): void {
+    this.timers.cancel(timer)
+  }
+
+  random(): number {
+    const { journal, options, nowMicros } = this.world
+    const value = options.schedule?.draw(this.self, nowMicros) ?? this.stream.next()
+    journal?.drawings.push({ node: this.self, timeMicros: nowMicros, value })
+    return value
+  }
+
+  sign(bytes: Uint8Array): Signature {
+    this.cpu.spend(this.world.options.costs.signMicros)
+    return this.world.signatures.sign(this.self, bytes)
+  }
+
+  verify(node: NodeId, bytes: Uint8Array, signature: Signature): boolean {
+    this.cpu.spend(this.world.options.costs.verifyMicros)
+    return this.world.signatures.verify(node, bytes, signature)
+  }
+
+  hash(bytes: Uint8Array): Digest {
+    this.cpu.spend(this.world.options.costs.hashMicros)
+    return sha256(bytes)
+  }
+
+  mine(nBits: number): void {
+    this.world.mining.mine(this.self, nBits)
+  }
+
+  stopMining(): void {
+    this.world.mining.stop(this.self)
+  }
+
+  verifyWork(id: string, nBits: number): boolean {
+    return this.world.mining.verifyWork(id, nBits)
+  }
+
+  /** @deprecated Use `cpu`. */
+  get occupation(): CpuModel {
+    return this.cpu
+  }
+
+  /** @deprecated Use `arrivePacket`. */
+  arriveParcel(from: NodeId, packet: Packet): void {
+    this.arrivePacket(from, packet)
+  }
+
+  /** @deprecated Use `hostIndex`. */
+  get place(): number {
+    return this.hostIndex
+  }
+
+  /** @deprecated Use `finishFastPathStep`. */
+  afterStandIn(handling: 'recorded' | 'not routine', from: NodeId, message: unknown): void {
+    this.finishFastPathStep(handling, from, message)
+  }
+
+  /** @deprecated Use `turnByzantine`. */
+  lie(nodeClass: AnyNodeClass, observers: Observers): void {
+    this.turnByzantine(nodeClass, observers)
+  }
+}

@@ -1,0 +1,22 @@
+import { expect, test } from 'vitest'
+import { Experiment } from '../../experiments/experiment.ts'
+import { planOf } from '../../experiments/plan/plan.ts'
+
+test('a node that crashes after very many records comes back as it was, though its disk keeps few', () => {
+  const experiment = new Experiment(
+    planOf({
+      protocol: 'raft',
+      nodes: 3,
+      clients: 20,
+      reads: 0,
+      until: 18_000,
+      faults: ['crash:all@4s+100ms'],
+      for: '60s',
+    }),
+  )
+  experiment.complete()
+  const [host] = experiment.world.hosts
+  expect(host?.disk.position).toBeGreaterThan(16_384)
+  expect(host?.disk.recover().length).toBeLessThan(16_384)
+  expect(experiment.report(0).verdict).toBe('held')
+})

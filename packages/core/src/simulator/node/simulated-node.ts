@@ -1,0 +1,403 @@
+import { checkReceiver } from '../../model/host-calls.ts'
+import type {
+  AnyNode,
+  AnyNodeClass,
+  AttackerHost,
+  LogPosition,
+  Micros,
+  NodeId,
+  Outcome,
+  Output,
+  RequestId,
+  StateMachine,
+  Type,
+} from '../../model/index.ts'
+import { ForgottenPart, mixNumber } from '../../model/index.ts'
+import { ProtocolError, thrownText } from '../../model/protocol-error.ts'
+import { queuedKind } from '../event-queue/queued-kind.ts'
+import type { HostParts } from '../fast-path/host-rows.ts'
+import type { Packet } from '../network/packets.ts'
+import { handOver, type Request } from '../network/transmission.ts'
+import type { Observers } from '../observers.ts'
+import { eventCode } from '../trace.ts'
+import type { World } from '../world.ts'
+import type { Arrival } from './cpu-model.ts'
+import type { Disk } from './disk.ts'
+import type { SimulatedNodeParts } from './node-services.ts'
+import { NodeServices } from './node-services.ts'
+import { Outbox } from './outbox.ts'
+import { RecordFolding } from './record-folding.ts'
+
+/**
+ * The host of one simulated node: what stays when the node crashes (disk, clock, identity) and what
+ * dies with it (the protocol's state, the machine, timers, messages not yet sent).
+ */
+export class SimulatedNode extends NodeServices implements AttackerHost<unknown, unknown, string> {
+  readonly #disk: Disk
+  application: StateMachine
+  #node: AnyNode | undefined = undefined
+  paused = false
+  #class: AnyNodeClass
+  #observers: Observers
+  /** Counts the node's lives: what was meant for an earlier one is dropped. */
+  #life = 0
+  /** Whether a sync ended while the node was paused: there is one at a time. */
+  #syncedWhilePaused = false
+  /** Later records may have survived the last crash. The observers hear of those at the next start. */
+  #durableAtCrash: LogPosition = 0
+  readonly #outbox = new Outbox()
+  #folding: RecordFolding
+
+  constructor(world: World, self: NodeId, parts: SimulatedNodeParts) {
+    super(world, self, parts)
+    this.#class = parts.nodeClass
+    this.#observers = parts.observers
+    this.#disk = parts.disk
+    this.#folding = new RecordFolding(parts.nodeClass, this, world.options, parts.disk)
+    this.application = world.options.machine()
+  }
+
+  /** The running protocol; undefined while the node is down. */
+  get node(): AnyNode | undefined {
+    this.world.fastPathDriver?.observe(this.self)
+    return this.#node
+  }
+
+  get disk(): Disk {
+    this.world.fastPathDriver?.observe(this.self)
+    return this.#disk
+  }
+
+  /** The class is about to take a step. */
+  #beginStep(): void {
+    this.world.fastPathDriver?.handBack(this.hostIndex)
+    this.cpu.beginStep()
+  }
+
+  // What the protocol asks for.
+
+  send(to: NodeId, message: unknown): void {
+    if (this.#disk.isSynced) return this.sendEagerly(to, message)
+    checkReceiver(to, message, this.nodes.length)
+    const { transmission, trace, nowMicros: sentMicros } = this.world
+    const held = transmission.handOver(message)
+    const { current: event } = trace
+    const position = this.#disk.position
+    this.#outbox.hold({ kind: 'message', position, event, sentMicros, to, message: held })
+  }
+
+  sendEagerly(to: NodeId, message: unknown): void {
+    checkReceiver(to, message, this.nodes.length)
+    this.#send(to, message, this.world.trace.current, this.world.nowMicros)
+  }
+
+  #send(to: NodeId, message: unknown, sentIn: number, sentMicros: Micros): void {
+    const { self, hostIndex } = this
+    const leaves = this.cpu.departureMicros
+    this.world.transmission.message(self, hostIndex, to, message, leaves, sentIn, sentMicros)
+  }
+
+  persist(record: unknown): LogPosition {
+    const type = this.#class.schema.record as Type<unknown>
+    const kept = handOver(this.world.options.passing, type, record)
+    this.#folding.shadow?.apply(kept)
+    this.#observers.recorded(this.self, kept)
+    return this.#disk.append(kept, type.size(kept))
+  }
+
+  output(event: Output): void {
+    this.world.onOutput?.(this.self, event)
+    this.#observers.output(this.self, event)
+  }
+
+  reply(request: RequestId, outcome: Outcome): void {
+    const { current: event } = this.world.trace
+    if (this.#disk.isSynced) this.#reply(request, outcome, event)
+    else
+      this.#outbox.hold({ kind: 'reply', position: this.#disk.position, event, request, outcome })
+  }
+
+  replyEagerly(request: RequestId, outcome: Outcome): void {
+    this.#reply(request, outcome, this.world.trace.current)
+  }
+
+  #reply(request: RequestId, outcome: Outcome, sentIn: number): void {
+    const leaves = this.cpu.departureMicros
+    this.#observers.replied(this.self, request, outcome)
+    this.world.transmission.reply(this.self, this.hostIndex, request, outcome, leaves, sentIn)
+  }
+
+  // What happens to the node.
+
+  /** A message has reached the node: it is handled now, or when the node has time. */
+  arrivePacket(from: NodeId, packet: Packet): void {
+    const node = this.#node
+    if (!node) return
+    if (this.cpu.free && !this.paused) this.#receive(node, from, packet)
+    else this.#wait({ kind: 'message', from, packet })
+  }
+
+  /** The same for a client's request. */
+  arriveRequest(request: Request): void {
+    const node = this.#node
+    if (!node) return
+    if (this.cpu.free && !this.paused) this.#propose(node, request)
+    else this.#wait({ kind: 'request', request })
+  }
+
+  #wait(arrival: Arrival): void {
+    this.cpu.wait(arrival)
+    if (!this.paused) this.cpu.setTurn(this.#life)
+  }
+
+  /** The turn of the first that waits, in one life of the node. */
+  begin(life: number): void {
+    const node = this.#node
+    if (!node || life !== this.#life) return
+    const arrival = this.cpu.takeTurn(this.paused)
+    if (arrival?.kind === 'message') this.#receive(node, arrival.from, arrival.packet)
+    else if (arrival) this.#propose(node, arrival.request)
+    if (!this.paused) this.cpu.setTurn(this.#life)
+  }
+
+  /** What a stand-in needs to take the node over. Undefined while the node cannot take a message at once. */
+  partsIfFree(): (HostParts & { readonly node: AnyNode }) | undefined {
+    const node = this.cpu.free && !this.paused ? this.#node : undefined
+    const { ownClock: clock, stream: random, timers } = this
+    return (
+      node && { node, clock, random, disk: this.#disk, firstTimer: timers.first, life: this.#life }
+    )
+  }
+
+  /** Does what the stand-in has left of a step. */
+  finishFastPathStep(handling: 'recorded' | 'not routine', from: NodeId, message: unknown): void {
+    this.cpu.beginStep()
+    if (handling === 'recorded') return this.#stepped()
+    this.world.fastPathDriver?.handBack(this.hostIndex)
+    this.#handle(this.#node as AnyNode, from, message)
+  }
+
+  #receive(node: AnyNode, from: NodeId, packet: Packet): void {
+    this.cpu.beginStep()
+    this.cpu.spend(this.world.options.costs.messageMicros)
+    this.world.noteDelivery(this.self, from, packet)
+    this.#handle(node, from, packet.message)
+  }
+
+  #handle(node: AnyNode, from: NodeId, message: unknown): void {
+    try {
+      node.receive(from, message)
+    } catch (error) {
+      return this.#failed(error)
+    }
+    this.#stepped()
+  }
+
+  #propose(node: AnyNode, { command, request, sentIn }: Request): void {
+    const { trace, nowMicros, options, causes } = this.world
+    this.#beginStep()
+    this.cpu.spend(options.costs.messageMicros)
+    const type = this.#class.schema.command
+    const kind = type.kindOf(command as never)
+    const hash = type.hash(mixNumber(0, request.sequence), command as never)
+    trace.add(eventCode.propose, nowMicros, this.self, request.client, kind, hash)
+    causes?.note(trace.current, sentIn, command)
+    this.#observers.proposed(this.self, command, request)
+    try {
+      node.propose(command, request)
+    } catch (error) {
+      return this.#failed(error)
+    }
+    this.#stepped()
+  }
+
+  /** A timer has gone off. Timers and syncs interrupt what the node is busy with. */
+  timeout(timer: number): void {
+    const node = this.#node
+    if (!node) return
+    if (this.paused) {
+      this.timers.hold(timer)
+      return
+    }
+    const { trace, nowMicros, options } = this.world
+    if (options.schedule) this.timers.wentOff(timer, nowMicros)
+    trace.add(eventCode.timeout, nowMicros, this.self, -1, timer, 0)
+    const name = this.#class.schema.timers[timer] as string
+    if (this.world.fastPathDriver?.timeout(this.hostIndex, timer)) return
+    this.#beginStep()
+    try {
+      node.timeout(name)
+    } catch (error) {
+      return this.#failed(error)
+    }
+    this.#stepped()
+  }
+
+  /** A sync of one life has ended: what waited for it leaves, and the node is told. */
+  synced(life: number): void {
+    const node = this.#node
+    if (!node || life !== this.#life) return
+    if (this.paused) {
+      this.#syncedWhilePaused = true
+      return
+    }
+    const { trace, nowMicros } = this.world
+    this.cpu.beginStep()
+    const before = this.#disk.durablePosition
+    const position = this.#disk.completeSync()
+    this.#observers.written(this.self, this.#disk, before, position)
+    trace.add(eventCode.durable, nowMicros, this.self, -1, -1, position | 0)
+    try {
+      this.#release(position)
+      this.#folding.synced(position)
+      node.durable(position)
+    } catch (error) {
+      return this.#failed(error)
+    }
+    this.#stepped()
+  }
+
+  /** Lets what waited for these records leave. */
+  #release(durable: LogPosition): void {
+    let held = this.#outbox.release(durable)
+    while (held) {
+      if (held.kind === 'message') this.#send(held.to, held.message, held.event, held.sentMicros)
+      else this.#reply(held.request, held.outcome, held.event)
+      held = this.#outbox.release(durable)
+    }
+  }
+
+  /** The lottery was won. */
+  mined(): void {
+    const node = this.#node
+    if (!node || this.paused) return
+    const { trace, nowMicros, mining } = this.world
+    this.#beginStep()
+    trace.add(eventCode.mined, nowMicros, this.self, -1, -1, 0)
+    try {
+      node.mined(mining.mint(this.self, node.template()))
+    } catch (error) {
+      return this.#failed(error)
+    }
+    this.#stepped()
+  }
+
+  /**
+   * A step ended in an error. A protocol that throws has broken an assertion of its own: a
+   * violation, not a failure of the simulator. But where the schema lacks something that the class
+   * uses, or a checker has failed, no run can be trusted, so that error is thrown on.
+   */
+  #failed(error: unknown): void {
+    if (error instanceof ForgottenPart || error instanceof ProtocolError) throw error
+    const what = thrownText(error)
+    this.#observers.report('assertion', this.self, `node ${this.self} stopped itself: ${what}`)
+  }
+
+  /** A step has been taken: its records go to the disk, and the observers look at the node. */
+  #stepped(): void {
+    if (!this.#disk.isSynced) {
+      const syncedAt = this.#disk.startSync(this.cpu.departureMicros)
+      if (syncedAt !== undefined) {
+        const { wheel } = this.world
+        wheel.schedule(syncedAt, queuedKind.sync, this.hostIndex, this.#life, 0, undefined)
+      }
+    }
+    const fields =
+      this.world.options.verifyFold && this.#node && this.#folding.unrecorded(this.#node)
+    if (fields) {
+      const what = `node ${this.self} changed ${fields} without a record`
+      this.#observers.report('fold', this.self, what)
+    }
+    if (this.#node) this.#observers.stepped(this.self, this.#node)
+  }
+
+  // Life and death.
+
+  /** Starts the node from what its disk has. A node whose disk is corrupt stays down: what it once promised cannot be known. */
+  boot(code: number): void {
+    if (this.#node || this.#disk.condition === 'corrupt') return
+    const { options, trace, nowMicros } = this.world
+    const records = this.#disk.recover()
+    this.application = options.machine()
+    this.#observers.written(this.self, this.#disk, this.#durableAtCrash, this.#disk.durablePosition)
+    this.#durableAtCrash = this.#disk.durablePosition
+    this.cpu.beginStep()
+    trace.add(code, nowMicros, this.self, -1, -1, this.#disk.position)
+    try {
+      const node = this.#folding.revived(records)
+      if (options.verifyFold) this.#folding.shadow = this.#folding.revived(records)
+      this.#node = node
+      node.start()
+    } catch (error) {
+      return this.#failed(error)
+    }
+    this.#stepped()
+  }
+
+  crash(): void {
+    if (!this.#node) return
+    const { trace, nowMicros, mining } = this.world
+    trace.add(eventCode.crash, nowMicros, this.self, -1, -1, 0)
+    this.world.fastPathDriver?.handBack(this.hostIndex)
+    this.#durableAtCrash = this.#disk.durablePosition
+    this.#disk.crash()
+    this.#node = undefined
+    this.#folding.shadow = undefined
+    this.#life++
+    this.paused = false
+    this.timers.cancelAll()
+    this.#syncedWhilePaused = false
+    this.#outbox.clear()
+    this.cpu.end()
+    mining.stop(this.self)
+    this.#observers.crashed(this.self)
+  }
+
+  restart(): void {
+    if (this.#node) return
+    this.boot(eventCode.restart)
+    if (this.#node) this.#observers.restarted(this.self, this.#node)
+  }
+
+  /**
+   * From now on nothing is promised of the node.
+   * @param nodeClass the class that it now runs. An attack starts from what the disk holds.
+   */
+  turnByzantine(nodeClass: AnyNodeClass, observers: Observers): void {
+    const wasUp = this.#node !== undefined
+    const attacks = nodeClass !== this.#class
+    if (attacks) this.crash()
+    this.#observers = observers
+    if (!attacks) return this.#folding.share()
+    this.#class = nodeClass
+    this.#folding = new RecordFolding(nodeClass, this, this.world.options, this.#disk)
+    if (wasUp) this.restart()
+  }
+
+  /** A second copy starts from what the disk of the first holds. */
+  startFrom(disk: Disk): void {
+    this.#disk.become(disk)
+    this.#disk.crash()
+    this.boot(eventCode.start)
+  }
+
+  /**
+   * The node stops without noticing. What reaches it waits until the pause is over: then timers
+   * come first, then its disk, then messages.
+   */
+  pause(): void {
+    this.world.fastPathDriver?.handBack(this.hostIndex)
+    if (this.#node) this.paused = true
+  }
+
+  resume(): void {
+    if (!this.paused) return
+    this.paused = false
+    this.timers.release((timer) => this.timeout(timer))
+    if (this.#syncedWhilePaused) {
+      this.#syncedWhilePaused = false
+      this.synced(this.#life)
+    }
+    this.cpu.setTurn(this.#life)
+  }
+}
