@@ -2,7 +2,8 @@ import { subsidyAt, type TransactionOutput } from '@quorate/core/bitcoin-rules'
 import { ancestorsOf } from '../node/mempool-graph.ts'
 import { sumOf } from '../policy/fees.ts'
 import { RpcError } from '../rpc-error.ts'
-import type { Wallet, WalletCoin } from './wallet.ts'
+import type { WalletCoin } from './funding.ts'
+import type { Wallet } from './wallet.ts'
 
 /** The faucet mines at most this many blocks for one payment. The reward halves every 150. */
 const maxBlocks = 1_000

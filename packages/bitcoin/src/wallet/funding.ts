@@ -1,3 +1,4 @@
+import type { Outpoint } from '@quorate/core/bitcoin-rules'
 import {
   finalSequence,
   outpointOf,
@@ -12,9 +13,28 @@ import {
   hasSatisfaction,
   maxSatisfaction,
 } from '../keys/spending-conditions.ts'
+import type { RegtestNode, UnspentOutput } from '../node/regtest-node.ts'
 import { feeFor, isDust, sumOf, virtualSize } from '../policy/fees.ts'
 import { RpcError } from '../rpc-error.ts'
-import type { Wallet, WalletCoin } from './wallet.ts'
+import type { OwnScript, WalletKeys } from './wallet-keys.ts'
+
+export interface WalletCoin extends UnspentOutput {
+  readonly script: OwnScript
+  readonly confirmations: number
+  /** Whether it may be spent in the next block. */
+  readonly mature: boolean
+  /** Unconfirmed and not the wallet's own change, so the sender could still double-spend it. */
+  readonly untrusted: boolean
+}
+
+/** What coin selection needs of a wallet. */
+interface FundingSource {
+  readonly node: RegtestNode
+  readonly keys: WalletKeys
+  readonly locked: ReadonlySet<Outpoint>
+  readonly feeRate: number | undefined
+  coins(): WalletCoin[]
+}
 
 /** The outputs and options of a payment. */
 export interface PaymentRequest {
@@ -59,7 +79,7 @@ export function inputOf(
  * Coin selection: adds inputs to a payment, oldest first, and a change output.
  * @throws RpcError
  */
-export function fund(wallet: Wallet, request: PaymentRequest): Funded {
+export function fund(wallet: FundingSource, request: PaymentRequest): Funded {
   const { outputs, feePayers = [], changePosition = outputs.length } = request
   const { version = 2, lockTime = wallet.node.tip.height } = request
   if (outputs.length === 0)
@@ -84,7 +104,7 @@ export function fund(wallet: Wallet, request: PaymentRequest): Funded {
 
 /** The coins that are available for automatic selection. */
 export function freeCoins(
-  wallet: Wallet,
+  wallet: FundingSource,
   mayAdd = (coin: WalletCoin) => !coin.untrusted,
 ): WalletCoin[] {
   return wallet
@@ -98,7 +118,7 @@ export function freeCoins(
     )
 }
 
-function chooseInputs(wallet: Wallet, request: PaymentRequest) {
+function chooseInputs(wallet: FundingSource, request: PaymentRequest) {
   const inputs = [...(request.inputs ?? [])]
   const named = new Set(inputs.map((input) => outpointOf(input.previousId, input.previousIndex)))
   const free = freeCoins(wallet, request.mayAdd)
@@ -121,7 +141,7 @@ function chooseInputs(wallet: Wallet, request: PaymentRequest) {
 
 /** @returns undefined if the change would be dust */
 function changeOf(
-  wallet: Wallet,
+  wallet: FundingSource,
   request: PaymentRequest,
   inputs: readonly TransactionInput[],
   surplus: number,
@@ -140,7 +160,7 @@ const ownFeeOf: typeof feeOf = (wallet, request, inputs, change) =>
   request.feePayers?.length ? 0 : feeOf(wallet, request, inputs, change)
 
 function feeOf(
-  wallet: Wallet,
+  wallet: FundingSource,
   request: PaymentRequest,
   inputs: readonly TransactionInput[],
   change?: TransactionOutput,
@@ -165,7 +185,7 @@ function feeOf(
 
 /** @throws RpcError if the node does not know the coin */
 export function spentBy(
-  { node }: Wallet,
+  { node }: FundingSource,
   { previousId, previousIndex }: TransactionInput,
 ): TransactionOutput {
   const outpoint = outpointOf(previousId, previousIndex)

@@ -1,19 +1,10 @@
 import { isMature, type Outpoint, type Transaction } from '@quorate/core/bitcoin-rules'
 import { signed } from '../keys/signing.ts'
-import type { RegtestNode, UnspentOutput } from '../node/regtest-node.ts'
+import type { RegtestNode } from '../node/regtest-node.ts'
 import { rejectReasonOf } from '../policy/rejection.ts'
 import { RpcError } from '../rpc-error.ts'
-import { fund, type PaymentRequest } from './funding.ts'
-import type { OwnScript, WalletKeys } from './wallet-keys.ts'
-
-export interface WalletCoin extends UnspentOutput {
-  readonly script: OwnScript
-  readonly confirmations: number
-  /** Whether it may be spent in the next block. */
-  readonly mature: boolean
-  /** Unconfirmed and not the wallet's own change, so the sender could still double-spend it. */
-  readonly untrusted: boolean
-}
+import { fund, type PaymentRequest, type WalletCoin } from './funding.ts'
+import type { WalletKeys } from './wallet-keys.ts'
 
 /**
  * A wallet for tests. It stores only its keys. Its coins and history are read from the chain on each

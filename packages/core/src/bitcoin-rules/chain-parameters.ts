@@ -5,21 +5,9 @@ import { type Identifier, nullIdentifier } from './identifier.ts'
 import { merkleRoot } from './merkle.ts'
 import { op } from './script/opcodes.ts'
 import { pushOf } from './script/pushes.ts'
+import type { ActivationHeights } from './script/script-flags.ts'
 import type { VerifyScripts } from './script/verify-scripts.ts'
 import { finalSequence, nullIndex, satoshisPerCoin, Transaction } from './transaction.ts'
-
-/** The heights at which Bitcoin's soft forks activate. */
-export interface ActivationHeights {
-  /** BIP34: the coinbase begins with the height. */
-  readonly bip34: number
-  /** BIP65 and BIP66: strict DER and CHECKLOCKTIMEVERIFY, and the minimum block versions. */
-  readonly bip65: number
-  readonly bip66: number
-  /** BIP68, BIP112 and BIP113: relative lock times, and lock times by the median time. */
-  readonly csv: number
-  /** BIP141: witnesses. */
-  readonly segwit: number
-}
 
 /**
  * The parameters that distinguish one chain from another. To try a variant, spread one of these and

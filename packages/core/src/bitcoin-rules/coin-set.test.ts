@@ -1,7 +1,8 @@
 import fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import { CoinSet } from './coin-set.ts'
-import type { Coin, Coins } from './coins.ts'
+import type { Coins } from './coins.ts'
+import type { Coin } from './transaction-fields.ts'
 
 const coinOf = (value: number): Coin => ({
   value,

@@ -1,5 +1,5 @@
-import type { Coin, Coins } from './coins.ts'
-import type { Outpoint } from './transaction.ts'
+import type { Coins } from './coins.ts'
+import type { Coin, Outpoint } from './transaction-fields.ts'
 
 /**
  * A block's change to the UTXO set. If it creates a coin at an existing outpoint, the old coin counts as

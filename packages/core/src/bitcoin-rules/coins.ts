@@ -1,17 +1,7 @@
 import type { ChainParameters } from './chain-parameters.ts'
 import { isUnspendable } from './script/script-pubkey.ts'
-import type { Outpoint, Transaction, TransactionOutput } from './transaction.ts'
-
-/** An unspent transaction output (UTXO). It is immutable, so any number of ledgers can share it. */
-export interface Coin {
-  /** Satoshis. */
-  readonly value: number
-  readonly lockingScript: Uint8Array
-  /** The height of the block that created it. */
-  readonly height: number
-  /** Whether a coinbase created it, in which case it must mature before it can be spent. */
-  readonly coinbase: boolean
-}
+import type { Transaction } from './transaction.ts'
+import type { Coin, Outpoint } from './transaction-fields.ts'
 
 /** The UTXO set, by outpoint. It is plain data, so that it can be part of a node's state. */
 export type Coins = Map<Outpoint, Coin>
@@ -29,17 +19,6 @@ export function totalSupply(coins: ReadonlyMap<Outpoint, Coin>): number {
 /** Whether a block at `height` may spend this coin. */
 export function isMature(coin: Coin, height: number, parameters: ChainParameters): boolean {
   return !coin.coinbase || height - coin.height >= parameters.coinbaseMaturity
-}
-
-/** The outputs of a transaction at `height` as coins, with undefined for unspendable outputs. */
-export function coinsOf(
-  outputs: readonly TransactionOutput[],
-  height: number,
-  coinbase: boolean,
-): readonly (Coin | undefined)[] {
-  return outputs.map(({ value, lockingScript }) =>
-    isUnspendable(lockingScript) ? undefined : { value, lockingScript, height, coinbase },
-  )
 }
 
 /** Adds a transaction's spendable outputs, and returns their total value. */

@@ -22,13 +22,8 @@ import {
   verify,
   withFields,
 } from './testing/sample-blocks.ts'
-import {
-  finalSequence,
-  maxMoney,
-  nullIndex,
-  Transaction,
-  type TransactionFields,
-} from './transaction.ts'
+import { finalSequence, maxMoney, nullIndex, Transaction } from './transaction.ts'
+import type { TransactionFields } from './transaction-fields.ts'
 import { checkTransactionAlone } from './transaction-rules.ts'
 import { commitmentScript, witnessCommitment } from './witness-commitment.ts'
 

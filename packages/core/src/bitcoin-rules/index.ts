@@ -1,7 +1,6 @@
 export { Block, decodeBlock, encodeBlock, maxBlockWeight, witnessRootOf } from './block.ts'
 export { checkBlock, checkBlockInContext } from './block-rules.ts'
 export {
-  type ActivationHeights,
   type ChainParameters,
   chains,
   fast,
@@ -12,7 +11,7 @@ export {
   testnet4,
   withoutHashing,
 } from './chain-parameters.ts'
-export { type Coin, type Coins, type CoinView, isMature, totalSupply } from './coins.ts'
+export { type Coins, type CoinView, isMature, totalSupply } from './coins.ts'
 export {
   type CompactBlock,
   compactBlockOf,
@@ -70,6 +69,7 @@ export { lockTo, ownerOf, unlockWith, type VerifySignature } from './ownership.t
 export { requiredBits, retarget } from './retarget.ts'
 export { type RuleViolation, violation } from './rule-violation.ts'
 export { pushOf, pushOfHeight } from './script/pushes.ts'
+export type { ActivationHeights } from './script/script-flags.ts'
 export { checkScripts, checkSignatureCost, paymentsOf } from './script-rules.ts'
 export { maxSupplyAt, subsidyAt } from './subsidy.ts'
 export {
@@ -79,17 +79,20 @@ export {
   finalSequence,
   maxMoney,
   nullIndex,
-  type Outpoint,
   outpointOf,
   satoshisPerCoin,
   strippedSize,
   Transaction,
-  type TransactionFields,
-  type TransactionInput,
-  type TransactionOutput,
   transactionSize,
   transactionWeight,
 } from './transaction.ts'
+export type {
+  Coin,
+  Outpoint,
+  TransactionFields,
+  TransactionInput,
+  TransactionOutput,
+} from './transaction-fields.ts'
 export { checkTransactionAlone } from './transaction-rules.ts'
 export { WireReader } from './wire-reader.ts'
 export { blockType, headerType, transactionType } from './wire-types.ts'

@@ -1,7 +1,6 @@
 import type { Block } from './block.ts'
 import type { ChainParameters } from './chain-parameters.ts'
 import {
-  type Coin,
   type Coins,
   type CoinView,
   createCoins,
@@ -14,7 +13,8 @@ import { isFinal, isOldEnough } from './lock-time.ts'
 import { checkOwners, type VerifySignature } from './ownership.ts'
 import { type RuleViolation, violation } from './rule-violation.ts'
 import { subsidyAt } from './subsidy.ts'
-import { maxMoney, type Outpoint, type Transaction, transactionWeight } from './transaction.ts'
+import { maxMoney, type Transaction, transactionWeight } from './transaction.ts'
+import type { Coin, Outpoint } from './transaction-fields.ts'
 import { checkTransactionAlone } from './transaction-rules.ts'
 
 /**

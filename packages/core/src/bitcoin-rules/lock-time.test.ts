@@ -1,7 +1,8 @@
 import { describe, expect, test } from 'vitest'
 import { isFinal, isOldEnough } from './lock-time.ts'
 import { input } from './testing/sample-blocks.ts'
-import { finalSequence, type TransactionFields } from './transaction.ts'
+import { finalSequence } from './transaction.ts'
+import type { TransactionFields } from './transaction-fields.ts'
 
 const coin = `${'1'.repeat(64)}:0`
 const locked = (lockTime: number, sequence = 0): TransactionFields => ({

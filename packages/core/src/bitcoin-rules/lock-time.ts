@@ -1,4 +1,5 @@
-import { finalSequence, type TransactionFields, type TransactionInput } from './transaction.ts'
+import { finalSequence } from './transaction.ts'
+import type { TransactionFields, TransactionInput } from './transaction-fields.ts'
 
 /** Below this a lock time is a height, from it on a time in seconds. */
 export const lockTimeThreshold = 500_000_000

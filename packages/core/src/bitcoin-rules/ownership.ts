@@ -2,7 +2,8 @@ import { type RuleViolation, violation } from './rule-violation.ts'
 import { instructionAt } from './script/instructions.ts'
 import { op } from './script/opcodes.ts'
 import { pushOf } from './script/pushes.ts'
-import type { Transaction, TransactionOutput } from './transaction.ts'
+import type { Transaction } from './transaction.ts'
+import type { TransactionOutput } from './transaction-fields.ts'
 
 /**
  * Coin ownership on Quorate's own chains. This is not Bitcoin Script, although it resembles

@@ -4,7 +4,8 @@ import { scriptErrors } from './script/script-errors.ts'
 import type { ScriptFlags } from './script/script-flags.ts'
 import { maxSignatureCost, signatureCostOf } from './script/sigop-count.ts'
 import type { VerifyScripts } from './script/verify-scripts.ts'
-import type { Transaction, TransactionOutput } from './transaction.ts'
+import type { Transaction } from './transaction.ts'
+import type { TransactionOutput } from './transaction-fields.ts'
 
 /** The transactions of a block after its coinbase, each with the coins that it spends. */
 export function* paymentsOf<C extends TransactionOutput>(

@@ -1,9 +1,16 @@
 import { DecodeError } from '../model/schema/decode-error.ts'
 import { doubleSha256 } from '../model/sha256.ts'
-import { type Coin, coinsOf } from './coins.ts'
 import { type Identifier, identifierAt, nullIdentifier } from './identifier.ts'
 import { ImmutableValue } from './immutable-value.ts'
+import { isUnspendable } from './script/script-pubkey.ts'
 import { countSignatureOperations } from './script/sigop-count.ts'
+import type {
+  Coin,
+  Outpoint,
+  TransactionFields,
+  TransactionInput,
+  TransactionOutput,
+} from './transaction-fields.ts'
 import { WireReader } from './wire-reader.ts'
 import { countedSize, countSize, WireWriter } from './wire-writer.ts'
 
@@ -16,36 +23,6 @@ export const maxMoney = 21_000_000 * satoshisPerCoin
 export const nullIndex = 0xffff_ffff
 /** The sequence number that disables lock times. */
 export const finalSequence = 0xffff_ffff
-
-/** Identifies a transaction output: `<txid>:<index>`. */
-export type Outpoint = string
-
-/** A transaction input. `unlockingScript` is its scriptSig. */
-export interface TransactionInput {
-  /** The txid and output index of the spent output. */
-  readonly previousId: Identifier
-  readonly previousIndex: number
-  readonly unlockingScript: Uint8Array
-  readonly sequence: number
-  readonly witness: readonly Uint8Array[]
-}
-
-/** A transaction output. `lockingScript` is its scriptPubKey. */
-export interface TransactionOutput {
-  /** Satoshis. */
-  readonly value: number
-  readonly lockingScript: Uint8Array
-}
-
-/** The fields of a transaction. */
-export interface TransactionFields {
-  /** A natural number of 32 bits. */
-  readonly version: number
-  readonly inputs: readonly TransactionInput[]
-  readonly outputs: readonly TransactionOutput[]
-  /** The first height, or from 500,000,000 the first second, at which the transaction may be in a block. */
-  readonly lockTime: number
-}
 
 /** A transaction. It is immutable, so derived values are computed at most once. */
 export class Transaction extends ImmutableValue implements TransactionFields {
@@ -315,4 +292,15 @@ function withoutScriptSigs(transaction: TransactionFields): TransactionFields {
     ...transaction,
     inputs: transaction.inputs.map((input) => ({ ...input, unlockingScript: scriptSig })),
   }
+}
+
+/** The outputs of a transaction at `height` as coins, with undefined for unspendable outputs. */
+export function coinsOf(
+  outputs: readonly TransactionOutput[],
+  height: number,
+  coinbase: boolean,
+): readonly (Coin | undefined)[] {
+  return outputs.map(({ value, lockingScript }) =>
+    isUnspendable(lockingScript) ? undefined : { value, lockingScript, height, coinbase },
+  )
 }

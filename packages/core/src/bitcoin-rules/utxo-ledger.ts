@@ -3,7 +3,7 @@ import type { StateMachine } from '../model/state-machine.ts'
 import type { Block } from './block.ts'
 import { checkBlock, checkBlockInContext } from './block-rules.ts'
 import { type ChainParameters, withoutHashing } from './chain-parameters.ts'
-import { type Coin, type Coins, totalSupply } from './coins.ts'
+import { type Coins, totalSupply } from './coins.ts'
 import type { Identifier } from './identifier.ts'
 import {
   applyTransaction,
@@ -17,6 +17,7 @@ import { medianTimePast } from './median-time.ts'
 import { ownerOf, type VerifySignature } from './ownership.ts'
 import { type RuleViolation, violation } from './rule-violation.ts'
 import type { Transaction } from './transaction.ts'
+import type { Coin } from './transaction-fields.ts'
 import {
   LedgerAnswer,
   LedgerCommand,

@@ -1,4 +1,5 @@
-import type { Micros, NodeId, Output } from './index.ts'
+import type { Micros, NodeId } from './identity.ts'
+import type { Output } from './output.ts'
 
 /**
  * An optimisation for hosts with many nodes. It handles a protocol's routine messages instead of the

@@ -1,4 +1,5 @@
-import type { Transaction, TransactionOutput } from '../transaction.ts'
+import type { Transaction } from '../transaction.ts'
+import type { TransactionOutput } from '../transaction-fields.ts'
 import { fail } from './script-errors.ts'
 import type { ScriptFlags } from './script-flags.ts'
 import { decodeNumber, encodeNumber } from './script-number.ts'

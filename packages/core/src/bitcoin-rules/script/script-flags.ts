@@ -1,4 +1,3 @@
-import type { ChainParameters } from '../chain-parameters.ts'
 import type { Identifier } from '../identifier.ts'
 
 /**
@@ -69,7 +68,7 @@ const withoutExceptions: readonly ScriptFlag[] = ['P2SH', 'WITNESS', 'TAPROOT']
  * @param blockId of the block; left out where it has none yet
  */
 export function blockScriptFlags(
-  { activation }: ChainParameters,
+  { activation }: { readonly activation: ActivationHeights },
   height: number,
   blockId?: Identifier,
 ): ScriptFlags {
@@ -81,4 +80,17 @@ export function blockScriptFlags(
   if (height >= activation.csv) flags.add('CHECKSEQUENCEVERIFY')
   if (height >= activation.segwit) flags.add('NULLDUMMY')
   return flags
+}
+
+/** The heights at which Bitcoin's soft forks activate. */
+export interface ActivationHeights {
+  /** BIP34: the coinbase begins with the height. */
+  readonly bip34: number
+  /** BIP65 and BIP66: strict DER and CHECKLOCKTIMEVERIFY, and the minimum block versions. */
+  readonly bip65: number
+  readonly bip66: number
+  /** BIP68, BIP112 and BIP113: relative lock times, and lock times by the median time. */
+  readonly csv: number
+  /** BIP141: witnesses. */
+  readonly segwit: number
 }

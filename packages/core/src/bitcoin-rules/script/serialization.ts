@@ -1,5 +1,5 @@
 import { hashOf } from '../identifier.ts'
-import type { TransactionInput, TransactionOutput } from '../transaction.ts'
+import type { TransactionInput, TransactionOutput } from '../transaction-fields.ts'
 import { countedSize, WireWriter } from '../wire-writer.ts'
 
 /** Serialization helpers for sighash preimages and scripts. */

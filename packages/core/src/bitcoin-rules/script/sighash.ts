@@ -1,11 +1,11 @@
 /** Signature hashes (sighashes), the digests that signatures sign: legacy, segwit v0 (BIP143) and taproot (BIP341). */
 import { digestBytes, doubleSha256, sha256 } from '../../model/sha256.ts'
-import {
-  encodeTransaction,
-  type TransactionFields,
-  type TransactionInput,
-  type TransactionOutput,
-} from '../transaction.ts'
+import { encodeTransaction } from '../transaction.ts'
+import type {
+  TransactionFields,
+  TransactionInput,
+  TransactionOutput,
+} from '../transaction-fields.ts'
 import { taggedHash } from './hashes.ts'
 import { withoutInstruction } from './instructions.ts'
 import { op } from './opcodes.ts'

@@ -1,4 +1,4 @@
-import type { Transaction, TransactionOutput } from '../transaction.ts'
+import type { TransactionFields, TransactionOutput } from '../transaction-fields.ts'
 import { instructionsOf, isPushOnly } from './instructions.ts'
 import { op } from './opcodes.ts'
 import type { ScriptFlags } from './script-flags.ts'
@@ -39,7 +39,7 @@ export function countSignatureOperations(script: Uint8Array, readsKeys = false):
  * @param spentOutputs the coins in the order of the inputs; none for a coinbase
  */
 export function signatureCostOf(
-  transaction: Transaction,
+  transaction: TransactionFields & { readonly signatureOperations: number },
   spentOutputs: readonly TransactionOutput[],
   flags: ScriptFlags,
 ): number {

@@ -1,7 +1,7 @@
 import fc from 'fast-check'
 import { toHex } from '../../model/hex.ts'
 import type { Identifier } from '../identifier.ts'
-import type { TransactionFields } from '../transaction.ts'
+import type { TransactionFields } from '../transaction-fields.ts'
 
 const anyUint32: fc.Arbitrary<number> = fc.integer({ min: 0, max: 0xffff_ffff })
 

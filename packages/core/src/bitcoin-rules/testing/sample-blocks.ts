@@ -8,14 +8,12 @@ import { type Identifier, nullIdentifier } from '../identifier.ts'
 import { merkleRoot } from '../merkle.ts'
 import { lockTo, unlockWith } from '../ownership.ts'
 import { pushOfHeight } from '../script/pushes.ts'
-import {
-  finalSequence,
-  nullIndex,
-  Transaction,
-  type TransactionFields,
-  type TransactionInput,
-  type TransactionOutput,
-} from '../transaction.ts'
+import { finalSequence, nullIndex, Transaction } from '../transaction.ts'
+import type {
+  TransactionFields,
+  TransactionInput,
+  TransactionOutput,
+} from '../transaction-fields.ts'
 
 /** A coin owner in tests, identified by one byte. */
 export const owner = (name: number): Uint8Array => Uint8Array.of(name)

@@ -1,5 +1,4 @@
 import { CoinSet } from '../../bitcoin-rules/coin-set.ts'
-import type { Coin } from '../../bitcoin-rules/coins.ts'
 import {
   type CompactBlock,
   decodeCompactBlock,
@@ -13,6 +12,7 @@ import {
   nullIdentifier,
 } from '../../bitcoin-rules/identifier.ts'
 import { transactionSize } from '../../bitcoin-rules/transaction.ts'
+import type { Coin } from '../../bitcoin-rules/transaction-fields.ts'
 import { countSize } from '../../bitcoin-rules/wire-writer.ts'
 import {
   bool,

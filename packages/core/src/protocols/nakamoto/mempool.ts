@@ -5,15 +5,11 @@
  */
 
 import type { Block } from '../../bitcoin-rules/block.ts'
-import type { Coin } from '../../bitcoin-rules/coins.ts'
 import type { Identifier } from '../../bitcoin-rules/identifier.ts'
 import { checkTransaction } from '../../bitcoin-rules/ledger.ts'
 import type { RuleViolation } from '../../bitcoin-rules/rule-violation.ts'
-import {
-  type Outpoint,
-  type Transaction,
-  transactionSize,
-} from '../../bitcoin-rules/transaction.ts'
+import { type Transaction, transactionSize } from '../../bitcoin-rules/transaction.ts'
+import type { Coin, Outpoint } from '../../bitcoin-rules/transaction-fields.ts'
 import { ledgerContext } from './block-effects.ts'
 import type { BlockEntry } from './block-index.ts'
 import type { MempoolEntry } from './nakamoto.state.ts'

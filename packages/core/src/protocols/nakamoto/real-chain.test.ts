@@ -7,12 +7,8 @@ import {
 } from '../../bitcoin-rules/chain-parameters.ts'
 import { decodeHeader, encodeHeader } from '../../bitcoin-rules/header.ts'
 import type { VerifyScripts } from '../../bitcoin-rules/script/verify-scripts.ts'
-import {
-  finalSequence,
-  type Outpoint,
-  Transaction,
-  type TransactionFields,
-} from '../../bitcoin-rules/transaction.ts'
+import { finalSequence, Transaction } from '../../bitcoin-rules/transaction.ts'
+import type { Outpoint, TransactionFields } from '../../bitcoin-rules/transaction-fields.ts'
 import { equalBytes } from '../../model/index.ts'
 import type { BlockOrder } from './mining.ts'
 import { Nakamoto } from './nakamoto.ts'

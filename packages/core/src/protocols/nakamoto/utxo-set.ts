@@ -8,11 +8,10 @@
 
 import type { Block } from '../../bitcoin-rules/block.ts'
 import type { CoinSet } from '../../bitcoin-rules/coin-set.ts'
-import type { Coin } from '../../bitcoin-rules/coins.ts'
 import { type RuleViolation, violation } from '../../bitcoin-rules/rule-violation.ts'
 import { blockScriptFlags, type ScriptFlags } from '../../bitcoin-rules/script/script-flags.ts'
 import { checkSignatureCost, paymentsOf } from '../../bitcoin-rules/script-rules.ts'
-import type { Outpoint } from '../../bitcoin-rules/transaction.ts'
+import type { Coin, Outpoint } from '../../bitcoin-rules/transaction-fields.ts'
 import { type BlockEffects, connectForEffects } from './block-effects.ts'
 import type { BlockEntry } from './block-index.ts'
 import { isInMempool } from './mempool.ts'

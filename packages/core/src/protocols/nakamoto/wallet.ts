@@ -4,17 +4,16 @@
  * sent, so the wallet never pays twice, even if the request is retried after a crash.
  */
 
-import { type Coin, isMature } from '../../bitcoin-rules/coins.ts'
+import { isMature } from '../../bitcoin-rules/coins.ts'
 import type { Identifier } from '../../bitcoin-rules/identifier.ts'
 import { checkNoWitness, unlockWith } from '../../bitcoin-rules/ownership.ts'
-import {
-  decodeTransaction,
-  finalSequence,
-  type Outpoint,
-  Transaction,
-  type TransactionInput,
-  type TransactionOutput,
-} from '../../bitcoin-rules/transaction.ts'
+import { decodeTransaction, finalSequence, Transaction } from '../../bitcoin-rules/transaction.ts'
+import type {
+  Coin,
+  Outpoint,
+  TransactionInput,
+  TransactionOutput,
+} from '../../bitcoin-rules/transaction-fields.ts'
 import { DecodeError, encode, type NodeId, type RequestId } from '../../model/index.ts'
 import type { BlockEntry } from './block-index.ts'
 import { spendable, transactionsBetween } from './mempool.ts'

@@ -4,7 +4,8 @@ import {
   relativeLockDisabled,
   relativeLockMask,
 } from '../../lock-time.ts'
-import { finalSequence, type TransactionInput } from '../../transaction.ts'
+import { finalSequence } from '../../transaction.ts'
+import type { TransactionInput } from '../../transaction-fields.ts'
 import type { Execution, Operations } from '../execution.ts'
 import { op } from '../opcodes.ts'
 import { fail } from '../script-errors.ts'

@@ -1,5 +1,6 @@
 import type { Identifier } from '../../../bitcoin-rules/identifier.ts'
-import type { Outpoint, Transaction } from '../../../bitcoin-rules/transaction.ts'
+import type { Transaction } from '../../../bitcoin-rules/transaction.ts'
+import type { Outpoint } from '../../../bitcoin-rules/transaction-fields.ts'
 import {
   type Checker,
   decode,

@@ -1,5 +1,5 @@
 import type { CoinSet } from '../../../bitcoin-rules/coin-set.ts'
-import type { Outpoint } from '../../../bitcoin-rules/transaction.ts'
+import type { Outpoint } from '../../../bitcoin-rules/transaction-fields.ts'
 import type { Checker, Moment, NodeId, Violation } from '../../../model/index.ts'
 import type { Nakamoto } from '../nakamoto.ts'
 import { ownerNode } from '../node-owner.ts'
