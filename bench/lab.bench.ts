@@ -106,7 +106,7 @@ async function measureLongRun(events: number): Promise<void> {
   const recordingSeconds = (performance.now() - started) / 1000
   await jump(page, [1])
   print(
-    `job a run up to ${await page.locator('.where span').first().textContent()}, by the clock`,
+    `recording a run up to ${await page.locator('.where span').first().textContent()}, by the clock`,
     recordingSeconds,
     's',
   )

@@ -19,7 +19,7 @@ import { ThreadSearch } from './thread-search.ts'
 export interface ThreadedSearch {
   /** This thread is one of them. */
   readonly threads: number
-  /** Up to so many states this thread searches alone, and so in the same order every time. With 0 it waits for the others. */
+  /** Up to this many states this thread searches alone, and so in the same order every time. With 0 it waits for the others. */
   readonly aloneStates?: number
   /** The limit for the table of states. If it needs more, the search ends and is inconclusive. */
   readonly maxBytes?: number

@@ -8,7 +8,7 @@ import {
 import { type InSlices, type SharedMemory, SharedWork } from './shared-work.ts'
 
 /**
- * A thread expands at most so many states before it looks at the others again; fewer while the table is
+ * A thread expands at most this many states before it looks at the others again; fewer while the table is
  * small.
  */
 const maxPerLook = 256

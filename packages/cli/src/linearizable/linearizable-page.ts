@@ -8,7 +8,7 @@ import { type Drawn, type HistoryLayout, historyLayout } from './history-layout.
 import { doubtsOf, type HistoryReport, recordedOf, whyUnplaced } from './history-report.ts'
 import { certaintyText, contentText, shortReason, verdictNames } from './linearizable-text.ts'
 
-/** At most so many parts of a history without a violation are drawn. */
+/** At most this many parts of a history without a violation are drawn. */
 const maxParts = 3
 const maxLabelLength = 24
 

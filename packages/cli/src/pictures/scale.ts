@@ -47,7 +47,7 @@ export function scaleAround(kind: Scale['kind'], values: readonly number[]): Sca
   return { kind, low: least - room, high: most + room }
 }
 
-/** If the ends are at most so many powers of ten apart, 2 and 5 times each power have ticks too. */
+/** If the ends are at most this many powers of ten apart, 2 and 5 times each power have ticks too. */
 const fewDecades = 2
 
 /**

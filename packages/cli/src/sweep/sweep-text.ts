@@ -130,7 +130,7 @@ function failureLines({ points }: SweepReport, failure: FailureReport, width: nu
   ]
 }
 
-/** At most so many crashed runs are shown; the JSON document has all. */
+/** At most this many crashed runs are shown; the JSON document has all. */
 const crashesTold = 5
 
 function crashBlocks({ crashed }: SweepReport, width: number): string[] {

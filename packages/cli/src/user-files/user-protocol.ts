@@ -40,7 +40,7 @@ export function protocolsNamedBy(words: readonly string[]): string[] {
   })
 }
 
-/** The protocol is named within so many bytes of a file: what may be long comes after it. */
+/** The protocol is named within this many bytes of a file: what may be long comes after it. */
 const beginningBytes = 1 << 16
 
 function beginningOf(path: string): string {

@@ -29,7 +29,7 @@ import {
 } from './sweep-queue.ts'
 
 /**
- * At most so many jobs and runs are in Redis, done or not, so that its memory does not grow with the
+ * At most this many jobs and runs are in Redis, done or not, so that its memory does not grow with the
  * sweep.
  */
 const maxJobs = 2_000
@@ -40,7 +40,7 @@ const collectedAtOnce = 100
 const idleMs = 100
 const heartbeatMs = 1_000
 /**
- * Ask the user for workers after so many heartbeats without one: a running worker takes about a second
+ * Ask the user for workers after this many heartbeats without one: a running worker takes about a second
  * to find the sweep.
  */
 const idleHeartbeatsBeforeHint = 3

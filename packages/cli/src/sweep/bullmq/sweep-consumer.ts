@@ -72,7 +72,7 @@ export class SweepConsumer {
   }
 
   /**
-   * Serves until the signal. Then it gives unfinished jobs back, and other workers start them anew.
+   * Serves until the signal. Then it gives unfinished jobs back, and other workers start them again.
    * @throws UsageError if the one sweep to serve is of another version
    */
   async serve(signal: AbortSignal): Promise<void> {
