@@ -7,7 +7,7 @@ import type { HotStuff } from './hotstuff.ts'
 // lacks it, and nobody needs the blocks before. One node collects the signatures, another one each
 // time, so that the number of messages stays linear.
 
-/** After a block: signs the state, where its height asks for it. */
+/** After a block: signs the state if a checkpoint is due at this height. */
 export function takeCheckpoint(node: HotStuff, { view, height, id }: Block, live: boolean): void {
   if (height % node.parameters.checkpointBlocks !== 0) return
   const content = encode(CheckpointContent, {
@@ -35,7 +35,7 @@ export function onCheckpointVote(
 ): void {
   const { checkpoint } = node
   if (height === checkpoint.height) {
-    // The last one to get there did so after it was told that the checkpoint is stable: it is told again.
+    // A late node may reach this height after the checkpoint was announced as stable, so announce it again.
     node.host.send(from, { kind: 'stable', height, votes: checkpoint.votes })
   }
   if (height <= checkpoint.height) return

@@ -6,8 +6,9 @@ import type { HotStuff } from './hotstuff.ts'
 import { hasRun, refuse } from './requests.ts'
 
 /**
- * Runs the requests of a committed block, each once however often it was repeated, and answers them.
- * @param live false while a node that comes back runs again what it ran before: nobody waits for the answers
+ * Executes the requests of a committed block, skipping duplicates, and replies to their clients.
+ * @param live
+ * false during crash recovery, when no client is waiting for a reply
  */
 export function execute(node: HotStuff, block: Block, live: boolean): void {
   const { host, pending, parameters } = node
@@ -25,12 +26,12 @@ export function execute(node: HotStuff, block: Block, live: boolean): void {
   }
   const { view, height, id } = block
   node.executed = { view, height, block: id }
-  // What is committed is never taken back.
+  // Committed commands are never rolled back, so their undo records can go.
   host.application.forgetUndo(0)
   takeCheckpoint(node, block, live)
 }
 
-/** What is executed is on the disks of n − f nodes: this node's own need not be waited for. */
+/** An executed block is on the disks of n − f nodes, so the reply need not wait for this node's disk. */
 function answer(node: HotStuff, request: RequestId, execution: Execution): void {
   switch (execution.kind) {
     case 'ran':
@@ -44,7 +45,7 @@ function answer(node: HotStuff, request: RequestId, execution: Execution): void 
   }
 }
 
-/** Replaces machine and sessions by those of the checkpoint. */
+/** Restores the state machine and the sessions from the checkpoint. */
 export function restore(node: HotStuff, checkpoint: Checkpoint): void {
   const { index, sessions, machine } = decode(CheckpointContent, checkpoint.content)
   node.host.application.restore(machine)

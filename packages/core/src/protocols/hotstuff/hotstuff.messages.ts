@@ -13,11 +13,11 @@ import {
   union,
 } from '../../model/index.ts'
 
-/** What nodes sign. Each kind is encoded with its place, so that no signature passes for one of another kind. */
+/** The statements that nodes sign. The kind is encoded too, so a signature is not valid for another kind. */
 export const Statement = union({
   /** The paper's vote, of type `generic`: this node found the block safe in this view. */
   vote: { view: natural, block: bytes },
-  /** This node has given up waiting in this view. */
+  /** This node has timed out in this view. */
   newView: { view: natural },
   /** With this block, the replicated state has this digest. */
   checkpoint: { view: natural, height: natural, block: bytes, digest: bytes },
@@ -36,14 +36,14 @@ export const Certificate = shared('Certificate', {
 })
 export type Certificate = Infer<typeof Certificate>
 
-/** n − f nodes gave up waiting in this view, so the next may begin (DiemBFT v4). */
+/** A timeout certificate (TC): n − f nodes timed out in this view, so the next may begin (DiemBFT v4). */
 export const TimeoutCertificate = shared('TimeoutCertificate', {
   view: natural,
   signatures: Signatures,
 })
 export type TimeoutCertificate = Infer<typeof TimeoutCertificate>
 
-/** What the id of a block is the hash of. */
+/** The fields that a block's id is the hash of. */
 export const BlockContent = struct({
   view: natural,
   height: natural,
@@ -53,13 +53,13 @@ export const BlockContent = struct({
 
 /**
  * A node of the paper's tree. It extends the block that `justify` certifies; the views between the
- * two are the paper's dummy nodes (section 5): it is a direct child just if its view is the next one.
+ * two are the paper's dummy nodes (section 5): it is a direct child only if its view is the next one.
  */
 export const Block = shared('Block', {
-  /** The hash of the rest, which whoever receives it works out again. */
+  /** The hash of the other fields, which the receiver recomputes. */
   id: bytes,
   view: natural,
-  /** How many blocks are before it on its branch, the first one among them. */
+  /** The number of its ancestors, including the genesis block. */
   height: natural,
   justify: Certificate,
   requests: list(Request),
@@ -69,7 +69,7 @@ export type Block = Infer<typeof Block>
 /** What a checkpoint's `content` encodes. `index`: how many entries led to it. */
 export const CheckpointContent = struct({ index: natural, sessions: Sessions, machine: bytes })
 
-/** The state after a block, which n − f nodes have, in place of the branch up to there. */
+/** The state after a block, signed by n − f nodes. It replaces the branch up to that block. */
 export const Checkpoint = shared('Checkpoint', {
   view: natural,
   height: natural,
@@ -80,32 +80,32 @@ export const Checkpoint = shared('Checkpoint', {
 export type Checkpoint = Infer<typeof Checkpoint>
 
 export const HotStuffMessage = union({
-  /** A leader's block. `timeout`: why its view began, where that is not by its own `justify`. */
+  /** A leader's block. `timeout` is the TC that began its view, if its own `justify` did not. */
   generic: { block: Block, timeout: option(TimeoutCertificate) },
-  /** To the next leader alone. */
+  /** Sent only to the next leader. */
   vote: { view: natural, block: bytes, signature: bytes },
-  /** The nextView interrupt: the sender gives up on `view`. */
+  /** The nextView interrupt: the sender has timed out in `view`. */
   newView: {
     view: natural,
     /** The sender's genericQC. */
     justify: Certificate,
-    /** Why `view` began, where that is not by `justify`. */
+    /** The TC that began `view`, if `justify` did not. */
     timeout: option(TimeoutCertificate),
-    /** The sender's vote in `view`, in case the leader that it went to keeps it to itself. */
+    /** The sender's vote in `view`, in case the next leader withholds it. */
     vote: option(struct({ block: bytes, signature: bytes })),
-    /** What the sender waits for, so that a request that reached one correct node reaches all. */
+    /** The sender's pending requests, so that a request that reached one correct node reaches all. */
     requests: list(Request),
     signature: bytes,
   },
-  /** To a node that is behind: how far the sender is. */
+  /** Tells a node that is behind the sender's highest certificates. */
   sync: { justify: Certificate, timeout: option(TimeoutCertificate) },
   /** Asks for a block, and for its ancestors down to the height after `above`. */
   fetch: { view: natural, block: bytes, above: natural },
-  /** A branch downwards: each is the parent of the one before. */
+  /** A branch, newest first: each block is the parent of the one before it. */
   blocks: { blocks: list(Block) },
-  /** To a node that asked for blocks that are not kept any more. */
+  /** State transfer, for a node that requested blocks that have been pruned. */
   snapshot: { checkpoint: Checkpoint },
-  /** To the node that collects for this height. */
+  /** Sent to the collector for this height. */
   checkpointVote: { height: natural, signature: bytes },
   /** n − f nodes have the same state at this height. */
   stable: { height: natural, votes: Signatures },
@@ -113,7 +113,7 @@ export const HotStuffMessage = union({
 export type HotStuffMessage = Infer<typeof HotStuffMessage>
 export type Message<K extends HotStuffMessage['kind']> = Extract<HotStuffMessage, { kind: K }>
 
-/** What goes to disk. */
+/** The records of the write-ahead log. */
 export const HotStuffRecord = union({
   block: { block: Block },
   /** lockedQC has risen. */
@@ -126,19 +126,19 @@ export const HotStuffRecord = union({
 })
 export type HotStuffRecord = Infer<typeof HotStuffRecord>
 
-/** What a client may ask for. */
+/** The commands that a client may submit. */
 export const HotStuffCommand = union({
-  /** Run `body` on the replicated machine, exactly once a request. Reads are ordered like writes. */
+  /** Apply `body` to the state machine, exactly once per request. Reads are ordered like writes. */
   execute: { body: bytes, signature: bytes },
 })
 export type HotStuffCommand = Infer<typeof HotStuffCommand>
 
-/** What everything descends from: the only block with a certificate that nobody signed. */
+/** The genesis block's id. It is the only block whose certificate has no signatures. */
 const genesisId = new Uint8Array(32)
 
 export const genesisQC = Certificate({ view: 0, block: genesisId, votes: [] })
 
-/** The state that everybody begins with. */
+/** The initial state. */
 export const genesis = Checkpoint({
   view: 0,
   height: 0,

@@ -27,11 +27,11 @@ export const hotstuff = completeProtocol<HotStuff>({
   name: 'hotstuff',
   title: 'HotStuff',
   summary:
-    'A replicated log among nodes of which some may lie, with messages linear in the number of nodes: the base of Diem, Aptos and Flow.',
+    'A Byzantine fault-tolerant log with a linear number of messages per view. The basis of Diem, Aptos and Flow.',
   family: 'byzantine',
   shape: 'log',
   faults:
-    'f nodes do anything but sign for others; all crash and recover; messages are lost, repeated and reordered',
+    'f nodes are Byzantine but cannot forge signatures; all crash and recover; messages are lost, duplicated and reordered',
   synchrony: 'partially synchronous',
   channels: 'lossy',
   crashes: 'recover',
@@ -48,7 +48,7 @@ export const hotstuff = completeProtocol<HotStuff>({
   node: HotStuff,
   requests: {
     write: execute,
-    // Reads are ordered like writes: a node alone could lie about what it holds.
+    // Reads are ordered like writes, because a single node could be Byzantine.
     read: (body, _lease, signature) => execute(body, signature),
   },
   clients: {

@@ -3,7 +3,7 @@ import type { Block } from './hotstuff.messages.ts'
 import type { HotStuff } from './hotstuff.ts'
 import { remember } from './requests.ts'
 
-/** At the start, and after a crash: works out from the disk where this node is. */
+/** Rebuilds the volatile state from the disk, at the first start and after a crash. */
 export function recover(node: HotStuff): void {
   const { view, height, block } = node.checkpoint
   if (height > 0) restore(node, node.checkpoint)
@@ -20,14 +20,14 @@ export function recover(node: HotStuff): void {
   recallVote(node)
 }
 
-/** What a block on disk tells: the highest certificate, and what is committed. */
+/** Recovers the highest certificate and the committed branch from a stored block. */
 function relearn(node: HotStuff, { justify }: Block): void {
   if (justify.view > node.genericQC.view) node.genericQC = justify
   const decided = node.decidedBy(justify)
   if (decided !== undefined && decided.view > node.executed.view) node.commit(decided, false)
 }
 
-/** The latest vote is on disk. It is sent again when this node gives up on its view. */
+/** The latest vote is on disk. It is sent again when this node times out in its view. */
 function recallVote(node: HotStuff): void {
   if (node.votedView === 0) return
   node.ownVote = node.voteFor({ view: node.votedView, id: node.votedBlock }, 0)

@@ -4,7 +4,7 @@ import type { HotStuff } from './hotstuff.ts'
 
 // Clients' requests from their arrival until a block has them.
 
-/** Answers from the client's session where the request has run, and takes it in otherwise. */
+/** Replies from the client's session if the request was already executed, and queues it otherwise. */
 export function admit(node: HotStuff, request: Request): void {
   const { client, sequence } = request
   const session = node.sessions.get(client)
@@ -16,7 +16,7 @@ export function admit(node: HotStuff, request: Request): void {
   else refuse(node, { client, sequence }, 'not signed by the client')
 }
 
-/** Remembers a genuine request until it is executed. */
+/** Remembers a verified request until it is executed. */
 export function remember(node: HotStuff, request: Request): void {
   const { client, sequence } = request
   const { pending } = node
@@ -34,7 +34,7 @@ export function hasRun({ sessions }: HotStuff, { client, sequence }: RequestId):
   return session !== undefined && sequence <= session.sequence
 }
 
-/** The requests that wait, oldest first, at most as many as a block may have. */
+/** The oldest pending requests, up to one block's worth. */
 export function oldestPending(
   { pending, parameters }: HotStuff,
   passedOver: (request: Request) => boolean,

@@ -4,11 +4,11 @@ import type { Block, Certificate, Message } from './hotstuff.messages.ts'
 import { micros } from './hotstuff.parameters.ts'
 import type { HotStuff } from './hotstuff.ts'
 
-// Block synchronisation (section 4.2 of the paper asks for it, and leaves it out). Only certified
+// Block synchronisation, or catch-up (section 4.2 of the paper asks for it, and leaves it out). Only certified
 // blocks are fetched: n − f nodes voted for each, so at least f + 1 correct ones hold it and all its
 // ancestors, and hashes tell whether what they send is right.
 
-/** So many blocks wait for a parent that is being fetched: one a view, and fetching takes a few views. */
+/** The maximum number of blocks waiting for a parent. There is one per view, and a fetch takes a few views. */
 const maxWaiting = 16
 
 /** Fetches the block of a certificate with its ancestors, at once or after the one that is being fetched. */
@@ -23,7 +23,7 @@ export function fetchBlocks(node: HotStuff, certificate: Certificate): void {
   }
 }
 
-/** Asks one of those who voted for what is missing, another one each time. */
+/** Requests the missing block from one of its voters, a different one each time. */
 function fetchNext(node: HotStuff): void {
   const missing = missingOf(node)
   if (missing === undefined) return
@@ -50,7 +50,7 @@ export function onFetchTimeout(node: HotStuff): void {
   else fetchNext(node)
 }
 
-/** Sends the block and its ancestors; or the checkpoint, where these are not kept any more. */
+/** Sends the block and its ancestors, or the checkpoint (state transfer) if they have been pruned. */
 export function sendBranch(
   node: HotStuff,
   to: NodeId,
@@ -97,7 +97,7 @@ function connect(node: HotStuff): void {
   const { wanted } = node
   const missing = missingOf(node)
   if (wanted === undefined || missing === undefined) return
-  // Where the checkpoint is past it, nothing of it is needed.
+  // If the checkpoint is already past the branch, none of it is needed.
   if (wanted.view >= node.checkpoint.view) {
     if (!node.holds(missing)) return fetchNext(node)
     for (const block of node.arriving.reverse()) node.accept(block)
@@ -106,7 +106,7 @@ function connect(node: HotStuff): void {
   endFetch(node)
 }
 
-/** A proposal came late: perhaps it is all that was missing. */
+/** A late proposal may be the only block that was missing. */
 export function closeGap(node: HotStuff): void {
   if (node.wanted === undefined) return
   releaseWaiting(node)
@@ -137,7 +137,7 @@ function releaseWaiting(node: HotStuff): void {
   for (const view of views) {
     const block = waiting.get(view) as Block
     const isHere = node.holds(block.justify)
-    // The others wait for a branch that was certified since, or are of one that came to nothing.
+    // The others wait for a branch that was certified since, or belong to an abandoned one.
     if (isHere || block.justify.view <= node.genericQC.view) waiting.delete(view)
     if (isHere) node.parentArrived(block)
   }

@@ -12,7 +12,7 @@ import { hotStuffParameters } from './hotstuff.parameters.ts'
 import { hotStuffState } from './hotstuff.state.ts'
 
 /**
- * The tree of blocks and all else that is durable (paper, section 4.2, "Tree and branches"). At most one
+ * The block tree and the other durable state (paper, section 4.2, "Tree and branches"). At most one
  * block of each view can be certified, and at most one is kept: so a block is found by its view.
  */
 export abstract class HotStuffTree extends machine({
@@ -23,7 +23,7 @@ export abstract class HotStuffTree extends machine({
   timers: ['view', 'fetch'],
   parameters: hotStuffParameters,
 }) {
-  /** The only place that writes durable fields: live, and when a host replays the disk. */
+  /** The only code that writes durable fields, both in normal operation and during WAL replay. */
   apply(record: HotStuffRecord): void {
     switch (record.kind) {
       case 'block':

@@ -3,10 +3,10 @@ import { micros } from './multi-paxos.parameters.ts'
 import type { Message, MultiPaxos } from './multi-paxos.ts'
 import { offerSnapshot } from './snapshots.ts'
 
-// A replica accepts slots in any order, and asks for those that it lacks (Chandra et al. 2007, §5.1). So a
-// leader keeps nothing about who was sent what, and any message may be lost.
+// Catch-up (Chandra et al. 2007, §5.1): a replica accepts slots in any order, and requests those that it
+// lacks. The leader therefore need not track what it sent to whom, and any message may be lost.
 
-/** Asks for the first gap, unless that has been done. */
+/** Requests the first gap, unless a request is already pending. */
 export function askForMissing(node: MultiPaxos, leader: NodeId, sentThrough: number): void {
   if (node.arriving !== undefined || node.acceptedThrough < node.askedThrough) return
   const slot = node.acceptedThrough + 1
@@ -27,7 +27,7 @@ function endOfGap(node: MultiPaxos, slot: number, sentThrough: number): number {
   return end
 }
 
-/** The leader sends the slots again, or a snapshot where its log does not reach back that far. */
+/** The leader resends the slots, or offers a snapshot if it has compacted them. */
 export function onLacking(
   node: MultiPaxos,
   from: NodeId,

@@ -1,80 +1,80 @@
 import { snapshotMs } from '../../machines/inline-snapshots.ts'
 import { type Micros, microsPerMillisecond, type ParameterValues } from '../../model/index.ts'
 
-/** The defaults suit wide-area networks as they are. On one site, all times can be ten times shorter. */
+/** The defaults suit wide-area networks. Within one data centre, all times can be ten times shorter. */
 export const multiPaxosParameters = {
   leaderTimeoutMs: {
-    what: 'a leader may be silent for so long; as long replicas promise nothing to others (Chandra et al. 2007, §5.2)',
+    what: 'minimum leader timeout; an acceptor also ignores other candidates for this long after it hears from a leader (Chandra et al. 2007, §5.2)',
     unit: 'ms',
     initial: 1_000,
     minimum: 1,
     maximum: 3_600_000,
   },
   leaderSpreadMs: {
-    what: 'the random part of that time, so that replicas rarely stand together',
+    what: 'random part of the leader timeout, so that replicas rarely campaign together',
     unit: 'ms',
     initial: 1_000,
     minimum: 1,
     maximum: 3_600_000,
   },
   heartbeatMs: {
-    what: 'how often a leader makes itself heard; several times in a leader timeout',
+    what: 'heartbeat interval; should be several times shorter than the leader timeout',
     unit: 'ms',
     initial: 100,
     minimum: 0.1,
     maximum: 3_600_000,
   },
   catchUpMs: {
-    what: 'a replica that was not sent what it asked for asks again after this',
+    what: 'time after which a replica repeats an unanswered catch-up request',
     unit: 'ms',
     initial: 500,
     minimum: 1,
     maximum: 3_600_000,
   },
   window: {
-    what: 'a leader proposes up to so many slots that are not chosen, and refuses more (Lamport 2001, §3: α)',
+    what: 'a leader refuses writes once this many proposed slots are not yet chosen (Lamport 2001, §3: α)',
     unit: 'slots',
     initial: 16_384,
     minimum: 1,
     maximum: 16_777_216,
   },
   maxSlotsPerAccept: {
-    what: 'the most slots in one message of phase 2',
+    what: 'maximum number of slots in one phase 2 message',
     unit: 'slots',
     initial: 256,
     minimum: 1,
     maximum: 65_536,
   },
   maxBytesPerAccept: {
-    what: 'no value is added to a message of phase 2 that holds so many bytes',
+    what: 'no further value is added to a phase 2 message once it holds this many bytes',
     unit: 'bytes',
     initial: 131_072,
     minimum: 1,
     maximum: 16_777_216,
   },
   maxAcceptsInFlight: {
-    what: 'the most messages of phase 2 whose slots are not all chosen; further values gather into batches',
+    what: 'maximum number of phase 2 messages in flight; further values are batched',
     unit: 'messages',
     initial: 16,
     minimum: 1,
     maximum: 65_536,
   },
   maxSlotsAsked: {
-    what: 'the most slots that a replica which lacks some asks for at once',
+    what: 'maximum number of slots in one catch-up request',
     unit: 'slots',
     initial: 4_096,
     minimum: 1,
     maximum: 16_777_216,
   },
   maxPendingReads: {
-    what: 'a leader with so many reads not yet answered refuses more',
+    what: 'a leader refuses reads once it has this many pending',
     unit: 'reads',
     initial: 16_384,
     minimum: 1,
     maximum: 16_777_216,
   },
   snapshotSlots: {
-    what: 'a replica takes a snapshot after it has executed so many slots since the last one',
+    what: 'number of executed slots between snapshots',
     unit: 'slots',
     initial: 10_000,
     minimum: 1,
@@ -82,28 +82,28 @@ export const multiPaxosParameters = {
   },
   snapshotMs,
   trailingSlots: {
-    what: 'so many slots before a snapshot stay in the log, for replicas that are a little behind',
+    what: 'number of slots kept in the log before a snapshot, for replicas that are slightly behind',
     unit: 'slots',
     initial: 1_000,
     minimum: 0,
     maximum: 1_000_000_000,
   },
   snapshotPieceBytes: {
-    what: 'the size of the pieces in which a snapshot is sent',
+    what: 'size of a snapshot chunk',
     unit: 'bytes',
     initial: 65_536,
     minimum: 1,
     maximum: 16_777_216,
   },
   maxSnapshotBytesAsked: {
-    what: 'so much of a snapshot is asked for at once',
+    what: 'number of snapshot bytes requested at once',
     unit: 'bytes',
     initial: 1_048_576,
     minimum: 1,
     maximum: 1_073_741_824,
   },
   maxSessions: {
-    what: 'the most clients that are remembered, more than ever act while one request is under way',
+    what: 'maximum number of client sessions; must exceed the number of clients active during any one request',
     unit: 'sessions',
     initial: 10_000,
     minimum: 1,
@@ -111,7 +111,7 @@ export const multiPaxosParameters = {
   },
 } as const
 
-/** @throws RangeError for times that cannot work together */
+/** @throws RangeError if the timing parameters are inconsistent */
 export function checkMultiPaxosParameters({
   leaderTimeoutMs,
   heartbeatMs,

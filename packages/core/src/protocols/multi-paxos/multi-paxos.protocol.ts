@@ -22,10 +22,10 @@ export const multiPaxos = completeProtocol<MultiPaxos>({
   name: 'multi-paxos',
   title: 'Multi-Paxos',
   summary:
-    'A log of Paxos decisions, under a leader that one phase 1 elects for all slots to come.',
+    'One Paxos instance per log slot, with a stable leader that runs phase 1 once for all future slots.',
   family: 'crash',
   shape: 'log',
-  faults: 'nodes crash and recover; messages are lost, repeated, delayed and reordered',
+  faults: 'nodes crash and recover; messages are lost, duplicated, delayed and reordered',
   synchrony: 'partially synchronous',
   channels: 'lossy',
   crashes: 'recover',
@@ -48,7 +48,7 @@ export const multiPaxos = completeProtocol<MultiPaxos>({
   bootstrapRecords: (content): MultiPaxosRecord[] => [
     { kind: 'snapshot', snapshot: Snapshot({ slot: 1, content }), discardedSlot: 1 },
   ],
-  // Clocks decide when timers fire, and nothing else.
+  // Only timers depend on clocks.
   clocks: { largestJumpMicros: 60_000_000, largestDriftPpm: 100_000 },
   roleOf: (node) => node.role,
   leader: 'leader',

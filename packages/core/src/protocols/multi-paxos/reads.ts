@@ -1,9 +1,9 @@
 import type { RequestId } from '../../model/index.ts'
 import type { MultiPaxos } from './multi-paxos.ts'
 
-// Reads see every write answered before them, and take no slot of the log. The leader answers them from its
-// own machine, once a round of heartbeats that began after the question has shown that it still leads.
-// Whoever confirms has promised no higher ballot, so no later leader can have had its majority before.
+// Linearizable reads without a log slot, like Raft's ReadIndex. The leader serves a read from its own state
+// machine, once a heartbeat round that began after the request has confirmed its leadership. An acceptor that
+// confirms has promised no higher ballot, so no later leader can have had a majority before then.
 
 export function proposeRead(
   node: MultiPaxos,
@@ -31,7 +31,7 @@ export function confirmReads(node: MultiPaxos): void {
 export function answerReads(node: MultiPaxos): void {
   if (node.confirmingReads.length === 0 || !node.isConfirmed()) return
   for (const { client, sequence, body } of node.confirmingReads.splice(0)) {
-    // All that it shows is chosen, so nothing of it depends on this node's disk.
+    // The state machine holds only chosen values, so the reply need not wait for this node's disk.
     const result = node.host.application.query(body)
     node.host.replyEagerly({ client, sequence }, { kind: 'done', result })
   }

@@ -12,8 +12,8 @@ import {
 import { micros } from './multi-paxos.parameters.ts'
 import type { Message, MultiPaxos } from './multi-paxos.ts'
 
-// Snapshots take the place of the log (Chandra et al. 2007, §5.5). A replica that lacks slots which are no
-// longer in anybody's log fetches a snapshot, piece by piece.
+// Log compaction (Chandra et al. 2007, §5.5). A snapshot replaces a prefix of the log. A replica that needs
+// compacted slots fetches a snapshot in chunks.
 
 /** The state after all slots up to `slot`. Its content is a `SnapshotHandle`. */
 export const Snapshot = shared('Snapshot', { slot: natural, content: bytes })
@@ -30,7 +30,7 @@ export function takeSnapshotIfDue(node: MultiPaxos): void {
   awaitWriting(node, Snapshot({ slot, content }), true)
 }
 
-/** The node goes on while a snapshot is written, and keeps its log until then. */
+/** The node keeps running while a snapshot is written, and keeps its log until then. */
 function awaitWriting(node: MultiPaxos, snapshot: Snapshot, isOwn: boolean): void {
   node.pendingSnapshot = { snapshot, isOwn }
   if (snapshotsOf(node).isInstant) snapshotWritten(node)
@@ -53,7 +53,7 @@ function discardLog(node: MultiPaxos, snapshot: Snapshot): void {
   node.record({ kind: 'snapshot', snapshot, discardedSlot })
 }
 
-/** Replaces machine and sessions by those of the snapshot. */
+/** Restores the state machine and the sessions from a snapshot. */
 export function restoreSnapshot(node: MultiPaxos, { slot, content }: Snapshot): void {
   node.sessions = decode(Sessions, snapshotsOf(node).restore(content).sessions)
   node.executedSlot = slot
@@ -89,7 +89,7 @@ function sendPieces(node: MultiPaxos, to: NodeId, from: number): void {
   const totalBytes = store.size(content)
   const end = Math.min(totalBytes, from + maxSnapshotBytesAsked)
   for (let offset = from; offset < end; offset += snapshotPieceBytes) {
-    // What a snapshot holds is chosen, so it needs no wait for this node's own disk.
+    // A snapshot holds only committed state, so the message need not wait for this node's disk.
     node.host.sendEagerly(to, {
       kind: 'snapshot',
       slot,
@@ -126,7 +126,7 @@ export function onSnapshot(node: MultiPaxos, from: NodeId, message: Message<'sna
   }
 }
 
-/** The pieces asked for have not come: they are asked for once more, and then the snapshot is given up. */
+/** The requested chunks have not arrived. Retries once, and then abandons the snapshot. */
 export function askForPiecesAgain(node: MultiPaxos): void {
   const { arriving } = node
   if (arriving === undefined) return

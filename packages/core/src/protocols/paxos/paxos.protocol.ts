@@ -10,10 +10,10 @@ import { paxosPresentation } from './presentation/paxos.presentation.ts'
 export const paxos = completeProtocol<Paxos>({
   name: 'paxos',
   title: 'Paxos',
-  summary: 'One decision by two phases: a majority promises, then a majority accepts.',
+  summary: 'Decides one value in two phases: a majority promises, then a majority accepts.',
   family: 'crash',
   shape: 'decision',
-  faults: 'nodes crash and recover; messages are lost, repeated, delayed and reordered',
+  faults: 'nodes crash and recover; messages are lost, duplicated, delayed and reordered',
   synchrony: 'partially synchronous',
   channels: 'lossy',
   crashes: 'recover',
@@ -27,8 +27,8 @@ export const paxos = completeProtocol<Paxos>({
     propose: (value): PaxosCommand => ({ kind: 'propose', value }),
   },
   clocks: { largestJumpMicros: 60_000_000, largestDriftPpm: 100_000 },
-  // Every node plays all three. It is shown as what it is busy with: a proposer while its ballot
-  // lasts, an acceptor while there is no decision that it knows of, and a learner after it.
+  // Every node plays all three roles. It is shown as a proposer while its ballot lasts, as an acceptor until
+  // it knows the decision, and as a learner after that.
   roleOf(node) {
     if (node.decision !== undefined) return 'learner'
     return node.isProposing ? 'proposer' : 'acceptor'

@@ -1,13 +1,13 @@
 /**
- * Paxos, the single-decree Synod protocol: Leslie Lamport, "Paxos Made Simple" (2001), whose sections
- * the comments name; first in "The Part-Time Parliament" (1998). Acceptors answer a repeated prepare
- * request, and proposers abandon a ballot once they hear of a higher one, as in van Renesse and
- * Altinbuken, "Paxos Made Moderately Complex" (2015).
+ * Paxos, the single-decree Synod protocol: Leslie Lamport, "Paxos Made Simple" (2001), whose sections the
+ * comments name; first in "The Part-Time Parliament" (1998). Acceptors answer a repeated prepare request, and
+ * proposers abandon a ballot once they hear of a higher one, as in van Renesse and Altinbuken, "Paxos Made
+ * Moderately Complex" (2015).
  *
- * Model: nodes crash and come back with what their disks hold; messages are lost, repeated, delayed
- * and reordered; nobody lies. Safe under full asynchrony. Live while a majority is up, messages
- * arrive within some bound, known or not, and proposers that compete wait for random times.
- * Tolerates f crashed nodes of n > 2f.
+ * Model: nodes crash and recover from their disks; messages are lost, duplicated, delayed and reordered;
+ * there are no Byzantine faults. Safe under full asynchrony. Live while a majority is up, messages arrive
+ * within some bound, known or not, and competing proposers back off for random times. Tolerates f crashed
+ * nodes of n > 2f.
  *
  * Every node is a proposer, an acceptor and a learner.
  */
@@ -32,10 +32,7 @@ import {
   union,
 } from '../../model/index.ts'
 
-/**
- * A value with the number of its ballot, which the paper calls the number of the proposal. It is 1 or
- * more, and no two proposals have the same.
- */
+/** A value with its ballot, which the paper calls the proposal number. Ballots start at 1 and are unique. */
 const Proposal = shared('Proposal', { ballot: natural, value: bytes })
 export type Proposal = Infer<typeof Proposal>
 
@@ -48,17 +45,17 @@ const PaxosMessage = union({
   accept: { proposal: Proposal },
   /** Phase 2b: an acceptor tells every learner what it has accepted. */
   accepted: { proposal: Proposal },
-  /** In place of phase 1b or 2b: the acceptor has promised a higher ballot than `ballot` (§2.2). */
+  /** Sent instead of phase 1b or 2b: the acceptor has promised a higher ballot than `ballot` (§2.2). */
   rejected: { ballot: natural, promised: natural },
-  /** A learner asks what has been accepted: what it was told may have been lost (§2.3). */
+  /** A learner asks what has been accepted, in case a phase 2b message was lost (§2.3). */
   enquiry: {},
-  /** The value is chosen, and nothing else needs to be said. */
+  /** The value is chosen. */
   decided: { value: bytes },
 })
 export type PaxosMessage = Infer<typeof PaxosMessage>
 type Message<K extends PaxosMessage['kind']> = Extract<PaxosMessage, { kind: K }>
 
-/** What an acceptor must remember whatever happens (§2.5), and what a learner has learned. */
+/** What an acceptor must remember across crashes (§2.5), and what a learner has learned. */
 const PaxosRecord = union({
   promise: { ballot: natural },
   acceptance: { proposal: Proposal },
@@ -76,19 +73,18 @@ const state = {
   // The acceptor: the highest ballot that it has promised, 0 for none, and the latest proposal it has accepted.
   promised: durable(natural),
   accepted: durable(option(Proposal)),
-  /** Where the latest acceptance stands in the node's records, until it is on disk. */
+  /** The WAL position of the latest acceptance, until it is on disk. */
   writing: option(natural),
 
-  // The learner: the latest acceptance that it has heard of from each acceptor, and what is decided.
+  // The learner: the latest acceptance received from each acceptor, and the decision.
   acceptances: perNode(Proposal),
   decision: durable(option(bytes)),
 
-  // The proposer. It is `idle` until a client asks it for something, and `waiting` after it has heard
-  // of a higher ballot than its own.
+  // The proposer. It is `idle` until a client submits a value, and `waiting` after it sees a higher ballot.
   phase: oneOf('idle', 'waiting', 'prepare', 'accept'),
   /** The ballot of the phases `prepare` and `accept`. */
   ballot: natural,
-  /** What a client asked it to propose. */
+  /** The value that a client submitted. */
   ownValue: option(bytes),
   /** The promises to this ballot, each with what the acceptor had accepted before. */
   promises: perNode(option(Proposal)),
@@ -102,28 +98,28 @@ const state = {
 
 const parameters = {
   proposers: {
-    what: 'so many nodes, the first ones, make proposals; 0 for all; 1 for a distinguished proposer (§2.4)',
+    what: 'number of proposers, starting from node 0; 0 for all nodes; 1 for a distinguished proposer (§2.4)',
     unit: 'nodes',
     initial: 0,
     minimum: 0,
     maximum: 1_000_000,
   },
   backoffMs: {
-    what: 'a proposer that was outrun waits at random up to this, twice as long each time; 0: it strikes back at once',
+    what: 'maximum random backoff of a preempted proposer, doubled each time; 0 to retry at once',
     unit: 'ms',
     initial: 10,
     minimum: 0,
     maximum: 3_600_000,
   },
   ballotTimeoutMs: {
-    what: 'a proposer whose first ballot has not ended in a decision by then begins another, which has that much more time, and so on',
+    what: 'timeout of a proposer’s first ballot; each further ballot gets this much longer',
     unit: 'ms',
     initial: 1_000,
     minimum: 1,
     maximum: 3_600_000,
   },
   enquiryMs: {
-    what: 'so often a learner that knows of no decision asks the acceptors',
+    what: 'interval at which a learner without a decision polls the acceptors',
     unit: 'ms',
     initial: 1_000,
     minimum: 1,
@@ -131,7 +127,7 @@ const parameters = {
   },
 } as const
 
-/** The random wait of a proposer doubles with each of its ballots, this many times at most. */
+/** The maximum number of times that a proposer's backoff doubles. */
 const maxDoublings = 8
 
 export class Paxos extends machine({
@@ -142,7 +138,7 @@ export class Paxos extends machine({
   timers: ['ballot', 'enquiry'],
   parameters,
 }) {
-  /** How many acceptors are a majority. Any two majorities share an acceptor: all of safety rests on it. */
+  /** The size of a majority. Safety rests on any two majorities sharing an acceptor. */
   get majority(): number {
     return Math.floor(this.host.nodes.length / 2) + 1
   }
@@ -207,7 +203,7 @@ export class Paxos extends machine({
   timeout(timer: 'ballot' | 'enquiry'): void {
     switch (timer) {
       case 'ballot':
-        // Either the wait of a proposer is over, or its ballot takes too long: messages may be lost.
+        // Either the backoff is over, or the ballot has timed out because messages may have been lost.
         return this.beginBallot()
       case 'enquiry':
         this.broadcast({ kind: 'enquiry' })
@@ -234,8 +230,8 @@ export class Paxos extends machine({
   }
 
   /**
-   * Different proposers choose their numbers from disjoint sets (§2.5): of n nodes, node i takes those
-   * that leave the remainder i.
+   * Different proposers choose their numbers from disjoint sets (§2.5): of n nodes, node i uses those
+   * congruent to i modulo n.
    */
   nextBallot(): number {
     const { self, nodes } = this.host
@@ -316,7 +312,7 @@ export class Paxos extends machine({
 
   // §2.3: a proposal that a majority has accepted is chosen, and every learner finds out.
 
-  /** Every learner is told, so that each knows two delays after phase 2 began. It leaves once the disk has it. */
+  /** Notifies every learner, so that each learns two delays after phase 2 began. Held until it is on disk. */
   tellLearners(proposal: Proposal): void {
     this.broadcast({ kind: 'accepted', proposal })
   }
@@ -343,11 +339,11 @@ export class Paxos extends machine({
     return other.ballot === proposal.ballot
   }
 
-  /** What a majority has on disk is chosen for ever: nothing that follows waits for this node's disk. */
+  /** A value that a majority has on disk stays chosen, so nothing that follows waits for this node's disk. */
   private decide(value: Uint8Array): void {
     if (this.decision !== undefined) {
       if (equalBytes(this.decision, value)) return
-      throw new Error('learned of two values that are chosen')
+      throw new Error('learned two different chosen values')
     }
     this.record({ kind: 'decision', value })
     this.acceptances.clear()
@@ -361,7 +357,7 @@ export class Paxos extends machine({
     }
   }
 
-  /** A learner that knows of no decision asks the acceptors now and then: messages to it may be lost. */
+  /** A learner without a decision polls the acceptors, because messages to it may be lost. */
   private awaitDecision(): void {
     this.host.setTimer('enquiry', micros(this.parameters.enquiryMs))
   }
@@ -372,9 +368,9 @@ export class Paxos extends machine({
     }
   }
 
-  // §2.4: two proposers can outrun each other for ever. Only the decision is lost by that, and no
-  // deterministic rule can exclude it (Fischer, Lynch and Paterson 1985). So whoever is outrun waits
-  // for a random time.
+  // §2.4: duelling proposers can preempt each other forever. That costs only liveness, and no deterministic
+  // rule can prevent it (Fischer, Lynch and Paterson 1985). So a preempted proposer backs off for a random
+  // time.
 
   get isProposing(): boolean {
     return this.phase === 'prepare' || this.phase === 'accept'
@@ -400,7 +396,7 @@ export class Paxos extends machine({
 
   // §2.5: what must survive a crash is on disk before any answer leaves.
 
-  /** The only place that writes durable fields: live, and when a host replays the disk. */
+  /** The only code that writes durable fields, both in normal operation and during WAL replay. */
   apply(record: PaxosRecord): void {
     switch (record.kind) {
       case 'promise':

@@ -3,7 +3,7 @@ import type { Vote } from './pbft.messages.ts'
 import type { Ballot, Ballots } from './pbft.state.ts'
 import type { Pbft } from './pbft.ts'
 
-/** The prepares and commits that have come for this sequence number. */
+/** The prepares and commits received for this sequence number. */
 export function ballotsFor(replica: Pbft, sequence: number): Ballots {
   let ballots = replica.ballots.get(sequence)
   if (ballots === undefined) {
@@ -19,7 +19,7 @@ export function ballotsFor(replica: Pbft, sequence: number): Ballots {
   return ballots
 }
 
-/** Puts a vote in the place of its sender's last one, and keeps count of those that match. */
+/** Replaces the sender's previous vote, and updates the count of matching votes. */
 export function noteVote(
   replica: Pbft,
   phase: 'prepare' | 'commit',
@@ -35,7 +35,7 @@ export function noteVote(
   else ballots.matchingCommits += change
 }
 
-/** 1 where the ballot is for the pre-prepare that this replica has accepted, 0 otherwise. */
+/** 1 if the ballot matches the pre-prepare that this replica has accepted, otherwise 0. */
 function matches(replica: Pbft, sequence: number, ballot: Ballot | undefined): number {
   const accepted = replica.log.get(sequence)?.prePrepare
   if (accepted === undefined || ballot === undefined) return 0
@@ -55,7 +55,7 @@ export function countFor(
   return count
 }
 
-/** The votes of the replicas whose ballots are for this, up to `needed` of them. */
+/** Up to `needed` votes that match this view and digest. */
 export function votesFor(
   cast: readonly (Ballot | undefined)[],
   view: number,

@@ -16,15 +16,15 @@ import {
   union,
 } from '../../model/index.ts'
 
-/** The requests that are ordered together under one sequence number; none in the null request (§4.4). */
+/** The requests that share one sequence number. The null request is an empty batch (§4.4). */
 export const Batch = shared('Batch', { requests: list(Request) })
 export type Batch = Infer<typeof Batch>
 
-/** The null request, which does nothing: what a new primary fills gaps with. */
+/** The null request, a no-op with which a new primary fills gaps. */
 export const nullBatch: Batch = Batch({ requests: [] })
 export const nullDigest: Digest = sha256(encode(Batch, nullBatch))
 
-/** ⟨PRE-PREPARE, v, n, d⟩ under the signature of the primary of v; the batch itself goes beside it (§4.2). */
+/** ⟨PRE-PREPARE, v, n, d⟩, signed by the primary of v. The batch is sent alongside it (§4.2). */
 export const PrePrepare = shared('PrePrepare', {
   view: natural,
   sequence: natural,
@@ -33,7 +33,7 @@ export const PrePrepare = shared('PrePrepare', {
 })
 export type PrePrepare = Infer<typeof PrePrepare>
 
-/** A replica's signature under a statement that stands beside it. */
+/** A replica's signature. The signed statement is given by the enclosing certificate. */
 export const Vote = struct({ replica: nodeId, signature: bytes })
 export type Vote = Infer<typeof Vote>
 
@@ -83,15 +83,15 @@ export const NewView = shared('NewView', {
 })
 export type NewView = Infer<typeof NewView>
 
-/** The replicated state after a checkpoint's sequence number: what its digest is of. */
+/** The replicated state at a checkpoint. The checkpoint's digest covers it. */
 export const CheckpointContent = struct({
-  /** How many log entries came of the batches so far. */
+  /** The number of log entries that the batches have produced so far. */
   index: natural,
   sessions: Sessions,
   machine: bytes,
 })
 
-/** What is signed. The kind is part of it, so that a signature of one kind never passes for another. */
+/** The statements that replicas sign. The kind is included, so a signature is not valid for another kind. */
 export const Statement = union({
   prePrepare: { view: natural, sequence: natural, digest: bytes },
   prepare: { view: natural, sequence: natural, digest: bytes },
@@ -117,28 +117,31 @@ export const PbftMessage = union({
   checkpoint: { sequence: natural, digest: bytes, signature: bytes },
   viewChange: { viewChange: ViewChange },
   newView: { newView: NewView },
-  /** A backup passes on a request that the primary may not have received (§4.1). */
+  /** A backup forwards a request that the primary may not have received (§4.1). */
   request: { request: Request },
-  /** What the sender has, so that others send again what it lacks (thesis, §5.2). Unsigned: it proves nothing. */
+  /**
+   * The sender's progress, so that others retransmit what it lacks (thesis, §5.2). Unsigned, as it proves
+   * nothing.
+   */
   status: {
     view: natural,
     changing: bool,
-    /** All up to this sequence number is executed here. */
+    /** The sender has executed all sequence numbers up to this one. */
     executed: natural,
-    /** The latest stable checkpoint here. */
+    /** The sender's latest stable checkpoint. */
     stable: natural,
     /** One `Progress` for each of the sequence numbers after `executed`, as far as the sender knows any. */
     progress: bytes,
-    /** While `view` has yet to begin: whose view changes to it the sender has. */
+    /** During a view change: the replicas whose view-change messages for `view` the sender has. */
     viewChanges: list(nodeId),
-    /** Which replica is asked to send also what others have said, with its proof. */
+    /** The replica that should also retransmit the others' messages, as certificates. */
     helper: nodeId,
   },
-  /** A batch that the receiver lacks, of which it knows the digest. */
+  /** A batch for which the receiver has only the digest. */
   batch: { sequence: natural, batch: Batch },
-  /** What is committed, with its proof; `more` follows when this is executed. */
+  /** A committed batch with its certificate. `more` is set if others follow it. */
   committed: { certificate: CommittedCertificate, batch: option(Batch), more: bool },
-  /** What comes before this checkpoint is discarded: its state can be fetched. */
+  /** The log before this checkpoint is discarded, but its state can be fetched. */
   stable: { certificate: StableCertificate },
   /** Asks for the digests of the parts of a checkpoint's state (part 0), or for one part (from 1 on). */
   fetchState: { sequence: natural, part: natural },
@@ -148,7 +151,7 @@ export const PbftMessage = union({
 export type PbftMessage = Infer<typeof PbftMessage>
 export type Message<K extends PbftMessage['kind']> = Extract<PbftMessage, { kind: K }>
 
-/** What goes to disk: all that a replica has promised, and what it needs to go on after a crash. */
+/** The records of the write-ahead log: a replica's promises, and what it needs to recover from a crash. */
 export const PbftRecord = union({
   /** Accepts a pre-prepare: the replica will accept no other in this view under this sequence number. */
   prePrepare: { prePrepare: PrePrepare, batch: Batch },
@@ -156,14 +159,14 @@ export const PbftRecord = union({
   batch: { sequence: natural, digest: bytes, batch: Batch },
   prepared: { certificate: PreparedCertificate },
   committed: { certificate: CommittedCertificate, batch: option(Batch) },
-  /** Leaves the present view for this one, which has yet to begin. */
+  /** Leaves the current view and starts a view change to this one. */
   viewChange: { view: natural },
   newView: { newView: NewView },
-  /** Replaces the checkpoint that is stable, and drops the log up to it. */
+  /** Replaces the stable checkpoint, and drops the log up to it. */
   stable: { certificate: StableCertificate, content: bytes },
 })
 export type PbftRecord = Infer<typeof PbftRecord>
 
-/** What a client may ask for: to run `body` on the replicated machine, once a request. */
+/** A client's command: apply `body` to the state machine, exactly once per request. */
 export const PbftCommand = union({ request: { body: bytes, signature: bytes } })
 export type PbftCommand = Infer<typeof PbftCommand>

@@ -1,72 +1,72 @@
 import { type Micros, microsPerMillisecond, type ParameterValues } from '../../model/index.ts'
 
-/** The times suit wide-area networks as they are; where Δ is known, `defaultPbftParameters` are better. */
+/** The defaults suit wide-area networks. If Δ is known, `defaultPbftParameters` gives better values. */
 export const pbftParameters = {
   viewChangeTimeoutMs: {
-    what: 'so long a backup waits for a request to be executed before it leaves the view; doubled with every further view that executes nothing (§4.5.2)',
+    what: 'how long a backup waits for a request to execute before it starts a view change; doubles with each further view that executes nothing (§4.5.2)',
     unit: 'ms',
     initial: 2_000,
     minimum: 1,
     maximum: 3_600_000,
   },
   longestTimeoutMs: {
-    what: 'the timeout is doubled up to this',
+    what: 'upper limit of the doubled view-change timeout',
     unit: 'ms',
     initial: 30_000,
     minimum: 1,
     maximum: 86_400_000,
   },
   statusMs: {
-    what: 'a replica that waits for something and gets no further asks for it every so often',
+    what: 'interval at which a stalled replica requests retransmission',
     unit: 'ms',
     initial: 200,
     minimum: 0.1,
     maximum: 3_600_000,
   },
   maxBatch: {
-    what: 'the most requests under one sequence number',
+    what: 'maximum number of requests in one batch',
     unit: 'requests',
     initial: 256,
     minimum: 1,
     maximum: 65_536,
   },
   maxInFlight: {
-    what: 'the most batches that the primary has proposed and not executed; further requests gather into larger ones',
+    what: 'maximum number of batches proposed but not executed; further requests form larger batches',
     unit: 'batches',
     initial: 2,
     minimum: 1,
     maximum: 65_536,
   },
   checkpointInterval: {
-    what: 'a checkpoint is taken after every so many sequence numbers (§4.3)',
+    what: 'number of sequence numbers between checkpoints (§4.3)',
     unit: 'sequence numbers',
     initial: 128,
     minimum: 1,
     maximum: 1_000_000,
   },
   logWindow: {
-    what: 'H - h: how far sequence numbers may run ahead of the latest stable checkpoint; two checkpoint intervals or more, so that nobody has to wait (§4.3)',
+    what: 'H - h: how far sequence numbers may run ahead of the stable checkpoint; at least two checkpoint intervals avoid stalls (§4.3)',
     unit: 'sequence numbers',
     initial: 256,
     minimum: 1,
     maximum: 4_000_000,
   },
   maxWaiting: {
-    what: 'a replica with so many requests waiting refuses more',
+    what: 'a replica refuses requests once it has this many pending',
     unit: 'requests',
     initial: 16_384,
     minimum: 1,
     maximum: 16_777_216,
   },
   statePartBytes: {
-    what: 'the size of the parts in which a state is fetched, each with a digest of its own',
+    what: 'size of a state transfer part, each of which has its own digest',
     unit: 'bytes',
     initial: 65_536,
     minimum: 1,
     maximum: 16_777_216,
   },
   maxSessions: {
-    what: 'the most clients that are remembered, more than there are: of one that is forgotten a liar can have its first request run again',
+    what: 'maximum number of client sessions; must exceed the number of clients, or a Byzantine replica can replay the first request of an evicted one',
     unit: 'sessions',
     initial: 10_000,
     minimum: 1,
@@ -74,13 +74,13 @@ export const pbftParameters = {
   },
 } as const
 
-/** What requests wait for beside messages: their turn under load, disks, what is lost and sent again. */
+/** An allowance for delays other than the network's: queueing under load, disks and retransmission. */
 const servingMs = 250
 const minStatusMs = 25
 
 /**
- * Times for a network in which no message takes longer than Δ: a request that the primary missed can
- * be passed on to it, and go through the three phases.
+ * Timeouts for a network in which no message takes longer than Δ. They leave time to forward a request that
+ * the primary missed, and to run the three phases.
  */
 export function defaultPbftParameters(
   _nodes: number,
@@ -100,7 +100,7 @@ export function defaultPbftParameters(
   }
 }
 
-/** @throws RangeError for a window in which no checkpoint fits, or times that cannot work together */
+/** @throws RangeError if no checkpoint fits in the window, or the timing parameters are inconsistent */
 export function checkPbftParameters(parameters: ParameterValues<typeof pbftParameters>): void {
   const { checkpointInterval, logWindow, viewChangeTimeoutMs, longestTimeoutMs } = parameters
   if (logWindow < checkpointInterval) {

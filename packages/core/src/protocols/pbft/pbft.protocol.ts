@@ -19,7 +19,7 @@ import { maximumFaulty } from './quorum.ts'
 
 const unsigned = new Uint8Array(0)
 
-/** Reads are ordered like writes: so they are linearizable, whoever lies. */
+/** Reads are ordered like writes, so they are linearizable despite Byzantine replicas. */
 function ordered(body: Uint8Array, signature: Uint8Array | undefined): PbftCommand {
   return { kind: 'request', body, signature: signature ?? unsigned }
 }
@@ -28,11 +28,11 @@ export const pbft = completeProtocol<Pbft>({
   name: 'pbft',
   title: 'PBFT',
   summary:
-    'A primary proposes, and two rounds of signed votes make sure of it, where fewer than a third lie.',
+    'A primary proposes, and two rounds of signed votes commit. Tolerates fewer than a third Byzantine replicas.',
   family: 'byzantine',
   shape: 'log',
   faults:
-    'fewer than a third of the replicas lie; the others crash and recover; messages are lost, repeated, delayed and reordered',
+    'fewer than a third of the replicas are Byzantine; the others crash and recover; messages are lost, duplicated, delayed and reordered',
   synchrony: 'partially synchronous',
   channels: 'lossy',
   crashes: 'recover',

@@ -23,7 +23,7 @@ import {
   ViewChange,
 } from './pbft.messages.ts'
 
-/** What a replica has accepted and learned of one sequence number. */
+/** A replica's log entry for one sequence number. */
 export const LogEntry = struct({
   /** The pre-prepare accepted last, in the highest view. */
   prePrepare: option(PrePrepare),
@@ -49,7 +49,7 @@ export const Ballots = struct({
 })
 export type Ballots = Infer<typeof Ballots>
 
-/** A vote of this replica's own. It counts, here as elsewhere, once the record that it rests on is on disk. */
+/** This replica's own vote. It counts, here as elsewhere, only once the record behind it is on disk. */
 const OwnVote = struct({
   position: natural,
   phase: oneOf('prepare', 'commit'),
@@ -68,25 +68,25 @@ const CheckpointVote = struct({
 /** A checkpoint of this replica's own that is not stable yet. */
 const OwnCheckpoint = struct({ sequence: natural, digest: bytes, content: bytes })
 
-/** A request that waits to be executed, in order of arrival; `since` is the tick in which it came. */
+/** A pending request. `since` is the tick in which it arrived. */
 const Waiting = struct({ client: natural, sequence: natural, since: natural })
 
-/** A checkpoint's state that is being fetched, and from whom. */
+/** A state transfer in progress, and its source. */
 const Transfer = struct({
   certificate: StableCertificate,
   source: nodeId,
   /** The digests of the parts, once they are known; then the parts, from the first on. */
   digests: option(list(bytes)),
   parts: list(bytes),
-  /** The source has answered since the last look at it. */
+  /** The source has replied since the last tick. */
   heard: bool,
 })
 export type Transfer = Infer<typeof Transfer>
 
 export const pbftState = {
-  // What must survive a crash.
+  // Durable state.
   view: durable(natural),
-  /** Between the view change to `view` and its new view. */
+  /** A view change to `view` is in progress. */
   changing: durable(bool),
   /** The new view that began `view`, for those who missed it; none in view 0. */
   newView: durable(option(NewView)),
@@ -95,25 +95,25 @@ export const pbftState = {
   stable: durable(option(StableCertificate)),
   stableContent: durable(bytes),
 
-  // The replicated state, beside the machine's own.
+  // The replicated state that is outside the state machine.
   /** last-executed: the sequence number up to which all is executed. */
   executed: natural,
-  /** How many log entries these made: one for each request. */
+  /** The number of log entries produced so far, one per request. */
   index: natural,
   sessions: Sessions,
 
   // The normal case (§4.2).
   ballots: map(natural, Ballots),
   ownVotes: list(OwnVote),
-  /** The primary's: the sequence number that it assigned last. */
+  /** At the primary: the last sequence number assigned. */
   assigned: natural,
-  /** The highest sequence number in the window that this replica has heard of. */
+  /** The highest sequence number in the window that this replica has seen. */
   highest: natural,
 
   // Clients' requests: the latest of each, and their order of arrival.
   requests: map(natural, Request),
   queue: list(Waiting),
-  /** The primary's: those not proposed yet. */
+  /** At the primary: the requests not yet proposed. */
   proposals: list(struct({ client: natural, sequence: natural })),
 
   // Checkpoints (§4.3).
@@ -125,18 +125,18 @@ export const pbftState = {
   viewChanges: list(option(ViewChange)),
   /** The request that the view-change timer runs for. */
   awaited: option(struct({ client: natural, sequence: natural })),
-  /** A quorum wants the view, and the timer runs for it to begin. */
+  /** A quorum has asked for the view, and the timer is running for its new-view message. */
   newViewAwaited: bool,
-  /** min-s of the present view: it orders nothing up to there (§4.4). */
+  /** min-s of the current view: it orders nothing up to there (§4.4). */
   viewFloor: natural,
-  /** Views left since a request was executed in one: all but the first double the timeout. */
+  /** View changes since a request was last executed. Each one after the first doubles the timeout. */
   viewsInVain: natural,
 
   // Retransmission and state transfer (thesis, chapter 5).
   transfer: option(Transfer),
-  /** Another replica is further on than this one. */
+  /** Another replica is known to be ahead of this one. */
   heardAhead: bool,
-  /** How often this replica has told all how far it is. Each time the next one in turn is asked to help. */
+  /** The number of status messages sent. Each names the next replica in turn as the helper. */
   asked: natural,
   ticks: natural,
   /** At the latest tick. */

@@ -1,24 +1,23 @@
 /**
  * PBFT, as in Miguel Castro and Barbara Liskov, "Practical Byzantine Fault Tolerance" (OSDI 1999), in
- * its first version, in which all messages are signed, so that any replica can show to any other what
- * it was told. Sections without a name are that paper's; "thesis" is Castro's, of the same title (MIT, 2001).
+ * its first version, in which all messages are signed, so that any replica can prove to another what it received. Section numbers refer to that paper; "thesis" is Castro's, of the same title (MIT, 2001).
  *
- * Model: up to f of n > 3f replicas do whatever they like, together, but cannot sign for others. The
- * rest crash and come back with what their disks hold. Messages are lost, repeated, delayed and
+ * Model: up to f of n > 3f replicas are Byzantine and may collude, but cannot forge signatures. The
+ * rest crash and recover from their disks. Messages are lost, duplicated, delayed and
  * reordered. Safe under full asynchrony; live while a quorum of correct replicas is up and delays do
  * not outgrow the timeouts, which double.
  *
  * This file follows the paper: requests (§4.1), pre-prepare, prepare, commit and execution (§4.2),
  * checkpoints (§4.3), view changes and new views (§4.4). What the paper takes for granted, or leaves to
  * the thesis, has files of its own:
- *   log              what is on disk: the view, the log between the watermarks, the stable checkpoint
+ *   log              durable state: the view, the log between the watermarks, the stable checkpoint
  *   ballots          the prepares and commits received, and how many match
  *   proofs           signatures, and the certificates made of them
- *   request-queue    the clients' requests that wait, in order of arrival
- *   recovery         what a replica does with its disk after a crash
- *   status           what a replica that gets no further tells the others (thesis, §5.2)
- *   retransmission   what these then send again (thesis, §5.2)
- *   state-transfer   the state of a checkpoint, for a replica that was left behind (thesis, §5.3)
+ *   request-queue    pending client requests, in order of arrival
+ *   recovery         crash recovery
+ *   status           the status messages of a stalled replica (thesis, §5.2)
+ *   retransmission   what the others resend in response (thesis, §5.2)
+ *   state-transfer   the state of a checkpoint, for a replica that has fallen behind (thesis, §5.3)
  */
 
 import { type Execution, runOnce } from '../../machines/session.ts'
@@ -108,7 +107,7 @@ export class Pbft extends PbftLog {
     return quorumOf(this.host.nodes.length)
   }
 
-  /** 2f: the primary's pre-prepare stands for its prepare, so one fewer is needed. */
+  /** 2f: the primary's pre-prepare counts as its prepare, so one fewer is needed. */
   get preparesNeeded(): number {
     return this.quorum - 1
   }
@@ -118,7 +117,7 @@ export class Pbft extends PbftLog {
     return this.quorum
   }
 
-  // ── What the host calls. ──
+  // ── Event handlers. ──
 
   start(): void {
     checkPbftParameters(this.parameters)
@@ -176,12 +175,12 @@ export class Pbft extends PbftLog {
 
   // ── Requests (§4.1). ──
 
-  /** A client asks, itself or through a backup. */
+  /** Handles a request from a client, or one forwarded by a backup. */
   onRequest(request: Request): void {
     const { client, sequence } = request
     const session = this.sessions.get(client)
     if (session !== undefined && sequence <= session.sequence) {
-      // It was executed: the client may have missed the reply, of which only the latest is kept.
+      // Already executed. The client may have missed the reply, of which only the latest is kept.
       if (sequence === session.sequence) this.replyDone(request, session.result)
       return
     }
@@ -207,7 +206,7 @@ export class Pbft extends PbftLog {
     return isSignedByClient(this.host, request)
   }
 
-  /** What is executed is committed, so it is on the disks of a quorum: this replica's own need not be waited for. */
+  /** An executed request is on the disks of a quorum, so the reply need not wait for this replica's disk. */
   replyDone({ client, sequence }: RequestId, result: Uint8Array): void {
     this.host.replyEagerly({ client, sequence }, { kind: 'done', result })
   }
@@ -218,7 +217,7 @@ export class Pbft extends PbftLog {
 
   // ── Pre-prepare (§4.2): the primary gives requests a sequence number. ──
 
-  /** Proposes what waits, a few batches at a time. */
+  /** Proposes the pending requests, a few batches at a time. */
   proposeBatches(): void {
     while (this.mayPropose()) {
       const requests = nextRequests(this)
@@ -283,7 +282,7 @@ export class Pbft extends PbftLog {
 
   // ── Prepare (§4.2): the replicas agree on the order within a view. ──
 
-  /** Takes part in ordering what `prePrepare` says, which the record at `position` accepts. */
+  /** Starts the prepare phase for `prePrepare`, which the record at `position` accepts. */
   prepare(prePrepare: PrePrepare, position: LogPosition): void {
     const { view, sequence, digest } = prePrepare
     this.highest = Math.max(this.highest, sequence)
@@ -305,7 +304,7 @@ export class Pbft extends PbftLog {
 
   onPrepare(from: NodeId, message: Message<'prepare'>): void {
     const { view, sequence } = message
-    // The primary's pre-prepare stands for its prepare: it does not count twice.
+    // The primary's pre-prepare counts as its prepare, so it must not count twice.
     if (from === this.primaryOf(view)) return
     if (this.log.get(sequence)?.prepared?.prePrepare.view === view) return
     if (this.receiveVote(from, message)) this.considerPrepared(sequence)
@@ -317,7 +316,7 @@ export class Pbft extends PbftLog {
     return ballotsFor(this, sequence).matchingPrepares >= this.preparesNeeded
   }
 
-  /** Once it is prepared, the replica keeps the proof of it, and commits. */
+  /** Once the batch is prepared, stores the prepared certificate and sends a commit. */
   considerPrepared(sequence: number): void {
     if (this.changing || !this.prepared(sequence)) return
     const entry = this.log.get(sequence)
@@ -332,7 +331,7 @@ export class Pbft extends PbftLog {
 
   // ── Commit (§4.2): the replicas make sure that the order outlives the view. ──
 
-  /** Says that this is prepared here, as the record at `position` proves. */
+  /** Sends the commit for a batch whose prepared certificate is in the record at `position`. */
   commit({ view, sequence, digest }: PrePrepare, position: LogPosition): void {
     const signature = this.sign({ kind: 'commit', view, sequence, digest })
     this.broadcast({ kind: 'commit', view, sequence, digest, signature })
@@ -353,7 +352,7 @@ export class Pbft extends PbftLog {
     return ballots !== undefined && ballots.matchingCommits >= this.quorum
   }
 
-  /** Once it is committed, the replica keeps the proof of it, and executes what has its turn. */
+  /** Once the batch is committed, stores the committed certificate and executes what it can. */
   considerCommitted(sequence: number): void {
     if (this.changing || !this.committedLocal(sequence)) return
     const entry = this.log.get(sequence)
@@ -385,7 +384,7 @@ export class Pbft extends PbftLog {
     return true
   }
 
-  /** The disk has all up to `position`: this replica's own votes that rest on it now count here too. */
+  /** The WAL is durable up to `position`, so this replica's own votes up to there now count. */
   override durable(position: LogPosition): void {
     let reached = 0
     while (reached < this.ownVotes.length) {
@@ -396,7 +395,7 @@ export class Pbft extends PbftLog {
     if (reached === 0) return
     for (const { phase, sequence, ballot } of this.ownVotes.splice(0, reached)) {
       if (ballot.view !== this.view || !this.isInWindow(sequence)) continue
-      // The primary's pre-prepare stands for its prepare: it does not count twice.
+      // The primary's pre-prepare counts as its prepare, so it must not count twice.
       if (phase === 'commit' || !this.isPrimary) {
         noteVote(this, phase, this.host.self, sequence, ballot)
       }
@@ -409,8 +408,8 @@ export class Pbft extends PbftLog {
 
   /**
    * Executes what is committed, up to the first gap.
-   * @param answering whether clients are told: not where a replica that comes back does it over again
-   * @returns whether there was anything
+   * @param answering whether to reply to clients; false during crash recovery
+   * @returns whether anything was executed
    */
   executeCommitted(answering: boolean): boolean {
     const before = this.executed
@@ -421,14 +420,14 @@ export class Pbft extends PbftLog {
       if (batch === undefined) break
       this.executed += 1
       this.executeBatch(batch, answering)
-      // This view serves clients: the next need not be waited for longer than usual (§4.5.2).
+      // This view is making progress, so the view-change timeout goes back to its initial value (§4.5.2).
       if (!this.changing && entry.committed.view === this.view) this.viewsInVain = 0
       if (this.executed % this.parameters.checkpointInterval === 0) {
         this.takeCheckpoint(this.executed)
       }
     }
     if (this.executed === before) return false
-    // What is committed is never taken back.
+    // Committed commands are never rolled back, so their undo records can go.
     this.host.application.forgetUndo(0)
     tidyQueue(this)
     return true
@@ -472,7 +471,7 @@ export class Pbft extends PbftLog {
     }
   }
 
-  // ── Checkpoints (§4.3): what a quorum has executed needs no messages any more. ──
+  // ── Checkpoints (§4.3): garbage collection of what a quorum has executed. ──
 
   private takeCheckpoint(sequence: number): void {
     const content = this.checkpointContent()
@@ -505,7 +504,7 @@ export class Pbft extends PbftLog {
     this.considerStable(sequence, digest, from)
   }
 
-  /** Of each replica only as many as fit into a window: no liar can fill this one's memory. */
+  /** Keeps at most one window of votes per replica, so that a Byzantine replica cannot exhaust memory. */
   private keepLatestVotesOf(replica: NodeId): void {
     const { logWindow, checkpointInterval } = this.parameters
     const votes = this.checkpointVotes.filter((vote) => vote.replica === replica)
@@ -525,14 +524,14 @@ export class Pbft extends PbftLog {
     this.learnStable(StableCertificate({ sequence, digest, checkpoints }), source)
   }
 
-  /** There is proof that a checkpoint is stable: `source`, among others, has its state. */
+  /** Handles the proof of a stable checkpoint, whose state `source` has. */
   learnStable(certificate: StableCertificate, source: NodeId): void {
     const { sequence, digest } = certificate
     if (sequence <= this.lowWatermark) return
     const own = this.ownCheckpoints.find((checkpoint) => checkpoint.sequence === sequence)
     if (own !== undefined) {
       if (!equalBytes(own.digest, digest)) {
-        throw new Error(`checkpoint ${sequence} is stable with another state than this replica's`)
+        throw new Error(`stable checkpoint ${sequence} differs from the state of this replica`)
       }
       this.makeStable(certificate, own.content)
     } else if (sequence > this.executed) fetchState(this, certificate, source)
@@ -554,7 +553,7 @@ export class Pbft extends PbftLog {
     this.proposeBatches()
   }
 
-  /** Replaces machine and sessions by those of the stable checkpoint. */
+  /** Restores the state machine and the sessions from the stable checkpoint. */
   restoreStable(): void {
     if (this.stable === undefined) return
     const { index, sessions, machine } = decode(CheckpointContent, this.stableContent)
@@ -564,11 +563,11 @@ export class Pbft extends PbftLog {
     this.executed = this.stable.sequence
   }
 
-  // ── Patience (§4.4, §4.5.2): a backup times the requests that it waits for. ──
+  // ── The view-change timer (§4.4, §4.5.2): a backup times the requests that it waits for. ──
 
   /**
-   * Starts the timer for the request that has waited longest, unless it runs already. It runs for
-   * that one alone, so that a primary which serves others and not this client is found out.
+   * Starts the timer for the oldest pending request, unless it is already running. The timer tracks only that
+   * request, which exposes a primary that serves other clients and starves this one.
    */
   awaitExecution(): void {
     if (this.changing || this.isPrimary || this.awaited !== undefined) return
@@ -583,13 +582,13 @@ export class Pbft extends PbftLog {
     this.host.cancelTimer('viewChange')
   }
 
-  /** The timer runs for a request that waits, or not at all. */
+  /** Restarts or stops the timer, so that it runs only for a pending request. */
   private updateAwaited(): void {
     if (this.awaited !== undefined && !isWaiting(this, this.awaited)) this.stopAwaiting()
     this.awaitExecution()
   }
 
-  /** A request was executed, or its client has gone on: it waits no more. */
+  /** Removes a pending request that was executed, or superseded by its client's next one. */
   forgetRequest({ client, sequence }: RequestId): void {
     const known = this.requests.get(client)
     if (known !== undefined && known.sequence <= sequence) this.requests.delete(client)
@@ -603,9 +602,10 @@ export class Pbft extends PbftLog {
     return micros(Math.min(longestTimeoutMs, viewChangeTimeoutMs * 2 ** doublings))
   }
 
-  // ── View change (§4.4): who no longer trusts the view leaves it, and shows what it has prepared. ──
+  // ── View change (§4.4): a replica that suspects the primary leaves the view and reports what it prepared.
+  // ──
 
-  /** Leaves the present view. Until the new one begins, the replica orders nothing. */
+  /** Leaves the current view. Until the new one begins, the replica orders nothing. */
   private startViewChange(view: number): void {
     this.record({ kind: 'viewChange', view })
     this.viewsInVain += 1
@@ -654,7 +654,7 @@ export class Pbft extends PbftLog {
     return view > this.view || (view === this.view && this.changing)
   }
 
-  /** Signed by its replica, with a proof of its checkpoint and of each batch it says is prepared. */
+  /** Signed by its replica, with a proof of its checkpoint and of each batch that it claims to have prepared. */
   private isValidViewChange(viewChange: ViewChange): boolean {
     return (
       this.isViewChangeSigned(viewChange) &&
@@ -686,7 +686,7 @@ export class Pbft extends PbftLog {
     return true
   }
 
-  /** Joins those who have left for later views, begins the new view, or starts to wait for it. */
+  /** Joins a view change to a later view, begins the new view, or starts to wait for it. */
   private considerViewChanges(): void {
     const joined = this.viewToJoin()
     if (joined !== undefined) {
@@ -696,15 +696,15 @@ export class Pbft extends PbftLog {
     if (!this.changing) return
     if (this.isPrimary && this.countFrom(this.view, this.view) >= this.quorum) this.beginNewView()
     else if (!this.newViewAwaited && this.countFrom(this.view) >= this.quorum) {
-      // Only now can the new view be expected, so the timer starts only now (§4.5.2). Those who have
-      // gone on to later views count too: they did not see this one begin.
+      // Only now can the new view be expected, so the timer starts only now (§4.5.2). Replicas that have moved
+      // to later views count too, because they did not see this one begin.
       this.newViewAwaited = true
       this.host.setTimer('viewChange', this.viewChangeTimeout)
     }
   }
 
   /**
-   * Where f + 1 others have left for later views, one of them is correct. This replica then joins the
+   * If f + 1 others have left for later views, one of them is correct. This replica then joins the
    * smallest of these views, even if its own timer still runs (§4.5.2).
    */
   private viewToJoin(): number | undefined {
@@ -740,7 +740,7 @@ export class Pbft extends PbftLog {
     this.enterNewView(newView, content)
   }
 
-  /** V: this replica's own view change, and as many others as a quorum takes. */
+  /** V: this replica's own view change, and as many others as a quorum needs. */
   viewChangesToShow(): ViewChange[] {
     const { self } = this.host
     const own = this.viewChanges[self] as ViewChange
@@ -780,7 +780,7 @@ export class Pbft extends PbftLog {
     return true
   }
 
-  /** What a replica showed when it left for another view says nothing of what it has done since. */
+  /** A view change for another view does not cover what the replica has prepared since. */
   isMadeFor(view: number, viewChange: ViewChange): boolean {
     return viewChange.view === view
   }
@@ -804,7 +804,7 @@ export class Pbft extends PbftLog {
       this.learnStable(content.stable, this.holderOf(newView, content.low))
     }
     const position = this.record({ kind: 'newView', newView })
-    // Before all else that the primary says in its view.
+    // The new-view message must precede the primary's other messages in this view.
     if (this.isPrimary) this.broadcast({ kind: 'newView', newView })
     this.newViewAwaited = false
     this.stopAwaiting()
@@ -816,7 +816,7 @@ export class Pbft extends PbftLog {
     this.proposeBatches()
   }
 
-  /** Sets what is not on disk, but follows from the new view that is. */
+  /** Sets the volatile state that follows from the stored new-view message. */
   adoptNewView({ low, digests }: NewViewContent): void {
     this.viewFloor = low
     this.assigned = Math.max(low + digests.length, this.lowWatermark)
@@ -825,7 +825,7 @@ export class Pbft extends PbftLog {
       : []
   }
 
-  /** A replica, other than this one, that says its checkpoint `low` is stable. */
+  /** Another replica that reports checkpoint `low` as stable. */
   private holderOf({ viewChanges }: NewView, low: number): NodeId {
     const { self } = this.host
     const holder = viewChanges.find(
@@ -841,7 +841,7 @@ export class Pbft extends PbftLog {
     return first === undefined ? undefined : prePrepares?.[sequence - first.sequence]
   }
 
-  // ── What was lost, and who was left behind (thesis, §5.2, §5.3). ──
+  // ── Retransmission and state transfer (thesis, §5.2, §5.3). ──
 
   private setStatusTimer(): void {
     this.host.setTimer('status', micros(this.parameters.statusMs))

@@ -4,8 +4,8 @@ import type { Ballot } from './pbft.state.ts'
 import type { Pbft } from './pbft.ts'
 
 /**
- * Brings a replica that starts back to where its disk says it was. The paper's replicas keep all in
- * memory, and recover from the others.
+ * Crash recovery: rebuilds the volatile state from the disk. The paper's replicas keep everything in memory,
+ * and recover from their peers.
  */
 export function recoverFromDisk(replica: Pbft): void {
   replica.restoreStable()
@@ -19,7 +19,7 @@ export function recoverFromDisk(replica: Pbft): void {
   else recoverVotes(replica)
 }
 
-/** What this replica had said in its view before it crashed: others may have missed it, and it still counts. */
+/** Restores this replica's votes in its view. They still count, and others may have missed them. */
 function recoverVotes(replica: Pbft): void {
   const { view, host } = replica
   for (let n = replica.lowWatermark + 1; n <= replica.highest; n += 1) {

@@ -1,10 +1,10 @@
-/** Clients' requests that wait to be executed: the latest of each client, in order of arrival (§4.1). */
+/** Pending client requests: the latest of each client, in order of arrival (§4.1). */
 
 import type { Request } from '../../machines/signed-request.ts'
 import type { RequestId } from '../../model/index.ts'
 import type { Pbft } from './pbft.ts'
 
-/** So many requests at most are passed on to the primary in one tick. */
+/** The maximum number of requests forwarded to the primary in one tick. */
 const maxRelayed = 64
 
 /** Does this request wait to be executed? */
@@ -35,7 +35,7 @@ export function nextRequests(replica: Pbft): Request[] {
   return requests
 }
 
-/** Drops what waits no more, once it is most of what is there: a client that goes on fills no memory. */
+/** Drops obsolete entries once they make up most of the queue, so that a client cannot exhaust memory. */
 export function tidyQueue(replica: Pbft): void {
   const enough = 2 * replica.requests.size + 64
   if (replica.queue.length > enough) {
@@ -47,8 +47,8 @@ export function tidyQueue(replica: Pbft): void {
 }
 
 /**
- * A backup passes on to the primary what has waited for a whole tick, a few requests at a time.
- * Ticks count, and not the clock, which may be set back.
+ * A backup forwards requests that have waited a whole tick to the primary, a few at a time. It counts ticks
+ * because the clock may be set back.
  */
 export function relayRequests(replica: Pbft): void {
   if (replica.changing || replica.isPrimary) return

@@ -1,7 +1,7 @@
 /**
- * What may be lost is sent again (thesis, §5.2). Whoever hears that a replica gets no further sends
- * again what it has said itself. The one that is asked to help also sends what others have said, since
- * that takes no more than its proof: certificates, new views.
+ * Retransmission (thesis, §5.2). Every replica that receives the status of a stalled replica resends its own
+ * messages. The designated helper also sends what others have signed, which carries its own proof:
+ * certificates and new-view messages.
  */
 
 import type { NodeId } from '../../model/index.ts'
@@ -11,7 +11,7 @@ import type { Pbft } from './pbft.ts'
 import { isCommittedProof } from './proofs.ts'
 import { batchMissing, progress, sendStatusTo } from './status.ts'
 
-/** So many messages at most answer one status. */
+/** The maximum number of messages in response to one status. */
 const mostMessages = 64
 
 export function answerStatus(replica: Pbft, from: NodeId, status: Message<'status'>): void {
@@ -40,7 +40,7 @@ function resendView(replica: Pbft, to: NodeId, status: Message<'status'>): void 
   }
 }
 
-/** The other may lack votes to make its checkpoint stable. */
+/** The peer may lack votes to make its checkpoint stable. */
 function resendCheckpoint(replica: Pbft, to: NodeId, status: Message<'status'>): void {
   const { host, stable } = replica
   if (stable !== undefined && stable.sequence > status.stable) {
@@ -67,7 +67,10 @@ function resendLog(replica: Pbft, to: NodeId, status: Message<'status'>, helps: 
   }
 }
 
-/** Sends what is committed here, with its proof, or the batch that the other lacks; returns how many messages it took. */
+/**
+ * Sends a committed batch with its certificate, or a batch that the peer lacks. Returns the number of
+ * messages.
+ */
 function resendProof(
   replica: Pbft,
   to: NodeId,
@@ -92,7 +95,7 @@ function resendProof(
   return 1
 }
 
-/** Sends what this replica has said itself of a sequence number that is not committed here. */
+/** Resends this replica's own messages for a sequence number that is not committed here. */
 function resendOwn(
   replica: Pbft,
   to: NodeId,
@@ -124,7 +127,7 @@ function resendOwn(
   return sent
 }
 
-// ── What the replica that asked makes of the answers. ──
+// ── The stalled replica handles the responses. ──
 
 export function onCommitted(replica: Pbft, from: NodeId, message: Message<'committed'>): void {
   const { certificate, batch, more } = message

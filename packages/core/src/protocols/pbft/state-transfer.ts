@@ -1,10 +1,10 @@
 /**
- * State transfer (thesis, §5.3): a replica may be left behind so far that the others have discarded
- * what it lacks. It then fetches the state of a stable checkpoint, in parts.
+ * State transfer (thesis, §5.3): a replica may fall so far behind that the others have discarded what it
+ * lacks. It then fetches the state of a stable checkpoint, in parts.
  *
  * A checkpoint's digest is that of the list of its parts' digests, a tree of two levels. A quorum has
- * certified it. So each part can be verified by itself, and whoever sends a wrong one is found out at
- * once, and another replica is asked.
+ * certified it. So each part can be verified by itself, and a wrong one is detected at once and requested
+ * from another replica.
  */
 
 import { bytes, type Digest, equalBytes, list, type NodeId } from '../../model/index.ts'
@@ -30,9 +30,9 @@ export function digestOfParts(replica: Pbft, digests: Digest[]): Digest {
   return replica.digestOf(PartDigests, digests)
 }
 
-// ── The replica that was left behind. ──
+// ── The replica that has fallen behind. ──
 
-/** A checkpoint is stable elsewhere that this replica has not reached. */
+/** Starts to fetch a stable checkpoint that this replica has not reached. */
 export function fetchState(replica: Pbft, certificate: StableCertificate, source: NodeId): void {
   if (fetchesAsMuch(replica, certificate)) return
   replica.transfer = { certificate, source, digests: undefined, parts: [], heard: true }
@@ -84,7 +84,7 @@ export function onStatePart(replica: Pbft, from: NodeId, message: Message<'state
   continueTransfer(replica)
 }
 
-/** The transfer of this checkpoint from this source, if it is the one under way, and still of use. */
+/** The transfer in progress, if it is for this checkpoint and source and is still needed. */
 function transferFrom(replica: Pbft, source: NodeId, sequence: number): Transfer | undefined {
   const { transfer } = replica
   if (transfer?.source !== source || transfer.certificate.sequence !== sequence) return undefined
@@ -130,7 +130,7 @@ function joined(parts: readonly Uint8Array[]): Uint8Array {
   return content
 }
 
-/** What waited here may have been executed elsewhere. */
+/** Drops the pending requests that the fetched state has already executed. */
 function forgetExecuted(replica: Pbft): void {
   for (const { client } of replica.queue.slice()) {
     const request = replica.requests.get(client)
@@ -142,7 +142,7 @@ function forgetExecuted(replica: Pbft): void {
   }
 }
 
-/** At every tick: has the source answered since the last one? */
+/** At every tick: checks that the source has replied since the last one. */
 export function watchTransfer(replica: Pbft): void {
   const { transfer } = replica
   if (transfer === undefined || endIfReached(replica, transfer)) return
@@ -150,7 +150,7 @@ export function watchTransfer(replica: Pbft): void {
   transfer.heard = false
 }
 
-/** The source is silent or lies: the next one in turn is asked for what is still missing. */
+/** The source is silent or Byzantine, so requests the remaining parts from the next replica. */
 function askAnother(replica: Pbft): void {
   const { transfer, host } = replica
   if (transfer === undefined) return
@@ -159,7 +159,7 @@ function askAnother(replica: Pbft): void {
   fetchNext(replica)
 }
 
-// ── Whoever is asked. ──
+// ── The source. ──
 
 /** Sends the digests of the parts (part 0), or one part (from 1 on), of the stable checkpoint's state. */
 export function sendState(replica: Pbft, to: NodeId, message: Message<'fetchState'>): void {
@@ -167,7 +167,7 @@ export function sendState(replica: Pbft, to: NodeId, message: Message<'fetchStat
   const { stable, stableContent: content, host } = replica
   if (stable === undefined || stable.sequence < sequence) return
   if (stable.sequence > sequence) {
-    // It has been discarded since: there is a later one.
+    // That checkpoint has been replaced by a later one.
     host.send(to, { kind: 'stable', certificate: stable })
     return
   }

@@ -1,6 +1,6 @@
 /**
- * Status messages (thesis, §5.2): a replica that gets no further tells all others how far it is, and
- * they send again what it lacks.
+ * Status messages (thesis, §5.2): a stalled replica broadcasts its progress, and the others retransmit what
+ * it lacks.
  */
 
 import type { NodeId } from '../../model/index.ts'
@@ -8,15 +8,15 @@ import type { PbftMessage } from './pbft.messages.ts'
 import type { LogEntry } from './pbft.state.ts'
 import type { Pbft } from './pbft.ts'
 
-/** How far a sequence number has come at a replica. */
+/** The phase that a sequence number has reached at a replica. */
 export const progress = { nothing: 0, prePrepared: 1, prepared: 2, committed: 3 } as const
 /** Added where the digest is known and the batch is not. */
 export const batchMissing = 4
 
-/** A replica that waits for nothing says how far it is every so many ticks: it may have missed all. */
+/** An idle replica still sends its status once in this many ticks, in case it has missed everything. */
 export const quietTicks = 10
 
-/** At every tick: tells all how far this replica is, where it has come no further since the last one. */
+/** At every tick: broadcasts this replica's status if it has made no progress since the last one. */
 export function tellWhereStuck(replica: Pbft): void {
   const { view, changing, executed, tickedAt } = replica
   const stuck =
@@ -35,7 +35,7 @@ function waitsForSomething(replica: Pbft): boolean {
   )
 }
 
-/** One of the others, another one each time, is asked for all that not only its author can send. */
+/** Each status names the next replica in turn as the helper, which also resends what others have signed. */
 export function broadcastStatus(replica: Pbft): void {
   replica.heardAhead = false
   const { peers } = replica.host

@@ -4,8 +4,8 @@ import type { Raft } from './raft.ts'
 import { answerCommitted } from './sessions.ts'
 
 /**
- * A configuration names servers by number. Real hosts also need to agree on where each number is, so the log
- * carries an address book, whose content Raft does not read. Of two books with one version, the first counts.
+ * A configuration identifies servers by number. Real hosts must also agree on each server's address, so the
+ * log carries an address book, which is opaque to Raft. If two books have the same version, the first wins.
  */
 export function proposeAddressBook(
   raft: Raft,

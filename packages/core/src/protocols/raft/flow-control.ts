@@ -4,8 +4,10 @@ import type { Flow } from './raft.state.ts'
 import type { Raft } from './raft.ts'
 
 /**
- * How fast a leader sends to each follower. Figure 3.1 leaves that open; §10.2.1 describes the pipeline.
- * `Flow`, in raft.state.ts, is what a leader keeps of a follower for this.
+ * Flow control: how fast a leader sends to each follower. Figure 3.1 leaves that open; §10.2.1 describes
+ * pipelining. As in etcd/raft, a follower is in the probe, replicate or snapshot state, and an inflight
+ * window (MaxInflightMsgs, MaxInflightBytes) limits the pipeline. `Flow`, in raft.state.ts, is etcd/raft's
+ * Progress.
  */
 export function maySend(raft: Raft, flow: Flow): boolean {
   switch (flow.state) {
@@ -21,14 +23,14 @@ export function maySend(raft: Raft, flow: Flow): boolean {
   }
 }
 
-/** What an entry takes on the wire beside a write's body, roughly. */
+/** The approximate encoded size of an entry, not counting a write's body. */
 const entryOverheadBytes = 24
 
 export function bytesOf({ content }: Entry): number {
   return entryOverheadBytes + (content.kind === 'write' ? content.body.length : 0)
 }
 
-/** The entries after `prevLogIndex` are on their way. In a pipeline, nextIndex does not wait for the answer. */
+/** Adds the entries after `prevLogIndex` to the inflight window. When pipelining, nextIndex advances at once. */
 export function countSent(
   raft: Raft,
   to: NodeId,
@@ -44,7 +46,7 @@ export function countSent(
   }
 }
 
-/** The follower has acknowledged the log up to `index`, which is beyond its matchIndex: this is no longer on its way. */
+/** Frees the inflight window up to `index`, which the follower has acknowledged and is above its matchIndex. */
 export function countArrived(raft: Raft, from: NodeId, index: number): void {
   const flow = raft.flows[from] as Flow
   if ((raft.nextIndex[from] as number) <= index + 1) {
@@ -60,7 +62,7 @@ export function countArrived(raft: Raft, from: NodeId, index: number): void {
   }
 }
 
-/** Begins to pipeline, once a probe has matched or the follower has the snapshot. */
+/** Switches to the replicate state once a probe has matched or the follower has the snapshot. */
 export function continueFlow(raft: Raft, to: NodeId, acknowledged: number): void {
   const flow = raft.flows[to] as Flow
   const matchIndex = raft.matchIndex[to] as number
@@ -76,7 +78,7 @@ export function continueFlow(raft: Raft, to: NodeId, acknowledged: number): void
   raft.nextIndex[to] = matchIndex + 1
 }
 
-/** The leader has learned more of the follower since it sent what is rejected, so the rejection says nothing new. */
+/** A rejection is stale if the leader has learned more about the follower since it sent the rejected request. */
 export function isStaleRejection(raft: Raft, from: NodeId, prevLogIndex: number): boolean {
   switch ((raft.flows[from] as Flow).state) {
     case 'probe':

@@ -4,8 +4,8 @@ import type { Message } from './raft.messages.ts'
 import type { Raft } from './raft.ts'
 
 /**
- * The pre-vote (dissertation, §9.6): before a server begins an election, it asks whether a majority would
- * vote for it. Nobody's term or vote changes, so a server that was cut off does not disturb the others.
+ * PreVote (dissertation, §9.6): before a server campaigns, it asks whether a majority would vote for it. No
+ * term or vote changes, so a server that was partitioned does not disrupt the others.
  */
 export function startPreVote(raft: Raft): void {
   raft.role = 'preCandidate'
@@ -22,7 +22,7 @@ export function startPreVote(raft: Raft): void {
     lastLogIndex: raft.lastIndex,
     lastLogTerm: raft.lastTerm,
   } as const
-  // A pre-vote promises nothing, so neither question nor answer waits for the disk.
+  // A pre-vote promises nothing, so neither the request nor the reply waits for the disk.
   for (const voter of raft.otherVoters()) raft.host.sendEagerly(voter, request)
 }
 

@@ -13,26 +13,26 @@ import {
   union,
 } from '../../model/index.ts'
 
-/** The name of a client's operation, as it stands in the log. */
+/** The request id of a client's operation, as stored in the log. */
 const requestId = struct({ client: natural, sequence: natural })
 
 /**
- * Who takes part. Outside a change `oldVoters` is empty. In joint consensus (§4.3) this is
- * C_old,new: `oldVoters` are those of C_old, and the rest is C_new, which follows it.
+ * The cluster's membership. `oldVoters` is empty except in joint consensus (§4.3), where this is C_old,new:
+ * `oldVoters` are the voters of C_old, and the other fields are C_new.
  */
 export const Configuration = shared('Configuration', {
   voters: ascendingNodes,
-  /** They receive the log but have no vote (§4.2.1). */
+  /** Learners receive the log but do not vote (§4.2.1). */
   learners: ascendingNodes,
   oldVoters: ascendingNodes,
 })
 export type Configuration = Infer<typeof Configuration>
 
-/** Where the servers are: see address-book.ts. */
+/** The servers' network addresses: see address-book.ts. */
 export const AddressBook = shared('AddressBook', { version: natural, content: bytes })
 
 export const EntryContent = union({
-  /** What a new leader appends first, so that it may commit what it inherited (§3.6.2, §6.4). */
+  /** A new leader's first entry, which lets it commit the entries of earlier terms (§3.6.2, §6.4). */
   noOp: {},
   write: { request: requestId, body: bytes },
   configuration: { configuration: Configuration, request: option(requestId) },
@@ -40,11 +40,11 @@ export const EntryContent = union({
 })
 export type EntryContent = Infer<typeof EntryContent>
 
-/** One entry of the log. Its index is its place. */
+/** One entry of the log. Its index is implied by its position. */
 export const Entry = shared('Entry', { term: natural, content: EntryContent })
 export type Entry = Infer<typeof Entry>
 
-/** The state after all entries up to `index`, in place of these entries (§5.1, figure 5.1). */
+/** The state after all entries up to `index`, which it replaces (§5.1, figure 5.1). */
 export const Snapshot = shared('Snapshot', {
   index: natural,
   term: natural,
@@ -62,7 +62,7 @@ export const RaftMessage = union({
     prevLogTerm: natural,
     entries: list(Entry),
     leaderCommit: natural,
-    /** The leader's latest round of heartbeats: to answer it is to confirm the leadership (§6.4). */
+    /** The leader's latest heartbeat round. A reply that echoes it confirms the leadership (§6.4). */
     round: natural,
   },
   appendEntriesAccepted: { term: natural, matchIndex: natural, round: natural },
@@ -76,14 +76,14 @@ export const RaftMessage = union({
     conflictIndex: natural,
     round: natural,
   },
-  /** `term` is the candidate's present term: it asks for a vote in the one after (§9.6). */
+  /** `term` is the sender's current term. It asks about a vote in the next one (§9.6). */
   requestPreVote: { term: natural, lastLogIndex: natural, lastLogTerm: natural },
   requestPreVoteReply: { term: natural, granted: bool },
   requestVote: {
     term: natural,
     lastLogIndex: natural,
     lastLogTerm: natural,
-    /** The leader itself asked for this election (§3.10), so its liveness is no objection (§4.2.3). */
+    /** The leader requested this election (§3.10), so leader stickiness does not apply (§4.2.3). */
     transfer: bool,
   },
   requestVoteReply: { term: natural, granted: bool },
@@ -106,7 +106,7 @@ export const RaftMessage = union({
 export type RaftMessage = Infer<typeof RaftMessage>
 export type Message<K extends RaftMessage['kind']> = Extract<RaftMessage, { kind: K }>
 
-/** What goes to disk. */
+/** The records of the write-ahead log. */
 export const RaftRecord = union({
   vote: { term: natural, votedFor: option(nodeId) },
   /** Removes what the log holds from `index` on, then appends. */
@@ -118,15 +118,15 @@ export const RaftRecord = union({
 })
 export type RaftRecord = Infer<typeof RaftRecord>
 
-/** What a client may ask for. */
+/** The commands that a client may submit. */
 export const RaftCommand = union({
-  /** Run `body` on the replicated machine, exactly once a request (§6.3). */
+  /** Apply `body` to the state machine, exactly once per request (§6.3). */
   write: { body: bytes },
-  /** Answer `body` linearizably: by a round of heartbeats, or by the leader's lease (§6.4). */
+  /** Answer the query `body` linearizably, by ReadIndex or as a lease read (§6.4). */
   read: { body: bytes, consistency: oneOf('index', 'lease') },
-  /** Make these the members (§4.3). */
+  /** Change the membership (§4.3). */
   configure: { voters: list(nodeId), learners: list(nodeId) },
-  /** Hand the leadership to `to`, or to the voter whose log is most complete (§3.10). */
+  /** Transfer the leadership to `to`, or else to the voter whose log is most up to date (§3.10). */
   transfer: { to: option(nodeId) },
   /** Replace the address book by its next version. */
   addressBook: { book: AddressBook },

@@ -2,90 +2,90 @@ import { snapshotMs } from '../../machines/inline-snapshots.ts'
 import { type Micros, microsPerMillisecond, type ParameterValues } from '../../model/index.ts'
 
 /**
- * The defaults suit wide-area networks as they are: a round trip between ten cities takes up to
- * 0.3 s, and the broadcast time must be well below the election timeout (§3.9). On one site, all
- * four times can be ten times shorter.
+ * The defaults suit wide-area networks: a round trip between ten cities takes up to 0.3 s, and the broadcast
+ * time must be well below the election timeout (§3.9). Within one data centre, the timeouts can be ten times
+ * shorter.
  */
 export const raftParameters = {
   electionTimeoutMs: {
-    what: 'the minimum election timeout: how long a leader may be silent, and its voters stay loyal',
+    what: 'minimum election timeout; a follower also ignores candidates for this long after it hears from a leader',
     unit: 'ms',
     initial: 1_000,
     minimum: 1,
     maximum: 3_600_000,
   },
   electionSpreadMs: {
-    what: 'the random part of the election timeout, so that servers rarely time out together (§3.4)',
+    what: 'random part of the election timeout, so that servers rarely time out together (§3.4)',
     unit: 'ms',
     initial: 1_000,
     minimum: 1,
     maximum: 3_600_000,
   },
   heartbeatMs: {
-    what: 'how often a leader makes itself heard; several times in a minimum election timeout',
+    what: 'heartbeat interval; should be several times shorter than the election timeout',
     unit: 'ms',
     initial: 100,
     minimum: 0.1,
     maximum: 3_600_000,
   },
   maxEntriesPerAppend: {
-    what: 'the most entries in one AppendEntries',
+    what: 'maximum number of entries in one AppendEntries',
     unit: 'entries',
     initial: 256,
     minimum: 1,
     maximum: 65_536,
   },
   maxBytesPerAppend: {
-    what: 'an AppendEntries that holds this many bytes gets no further entry',
+    what: 'no further entry is added to an AppendEntries once it holds this many bytes',
     unit: 'bytes',
     initial: 131_072,
     minimum: 1,
     maximum: 16_777_216,
   },
   maxAppendsInFlight: {
-    what: 'the most AppendEntries with entries on their way to one follower; further entries gather into batches',
+    what: 'inflight window: maximum unacknowledged AppendEntries per follower; further entries are batched',
     unit: 'messages',
     initial: 16,
     minimum: 1,
     maximum: 65_536,
   },
   batchWrites: {
-    what: '1: writes that reach the leader at one moment leave in one AppendEntries (§10.2.2); 0: each leaves at once',
+    what: '1: send writes that arrive together in one AppendEntries (§10.2.2); 0: send each write at once',
     unit: 'of 0 and 1',
     initial: 0,
     minimum: 0,
     maximum: 1,
   },
   maxBytesInFlight: {
-    what: 'with this many bytes of entries or of a snapshot on their way to a follower, it is sent no more',
+    what: 'inflight window: maximum unacknowledged bytes of entries or of a snapshot per follower',
     unit: 'bytes',
     initial: 1_048_576,
     minimum: 1,
     maximum: 1_073_741_824,
   },
   maxUncommittedEntries: {
-    what: 'a leader with this many entries not yet committed refuses more',
+    what: 'a leader refuses writes once it has this many uncommitted entries',
     unit: 'entries',
     initial: 16_384,
     minimum: 1,
     maximum: 16_777_216,
   },
   maxAppliedAtOnce: {
-    what: 'the most entries that a server applies before it looks at its messages and timers again',
+    what: 'maximum number of entries that a server applies before it handles messages and timers again',
     unit: 'entries',
     initial: 1_000_000_000,
     minimum: 1,
     maximum: 1_000_000_000,
   },
   maxPendingReads: {
-    what: 'a server with this many reads not yet answered refuses more',
+    what: 'a server refuses reads once it has this many pending',
     unit: 'reads',
     initial: 16_384,
     minimum: 1,
     maximum: 16_777_216,
   },
   snapshotEntries: {
-    what: 'how many entries a server applies from one snapshot to the next',
+    what: 'number of applied entries between snapshots',
     unit: 'entries',
     initial: 10_000,
     minimum: 1,
@@ -93,42 +93,42 @@ export const raftParameters = {
   },
   snapshotMs,
   trailingEntries: {
-    what: 'how many entries before a snapshot stay in the log, for followers that are a little behind',
+    what: 'number of entries kept in the log before a snapshot, for followers that are slightly behind',
     unit: 'entries',
     initial: 1_000,
     minimum: 0,
     maximum: 1_000_000_000,
   },
   snapshotChunkBytes: {
-    what: 'the size of the pieces in which a snapshot is sent',
+    what: 'size of an InstallSnapshot chunk',
     unit: 'bytes',
     initial: 65_536,
     minimum: 1,
     maximum: 16_777_216,
   },
   maxSessions: {
-    what: 'the most clients that are remembered; more than are ever active while one request is under way (§6.3)',
+    what: 'maximum number of client sessions; must exceed the number of clients active during any one request (§6.3)',
     unit: 'sessions',
     initial: 10_000,
     minimum: 1,
     maximum: 100_000_000,
   },
   clockDriftPpm: {
-    what: 'no clock runs faster or slower than true time by more than this: lease reads depend on it (§6.4.1)',
+    what: 'maximum clock drift, which lease reads depend on (§6.4.1)',
     unit: 'parts in a million',
     initial: 1_000,
     minimum: 0,
     maximum: 500_000,
   },
   initialVoters: {
-    what: 'how many nodes vote at the beginning, the first ones; 0 for all',
+    what: 'number of initial voters, starting from node 0; 0 for all nodes',
     unit: 'nodes',
     initial: 0,
     minimum: 0,
     maximum: 1_000_000,
   },
   initialLearners: {
-    what: 'how many nodes after the voters begin as learners; the others begin outside',
+    what: 'number of initial learners, which follow the voters; the remaining nodes start as non-members',
     unit: 'nodes',
     initial: 0,
     minimum: 0,
@@ -136,7 +136,7 @@ export const raftParameters = {
   },
 } as const
 
-/** @throws RangeError for times that cannot work together */
+/** @throws RangeError if the timing parameters are inconsistent */
 export function checkRaftParameters({
   electionTimeoutMs,
   heartbeatMs,

@@ -15,10 +15,10 @@ import { Raft } from './raft.ts'
 export const raft = completeProtocol<Raft>({
   name: 'raft',
   title: 'Raft',
-  summary: 'A leader with a log that a majority copies; made to be understood.',
+  summary: 'An elected leader replicates its log to a majority. Designed to be easy to understand.',
   family: 'crash',
   shape: 'log',
-  faults: 'servers crash and recover; messages are lost, repeated, delayed and reordered',
+  faults: 'servers crash and recover; messages are lost, duplicated, delayed and reordered',
   synchrony: 'partially synchronous',
   channels: 'lossy',
   crashes: 'recover',
@@ -52,7 +52,7 @@ export const raft = completeProtocol<Raft>({
       { kind: 'snapshot', snapshot, discardedIndex: 1 },
     ]
   },
-  // Lease reads alone depend on clocks, and a lease ends by a clock that must not jump (§6.4.1).
+  // Only lease reads depend on clocks, and they need a clock that does not jump (§6.4.1).
   clocks: {
     largestJumpMicros: 0,
     largestDriftPpm: raftParameters.clockDriftPpm.initial,

@@ -20,21 +20,24 @@ import { AddressBook, Configuration, Entry, Snapshot } from './raft.messages.ts'
 
 const noConfiguration = Configuration({ voters: [], learners: [], oldVoters: [] })
 
-/** A configuration, and none before `start`. */
+/** A configuration, which is empty before `start`. */
 const configuration: Type<Configuration> = { ...Configuration, initial: () => noConfiguration }
 
-/** What a leader keeps of each follower beside nextIndex and matchIndex, to know how fast to send. */
+/** A leader's flow control state for one follower. With nextIndex and matchIndex, it is etcd/raft's Progress. */
 export const Flow = struct({
   /**
-   * Probe: one AppendEntries at a time, until one matches. Replicate: pipelined (§10.2.1), with
-   * nextIndex moving ahead of the answers. Snapshot: what the follower lacks is no longer in the log.
+   * Probe: one AppendEntries at a time, until one matches. Replicate: pipelined (§10.2.1), with nextIndex
+   * running ahead of the replies. Snapshot: the entries that the follower needs have been compacted.
    */
   state: oneOf('probe', 'replicate', 'snapshot'),
-  /** The follower has answered since the quorum was last checked. */
+  /** The follower has replied since the last CheckQuorum (RecentActive in etcd/raft). */
   heard: bool,
-  /** A probe with entries is out, and its answer is not back. Heartbeats repeat it without entries. */
+  /** A probe with entries is unanswered. Heartbeats repeat it without entries. */
   awaitingProbe: bool,
-  /** Estimates: a lost message counts until the follower has acknowledged all that was sent. */
+  /**
+   * The inflight window. An estimate: a lost message counts until the follower acknowledges all that was
+   * sent.
+   */
   appendsInFlight: natural,
   bytesInFlight: natural,
   /** The snapshot being sent, which a newer one does not interrupt. */
@@ -58,10 +61,10 @@ const PendingRead = struct({
   index: option(natural),
 })
 
-/** A node's request for a read index. The leader asks itself in the same way. */
+/** A ReadIndex request. The leader queues its own in the same way. */
 const ReadAsk = struct({ node: nodeId, epoch: natural, batch: natural })
 
-/** A snapshot that is arriving in pieces. */
+/** A snapshot whose chunks are still arriving. */
 const ArrivingSnapshot = struct({
   index: natural,
   term: natural,
@@ -85,47 +88,47 @@ export const raftState = {
   configuration,
   members: ascendingNodes,
 
-  // Volatile state (figure 3.1), and the replicated state beside the machine's own.
+  // Volatile state (figure 3.1), and the replicated state that is outside the state machine.
   role: oneOf('follower', 'preCandidate', 'candidate', 'leader'),
   commitIndex: natural,
   lastApplied: natural,
   sessions: Sessions,
   addressBook: option(AddressBook),
 
-  // What this node has written to its log that the disk may not hold yet.
+  // Log writes that may not have reached the disk yet.
   durableIndex: natural,
   writes: list(struct({ position: natural, index: natural })),
 
   // Elections (§3.4, §4.2.3, §9.6).
   leader: option(nodeId),
-  /** A leader was heard within the minimum election timeout: its voters are loyal to it. */
+  /** Leader stickiness: this server heard from a leader within the minimum election timeout. */
   leaderAlive: bool,
-  /** The connection to the leader was lost since it was last heard. */
+  /** The connection to the leader was lost after its last message. */
   leaderGone: bool,
   votes: nodeSet,
-  /** Where a candidate's own vote stands in its records: it counts once it is on disk. */
+  /** The WAL position of a candidate's vote for itself, which counts only once it is on disk. */
   ownVote: option(natural),
-  /** The latest term that this node led since it started. It answers the clients whose requests it took then. */
+  /** The latest term that this node led since it started. It replies to the requests that it accepted then. */
   ledTerm: natural,
 
   // Volatile state on leaders (figure 3.1), by node.
   nextIndex: byNode(natural),
   matchIndex: byNode(natural),
   flows: byNode(Flow),
-  /** Where the leader's own term begins in its log. */
+  /** The index of the first entry of the leader's term. */
   termStart: natural,
 
-  // Rounds of heartbeats, by which a leader knows that it still leads (§6.2, §6.4).
+  // Heartbeat rounds, which confirm the leadership for CheckQuorum, ReadIndex and leases (§6.2, §6.4).
   round: natural,
   acknowledgedRound: byNode(natural),
   confirmedRound: natural,
-  /** When, by the leader's clock, the rounds not yet confirmed began. */
+  /** The start times of the unconfirmed rounds, by the leader's clock. */
   roundStarts: list(struct({ round: natural, at: int })),
-  /** A quorum confirmed a round since the quorum was last checked. */
+  /** CheckQuorum: a quorum has confirmed a round since the last check. */
   quorumHeard: bool,
   /** Until then, by the leader's clock, no other leader can be elected (§6.4.1). */
   leaseEnd: int,
-  /** The leader has asked another server to take over, so that one may be elected at any time (§3.10). */
+  /** The leader has sent TimeoutNow, so another leader may be elected at any time (§3.10). */
   leaseForfeited: bool,
 
   // Reads (§6.4): this node's own, and those that it answers as the leader.
@@ -149,11 +152,11 @@ export const raftState = {
       learners: ascendingNodes,
       client: natural,
       sequence: natural,
-      /** The present round of catching up: up to which index, and since when. */
+      /** The current catch-up round: its target index and its start time. */
       catchUpIndex: natural,
       roundStartedAt: int,
     }),
   ),
-  /** A transfer of the leadership in progress (§3.10); `asked` once TimeoutNow was sent. */
+  /** A leadership transfer in progress (§3.10). `asked` is set once TimeoutNow has been sent. */
   transfer: option(struct({ to: nodeId, client: natural, sequence: natural, asked: bool })),
 }

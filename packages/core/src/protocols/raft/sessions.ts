@@ -2,9 +2,9 @@ import type { RequestId } from '../../model/index.ts'
 import type { Raft } from './raft.ts'
 
 /**
- * Runs a committed write, each client's request once (dissertation, §6.3). A client without an answer asks
- * again, so that the log may hold the same request twice; the client's session tells. Says whether the
- * machine ran it now.
+ * Client sessions (dissertation, §6.3): applies a committed write exactly once. A client that gets no reply
+ * retries, so the log may hold a request twice, and the session detects the duplicate. Returns whether the
+ * state machine applied the write now.
  */
 export function applyWrite(
   raft: Raft,
@@ -30,8 +30,8 @@ export function applyWrite(
 }
 
 /**
- * Answers a client whose request this node took when it led, even if it no longer does. The entry is
- * on the disks of a quorum, so there is no need to wait for this node's own.
+ * Replies to a request that this node accepted as leader, even if it has stepped down since. The entry is on
+ * the disks of a quorum, so the reply need not wait for this node's disk.
  */
 export function answerCommitted(
   raft: Raft,

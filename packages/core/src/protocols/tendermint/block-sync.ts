@@ -6,15 +6,16 @@ import { restoreSnapshot } from './snapshots.ts'
 import type { Message } from './tendermint.messages.ts'
 import type { Tendermint } from './tendermint.ts'
 
-// A validator that is behind gets decisions from its peers, each with the certificate that proves it.
-// One that is far behind gets a snapshot, proved by the decision that carries its hash.
+// Block sync, or catch-up: a validator that is behind fetches decided blocks from its peers, each with its
+// commit certificate. One that is far behind gets a snapshot (state sync), proved by the block that carries
+// its hash.
 
-/** The most blocks in one answer: who lacks more asks again. */
+/** The maximum number of blocks in one response. A validator that needs more asks again. */
 const maxBlocks = 16
 
 /**
- * Asks a peer that is at a later height. It is asked once for each height that it says it is at, so a
- * peer that boasts of a great height keeps nobody from asking the others.
+ * Requests blocks from a peer at a later height. Each peer is asked once per height that it reports, so a
+ * peer that claims a false height does not block requests to the others.
  */
 export function askForBlocks(validator: Tendermint, peer: NodeId, height: number): void {
   const { askedHeights } = validator
@@ -70,7 +71,7 @@ export function onSnapshot(
   caughtUp(validator, peer)
 }
 
-/** Goes on at the height reached, and asks the peer whether there is more. */
+/** Resumes at the height reached, and asks the peer whether there is more. */
 function caughtUp(validator: Tendermint, peer: NodeId): void {
   validator.goOn()
   validator.host.send(peer, status(validator, true))

@@ -6,8 +6,9 @@ import type { Block } from './tendermint.messages.ts'
 import type { Tendermint } from './tendermint.ts'
 
 /**
- * Runs the blocks that are decided and not yet run.
- * @param answering false after a crash, when nobody waits for the answers
+ * Executes the decided blocks that have not been executed yet.
+ * @param answering whether to reply to clients;
+ * false during crash recovery
  */
 export function runDecided(validator: Tendermint, answering: boolean): void {
   while (validator.executed < validator.height) {
@@ -17,11 +18,11 @@ export function runDecided(validator: Tendermint, answering: boolean): void {
     proveCheckpoint(validator)
     takeCheckpoint(validator)
   }
-  // What is decided is never taken back.
+  // Committed commands are never rolled back, so their undo records can go.
   validator.host.application.forgetUndo(0)
 }
 
-/** Runs a block's requests, each client's once, however often it was repeated. */
+/** Executes a block's requests, skipping duplicates. */
 function run(validator: Tendermint, block: Block, answering: boolean): void {
   const { host, sessions, pool, parameters } = validator
   for (const { client, sequence, body } of block.requests) {

@@ -5,14 +5,14 @@ import { micros } from './tendermint.parameters.ts'
 import type { Round, VoteSet } from './tendermint.state.ts'
 import type { Tendermint } from './tendermint.ts'
 
-// The paper assumes gossip: what one correct validator has received, all receive, soon after the
-// network has stabilised. Links that lose messages do not give that. So a validator that gets nowhere
-// tells its peers what it holds, and they send what it lacks, whoever signed it.
+// The paper assumes gossip: soon after GST, every message that one correct validator has received reaches all
+// of them. Lossy links do not provide that. So a stalled validator sends its peers a status, and they send it
+// the messages that it lacks, whoever signed them.
 
-/** The most votes in one message: the next status brings the rest. */
+/** The maximum number of votes in one message. The next status fetches the rest. */
 const maxVotes = 256
 
-/** Tells the peers what this validator holds, if it got nowhere since it last looked, or now and then while idle. */
+/** Broadcasts a status if there was no progress since the last timeout, and occasionally while idle. */
 export function onStatusTimeout(validator: Tendermint): void {
   const { height, round, parameters } = validator
   const idle = validator.step === 'newHeight'
@@ -50,7 +50,7 @@ function votersOf({ byVoter }: VoteSet): NodeId[] {
   return [...byVoter.keys()].sort((left, right) => left - right)
 }
 
-/** Sends a peer what it lacks, and asks for what it has and this validator has not. */
+/** Sends a peer what it lacks, and requests what this validator lacks. */
 export function onStatus(validator: Tendermint, peer: NodeId, theirs: Message<'status'>): void {
   if (!theirs.answer && wantsFrom(validator, theirs)) {
     validator.host.send(peer, status(validator, true))
@@ -59,7 +59,7 @@ export function onStatus(validator: Tendermint, peer: NodeId, theirs: Message<'s
   if (theirs.height === validator.height) sendLacking(validator, peer, theirs)
 }
 
-/** Has the peer something that this validator lacks? */
+/** Does the peer have a message that this validator lacks? */
 function wantsFrom(validator: Tendermint, { height, rounds }: Message<'status'>): boolean {
   if (height !== validator.height) return height > validator.height
   return rounds.some((theirs) => {
@@ -84,7 +84,7 @@ function lacks(
   return quorum && validator.quorumIn(mine) === undefined
 }
 
-/** Sends what the peer lacks of the present height, of the latest round first. */
+/** Sends what the peer lacks of the current height, latest round first. */
 function sendLacking(validator: Tendermint, peer: NodeId, { rounds }: Message<'status'>): void {
   const votes: Vote[] = []
   for (const number of roundNumbers(validator).reverse()) {

@@ -2,12 +2,12 @@ import type { NodeId } from '../../model/index.ts'
 import type { TendermintMessage } from './tendermint.messages.ts'
 import type { Tendermint } from './tendermint.ts'
 
-// Messages that come early are kept, but few of each validator: nobody can fill the memory of others.
+// Messages for future rounds and heights are buffered, with a limit per validator to bound memory.
 
-/** Of each peer so many messages for the next height are kept: a round of it takes three. */
+/** The maximum number of messages per peer for the next height. One round needs three. */
 const maxAhead = 8
 
-/** Of each validator the messages of so many rounds beyond the next are kept. More than one, as the next may be lost. */
+/** The number of future rounds buffered per validator. More than one, because the next may be lost. */
 const maxRoundsAhead = 2
 
 /** May a message that `signer` has signed for this round of the present height be kept? */
@@ -31,7 +31,7 @@ function isHeardIn(validator: Tendermint, round: number, signer: NodeId): boolea
   )
 }
 
-/** Keeps a message for the next height until this validator is there. */
+/** Buffers a message for the next height until this validator gets there. */
 export function keepForNextHeight(
   { ahead }: Tendermint,
   from: NodeId,

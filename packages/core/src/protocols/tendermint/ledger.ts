@@ -15,8 +15,8 @@ import { maximumFaulty, quorumOf } from './voting-power.ts'
 const noBytes = new Uint8Array(0)
 
 /**
- * What is durable: the decisions, and all that this validator has signed and promised at the present
- * height; and who the validators are.
+ * Tendermint's durable state: the decisions, and this validator's signed messages and lock at the current
+ * height. Also defines the validator set.
  */
 export abstract class TendermintLedger extends machine({
   state: tendermintState,
@@ -26,7 +26,7 @@ export abstract class TendermintLedger extends machine({
   timers: ['propose', 'prevote', 'precommit', 'empty', 'status'],
   parameters: tendermintParameters,
 }) {
-  /** The only place that writes durable fields: live, and when a host replays the disk. */
+  /** The only code that writes durable fields, both in normal operation and during WAL replay. */
   apply(record: TendermintRecord): void {
     switch (record.kind) {
       case 'proposal':
@@ -116,7 +116,7 @@ export abstract class TendermintLedger extends machine({
     return quorumOf(this.totalPower)
   }
 
-  /** The paper's f+1: among so many there is a correct validator. */
+  /** The paper's f+1: enough voting power to include a correct validator. */
   get oneCorrect(): number {
     return maximumFaulty(this.totalPower) + 1
   }

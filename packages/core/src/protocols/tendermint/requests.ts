@@ -3,7 +3,7 @@ import type { RequestId } from '../../model/index.ts'
 import type { TendermintCommand } from './tendermint.messages.ts'
 import type { Tendermint } from './tendermint.ts'
 
-/** Takes in what a client asks, to wait in the pool. Returns true where there is something new to commit. */
+/** Adds a client request to the mempool. Returns true if there is something new to commit. */
 export function admit(
   validator: Tendermint,
   { body, signature }: TendermintCommand,
@@ -31,7 +31,7 @@ export function admit(
   return true
 }
 
-/** After a snapshot was installed: requests that wait here may have run in the blocks that it replaces. */
+/** After a snapshot is installed: answers the pending requests that the snapshot has already executed. */
 export function answerPool(validator: Tendermint): void {
   const { sessions, pool } = validator
   for (const [client, { request }] of pool) {
@@ -44,7 +44,7 @@ export function answerPool(validator: Tendermint): void {
 
 /**
  * Every validator answers, and the client waits for f+1 equal answers. The decision is on the disks
- * of a quorum, as precommits that bind their voters, so its record here need not be waited for.
+ * of a quorum, as precommits that bind their voters, so the reply need not wait for this validator's disk.
  */
 export function done({ host }: Tendermint, request: RequestId, result: Uint8Array): void {
   host.replyEagerly(request, { kind: 'done', result })

@@ -3,7 +3,7 @@ import type { Proposal, Vote } from './tendermint.messages.ts'
 
 const votedFor = { height: natural, round: natural, id: option(bytes) }
 
-/** What validators sign. The kind is part of it: a prevote is never taken for a precommit. */
+/** The statements that validators sign. The kind is included, so a prevote is not valid as a precommit. */
 const SignedContent = union({
   proposal: { height: natural, round: natural, id: bytes, validRound: int },
   prevote: votedFor,

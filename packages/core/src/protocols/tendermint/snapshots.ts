@@ -27,7 +27,7 @@ function lastBlockBefore(validator: Tendermint, height: number): Uint8Array {
   return validator.commitAt(height).block.previous
 }
 
-/** Once the block that carries its hash is decided, a snapshot convinces others, and replaces the blocks before it. */
+/** Once the block that carries its hash is decided, a snapshot is provable and replaces the earlier blocks. */
 export function proveCheckpoint(validator: Tendermint): void {
   const { checkpoint, executed, parameters } = validator
   if (checkpoint === undefined || executed !== checkpoint.height + 1) return
@@ -41,7 +41,7 @@ export function hashOf({ host }: Tendermint, snapshot: Snapshot): Digest {
   return host.hash(encode(Snapshot, snapshot))
 }
 
-/** Replaces machine and sessions by those of the latest snapshot, if there is one. */
+/** Restores the state machine and the sessions from the latest snapshot, if there is one. */
 export function restoreSnapshot(validator: Tendermint): void {
   const { snapshot } = validator
   if (snapshot === undefined) return

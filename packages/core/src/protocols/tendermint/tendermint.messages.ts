@@ -21,7 +21,7 @@ export const Block = shared('Block', {
   height: natural,
   /** The id of the block before; empty at height 0. */
   previous: bytes,
-  /** Of the state before this block, at heights where all take a snapshot; empty at others. */
+  /** The hash of the state before this block at snapshot heights; otherwise empty. */
   stateHash: bytes,
   requests: list(Request),
 })
@@ -32,7 +32,7 @@ export const Proposal = shared('Proposal', {
   height: natural,
   round: natural,
   value: Block,
-  /** The round in which v had a polka, by the proposer's account; −1 for a value that is new. */
+  /** The round in which the proposer claims that v had a polka, or −1 for a new value. */
   validRound: int,
   signature: bytes,
 })
@@ -54,8 +54,8 @@ export const Vote = shared('Vote', {
 export type Vote = Infer<typeof Vote>
 
 /**
- * 2f+1 votes of one type, height and round for one id. Of prevotes the implementations call it a
- * polka; of precommits for a block it proves to anybody that the block is decided.
+ * A quorum certificate: 2f+1 votes of one type, height and round for one id. One of prevotes is known as a
+ * polka. One of precommits for a block proves that the block is decided.
  */
 export const Certificate = shared('Certificate', {
   type: VoteType,
@@ -86,7 +86,7 @@ export const Snapshot = shared('Snapshot', {
 })
 export type Snapshot = Infer<typeof Snapshot>
 
-/** Two messages that no correct validator signs both. */
+/** Evidence of equivocation: two conflicting messages signed by one validator. */
 export const Evidence = union({
   votes: { first: Vote, second: Vote },
   proposals: { first: Proposal, second: Proposal },
@@ -108,9 +108,9 @@ export type RoundHeld = Immutable<Infer<typeof RoundHeld>>
 export const TendermintMessage = union({
   proposal: { proposal: Proposal },
   vote: { vote: Vote },
-  /** Where the sender is, and what it holds: whoever has more sends it. An answer is not answered. */
+  /** The sender's height, round and messages, so that peers send what it lacks. A reply is not replied to. */
   status: { height: natural, rounds: list(RoundHeld), answer: bool },
-  /** Votes passed on, whoever cast them. */
+  /** Forwarded votes of any validators. */
   votes: { votes: list(Vote) },
   certificate: { certificate: Certificate },
   /** Blocks for a validator that is behind, in order. */
@@ -121,7 +121,7 @@ export const TendermintMessage = union({
 export type TendermintMessage = Infer<typeof TendermintMessage>
 export type Message<K extends TendermintMessage['kind']> = Extract<TendermintMessage, { kind: K }>
 
-/** What goes to disk: a write-ahead log of what this validator has signed and promised. */
+/** The records of the write-ahead log: what this validator has signed, locked and decided. */
 export const TendermintRecord = union({
   /** A proposal of this validator's own, before it is sent. */
   proposal: { proposal: Proposal },
@@ -133,16 +133,16 @@ export const TendermintRecord = union({
   valid: { value: Block, polka: Certificate },
   /** Lines 51 to 53: the decision of a height, which ends it. */
   commit: { commit: Commit },
-  /** A snapshot of this validator's own replaces the blocks that it contains, but for some. */
+  /** This validator's own snapshot replaces the blocks that it covers, except for a few trailing ones. */
   snapshot: { snapshot: Snapshot, discarded: natural },
   /** A snapshot from a peer, and the decision that proves it, replace everything. */
   install: { snapshot: Snapshot, commit: Commit },
-  /** Somebody has signed what no correct validator signs. */
+  /** Evidence that a validator has equivocated. */
   evidence: { culprit: nodeId, evidence: Evidence },
 })
 export type TendermintRecord = Infer<typeof TendermintRecord>
 
-/** What a client may ask for: reads are ordered like writes. */
+/** A client's command. Reads are ordered like writes. */
 export const TendermintCommand = union({
   request: { body: bytes, signature: bytes },
 })

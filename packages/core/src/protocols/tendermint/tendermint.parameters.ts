@@ -7,91 +7,91 @@ import { type Micros, microsPerMillisecond, type ParameterValues } from '../../m
  */
 export const tendermintParameters = {
   timeoutProposeMs: {
-    what: 'how long a validator waits for the proposal of round 0 before it prevotes nil (line 21)',
+    what: 'how long a validator waits for the proposal in round 0 before it prevotes nil (line 21)',
     unit: 'ms',
     initial: 1_000,
     minimum: 1,
     maximum: 3_600_000,
   },
   timeoutPrevoteMs: {
-    what: 'how long it waits for more prevotes after 2f+1 of round 0 that disagree (line 35)',
+    what: 'how long it waits in round 0 for more prevotes after 2f+1 that disagree (line 35)',
     unit: 'ms',
     initial: 500,
     minimum: 1,
     maximum: 3_600_000,
   },
   timeoutPrecommitMs: {
-    what: 'how long it waits for more precommits after 2f+1 of round 0 that disagree (line 48)',
+    what: 'how long it waits in round 0 for more precommits after 2f+1 that disagree (line 48)',
     unit: 'ms',
     initial: 500,
     minimum: 1,
     maximum: 3_600_000,
   },
   timeoutDeltaMs: {
-    what: 'by how much the three timeouts grow with every round of a height',
+    what: 'increase of the three timeouts with each round of a height',
     unit: 'ms',
     initial: 250,
     minimum: 1,
     maximum: 3_600_000,
   },
   emptyBlockMs: {
-    what: 'after so long without any request a height begins all the same, and decides an empty block',
+    what: 'idle time after which a height begins without requests, and decides an empty block',
     unit: 'ms',
     initial: 60_000,
     minimum: 1,
     maximum: 3_600_000_000,
   },
   statusMs: {
-    what: 'a validator that got nowhere for so long tells its peers what it holds, and gets what it lacks',
+    what: 'time without progress after which a validator sends its status, so that peers retransmit what it lacks',
     unit: 'ms',
     initial: 500,
     minimum: 1,
     maximum: 3_600_000,
   },
   idleStatusMs: {
-    what: 'so often a validator with nothing to commit tells its peers its height',
+    what: 'interval at which an idle validator sends its height to its peers',
     unit: 'ms',
     initial: 5_000,
     minimum: 1,
     maximum: 3_600_000_000,
   },
   maxRequestsPerBlock: {
-    what: 'the most requests in one block; a block with more is not valid',
+    what: 'maximum number of requests in a valid block',
     unit: 'requests',
     initial: 256,
     minimum: 1,
     maximum: 65_536,
   },
   maxPendingRequests: {
-    what: 'a validator with so many requests not yet committed refuses more',
+    what: 'a validator refuses requests once it has this many uncommitted',
     unit: 'requests',
     initial: 16_384,
     minimum: 1,
     maximum: 16_777_216,
   },
   snapshotBlocks: {
-    what: 'every so many blocks all validators take a snapshot, and the next block carries its hash',
+    what: 'number of blocks between snapshots; the next block carries the snapshot’s hash',
     unit: 'blocks',
     initial: 1_000,
     minimum: 1,
     maximum: 1_000_000_000,
   },
   trailingBlocks: {
-    what: 'so many blocks before a snapshot are kept, for validators that are a little behind',
+    what: 'number of blocks kept before a snapshot, for validators that are slightly behind',
     unit: 'blocks',
     initial: 100,
     minimum: 0,
     maximum: 1_000_000_000,
   },
   maxSessions: {
-    what: 'the most clients that are remembered, more than ever act while one request is under way',
+    what: 'maximum number of client sessions; must exceed the number of clients active during any one request',
     unit: 'sessions',
     initial: 10_000,
     minimum: 1,
     maximum: 100_000_000,
   },
   heaviestWeight: {
-    what: 'the voting power of node 0, where every other has 1: less than a third of all may be faulty, by power',
+    what: 'voting power of node 0, where every other node has 1; less than a third of the total may be faulty',
     unit: 'votes',
     initial: 1,
     minimum: 1,
@@ -99,16 +99,17 @@ export const tendermintParameters = {
   },
 } as const
 
-/** What a validator may need to verify and write down what comes in one step. */
+/** An allowance for verifying and writing the messages of one step. */
 const handlingMicros: Micros = 40_000
-/** What each validator adds to it: its vote. */
+/** The additional allowance per validator, for its vote. */
 const handlingPerNodeMicros: Micros = 250
 
 /**
- * Timeouts for a network that keeps Δ, so that a silent proposer costs little where messages are fast.
- * In round 0 they are less than the 2Δ that are always enough, for most messages take much less than
- * Δ; later rounds have much more, also where disks are slower than this reckons with.
- * @param given what was asked for: an idle validator is not to speak more often than one that is stuck
+ * Timeouts for a network with delay bound Δ, so that a silent proposer costs little on a fast network. In
+ * round 0 they are below the 2Δ that always suffices, because most messages take much less than Δ. Later
+ * rounds have much longer, which also covers disks that are slower than expected.
+ * @param given the user's
+ * values: an idle validator must not send its status more often than a stalled one
  */
 export function defaultTendermintParameters(
   nodes: number,
@@ -131,7 +132,7 @@ function milliseconds(duration: Micros): number {
   return Math.ceil(duration / microsPerMillisecond)
 }
 
-/** @throws RangeError for times that do not go together */
+/** @throws RangeError if the timing parameters are inconsistent */
 export function checkTendermintParameters({
   statusMs,
   idleStatusMs,

@@ -32,11 +32,11 @@ export const tendermint = completeProtocol<Tendermint>({
   name: 'tendermint',
   title: 'Tendermint',
   summary:
-    'Validators take turns to propose a block, and vote twice on it: a lock keeps what may be decided.',
+    'Validators take turns to propose a block and vote on it twice. A lock protects a block that may be decided.',
   family: 'byzantine',
   shape: 'log',
   faults:
-    'less than a third of the voting power does as it likes; others crash and recover; messages are lost, repeated, delayed and reordered',
+    'less than a third of the voting power is Byzantine; others crash and recover; messages are lost, duplicated, delayed and reordered',
   synchrony: 'partially synchronous',
   channels: 'lossy',
   crashes: 'recover',
@@ -67,7 +67,7 @@ export const tendermint = completeProtocol<Tendermint>({
     matchingReplies: (nodes) => maximumFaulty(nodes) + 1,
     signs: true,
   },
-  // It reads no clock. Timeouts are spans, and grow until they are long enough, however fast clocks run.
+  // Tendermint reads no clock. Timeouts grow until they are long enough, however fast the clocks run.
   clocks: { largestJumpMicros: 60 * microsPerSecond, largestDriftPpm: 100_000 },
   roleOf: (node) =>
     node.proposer(node.height, node.round) === node.host.self ? 'proposer' : 'validator',

@@ -36,21 +36,21 @@ export type Tally = Infer<typeof Tally>
 
 /** The votes of one type that were received for one round. */
 export const VoteSet = struct({
-  /** The first vote of each voter, and the power of them all. */
+  /** The first vote of each voter, and their total power. */
   byVoter: perNode(Vote),
   power: natural,
-  /** Of a voter that signs twice, more than one may count: whoever certifies an id has the right to it. */
+  /** Several votes of an equivocating voter may count, because each may be part of a valid certificate. */
   tallies: list(Tally),
 })
 export type VoteSet = Infer<typeof VoteSet>
 
-/** A proposal as received: its value's id is worked out, and its validity judged, once. */
+/** A received proposal, with its value's id and validity computed once. */
 const Proposed = struct({ proposal: Proposal, id: bytes, valid: bool })
 export type Proposed = Infer<typeof Proposed>
 
-/** The message log of one round of the present height, and what is done for the first time in it. */
+/** The message log of one round of the current height, and which once-per-round rules have fired. */
 export const Round = struct({
-  /** More than one only where the proposer signs twice, and another than the first was voted for. */
+  /** More than one only if the proposer equivocates and a later proposal got the votes. */
   proposals: list(Proposed),
   prevotes: VoteSet,
   precommits: VoteSet,
@@ -79,30 +79,30 @@ export const tendermintState = {
   /** The 2f+1 prevotes of validRound: with them any validator can justify a re-proposal, whatever it has forgotten. */
   validPolka: durable(option(Certificate)),
 
-  /** The first proof of each culprit. */
+  /** The first evidence against each equivocating validator. */
   evidence: durable(perNode(Evidence)),
 
   // The paper's round_p and step_p. Before the first round of a height there is nothing to commit.
   round: natural,
   step: oneOf('newHeight', 'propose', 'prevote', 'precommit'),
   rounds: map(natural, Round),
-  /** Its own votes of the present height that its disk may not hold yet, with the positions of their records. */
+  /** Its own votes at the current height that may not be on disk yet, with their WAL positions. */
   votesUnderWay: list(struct({ position: natural, vote: Vote })),
-  /** Of each peer, some messages for the next height: it has decided, and this validator is about to. */
+  /** By peer: buffered messages for the next height, from peers that have already decided. */
   ahead: perNode(list(TendermintMessage)),
-  /** Who proposes, in turn: see voting-power.ts. */
+  /** The proposer rotation: see voting-power.ts. */
   rotation: list(nodeId),
 
-  // The replicated state beside the machine's own: what the blocks before `executed` made.
+  // The replicated state outside the state machine, as of the blocks before `executed`.
   executed: natural,
   index: natural,
   sessions: Sessions,
-  /** What the block of the present height must carry. */
+  /** The state hash that the block of the current height must carry. */
   stateHash: bytes,
   /** A snapshot that no decision has proved yet. */
   checkpoint: option(Snapshot),
 
-  /** Of each client, the latest request that is not committed yet, and when it came among others. */
+  /** The mempool: each client's latest uncommitted request, with its order of arrival. */
   pool: map(natural, struct({ request: Request, arrival: natural })),
   arrivals: natural,
 

@@ -37,20 +37,19 @@ import { proposerRotation } from './voting-power.ts'
  * Tendermint, as in Ethan Buchman, Jae Kwon and Zarko Milosevic, "The latest gossip on BFT consensus"
  * (arXiv:1807.04938, 2018). This file is Algorithm 1, in its order; comments give its line numbers.
  *
- * Model: less than a third of the voting power is Byzantine, n > 3f. Correct validators may crash and
- * come back with what their disks hold. Messages are lost, repeated, delayed and reordered. Messages
- * and requests are signed. Safe under full asynchrony; live once the network is timely, for the
- * timeouts grow from round to round. There is no view change apart from the rounds themselves: a new
- * proposer begins with what it has, and needs nobody's report of an earlier round.
+ * Model: less than a third of the voting power is Byzantine, n > 3f. Correct validators may crash and recover
+ * from their disks. Messages are lost, duplicated, delayed and reordered. Messages and requests are signed.
+ * Safe under full asynchrony; live once the network is timely, because the timeouts grow from round to round.
+ * There is no view change apart from the rounds themselves: a new proposer begins with what it has, and needs
+ * nobody's report of an earlier round.
  *
- * After the algorithm come the message log that its rules look at, valid(v), the way from height to
- * height, and what the host calls. What the paper takes for granted has files of its own: what is
- * durable (ledger.ts), 2f+1 and whose turn it is (voting-power.ts), clients' requests (requests.ts),
- * running what is decided (execution.ts, snapshots.ts), and sending again what was lost (gossip.ts,
- * block-sync.ts).
+ * After the algorithm come the message log that its rules look at, valid(v), height changes, and the event
+ * handlers. What the paper takes for granted has files of its own: durable state (ledger.ts), quorums and
+ * proposer rotation (voting-power.ts), clients' requests (requests.ts), execution (execution.ts,
+ * snapshots.ts), and retransmission and catch-up (gossip.ts, block-sync.ts).
  */
 export class Tendermint extends TendermintLedger {
-  /** Lines 1 to 10. After a crash it goes on with what the disk holds. */
+  /** Lines 1 to 10. After a crash it resumes from the disk. */
   start(): void {
     checkTendermintParameters(this.parameters)
     this.rotation = proposerRotation(this.host.nodes.map((node) => this.powerOf(node)))
@@ -98,7 +97,7 @@ export class Tendermint extends TendermintLedger {
 
   /**
    * Applies the "upon" rules, lines 22 to 56, until none applies any more. Called after every change.
-   * @param heard the round of what came in: only there, and in the present round, can a rule newly apply
+   * @param heard the round of the message received: a rule can newly apply only there or in the current round
    */
   react(heard: number): void {
     while (
@@ -125,7 +124,7 @@ export class Tendermint extends TendermintLedger {
     return true
   }
 
-  /** The lock, line 23: who is locked on a value prevotes no other that is new. */
+  /** The lock, line 23: a locked validator does not prevote a different new value. */
   mayPrevoteNew(value: Block): boolean {
     return this.lockedRound === -1 || this.isLockedOn(value)
   }
@@ -147,7 +146,7 @@ export class Tendermint extends TendermintLedger {
     return true
   }
 
-  /** The lock, line 29: it gives way to a polka that is at least as late. */
+  /** The lock, line 29: a polka from the locked round or a later one overrides it. */
   mayPrevoteAgain(value: Block, validRound: number): boolean {
     return this.lockedRound <= validRound || this.isLockedOn(value)
   }
@@ -247,7 +246,8 @@ export class Tendermint extends TendermintLedger {
     return true
   }
 
-  // A new round cancels the timers of the last one: a timer that goes off is of the present height and round.
+  // A new round cancels the previous round's timers, so a timer always belongs to the current height and
+  // round.
 
   /** Function OnTimeoutPropose, lines 57 to 60. */
   onTimeoutPropose(): void {
@@ -324,7 +324,7 @@ export class Tendermint extends TendermintLedger {
   // ── The message log of the present height: verified proposals and votes, by round. ──
   // logProposal, logVote and logCertificate return true for what is new and properly signed.
 
-  /** The log of a round, begun if there is none. */
+  /** The log of a round, created if necessary. */
   roundAt(round: number): Round {
     const known = this.rounds.get(round)
     if (known !== undefined) return known
@@ -350,7 +350,7 @@ export class Tendermint extends TendermintLedger {
     return tally !== undefined && tally.power >= this.quorum
   }
 
-  /** The power of all who have sent any message of a round. */
+  /** The total power of the validators that have sent any message in a round. */
   private powerHeardIn(number: number): number {
     const round = this.rounds.get(number)
     if (round === undefined) return 0
@@ -397,7 +397,7 @@ export class Tendermint extends TendermintLedger {
   /** A second vote of one type and round is evidence, and does not count. */
   logVote(vote: Vote): boolean {
     const { round, voter, type } = vote
-    // Its own votes a validator knows from its disk.
+    // A validator's own votes come from its disk.
     if (voter === this.host.self || !this.isValidator(voter)) return false
     if (!mayKeep(this, round, voter)) return false
     const known = this.rounds.get(round)
@@ -412,7 +412,7 @@ export class Tendermint extends TendermintLedger {
     return true
   }
 
-  /** All votes of a certificate count, also of voters who have voted for something else too. */
+  /** All votes in a certificate count, even those of voters who equivocated. */
   private logCertificate(certificate: Certificate): boolean {
     const { type, round, id } = certificate
     const known = this.rounds.get(round)
@@ -450,13 +450,13 @@ export class Tendermint extends TendermintLedger {
     tally.votes.push(vote)
   }
 
-  /** Keeps the proof that a validator has signed what no correct one signs. The first proof is enough. */
+  /** Stores evidence of equivocation. The first evidence against a validator is enough. */
   accuse(culprit: NodeId, evidence: Evidence): void {
     if (this.evidence.has(culprit)) return
     this.record({ kind: 'evidence', culprit, evidence })
   }
 
-  // ── Certificates: 2f+1 votes that convince anybody. ──
+  // ── Quorum certificates: 2f+1 votes that any validator can verify. ──
 
   /** The votes of a tally that has a quorum, as a certificate. */
   certify({ id, votes }: Tally): Certificate {
@@ -498,7 +498,7 @@ export class Tendermint extends TendermintLedger {
 
   // ── Values. ──
 
-  /** The paper's getValue(): a block of the requests that wait, oldest first. */
+  /** The paper's getValue(): a block of the pending requests, oldest first. */
   getValue(): Block {
     const waiting = [...this.pool.values()].sort((left, right) => left.arrival - right.arrival)
     return Block({
@@ -523,7 +523,7 @@ export class Tendermint extends TendermintLedger {
     )
   }
 
-  /** Did the client sign this? A request that waits here was verified when it came. */
+  /** Did the client sign this request? A pending request was already verified on arrival. */
   isAuthentic(request: Request): boolean {
     const known = this.pool.get(request.client)
     return (
@@ -532,18 +532,18 @@ export class Tendermint extends TendermintLedger {
     )
   }
 
-  // ── From height to height. ──
+  // ── Height changes. ──
 
   /**
-   * Waits for something to commit at the present height, unless it is there already: an idle system
-   * rests (`create_empty_blocks = false` of the implementations).
+   * Waits until there is something to commit at the current height, so that an idle system is silent
+   * (`create_empty_blocks = false` in CometBFT).
    */
   beginHeight(): void {
     if (this.pool.size > 0) this.beginRounds()
     else this.host.setTimer('empty', micros(this.parameters.emptyBlockMs))
   }
 
-  /** There is something to commit: a request came, or a message of somebody who knows of one. */
+  /** Starts round 0, because a request arrived or a peer's message shows that it has one. */
   private beginRounds(): void {
     if (this.step !== 'newHeight') return
     this.host.setTimer('status', micros(this.parameters.statusMs))
@@ -551,7 +551,7 @@ export class Tendermint extends TendermintLedger {
     this.react(0)
   }
 
-  /** Line 53: what came in for the height that is over is forgotten. */
+  /** Line 53: clears the message log of the finished height. */
   leaveHeight(): void {
     this.cancelTimeouts()
     this.rounds.clear()
@@ -560,7 +560,7 @@ export class Tendermint extends TendermintLedger {
     this.step = 'newHeight'
   }
 
-  /** Line 54: on to the next height, with the messages for it that came early. */
+  /** Line 54: moves to the next height, and replays the messages buffered for it. */
   goOn(): void {
     this.beginHeight()
     const { ahead } = this
@@ -570,7 +570,7 @@ export class Tendermint extends TendermintLedger {
     }
   }
 
-  /** After a crash: takes up the present height in the latest round in which this validator signed anything. */
+  /** After a crash: resumes the current height in the latest round in which this validator signed anything. */
   resumeHeight(): void {
     const { ownProposals, ownVotes, validPolka } = this
     const signed = [...ownProposals, ...ownVotes].map(({ round }) => round)
@@ -595,7 +595,7 @@ export class Tendermint extends TendermintLedger {
     this.react(this.round)
   }
 
-  // ── What the host calls, beside `start` and `durable`. ──
+  // ── Event handlers, besides `start` and `durable`. ──
 
   propose(command: TendermintCommand, request: RequestId): void {
     if (admit(this, command, request)) this.beginRounds()
@@ -657,7 +657,7 @@ export class Tendermint extends TendermintLedger {
     onStatus(this, peer, message)
   }
 
-  /** A peer is at an earlier height. */
+  /** Sends blocks to a peer that is at an earlier height. */
   sendBlocks(peer: NodeId, from: number): void {
     sendBlocks(this, peer, from)
   }

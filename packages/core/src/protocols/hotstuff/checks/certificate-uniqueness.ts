@@ -8,7 +8,10 @@ import {
 import type { Certificate } from '../hotstuff.messages.ts'
 import type { HotStuff } from '../hotstuff.ts'
 
-/** Of a view, no two blocks are certified: any two quorums share a correct node, which votes once (paper, lemma 1). */
+/**
+ * At most one block per view is certified: any two quorums share a correct node, which votes once (paper,
+ * lemma 1).
+ */
 export class CertificateUniqueness implements Checker<HotStuff> {
   readonly property = 'certificate uniqueness'
   readonly kind = 'safety'
@@ -18,7 +21,7 @@ export class CertificateUniqueness implements Checker<HotStuff> {
     number,
     { readonly block: Uint8Array; readonly node: NodeId; readonly event: number }
   >()
-  /** Of each node, the highest certificate it was last seen with. */
+  /** By node: its highest certificate when last seen. */
   private readonly latest: Certificate[] = []
 
   stepped(id: NodeId, node: HotStuff, moment: Moment): void {

@@ -21,8 +21,8 @@ function lackInRecord(record: HotStuffRecord, nodes: number): string | undefined
 }
 
 /**
- * What is wrong with a certificate. What a quorum is, is worked out here: a node's own formula may be the
- * mistake. Nothing is signed in view 0, where everybody begins.
+ * Describes a certificate's defect, if any. It has its own quorum formula, because the protocol's may be the
+ * bug. The certificate of view 0 has no signatures.
  */
 function lackIn(view: number, signatures: Signatures, nodes: number): string | undefined {
   if (view === 0) return undefined
@@ -30,15 +30,18 @@ function lackIn(view: number, signatures: Signatures, nodes: number): string | u
   let last = -1
   for (let i = 0; i < signatures.length; i += 1) {
     const { node } = signatures[i] as Signatures[number]
-    // They come in order, so that none counts twice.
+    // Signers must be in ascending order, so that none counts twice.
     if (node > last) signers += 1
     last = Math.max(last, node)
   }
   if (isByzantineQuorum(signers, nodes)) return undefined
-  return `goes by a certificate of view ${view} that only ${signers} of ${nodes} nodes have signed`
+  return `relies on a certificate of view ${view} that only ${signers} of ${nodes} nodes have signed`
 }
 
-/** A correct node believes only what a quorum has signed: any two quorums share a correct node (paper, lemma 1). */
+/**
+ * A correct node accepts only what a quorum has signed: any two quorums share a correct node (paper, lemma
+ * 1).
+ */
 export class CertificatesHaveQuorum implements Checker<HotStuff> {
   readonly property = property
   readonly kind = 'safety'
@@ -57,7 +60,7 @@ export class CertificatesHaveQuorum implements Checker<HotStuff> {
   }
 }
 
-/** The same of what nodes hold at one moment. */
+/** The same property as an invariant, for the model checker. */
 export const certificatesHaveQuorum: Invariant<HotStuff> = {
   property,
   broken(nodes) {

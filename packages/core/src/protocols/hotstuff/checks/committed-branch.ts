@@ -8,8 +8,8 @@ import {
 import type { HotStuff } from '../hotstuff.ts'
 
 /**
- * All committed blocks are on one branch (paper, theorems 2 and 5): at every height, one block. It sees
- * what state-machine safety does not, the blocks without requests.
+ * All committed blocks are on one branch (paper, theorems 2 and 5): at every height, one block. Unlike
+ * state-machine safety, it also covers blocks without requests.
  */
 export class CommittedBranch implements Checker<HotStuff> {
   readonly property = 'committed branch'
@@ -21,7 +21,7 @@ export class CommittedBranch implements Checker<HotStuff> {
     readonly node: NodeId
     readonly event: number
   }[] = []
-  /** Of each node, the height up to which it was seen to have committed. */
+  /** By node: the highest committed height seen. */
   private readonly heights: number[] = []
 
   stepped(id: NodeId, node: HotStuff, moment: Moment): void {
@@ -36,7 +36,7 @@ export class CommittedBranch implements Checker<HotStuff> {
     }
   }
 
-  /** A node that comes back begins again at its checkpoint. */
+  /** A node that restarts begins again at its checkpoint. */
   crashed(id: NodeId): void {
     this.heights[id] = 0
   }

@@ -37,7 +37,10 @@ function certificateBelow(node: HotStuff, certificate: Certificate, blocks: numb
   return below
 }
 
-/** Two blocks in one view, each sent to one half of the others. Accomplices get both, and vote for both. */
+/**
+ * Equivocation: two blocks in one view, each sent to one half of the others. Accomplices get both, and vote
+ * for both.
+ */
 class Equivocates extends HotStuff {
   override sendBlock(block: Block): void {
     if (block.requests.length === 0) return super.sendBlock(block)
@@ -87,9 +90,9 @@ class ReportsOldCertificates extends HotStuff {
 }
 
 /**
- * Makes no certificate of the votes that it collects, until everybody gives up on the view before its own.
- * Then it extends an older block of the branch. If the others vote for that, the blocks after the older
- * one come to nothing.
+ * The forking attack. Withholds the certificate for the votes that it collects, until the previous view times
+ * out. Then it extends an older block. If the others vote for that, the blocks after the older one are
+ * orphaned.
  */
 class Forks extends HotStuff {
   override certify(): void {}
@@ -154,7 +157,7 @@ class RevivesHidden extends withFields(HotStuff, { hidden: option(Certificate) }
 
 /**
  * Shows the certificate of its view to one node, which locks on it. Then it has all others extend an older
- * block, and falls silent as soon as that is certified. Now nothing goes on without the node that is locked.
+ * block, and falls silent as soon as that is certified. Progress now requires the locked node's vote.
  */
 class Strands extends withFields(HotStuff, { silent: bool }) {
   override sendBlock(block: Block): void {
@@ -213,7 +216,7 @@ class PadsCertificates extends HotStuff {
     this.proposedView = this.curView
     const content = { view, height: this.heightOf(justify) + 1, justify, requests: [] }
     const hidden = Block({ id: this.idOf(content), ...content })
-    // Whoever believes the certificate asks its signer for the block.
+    // A node that accepts the certificate requests the block from its signer.
     this.record({ kind: 'block', block: hidden })
     const signature = this.signed({ kind: 'vote', view, block: hidden.id })
     const vote = { node: this.host.self, signature }
@@ -233,7 +236,7 @@ class ForgesCheckpoints extends HotStuff {
   }
 }
 
-/** Claims that views far ahead were given up, with its own signature as the only proof. */
+/** Claims that views far ahead have timed out, with its own signature as the only proof. */
 class InventsTimeouts extends HotStuff {
   override onNewView(from: NodeId, message: Message<'newView'>): void {
     super.onNewView(from, message)
@@ -244,7 +247,7 @@ class InventsTimeouts extends HotStuff {
   }
 }
 
-/** Proposes under the name of one client what another asked for. */
+/** Proposes one client's command under another client's id. */
 class ForgesRequests extends HotStuff {
   override createLeaf(justify: Certificate): Block {
     const honest = super.createLeaf(justify)
@@ -255,7 +258,7 @@ class ForgesRequests extends HotStuff {
   }
 
   private forged({ client, sequence, body, signature }: Request): Request {
-    // Of the same kind, which the first byte tells, so that the client finds nothing odd in the answer.
+    // The same kind of command, given by the first byte, so that the reply looks plausible to the client.
     const other = oldestPending(
       this,
       (pending) => pending.client === client || pending.body[0] !== body[0],
@@ -267,13 +270,13 @@ class ForgesRequests extends HotStuff {
 export const hotStuffAttacks: readonly Attack<HotStuff>[] = [
   {
     name: 'equivocates',
-    what: 'as a leader proposes two blocks, each to one half of the others; accomplices vote for both',
+    what: 'a leader equivocates: it proposes different blocks to two halves of the nodes, and its accomplices vote for both',
     node: Equivocates,
     inChaos: true,
   },
   {
     name: 'shows-to-one',
-    what: 'as a leader shows its block, and the certificate that it formed, to one node alone (the lock of section 4.4, for which two phases are too few)',
+    what: 'a leader sends its block and its quorum certificate to only one node (the lock of section 4.4, for which two phases are too few)',
     node: ShowsToOne,
     inChaos: true,
   },
@@ -285,13 +288,13 @@ export const hotStuffAttacks: readonly Attack<HotStuff>[] = [
   },
   {
     name: 'reports-old-certificates',
-    what: 'lies in new-view messages: reports a certificate that is older than its highest',
+    what: 'reports a stale quorum certificate in its new-view messages',
     node: ReportsOldCertificates,
     inChaos: true,
   },
   {
     name: 'forks',
-    what: 'keeps votes to itself, and extends an older block, which overwrites what is not locked (Gai et al., Dissecting the Performance of Chained-BFT, 2021)',
+    what: 'withholds votes and extends an older block, which orphans the blocks that are not locked (Gai et al., Dissecting the Performance of Chained-BFT, 2021)',
     node: Forks,
     inChaos: true,
   },
@@ -303,7 +306,7 @@ export const hotStuffAttacks: readonly Attack<HotStuff>[] = [
   },
   {
     name: 'strands',
-    what: 'has one node lock alone, the others extend an older block, and falls silent so that they need the one',
+    what: 'makes only one node lock and the others extend an older block, then falls silent so that they need the locked node',
     node: Strands,
     inChaos: true,
   },
@@ -315,19 +318,19 @@ export const hotStuffAttacks: readonly Attack<HotStuff>[] = [
   },
   {
     name: 'pads-certificates',
-    what: 'certifies a block of its own by one vote, counted as often as it takes',
+    what: 'certifies its own block by repeating one vote',
     node: PadsCertificates,
     inChaos: true,
   },
   {
     name: 'forges-checkpoints',
-    what: 'gives a state of its own making to whoever is far behind',
+    what: 'sends a forged state to nodes that are far behind',
     node: ForgesCheckpoints,
     inChaos: true,
   },
   {
     name: 'invents-timeouts',
-    what: 'says that views far ahead were given up, which nobody else has signed',
+    what: 'claims that views far ahead have timed out, with only its own signature',
     node: InventsTimeouts,
     inChaos: true,
   },

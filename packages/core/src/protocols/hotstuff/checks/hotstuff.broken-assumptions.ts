@@ -1,10 +1,10 @@
 import type { BrokenAssumption } from '../../../model/index.ts'
 
-/** What is lost one step outside of n > 3f, signatures and partial synchrony. */
+/** Scenarios just outside the assumptions: n > 3f, signatures and partial synchrony. */
 export const hotStuffBrokenAssumptions: readonly BrokenAssumption[] = [
   {
     name: 'n = 3f',
-    what: 'with one silent node of three no quorum can do without it: nothing is ever committed',
+    what: 'one node of three is silent, and every quorum needs it: nothing is committed',
     scenario: {
       nodes: 3,
       byzantine: ['2=silent'],
@@ -16,7 +16,7 @@ export const hotStuffBrokenAssumptions: readonly BrokenAssumption[] = [
   },
   {
     name: 'f + 1 Byzantine nodes',
-    what: 'two twins of four make a quorum with either of the others, and so two of them in one view',
+    what: 'two nodes of four run as twins and form a quorum with either of the others, so one view has two quorum certificates',
     scenario: {
       nodes: 4,
       byzantine: ['2=twins:1min', '3=twins:1min'],
@@ -28,7 +28,7 @@ export const hotStuffBrokenAssumptions: readonly BrokenAssumption[] = [
   },
   {
     name: 'asynchrony for ever',
-    what: 'messages come when an adversary likes: nodes give up on view after view, and disagree on nothing',
+    what: 'an adversary delays messages at will: view after view times out, but safety holds',
     scenario: {
       nodes: 4,
       synchrony: 'partial:1h',

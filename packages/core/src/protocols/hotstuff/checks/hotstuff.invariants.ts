@@ -20,7 +20,7 @@ import { CertificatesHaveQuorum, certificatesHaveQuorum } from './certificates-h
 import { CommittedBranch } from './committed-branch.ts'
 import { VoteDurability } from './vote-durability.ts'
 
-/** HotStuff's own safety properties; what all logs promise is added by the protocol's shape. */
+/** HotStuff's own safety properties. The checkers common to all log protocols are added later. */
 export function hotStuffCheckers(context: CheckerContext): Checker<HotStuff>[] {
   const { viewTimeoutMs = 0 } = context.parameters
   const faulty = Math.ceil(context.nodes.length / 3) - 1
@@ -37,7 +37,7 @@ export function hotStuffCheckers(context: CheckerContext): Checker<HotStuff>[] {
     new TimeoutsInTime<HotStuff>(context, {
       waitingFor: ({ timerIsSet, interrupted, curView }) =>
         timerIsSet && !interrupted ? curView : undefined,
-      // As much longer for every f + 1 views given up since the last commit.
+      // The timeout grows with every f + 1 failed views since the last commit.
       patienceMs: ({ timeouts }) => viewTimeoutMs * (1 + Math.floor(timeouts / (faulty + 1))),
     }),
   ]
@@ -105,14 +105,14 @@ const locksAreCarriedOn: Invariant<HotStuff> = {
   broken(nodes) {
     for (const [id, { genericQC, lockedQC }] of nodes) {
       if (lockedQC.view > genericQC.view) {
-        return { nodes: [id], message: `it is locked on view ${lockedQC.view} and knows no higher` }
+        return { nodes: [id], message: `it is locked on view ${lockedQC.view} and has no higher certificate` }
       }
     }
     return undefined
   },
 }
 
-/** The same as predicates over one moment, for the explorer. */
+/** The safety properties as predicates over one state, for the model checker. */
 export const hotStuffInvariants: readonly Invariant<HotStuff>[] = [
   certificatesHaveQuorum,
   oneCertificateAView,

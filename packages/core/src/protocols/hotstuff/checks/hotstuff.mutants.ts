@@ -88,7 +88,7 @@ class WaitsTooLong extends HotStuff {
 
 const forks = ['committed branch', 'state-machine safety', 'linearizability', 'assertion']
 
-/** The classic mistakes: of locking, of committing, of counting, of forgetting, of trusting. */
+/** Planted bugs: the classic mistakes in locking, counting, durability and verification. */
 export const hotStuffMutants: readonly Mutant<HotStuff>[] = [
   {
     name: 'lock-ignored',
@@ -98,20 +98,20 @@ export const hotStuffMutants: readonly Mutant<HotStuff>[] = [
   },
   {
     name: 'liveness-rule-removed',
-    bug: 'a node that is locked votes for no other branch, whatever the certificate that justifies it (algorithm 1, line 27)',
+    bug: 'a locked node never votes for another branch, even with a higher certificate (algorithm 1, line 27)',
     breaks: ['progress'],
     node: NeverUnlocks,
     scenario: { nodes: 7, byzantine: ['0=strands', '1=strands'] },
   },
   {
     name: 'two-chain-commit',
-    bug: 'two certified blocks in a row decide, while nodes lock as late as for three (algorithm 6 done by half)',
+    bug: 'a two-chain commits, but nodes still lock as late as for a three-chain (half of algorithm 6)',
     breaks: forks,
     node: CommitsTwoChains,
   },
   {
     name: 'dummy-nodes-skipped',
-    bug: 'three certified blocks decide though views without a block lie between them (section 5, dummy nodes)',
+    bug: 'a three-chain commits though its views are not consecutive (section 5, dummy nodes)',
     breaks: forks,
     node: SkipsDummyNodes,
     scenario: {
@@ -122,7 +122,7 @@ export const hotStuffMutants: readonly Mutant<HotStuff>[] = [
   },
   {
     name: 'vote-not-persisted',
-    bug: 'a node votes without writing to disk that it did',
+    bug: 'a node votes without writing its vote to disk',
     breaks: ['vote durability', 'certificate uniqueness', ...forks],
     node: VotesFromMemory,
   },
@@ -134,7 +134,7 @@ export const hotStuffMutants: readonly Mutant<HotStuff>[] = [
   },
   {
     name: 'quorum-of-2f',
-    bug: 'a quorum is 2f votes, so that two of them may share Byzantine voters alone',
+    bug: 'a quorum is 2f votes, so that two quorums may share only Byzantine voters',
     breaks: ['certificates have a quorum'],
     node: QuorumOf2f,
     world: equivocation,
@@ -142,7 +142,7 @@ export const hotStuffMutants: readonly Mutant<HotStuff>[] = [
   },
   {
     name: 'votes-counted-twice',
-    bug: 'a certificate is believed that lists the vote of one node many times',
+    bug: 'a certificate may count one node’s vote several times',
     breaks: ['certificates have a quorum'],
     node: CountsVotesTwice,
     world: paddedCertificates,
@@ -150,7 +150,7 @@ export const hotStuffMutants: readonly Mutant<HotStuff>[] = [
   },
   {
     name: 'checkpoints-on-trust',
-    bug: 'a node that is far behind takes a state that nobody has signed',
+    bug: 'state transfer accepts a state without checking its signatures',
     breaks: ['snapshots agree'],
     node: BelievesCheckpoints,
     parameters: { checkpointBlocks: 5 },
@@ -158,7 +158,7 @@ export const hotStuffMutants: readonly Mutant<HotStuff>[] = [
   },
   {
     name: 'timeouts-on-trust',
-    bug: 'a node follows whoever says that views were given up (DiemBFT v4, timeout certificates)',
+    bug: 'a node changes views without checking the timeout certificate (DiemBFT v4)',
     breaks: ['certificates have a quorum'],
     node: BelievesTimeouts,
     scenario: { nodes: 4, byzantine: ['0=invents-timeouts'] },
@@ -173,13 +173,13 @@ export const hotStuffMutants: readonly Mutant<HotStuff>[] = [
   },
   {
     name: 'timeouts-too-long',
-    bug: 'a node waits sixty times too long before it gives up on a leader',
+    bug: 'the view timeout is sixty times too long',
     breaks: ['timeouts in time', 'progress'],
     node: WaitsTooLong,
   },
   {
     name: 'timeouts-do-not-grow',
-    bug: 'all views are equally long, so that none is ever long enough for a slow network (algorithm 5)',
+    bug: 'the view timeout never grows, so it stays too short for a slow network (algorithm 5)',
     breaks: ['progress'],
     node: TimeoutsDoNotGrow,
     parameters: { viewTimeoutMs: 20 },

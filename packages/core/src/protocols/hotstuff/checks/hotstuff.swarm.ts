@@ -2,8 +2,8 @@ import type { SettledSettings } from '../../../model/protocol.ts'
 import type { Random } from '../../../model/random.ts'
 
 /**
- * The settings of one chaos run. Views are short for the network in some runs, so that many are given
- * up; checkpoints come after few blocks in some, so that whoever was away needs a state transfer.
+ * Swarm settings for one chaos run. In some runs the view timeout is short for the network, so that many
+ * views fail. Some take frequent checkpoints, so that a node that was away needs a state transfer.
  */
 export function hotStuffSwarmSettings(
   draw: Random,

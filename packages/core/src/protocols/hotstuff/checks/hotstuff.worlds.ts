@@ -3,7 +3,7 @@ import type { CheckWorld } from '../../../model/index.ts'
 /** What the nodes send when they start has arrived; votes count once their positions are durable. */
 const started = { opening: 'settled', positions: 'counted' } as const
 
-/** A request's blocks, votes and certificates, views that are given up, and a leader with two faces. */
+/** Worlds for the model checker: one request's blocks, votes and certificates, timeouts, and equivocation. */
 export const hotStuffWorlds: readonly CheckWorld[] = [
   {
     name: 'two nodes, a request, a crash, a timeout, disks that take their time',
@@ -60,7 +60,7 @@ const allAsked = {
   opening: [{ settle: 'all' }, { put: 0 }, { put: 2 }, { put: 3 }, { put: 1 }],
 } as const
 
-/** The first leader proposes two blocks; who gives up shows its vote to all. */
+/** The first leader proposes two blocks. A node that times out broadcasts its vote. */
 export const equivocation: CheckWorld = {
   ...allAsked,
   name: 'four nodes, a leader that equivocates, two timeouts',
@@ -69,7 +69,7 @@ export const equivocation: CheckWorld = {
   atMost: { curView: 2 },
 }
 
-/** The second leader writes down its own vote for a hidden block as often as it takes. */
+/** The second leader forges a certificate for a hidden block by repeating its own vote. */
 export const paddedCertificates: CheckWorld = {
   ...allAsked,
   name: 'four nodes, a leader that pads certificates, three timeouts',

@@ -13,16 +13,16 @@ interface Promised {
 }
 
 /**
- * A vote that stands in a certificate is never forgotten by its voter, nor the lock that went with it,
- * whatever crashes. Safety rests on this. Where votes are forgotten, safety itself breaks only now and
- * then, so this finds the mistake sooner.
+ * A voter remembers, even across crashes, any vote that is part of a certificate, and the lock that went with
+ * it. Safety rests on this. A forgotten vote violates safety only occasionally, so this check finds the bug
+ * sooner.
  */
 export class VoteDurability implements Checker<HotStuff> {
   readonly property = 'vote durability'
   readonly kind = 'safety'
   violation: Violation | undefined
   private readonly promised: Promised[] = []
-  /** Of each node, the highest certificate it was last seen with. */
+  /** By node: its highest certificate when last seen. */
   private readonly latest: Certificate[] = []
 
   stepped(id: NodeId, node: HotStuff, moment: Moment): void {
@@ -47,9 +47,9 @@ export class VoteDurability implements Checker<HotStuff> {
     const { votedView, lockedView, event } = promised
     const forgot =
       node.votedView < votedView
-        ? `voted in view ${votedView}, and came back as if view ${node.votedView} had been its last`
+        ? `voted in view ${votedView}, and restarted as if view ${node.votedView} had been its last`
         : node.lockedQC.view < lockedView
-          ? `was locked on view ${lockedView}, and came back locked on view ${node.lockedQC.view}`
+          ? `was locked on view ${lockedView}, and restarted locked on view ${node.lockedQC.view}`
           : undefined
     if (forgot === undefined) return
     this.violation = {

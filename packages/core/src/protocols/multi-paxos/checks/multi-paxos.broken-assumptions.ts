@@ -1,10 +1,10 @@
 import type { BrokenAssumption } from '../../../model/index.ts'
 
-/** One step outside of what Multi-Paxos promises. */
+/** Scenarios just outside the assumptions of Multi-Paxos. */
 export const multiPaxosBrokenAssumptions: readonly BrokenAssumption[] = [
   {
     name: 'a majority down',
-    what: 'Three of five nodes are down for good: nothing is lost, and nothing goes on.',
+    what: 'Three of five nodes are down permanently: nothing is lost, but there is no progress.',
     scenario: {
       nodes: 5,
       faults: ['crash:0,1,2@2s'],
@@ -15,7 +15,7 @@ export const multiPaxosBrokenAssumptions: readonly BrokenAssumption[] = [
   },
   {
     name: 'no bound on delays',
-    what: 'On an asynchronous network, where messages take longer than any timeout, no progress is promised, and what is chosen stays so.',
+    what: 'On an asynchronous network, messages take longer than any timeout: progress is not guaranteed, but chosen values stay chosen.',
     scenario: {
       nodes: 5,
       synchrony: 'async',
@@ -28,7 +28,7 @@ export const multiPaxosBrokenAssumptions: readonly BrokenAssumption[] = [
   },
   {
     name: 'an acceptor that lies',
-    what: 'One node of three is Byzantine, two copies of it each seen by some: two leaders find a majority each, and choose different values.',
+    what: 'One node of three is Byzantine and runs as twins, each seen by different peers: two leaders each find a majority, and choose different values.',
     scenario: {
       nodes: 3,
       byzantine: ['0=twins:2s'],
@@ -40,7 +40,7 @@ export const multiPaxosBrokenAssumptions: readonly BrokenAssumption[] = [
   },
   {
     name: 'a disk that lies',
-    what: 'Disks acknowledge what they have not written, and a power cut takes it: promises and acceptances are forgotten.',
+    what: 'Disks acknowledge writes before they are durable, so a power cut loses promises and acceptances.',
     scenario: {
       nodes: 3,
       faults: ['disk-lies:all@0s', 'crash:all@3s+100ms', 'crash:all@5s+100ms'],

@@ -15,7 +15,7 @@ import { type MultiPaxos, type MultiPaxosRecord, PValue, Value } from '../multi-
 import { OneValueABallot } from './one-value-a-ballot.ts'
 import { PromiseKept } from './promise-kept.ts'
 
-/** What Multi-Paxos itself promises; what all logs promise is added by the protocol's shape. */
+/** The safety properties of Multi-Paxos itself. The checkers common to all log protocols are added later. */
 export function multiPaxosCheckers(context: CheckerContext): Checker<MultiPaxos>[] {
   const { leaderTimeoutMs, leaderSpreadMs } = context.parameters as ParameterValues<
     typeof multiPaxosParameters
@@ -37,7 +37,7 @@ function acceptancesIn(record: unknown): Acceptances | undefined {
   return { slot: written.slot, ballots: written.pvalues.map(({ ballot }) => ballot) }
 }
 
-/** A property of two nodes: the slot at which they break it, if they do. */
+/** A property of every pair of nodes. The callback returns the slot of a violation, if any. */
 function ofEveryTwo(
   property: string,
   brokenAt: (left: MultiPaxos, right: MultiPaxos) => number | undefined,
@@ -58,7 +58,7 @@ function ofEveryTwo(
   }
 }
 
-/** The first slot up to `last` that both logs hold and where these two differ as told. */
+/** The first slot up to `last` that both logs hold and for which the given comparison reports a difference. */
 function firstSlot(
   left: MultiPaxos,
   right: MultiPaxos,
@@ -103,14 +103,14 @@ function chosenAt(nodes: ReadonlyMap<NodeId, MultiPaxos>, slot: number): PValue 
     const pvalue = slot > node.discardedSlot ? node.pvalueAt(slot) : undefined
     if (pvalue === undefined) continue
     const count = (counts.get(pvalue.ballot) ?? 0) + 1
-    // More than half, in words of its own: what the nodes take for a majority may be the mistake.
+    // The check has its own majority formula, because the protocol's may be the bug.
     if (2 * count > node.host.nodes.length) return pvalue
     counts.set(pvalue.ballot, count)
   }
   return undefined
 }
 
-/** P2b, slot by slot: what is accepted in a higher ballot than that in which a value was chosen has that value. */
+/** P2b, for each slot: once a value is chosen, every higher ballot accepts only that value. */
 const chosenStays: Invariant<MultiPaxos> = {
   property: 'chosen values stay',
   broken(nodes) {
@@ -125,7 +125,7 @@ const chosenStays: Invariant<MultiPaxos> = {
         const pvalue = slot > node.discardedSlot ? node.pvalueAt(slot) : undefined
         if (pvalue === undefined || Value.equal(pvalue.value, chosen.value)) continue
         if (pvalue.ballot < chosen.ballot && node.executedSlot < slot) continue
-        const message = `it has another value in slot ${slot} than was chosen in ballot ${chosen.ballot}`
+        const message = `it has a value in slot ${slot} other than the one chosen in ballot ${chosen.ballot}`
         return { nodes: [id], message }
       }
     }
@@ -145,7 +145,7 @@ const promisesKept: Invariant<MultiPaxos> = {
       for (const acceptor of promisers) {
         const promised = nodes.get(acceptor)?.promised ?? ballot
         if (promised >= ballot) continue
-        const message = `node ${acceptor} promised ballot ${ballot} to node ${candidate}, and keeps to ${promised}`
+        const message = `node ${acceptor} promised ballot ${ballot} to node ${candidate}, but now has a promise of ${promised}`
         return { nodes: [acceptor, candidate], message }
       }
     }
@@ -153,7 +153,7 @@ const promisesKept: Invariant<MultiPaxos> = {
   },
 }
 
-/** A leader has the promises of a majority, whatever has crashed since (Lamport 2001, §2.5). */
+/** A leader has the promises of a majority, even across crashes (Lamport 2001, §2.5). */
 function forgottenPromise(
   nodes: ReadonlyMap<NodeId, MultiPaxos>,
 ): ReturnType<Invariant<MultiPaxos>['broken']> {
@@ -162,15 +162,15 @@ function forgottenPromise(
     const below = [...nodes].filter(([, { promised }]) => promised < ballot)
     if (2 * below.length < host.nodes.length) continue
     const who = below.map(([acceptor]) => acceptor)
-    const message = `node ${id} leads in ballot ${ballot}, which takes the promises of a majority, and ${who.join(', ')} know of none`
+    const message = `node ${id} leads in ballot ${ballot}, which needs the promises of a majority, but ${who.join(', ')} have no such promise`
     return { nodes: [id, ...who], message }
   }
   return undefined
 }
 
 /**
- * What is executed, a majority has accepted, and keeps. Of acceptors that are down nothing is known: so it
- * is broken where half of them or more are up and have another value for the slot, or none.
+ * A majority has accepted every executed value, and keeps it. The state of crashed acceptors is unknown, so
+ * this is violated only if at least half are up and have another value for the slot, or none.
  */
 const quorumOnDisk: Invariant<MultiPaxos> = {
   property: 'quorum on disk',
@@ -194,8 +194,9 @@ const quorumOnDisk: Invariant<MultiPaxos> = {
 }
 
 /**
- * Has an acceptor accepted what the leader has in a slot, or moved on to a higher ballot since? What it has
- * executed it need not accept again; and after a crash it no longer knows how far it had: so the value counts.
+ * Has an acceptor accepted the leader's value for a slot, or since moved to a higher ballot? An acceptor need
+ * not accept an executed slot again, and after a crash it no longer knows how far it had executed, so the
+ * values are compared.
  */
 function hasAccepted(acceptor: MultiPaxos, slot: number, leader: MultiPaxos): boolean {
   if (slot <= acceptor.executedSlot || acceptor.promised > leader.ballot) return true
@@ -204,7 +205,7 @@ function hasAccepted(acceptor: MultiPaxos, slot: number, leader: MultiPaxos): bo
   return its !== undefined && Value.equal(theirs.value, its.value)
 }
 
-/** What a leader counts as accepted in its ballot was; its own acceptances once they are on its disk. */
+/** Every acceptance that a leader counts in its ballot really happened. Its own count once they are on disk. */
 const countedIsWritten: Invariant<MultiPaxos> = {
   property: 'what is counted is written',
   broken(nodes) {
@@ -223,7 +224,7 @@ const countedIsWritten: Invariant<MultiPaxos> = {
   },
 }
 
-/** Predicates over one moment, for the explorer. */
+/** The safety properties as predicates over one state, for the model checker. */
 export const multiPaxosInvariants: readonly Invariant<MultiPaxos>[] = [
   promisesKept,
   countedIsWritten,
@@ -238,7 +239,7 @@ export const multiPaxosInvariants: readonly Invariant<MultiPaxos>[] = [
   ),
 ]
 
-/** Again and again, a leader takes over, and all execute the same slots, one at least. */
+/** Infinitely often, there is a leader and all nodes have executed the same slots, at least one. */
 export const multiPaxosProgress: Goal<MultiPaxos> = {
   property: 'progress',
   reached(nodes) {

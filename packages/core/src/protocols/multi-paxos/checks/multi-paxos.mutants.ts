@@ -121,7 +121,7 @@ class CountsEarlierBallots extends MultiPaxos {
   }
 }
 
-/** One node after the other is cut off from the others, but not from the clients. */
+/** Each node in turn is partitioned from the others, but not from the clients. */
 const partitions: readonly string[] = Array.from({ length: 6 }, (_, i) => {
   const alone = i % 3
   const others = [0, 1, 2].filter((node) => node !== alone)
@@ -129,8 +129,8 @@ const partitions: readonly string[] = Array.from({ length: 6 }, (_, i) => {
 })
 
 /**
- * A leader is cut off with what it alone has accepted; when it is back, the one that took its place
- * crashes, and the first may lead again.
+ * A leader is partitioned with values that only it has accepted. When it returns, its successor crashes, and
+ * it may lead again.
  */
 const comebacks: readonly string[] = Array.from({ length: 12 }, (_, i) => [
   `isolate:leader@${1_000 * (i + 1)}ms+500ms`,
@@ -138,8 +138,8 @@ const comebacks: readonly string[] = Array.from({ length: 12 }, (_, i) => [
 ]).flat()
 
 /**
- * Node 0 has a slow disk. What it proposes while node 1 is cut off, node 2 alone has on disk; then
- * node 0 crashes for a moment, and node 2 is cut off in its turn.
+ * Node 0 has a slow disk. What it proposes while node 1 is partitioned reaches only node 2's disk. Then node
+ * 0 restarts, and node 2 is partitioned.
  */
 const lostTails: readonly string[] = [
   'disk-slow:0:50x@0s+20s',
@@ -162,13 +162,13 @@ const rivals: CheckWorld = {
   only: [{ field: 'role', is: ['replica'], nodes: [2] }],
 }
 
-/** One client's one request, asked twice. */
+/** One request that its client submits twice. */
 const twice = [
   { write: 'a', node: 0, client: 1 },
   { write: 'a', node: 0, client: 1 },
 ] as const
 
-/** The classic mistakes, and some that are easy to make beside the papers. */
+/** Planted bugs: the classic mistakes, and some that are easy to make where the papers leave details open. */
 export const multiPaxosMutants: readonly Mutant<MultiPaxos>[] = [
   {
     name: 'promise-not-persisted',
@@ -192,14 +192,14 @@ export const multiPaxosMutants: readonly Mutant<MultiPaxos>[] = [
   },
   {
     name: 'promises-ignored',
-    bug: 'a new leader proposes what its own log holds, whatever the promises tell (Lamport 2001, P2c)',
+    bug: 'a new leader proposes its own log, ignoring the values reported in promises (Lamport 2001, P2c)',
     breaks: ['state-machine safety', 'exactly once', 'linearizability', 'assertion'],
     node: IgnoresWhatWasAccepted,
     world: rivals,
   },
   {
     name: 'lowest-ballot',
-    bug: 'a new leader takes over the pvalue of the lowest ballot told (Lamport 2001, P2c)',
+    bug: 'a new leader adopts the reported pvalue with the lowest ballot (Lamport 2001, P2c)',
     breaks: ['state-machine safety', 'exactly once', 'linearizability', 'assertion'],
     node: TakesTheLowestBallot,
     parameters: { leaderTimeoutMs: 150, leaderSpreadMs: 150, heartbeatMs: 30 },
@@ -208,7 +208,7 @@ export const multiPaxosMutants: readonly Mutant<MultiPaxos>[] = [
   },
   {
     name: 'gaps-skipped',
-    bug: 'a replica executes what it has of the chosen slots, and passes over gaps (Lamport 2001, §3)',
+    bug: 'a replica skips gaps when it executes chosen slots (Lamport 2001, §3)',
     breaks: [
       'quorum on disk',
       'prefix order',
@@ -220,7 +220,7 @@ export const multiPaxosMutants: readonly Mutant<MultiPaxos>[] = [
   },
   {
     name: 'half-is-enough',
-    bug: 'half of an even number of acceptors counts as a majority, so that two need not meet (Lamport 2001, §2.2)',
+    bug: 'half of an even number of acceptors counts as a majority, so that two quorums need not intersect (Lamport 2001, §2.2)',
     breaks: [
       'quorum on disk',
       'state-machine safety',
@@ -234,7 +234,7 @@ export const multiPaxosMutants: readonly Mutant<MultiPaxos>[] = [
   },
   {
     name: 'ballots-shared',
-    bug: 'nodes choose their ballots from the same numbers (Lamport 2001, §2.5)',
+    bug: 'nodes can choose the same ballot number (Lamport 2001, §2.5)',
     breaks: ['one value a ballot', 'state-machine safety', 'assertion'],
     node: SharesItsBallots,
     world: rivals,
@@ -253,7 +253,7 @@ export const multiPaxosMutants: readonly Mutant<MultiPaxos>[] = [
   },
   {
     name: 'accepted-before-written',
-    bug: 'an acceptor tells the leader of slots that its disk does not hold yet (Lamport 2001, §2.5)',
+    bug: 'an acceptor acknowledges slots that its disk does not hold yet (Lamport 2001, §2.5)',
     breaks: [
       'quorum on disk',
       'state-machine safety',
@@ -287,11 +287,11 @@ export const multiPaxosMutants: readonly Mutant<MultiPaxos>[] = [
   },
   {
     name: 'read-without-round',
-    bug: 'a leader answers reads without making sure that it still leads (Chandra et al. 2007, §5.2)',
+    bug: 'a leader answers reads without confirming its leadership (Chandra et al. 2007, §5.2)',
     breaks: ['linearizability'],
     node: ReadsWithoutRound,
-    // Between the election of another leader and the moment when the old one finds that it has no
-    // majority, there must be clients that have not given up the old one yet.
+    // Some clients must still use the old leader between the election of a new one and the moment when
+    // CheckQuorum makes the old one step down.
     parameters: { leaderTimeoutMs: 3_000, leaderSpreadMs: 100, heartbeatMs: 300 },
     scenario: {
       network: 'lan',
@@ -312,7 +312,7 @@ export const multiPaxosMutants: readonly Mutant<MultiPaxos>[] = [
   },
   {
     name: 'snapshot-loses-sessions',
-    bug: 'a snapshot holds the machine but not the sessions, so that a retry runs again (Ongaro 2014, §6.3)',
+    bug: 'a snapshot omits the client sessions, so that a retry is applied twice (Ongaro 2014, §6.3)',
     breaks: ['exactly once', 'state-machine safety', 'linearizability'],
     node: LosesSessions,
     parameters: { snapshotSlots: 10, trailingSlots: 0 },
@@ -327,7 +327,7 @@ export const multiPaxosMutants: readonly Mutant<MultiPaxos>[] = [
   },
   {
     name: 'retry-run-again',
-    bug: 'a request that a client repeats is run again (van Renesse and Altinbuken 2015, §2.1)',
+    bug: 'a retried request is applied twice (van Renesse and Altinbuken 2015, §2.1)',
     breaks: ['exactly once', 'linearizability'],
     node: RunsRetriesAgain,
     world: {
@@ -339,20 +339,20 @@ export const multiPaxosMutants: readonly Mutant<MultiPaxos>[] = [
   },
   {
     name: 'promised-without-the-past',
-    bug: 'an acceptor promises though its log no longer holds what it would have to tell (Chandra et al. 2007, §5.5)',
+    bug: 'an acceptor promises though it has compacted slots that it should report (Chandra et al. 2007, §5.5)',
     breaks: ['state-machine safety', 'exactly once', 'assertion', 'linearizability'],
     node: PromisesWhatItCannotTell,
     parameters: { snapshotSlots: 10, trailingSlots: 0 },
   },
   {
     name: 'accepted-taken-for-chosen',
-    bug: 'an acceptor that comes back executes what it had accepted, chosen or not (Lamport 2001, §2.3)',
+    bug: 'a restarted acceptor executes what it had accepted, chosen or not (Lamport 2001, §2.3)',
     breaks: ['quorum on disk', 'state-machine safety', 'assertion'],
     node: SettlesWhatItAccepts,
   },
   {
     name: 'earlier-ballots-counted',
-    bug: 'a leader counts what acceptors told it in an earlier ballot of its own (Lamport 2001, §2.3)',
+    bug: 'a leader counts acceptances from one of its earlier ballots (Lamport 2001, §2.3)',
     breaks: ['what is counted is written', 'quorum on disk', 'state-machine safety'],
     node: CountsEarlierBallots,
     foundBy: 'check',

@@ -2,9 +2,9 @@ import type { SettledSettings } from '../../../model/protocol.ts'
 import type { Random } from '../../../model/random.ts'
 
 /**
- * The settings of one chaos run. Timeouts are short for the network, so that a run of a few seconds
- * sees many leaders; snapshots come after few slots in some runs, and messages carry few slots in
- * some, because the interesting states lie where those meet.
+ * Swarm settings for one chaos run. Timeouts are short for the network, so that a run of a few seconds has
+ * many leaders. Some runs take frequent snapshots and some use small batches, because the interesting states
+ * arise where these interact.
  */
 export function multiPaxosSwarmSettings(
   draw: Random,

@@ -19,7 +19,7 @@ export const multiPaxosTriggers: readonly Trigger<MultiPaxos>[] = [
   },
   {
     name: 'catch-up-begun',
-    what: 'A replica asks for slots that it lacks.',
+    what: 'A replica requests slots that it lacks.',
     level: (node) => node.askedThrough,
   },
 ]

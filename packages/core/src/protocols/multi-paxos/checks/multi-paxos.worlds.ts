@@ -1,20 +1,21 @@
 import type { CheckWorld, OpeningEvent } from '../../../model/index.ts'
 
 const one = { nodes: 3, commands: [{ write: 'a' }] } as const
-/** These nodes do not stand for leader. */
+/** These nodes never campaign. */
 const neverStand = (...nodes: number[]) => [{ field: 'role', is: ['replica'], nodes }] as const
 
-/** Between these nodes all arrives; what others are sent comes late. */
+/** Delivers all messages between these nodes. Messages to other nodes are delayed. */
 const settled = (...nodes: number[]): OpeningEvent => ({ settle: nodes, others: 'late' })
 const timeouts = (...nodes: number[]): OpeningEvent[] =>
   nodes.map((node) => ({ timeout: 'leader', node }))
-/** So many messages pass from one node to another. */
+/** Delivers this many messages from one node to another. */
 const passes = (from: number, to: number, times: number): OpeningEvent[] =>
   Array.from({ length: times }, () => ({ deliver: [from, to] }))
 
 /**
- * Node 0 leads for the second time, and an acceptance of the first is still on its way, of a slot that got
- * another value meanwhile. So much else is on its way too that this world is not explored whole.
+ * Node 0 leads for the second time. An acceptance from its first ballot is still in flight, for a slot that
+ * has another value by now. So many other messages are in flight that this world is not explored
+ * exhaustively.
  */
 export const leaderAgain: CheckWorld = {
   name: 'five nodes, a leader for the second time, and an answer from the first',
@@ -32,7 +33,7 @@ export const leaderAgain: CheckWorld = {
     settled(2, 3, 4),
     { put: 1 },
     settled(2, 3, 4),
-    // Two follow node 2 no longer, and node 0 learns that it leads no more.
+    // Two nodes stop following node 2, and node 0 learns that it is no longer the leader.
     ...timeouts(3, 4),
     ...passes(2, 0, 3),
     ...timeouts(0, 0),
@@ -51,7 +52,7 @@ const takeOver: readonly OpeningEvent[] = [
   ...timeouts(2, 1, 1),
 ]
 
-/** Leaders that take over from each other, and what they write: every order of it. */
+/** Worlds for the model checker: leader changes and writes. */
 export const multiPaxosWorlds: readonly CheckWorld[] = [
   {
     name: 'two nodes, two leaders, a write, a crash',

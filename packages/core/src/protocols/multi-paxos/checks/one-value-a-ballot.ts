@@ -2,9 +2,9 @@ import type { Checker, Moment, NodeId, Violation } from '../../../model/index.ts
 import { type MultiPaxos, type MultiPaxosRecord, PValue } from '../multi-paxos.ts'
 
 /**
- * A ballot proposes one value for a slot (van Renesse and Altinbuken 2015, §2.3, invariant A4 of
- * acceptors). What acceptors write shows it. Of each slot the latest ballot is remembered, in columns,
- * for a long run has many slots.
+ * A ballot proposes one value for a slot (van Renesse and Altinbuken 2015, §2.3, invariant A4 of acceptors).
+ * The check observes the acceptors' records. It stores the latest ballot of each slot in columns, because a
+ * long run has many slots.
  */
 export class OneValueABallot implements Checker<MultiPaxos> {
   readonly property = 'one value a ballot'

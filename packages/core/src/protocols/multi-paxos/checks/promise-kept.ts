@@ -3,15 +3,15 @@ import type { MultiPaxos } from '../multi-paxos.ts'
 
 /**
  * Promises are kept: once a candidate has counted an acceptor's promise, the acceptor never falls back to a lower
- * one, whatever crashes (Lamport 2001, §2.5). Without it later ballots might not learn what is chosen.
+ * one, even across crashes (Lamport 2001, §2.5). Without it later ballots might not learn what is chosen.
  */
 export class PromiseKept implements Checker<MultiPaxos> {
   readonly property = 'promises kept'
   readonly kind = 'safety'
   violation: Violation | undefined
-  /** Of each acceptor: the highest ballot for which a candidate has counted it. */
+  /** By acceptor: the highest ballot for which a candidate has counted its promise. */
   private readonly counted: { ballot: number; candidate: NodeId; event: number }[] = []
-  /** Of each node: what it was last seen to have promised; as a candidate, how many promises it had. */
+  /** By node: its promise when last seen and, for a candidate, the number of promises that it had. */
   private readonly seen: { promised: number; promises: number }[] = []
 
   stepped(id: NodeId, node: MultiPaxos, moment: Moment): void {
@@ -32,7 +32,7 @@ export class PromiseKept implements Checker<MultiPaxos> {
   }
 
   private count(acceptor: NodeId, ballot: number, candidate: NodeId, moment: Moment): void {
-    // A candidate's own promise may still be lost: its requests leave when that is on disk.
+    // A candidate's own promise may still be lost: its requests are held until that is on disk.
     if (acceptor === candidate || ballot <= (this.counted[acceptor]?.ballot ?? 0)) return
     this.counted[acceptor] = { ballot, candidate, event: moment.event }
   }
@@ -42,7 +42,7 @@ export class PromiseKept implements Checker<MultiPaxos> {
     if (this.violation || counted === undefined || promised >= counted.ballot) return
     this.violation = {
       property: this.property,
-      message: `node ${acceptor} promised ballot ${counted.ballot} to node ${counted.candidate}, and now keeps to ${promised}`,
+      message: `node ${acceptor} promised ballot ${counted.ballot} to node ${counted.candidate}, but now has a promise of ${promised}`,
       nodes: [acceptor, counted.candidate],
       events: [counted.event, moment.event],
     }

@@ -3,13 +3,13 @@ import type { Paxos } from '../paxos.ts'
 
 /**
  * Acceptances are kept: once an acceptor has told a learner that it accepted a proposal, it remembers this
- * proposal or a later one, whatever crashes (Lamport 2001, §2.5). What is chosen rests on it.
+ * proposal or a later one, even across crashes (Lamport 2001, §2.5). What is chosen rests on it.
  */
 export class AcceptanceKept implements Checker<Paxos> {
   readonly property = 'acceptances kept'
   readonly kind = 'safety'
   violation: Violation | undefined
-  /** Of each acceptor: the highest ballot that a learner has heard it to have accepted. */
+  /** By acceptor: the highest ballot in which a learner has received its acceptance. */
   private readonly heard: { ballot: number; learner: NodeId; event: number }[] = []
 
   stepped(id: NodeId, node: Paxos, moment: Moment): void {
@@ -25,7 +25,7 @@ export class AcceptanceKept implements Checker<Paxos> {
     if ((node.accepted?.ballot ?? 0) >= heard.ballot) return
     this.violation = {
       property: this.property,
-      message: `node ${id} told node ${heard.learner} that it had accepted in ballot ${heard.ballot}, and came back without it`,
+      message: `node ${id} told node ${heard.learner} that it had accepted in ballot ${heard.ballot}, and lost that in a restart`,
       nodes: [id, heard.learner],
       events: [heard.event, moment.event],
     }

@@ -8,8 +8,8 @@ import {
 import type { Paxos, PaxosRecord } from '../paxos.ts'
 
 /**
- * A ballot proposes one value, so the number of a proposal says which proposal it is (Lamport 2001, §2.2). Seen from
- * what acceptors accept.
+ * A ballot proposes one value, so the number of a proposal says which proposal it is (Lamport 2001, §2.2).
+ * The check observes the acceptors.
  */
 export class OneValueABallot implements Checker<Paxos> {
   readonly property = 'one value a ballot'

@@ -1,10 +1,10 @@
 import type { BrokenAssumption } from '../../../model/index.ts'
 
-/** One step outside of what Paxos promises. */
+/** Scenarios just outside the assumptions of Paxos. */
 export const paxosBrokenAssumptions: readonly BrokenAssumption[] = [
   {
     name: 'duelling proposers',
-    what: 'Proposers that strike back at once outrun each other where all messages take equally long: no value is ever chosen, and no promise of safety breaks.',
+    what: 'With equal message delays and no backoff, proposers preempt each other forever: no value is chosen, but safety holds.',
     scenario: {
       nodes: 5,
       network: { regions: ['one'], oneWayLatencyMs: [[20]], jitter: 0 },
@@ -16,7 +16,7 @@ export const paxosBrokenAssumptions: readonly BrokenAssumption[] = [
   },
   {
     name: 'a majority down',
-    what: 'Three of five nodes are down for good: nothing wrong is decided, and nothing is.',
+    what: 'Three of five nodes are down permanently: safety holds, but nothing is decided.',
     scenario: {
       nodes: 5,
       network: 'wan',
@@ -28,7 +28,7 @@ export const paxosBrokenAssumptions: readonly BrokenAssumption[] = [
   },
   {
     name: 'no bound on delays',
-    what: 'On an asynchronous network, with ballots shorter than a round trip, no decision is promised by any time, and nothing wrong is decided.',
+    what: 'On an asynchronous network, with ballot timeouts shorter than a round trip, a decision may take arbitrarily long, but safety holds.',
     scenario: {
       nodes: 5,
       network: 'wan',
@@ -41,7 +41,7 @@ export const paxosBrokenAssumptions: readonly BrokenAssumption[] = [
   },
   {
     name: 'an acceptor that lies',
-    what: 'One node of three is Byzantine, and the two others hear one copy of it each: both find a majority, and decide for themselves.',
+    what: 'One node of three is Byzantine and runs as twins, one for each of the others: both find a majority, and decide their own values.',
     scenario: {
       nodes: 3,
       network: 'wan',

@@ -13,7 +13,7 @@ import { AcceptanceKept } from './acceptance-kept.ts'
 import { OneValueABallot } from './one-value-a-ballot.ts'
 import { PromiseKept } from './promise-kept.ts'
 
-/** What Paxos itself promises beside agreement and integrity, which every decision has. */
+/** The safety properties of Paxos, besides the agreement and integrity that every decision protocol has. */
 export function paxosCheckers(context: CheckerContext): Checker<Paxos>[] {
   return [
     new ProposedValue((command) => (command as PaxosCommand).value),
@@ -36,7 +36,7 @@ function chosenAmong(nodes: ReadonlyMap<NodeId, Paxos>): Proposal | undefined {
   for (const { accepted, writing, host } of nodes.values()) {
     if (accepted === undefined || writing !== undefined) continue
     const count = (counts.get(accepted.ballot) ?? 0) + 1
-    // More than half, in words of its own: what the nodes take for a majority may be the mistake.
+    // The check has its own majority formula, because the protocol's may be the bug.
     if (2 * count > host.nodes.length) return accepted
     counts.set(accepted.ballot, count)
   }
@@ -59,8 +59,8 @@ const agreement: Invariant<Paxos> = {
 }
 
 /**
- * P2b: if a proposal is chosen, every higher-numbered proposal that is accepted has its value. And
- * no learner has learned of another: so two values are never chosen, whether anybody knows or not.
+ * P2b: if a proposal is chosen, every higher-numbered proposal that is accepted has its value. No learner has
+ * learned another value either. So two values are never chosen, even unnoticed.
  */
 const chosenStays: Invariant<Paxos> = {
   property: 'chosen values stay',
@@ -70,11 +70,11 @@ const chosenStays: Invariant<Paxos> = {
     for (const [id, { accepted, decision }] of nodes) {
       const later = accepted !== undefined && accepted.ballot > chosen.ballot
       if (later && !equalBytes(accepted.value, chosen.value)) {
-        const message = `it accepted another value in ballot ${accepted.ballot} than was chosen in ballot ${chosen.ballot}`
+        const message = `it accepted a value in ballot ${accepted.ballot} other than the one chosen in ballot ${chosen.ballot}`
         return { nodes: [id], message }
       }
       if (decision !== undefined && !equalBytes(decision, chosen.value)) {
-        const message = `it decided another value than was chosen in ballot ${chosen.ballot}`
+        const message = `it decided a value other than the one chosen in ballot ${chosen.ballot}`
         return { nodes: [id], message }
       }
     }
@@ -100,8 +100,8 @@ const oneValueABallot: Invariant<Paxos> = {
 }
 
 /**
- * What is decided, a majority has accepted, and keeps (P2b). Of acceptors that are down nothing is known:
- * so it is broken where half of them or more are up and have nothing of it.
+ * A majority has accepted the decided value, and keeps it (P2b). The state of crashed acceptors is unknown,
+ * so this is violated only if at least half are up and lack the value.
  */
 const quorumOnDisk: Invariant<Paxos> = {
   property: 'quorum on disk',
@@ -120,28 +120,27 @@ const quorumOnDisk: Invariant<Paxos> = {
   },
 }
 
-/** To accept a ballot is to promise it, and whoever is in phase 2 has the promises of a majority (§2.2). */
+/** Accepting a ballot implies promising it, and a proposer in phase 2 has the promises of a majority (§2.2). */
 function forgottenPromise(
   nodes: ReadonlyMap<NodeId, Paxos>,
 ): ReturnType<Invariant<Paxos>['broken']> {
   for (const [id, { accepted, promised, phase, ballot, host }] of nodes) {
     if (accepted !== undefined && accepted.ballot > promised) {
-      const message = `node ${id} has accepted ballot ${accepted.ballot}, and keeps to its promise of ballot ${promised} alone`
+      const message = `node ${id} has accepted ballot ${accepted.ballot}, but has promised only ballot ${promised}`
       return { nodes: [id], message }
     }
     if (phase !== 'accept') continue
     const below = [...nodes].filter(([, acceptor]) => acceptor.promised < ballot)
     if (2 * below.length < host.nodes.length) continue
     const who = below.map(([acceptor]) => acceptor)
-    const message = `node ${id} is in phase 2 of ballot ${ballot}, which takes the promises of a majority, and ${who.join(', ')} know of none`
+    const message = `node ${id} is in phase 2 of ballot ${ballot}, which needs the promises of a majority, but ${who.join(', ')} have no such promise`
     return { nodes: [id, ...who], message }
   }
   return undefined
 }
 
 /**
- * P1a: whoever gave a promise that a proposer counts still knows of it, and has accepted nothing below
- * it that it did not tell.
+ * P1a: an acceptor remembers every promise that a proposer counts, and has reported all it accepted below it.
  */
 const promisesKept: Invariant<Paxos> = {
   property: 'promises kept',
@@ -163,7 +162,7 @@ const promisesKept: Invariant<Paxos> = {
   },
 }
 
-/** What a learner has heard that an acceptor accepted is on that acceptor's disk (§2.5). */
+/** An acceptance that a learner has received is on the acceptor's disk (§2.5). */
 const acceptancesKept: Invariant<Paxos> = {
   property: 'acceptances kept',
   broken(nodes) {
@@ -185,7 +184,7 @@ const acceptancesKept: Invariant<Paxos> = {
   },
 }
 
-/** The same as predicates over one moment, for the explorer. */
+/** The safety properties as predicates over one state, for the model checker. */
 export const paxosInvariants: readonly Invariant<Paxos>[] = [
   agreement,
   promisesKept,

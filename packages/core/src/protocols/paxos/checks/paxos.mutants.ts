@@ -61,13 +61,16 @@ class TellsBeforeWriting extends Paxos {
   }
 }
 
-/** Everybody is down for a moment, again and again, while ballots go on. */
+/** Random nodes restart repeatedly while ballots are running. */
 const blackouts: readonly string[] = Array.from(
   { length: 12 },
   (_, i) => `crash:random@${40 + 170 * i}ms+60ms`,
 )
 
-/** Two proposers of two ballots each, and a crash. This is too much to explore whole, but these bugs show early. */
+/**
+ * Two proposers with two ballots each, and a crash. Too large to explore exhaustively, but these bugs show
+ * early.
+ */
 const duel: CheckWorld = {
   name: 'two proposers of two ballots, a crash',
   nodes: 3,
@@ -96,21 +99,21 @@ export const paxosMutants: readonly Mutant<Paxos>[] = [
   },
   {
     name: 'own-value',
-    bug: 'a proposer proposes its own value though an acceptor has told it of one (§2.2, P2c)',
+    bug: 'a proposer proposes its own value though a promise reported an accepted one (§2.2, P2c)',
     breaks: ['agreement', 'assertion'],
     node: ProposesItsOwnValue,
     world: duel,
   },
   {
     name: 'lowest-ballot',
-    bug: 'a proposer takes over the lowest-numbered of the proposals that it is told of (§2.2, P2c)',
+    bug: 'a proposer adopts the lowest-numbered of the reported proposals (§2.2, P2c)',
     breaks: ['agreement', 'assertion'],
     node: TakesTheLowestBallot,
     world: duel,
   },
   {
     name: 'half-is-enough',
-    bug: 'half of an even number of acceptors counts as a majority, so that two need not meet (§2.2)',
+    bug: 'half of an even number of acceptors counts as a majority, so that two quorums need not intersect (§2.2)',
     breaks: ['quorum on disk', 'agreement', 'assertion'],
     node: ContentWithHalf,
     scenario: { nodes: 4 },
@@ -118,13 +121,13 @@ export const paxosMutants: readonly Mutant<Paxos>[] = [
   },
   {
     name: 'one-is-enough',
-    bug: 'a proposer and its learners are content with one acceptor (§2.2)',
+    bug: 'proposers and learners treat one acceptor as a quorum (§2.2)',
     breaks: ['quorum on disk', 'agreement', 'assertion'],
     node: ContentWithOne,
   },
   {
     name: 'ballots-shared',
-    bug: 'proposers choose their ballots from the same numbers (§2.2, §2.5)',
+    bug: 'proposers can choose the same ballot number (§2.2, §2.5)',
     breaks: ['one value a ballot', 'agreement', 'assertion'],
     node: SharesItsBallots,
     world: duel,
@@ -138,7 +141,7 @@ export const paxosMutants: readonly Mutant<Paxos>[] = [
   },
   {
     name: 'told-before-written',
-    bug: 'an acceptor tells learners what its disk does not hold yet (§2.5)',
+    bug: 'an acceptor notifies learners before its acceptance is on disk (§2.5)',
     breaks: ['quorum on disk', 'acceptances kept', 'agreement', 'assertion'],
     node: TellsBeforeWriting,
     scenario: { disk: '20ms', faults: blackouts },

@@ -2,9 +2,8 @@ import type { SettledSettings } from '../../../model/protocol.ts'
 import type { Random } from '../../../model/random.ts'
 
 /**
- * The settings of one chaos run. All is decided within a few round trips, so that faults must strike
- * within these: messages are slow or get lost from the start, ballots are short, and proposers
- * compete.
+ * Swarm settings for one chaos run. A decision takes only a few round trips, so faults must strike early:
+ * messages are slow or lost from the start, ballot timeouts are short, and proposers compete.
  */
 export function paxosSwarmSettings(
   draw: Random,

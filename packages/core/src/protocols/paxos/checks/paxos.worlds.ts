@@ -8,7 +8,7 @@ const two = {
   ],
 } as const
 
-/** Proposers that duel, crash, are not heard, and begin again: every order of it. */
+/** Worlds for the model checker: proposers that duel, crash, lose messages and retry. */
 export const paxosWorlds: readonly CheckWorld[] = [
   { name: 'one proposer', ...one },
   {

@@ -3,16 +3,16 @@ import type { Paxos } from '../paxos.ts'
 
 /**
  * Promises are kept: once a proposer has counted an acceptor's promise, the acceptor remembers it and accepts
- * nothing below it, whatever crashes (Lamport 2001, P1a and §2.5). Agreement rests on it. A broken promise is seen
- * much more often than the disagreement that it may lead to.
+ * nothing below it, even across crashes (Lamport 2001, P1a and §2.5). Agreement rests on it. A broken promise
+ * is seen much more often than the disagreement that it may lead to.
  */
 export class PromiseKept implements Checker<Paxos> {
   readonly property = 'promises kept'
   readonly kind = 'safety'
   violation: Violation | undefined
-  /** Of each acceptor: the highest ballot of which a proposer has counted its promise. */
+  /** By acceptor: the highest ballot for which a proposer has counted its promise. */
   private readonly counted: { ballot: number; proposer: NodeId; event: number }[] = []
-  /** Of each acceptor: the ballot of its latest acceptance, as seen since it last started. */
+  /** By acceptor: the ballot of its latest acceptance, as seen since it last started. */
   private readonly accepted: (number | undefined)[] = []
 
   stepped(id: NodeId, node: Paxos, moment: Moment): void {
@@ -33,7 +33,7 @@ export class PromiseKept implements Checker<Paxos> {
 
   restarted(id: NodeId, node: Paxos, moment: Moment): void {
     if (node.promised >= this.countedOf(id)) return
-    this.report(id, `came back with a promise of ballot ${node.promised} alone`, moment)
+    this.report(id, `restarted with a promise of only ballot ${node.promised}`, moment)
   }
 
   private countedOf(acceptor: NodeId): number {
@@ -41,7 +41,7 @@ export class PromiseKept implements Checker<Paxos> {
   }
 
   private count(acceptor: NodeId, ballot: number, proposer: NodeId, moment: Moment): void {
-    // A proposer's own promise may still be lost: its requests leave when that is on disk.
+    // A proposer's own promise may still be lost: its requests are held until that is on disk.
     if (acceptor === proposer || ballot <= this.countedOf(acceptor)) return
     this.counted[acceptor] = { ballot, proposer, event: moment.event }
   }

@@ -22,7 +22,7 @@ abstract class CertificatesAgree implements Checker<Pbft> {
   abstract readonly property: string
   readonly kind = 'safety'
   violation: Violation | undefined
-  /** By sequence number; where views matter, one for each. */
+  /** By sequence number, and by view where that matters. */
   private readonly firsts = new Map<number, First[]>()
 
   abstract recorded(id: NodeId, record: unknown, moment: Moment): void

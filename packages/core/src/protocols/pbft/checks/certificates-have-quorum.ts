@@ -12,8 +12,8 @@ import type { Pbft } from '../pbft.ts'
 const property = 'certificates have a quorum'
 
 /**
- * What the paper demands of each certificate (§4.2 to §4.4). It is counted here anew, and no replica is
- * asked, so that a replica that counts wrongly is found out. The methods return what is wrong, in words.
+ * The paper's requirements for each certificate (§4.2 to §4.4). Signers are counted independently of the
+ * replicas' code, to catch a replica that counts wrongly. The methods return a description of the defect.
  */
 class Signers {
   private readonly nodes: number
@@ -37,7 +37,7 @@ class Signers {
     }
   }
 
-  /** What a replica holds at one moment. */
+  /** Checks the certificates in a replica's current state. */
   lackAt({ log, stable, newView }: Pbft): string | undefined {
     for (const { prepared, committed } of log.values()) {
       const lack =
@@ -56,7 +56,7 @@ class Signers {
     return this.of(checkpoints, 'a checkpoint')
   }
 
-  /** A new view needs view changes that were made for it, and these need proofs of what they say. */
+  /** A new view needs view changes that were made for it, and these need proofs of their claims. */
   private ofNewView({ view, viewChanges }: NewView): string | undefined {
     let leavers = 0
     let last = -1
@@ -80,7 +80,7 @@ class Signers {
     let last = -1
     for (let i = 0; i < votes.length; i += 1) {
       const { replica } = votes[i] as Pick<Vote, 'replica'>
-      // They come in order, so that none counts twice.
+      // Signers must be in ascending order, so that none counts twice.
       if (replica <= last || replica === primary) continue
       signers += 1
       last = replica
@@ -90,7 +90,7 @@ class Signers {
 
   private enough(signers: number, what: string): string | undefined {
     if (isByzantineQuorum(signers, this.nodes)) return undefined
-    return `takes for ${what} what only ${signers} of ${this.nodes} replicas have signed`
+    return `accepts ${what} that only ${signers} of ${this.nodes} replicas have signed`
   }
 }
 
@@ -113,7 +113,7 @@ export class CertificatesHaveQuorum implements Checker<Pbft> {
   }
 }
 
-/** The same of what replicas hold at one moment. */
+/** The same property as an invariant, for the model checker. */
 export const certificatesHaveQuorum: Invariant<Pbft> = {
   property,
   broken(replicas) {

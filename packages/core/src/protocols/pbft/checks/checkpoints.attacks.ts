@@ -31,7 +31,7 @@ export class SendsWrongState extends Pbft {
 const Forged = struct({ sequence: natural, content: bytes })
 type Forged = Infer<typeof Forged>
 
-/** Offers a state that it has made up, one entry ahead of the true one, as a stable checkpoint. */
+/** Offers a forged state, one entry ahead of the real one, as a stable checkpoint. */
 export class ForgesCheckpoints extends withFields(Pbft, { forged: option(Forged) }) {
   override onStatus(from: NodeId, status: Message<'status'>): void {
     super.onStatus(from, status)
@@ -61,7 +61,7 @@ export class ForgesCheckpoints extends withFields(Pbft, { forged: option(Forged)
     this.host.send(from, { kind: 'statePart', sequence, part, data })
   }
 
-  /** Keeps to one state until execution has passed it: others take a while to fetch it. */
+  /** Keeps the same forged state until execution has passed it, because others take a while to fetch it. */
   private forge(): Forged {
     if (this.forged !== undefined && this.forged.sequence > this.executed) return this.forged
     const { checkpointInterval } = this.parameters

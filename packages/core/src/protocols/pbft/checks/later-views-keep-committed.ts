@@ -29,8 +29,8 @@ function conflict(
 }
 
 /**
- * Once a batch is committed in one view, no later view prepares another one in its place (§4.5.1). View
- * changes are there for this. Where it breaks, nobody has executed a wrong batch yet.
+ * Once a batch is committed in one view, no later view prepares another one for its sequence number (§4.5.1).
+ * The view change exists to ensure this. A violation shows before any replica executes a wrong batch.
  */
 export class LaterViewsKeepCommitted implements Checker<Pbft> {
   readonly property = property
@@ -76,7 +76,7 @@ export class LaterViewsKeepCommitted implements Checker<Pbft> {
   }
 }
 
-/** The same of what replicas hold at one moment. */
+/** The same property as an invariant, for the model checker. */
 export const laterViewsKeepCommitted: Invariant<Pbft> = {
   property,
   broken(nodes) {

@@ -57,7 +57,7 @@ function defectOf({ view, viewChanges, prePrepares }: NewView): string | undefin
     const sequence = low + 1 + place
     if (ordered.view !== view) return `contains a pre-prepare of view ${ordered.view}`
     if (ordered.sequence !== sequence)
-      return `orders sequence number ${ordered.sequence} in the place of ${sequence}`
+      return `orders sequence number ${ordered.sequence} instead of ${sequence}`
     if (!equalBytes(ordered.digest, latest.get(sequence)?.digest ?? nullDigest))
       return `orders another batch at sequence number ${sequence} than its view changes require`
   }

@@ -3,7 +3,7 @@ import { type Checker, equalBytes, type Moment, type NodeId } from '../../../mod
 import type { PbftRecord, PrePrepare } from '../pbft.messages.ts'
 import type { Pbft } from '../pbft.ts'
 
-/** So many of a replica's latest sequence numbers are remembered. */
+/** The number of recent sequence numbers tracked per replica. */
 const windowSize = 1_024
 
 /**
@@ -21,7 +21,7 @@ export class OnePrePrepare extends DeferredChecker implements Checker<Pbft> {
       for (const prePrepare of record.newView.prePrepares) this.accept(id, prePrepare, event)
   }
 
-  /** What was not on the disk is lost, and no other replica has heard of it. */
+  /** Records that were not on disk are lost, and no other replica has seen them. */
   crashed(id: NodeId): void {
     this.accepted[id] = []
   }

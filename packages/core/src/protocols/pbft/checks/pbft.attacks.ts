@@ -26,9 +26,9 @@ function accomplicesOf({ host }: Pbft): readonly NodeId[] {
 }
 
 /**
- * A primary that proposes two batches for one sequence number: the requests to one half of the others,
- * and an empty batch to the other half. All accomplices vote for both, and send each half the votes for
- * its own batch. With f liars only one half can make a quorum; with f + 1 both can.
+ * A primary that equivocates: it proposes two batches for one sequence number: the requests to one half of
+ * the others, and an empty batch to the other half. All accomplices vote for both, and send each half the
+ * votes for its own batch. With f Byzantine replicas only one half can make a quorum; with f + 1 both can.
  */
 class Equivocates extends Pbft {
   override prePrepareBatch(batch: Batch): void {
@@ -50,7 +50,7 @@ class Equivocates extends Pbft {
     if (batch.requests.length > 0) super.onPrePrepare(message)
   }
 
-  /** All votes at once, for those who were sent this pre-prepare. */
+  /** Sends all votes at once to the replicas that received this pre-prepare. */
   private voteFor({ view, sequence, digest }: PrePrepare, batch: Batch): void {
     for (const kind of ['prepare', 'commit'] as const) {
       if (kind === 'prepare' && this.primaryOf(view) === this.host.self) continue
@@ -73,7 +73,7 @@ class Equivocates extends Pbft {
     return accomplicesOf(this).includes(node)
   }
 
-  /** `voteFor` has sent the votes on what an accomplice proposes: there are no others. */
+  /** `voteFor` has already sent all the votes on an accomplice's proposal. */
   override broadcast(message: PbftMessage): void {
     const isVote = message.kind === 'prepare' || message.kind === 'commit'
     if (isVote && this.isAccomplice(this.primaryOf(message.view))) return
@@ -88,7 +88,7 @@ class StarvesClients extends Pbft {
   }
 }
 
-/** A primary that sends each pre-prepare to all but f of the backups, to others each time. */
+/** A primary that sends each pre-prepare to all but f of the backups, a different set each time. */
 class WithholdsPrePrepares extends Pbft {
   override broadcast(message: PbftMessage): void {
     if (message.kind !== 'prePrepare') return super.broadcast(message)
@@ -132,7 +132,7 @@ class ReusesSequenceNumbers extends Pbft {
   }
 }
 
-/** Tells clients wrong results. */
+/** Replies to clients with wrong results. */
 class RepliesWrongly extends Pbft {
   override replyDone(request: RequestId, result: Uint8Array): void {
     const wrong = new Uint8Array(result.length + 1).fill(1)
@@ -141,17 +141,17 @@ class RepliesWrongly extends Pbft {
   }
 }
 
-/** For each of the paper's mechanisms, what it defends against. */
+/** One attack for each of the paper's defences. */
 export const pbftAttacks: readonly Attack<Pbft>[] = [
   {
     name: 'equivocates',
-    what: 'a primary proposes two batches for one sequence number, to two halves, and its accomplices vote for both (§4.2)',
+    what: 'a primary equivocates: it sends different batches for one sequence number to two halves, and its accomplices vote for both (§4.2)',
     node: Equivocates,
     inChaos: true,
   },
   {
     name: 'starves-clients',
-    what: 'a primary ignores every other client, whose requests the backups await (§4.5.2)',
+    what: 'a primary starves every other client (§4.5.2)',
     node: StarvesClients,
     inChaos: true,
   },
@@ -169,31 +169,31 @@ export const pbftAttacks: readonly Attack<Pbft>[] = [
   },
   {
     name: 'forges-new-view',
-    what: 'a new primary puts null requests in the place of all that was prepared (§4.4)',
+    what: 'a new primary replaces all prepared batches with null requests (§4.4)',
     node: ForgesNewView,
     inChaos: true,
   },
   {
     name: 'invents-checkpoints',
-    what: 'a replica changes views with a checkpoint that nobody else has signed, and gives out its state (§4.4)',
+    what: 'a replica sends a view change with a forged checkpoint, and serves its state (§4.4)',
     node: InventsCheckpoints,
     inChaos: true,
   },
   {
     name: 'invents-prepared',
-    what: 'a replica changes views as if null requests had been prepared in the place of all that was ordered (§4.4)',
+    what: 'a replica’s view change claims that null requests were prepared instead of the real batches (§4.4)',
     node: InventsPrepared,
     inChaos: true,
   },
   {
     name: 'reuses-view-changes',
-    what: 'a new primary begins with view changes that were made for an earlier view (§4.4)',
+    what: 'a new primary replays view changes from an earlier view (§4.4)',
     node: ReusesViewChanges,
     inChaos: true,
   },
   {
     name: 'forges-view-changes',
-    what: 'a new primary begins with view changes that it has made up itself (§4.4)',
+    what: 'a new primary forges the view changes of other replicas (§4.4)',
     node: ForgesViewChanges,
     inChaos: true,
   },
@@ -223,13 +223,13 @@ export const pbftAttacks: readonly Attack<Pbft>[] = [
   },
   {
     name: 'forges-checkpoints',
-    what: 'a replica offers a state of its own making as a stable checkpoint (§4.3)',
+    what: 'a replica offers a forged state as a stable checkpoint (§4.3)',
     node: ForgesCheckpoints,
     inChaos: true,
   },
   {
     name: 'replies-wrongly',
-    what: 'a replica tells clients wrong results, of which they believe none that f + 1 do not give alike (§4.1)',
+    what: 'a replica replies with wrong results; clients accept a result only from f + 1 matching replies (§4.1)',
     node: RepliesWrongly,
     inChaos: true,
   },

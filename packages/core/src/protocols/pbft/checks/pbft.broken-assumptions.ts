@@ -1,10 +1,10 @@
 import type { BrokenAssumption } from '../../../model/index.ts'
 
-/** One step beyond what is promised. */
+/** Scenarios just outside PBFT's assumptions. */
 export const pbftBrokenAssumptions: readonly BrokenAssumption[] = [
   {
     name: 'n = 3f',
-    what: 'With one liar among three, two quorums share only him: he gives a batch to each of the two others, and both prepare and commit their own.',
+    what: 'With one Byzantine replica of three, two quorums share only that replica: it sends a different batch to each of the others, and both commit theirs.',
     scenario: {
       nodes: 3,
       byzantine: ['0=equivocates'],
@@ -16,7 +16,7 @@ export const pbftBrokenAssumptions: readonly BrokenAssumption[] = [
   },
   {
     name: 'f + 1 liars of 3f + 1',
-    what: 'Two of four equivocate together: each of the two others prepares and commits a batch of its own.',
+    what: 'Two of four replicas collude and equivocate: the other two commit different batches.',
     scenario: {
       nodes: 4,
       byzantine: ['0=equivocates', '3=equivocates'],
@@ -28,7 +28,7 @@ export const pbftBrokenAssumptions: readonly BrokenAssumption[] = [
   },
   {
     name: 'f + 1 silent of 3f + 1',
-    what: 'Two of four say nothing: no quorum is left, and nothing is ever committed.',
+    what: 'Two of four replicas are silent: there is no quorum, so nothing is committed.',
     scenario: {
       nodes: 4,
       byzantine: ['0=silent', '3=silent'],
@@ -40,7 +40,7 @@ export const pbftBrokenAssumptions: readonly BrokenAssumption[] = [
   },
   {
     name: 'asynchrony for ever',
-    what: 'Messages come when an adversary likes: views come and go, too little is executed, and nothing wrong is.',
+    what: 'An adversary delays messages at will: views keep changing and little is executed, but safety holds.',
     scenario: {
       nodes: 4,
       synchrony: 'partial:1h',

@@ -26,7 +26,7 @@ import { OnePrePrepare } from './one-pre-prepare.ts'
 import { PhasesInOrder, phasesInOrder } from './phases-in-order.ts'
 import { ViewChangesComplete } from './view-changes-complete.ts'
 
-/** What the paper proves of its own certificates; what all logs promise is added by the protocol's shape. */
+/** The paper's invariants on certificates. The checkers common to all log protocols are added later. */
 export function pbftCheckers(context: CheckerContext): Checker<Pbft>[] {
   const { viewChangeTimeoutMs = 0, longestTimeoutMs = 0 } = context.parameters
   return [
@@ -40,9 +40,9 @@ export function pbftCheckers(context: CheckerContext): Checker<Pbft>[] {
       return { after: record.certificate.sequence, content: record.content }
     }),
     new TimeoutsInTime<Pbft>(context, {
-      // A request that is to be executed, or a view that is to begin.
+      // A replica waits for a request to execute, or for a new view.
       waitingFor: ({ awaited, newViewAwaited, view }) => (newViewAwaited ? view : awaited),
-      // Twice as long for every view after the first that was left in vain (§4.5.2).
+      // The timeout doubles with every failed view after the first (§4.5.2).
       patienceMs: ({ viewsInVain }) =>
         Math.min(longestTimeoutMs, viewChangeTimeoutMs * 2 ** Math.max(0, viewsInVain - 1)),
     }),
@@ -119,7 +119,7 @@ const committedCertificatesAgree = ofEveryTwo(
   'they have committed different batches for sequence number',
 )
 
-/** The same as predicates over one moment, for the explorer. */
+/** The safety properties as predicates over one state, for the model checker. */
 export const pbftInvariants: readonly Invariant<Pbft>[] = [
   certificatesHaveQuorum,
   preparedCertificatesAgree,

@@ -170,13 +170,13 @@ class RunsRetriesAgain extends Pbft {
   }
 }
 
-/** Against the replica that is the first primary. */
+/** Runs an attack at the first primary. */
 const byzantinePrimary = (attack: string) => ({ nodes: 4, byzantine: [`0=${attack}`] })
 
 /**
- * All replicas crash again and again. Their disks are so slow that most of what was executed is on none
- * of them as committed. The network loses what they had said, and they leave the view before they say
- * it again. So all that keeps what is committed is what the view changes show.
+ * All replicas crash repeatedly. Their disks are so slow that most executed batches are not recorded as
+ * committed on any of them. The network loses their messages, and they leave the view before they retransmit.
+ * So only the view-change messages preserve the committed batches.
  */
 export const powerCuts = {
   parameters: { viewChangeTimeoutMs: 250, longestTimeoutMs: 500, statusMs: 3_000, maxInFlight: 1 },
@@ -194,7 +194,7 @@ export const powerCuts = {
   },
 } as const
 
-/** The classic mistakes, and some that are easy to make where the paper leaves the details open. */
+/** Planted bugs: the classic mistakes, and some that are easy to make where the paper leaves details open. */
 export const pbftMutants: readonly Mutant<Pbft>[] = [
   {
     name: 'quorum-of-2f',
@@ -206,7 +206,7 @@ export const pbftMutants: readonly Mutant<Pbft>[] = [
   },
   {
     name: 'prepare-skipped',
-    bug: 'a backup commits what is pre-prepared, without prepares of others (§4.2)',
+    bug: 'a backup commits a pre-prepared batch without waiting for prepares (§4.2)',
     breaks: ['certificates have a quorum'],
     node: SkipsPrepare,
     scenario: byzantinePrimary('equivocates'),
@@ -214,13 +214,13 @@ export const pbftMutants: readonly Mutant<Pbft>[] = [
   },
   {
     name: 'prepared-forgotten',
-    bug: 'a view change says nothing of what was prepared in earlier views (§4.4)',
+    bug: 'a view change omits the batches prepared in earlier views (§4.4)',
     breaks: ['later views keep what is committed'],
     node: ForgetsPrepared,
   },
   {
     name: 'new-view-unverified',
-    bug: 'backups take over what the new primary proposes again, without computing it from the view changes (§4.4)',
+    bug: 'backups accept the new primary’s pre-prepares without recomputing them from the view changes (§4.4)',
     breaks: ['later views keep what is committed', 'new views are valid'],
     node: BelievesNewView,
     world: forgedNewView,
@@ -236,7 +236,7 @@ export const pbftMutants: readonly Mutant<Pbft>[] = [
   },
   {
     name: 'view-change-prepared-unproved',
-    bug: 'a view change is valid without proofs of what it says is prepared (§4.4)',
+    bug: 'a view change is valid without prepared certificates (§4.4)',
     breaks: ['later views keep what is committed', 'view changes are complete'],
     node: BelievesPreparedOfOthers,
     world: inventedPrepared,
@@ -260,7 +260,7 @@ export const pbftMutants: readonly Mutant<Pbft>[] = [
   },
   {
     name: 'one-checkpoint-believed',
-    bug: 'a checkpoint is stable when one replica says so (§4.3)',
+    bug: 'one replica’s vote makes a checkpoint stable (§4.3)',
     breaks: ['certificates have a quorum'],
     node: BelievesOneCheckpoint,
     world: forgedCheckpoints,
@@ -268,7 +268,7 @@ export const pbftMutants: readonly Mutant<Pbft>[] = [
   },
   {
     name: 'digest-unchecked',
-    bug: 'a backup does not compare the digest of a pre-prepare with the requests beside it (§4.2)',
+    bug: 'a backup does not check a pre-prepare’s digest against its batch (§4.2)',
     breaks: ['state-machine safety', 'linearizability', 'assertion'],
     node: IgnoresDigests,
     world: swappedBatches,
@@ -284,7 +284,7 @@ export const pbftMutants: readonly Mutant<Pbft>[] = [
   },
   {
     name: 'watermarks-ignored',
-    bug: 'a backup accepts sequence numbers below h, of which it has forgotten what it accepted (§4.3)',
+    bug: 'a backup accepts sequence numbers below the low watermark h, whose log it has discarded (§4.3)',
     breaks: [
       'prepared certificates agree',
       'committed certificates agree',
@@ -298,7 +298,7 @@ export const pbftMutants: readonly Mutant<Pbft>[] = [
   },
   {
     name: 'acceptance-not-persisted',
-    bug: 'a replica takes part in ordering what it has not written to its disk',
+    bug: 'a replica votes on a pre-prepare without writing it to disk',
     breaks: [
       'prepared certificates agree',
       'committed certificates agree',
@@ -335,13 +335,13 @@ export const pbftMutants: readonly Mutant<Pbft>[] = [
   },
   {
     name: 'timeouts-too-long',
-    bug: 'a backup waits sixty times too long before it leaves a view (§4.5.2)',
+    bug: 'the view-change timeout is sixty times too long (§4.5.2)',
     breaks: ['timeouts in time', 'progress'],
     node: WaitsTooLong,
   },
   {
     name: 'timeouts-do-not-grow',
-    bug: 'all views are given the same time, so that none is ever long enough for a slow network (§4.5.2)',
+    bug: 'the view-change timeout never doubles, so it stays too short for a slow network (§4.5.2)',
     breaks: ['progress'],
     node: TimeoutsDoNotGrow,
     parameters: { viewChangeTimeoutMs: 50, longestTimeoutMs: 30_000 },
@@ -349,14 +349,14 @@ export const pbftMutants: readonly Mutant<Pbft>[] = [
   },
   {
     name: 'any-request-awaited',
-    bug: 'a backup is content with a primary that executes anything, whoever else waits (§4.5.2)',
+    bug: 'any executed request resets the view-change timer, so a primary can starve a client (§4.5.2)',
     breaks: ['progress'],
     node: AwaitsAnyRequest,
     scenario: { nodes: 4, byzantine: ['0=starves-clients'] },
   },
   {
     name: 'state-parts-unverified',
-    bug: 'a replica that was left behind takes parts of a state that nobody has certified (thesis, §5.3.2)',
+    bug: 'state transfer accepts parts without checking their digests (thesis, §5.3.2)',
     breaks: ['snapshots agree'],
     node: BelievesStateParts,
     parameters: { checkpointInterval: 2, logWindow: 4 },
@@ -364,7 +364,7 @@ export const pbftMutants: readonly Mutant<Pbft>[] = [
   },
   {
     name: 'checkpoint-without-sessions',
-    bug: 'a checkpoint leaves out which requests have run, so that they run again (§4.3)',
+    bug: 'a checkpoint omits the client sessions, so that requests are executed again (§4.3)',
     breaks: ['exactly once', 'state-machine safety'],
     node: LeavesOutSessions,
     parameters: { checkpointInterval: 2, logWindow: 4 },

@@ -2,9 +2,9 @@ import type { SettledSettings } from '../../../model/protocol.ts'
 import type { Random } from '../../../model/random.ts'
 
 /**
- * The settings of one chaos run. Timeouts are short for the network, so that a run of a few seconds
- * sees many views; in some runs checkpoints come after few sequence numbers, and windows are narrow,
- * because the interesting states lie where those meet.
+ * Swarm settings for one chaos run. Timeouts are short for the network, so that a run of a few seconds has
+ * many views. Some runs have frequent checkpoints and narrow windows, because the interesting states arise
+ * where these interact.
  */
 export function pbftSwarmSettings(
   draw: Random,
@@ -32,7 +32,7 @@ export function pbftSwarmSettings(
   }
 }
 
-/** In a chaos run with triggered faults, checkpoints are frequent, so that view changes meet them. */
+/** In a chaos run with triggered faults, checkpoints are frequent, so that view changes overlap with them. */
 export function pbftTriggerSwarmSettings(draw: Random): { readonly [setting: string]: unknown } {
   const checkpointInterval = draw.pick([1, 2, 4, 16])
   return {

@@ -9,8 +9,8 @@ const two = {
 } as const
 
 /**
- * The primary says one thing to replicas 1 and 2, and another to replica 3. All other ways to divide
- * them are this one with other names, or no division.
+ * The primary equivocates between replicas 1 and 2 on one side and replica 3 on the other. Every other split
+ * is symmetric to this one, or trivial.
  */
 export const twoFacedPrimary: CheckWorld = {
   name: 'four replicas, a primary with two faces: one for two of them, one for the third',
@@ -24,8 +24,8 @@ export const twoFacedPrimary: CheckWorld = {
 }
 
 /**
- * A backup says one thing to the primary and another to the other backups. The copy that these see never
- * gets the pre-prepare, so they never hear it prepare.
+ * A backup equivocates between the primary and the other backups. The twin that the backups see never gets
+ * the pre-prepare, so it sends them no prepare.
  */
 export const twoFacedBackup: CheckWorld = {
   name: 'four replicas, a backup with two faces: one for the primary, one for the others',
@@ -45,8 +45,8 @@ const asked = [
 const backupsWait = [{ put: 1 }, { put: 2 }, { put: 3 }] as const
 
 /**
- * A view change among four replicas, of which one is faulty: from the moment at which the primary of
- * view 0 falls silent on, every order of what the others do. Two of them run out of patience by themselves.
+ * A view change among four replicas, one of them faulty. Explores every interleaving from the moment when the
+ * primary of view 0 falls silent. Two replicas time out by themselves.
  */
 function viewChange(name: string, before: readonly OpeningEvent[]): CheckWorld {
   return {
@@ -83,7 +83,10 @@ const twoHavePrepared = viewChange('a primary that falls silent once two have pr
   { lose: 'all' },
 ])
 
-/** Replica 3 is slow, and the three others are a quorum: one of them lies, and hears at once. */
+/**
+ * Replica 3 is slow, and the three others are a quorum: one of them is Byzantine, and receives messages at
+ * once.
+ */
 function threeOfFour(node: NodeId, attack: string, world: Partial<CheckWorld>): CheckWorld {
   return {
     name: `four replicas, one of them slow, and replica ${node} ${attack}`,
@@ -118,7 +121,10 @@ export const swappedBatches = threeOfFour(0, 'swaps-batches', {
   ],
 })
 
-/** Two of the three others have executed a request in view 0, whose primary is slow; the next one lies. */
+/**
+ * Two of the three others have executed a request in view 0, whose primary is slow; the next primary is
+ * Byzantine.
+ */
 function lyingSuccessor(attack: string, what: string): CheckWorld {
   return {
     name: `four replicas, a view change whose primary ${what}`,
@@ -138,7 +144,10 @@ function lyingSuccessor(attack: string, what: string): CheckWorld {
 export const forgedNewView = lyingSuccessor('forges-new-view', 'forges the new view')
 export const forgedViewChanges = lyingSuccessor('forges-view-changes', 'makes up what others show')
 
-/** A view change after replicas 2 and 3 have executed with a primary that is slow since: 2 shows what never was. */
+/**
+ * A view change after replicas 2 and 3 have executed and the primary has become slow. Replica 2 forges its
+ * past.
+ */
 function inventedPast(attack: string, what: string): CheckWorld {
   return {
     ...viewChange(`one of three shows ${what}`, [{ put: 0 }, { settle: [0, 2, 3] }]),
@@ -150,7 +159,10 @@ function inventedPast(attack: string, what: string): CheckWorld {
 export const inventedCheckpoint = inventedPast('invents-checkpoints', 'a checkpoint that never was')
 export const inventedPrepared = inventedPast('invents-prepared', 'what was never prepared')
 
-/** View 1 has begun and executed a request; two replicas are about to leave it for view 2, whose primary lies. */
+/**
+ * View 1 has begun and executed a request; two replicas are about to leave it for view 2, whose primary is
+ * Byzantine.
+ */
 export const reusedViewChanges: CheckWorld = {
   name: 'four replicas, a second view change whose primary reuses those of the first',
   nodes: 4,
@@ -174,7 +186,7 @@ export const reusedViewChanges: CheckWorld = {
   atMost: { view: 2 },
 }
 
-/** A replica that says how far it is, is told of a checkpoint that nobody else has. */
+/** A replica that sends its status is offered a forged checkpoint. */
 export const forgedCheckpoints: CheckWorld = {
   name: 'four replicas, one of which forges a checkpoint',
   large: true,
@@ -184,7 +196,7 @@ export const forgedCheckpoints: CheckWorld = {
   attackers: [{ node: 3, attack: 'forges-checkpoints', hears: 'at once' }],
 }
 
-/** A checkpoint is stable at three, and all that replica 3 was sent is late. */
+/** A checkpoint is stable at three replicas, and all messages to replica 3 are delayed. */
 export const reusedNumbers: CheckWorld = {
   name: 'four replicas, a primary that reuses sequence numbers',
   large: true,
@@ -200,7 +212,7 @@ export const reusedNumbers: CheckWorld = {
 
 /**
  * Replica 3 alone has committed, and is slow from then on. The two that prepared with it have lost power
- * and are back: what they show in the view change is what their disks hold.
+ * and restarted, so their view changes report only what their disks hold.
  */
 export const powerCut: CheckWorld = {
   name: 'four replicas, one has committed, and two lose power before a view change',
@@ -314,7 +326,7 @@ const conflictingCertificates: CheckWorld = {
   atMost: { view: 2 },
 }
 
-/** No search can finish it, but random walks reach what the smaller worlds keep apart. */
+/** Too large to explore exhaustively, but random walks reach combinations that the smaller worlds lack. */
 const everything: CheckWorld = {
   name: 'four replicas, a primary that equivocates, checkpoints, view changes and crashes',
   large: true,
@@ -330,7 +342,7 @@ const everything: CheckWorld = {
   bounds: { timeouts: { viewChange: 5, status: 2 }, crashes: 1 },
 }
 
-/** The three phases, view changes, and a replica that says different things to different others. */
+/** Worlds for the model checker: the three phases, view changes and equivocation. */
 export const pbftWorlds: readonly CheckWorld[] = [
   {
     name: 'two replicas, two requests and a view change',

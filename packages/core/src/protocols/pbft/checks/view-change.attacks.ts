@@ -21,14 +21,14 @@ export class DeniesItsPast extends Pbft {
   }
 }
 
-/** A new primary that puts null requests in the place of all that was prepared. */
+/** A new primary that replaces all prepared batches with null requests. */
 export class ForgesNewView extends Pbft {
   override prePreparesOf(content: NewViewContent): PrePrepare[] {
     return super.prePreparesOf({ ...content, digests: content.digests.map(() => nullDigest) })
   }
 }
 
-/** Leaves a view with a checkpoint that it has made up, and gives its state to all who ask. */
+/** Sends a view change with a forged checkpoint, and serves its state on request. */
 export class InventsCheckpoints extends ForgesCheckpoints {
   override makeViewChange(): ViewChange {
     const { view } = this
@@ -39,7 +39,7 @@ export class InventsCheckpoints extends ForgesCheckpoints {
   }
 }
 
-/** Leaves a view as if null requests had been prepared in the place of all that was ordered. */
+/** Sends a view change that claims null requests were prepared instead of the real batches. */
 export class InventsPrepared extends Pbft {
   override preparedCertificates(): PreparedCertificate[] {
     const backups = this.host.nodes.filter((node) => node !== this.primaryOf(this.view - 1))
@@ -80,7 +80,7 @@ export class ReusesViewChanges extends withFields(Pbft, { first: list(option(Vie
   }
 }
 
-/** A new primary that makes up the others' view changes, which say that nothing was prepared. */
+/** A new primary that forges the others' view changes, claiming that nothing was prepared. */
 export class ForgesViewChanges extends Pbft {
   override viewChangesToShow(): ViewChange[] {
     const { view } = this

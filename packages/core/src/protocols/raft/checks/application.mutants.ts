@@ -49,11 +49,11 @@ class TakesItsLogForCommitted extends Raft {
   }
 }
 
-/** Planted bugs of sessions and snapshots. */
+/** Planted bugs in sessions and snapshots. */
 export const raftApplicationMutants: readonly Mutant<Raft>[] = [
   {
     name: 'snapshot-loses-sessions',
-    bug: 'a snapshot holds the machine but not the sessions (§6.3)',
+    bug: 'a snapshot omits the client sessions (§6.3)',
     breaks: ['exactly once', 'state-machine safety', 'linearizability'],
     node: LosesSessions,
     parameters: { snapshotEntries: 10, trailingEntries: 0 },
@@ -70,7 +70,7 @@ export const raftApplicationMutants: readonly Mutant<Raft>[] = [
   },
   {
     name: 'retry-run-again',
-    bug: 'a request that a client repeats is run again (§6.3)',
+    bug: 'a retried request is applied twice (§6.3)',
     breaks: ['exactly once', 'linearizability'],
     node: RunsRetriesAgain,
     world: {
@@ -85,13 +85,13 @@ export const raftApplicationMutants: readonly Mutant<Raft>[] = [
   },
   {
     name: 'old-result-repeated',
-    bug: 'a session keeps the result of its first request, and a retry of a later one is told that (§6.3)',
+    bug: 'a session keeps the result of its first request, and returns it when a later request is retried (§6.3)',
     breaks: ['linearizability'],
     node: AnswersWithTheFirstResult,
   },
   {
     name: 'snapshots-mixed',
-    bug: 'a server puts together pieces of different snapshots (§5.1)',
+    bug: 'a server joins chunks of different snapshots (§5.1)',
     breaks: ['assertion', 'state-machine safety', 'linearizability', 'exactly once'],
     node: MixesSnapshots,
     // One snapshot must still be arriving when there is another to send.
@@ -108,7 +108,7 @@ export const raftApplicationMutants: readonly Mutant<Raft>[] = [
   },
   {
     name: 'recovered-log-committed',
-    bug: 'a server that comes back takes all that its disk holds for committed (§3.8)',
+    bug: 'a restarted server treats its whole log as committed (§3.8)',
     breaks: ['quorum on disk', 'state-machine safety', 'assertion'],
     node: TakesItsLogForCommitted,
   },

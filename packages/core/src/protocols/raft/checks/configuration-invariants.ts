@@ -85,7 +85,7 @@ function lacksCommitted(server: Raft, other: Raft): boolean {
   )
 }
 
-// An invariant has formulas of its own, so that a bug in the protocol's cannot hide itself.
+// The invariant has its own quorum formula, so that a bug in the protocol's cannot hide itself.
 function isUpToDate(candidate: Raft, voter: Raft): boolean {
   return candidate.lastTerm === voter.lastTerm
     ? candidate.lastIndex >= voter.lastIndex

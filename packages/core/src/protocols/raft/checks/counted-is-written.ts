@@ -3,9 +3,9 @@ import type { Checker, CheckerContext, Moment, NodeId, Violation } from '../../.
 import type { Raft } from '../raft.ts'
 
 /**
- * If a leader counts a server among those that have an entry, that server has had this entry on disk
- * (dissertation, §3.5, §3.8, §10.2.1). That goes for the leader's own disk too. A wrong count seldom leads to
- * a wrong commit, so the counting itself is checked.
+ * If a leader counts a server as having an entry, that entry has been on that server's disk (dissertation,
+ * §3.5, §3.8, §10.2.1). This includes the leader's own disk. A wrong count seldom leads to a wrong commit, so
+ * the count itself is checked.
  */
 export class CountedIsWritten implements Checker<Raft> {
   readonly property = 'what is counted is written'
@@ -13,10 +13,10 @@ export class CountedIsWritten implements Checker<Raft> {
   violation: Violation | undefined
   private readonly holders: Holders
   private readonly byzantine: ReadonlySet<NodeId>
-  /** By leader and server: up to where the leader was last seen to count it, and in which term. */
+  /** By leader and server: the last matchIndex seen, and its term. */
   private readonly seen: { term: number; readonly counted: number[] }[] = []
 
-  /** @param holders who has had what on disk, kept by somebody else */
+  /** @param holders which disks have held which entries, maintained by `QuorumOnDisk` */
   constructor(holders: Holders, { byzantine }: Pick<CheckerContext, 'byzantine'>) {
     this.holders = holders
     this.byzantine = byzantine
@@ -44,7 +44,7 @@ export class CountedIsWritten implements Checker<Raft> {
   }
 
   private judge(id: NodeId, node: Raft, server: NodeId, counted: number, moment: Moment): void {
-    // Committed entries were checked when they were committed, and who holds them is forgotten since.
+    // Committed entries were checked at their commit, and their holders are no longer tracked.
     if (counted <= this.holders.forgottenThrough || this.byzantine.has(server)) return
     const term = node.termAt(counted)
     if (this.holders.has(counted, term, server)) return

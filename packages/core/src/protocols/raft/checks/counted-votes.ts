@@ -2,8 +2,8 @@ import type { Invariant } from '../../../model/index.ts'
 import type { Raft } from '../raft.ts'
 
 /**
- * A candidate counts no vote of an earlier term (§3.4). To get two leaders in one term from such a vote
- * takes more elections than a small world has.
+ * A candidate counts no vote of an earlier term (§3.4). Such a vote would need more elections than a small
+ * world has to produce two leaders in one term.
  */
 export const countedVotes: Invariant<Raft> = {
   property: 'counted votes are current',

@@ -5,7 +5,7 @@ import { electableLogs } from './configuration-invariants.ts'
 
 /**
  * Checks in a simulated run that no server which lacks a committed entry could win an election.
- * Leader completeness shows the same mistake only if such a server does stand, and wins, before the
+ * Leader completeness shows the same bug only if such a server campaigns and wins before the
  * leader has reached it.
  */
 export class ElectableLogs extends DeferredChecker implements Checker<Raft> {

@@ -33,7 +33,7 @@ class StandsLate extends Raft {
   }
 }
 
-/** Planted bugs of elections. */
+/** Planted bugs in elections. */
 export const raftElectionMutants: readonly Mutant<Raft>[] = [
   {
     name: 'vote-not-persisted',
@@ -50,7 +50,7 @@ export const raftElectionMutants: readonly Mutant<Raft>[] = [
   },
   {
     name: 'two-votes-in-a-term',
-    bug: 'a server votes for whoever asks, though it has voted in this term (§3.4)',
+    bug: 'a server grants a second vote in the same term (§3.4)',
     breaks: ['vote durability', 'election safety', 'log matching', 'assertion'],
     node: VotesTwice,
   },
@@ -62,14 +62,14 @@ export const raftElectionMutants: readonly Mutant<Raft>[] = [
   },
   {
     name: 'longer-log-elected',
-    bug: 'a server votes for any log that is as long as its own, whatever the terms (§3.6.1)',
+    bug: 'a server votes for any log that is as long as its own, ignoring the terms (§3.6.1)',
     breaks: ['leader completeness', 'state-machine safety', 'linearizability', 'assertion'],
     node: ComparesLengthsAlone,
     world: longerLog,
   },
   {
     name: 'late-elections',
-    bug: 'a server that hears no leader stands for election sixty times too late (§3.4)',
+    bug: 'the election timeout is sixty times too long (§3.4)',
     breaks: ['a leader in time'],
     node: StandsLate,
   },

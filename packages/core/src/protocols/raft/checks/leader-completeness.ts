@@ -2,7 +2,7 @@ import { FirstSeen } from '../../../checkers/first-seen.ts'
 import type { Checker, Moment, NodeId, Output, Violation } from '../../../model/index.ts'
 import type { Raft } from '../raft.ts'
 
-// What is kept of a committed entry: its term, and the term in which it was committed.
+// The columns stored per committed entry: its term, and the term in which it was committed.
 const termFact = 0
 const committedInFact = 1
 
@@ -16,7 +16,7 @@ export class LeaderCompleteness implements Checker<Raft> {
   violation: Violation | undefined
   private readonly committed = new FirstSeen(2)
   private lastCommitted = 0
-  /** The first commits of an index, in the step that a node is taking. */
+  /** The indexes first committed in the current step. */
   private readonly news: { readonly index: number; readonly term: number }[] = []
   private readonly led: number[] = []
 

@@ -9,11 +9,11 @@ import {
 import { Entry, type RaftRecord } from '../raft.messages.ts'
 import type { Raft } from '../raft.ts'
 
-// What is kept of an entry: its term, and a hash of it and of the term before it.
+// The columns stored per entry: its term, and a hash of the entry and the previous entry's term.
 const termFact = 0
 const fingerprintFact = 1
 
-/** An entry that some log has held, at an index where one of another term was seen first. */
+/** An entry at an index where an entry of another term was seen first. */
 interface Seen {
   readonly term: number
   readonly fingerprint: number
@@ -34,9 +34,9 @@ export class LogMatching implements Checker<Raft> {
   violation: Violation | undefined
   /** By index: the entry that was seen there first. */
   private readonly first = new FirstSeen(2)
-  /** By index, seldom: what was seen there of other terms. */
+  /** By index: the entries of other terms seen there, which are rare. */
   private readonly others = new Map<number, Seen[]>()
-  /** What the node that is taking a step has appended in it. */
+  /** The entries appended in the current step. */
   private readonly appended: { readonly index: number; readonly entries: readonly Entry[] }[] = []
 
   recorded(_id: NodeId, record: unknown): void {
@@ -50,7 +50,7 @@ export class LogMatching implements Checker<Raft> {
 
   private seeAppended(id: NodeId, node: Raft, moment: Moment): void {
     for (const { index, entries } of this.appended) {
-      // The entry before may be gone from the log, with a snapshot in its place: then it is not compared.
+      // The previous entry may have been compacted, and then it is not compared.
       let before = index > node.discardedIndex ? node.termAt(index - 1) : undefined
       for (let i = 0; i < entries.length; i += 1) {
         const entry = entries[i] as Entry
@@ -58,7 +58,7 @@ export class LogMatching implements Checker<Raft> {
         before = entry.term
       }
     }
-    // Taken out one by one, since `length = 0` would free the array's memory, and the next step allocate it anew.
+    // Pop one by one: `length = 0` would free the array's memory, which the next step would allocate again.
     while (this.appended.length > 0) this.appended.pop()
   }
 
@@ -103,7 +103,7 @@ export class LogMatching implements Checker<Raft> {
   ): void {
     this.violation ??= {
       property: this.property,
-      message: `node ${id} has another entry at index ${index} of term ${term}, or after one of another term, than node ${node}`,
+      message: `nodes ${node} and ${id} differ in the entry at index ${index} of term ${term}, or in the term of the entry before it`,
       nodes: [node, id],
       events: [event, moment.event],
     }

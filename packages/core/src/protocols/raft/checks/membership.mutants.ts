@@ -34,18 +34,18 @@ class NeverGivesUpTransfers extends Raft {
   override transferTimeout(): void {}
 }
 
-/** Planted bugs of changes of the members. */
+/** Planted bugs in membership changes. */
 export const raftMembershipMutants: readonly Mutant<Raft>[] = [
   {
     name: 'learners-counted',
-    bug: 'a leader counts learners among those who have an entry (§4.2.1)',
+    bug: 'a leader counts learners towards the commit quorum (§4.2.1)',
     breaks: ['quorum on disk', 'leader completeness', 'state-machine safety', 'assertion'],
     node: CountsLearners,
     scenario: { membershipChanges: true },
   },
   {
     name: 'joint-consensus-skipped',
-    bug: 'the voters change in one step, so that old and new majorities need not meet (§4.3, figure 4.2)',
+    bug: 'the voters change in one step, so that old and new majorities need not intersect (§4.3, figure 4.2)',
     breaks: [
       'quorum on disk',
       'election safety',
@@ -58,14 +58,14 @@ export const raftMembershipMutants: readonly Mutant<Raft>[] = [
   },
   {
     name: 'new-voters-alone-counted',
-    bug: 'in joint consensus a majority of the new voters commits, whatever the old ones have (§4.3)',
+    bug: 'in joint consensus a majority of the new voters commits without a majority of the old ones (§4.3)',
     breaks: ['quorum on disk', 'leader completeness', 'state-machine safety', 'assertion'],
     node: CommitsByTheNewVoters,
     scenario: { membershipChanges: true },
   },
   {
     name: 'snapshot-forgets-members',
-    bug: 'a snapshot holds the first configuration, and not the one that ruled (§5.1)',
+    bug: 'a snapshot holds the initial configuration instead of the one at its last index (§5.1)',
     breaks: [
       'election safety',
       'quorum on disk',
@@ -80,10 +80,10 @@ export const raftMembershipMutants: readonly Mutant<Raft>[] = [
   },
   {
     name: 'transfer-without-end',
-    bug: 'a leader whose successor does not take over waits for it for ever (§3.10)',
+    bug: 'a leadership transfer never times out (§3.10)',
     breaks: ['progress'],
     node: NeverGivesUpTransfers,
-    // The question to the successor must get lost; and who only reads is served all the same.
+    // TimeoutNow must get lost, and clients must write, because reads are still served.
     scenario: { membershipChanges: true, reads: 0, faults: ['loss:40%@0s+3600ms'] },
   },
 ]

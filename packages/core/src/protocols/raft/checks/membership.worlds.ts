@@ -1,7 +1,7 @@
 import type { CheckWorld, NodeId } from '../../../model/index.ts'
 import { firstLeader, successor } from './raft.openings.ts'
 
-/** Asks a server for a membership change. */
+/** Submits a membership change to a server. */
 function configure(node: NodeId, voters: NodeId[], learners: NodeId[] = []) {
   return { command: { kind: 'configure', voters, learners }, node }
 }

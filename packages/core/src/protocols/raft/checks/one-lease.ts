@@ -4,15 +4,15 @@ import type { Raft } from '../raft.ts'
 const noTerm = -1
 
 /**
- * One lease: while a leader trusts its lease, nobody else leads (dissertation, §6.4.1). Otherwise a read may be
- * out of date, but only if a client asks the old leader at that very moment. So this is checked whenever a leader
- * is elected, whether anybody reads or not.
+ * One lease: while a leader's lease is valid, there is no other leader (dissertation, §6.4.1). A violation
+ * causes a stale read only if a client reads from the old leader at that moment, so this is checked at every
+ * election, whether or not anyone reads.
  */
 export class OneLease implements Checker<Raft> {
   readonly property = 'one lease'
   readonly kind = 'safety'
   violation: Violation | undefined
-  /** Those that led when last seen, in which term. */
+  /** The nodes last seen as leaders, with their terms. */
   private readonly leaders = new Map<NodeId, { readonly node: Raft; readonly term: number }>()
   /** The same terms by node, since every step looks one up. */
   private readonly terms: number[] = []

@@ -12,8 +12,8 @@ import type { Raft } from '../raft.ts'
 
 /**
  * When an entry is first committed, a majority of the voters has it on disk; in joint consensus, a majority
- * of the old voters too (dissertation, §3.5, §3.8, §4.3). The disks themselves are asked, not the leader's
- * count. So it shows if a leader counts a wrong acknowledgement, or a server that has no vote.
+ * of the old voters too (dissertation, §3.5, §3.8, §4.3). The check inspects the disks and ignores the
+ * leader's count, so it catches a leader that counts a wrong acknowledgement or a learner.
  */
 export class QuorumOnDisk implements Checker<Raft> {
   readonly property = 'quorum on disk'
@@ -21,10 +21,10 @@ export class QuorumOnDisk implements Checker<Raft> {
   violation: Violation | undefined
   private readonly holders: Holders
   private readonly byzantine: ReadonlySet<NodeId>
-  /** The nodes as they were last seen: their configurations are those of the moment. */
+  /** The nodes as last seen, for their current configurations. */
   private readonly nodes: (Raft | undefined)[] = []
 
-  /** @param holders is told who has what on disk, for whoever else wants to know */
+  /** @param holders records which disks hold which entries, for other checkers */
   constructor(holders: Holders, { byzantine }: Pick<CheckerContext, 'byzantine'>) {
     this.holders = holders
     this.byzantine = byzantine
@@ -80,7 +80,7 @@ export class QuorumOnDisk implements Checker<Raft> {
     return 2 * count <= voters.length
   }
 
-  /** Nobody knows what a Byzantine server has, so it counts as having everything. */
+  /** A Byzantine server's disk is unknown, so it counts as holding every entry. */
   private has(index: number, term: number, voter: NodeId): boolean {
     return this.holders.has(index, term, voter) || this.byzantine.has(voter)
   }

@@ -1,10 +1,10 @@
 import type { BrokenAssumption } from '../../../model/index.ts'
 
-/** One step outside of what Raft promises. */
+/** Scenarios just outside Raft's assumptions. */
 export const raftBrokenAssumptions: readonly BrokenAssumption[] = [
   {
     name: 'a majority down',
-    what: 'Three of five servers are down for good: nothing is lost, and nothing goes on.',
+    what: 'Three of five servers are down permanently: nothing is lost, but there is no progress.',
     scenario: {
       nodes: 5,
       faults: ['crash:0,1,2@2s'],
@@ -15,7 +15,7 @@ export const raftBrokenAssumptions: readonly BrokenAssumption[] = [
   },
   {
     name: 'no bound on delays',
-    what: 'On an asynchronous network, where messages take longer than any timeout, no progress is promised, and what is committed stays so.',
+    what: 'On an asynchronous network, messages take longer than any timeout: progress is not guaranteed, but committed entries stay committed.',
     scenario: {
       nodes: 5,
       synchrony: 'async',
@@ -28,7 +28,7 @@ export const raftBrokenAssumptions: readonly BrokenAssumption[] = [
   },
   {
     name: 'a server that lies',
-    what: 'One server of three is Byzantine, two copies of it each seen by some: two leaders of one term, and two logs.',
+    what: 'One server of three is Byzantine and runs as twins, each seen by different peers: one term gets two leaders, and the logs diverge.',
     scenario: {
       nodes: 3,
       byzantine: ['0=twins:2s'],

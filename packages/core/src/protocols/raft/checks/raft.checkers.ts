@@ -13,7 +13,7 @@ import { QuorumOnDisk } from './quorum-on-disk.ts'
 import { SnapshotsMatchLog } from './snapshots-match-log.ts'
 import { VoteDurability } from './vote-durability.ts'
 
-/** The safety properties of figure 3.2 that are Raft's own; what all logs promise is added by the protocol. */
+/** Raft's own safety properties (figure 3.2). The checkers common to all log protocols are added later. */
 export function raftCheckers(context: CheckerContext): Checker<Raft>[] {
   const { electionTimeoutMs, electionSpreadMs } = context.parameters as ParameterValues<
     typeof raftParameters

@@ -22,7 +22,7 @@ const electionSafety: Invariant<Raft> = {
   },
 }
 
-/** A property of two logs: the index at which they break it, if they do. */
+/** A property of every pair of logs. The callback returns the index of a violation, if any. */
 function ofEveryTwo(
   property: string,
   brokenAt: (left: Raft, right: Raft) => number | undefined,
@@ -74,8 +74,8 @@ const committedPrefixesAgree = ofEveryTwo(
 )
 
 /**
- * Does a server's disk hold the entry that a leader has at an index? What one of them has discarded from its log
- * was committed, and counts as held.
+ * Does a server's disk hold the entry that a leader has at an index? An entry that either has compacted was
+ * committed, and counts as held.
  */
 function holds(server: Raft, leader: Raft, index: number): boolean {
   if (index <= server.discardedIndex) return true
@@ -85,9 +85,9 @@ function holds(server: Raft, leader: Raft, index: number): boolean {
 }
 
 /**
- * What a leader counts towards a commit is on the disk that it counts (§3.5, §3.8, §10.2.1). For itself it
- * must have heard that its entries of this term are durable. Another server is asked for its log, unless it
- * is in a later term: a later leader may have cut that log back.
+ * An entry that a leader counts towards a commit is on that server's disk (§3.5, §3.8, §10.2.1). The leader
+ * must have been notified that its own entries of this term are durable. Another server's log is inspected
+ * unless it is in a later term, because a later leader may have truncated it.
  */
 const countedIsWritten: Invariant<Raft> = {
   property: 'what is counted is written',
@@ -112,8 +112,8 @@ const countedIsWritten: Invariant<Raft> = {
 }
 
 /**
- * A majority of the voters has on disk what is committed. Nothing is known of servers that are down, so this
- * is broken only if half of the voters or more are up and lack it.
+ * A majority of the voters has every committed entry on disk. The disks of crashed servers are unknown, so
+ * this is violated only if at least half of the voters are up and lack the entry.
  */
 const quorumOnDisk: Invariant<Raft> = {
   property: 'quorum on disk',
@@ -182,7 +182,7 @@ const noStrandedReads: Invariant<Raft> = {
       if (readAsked || reads.every(({ index }) => index !== undefined)) continue
       return {
         nodes: [id],
-        message: `node ${id} has a read without a read index, and asks for none`,
+        message: `node ${id} has a read without a read index, and no ReadIndex request pending`,
       }
     }
     return undefined
@@ -191,7 +191,10 @@ const noStrandedReads: Invariant<Raft> = {
 
 const OptionalAddressBook = option(AddressBook)
 
-/** Raft's safety properties as predicates over one state, for the explorer. Simulated runs use `raftCheckers`. */
+/**
+ * Raft's safety properties as predicates over one state, for the model checker. Simulated runs use
+ * `raftCheckers`.
+ */
 export const raftInvariants: readonly Invariant<Raft>[] = [
   electionSafety,
   logMatching,
@@ -213,7 +216,7 @@ export const raftInvariants: readonly Invariant<Raft>[] = [
   ),
 ]
 
-/** Again and again, a leader commits in its own term, and all other members know of it. */
+/** Infinitely often, a leader commits in its own term and all other members learn of it. */
 export const raftProgress: Goal<Raft> = {
   property: 'progress',
   reached(nodes) {

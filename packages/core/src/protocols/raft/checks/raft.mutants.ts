@@ -6,7 +6,7 @@ import { raftMembershipMutants } from './membership.mutants.ts'
 import { raftReadMutants } from './reads.mutants.ts'
 import { raftReplicationMutants } from './replication.mutants.ts'
 
-/** The classic mistakes, and some that are easy to make where the paper leaves things open. */
+/** Planted bugs: the classic mistakes, and some that are easy to make where the papers leave details open. */
 export const raftMutants: readonly Mutant<Raft>[] = [
   ...raftElectionMutants,
   ...raftReplicationMutants,

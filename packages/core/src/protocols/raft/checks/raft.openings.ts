@@ -1,6 +1,6 @@
 import type { NodeId, OpeningEvent } from '../../../model/index.ts'
 
-/** `times` round trips between two servers: a message of `one`, and the answer of `other`. */
+/** `times` round trips between two servers: a message from `one`, and the reply from `other`. */
 export function exchanges(one: NodeId, other: NodeId, times: number): OpeningEvent[] {
   return Array.from({ length: times }, (): OpeningEvent[] => [
     { deliver: [one, other] },
@@ -8,12 +8,12 @@ export function exchanges(one: NodeId, other: NodeId, times: number): OpeningEve
   ]).flat()
 }
 
-/** An election timeout at `server`, which the pre-vote and the vote of `by` make leader. */
+/** `server` times out and is elected with the pre-vote and the vote of `by`. */
 export function elected(server: NodeId, by: NodeId): OpeningEvent[] {
   return [{ timeout: 'election', node: server }, ...exchanges(server, by, 2)]
 }
 
-/** The same for a server whose term is out of date: it learns the present one from a first attempt. */
+/** The same for a server with a stale term, which learns the current term from a first attempt. */
 export function electedLate(server: NodeId, by: NodeId): OpeningEvent[] {
   const learns: OpeningEvent[] = [
     { timeout: 'election', node: server },
@@ -30,7 +30,7 @@ export const firstLeader: readonly OpeningEvent[] = [
 
 /**
  * These followers stop waiting for their leader, and elect the first of them. Its first entries are still
- * in flight, and the old leader has heard nothing.
+ * in flight, and the old leader does not know yet.
  */
 export function successor(server: NodeId, ...voters: NodeId[]): OpeningEvent[] {
   return [

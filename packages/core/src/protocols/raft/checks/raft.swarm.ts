@@ -2,9 +2,9 @@ import type { SettledSettings } from '../../../model/protocol.ts'
 import type { Random } from '../../../model/random.ts'
 
 /**
- * The settings of one chaos run. Timeouts are short for the network, so that a run of a few seconds
- * sees many elections; snapshots come after few entries in some runs, and pipelines are narrow in
- * some, because the interesting states lie where those meet.
+ * Swarm settings for one chaos run. Timeouts are short for the network, so that a run of a few seconds has
+ * many elections. Some runs take frequent snapshots and some have small inflight windows, because the
+ * interesting states arise where these interact.
  */
 export function raftSwarmSettings(
   draw: Random,

@@ -5,10 +5,13 @@ import { readWorlds } from './reads.worlds.ts'
 
 const three = { nodes: 3, commands: [] } as const
 const write = [{ write: 'a' }] as const
-/** The first server alone stands for leader. */
+/** Only the first server campaigns. */
 const firstStands = [{ field: 'role', is: ['follower'], nodes: [1, 2] }] as const
 
-/** Server 0 led term 1 and server 1 term 2, each elected by server 2 alone, and no entry has left them. */
+/**
+ * Server 0 led term 1 and server 1 term 2, each elected by server 2 alone, and neither has replicated an
+ * entry.
+ */
 const twoLeaders: readonly OpeningEvent[] = [
   ...elected(0, 2),
   { lose: 'all' },
@@ -26,7 +29,7 @@ export const figure37: CheckWorld = {
     ...twoLeaders,
     { crash: 1 },
     { restart: 0 },
-    // The first one ends its loyalty to a leader that it may have heard.
+    // This timeout ends leader stickiness.
     { timeout: 'election', node: 0 },
     ...electedLate(0, 2),
     { restart: 1 },
@@ -35,7 +38,7 @@ export const figure37: CheckWorld = {
   atMost: { currentTerm: 4 },
 }
 
-/** The leader of term 2 sends heartbeats to a server with an entry of term 1 in the same place. */
+/** The leader of term 2 sends heartbeats to a server with an entry of term 1 at the same index. */
 export const conflictingLogs: CheckWorld = {
   name: 'two leaders before, whose logs conflict, and two heartbeats',
   liveness: true,
@@ -46,8 +49,9 @@ export const conflictingLogs: CheckWorld = {
 }
 
 /**
- * The leader of term 1 is back with three entries that nobody else has; that of term 2 has one, which it
- * sends to all. Whose log is longer is not whose log is more up to date, and what is cut back is on no disk.
+ * The leader of term 1 is back with three entries that nobody else has. The leader of term 2 has one, which
+ * it sends to all. The longer log is not the more up-to-date one, and the truncated entries end up on no
+ * disk.
  */
 export const longerLog: CheckWorld = {
   name: 'two leaders before, the first with a longer log, and two election timeouts',
@@ -64,7 +68,7 @@ export const longerLog: CheckWorld = {
     { crash: 0 },
     ...electedLate(1, 2),
     { restart: 0 },
-    // This one ends its loyalty to a leader that it may have heard.
+    // This timeout ends leader stickiness.
     { timeout: 'election', node: 0 },
   ],
   bounds: { timeouts: { election: 2 } },
@@ -76,8 +80,8 @@ export const longerLog: CheckWorld = {
 }
 
 /**
- * Server 0 leads term 3 as it led term 1, and an acknowledgement of then is still on its way: of an entry
- * that the leader of term 2 has replaced.
+ * Server 0 leads term 3, and led term 1. An acknowledgement from term 1 is still in flight, for an entry that
+ * the leader of term 2 has replaced.
  */
 export const leaderAgain: CheckWorld = {
   name: 'five servers, a leader for the second time, and an answer from the first',
@@ -90,7 +94,7 @@ export const leaderAgain: CheckWorld = {
     { settle: [2, 3, 4], others: 'late' },
     // Two requests for votes, which a leader ignores, and the first entry of term 2.
     ...[1, 2, 3].map((): OpeningEvent => ({ deliver: [2, 0] })),
-    // Servers 3, 4 and 0 give up their leader, and server 0 stands for election.
+    // Servers 3, 4 and 0 time out, and server 0 campaigns.
     ...[3, 4, 0, 0].map((node): OpeningEvent => ({ timeout: 'election', node })),
     { settle: [0, 3, 4], others: 'late' },
   ],
@@ -139,7 +143,10 @@ const batches: CheckWorld = {
   bounds: { timeouts: { batch: 'any', apply: 'any' }, crashes: 1 },
 }
 
-/** Every feature at once. No search can finish it, but random walks reach what the smaller worlds keep apart. */
+/**
+ * Every feature at once. It is too large to explore exhaustively, but random walks reach combinations that
+ * the smaller worlds lack.
+ */
 const everything: CheckWorld = {
   name: 'four servers, every kind of request, elections, snapshots and crashes',
   large: true,
@@ -171,7 +178,7 @@ const everything: CheckWorld = {
   disk: 'asynchronous',
 }
 
-/** Elections, and replication by who is elected. */
+/** Raft's worlds for the model checker. */
 export const raftWorlds: readonly CheckWorld[] = [
   { name: 'an election', ...three, bounds: { timeouts: { election: 1 } } },
   {

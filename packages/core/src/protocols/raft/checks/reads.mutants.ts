@@ -19,7 +19,7 @@ class LeaseOutlivesLoyalty extends Raft {
   }
 }
 
-/** One server after the other is cut off from the two others, but not from the clients. */
+/** Each node in turn is partitioned from the others, but not from the clients. */
 const partitions: readonly string[] = Array.from({ length: 6 }, (_, i) => {
   const alone = i % 3
   const others = [0, 1, 2].filter((node) => node !== alone)
@@ -27,8 +27,8 @@ const partitions: readonly string[] = Array.from({ length: 6 }, (_, i) => {
 })
 
 /**
- * Between the election of another leader and the moment when the old one finds that it has no
- * quorum, there must be clients that have not given up the old one yet.
+ * Some clients must still use the old leader between the election of a new one and the moment when
+ * CheckQuorum makes the old one step down.
  */
 const patientClients = {
   parameters: { electionTimeoutMs: 3_000, electionSpreadMs: 100, heartbeatMs: 300 },
@@ -62,18 +62,18 @@ class ComesBackDisloyal extends Raft {
   }
 }
 
-/** Two servers do not hear each other, and the third, which both need, is down for a moment again and again. */
+/** Two servers are partitioned from each other, and the third, which both need, restarts repeatedly. */
 const forgetfulVoter: readonly string[] = [
   'cut:0>1@500ms+3s',
   'cut:1>0@500ms+3s',
   ...Array.from({ length: 12 }, (_, i) => `crash:2@${600 + 230 * i}ms+5ms`),
 ]
 
-/** Planted bugs of reads. */
+/** Planted bugs in reads. */
 export const raftReadMutants: readonly Mutant<Raft>[] = [
   {
     name: 'read-without-quorum',
-    bug: 'a leader answers reads without making sure that it still leads (§6.4)',
+    bug: 'a leader answers reads without confirming its leadership (§6.4)',
     breaks: ['linearizability'],
     node: ReadsWithoutQuorum,
     ...patientClients,
@@ -88,27 +88,27 @@ export const raftReadMutants: readonly Mutant<Raft>[] = [
   },
   {
     name: 'lease-too-long',
-    bug: 'a leader trusts its lease for longer than its voters are loyal (§6.4.1)',
+    bug: 'a lease outlasts the time for which voters ignore other candidates (§6.4.1)',
     breaks: ['one lease', 'linearizability'],
     node: LeaseOutlivesLoyalty,
     ...patientClients,
   },
   {
     name: 'read-before-applying',
-    bug: 'a server answers a read as soon as it knows the read index, though it has not applied so much (§6.4)',
+    bug: 'a server answers a read before it has applied the log up to the read index (§6.4)',
     breaks: ['linearizability'],
     node: ReadsBeforeApplying,
   },
   {
     name: 'lease-kept-in-transfer',
-    bug: 'a leader trusts its lease though it has asked another server to take over (§6.4.1)',
+    bug: 'a leader keeps its lease during a leadership transfer (§6.4.1)',
     breaks: ['one lease', 'linearizability'],
     node: TrustsItsLeaseInTransfers,
     scenario: { membershipChanges: true },
   },
   {
     name: 'loyalty-forgotten',
-    bug: 'a voter that comes back votes at once, though it may have heard a leader a moment ago (§4.2.3, §6.4.1)',
+    bug: 'a restarted server votes at once, though it may have just heard from a leader (§4.2.3, §6.4.1)',
     breaks: ['one lease', 'linearizability'],
     node: ComesBackDisloyal,
     parameters: { electionTimeoutMs: 150, electionSpreadMs: 150, heartbeatMs: 30 },

@@ -81,15 +81,15 @@ const slowDisks: CheckWorld = {
   disk: 'asynchronous',
 }
 
-/** Planted bugs of replication: of the leader, of its followers, and of what is counted. */
+/** Planted bugs in replication and commitment. */
 export const raftReplicationMutants: readonly Mutant<Raft>[] = [
   {
     name: 'commit-earlier-term',
     bug: 'a leader counts replicas to commit an entry of an earlier term (§3.6.2, figure 3.7)',
     breaks: ['leader completeness', 'state-machine safety', 'linearizability', 'assertion'],
     node: CommitsEarlierTerms,
-    // Figure 3.7 takes leaders that crash early, one after the other; and entries that travel one by
-    // one, or a new leader's own goes along with those of earlier terms, and hides the mistake.
+    // Figure 3.7 needs leaders that crash early, one after another. Entries must also be sent one by one, or a
+    // new leader's no-op travels with the entries of earlier terms and hides the bug.
     parameters: {
       electionTimeoutMs: 400,
       electionSpreadMs: 800,
@@ -103,7 +103,7 @@ export const raftReplicationMutants: readonly Mutant<Raft>[] = [
   },
   {
     name: 'truncate-on-matching-append',
-    bug: 'a follower drops what follows the entries of an AppendEntries though they match (§3.5)',
+    bug: 'a follower truncates its log after an AppendEntries, even if the entries match (§3.5)',
     breaks: [
       'quorum on disk',
       'leader completeness',
@@ -115,7 +115,7 @@ export const raftReplicationMutants: readonly Mutant<Raft>[] = [
   },
   {
     name: 'consistency-check-skipped',
-    bug: 'a follower appends entries without comparing the one before them (§3.5)',
+    bug: 'a follower skips the consistency check on the previous entry (§3.5)',
     breaks: [
       'what is counted is written',
       'quorum on disk',
@@ -129,10 +129,10 @@ export const raftReplicationMutants: readonly Mutant<Raft>[] = [
   },
   {
     name: 'never-steps-back',
-    bug: 'a leader whose entries a follower rejects sends the same ones again, and none before them (§3.5)',
+    bug: 'a leader does not lower nextIndex when a follower rejects its entries (§3.5)',
     breaks: ['progress'],
     node: NeverStepsBack,
-    // On a fast network the same message goes to and fro too often.
+    // On a fast network the same message would bounce back and forth too often.
     scenario: { network: 'wan', nodes: 2, clients: 2, for: '16s' },
     world: {
       name: 'two servers, elections, a crash',
@@ -157,7 +157,7 @@ export const raftReplicationMutants: readonly Mutant<Raft>[] = [
   },
   {
     name: 'commit-beyond-append',
-    bug: 'a follower takes over the commit index past the entries that it knows to match (§3.5)',
+    bug: 'a follower advances its commit index past the entries that it knows to match (§3.5)',
     breaks: [
       'quorum on disk',
       'state-machine safety',
@@ -166,8 +166,8 @@ export const raftReplicationMutants: readonly Mutant<Raft>[] = [
       'assertion',
     ],
     node: CommitsBeyondAppend,
-    // Heartbeats to a follower that is being sent a snapshot match nothing of its log: so the
-    // snapshot must take long, and others like it follow soon.
+    // Heartbeats to a follower that is receiving a snapshot match none of its log. So snapshot transfers must
+    // be slow and frequent.
     parameters: {
       electionTimeoutMs: 150,
       electionSpreadMs: 150,
@@ -203,14 +203,14 @@ export const raftReplicationMutants: readonly Mutant<Raft>[] = [
   },
   {
     name: 'truncated-entries-counted',
-    bug: 'a server whose log was cut back counts itself for as much as its disk held before (§3.5, §10.2.1)',
+    bug: 'a server counts truncated entries as still being on its disk (§3.5, §10.2.1)',
     breaks: ['what is counted is written', 'quorum on disk', 'leader completeness'],
     node: TrustsWhatWasWritten,
     world: longerLog,
   },
   {
     name: 'earlier-terms-counted',
-    bug: 'a leader counts what followers acknowledged to it in an earlier term (§3.5)',
+    bug: 'a leader counts acknowledgements from an earlier term (§3.5)',
     breaks: ['what is counted is written', 'quorum on disk', 'leader completeness'],
     node: CountsEarlierTerms,
     foundBy: 'check',

@@ -4,7 +4,7 @@ import { Configuration, type RaftRecord, type Snapshot } from '../raft.messages.
 import { membersText } from './configuration-invariants.ts'
 
 /**
- * A snapshot stands for a committed prefix of the log, so it carries the term of that prefix's last
+ * A snapshot replaces a committed prefix of the log, so it carries the term of that prefix's last
  * entry and the last configuration in it (dissertation, §5.1). A wrong one does harm only much
  * later, when the entries that contradict it are gone.
  */
@@ -16,7 +16,7 @@ export class SnapshotsMatchLog extends DeferredChecker implements Checker {
   /** Where each term begins in the committed log. */
   private readonly terms: { readonly index: number; readonly term: number }[] = []
   private commitIndex = 0
-  /** False if entries were committed where no checker sees it: at a Byzantine node. */
+  /** False if a Byzantine node, which checkers do not observe, committed entries. */
   private isComplete = true
   private readonly initial: Configuration
 

@@ -9,7 +9,7 @@ interface Seen {
 }
 
 /**
- * Vote durability: a vote that a candidate has counted is never forgotten nor given again, whatever
+ * Vote durability: a vote that a candidate has counted is never forgotten or granted again, even across
  * crashes (dissertation, §3.8). Election safety rests on it, and fails much more rarely.
  */
 export class VoteDurability implements Checker<Raft> {
@@ -44,7 +44,7 @@ export class VoteDurability implements Checker<Raft> {
   restarted(id: NodeId, node: Raft, moment: Moment): void {
     const term = this.latest[id]
     if (term !== undefined && node.currentTerm < term) {
-      this.report(id, term, `came back in term ${node.currentTerm}`, moment)
+      this.report(id, term, `restarted in term ${node.currentTerm}`, moment)
     }
     this.checkVote(id, node.currentTerm, node.votedFor, moment)
   }

@@ -3,9 +3,9 @@ import type { TendermintRecord } from '../tendermint.messages.ts'
 import type { Tendermint } from '../tendermint.ts'
 
 /**
- * Accountability: evidence exists against Byzantine validators alone. A correct one never signs two
- * different messages where one is due, whatever it forgets in a crash (section II: evidence is what
- * makes double signing punishable, so it must never hit the innocent).
+ * Accountability: evidence exists against Byzantine validators alone. A correct one never equivocates, even
+ * across crashes (section II: evidence is what makes double signing punishable, so it must never hit the
+ * innocent).
  */
 export class Accountability implements Checker<Tendermint> {
   readonly property = 'accountability'

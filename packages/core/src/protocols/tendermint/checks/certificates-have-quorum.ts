@@ -18,7 +18,10 @@ function certificateIn(record: TendermintRecord): Certificate | undefined {
   }
 }
 
-/** What is wrong with a certificate. What a quorum is, is worked out here: a validator's own formula may be the mistake. */
+/**
+ * Describes a certificate's defect, if any. It has its own quorum formula, because the protocol's may be the
+ * bug.
+ */
 function lackIn(
   { type, height, round, signatures }: Certificate,
   validators: number,
@@ -28,12 +31,12 @@ function lackIn(
   let power = 0
   let last = -1
   for (const { voter } of signatures) {
-    // They come in order, so that none counts twice.
+    // Signers must be in ascending order, so that none counts twice.
     if (voter > last) power += voter === 0 ? heaviestWeight : 1
     last = Math.max(last, voter)
   }
   if (isByzantineQuorum(power, all)) return undefined
-  return `goes by ${type}s of height ${height}, round ${round}, that only ${power} of ${all} votes are behind`
+  return `relies on ${type}s of height ${height}, round ${round}, that carry only ${power} of ${all} votes`
 }
 
 /** A correct validator locks and decides only by a quorum of votes: any two quorums share a correct voter. */
@@ -57,7 +60,7 @@ export class CertificatesHaveQuorum implements Checker<Tendermint> {
   }
 }
 
-/** The same of what validators hold at one moment. */
+/** The same property as an invariant, for the model checker. */
 export const certificatesHaveQuorum: Invariant<Tendermint> = {
   property,
   broken(nodes) {

@@ -32,7 +32,7 @@ export class HeightAgreement implements Checker<Tendermint> {
     } else if (!sameId(first.id, certificate.id)) {
       this.violation ??= {
         property: this.property,
-        message: `at height ${height} node ${node} decided another block than node ${first.node}`,
+        message: `at height ${height} node ${node} decided a different block from node ${first.node}`,
         nodes: [first.node, node],
         events: [first.event, moment.event],
       }

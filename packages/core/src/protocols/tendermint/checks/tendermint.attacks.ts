@@ -24,7 +24,7 @@ import {
 } from '../tendermint.messages.ts'
 import { Tendermint } from '../tendermint.ts'
 
-/** What attackers have in common: they know each other, and send what they like to whom they like. */
+/** The base class of attackers, which know their accomplices and can send any message to any validator. */
 abstract class Accomplice extends Tendermint {
   get accomplices(): readonly NodeId[] {
     const host = this.host as AttackerHost<TendermintMessage, TendermintRecord, string>
@@ -39,7 +39,7 @@ abstract class Accomplice extends Tendermint {
     return this.accomplices.includes(this.proposer(this.height, this.round))
   }
 
-  /** Proposes a value to these receivers and the accomplices alone. */
+  /** Proposes a value only to these receivers and the accomplices. */
   proposeTo(receivers: readonly NodeId[], value: Block, validRound: number): Proposal {
     const { height, round } = this
     const id = this.idOf(value)
@@ -51,7 +51,7 @@ abstract class Accomplice extends Tendermint {
     return proposal
   }
 
-  /** Sends a vote in the round of a proposal to these receivers alone. */
+  /** Sends a vote in the proposal's round only to these receivers. */
   voteBefore(
     receivers: readonly NodeId[],
     type: VoteType,
@@ -65,8 +65,9 @@ abstract class Accomplice extends Tendermint {
 }
 
 /**
- * Two proposals in one round, each sent to one half of the others. All accomplices vote for both, and
- * show each half the votes for its own. With f accomplices neither half makes a quorum; with f+1 both do.
+ * Equivocation: two proposals in one round, each sent to one half of the others. All accomplices vote for
+ * both, and show each half the votes for its own. With f accomplices neither half makes a quorum; with f+1
+ * both do.
  */
 class Equivocates extends Accomplice {
   override makeProposal(): void {
@@ -97,17 +98,17 @@ class Equivocates extends Accomplice {
     return this.correct.filter((_, place) => place % 2 === (requests.length > 0 ? 0 : 1))
   }
 
-  /** Where an accomplice proposes, its two votes are all there is. */
+  /** When an accomplice proposes, `voteFor` has already sent both votes. */
   override vote(type: VoteType, id: Uint8Array | undefined): void {
     if (!this.isLedByAccomplice) super.vote(type, id)
   }
 }
 
 /**
- * The danger that locks are for: one correct validator decides in round 0, and the others go on. The
+ * The attack that locks prevent: one correct validator decides in round 0, and the others go on. The
  * block goes to f+1 of them, just enough for a polka. One of these is shown the precommits that it needs
  * to decide; the others are shown precommits of nil. In later rounds the attacker votes for whatever is
- * proposed. In its own turn it proposes another block, and claims a polka that never was.
+ * proposed. In its own turn it proposes another block, and claims a polka that never happened.
  */
 class LeavesOneDecided extends Accomplice {
   override makeProposal(): void {
@@ -144,7 +145,7 @@ class LeavesOneDecided extends Accomplice {
     this.voteBefore(others, type, proposal, undefined)
   }
 
-  /** Correct validators with f+1 of the power, others at each height. The first of them is to decide. */
+  /** Correct validators with f+1 of the power, a different set at each height. The first of them is to decide. */
   private chosen(): NodeId[] {
     const { correct } = this
     const first = this.height % correct.length
@@ -172,7 +173,7 @@ class LeavesOneDecided extends Accomplice {
 }
 
 /**
- * The danger that validValue is for: f+1 correct validators are locked, the others are not, and
+ * The attack that validValue prevents: f+1 correct validators are locked, the others are not, and
  * nothing is decided. The attacker falls silent, so every correct validator is needed to go on.
  */
 class LeavesSomeLocked extends LeavesOneDecided {
@@ -229,8 +230,8 @@ class ForgetsItsLock extends Tendermint {
 }
 
 /**
- * Answers each status with a decision of that height that nobody took: another block for each peer, proved
- * by the attacker's signature alone.
+ * Answers each status with a forged decision for that height: a different block for each peer, signed only by
+ * the attacker.
  */
 class ForgesDecisions extends Tendermint {
   override onStatus(peer: NodeId, status: Message<'status'>): void {
@@ -277,13 +278,13 @@ function forged({ client, sequence, body, signature }: Request): Request {
 export const tendermintAttacks: readonly Attack<Tendermint>[] = [
   {
     name: 'equivocates',
-    what: 'proposes one block to half of the others and another to the rest, and all accomplices vote for both',
+    what: 'equivocates: proposes different blocks to two halves of the validators, and its accomplices vote for both',
     node: Equivocates,
     inChaos: true,
   },
   {
     name: 'leaves-one-decided',
-    what: 'lets one validator alone see that a block is decided, and leads the others to another block',
+    what: 'lets only one validator see a decision, and leads the others to another block',
     node: LeavesOneDecided,
     inChaos: true,
   },
@@ -301,7 +302,7 @@ export const tendermintAttacks: readonly Attack<Tendermint>[] = [
   },
   {
     name: 'reveals-late',
-    what: 'shows its votes to one validator in time and to the others a round later, so that one locks alone',
+    what: 'sends its votes to one validator in time and to the others a round late, so that only one locks',
     node: RevealsLate,
     inChaos: true,
   },
@@ -313,19 +314,19 @@ export const tendermintAttacks: readonly Attack<Tendermint>[] = [
   },
   {
     name: 'forges-decisions',
-    what: 'sends blocks that nobody decided to whoever says at which height it is',
+    what: 'answers status messages with blocks that were never decided',
     node: ForgesDecisions,
     inChaos: true,
   },
   {
     name: 'forges-snapshots',
-    what: 'gives a state of its own making to whoever is far behind',
+    what: 'sends a forged state to nodes that are far behind',
     node: ForgesSnapshots,
     inChaos: true,
   },
   {
     name: 'forges-requests',
-    what: 'proposes under the names of clients what they did not ask for',
+    what: 'proposes forged client requests',
     node: ForgesRequests,
     inChaos: true,
   },

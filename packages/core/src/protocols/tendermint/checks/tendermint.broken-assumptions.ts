@@ -1,13 +1,13 @@
 import type { BrokenAssumption } from '../../../model/index.ts'
 
-/** One validator after the other loses power for a moment. */
+/** Each validator in turn loses power briefly. */
 const powerCuts = Array.from({ length: 8 }, (_, i) => `crash:${i % 4}@${1_000 + 500 * i}ms+50ms`)
 
-/** What is lost one step outside of n > 3f by power, timeliness, and disks that keep what they acknowledge. */
+/** Scenarios just outside the assumptions: n > 3f by voting power, partial synchrony, and durable disks. */
 export const tendermintBrokenAssumptions: readonly BrokenAssumption[] = [
   {
     name: 'n = 3f',
-    what: 'one of three validators shows a block to each of the others, and both decide',
+    what: 'one of three validators sends a different block to each of the others, and both decide',
     scenario: {
       nodes: 3,
       byzantine: ['2=equivocates'],
@@ -19,7 +19,7 @@ export const tendermintBrokenAssumptions: readonly BrokenAssumption[] = [
   },
   {
     name: 'f + 1 Byzantine validators',
-    what: 'two of four make a quorum with either of the others, and so two blocks are decided',
+    what: 'two Byzantine validators of four form a quorum with either of the others, so two blocks are decided',
     scenario: {
       nodes: 4,
       byzantine: ['2=equivocates', '3=equivocates'],
@@ -31,7 +31,7 @@ export const tendermintBrokenAssumptions: readonly BrokenAssumption[] = [
   },
   {
     name: 'a third of the voting power in one hand',
-    what: 'one of four validators has three votes of six: to be few is not enough',
+    what: 'one Byzantine validator of four has three votes of six: the bound is on voting power, not on nodes',
     scenario: {
       nodes: 4,
       parameters: { heaviestWeight: 3 },
@@ -43,7 +43,7 @@ export const tendermintBrokenAssumptions: readonly BrokenAssumption[] = [
   },
   {
     name: 'f + 1 silent validators',
-    what: 'two of four are no quorum: nothing is ever decided, and nothing is decided twice',
+    what: 'two validators of four are not a quorum: safety holds, but nothing is decided',
     scenario: {
       nodes: 4,
       byzantine: ['2=silent', '3=silent'],
@@ -55,7 +55,7 @@ export const tendermintBrokenAssumptions: readonly BrokenAssumption[] = [
   },
   {
     name: 'asynchrony',
-    what: 'every message comes later than the timeouts expect it: round follows round without a decision',
+    what: 'every message arrives after its timeout, so rounds continue without a decision',
     scenario: {
       network: 'wan',
       synchrony: 'async',
@@ -68,7 +68,7 @@ export const tendermintBrokenAssumptions: readonly BrokenAssumption[] = [
   },
   {
     name: 'a disk that lies',
-    what: 'disks acknowledge what they lose in a power cut: a validator comes back without votes that others have counted',
+    what: 'disks lose acknowledged writes in a power cut, so a validator forgets votes that others have counted',
     scenario: {
       network: 'zones',
       disk: '20ms',

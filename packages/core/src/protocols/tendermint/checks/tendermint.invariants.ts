@@ -16,7 +16,7 @@ import { Validity } from './validity.ts'
 import { VoteDurability } from './vote-durability.ts'
 
 /**
- * What the paper promises (section III), height by height. Also that no correct validator is accused, and
+ * The paper's properties (section III), for each height. Also checks that no correct validator is accused, and
  * that no counted vote is forgotten.
  */
 export function tendermintCheckers(context: CheckerContext): Checker<Tendermint>[] {
@@ -56,7 +56,7 @@ function proposalAwaited({ step, height, round }: Tendermint): number | undefine
 
 type IdAt = readonly [height: number, id: Uint8Array]
 
-/** A property of what each validator holds to be so at a height: no two may hold different ids. */
+/** A property that no two validators hold different ids for one height. */
 function oneIdAHeight(
   property: string,
   message: string,
@@ -99,7 +99,7 @@ function precommittedIds(validator: Tendermint): IdAt[] {
   return ids
 }
 
-/** The same as predicates over one moment, for the explorer. */
+/** The safety properties as predicates over one state, for the model checker. */
 export const tendermintInvariants: readonly Invariant<Tendermint>[] = [
   certificatesHaveQuorum,
   oneIdAHeight('decisions agree', 'they have decided different blocks', decidedIds),

@@ -115,8 +115,9 @@ const disagreement = [
 ]
 
 /**
- * Where a lock matters: one validator has decided, and the others do not learn of it for a second, in
- * which there are many rounds. Now and then one is cut off, and another that may be locked crashes.
+ * A scenario in which the lock matters: one validator has decided, and the others do not learn of it for a
+ * second, in which there are many rounds. Now and then one is cut off, and another that may be locked
+ * crashes.
  */
 const lonelyDecisions = {
   parameters: {
@@ -140,7 +141,7 @@ const lonelyDecisions = {
   },
 }
 
-/** Disks are slow and power fails often: what a disk has not got yet is lost now and then. */
+/** Disks are slow and power fails often, so unsynced writes are sometimes lost. */
 const powerCuts = {
   scenario: {
     nodes: 4,
@@ -151,7 +152,7 @@ const powerCuts = {
   },
 }
 
-/** The bug meets the attack that it should withstand. */
+/** Pairs a bug with the attack that exploits it. */
 function against(attack: string) {
   return {
     parameters: { heaviestWeight: 1 },
@@ -159,11 +160,11 @@ function against(attack: string) {
   }
 }
 
-/** The classic mistakes: of locking, of counting, of forgetting, of trusting. */
+/** Planted bugs: the classic mistakes in locking, counting, durability and verification. */
 export const tendermintMutants: readonly Mutant<Tendermint>[] = [
   {
     name: 'lock-ignored',
-    bug: 'a validator that is locked prevotes another proposal all the same (line 23)',
+    bug: 'a locked validator prevotes a different proposal (line 23)',
     breaks: disagreement,
     node: IgnoresLock,
     ...lonelyDecisions,
@@ -171,14 +172,14 @@ export const tendermintMutants: readonly Mutant<Tendermint>[] = [
   },
   {
     name: 'polka-on-trust',
-    bug: 'a proposal that claims a polka in an earlier round is believed without its prevotes (line 28)',
+    bug: 'a proposal that claims a polka in an earlier round is accepted without its prevotes (line 28)',
     breaks: disagreement,
     node: TakesPolkaOnTrust,
     ...lonelyDecisions,
   },
   {
     name: 'quorum-of-2f',
-    bug: 'a quorum is 2f votes rather than 2f+1, so that two of them may share Byzantine voters alone',
+    bug: 'a quorum is 2f votes rather than 2f+1, so that two quorums may share only Byzantine voters',
     breaks: ['certificates have a quorum'],
     node: QuorumOf2f,
     ...against('equivocates'),
@@ -186,7 +187,7 @@ export const tendermintMutants: readonly Mutant<Tendermint>[] = [
   },
   {
     name: 'precommit-without-polka',
-    bug: 'a validator locks and precommits by f+1 prevotes (line 36)',
+    bug: 'a validator locks and precommits on only f+1 prevotes (line 36)',
     breaks: ['certificates have a quorum'],
     node: PrecommitsWithoutPolka,
     ...lonelyDecisions,
@@ -194,13 +195,13 @@ export const tendermintMutants: readonly Mutant<Tendermint>[] = [
   },
   {
     name: 'vote-not-persisted',
-    bug: 'a validator votes without writing its vote to disk first, and votes otherwise after a crash',
+    bug: 'a validator votes without writing its vote to disk first, and votes differently after a crash',
     breaks: [...disagreement, 'accountability', 'vote durability'],
     node: VotesFromMemory,
   },
   {
     name: 'own-vote-counted-early',
-    bug: 'a validator counts its own vote while its disk does not hold it, and decides by it',
+    bug: 'a validator counts its own vote towards a decision before the vote is on disk',
     breaks: [...disagreement, 'vote durability'],
     node: CountsOwnVoteEarly,
     ...powerCuts,
@@ -248,7 +249,7 @@ export const tendermintMutants: readonly Mutant<Tendermint>[] = [
   },
   {
     name: 'snapshots-on-trust',
-    bug: 'a validator that is far behind takes a state that is not the one its proof is for',
+    bug: 'a validator that is far behind installs a snapshot that does not match its proof',
     breaks: ['snapshots agree'],
     node: BelievesSnapshots,
     parameters: { snapshotBlocks: 3, trailingBlocks: 0, heaviestWeight: 1 },
@@ -256,26 +257,26 @@ export const tendermintMutants: readonly Mutant<Tendermint>[] = [
   },
   {
     name: 'height-begun-again',
-    bug: 'a validator that comes back begins its height at round 0, whatever it has signed there',
+    bug: 'a restarted validator begins its height at round 0, ignoring what it has already signed',
     breaks: ['assertion', 'accountability'],
     node: BeginsHeightAgain,
   },
   {
     name: 'accused-across-rounds',
-    bug: 'who votes otherwise in another round, as everybody may, is accused of signing twice',
+    bug: 'a validator that votes differently in another round, which is allowed, is accused of equivocation',
     breaks: ['accountability'],
     node: AccusesAcrossRounds,
   },
   {
     name: 'valid-value-forgotten',
-    bug: 'a proposer makes a new block where an earlier one had a polka, which those locked on it refuse (line 16)',
+    bug: 'a proposer ignores validValue and proposes a new block, which locked validators reject (line 16)',
     breaks: ['progress'],
     node: ProposesAfresh,
     ...against('leaves-some-locked'),
   },
   {
     name: 'decisions-on-trust',
-    bug: 'a validator that is behind believes blocks without their certificates',
+    bug: 'a validator that is behind accepts blocks without checking their certificates',
     breaks: ['certificates have a quorum'],
     node: BelievesDecisions,
     world: forgedDecisions,

@@ -2,8 +2,8 @@ import type { SettledSettings } from '../../../model/protocol.ts'
 import type { Random } from '../../../model/random.ts'
 
 /**
- * The settings of one chaos run. Timeouts are short for the network, so that a run of a few seconds
- * sees many rounds; snapshots come after few blocks in some runs. Six validators of which one has
+ * Swarm settings for one chaos run. Timeouts are short for the network, so that a run of a few seconds
+ * sees many rounds; some runs take frequent snapshots. Six validators of which one has
  * two votes tolerate any one of them: two of seven votes.
  */
 export function tendermintSwarmSettings(

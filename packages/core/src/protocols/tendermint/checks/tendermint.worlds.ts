@@ -28,7 +28,7 @@ export const forgedRequests: CheckWorld = {
   atMost: { height: 1 },
 }
 
-/** A validator that says at which height it is gets a decision that nobody took. */
+/** A validator that sends its status gets a forged decision. */
 export const forgedDecisions: CheckWorld = {
   name: 'four validators, one of which forges decisions',
   nodes: 4,
@@ -55,7 +55,7 @@ export const lockedBefore: CheckWorld = {
   atMost: { height: 0, round: 1 },
 }
 
-/** Heights and rounds: every order of votes and timeouts. */
+/** Worlds for the model checker: every interleaving of votes and timeouts in a few rounds. */
 export const tendermintWorlds: readonly CheckWorld[] = [
   {
     name: 'three validators, a request, one height without timeouts',

@@ -10,7 +10,7 @@ import {
 import type { TendermintCommand } from '../tendermint.messages.ts'
 import type { Tendermint } from '../tendermint.ts'
 
-/** What is said to be one request. */
+/** The content first seen for a request id. */
 interface Said {
   readonly body: Uint8Array
   readonly node: NodeId
@@ -18,15 +18,15 @@ interface Said {
 }
 
 /**
- * Validity: a decided value satisfies valid() (section III), which here means that nothing is done in
- * a client's name but what the client asked for. (That it did ask is not always to be seen: its
- * request may have reached a Byzantine proposer first.)
+ * Validity: a decided value satisfies valid() (section III), which here means that nothing is done in a
+ * client's name but what the client asked for. (The checker cannot always see the original request, which may
+ * have reached a Byzantine proposer first.)
  */
 export class Validity implements Checker<Tendermint> {
   readonly property = 'validity'
   readonly kind = 'safety'
   violation: Violation | undefined
-  /** By client and sequence number: what was first asked or committed under that name. */
+  /** By request id: the content first submitted or committed. */
   private readonly said = new Map<number, Map<number, Said>>()
 
   proposed(node: NodeId, command: unknown, request: RequestId, moment: Moment): void {
@@ -51,7 +51,7 @@ export class Validity implements Checker<Tendermint> {
     } else if (!equalBytes(first.body, body)) {
       this.violation ??= {
         property: this.property,
-        message: `request ${sequence} of client ${client} is one thing on node ${first.node} and another on node ${node}`,
+        message: `request ${sequence} of client ${client} has different contents on nodes ${first.node} and ${node}`,
         nodes: [first.node, node],
         events: [first.event, moment.event],
       }

@@ -10,15 +10,15 @@ interface Counted {
 }
 
 /**
- * A vote by which somebody has locked or decided is not forgotten by its voter, whatever crashes, until
- * the voter knows the decision. Agreement rests on this. Where votes are forgotten, agreement itself
- * breaks only now and then, so this finds the mistake sooner.
+ * A voter remembers, even across crashes, any vote on which a validator has locked or decided, until it knows
+ * the decision. Agreement rests on this. A forgotten vote violates agreement only occasionally, so this check
+ * finds the bug sooner.
  */
 export class VoteDurability implements Checker<Tendermint> {
   readonly property = 'vote durability'
   readonly kind = 'safety'
   violation: Violation | undefined
-  /** Of each voter, those of the greatest height. */
+  /** By voter: the counted votes of the greatest height. */
   private readonly counted: Counted[][] = []
 
   recorded(_node: NodeId, record: unknown, moment: Moment): void {
@@ -42,7 +42,7 @@ export class VoteDurability implements Checker<Tendermint> {
       if (certificate.height === height && remembers) continue
       this.violation ??= {
         property: this.property,
-        message: `node ${id} came back without the ${type} of height ${certificate.height}, round ${round}, that was counted`,
+        message: `node ${id} restarted without the ${type} of height ${certificate.height}, round ${round}, that was counted`,
         nodes: [id],
         events: [event, moment.event],
       }
