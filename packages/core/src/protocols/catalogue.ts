@@ -4,12 +4,13 @@ import { didYouMean } from '../model/nearest-name.ts'
 import { userProtocolNamed } from '../user-protocols/registry.ts'
 import { partsOf, unknownProtocol } from './variant-name.ts'
 
-/** Every protocol there is. */
+/** All built-in protocols. */
 export const catalogue: readonly DefinedProtocol[] = everyProtocol
 
 /**
- * A protocol of the catalogue, or one that this program has defined.
- * @throws RangeError for a name that both have
+ * Finds a built-in protocol, or one that this program has defined, by name.
+ * @throws RangeError if the name is
+ * unknown, or if both have it
  */
 export function protocolNamed(name: string): DefinedProtocol | undefined {
   const own = userProtocolNamed(name)
@@ -20,14 +21,18 @@ export function protocolNamed(name: string): DefinedProtocol | undefined {
   return own ?? ours
 }
 
-/** A protocol as a run names it: `raft`, or with a planted bug, `raft+vote-not-persisted`. */
+/** A protocol with an optional planted bug, as named by `raft` or `raft+vote-not-persisted`. */
 export interface Variant {
   readonly protocol: DefinedProtocol
   readonly mutant: Mutant | undefined
   readonly node: AnyNodeClass
 }
 
-/** @throws RangeError with one line that says which names there are */
+/**
+ * Resolves a name such as `raft` or `raft+vote-not-persisted`.
+ * @throws RangeError for an unknown name, with a
+ * message that lists the known ones
+ */
 export function variantNamed(name: string): Variant {
   const { protocolName, mutantName } = partsOf(name)
   const protocol = protocolNamed(protocolName)

@@ -16,7 +16,7 @@ import { pbft } from './pbft/pbft.protocol.ts'
 import { raft } from './raft/raft.protocol.ts'
 import { tendermint } from './tendermint/tendermint.protocol.ts'
 
-/** Every protocol there is: adding one adds its folder, its line here and its line in load-protocol.ts. */
+/** All built-in protocols. A new one needs a folder, a line here and a line in load-protocol.ts. */
 export const everyProtocol: DefinedProtocol[] = [
   lamportClocks,
   vectorClocks,

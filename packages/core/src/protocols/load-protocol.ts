@@ -2,7 +2,7 @@ import { everyProtocol } from '#every-protocol'
 import type { DefinedProtocol } from '../model/index.ts'
 import { partsOf, unknownProtocol } from './variant-name.ts'
 
-/** How each protocol is loaded without the others. */
+/** A dynamic import for each protocol. */
 const loaders: { readonly [name: string]: () => Promise<unknown> } = {
   'lamport-clocks': () =>
     import('./logical-clocks/lamport-clocks.protocol.ts').then(
@@ -45,9 +45,11 @@ const loaders: { readonly [name: string]: () => Promise<unknown> } = {
 export const protocolNames: readonly string[] = Object.keys(loaders)
 
 /**
- * Loads one protocol without the others: for a page in a browser, which does not want to wait for all.
- * @param name `raft`, or with a planted bug, `raft+vote-not-persisted`
- * @throws RangeError with one line that says which names there are
+ * Loads one protocol without the others, so that a web page need not download them all.
+ * @param name `raft`,
+ * or with a planted bug, `raft+vote-not-persisted`
+ * @throws RangeError for an unknown name, with a message
+ * that lists the known ones
  */
 export function loadProtocol(name: string): Promise<DefinedProtocol> {
   const { protocolName } = partsOf(name)

@@ -1,6 +1,6 @@
 import { didYouMean } from '../model/nearest-name.ts'
 
-/** `raft+vote-not-persisted` as the names of a protocol and a planted bug. */
+/** Splits `raft+vote-not-persisted` into the names of a protocol and a planted bug. */
 export function partsOf(name: string): {
   readonly protocolName: string
   readonly mutantName: string | undefined
@@ -10,7 +10,7 @@ export function partsOf(name: string): {
   return { protocolName, mutantName }
 }
 
-/** Says which names there are. */
+/** The error for an unknown protocol, which lists the known ones. */
 export function unknownProtocol(name: string, names: readonly string[]): RangeError {
   const near = didYouMean(partsOf(name).protocolName, names)
   return new RangeError(`unknown protocol '${name}': the protocols are ${names.join(', ')}${near}`)

@@ -9,10 +9,10 @@ import { benOrPresentation } from './presentation/ben-or.presentation.ts'
 export const benOr = completeProtocol<BenOr>({
   name: 'ben-or',
   title: 'Ben-Or',
-  summary: 'Agrees on a bit without any clock: whoever sees no majority tosses a coin.',
+  summary: 'Agrees on a bit without clocks: a node that sees no majority tosses a coin.',
   family: 'crash',
   shape: 'decision',
-  faults: 'nodes crash for good; messages take as long as they like, but arrive',
+  faults: 'nodes crash permanently; message delays are unbounded, but every message arrives',
   synchrony: 'asynchronous',
   channels: 'reliable',
   crashes: 'stop',
@@ -28,7 +28,7 @@ export const benOr = completeProtocol<BenOr>({
   node: BenOr,
   requests: { propose: (value): BenOrCommand => ({ kind: 'propose', value }) },
   proposedValues: ['0', '1'],
-  // It never looks at a clock.
+  // Ben-Or never reads a clock.
   clocks: { largestJumpMicros: 3_600_000_000, largestDriftPpm: 500_000 },
   roleOf,
   leader: undefined,
@@ -53,7 +53,7 @@ export const benOr = completeProtocol<BenOr>({
     },
     {
       name: 'messages are lost',
-      what: 'nothing is sent twice, so that lost messages leave everybody waiting',
+      what: 'nothing is retransmitted, so lost messages leave every node waiting',
       scenario: {
         nodes: 5,
         faults: ['loss:50%@0s'],
@@ -64,7 +64,7 @@ export const benOr = completeProtocol<BenOr>({
     },
     {
       name: 'a node lies',
-      what: 'the others believe a liar’s proposal, and decide what none of them proposed',
+      what: 'the others accept a Byzantine node’s proposal, and decide a value that none of them proposed',
       scenario: {
         nodes: 4,
         synchrony: 'async',

@@ -11,9 +11,9 @@ export const byzantineBenOr = completeProtocol<ByzantineBenOr>({
   ...benOr,
   name: 'ben-or-byzantine',
   title: 'Ben-Or, Byzantine',
-  summary: 'Ben-Or’s second protocol: agrees on a bit by coins though some nodes lie.',
+  summary: 'Ben-Or’s second protocol: agrees on a bit with coin tosses, despite Byzantine nodes.',
   family: 'byzantine',
-  faults: 'nodes do whatever they like; messages take as long as they like, but arrive',
+  faults: 'nodes are Byzantine; message delays are unbounded, but every message arrives',
   resilience: { bound: 'n > 5f', maximumFaulty: (nodes) => Math.floor((nodes - 1) / 5) },
   defaultNodes: 6,
   node: ByzantineBenOr,
@@ -25,7 +25,7 @@ export const byzantineBenOr = completeProtocol<ByzantineBenOr>({
   brokenAssumptions: [
     {
       name: 'n = 5f',
-      what: 'one liar among five, who tells half of them one thing and half another, divides them',
+      what: 'one equivocating node of five makes the others decide different values',
       scenario: {
         nodes: 5,
         synchrony: 'async',
@@ -37,7 +37,7 @@ export const byzantineBenOr = completeProtocol<ByzantineBenOr>({
     },
     {
       name: 'two silent of six',
-      what: 'everybody waits for five of six: two silent nodes stop them, and nobody decides wrongly',
+      what: 'every node waits for five of six, so two silent nodes block progress; safety holds',
       scenario: {
         nodes: 6,
         byzantine: ['4=silent', '5=silent'],

@@ -1,12 +1,11 @@
 /**
- * Protocol B of Ben-Or's paper (1983): some nodes lie. It differs from protocol A in how many messages are
- * enough, so that what liars say never makes the difference.
+ * Protocol B of Ben-Or's paper (1983), for Byzantine faults. It has higher thresholds than protocol A, so that Byzantine nodes can never tip the outcome.
  *
- * Model: asynchronous, with reliable channels; up to t of n > 5t nodes do whatever they like.
+ * Model: asynchronous, with reliable channels; up to t of n > 5t nodes are Byzantine.
  *   step 2    to propose v takes more than (n + t)/2 reports of v: then more than half of the honest
  *             nodes reported it, and no honest node proposes another value
  *   step 3a   to adopt v takes t + 1 proposals of it: one of them is honest
- *   step 3b   to decide v takes more than (n + t)/2 proposals of it: take away the t liars among them, and
+ *   step 3b   to decide v takes more than (n + t)/2 proposals of it: take away the t faulty senders, and
  *             the t nodes that somebody else does not wait for, and more than t are left, for n > 5t
  */
 

@@ -7,11 +7,11 @@
  *   IC2  if the commander is loyal, every loyal lieutenant obeys the order that he sends
  *
  * Model: synchronous. A message that is sent arrives, its receiver knows who sent it, and its absence is
- * noticed (A1 to A3). Traitors say what they like, and the commander may be one.
+ * noticed (A1 to A3). Traitors behave arbitrarily, and the commander may be one.
  *
  * Two algorithms, for m traitors:
  *   OM(m)  oral messages (§3), among n > 3m generals
- *   SM(m)  signed messages (§4), among any number of generals; with fewer than two loyal ones nothing is asked
+ *   SM(m)  signed messages (§4), among any number of generals; the problem is vacuous with fewer than two loyal ones
  */
 
 import {
@@ -49,14 +49,14 @@ const defaultOrder: Order = 'retreat'
 /** The general who gives the order; all others are lieutenants. */
 export const commander: NodeId = 0
 
-/** One name under a written order, and the signature that proves it. */
+/** One signer in the signature chain of an order, with its signature. */
 export const Link = struct({ signer: nodeId, signature: bytes })
 export type Link = Immutable<Infer<typeof Link>>
 
 export const GeneralsMessage = union({
-  /** By word of mouth: "the order is `order`", said along `path` from the commander to the sender. */
+  /** An oral message: "the order is `order`", relayed along `path` from the commander to the sender. */
   oral: { path: list(nodeId), order: Order },
-  /** In writing, v:0:j1:...:jk in the paper: signed by the commander, then by each who passed it on. */
+  /** A signed message, v:0:j1:...:jk in the paper: signed by the commander, then by each relaying lieutenant. */
   written: { order: Order, chain: list(Link) },
 })
 export type GeneralsMessage = Infer<typeof GeneralsMessage>
@@ -65,7 +65,7 @@ export type Message<K extends GeneralsMessage['kind']> = Extract<
   { readonly kind: K }
 >
 
-/** Nothing outlives a crash: a general who falls is out of the battle. */
+/** There is no durable state, because crashes are permanent. */
 const GeneralsRecord = union({})
 export type GeneralsRecord = Infer<typeof GeneralsRecord>
 
@@ -88,14 +88,14 @@ const state = {
 
 const parameters = {
   traitors: {
-    what: 'm, the number of traitors that the algorithm is run for: orders are passed on in m rounds',
+    what: 'm, the number of traitors to tolerate; orders are relayed for m rounds',
     unit: 'nodes',
     initial: 1,
     minimum: 0,
     maximum: 1_000,
   },
   roundMs: {
-    what: 'how long a round lasts: longer than any message takes to arrive and be handled',
+    what: 'length of a round; must exceed the time to deliver and handle any message',
     unit: 'ms',
     initial: 100,
     minimum: 0.1,
@@ -108,7 +108,7 @@ const parameters = {
  *
  * All generals begin at time 0 and count rounds of the same length by their own clocks. In round 0 the
  * commander gets his order, and he sends it when the round ends; an order that comes later is not sent. A
- * message that has passed through the hands of k generals, the commander among them, must arrive by the
+ * message that has passed through k generals, including the commander, must arrive by the
  * end of round k, or it counts as not sent. When round m + 1 ends all decide, the commander too: loyal
  * generals act together.
  */
@@ -122,9 +122,9 @@ export abstract class Generals extends machine({
 }) {
   /** The commander sends his order to every lieutenant. */
   abstract command(order: Order): void
-  /** A lieutenant's round has ended, and is not the last. */
+  /** Called at the end of each of a lieutenant's rounds except the last. */
   abstract relay(round: number): void
-  /** What a lieutenant obeys, by all that it has heard. */
+  /** The order that a lieutenant obeys, given all that it has received. */
   abstract verdict(): Order
   abstract receive(from: NodeId, message: GeneralsMessage): void
 
@@ -132,12 +132,12 @@ export abstract class Generals extends machine({
     return this.host.self === commander
   }
 
-  /** m + 1: the commander's own messages, and m times passed on. */
+  /** m + 1: one round for the commander's messages, and m rounds of relaying. */
   get lastRound(): number {
     return this.parameters.traitors + 1
   }
 
-  /** Whether what passed through so many hands has arrived in time. */
+  /** Whether a message that passed through this many generals has arrived in time. */
   inTime(hands: number): boolean {
     return this.round <= hands && this.decision === undefined
   }
@@ -200,11 +200,11 @@ export abstract class Generals extends machine({
 /**
  * OM(m), the oral message algorithm (§3).
  *
- * The paper's recursion runs forward as rounds: in OM(m - k) each lieutenant acts as the commander for
- * each path of k hands, and passes on what came along it. Round k + 1 carries these messages, one a
- * path and receiver as the paper counts them: (n-1)(n-2)...(n-m-1) in the last. At the end the
- * recursion runs back (`obtained`): the majority of what was said directly and of what each other
- * lieutenant is found to have said.
+ * The paper's recursion runs forward as rounds: in OM(m - k) each lieutenant acts as the commander for each
+ * path of length k, and relays what it received along it. Round k + 1 carries these messages, one per path
+ * and receiver as the paper counts them: (n-1)(n-2)...(n-m-1) in the last. At the end the recursion runs back
+ * (`obtained`): the majority of what was said directly and of what each other lieutenant is found to have
+ * said.
  */
 export class OralGenerals extends Generals {
   /** Step (1) of OM(m). */
@@ -212,7 +212,7 @@ export class OralGenerals extends Generals {
     this.say([commander], order)
   }
 
-  /** Step (2), for all paths of `round` hands at once: what came, or else the default, is passed on. */
+  /** Step (2), for all paths of length `round` at once: relays the order received, or else the default. */
   relay(round: number): void {
     const { self, nodes } = this.host
     for (const path of pathsTo(self, nodes.length, round)) {
@@ -220,7 +220,7 @@ export class OralGenerals extends Generals {
     }
   }
 
-  /** Tells the order to every general that it has not passed through. */
+  /** Sends the order to every general that is not on its path. */
   say(path: RelayPath, order: Order): void {
     const message: GeneralsMessage = { kind: 'oral', path, order }
     for (const to of this.host.peers) if (!path.includes(to)) this.host.send(to, message)
@@ -268,12 +268,12 @@ export class OralGenerals extends Generals {
 }
 
 /**
- * The hands that an order passed through, from the commander on: [0, 3, 5] is what 5 says that 3 said
- * that the commander said. No general passes on what has passed through its hands before.
+ * The generals that an order passed through, starting with the commander: [0, 3, 5] is what 5 says that 3
+ * said that the commander said. A general never appears twice.
  */
 export type RelayPath = readonly NodeId[]
 
-/** Every path of so many hands that leads to `self`, in ascending order. */
+/** Every path of this length that leads to `self`, in ascending order. */
 export function pathsTo(self: NodeId, nodes: number, hands: number): RelayPath[] {
   let paths: RelayPath[] = [[commander]]
   for (let length = 1; length < hands; length += 1) {
@@ -282,7 +282,7 @@ export function pathsTo(self: NodeId, nodes: number, hands: number): RelayPath[]
   return paths
 }
 
-/** Who may pass on to `self` what came along `path`. */
+/** The generals that may extend `path` on its way to `self`. */
 export function nextHands(path: RelayPath, self: NodeId, nodes: number): NodeId[] {
   const next: NodeId[] = []
   for (let general = 0; general < nodes; general += 1) {
@@ -301,7 +301,7 @@ export function leadsTo(self: NodeId, path: RelayPath, nodes: number): boolean {
   return true
 }
 
-/** A number of its own for each path: its generals as digits. Only the first is 0, so no digit is lost. */
+/** A unique number for each path, with its generals as digits. Only the first is 0, so no digit is lost. */
 export function pathNumber(path: RelayPath, nodes: number): number {
   let number = 0
   for (let i = 1; i < path.length; i += 1) number = number * nodes + (path[i] as NodeId)
@@ -312,11 +312,11 @@ export function pathNumber(path: RelayPath, nodes: number): number {
  * SM(m), the signed message algorithm (§4). A loyal general's signature cannot be forged, and anyone can
  * verify it (A4). So a traitor can no longer lie about what he was told.
  *
- * The commander signs his order. A lieutenant who sees an order for the first time notes it in V, adds
- * his name and passes it on, unless m lieutenants have signed it already: one of these is loyal, and
- * has shown it to all. So all loyal lieutenants end with the same set V, and obey the same choice.
+ * The commander signs his order. A lieutenant who sees an order for the first time notes it in V, signs it
+ * and relays it, unless m lieutenants have signed it already: one of these is loyal, and has shown it to all.
+ * So all loyal lieutenants end with the same set V, and obey the same choice.
  *
- * That takes a deadline, which the paper leaves to timeouts (§6): an order under k signatures counts only
+ * That requires a deadline, which the paper leaves to timeouts (§6): an order under k signatures counts only
  * until round k ends. Otherwise a traitor could show an order to one lieutenant so late that it reaches no
  * other.
  */
@@ -326,7 +326,7 @@ export class SignedGenerals extends Generals {
     this.passOn(order, [])
   }
 
-  /** Orders are passed on as they come, not when a round ends. */
+  /** Orders are relayed as they arrive, not at the end of a round. */
   relay(_round: number): void {}
 
   /** Step (2). */
@@ -344,7 +344,7 @@ export class SignedGenerals extends Generals {
     if (chain.length < this.lastRound) this.passOn(order, chain)
   }
 
-  /** Signs below the others, and sends it to every lieutenant that has not signed. */
+  /** Adds this lieutenant's signature, and relays the order to every lieutenant that has not signed. */
   passOn(order: Order, chain: readonly Link[]): void {
     const signed = this.signedChain(order, chain)
     const message: GeneralsMessage = { kind: 'written', order, chain: signed }
@@ -376,7 +376,7 @@ export class SignedGenerals extends Generals {
   }
 }
 
-/** What the next to sign an order signs: the order, and all that stands under it already. */
+/** The bytes that the next signer signs: the order and all signatures so far. */
 export function signedText(order: Order, chain: readonly Link[]): Uint8Array {
   const writer = new Writer()
   writer.text('generals')

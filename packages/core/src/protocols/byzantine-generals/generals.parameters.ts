@@ -1,16 +1,17 @@
 import { type Micros, microsPerMillisecond, type Resilience } from '../../model/index.ts'
 
-/** How much faster or slower than true time a clock may run. Rounds are long enough for it. */
+/** The maximum clock drift that the round length allows for. */
 export const largestDriftPpm = 1_000
 
 /** The time that a general may need for the messages of one round, beside `perMessageMicros` for each. */
 const handlingMicros: Micros = 10_000
 
 /**
- * The shortest round in which a message arrives wherever it was sent: Δ and the time to handle it,
- * and as much as the fastest clock can be ahead of the slowest when the last round ends.
- * @param messages how many messages reach a general in its busiest round
- * @param perMessageMicros what one of them costs
+ * The shortest round in which every message arrives: Δ, the time to handle the messages, and the maximum
+ * clock skew at the end of the last round.
+ * @param messages how many messages reach a general in its busiest
+ * round
+ * @param perMessageMicros the time to handle one of them
  */
 export function roundFor(
   boundMicros: Micros,
@@ -26,9 +27,9 @@ export function roundFor(
 }
 
 /**
- * Refuses more traitors than the bound allows among so many generals, unless the run is to show what then goes
- * wrong.
- * @throws RangeError with one line that says what would be right
+ * Rejects more traitors than the bound allows for this many generals, unless excess faults are
+ * allowed.
+ * @throws RangeError with a message that gives the allowed values
  */
 export function checkTraitors(
   traitors: number,

@@ -16,7 +16,7 @@ function maxTraitors(nodes: number): number {
   return Math.max(0, Math.floor((nodes - 1) / 3))
 }
 
-/** More messages to one lieutenant in one round than any run can carry. */
+/** An upper limit on the messages per lieutenant and round, above what any run can carry. */
 const mostMessages = 1_000_000
 
 /** How many messages reach a lieutenant in the last round: (n - 2)(n - 3)...(n - m - 1). */
@@ -31,10 +31,10 @@ const resilience = { bound: 'n > 3m', maximumFaulty: maxTraitors }
 export const byzantineGenerals = completeProtocol<OralGenerals>({
   name: 'byzantine-generals',
   title: 'Byzantine Generals',
-  summary: 'A commander and lieutenants agree by word of mouth, though a third of them may lie.',
+  summary: 'A commander and lieutenants agree with oral messages, if fewer than a third are traitors.',
   family: 'byzantine',
   shape: 'decision',
-  faults: 'generals are traitors: they say what they like, and nothing where they like',
+  faults: 'generals are traitors: they send arbitrary messages, or none',
   synchrony: 'synchronous',
   channels: 'reliable',
   crashes: 'stop',
@@ -81,7 +81,7 @@ export const byzantineGenerals = completeProtocol<OralGenerals>({
     },
     {
       name: 'n = 3m',
-      what: 'two traitors among six generals: OM(2) is run, and has no majority to rest on',
+      what: 'two traitors among six generals: OM(2) has no loyal majority to rely on',
       scenario: {
         nodes: 6,
         byzantine: ['4=relays-opposite', '5=relays-opposite'],

@@ -12,7 +12,7 @@ import { signedPresentation } from './presentation/generals.presentation.ts'
 /** What it costs a lieutenant to verify one signature, at most. */
 const perSignatureMicros = 200
 
-/** With fewer than two loyal generals nothing is asked (§4). */
+/** With fewer than two loyal generals the problem is vacuous (§4). */
 function maxTraitors(nodes: number): number {
   return Math.max(0, nodes - 2)
 }
@@ -22,10 +22,10 @@ const resilience = { bound: 'n > m + 1', maximumFaulty: maxTraitors }
 export const signedGenerals = completeProtocol<SignedGenerals>({
   name: 'signed-generals',
   title: 'Byzantine Generals with signed messages',
-  summary: 'A commander and lieutenants agree in writing, however many of them are traitors.',
+  summary: 'A commander and lieutenants agree with signed messages, however many are traitors.',
   family: 'byzantine',
   shape: 'decision',
-  faults: 'generals are traitors: they sign what they like, but cannot sign for the loyal',
+  faults: 'generals are traitors: they sign arbitrary orders, but cannot forge a loyal general’s signature',
   synchrony: 'synchronous',
   channels: 'reliable',
   crashes: 'stop',
@@ -43,7 +43,7 @@ export const signedGenerals = completeProtocol<SignedGenerals>({
   proposedValues: orders,
   defaultParameters(nodes, boundMicros, given) {
     const traitors = given.traitors ?? maxTraitors(nodes)
-    // Everyone may send two orders, each under up to m + 1 names.
+    // Everyone may send two orders, each with up to m + 1 signatures.
     const signatures = 2 * nodes * (traitors + 1)
     return { traitors, roundMs: roundFor(boundMicros, traitors, signatures, perSignatureMicros) }
   },
@@ -61,7 +61,7 @@ export const signedGenerals = completeProtocol<SignedGenerals>({
   brokenAssumptions: [
     {
       name: 'more traitors than m',
-      what: 'SM(1) against two traitors: they show a second order in the last round, to one lieutenant alone',
+      what: 'SM(1) against two traitors: they show a second order in the last round, to only one lieutenant',
       scenario: {
         nodes: 4,
         byzantine: ['0=reveals-late', '3=reveals-late'],

@@ -13,12 +13,12 @@ import { roundOf } from './phase.ts'
 // The distributed clock for Byzantine faults with authentication (§5.2), of which one tick is one round of the
 // basic model (§3.1).
 //
-// A processor that has spent a round's length in round r claims round r + 1, and goes on claiming it. The clock
-// moves on to round j once t + 1 processors claim j or more, for one of them is correct. So a round lasts as long
-// as it should for the first correct processor, whatever the others claim. The t + 1 claims are a tick, which
-// proves the round to anyone and is passed on. So once messages are timely all correct processors begin a round
-// within Δ of each other, and one that was cut off or down joins the others at once, past the rounds that it has
-// missed.
+// A processor that has spent a round's length in round r claims round r + 1, and repeats the claim. The clock
+// moves on to round j once t + 1 processors claim j or more, because one of them is correct. So a round lasts
+// as long as it should for the first correct processor, whatever the others claim. The t + 1 claims are a
+// tick, which proves the round to anyone and is forwarded. So once messages are timely all correct processors
+// begin a round within Δ of each other, and one that was cut off or down joins the others at once, skipping
+// the rounds that it has missed.
 //
 // A message that comes early is kept until its round begins. One that comes late is lost, as messages of the
 // basic model may be.
@@ -35,15 +35,15 @@ export function claimText({ round }: Pick<Claim, 'round'>): Uint8Array {
 }
 
 /**
- * Begins the first round, once there is an initial value to begin with. After a crash the processor stays in the
- * round in which it fell, and says nothing more of it.
+ * Begins the first round, once there is an initial value to begin with. After a crash the processor resumes
+ * in the round in which it crashed, and sends nothing more in it.
  */
 export function startClock(processor: Dls): void {
   if (processor.round === 0) enterRound(processor, 1, [])
   else processor.host.setTimer('round', processor.roundMicros)
 }
 
-/** The round has lasted long enough, or the others have not followed: they are told, again and again. */
+/** Broadcasts a claim when the round has lasted long enough, and repeats it until the others follow. */
 export function claimNextRound(processor: Dls): void {
   const { host } = processor
   host.setTimer('round', processor.roundMicros)
@@ -66,7 +66,7 @@ export function onTick(processor: Dls, { tick }: Message<'tick'>): void {
   advance(processor)
 }
 
-/** Claims that prove no later round than the present one are not worth verifying. */
+/** Claims that prove no later round than the current one are not worth verifying. */
 function noteTick(processor: Dls, tick: readonly Claim[]): void {
   const newer = tick.filter(({ round }) => round > processor.round)
   if (newer.length > processor.faulty) for (const claim of newer) noteClaim(processor, claim)
@@ -105,7 +105,10 @@ function enterRound(processor: Dls, round: number, tick: Claim[]): void {
   }
 }
 
-/** A message of any round. Of each sender and kind the latest early one is kept: a correct sender has no more. */
+/**
+ * Handles a message of any round. Keeps the latest early one per sender and kind; a correct sender has no
+ * more.
+ */
 export function onRoundMessage(processor: Dls, from: NodeId, message: RoundMessage): void {
   const round = roundOf(message)
   if (round === processor.round) processor.inRound(from, message)

@@ -1,18 +1,18 @@
 import { type Micros, microsPerMillisecond, type ParameterValues } from '../../model/index.ts'
 
-/** How much faster or slower than true time a clock may run. Rounds are long enough for it. */
+/** The maximum clock drift that the round length allows for. */
 export const largestDriftPpm = 1_000
 
 export const dlsParameters = {
   roundMs: {
-    what: 'how long a round lasts at first; twice Δ and the time to handle its messages, where Δ is known',
+    what: 'initial length of a round; if Δ is known, 2Δ plus the time to handle the round’s messages',
     unit: 'ms',
     initial: 1_400,
     minimum: 0.1,
     maximum: 3_600_000,
   },
   roundGrowthMs: {
-    what: 'by how much the rounds of a phase last longer than those of the one before: where Δ is not known, they get long enough in the end (§4.2)',
+    what: 'increase of the round length with each phase, so that rounds become long enough if Δ is unknown (§4.2)',
     unit: 'ms',
     initial: 14,
     minimum: 0,
@@ -22,7 +22,7 @@ export const dlsParameters = {
 
 /**
  * Once the network is timely, each processor leads a phase of four rounds in turn, and the first correct one
- * whose phase is whole brings a decision. Rounds grow with every phase, so that the time says how long they are.
+ * with a complete phase decides. Rounds grow with every phase, so their length follows from the time.
  */
 export function dlsRecoveryMicros(
   { roundMs = 0, roundGrowthMs = 0 }: ParameterValues,
@@ -35,10 +35,10 @@ export function dlsRecoveryMicros(
   return Math.ceil(phases * 4 * (grownMs + phases * roundGrowthMs) * microsPerMillisecond)
 }
 
-/** What a processor may need to verify and write down what comes in one round. */
+/** An allowance for verifying and writing the messages of one round. */
 const handlingMicros: Micros = 20_000
 
-/** Rounds for a network that keeps Δ: all begin a round within Δ of each other, and messages take Δ. */
+/** Rounds for a network with delay bound Δ: all begin a round within Δ of each other, and messages take Δ. */
 export function defaultDlsParameters(
   _nodes: number,
   boundMicros: Micros,

@@ -11,11 +11,11 @@ import { dlsPresentation } from './presentation/dls.presentation.ts'
 export const dls = completeProtocol<Dls>({
   name: 'dls',
   title: 'DLS',
-  summary: 'Coordinators in turn, locks with proofs: safe always, live once the network is timely.',
+  summary: 'Rotating coordinators and locks with proofs: always safe, and live once the network is timely.',
   family: 'byzantine',
   shape: 'decision',
   faults:
-    'processors lie; others crash and recover; messages are lost, repeated, delayed and reordered',
+    'processors are Byzantine; others crash and recover; messages are lost, duplicated, delayed and reordered',
   synchrony: 'partially synchronous',
   channels: 'lossy',
   crashes: 'recover',
@@ -48,7 +48,7 @@ export const dls = completeProtocol<Dls>({
   brokenAssumptions: [
     {
       name: 'n = 3f',
-      what: 'two liars among six, where t is 1: two say "decide v" to some and "decide w" to others, and are believed',
+      what: 'two Byzantine processors of six, where t is 1, announce "decide v" to some and "decide w" to others, and are believed',
       scenario: {
         nodes: 6,
         byzantine: ['4=false-decision', '5=false-decision'],
@@ -59,7 +59,7 @@ export const dls = completeProtocol<Dls>({
     },
     {
       name: 'before GST for ever',
-      what: 'an adversary holds messages up for the whole run: safety stays, a decision need not come',
+      what: 'an adversary delays messages for the whole run: safety holds, but there may be no decision',
       scenario: {
         synchrony: 'partial:1h',
         network: 'wan',

@@ -1,16 +1,15 @@
 /**
- * DLS: the algorithm for Byzantine faults with authentication (algorithm 2) of Cynthia Dwork, Nancy
- * Lynch and Larry Stockmeyer, "Consensus in the Presence of Partial Synchrony" (Journal of the ACM,
- * 1988), whose sections the comments name.
+ * DLS: the algorithm for Byzantine faults with authentication (algorithm 2) of Cynthia Dwork, Nancy Lynch and
+ * Larry Stockmeyer, "Consensus in the Presence of Partial Synchrony" (Journal of the ACM, 1988), whose
+ * sections the comments name.
  *
- * Model: partially synchronous. Until some unknown time GST messages may be lost, late and out of order,
- * and clocks may be wrong; after it messages arrive within Δ. Up to t of N >= 3t + 1 processors are
- * faulty in any way, and no one can sign for another. Always: agreement (the paper's consistency) and
- * strong unanimity. After GST: termination. Beyond the paper, a correct processor may crash and come
- * back with its round and its locks.
+ * Model: partially synchronous. Until some unknown time GST messages may be lost, late and out of order, and
+ * clocks may be wrong; after it messages arrive within Δ. Up to t of N >= 3t + 1 processors are Byzantine,
+ * but cannot forge signatures. Always: agreement (the paper's consistency) and strong unanimity. After GST:
+ * termination. Beyond the paper, a correct processor may crash and recover with its round and its locks.
  *
  * The algorithm runs in rounds that all processors are in at about the same time: `distributed-clock.ts`
- * (§5.2) makes them. Four rounds are a phase, which belongs to one processor, its coordinator.
+ * (§5.2) provides them. Four rounds are a phase, which belongs to one processor, its coordinator.
  */
 
 import {
@@ -66,7 +65,7 @@ export const AcceptableList = shared('AcceptableList', {
   node: nodeId,
   phase: natural,
   values: list(bytes),
-  /** Every value is: PROPER is all of V, and nothing is locked. */
+  /** Every value is in the list: PROPER is all of V, and nothing is locked. */
   everything: bool,
   signature: bytes,
 })
@@ -91,7 +90,7 @@ export const Announcement = shared('Announcement', {
 export type Announcement = Infer<typeof Announcement>
 
 export const DlsMessage = union({
-  /** The clock: a claim, and the claims that prove the sender's present round. */
+  /** The clock: a claim, and the claims that prove the sender's current round. */
   claim: { claim: Claim, tick: list(Claim) },
   /** The clock: t + 1 claims, which prove that a round has begun. */
   tick: { tick: list(Claim) },
@@ -108,7 +107,7 @@ export const DlsMessage = union({
 })
 export type DlsMessage = Infer<typeof DlsMessage>
 export type Message<K extends DlsMessage['kind']> = Extract<DlsMessage, { readonly kind: K }>
-/** What belongs to one round of the algorithm. */
+/** The messages that belong to a round of the algorithm. */
 export type RoundMessage = Message<'list' | 'lock' | 'acknowledge' | 'release'>
 
 const DlsRecord = union({
@@ -126,7 +125,9 @@ export type DlsCommand = Infer<typeof DlsCommand>
 
 const state = {
   initial: durable(option(bytes)),
-  /** The present round, 1 and on. It survives a crash so that nothing is said twice in one round. */
+  /**
+   * The current round, from 1. It is durable, so that a restarted processor does not send twice in one round.
+   */
   round: durable(natural),
   /** At most one for each value. */
   locks: durable(list(Lock)),
@@ -135,7 +136,7 @@ const state = {
   // The distributed clock (§5.2).
   /** The largest claim of each processor. */
   claims: perNode(Claim),
-  /** The claims that proved the present round; none after a start. */
+  /** The claims that proved the current round; empty after a start. */
   tick: list(Claim),
   /** Messages of rounds that this processor has not begun. */
   early: list(struct({ from: nodeId, message: DlsMessage })),
@@ -151,12 +152,12 @@ const state = {
   lists: perNode(AcceptableList),
   proposal: option(bytes),
   acknowledged: nodeSet,
-  /** Where the coordinator's own lock stands in its records: it counts once it is on disk. */
+  /** The WAL position of the coordinator's own lock, which counts once it is on disk. */
   ownLock: option(natural),
 
   // After the decision.
   announcements: perNode(Announcement),
-  /** t + 1 announcements of one value: who has them, has no more to do. */
+  /** t + 1 announcements of one value. A processor that has them can halt. */
   proof: list(Announcement),
 
   waiting: list(requestId),
@@ -170,24 +171,24 @@ export class Dls extends machine({
   timers: ['round'],
   parameters: dlsParameters,
 }) {
-  // ── How many are enough. ──
+  // ── Thresholds. ──
 
   /** t: how many processors may be faulty, where N >= 3t + 1. */
   get faulty(): number {
     return Math.floor((this.host.nodes.length - 1) / 3)
   }
 
-  /** How many lists make a value one to propose: N - t. */
+  /** N - t: the number of lists that must contain a value before it is proposed. */
   get listsNeeded(): number {
     return this.host.nodes.length - this.faulty
   }
 
-  /** Of 2t + 1 that have locked the value t + 1 are correct, and of them one is in any N - t. */
+  /** 2t + 1: at least t + 1 of them are correct, so any N - t processors include a correct one with the lock. */
   get acknowledgementsNeeded(): number {
     return 2 * this.faulty + 1
   }
 
-  // ── What comes in. ──
+  // ── Event handlers. ──
 
   start(): void {
     if (this.initial !== undefined) this.proper = [this.initial]
@@ -267,7 +268,7 @@ export class Dls extends machine({
     }
   }
 
-  /** What a coordinator knows counts in its own phase alone, also where rounds were missed. */
+  /** Resets the coordinator's state, which is valid only within its phase, even if rounds were skipped. */
   private beginPhase(): void {
     this.phaseTried = this.phase
     this.lists.clear()
@@ -276,7 +277,7 @@ export class Dls extends machine({
     this.ownLock = undefined
   }
 
-  /** A message of the present round. */
+  /** A message of the current round. */
   inRound(from: NodeId, message: RoundMessage): void {
     switch (message.kind) {
       case 'list':
@@ -328,9 +329,9 @@ export class Dls extends machine({
     return this.host.verify(list.node, listText(list), list.signature)
   }
 
-  // ── Round 4k - 2: the coordinator proposes a value that N - t have in their lists, with the lists as proof.
-  // Who locks v at phase k thinks that the coordinator of k may decide v, finds no other value acceptable, and
-  // lets go only of what it learns was not decided. ──
+  // ── Round 4k - 2: the coordinator proposes a value that is in N - t lists, with the lists as proof. A
+  // processor that locks v at phase k assumes that the coordinator may decide v. It finds no other value
+  // acceptable, and releases the lock only when it learns that v was not decided. ──
 
   private proposeLock(): void {
     if (!this.isCoordinator) return
@@ -346,7 +347,7 @@ export class Dls extends machine({
     this.broadcast({ kind: 'lock', lock, standing: this.standing })
   }
 
-  /** What may be proposed, the coordinator's own initial value before others. */
+  /** The values that may be proposed, with the coordinator's own initial value first. */
   candidates(): Value[] {
     const initial = this.initial === undefined ? [] : [this.initial]
     const listed = [...this.lists.values()]
@@ -393,12 +394,12 @@ export class Dls extends machine({
     )
   }
 
-  /** Locks the value, in place of an earlier lock on it. Locks on other values stay until a lock-release phase. */
+  /** Locks the value, replacing any earlier lock on it. Locks on other values stay until a lock-release phase. */
   lock(lock: Lock): LogPosition {
     return this.record({ kind: 'lock', lock })
   }
 
-  // ── Round 4k - 1: who has locked the value says so; for 2t + 1 the coordinator decides. ──
+  // ── Round 4k - 1: processors acknowledge the lock. On 2t + 1 acknowledgements the coordinator decides. ──
 
   private sendAcknowledgement(): void {
     if (this.isCoordinator) return
@@ -425,7 +426,7 @@ export class Dls extends machine({
     if (this.acknowledged.size >= this.acknowledgementsNeeded) this.decide(this.proposal as Value)
   }
 
-  // ── Round 4k: all show their locks, and release those for which there is a later one. ──
+  // ── Round 4k: processors broadcast their locks, and release those that a later lock supersedes. ──
 
   showLocks(): void {
     const { phase, locks, standing } = this
@@ -434,7 +435,7 @@ export class Dls extends machine({
     this.announce()
   }
 
-  /** The lock-release rule: a lock on v is released for a valid one on w that is as recent or more. */
+  /** The lock-release rule: a valid lock on w releases a lock on v from the same or an earlier phase. */
   releaseFor(other: Lock): void {
     if (!this.locks.some((lock) => this.yieldsTo(lock, other)) || !this.isValidLock(other)) return
     for (const lock of this.locks) {
@@ -446,8 +447,8 @@ export class Dls extends machine({
     return !equalBytes(lock.value, other.value) && other.phase >= lock.phase
   }
 
-  // ── PROPER, the values that may be decided (§3.2.2): if all correct processors begin with v, then v alone
-  // ever gets in, whatever faulty ones say. That is strong unanimity. ──
+  // ── PROPER, the values that may be decided (§3.2.2): if all correct processors begin with v, then only v
+  // ever becomes proper, whatever faulty ones send. That is strong unanimity. ──
 
   get standing(): Standing {
     return Standing({
@@ -461,7 +462,7 @@ export class Dls extends machine({
     return this.everythingProper || includesValue(this.proper, value)
   }
 
-  /** What another processor attached to a message. It counts from then on. */
+  /** Records the initial value and PROPER set that another processor attached to a message. */
   hear(from: NodeId, standing: Standing): void {
     const known = this.standings.get(from)
     if (known !== undefined && Standing.equal(known, standing)) return
@@ -484,7 +485,7 @@ export class Dls extends machine({
     }
   }
 
-  /** How many others claim that the value, or all of V, is in their PROPER sets: of t + 1 one is correct. */
+  /** How many others claim that the value, or all of V, is in their PROPER sets. Among t + 1, one is correct. */
   claimants(value: Value | undefined): number {
     let claimants = 0
     for (const { proper, everything } of this.standings.values()) {
@@ -494,8 +495,8 @@ export class Dls extends machine({
   }
 
   /**
-   * Whether there are 2t + 1 processors of whose initial values no t + 1 are the same: then those of
-   * the correct ones are not all the same, and any value is proper.
+   * Whether there are 2t + 1 initial values of which no t + 1 are equal. Then the correct processors are not
+   * unanimous, and every value is proper.
    */
   private initialsDiffer(): boolean {
     const initials: Value[] = this.initial === undefined ? [] : [this.initial]
@@ -508,10 +509,11 @@ export class Dls extends machine({
     return counted > 2 * this.faulty
   }
 
-  // ── The decision, and how it gets about (§4.2, remark 2). A coordinator decides in its own phase, and tells
-  // everyone: of t + 1 who say "decide v" one is correct. Their signatures can be passed on, so whoever has
-  // t + 1 of them halts, and shows them to anyone who still goes on. In the paper's model, where all that was said
-  // may have been lost, nobody could halt for good; here too such a processor goes on answering. ──
+  // ── Spreading the decision (§4.2, remark 2). A coordinator decides in its own phase, and announces it.
+  // Among t + 1 processors that announce "decide v", one is correct. Signatures can be forwarded, so a
+  // processor with t + 1 announcements halts, and sends them to any processor that is still running. In the
+  // paper's model any message may have been lost, so no processor can stop completely; here too it keeps
+  // answering. ──
 
   private decide(value: Value): void {
     if (this.decision !== undefined) return
@@ -551,7 +553,7 @@ export class Dls extends machine({
     if (this.isProof(alike)) this.halt(alike)
   }
 
-  /** t + 1 processors, of which one is correct, say the same. */
+  /** t + 1 matching announcements, of which at least one is from a correct processor. */
   isProof(announcements: readonly Announcement[]): boolean {
     const [first] = announcements
     const sayers = new Set(announcements.map(({ node }) => node))
@@ -574,15 +576,18 @@ export class Dls extends machine({
     return this.proof.length > 0
   }
 
-  /** Only to those who claim a round: all who go on do so, and one answer a round is enough. */
+  /**
+   * Sends the proof only in reply to a claim. Every running processor sends claims, and one reply per round
+   * is enough.
+   */
   private showProof(to: NodeId, message: DlsMessage): void {
     if (message.kind !== 'claim') return
     this.host.send(to, { kind: 'decide', announcements: this.proof })
   }
 
-  // ── What is on disk. ──
+  // ── Durable state. ──
 
-  /** The only place that writes durable fields. */
+  /** The only code that writes durable fields. */
   apply(record: DlsRecord): void {
     switch (record.kind) {
       case 'initial':
@@ -617,14 +622,15 @@ function includesValue(values: readonly Value[], value: Value): boolean {
   return false
 }
 
-/** Each value once, where it comes first. */
+/** Removes duplicates, keeping the first occurrence of each value. */
 export function distinctValues(values: readonly Value[]): Value[] {
   const distinct: Value[] = []
   for (const value of values) if (!includesValue(distinct, value)) distinct.push(value)
   return distinct
 }
 
-// What is signed under each kind of statement. Each begins with its kind, so that none passes for another.
+// The signed bytes of each kind of statement. They begin with the kind, so a signature is not valid for
+// another.
 
 export function listText({
   phase,

@@ -17,10 +17,10 @@ export const chandraToueg = {
 export const failureDetector = completeProtocol<FailureDetector>({
   name: 'failure-detector',
   title: 'Failure detector ◊P',
-  summary: 'Suspects the silent, is wrong at times, and in the end about nobody.',
+  summary: 'Suspects silent processes. It may be wrong at first, but is eventually accurate.',
   family: 'model',
   shape: 'none',
-  faults: 'processes crash for good; until the network is stable, messages are late or lost',
+  faults: 'processes crash permanently; until the network is stable, messages are late or lost',
   synchrony: 'partially synchronous',
   channels: 'lossy',
   crashes: 'stop',
@@ -44,7 +44,7 @@ export const failureDetector = completeProtocol<FailureDetector>({
   brokenAssumptions: [
     {
       name: 'no bound on delays',
-      what: 'In an asynchronous network a delay longer than any before comes ever again, and so do the mistakes.',
+      what: 'On an asynchronous network, ever longer delays keep occurring, and so do false suspicions.',
       scenario: {
         synchrony: 'async',
         faults: ['delay:1s@2s+3s', 'delay:4s@8s+8s', 'delay:16s@20s'],
@@ -55,7 +55,7 @@ export const failureDetector = completeProtocol<FailureDetector>({
     },
     {
       name: 'a link that is never whole again',
-      what: 'Who cannot be heard for good is suspected for good, though it has not crashed.',
+      what: 'A process that stays unreachable stays suspected, though it has not crashed.',
       scenario: {
         faults: ['cut:0>1@5s'],
         for: '20s',

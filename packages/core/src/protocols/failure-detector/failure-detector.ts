@@ -2,15 +2,15 @@
  * The eventually perfect failure detector ◊P, as in Tushar Chandra and Sam Toueg, "Unreliable Failure
  * Detectors for Reliable Distributed Systems" (Journal of the ACM 43(2), 1996), section 9.1, figure 10.
  *
- * Model: processes crash for good, any number of them. There are bounds on how long messages take and
+ * Model: processes crash permanently, any number of them. There are bounds on how long messages take and
  * how fast clocks tick, but nobody knows them, and they hold only after some time GST, which nobody
  * knows either (partial synchrony). Until then messages may be late or lost.
  *
- *   Strong completeness: in the end every process that crashed is suspected for good by every process
+ *   Strong completeness: eventually every process that crashed is permanently suspected by every process
  *   that did not.
- *   Eventual strong accuracy: there is a time after which nobody is suspected who has not crashed.
+ *   Eventual strong accuracy: there is a time after which no correct process is suspected.
  *
- * Silence does not tell a crashed process from a slow one. So a time-out may be too short, and every
+ * Silence does not distinguish a crashed process from a slow one. So a time-out may be too short, and every
  * mistake makes it longer. After GST there is a bound to be reached, and then the mistakes end, though
  * nobody ever knows that they have. Without a bound, as in an asynchronous system, they need not end.
  */
@@ -35,21 +35,21 @@ export type DetectorMessage = Infer<typeof DetectorMessage>
 
 export const detectorParameters = {
   tickMs: {
-    what: 'one tick of the clock by which a process measures silence',
+    what: 'length of one tick, the unit in which a process measures silence',
     unit: 'ms',
     initial: 20,
     minimum: 0.1,
     maximum: 3_600_000,
   },
   heartbeatTicks: {
-    what: 'how often a process says that it is alive',
+    what: 'heartbeat interval',
     unit: 'ticks',
     initial: 5,
     minimum: 1,
     maximum: 100,
   },
   timeoutTicks: {
-    what: 'the time-out Δ_p(q): after so much silence, to begin with, a process is suspected',
+    what: 'initial timeout Δ_p(q): a process is suspected after this much silence',
     unit: 'ticks',
     initial: 8,
     minimum: 1,
@@ -65,11 +65,11 @@ export function tickMicros({ tickMs }: DetectorParameters): number {
 
 const schema = {
   state: {
-    /** output_p: whom this process suspects to have crashed. */
+    /** output_p: the processes that this one suspects. */
     suspects: nodeSet,
     /** Δ_p(q), in ticks, of each process that was suspected wrongly. For all others it is `timeoutTicks`. */
     timeouts: perNode(natural),
-    /** For how many ticks nothing was heard of each other process. */
+    /** For each other process, the number of ticks since its last heartbeat. */
     silentTicks: perNode(natural),
     /** Ticks until the next heartbeat of this process. */
     ticksToHeartbeat: natural,
@@ -104,7 +104,7 @@ export class FailureDetector extends machine(schema) {
     this.broadcast({ kind: 'alive' })
   }
 
-  /** Task 2: suspect everybody who was silent for longer than its time-out. */
+  /** Task 2: suspect every process that has been silent for longer than its timeout. */
   suspectSilent(): void {
     for (const q of this.host.peers) {
       const silent = (this.silentTicks.get(q) ?? 0) + 1
@@ -130,9 +130,9 @@ export class FailureDetector extends machine(schema) {
     this.timeouts.set(q, this.timeoutOf(q) + 1)
   }
 
-  /** There are no commands: whoever needs a detector reads `suspects`. */
+  /** There are no commands. A user of the detector reads `suspects`. */
   propose(_command: never): void {}
 
-  /** Nothing is kept on disk: a process that crashes does not come back. */
+  /** There is no durable state, because crashes are permanent. */
   apply(_record: never): void {}
 }

@@ -17,7 +17,7 @@ export const perfectFailureDetector = completeProtocol<PerfectFailureDetector>({
   name: 'perfect-failure-detector',
   title: 'Failure detector P',
   summary:
-    'Where every message comes in time, who is silent has crashed: a suspicion is knowledge.',
+    'On a synchronous network a silent process has crashed, so every suspicion is correct.',
   family: 'model',
   shape: 'none',
   faults: 'processes crash for good',
@@ -41,11 +41,11 @@ export const perfectFailureDetector = completeProtocol<PerfectFailureDetector>({
     const { heartbeatTicks, timeoutTicks } = parameters as DetectorParameters
     if (timeoutTicks > heartbeatTicks) return
     throw new RangeError(
-      `timeoutTicks is ${timeoutTicks}: it must be more than heartbeatTicks, ${heartbeatTicks} ticks, and by more than Δ`,
+      `timeoutTicks is ${timeoutTicks}: it must be more than heartbeatTicks, ${heartbeatTicks} ticks, by more than Δ`,
     )
   },
   requests: {},
-  // No clock is read. In a period of heartbeats they must not drift apart by as much as a tick.
+  // No clock is read. Clocks must drift apart by less than a tick per heartbeat interval.
   clocks: { largestJumpMicros: 60_000_000, largestDriftPpm: 1_000 },
   roleOf: (node) => (node.suspects.size > 0 ? 'suspecting' : 'trusting'),
   leader: undefined,
@@ -58,7 +58,7 @@ export const perfectFailureDetector = completeProtocol<PerfectFailureDetector>({
   brokenAssumptions: [
     {
       name: 'messages later than Δ',
-      what: 'One delay beyond the bound, and who is late is taken for dead.',
+      what: 'One delay beyond the bound gets a live process suspected.',
       scenario: {
         faults: ['delay:500ms@3s+1s'],
         for: '10s',
@@ -68,7 +68,7 @@ export const perfectFailureDetector = completeProtocol<PerfectFailureDetector>({
     },
     {
       name: 'a partition',
-      what: 'Each side takes the other for dead, and never takes it back.',
+      what: 'Each side of the partition suspects the other permanently.',
       scenario: {
         faults: ['partition:0,1|2,3,4@3s+1s'],
         for: '10s',
@@ -78,7 +78,7 @@ export const perfectFailureDetector = completeProtocol<PerfectFailureDetector>({
     },
     {
       name: 'an asynchronous network',
-      what: 'Without a bound there is no time-out that is long enough.',
+      what: 'Without a bound on delays, no timeout is long enough.',
       scenario: {
         synchrony: 'async',
         network: 'wan',

@@ -1,11 +1,10 @@
 /**
  * The perfect failure detector P of Chandra and Toueg (1996), section 2: in a synchronous system.
  *
- * Model: processes crash for good, any number of them. No message is lost, none takes longer than a
- * known bound Δ, and clocks drift apart by a known rate at most. So who has been silent for a period of
- * heartbeats and Δ has crashed, and a suspicion is knowledge.
+ * Model: processes crash permanently, any number of them. No message is lost, none takes longer than a
+ * known bound Δ, and clocks drift apart by a known rate at most. So a process that is silent for a heartbeat interval plus Δ has crashed.
  *
- *   Strong completeness: in the end every process that crashed is suspected for good by every process
+ *   Strong completeness: eventually every process that crashed is permanently suspected by every process
  *   that did not.
  *   Strong accuracy: nobody is suspected before it crashes.
  *
@@ -22,8 +21,8 @@ export class PerfectFailureDetector extends FailureDetector {
 }
 
 /**
- * The time-out that tells for certain, in ticks: no two heartbeats of a process are further apart than
- * their period and Δ. Two ticks are added for where the ticks fall, and for the drift of clocks.
+ * The timeout, in ticks, that is never wrong: two heartbeats of a process arrive at most their interval plus
+ * Δ apart. Two more ticks allow for tick alignment and clock drift.
  */
 export function certainTimeoutTicks(
   heartbeatTicks: number,

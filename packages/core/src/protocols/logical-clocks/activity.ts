@@ -9,14 +9,14 @@ import {
 /** How busy the processes are. What they do is left open, as in the papers. */
 export const activityParameters = {
   paceMs: {
-    what: 'the mean time from one own step of a process to its next; what it receives comes beside',
+    what: 'mean time between a process’s own steps, not counting receives',
     unit: 'ms',
     initial: 20,
     minimum: 0.1,
     maximum: 3_600_000,
   },
   sendPercent: {
-    what: 'how many of its own steps send a message; the others are internal',
+    what: 'share of a process’s own steps that send a message; the others are internal',
     unit: '%',
     initial: 50,
     minimum: 0,
@@ -32,7 +32,7 @@ export function drawDelay(host: AnyHost, { paceMs }: ActivityParameters): Micros
   return Math.round(2 * paceMs * microsPerMillisecond * host.random())
 }
 
-/** The peer that a process writes to in this step; undefined where the step is internal. */
+/** The peer that a process sends to in this step; undefined where the step is internal. */
 export function drawPeer(host: AnyHost, { sendPercent }: ActivityParameters): NodeId | undefined {
   if (host.random() * 100 >= sendPercent) return undefined
   return host.peers[Math.floor(host.random() * host.peers.length)]

@@ -10,10 +10,10 @@ import { lamportPresentation } from './presentation/logical-clocks.presentation.
 export const lamportClocks = completeProtocol<LamportClocks>({
   name: 'lamport-clocks',
   title: 'Lamport clocks',
-  summary: 'Without a common clock, events are ordered by numbers that messages carry.',
+  summary: 'Orders events without a common clock, by timestamps that messages carry.',
   family: 'model',
   shape: 'none',
-  faults: 'processes crash and recover; messages are lost, repeated, delayed and reordered',
+  faults: 'processes crash and recover; messages are lost, duplicated, delayed and reordered',
   synchrony: 'asynchronous',
   channels: 'lossy',
   crashes: 'recover',

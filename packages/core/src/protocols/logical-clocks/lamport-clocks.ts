@@ -3,8 +3,7 @@
  * System" (Communications of the ACM 21(7), 1978).
  *
  * Model: concurrent processes without a common clock take steps at times of their own and send
- * messages, which may be lost, repeated, delayed and reordered. Processes crash and come back with
- * what their disks hold; nobody lies. Any number may crash. Nothing depends on time.
+ * messages, which may be lost, duplicated, delayed and reordered. Processes crash and recover from their disks; there are no Byzantine faults. Any number may crash. Nothing depends on time.
  *
  * "Happened before" is all the order there is: a → b if both are events of one process and a came
  * first, or a sends what b receives, or by a chain of these. The clocks keep the Clock Condition,
@@ -12,12 +11,11 @@
  *   if a → b then C(a) < C(b),
  *
  * by two rules: IR1, a clock ticks between any two events of its process; IR2, a message carries the
- * stamp of its sending, and its receipt is stamped later than that. The converse does not hold: two
- * stamps do not tell whether their events are ordered or concurrent. Vector clocks do.
+ * timestamp of its send event, and its receipt is stamped later than that. The converse does not hold: two timestamps do not tell whether their events are ordered or concurrent. Vector clocks do.
  *
  * The paper has no crashes. Here an event has happened once it is on disk, with its stamp, and no
  * message leaves before. So a crash undoes only what nobody has heard of, and a clock never goes back
- * behind a stamp that anybody has seen.
+ * behind a timestamp that anybody has seen.
  */
 
 import {
@@ -33,14 +31,14 @@ import {
 } from '../../model/index.ts'
 import { activityParameters, drawDelay, drawPeer } from './activity.ts'
 
-/** An event as the total order knows it: its stamp, and its process, which breaks ties. */
+/** An event in the total order: its timestamp, and its process, which breaks ties. */
 const StampedEvent = struct({ stamp: natural, node: nodeId })
 export type StampedEvent = Infer<typeof StampedEvent>
 
 const LamportMessage = union({
   /**
-   * `stamp` is the paper's T_m. `number` says which event of its process the sending was. The clocks do
-   * not use it: it tells an observer which sending belongs to which receipt.
+   * `stamp` is the paper's T_m. `number` identifies the send event within its process. The clocks do not use
+   * it; it lets an observer match sends to receipts.
    */
   note: { number: natural, stamp: natural },
 })
@@ -61,7 +59,10 @@ const schema = {
     clock: durable(natural),
     /** How many events the process has had. */
     events: durable(natural),
-    /** The last events that this process knows of, its own and those it had messages from, in the total order ⇒. */
+    /**
+     * The latest events that this process knows of, its own and the sends that it received, in the total
+     * order ⇒.
+     */
     order: list(StampedEvent),
   },
   message: LamportMessage,
@@ -71,7 +72,7 @@ const schema = {
   parameters: {
     ...activityParameters,
     rememberedEvents: {
-      what: 'so many events, the last in the total order, a process keeps in mind',
+      what: 'number of latest events in the total order that a process remembers',
       unit: 'events',
       initial: 8,
       minimum: 2,
@@ -89,7 +90,7 @@ export class LamportClocks extends machine(schema) {
     this.host.setTimer('step', drawDelay(this.host, this.parameters))
   }
 
-  /** A step of the process's own: an internal event, or a sending. */
+  /** A spontaneous step: an internal event or a send. */
   timeout(_timer: 'step'): void {
     const peer = drawPeer(this.host, this.parameters)
     if (peer === undefined) this.happen({ kind: 'internal', stamp: this.clock + 1 })
@@ -97,7 +98,7 @@ export class LamportClocks extends machine(schema) {
     this.awaitStep()
   }
 
-  /** IR2(a): a message carries the stamp of its sending. */
+  /** IR2(a): a message carries the timestamp of its send event. */
   sendEvent(to: NodeId): void {
     this.happen({ kind: 'send', to, stamp: this.stampOfSending() })
     this.leave(to, { kind: 'note', number: this.events, stamp: this.clock })
@@ -113,7 +114,7 @@ export class LamportClocks extends machine(schema) {
     return this.clock + 1
   }
 
-  /** IR2(b): a receipt is stamped no earlier than the clock stands, and later than T_m. */
+  /** IR2(b): a receipt's timestamp is no less than the clock, and greater than T_m. */
   stampOfReceipt(sent: number): number {
     return Math.max(this.clock, sent) + 1
   }
@@ -138,7 +139,7 @@ export class LamportClocks extends machine(schema) {
     return a.stamp < b.stamp || (a.stamp === b.stamp && a.node < b.node)
   }
 
-  /** Puts an event in its place among the last that are known, unless it stands there. */
+  /** Inserts an event into the known order, unless it is already there. */
   remember(event: StampedEvent): void {
     let place = this.order.length
     while (place > 0 && this.precedes(event, this.order[place - 1] as StampedEvent)) place -= 1

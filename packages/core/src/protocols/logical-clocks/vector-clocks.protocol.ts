@@ -10,10 +10,10 @@ import { VectorClocks } from './vector-clocks.ts'
 export const vectorClocks = completeProtocol<VectorClocks>({
   name: 'vector-clocks',
   title: 'Vector clocks',
-  summary: 'Stamps of one number a process, which tell ordered events from concurrent ones.',
+  summary: 'Timestamps with one counter per process, which distinguish ordered events from concurrent ones.',
   family: 'model',
   shape: 'none',
-  faults: 'processes crash and recover; messages are lost, repeated, delayed and reordered',
+  faults: 'processes crash and recover; messages are lost, duplicated, delayed and reordered',
   synchrony: 'asynchronous',
   channels: 'lossy',
   crashes: 'recover',

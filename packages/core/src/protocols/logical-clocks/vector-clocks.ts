@@ -4,15 +4,14 @@
  * Global States of Distributed Systems" (Workshop on Parallel and Distributed Algorithms, 1989).
  *
  * Model: as for Lamport's clocks. Processes take steps at times of their own and send messages, which
- * may be lost, repeated, delayed and reordered; processes crash and come back with what their disks
- * hold; nobody lies. Any number may crash. Nothing depends on time.
+ * may be lost, duplicated, delayed and reordered; processes crash and recover from their disks; there are no Byzantine faults. Any number may crash. Nothing depends on time.
  *
  * Each process counts the events of every process that it knows of, and messages carry the counts. So
- * stamps say all that there is to say about the order of events:
+ * timestamps capture the causal order exactly:
  *
  *   a → b if and only if V(a) < V(b),
  *
- * and two events are concurrent where neither stamp is less than the other. The price is one number
+ * and two events are concurrent if neither timestamp is less than the other. The price is one number
  * for each process in every message, and it cannot be less (Charron-Bost 1991).
  *
  * The papers have no crashes. Here an event has happened once it is on disk, with its stamp, and no
@@ -32,16 +31,19 @@ import {
 } from '../../model/index.ts'
 import { activityParameters, drawDelay, drawPeer } from './activity.ts'
 
-/** A vector stamp: of each process, by number, how many of its events are in the past of the stamped one. */
+/** A vector timestamp: for each process, the number of its events in the stamped event's causal past. */
 const Vector = list(natural)
 
 const VectorMessage = union({
-  /** `number` says which event of its process the sending was. It is for observers: the clocks have it in the stamp. */
+  /**
+   * `number` identifies the send event within its process. It is for observers; the timestamp contains it
+   * too.
+   */
   note: { number: natural, stamp: Vector },
 })
 export type VectorMessage = Infer<typeof VectorMessage>
 
-/** How one event stands to another by their stamps. */
+/** The causal relation of two events, according to their timestamps. */
 const Relation = oneOf('before', 'after', 'concurrent')
 export type Relation = Infer<typeof Relation>
 
@@ -50,8 +52,8 @@ const VectorRecord = union({
   internal: { stamp: Vector },
   send: { to: nodeId, stamp: Vector },
   /**
-   * The receipt of what node `from` sent in its event of this number, and how that sending stands to
-   * the event before the receipt: before it (old news), after it, or concurrent.
+   * The receipt of the message that node `from` sent in its event `number`, with the relation of that send to
+   * the event before the receipt: before, after or concurrent.
    */
   receive: { from: nodeId, number: natural, sending: Relation, stamp: Vector },
 })
@@ -63,7 +65,7 @@ const schema = {
     clock: durable(Vector),
     /** How many events the process has had. */
     events: durable(natural),
-    /** How many messages it has received, by how their sending stood to its own latest event. */
+    /** The number of messages received, by the relation of their send to this process's latest event. */
     receivedBefore: durable(natural),
     receivedAfter: durable(natural),
     receivedConcurrent: durable(natural),
@@ -84,7 +86,7 @@ export class VectorClocks extends machine(schema) {
     this.host.setTimer('step', drawDelay(this.host, this.parameters))
   }
 
-  /** A step of the process's own: an internal event, or a sending. */
+  /** A spontaneous step: an internal event or a send. */
   timeout(_timer: 'step'): void {
     const peer = drawPeer(this.host, this.parameters)
     if (peer === undefined) this.record({ kind: 'internal', stamp: this.ticked(this.now) })
@@ -102,7 +104,7 @@ export class VectorClocks extends machine(schema) {
     this.record({ kind: 'receive', from, number, sending, stamp: this.stampOfReceipt(sent, from) })
   }
 
-  /** The clock as it stands: all zero before the first event. */
+  /** The current clock, which is all zero before the first event. */
   get now(): readonly number[] {
     return this.events > 0 ? this.clock : this.host.nodes.map(() => 0)
   }
@@ -112,7 +114,7 @@ export class VectorClocks extends machine(schema) {
     return vector.map((count, process) => (process === this.host.self ? count + 1 : count))
   }
 
-  /** A receipt has in its past what the sending had, and what the receiver had. */
+  /** A receipt's causal past includes those of the send and of the receiver. */
   stampOfReceipt(sent: readonly number[], _from: NodeId): number[] {
     return this.ticked(this.merged(sent))
   }
@@ -122,7 +124,7 @@ export class VectorClocks extends machine(schema) {
     return this.now.map((count, process) => Math.max(count, sent[process] as number))
   }
 
-  /** How the event with the first stamp stands to that with the second. */
+  /** The causal relation of the first timestamp's event to the second's. */
   relation(a: readonly number[], b: readonly number[]): Relation {
     if (vectorLess(a, b)) return 'before'
     return vectorLess(b, a) ? 'after' : 'concurrent'

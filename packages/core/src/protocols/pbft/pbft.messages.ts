@@ -139,7 +139,7 @@ export const PbftMessage = union({
   },
   /** A batch for which the receiver has only the digest. */
   batch: { sequence: natural, batch: Batch },
-  /** A committed batch with its certificate. `more` is set if others follow it. */
+  /** A committed batch with its certificate. With `more`, the receiver asks for the rest. */
   committed: { certificate: CommittedCertificate, batch: option(Batch), more: bool },
   /** The log before this checkpoint is discarded, but its state can be fetched. */
   stable: { certificate: StableCertificate },

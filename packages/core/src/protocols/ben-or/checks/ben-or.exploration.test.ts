@@ -62,7 +62,7 @@ describe('the protocol that withstands liars', () => {
     ],
   ])
 
-  test('who says something twice counts twice', () => {
+  test('a repeated message counts twice', () => {
     expect(shortestCounterexample(byzantineBenOr, 'repetitions-counted')).toEqual({
       property: 'one value a round',
       steps: 9,

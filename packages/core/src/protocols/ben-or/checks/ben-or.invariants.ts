@@ -15,7 +15,7 @@ export function byzantineBenOrCheckers(_context: CheckerContext): Checker<BenOr>
   return [new Unanimity(proposalOf), new OneValueARound(), new DecisionBinds()]
 }
 
-/** An invariant about two nodes, checked for all pairs. `wrong` says what is wrong between them, if anything. */
+/** An invariant over every pair of nodes. `wrong` describes the violation, if any. */
 function ofEveryTwo(
   property: string,
   wrong: (left: BenOr, right: BenOr) => string | undefined,
@@ -58,14 +58,14 @@ const decisionBinds = ofEveryTwo('decision binds', (decider, other) =>
     : undefined,
 )
 
-/** The same as predicates over one moment, for the explorer. */
+/** The safety properties as predicates over one state, for the model checker. */
 export const benOrInvariants: readonly Invariant<BenOr>[] = [
   agreement,
   oneValueARound,
   decisionBinds,
 ]
 
-/** Everybody decides: with probability 1, since every coin may show what is needed. */
+/** Every node decides, with probability 1, because the coins can always fall the right way. */
 export const benOrTermination: Goal<BenOr> = {
   property: 'termination',
   reached: (nodes) => [...nodes.values()].every(({ decided }) => decided !== undefined),

@@ -71,7 +71,7 @@ class StopsAtOnce extends BenOr {
   }
 }
 
-/** All of these need nodes that see different messages, as they do where delays have no bound. */
+/** These bugs need nodes that see different messages, as they do on an asynchronous network. */
 const asynchronous = { scenario: { network: 'zones', synchrony: 'async' } } as const
 
 const twoAgainstOne: CheckWorld = {
@@ -85,7 +85,7 @@ const twoAgainstOne: CheckWorld = {
 export const benOrMutants: readonly Mutant<BenOr>[] = [
   {
     name: 'reports-decide',
-    bug: 'a node decides what a majority reports, which others may not see (step 2 for step 3)',
+    bug: 'a node decides what a majority reports, which others may not see (in step 2 instead of step 3)',
     breaks: ['agreement', 'decision binds'],
     node: DecidesOnReports,
     ...asynchronous,
@@ -93,7 +93,7 @@ export const benOrMutants: readonly Mutant<BenOr>[] = [
   },
   {
     name: 'majority-of-those-heard',
-    bug: 'more than half of the reports that came are enough to propose, where more than half of all nodes must be (step 2)',
+    bug: 'a node proposes on a majority of the reports received, instead of a majority of all nodes (step 2)',
     breaks: ['one value a round', 'agreement', 'decision binds'],
     node: MajorityOfThoseHeard,
     ...asynchronous,
@@ -123,7 +123,7 @@ export const benOrMutants: readonly Mutant<BenOr>[] = [
   },
   {
     name: 'too-few-awaited',
-    bug: 'a node goes on after n − t − 1 proposals, and may miss all by which another decided (step 3)',
+    bug: 'a node continues after n − t − 1 proposals, and may miss all those on which another decided (step 3)',
     breaks: ['decision binds', 'agreement'],
     node: WaitsForTooFew,
     // With an odd n, so few proposals are also too few to decide.
@@ -132,7 +132,7 @@ export const benOrMutants: readonly Mutant<BenOr>[] = [
   },
   {
     name: 'repetitions-counted',
-    bug: 'a message that the network repeats counts twice',
+    bug: 'a duplicated message counts twice',
     breaks: ['one value a round', 'decision binds', 'agreement'],
     node: CountsRepetitions,
     scenario: { network: 'zones', synchrony: 'async', faults: ['duplicate:50%@0s'] },
@@ -144,7 +144,7 @@ export const benOrMutants: readonly Mutant<BenOr>[] = [
   },
   {
     name: 'rounds-confused',
-    bug: 'messages of earlier rounds count in the present one',
+    bug: 'messages of earlier rounds count in the current one',
     breaks: ['one value a round', 'decision binds', 'agreement', 'termination'],
     node: ConfusesRounds,
     ...asynchronous,
@@ -159,7 +159,7 @@ export const benOrMutants: readonly Mutant<BenOr>[] = [
   },
   {
     name: 'stops-at-once',
-    bug: 'a node that has decided says no more, and the others wait for it (step 4)',
+    bug: 'a node stops as soon as it decides, and the others wait for it forever (step 4)',
     breaks: ['termination'],
     node: StopsAtOnce,
     ...asynchronous,

@@ -2,7 +2,7 @@ import type { SettledSettings } from '../../../model/protocol.ts'
 import type { Random } from '../../../model/random.ts'
 
 /**
- * The settings of one chaos run: mostly asynchronous. Even numbers of nodes
+ * Swarm settings for one chaos run: mostly asynchronous. Even numbers of nodes
  * matter: with them more proposals arrive than a decision needs, and half of the nodes is no majority.
  */
 export function benOrSwarmSettings(
@@ -12,7 +12,7 @@ export function benOrSwarmSettings(
   return { nodes: draw.pick([3, 4, 4, 5, 6, 7]), ...settings(draw, settled) }
 }
 
-/** The same for the protocol that tolerates liars, of which there are at most one in five. */
+/** The same for the Byzantine protocol, in which fewer than one node in five is faulty. */
 export function byzantineBenOrSwarmSettings(
   draw: Random,
   settled?: SettledSettings,
@@ -25,7 +25,7 @@ function settings(
   settled?: SettledSettings,
 ): { readonly [setting: string]: unknown } {
   const { network } = { network: draw.pick(['lan', 'zones', 'wan']), ...settled }
-  // Far apart, an unbounded delay may well outlast the minute in which a run is to end.
+  // On a wide-area network, an unbounded delay may well outlast the minute that a run has.
   const asynchronous = network !== 'wan' && draw.bernoulli(0.8)
   return {
     network,

@@ -8,7 +8,7 @@ export function bits(values: string): WorldCommand[] {
 /** Both sides of the coin, wherever one is tossed. */
 export const coin = [0, 0.75] as const
 
-/** Coins show whatever they like, and messages come in every order. */
+/** Worlds for the model checker: every coin toss and every message order. */
 export const benOrWorlds: readonly CheckWorld[] = [
   {
     name: 'two nodes of different minds, four rounds',
@@ -42,7 +42,7 @@ export const benOrWorlds: readonly CheckWorld[] = [
   },
 ]
 
-/** The same for the protocol that withstands liars. Among so few nodes none may lie, so each waits for all. */
+/** The same for the Byzantine protocol. With so few nodes t is 0, so each node waits for all. */
 export const byzantineBenOrWorlds: readonly CheckWorld[] = [
   {
     name: 'two nodes of different minds, four rounds',

@@ -2,7 +2,7 @@ import type { Attack } from '../../../model/index.ts'
 import { type BenOrMessage, type Bit, countOf } from '../ben-or.ts'
 import { ByzantineBenOr } from '../byzantine-ben-or.ts'
 
-/** Tells one half of the nodes 0 and the other half 1, and claims a majority for both. */
+/** Equivocates: sends 0 to half of the nodes and 1 to the rest, and claims a majority for both. */
 class Equivocates extends ByzantineBenOr {
   override tell(message: BenOrMessage): void {
     for (const to of this.host.peers) {
@@ -13,7 +13,7 @@ class Equivocates extends ByzantineBenOr {
   }
 }
 
-/** Waits to see what the others say, and then says the opposite of most, so that no majority comes about. */
+/** Waits for the others' reports and sends the minority value, to prevent a majority. */
 class Balances extends ByzantineBenOr {
   override tell(message: BenOrMessage): void {
     this.note(this.host.self, message)
@@ -40,7 +40,7 @@ export const byzantineBenOrAttacks: readonly Attack<ByzantineBenOr>[] = [
   },
   {
     name: 'balances',
-    what: 'says the opposite of what most have reported, so that fewer see a majority',
+    what: 'sends the opposite of the majority’s report, so that fewer nodes see a majority',
     node: Balances,
     inChaos: true,
   },

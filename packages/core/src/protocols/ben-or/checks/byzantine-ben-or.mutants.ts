@@ -41,29 +41,29 @@ const asynchronous = { scenario: { network: 'zones', synchrony: 'async' } } as c
 export const byzantineBenOrMutants: readonly Mutant<ByzantineBenOr>[] = [
   {
     name: 'majority-proposes',
-    bug: 'more than half of the nodes are enough to propose, as where nobody lies; it must be more than (n + t)/2 (step 2)',
+    bug: 'a node proposes on more than n/2 reports, as with crash faults, instead of more than (n + t)/2 (step 2)',
     breaks: ['one value a round', 'decision binds', 'agreement'],
     node: ProposesOnMajority,
-    // Where n is even and one may lie, both bounds are the same number.
+    // If n is even and t is 1, both thresholds are the same.
     scenario: { network: 'zones', synchrony: 'async', nodes: 7 },
   },
   {
     name: 'one-proposal-adopted',
-    bug: 'a node makes a value its own for a single proposal, which may be a lie (step 3a)',
+    bug: 'a node adopts a value on a single proposal, which may be Byzantine (step 3a)',
     breaks: ['decision binds', 'agreement', 'validity'],
     node: BelievesOneProposal,
     ...asynchronous,
   },
   {
     name: 'few-proposals-decide',
-    bug: 'a node decides on t + 1 proposals, as where nobody lies; it must be more than (n + t)/2 (step 3b)',
+    bug: 'a node decides on t + 1 proposals, as with crash faults, instead of more than (n + t)/2 (step 3b)',
     breaks: ['decision binds', 'agreement', 'validity'],
     node: DecidesOnFewProposals,
     ...asynchronous,
   },
   {
     name: 'repetitions-counted',
-    bug: 'who says something twice counts twice',
+    bug: 'a repeated message counts twice',
     breaks: ['one value a round', 'decision binds', 'agreement', 'validity'],
     node: CountsRepetitions,
     scenario: { network: 'zones', synchrony: 'async', faults: ['duplicate:50%@0s'] },
@@ -78,7 +78,7 @@ export const byzantineBenOrMutants: readonly Mutant<ByzantineBenOr>[] = [
   },
   {
     name: 'too-few-awaited',
-    bug: 'a node goes on after n − 2t messages, and may miss what others decided by (step 3)',
+    bug: 'a node continues after n − 2t messages, and may miss those on which others decided (step 3)',
     breaks: ['decision binds', 'agreement', 'termination'],
     node: WaitsForTooFew,
     ...asynchronous,

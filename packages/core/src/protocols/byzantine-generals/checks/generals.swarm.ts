@@ -1,7 +1,10 @@
 import type { SettledSettings } from '../../../model/protocol.ts'
 import type { Random } from '../../../model/random.ts'
 
-/** The settings of one chaos run: a few rounds on networks near and far, with the traitors at their most. */
+/**
+ * Swarm settings for one chaos run: a few rounds on fast and slow networks, with the maximum number of
+ * traitors.
+ */
 export function oralSwarmSettings(
   draw: Random,
   settled?: SettledSettings,

@@ -1,14 +1,14 @@
 import type { CheckWorld } from '../../../model/index.ts'
 
-/** What a traitor draws before each thing that he says. */
+/** The random draws that a traitor makes before each message. */
 const anything = [0, 0.5] as const
 
-/** Rounds as the paper has them: what is sent in one arrives before it ends, in every order. */
+/** Rounds as in the paper: every message arrives before its round ends, in any order. */
 const rounds = { timing: 'lockstep', bounds: { timeouts: 'any' } } as const
 
 const ordered = [{ propose: 'attack', node: 0 }] as const
 
-/** All that one traitor may say to anybody, wherever he is. */
+/** Every behaviour of one traitor, in every position. */
 export const oralWorlds: readonly CheckWorld[] = [
   { name: 'four generals, all loyal', nodes: 4, commands: ordered, ...rounds },
   {
@@ -28,7 +28,7 @@ export const oralWorlds: readonly CheckWorld[] = [
   },
 ]
 
-/** One traitor among three, or two among four, who sign what they like and show it to whom they like. */
+/** One traitor among three generals, or two among four, who sign any order and send it to anyone. */
 export const signedWorlds: readonly CheckWorld[] = [
   {
     name: 'three generals, the commander a traitor who signs anything',
@@ -65,7 +65,7 @@ export const signedWorlds: readonly CheckWorld[] = [
   },
 ]
 
-/** Five generals, so that half of what one has heard may be attacks. */
+/** Five generals, so that a lieutenant's values can be tied. */
 export const fiveGenerals: CheckWorld = {
   name: 'five generals, the commander a traitor who says anything',
   nodes: 5,
@@ -74,7 +74,7 @@ export const fiveGenerals: CheckWorld = {
   ...rounds,
 }
 
-/** A lieutenant who shows what the commander never signed. */
+/** A lieutenant who sends an order that the commander never signed. */
 export const forger: CheckWorld = {
   name: 'three generals, a lieutenant who forges',
   nodes: 3,
@@ -83,7 +83,7 @@ export const forger: CheckWorld = {
   ...rounds,
 }
 
-/** Two traitors among four, who do what a single attack says. */
+/** Two traitors among four, both running the same attack. */
 export function conspiracy(attack: string): CheckWorld {
   return {
     name: `four generals, two traitors: ${attack}`,

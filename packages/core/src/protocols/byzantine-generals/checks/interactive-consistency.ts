@@ -17,7 +17,7 @@ interface Obeyed {
   readonly event: number
 }
 
-/** What two conditions have in common: two loyal generals who must not obey different orders. */
+/** The base class of IC1 and IC2, each of which names two loyal generals who must obey the same order. */
 abstract class Interactive implements Checker<Generals> {
   abstract readonly property: string
   readonly kind = 'safety'

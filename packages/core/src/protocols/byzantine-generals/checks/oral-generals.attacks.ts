@@ -9,7 +9,7 @@ import {
   type RelayPath,
 } from '../byzantine-generals.ts'
 
-/** The traitor that tells one half of the others the one order, and the other half the other. */
+/** A traitor that equivocates: it sends one order to half of the others, and the opposite to the rest. */
 class TellsTwoOrders extends OralGenerals {
   override say(path: RelayPath, order: Order): void {
     for (const to of this.host.peers) {
@@ -27,7 +27,7 @@ class RelaysOpposite extends OralGenerals {
   }
 }
 
-/** The traitor that speaks in the names of others, and says the opposite of what they will say. */
+/** A traitor that impersonates others, and sends the opposite of what they will send. */
 class SpeaksForOthers extends OralGenerals {
   override receive(from: NodeId, message: GeneralsMessage): void {
     super.receive(from, message)
@@ -75,19 +75,19 @@ export const oralAttacks: readonly Attack<OralGenerals>[] = [
   },
   {
     name: 'relays-opposite',
-    what: 'passes on the opposite of what it has heard (figure 1)',
+    what: 'relays the opposite of what it received (figure 1)',
     node: RelaysOpposite,
     inChaos: true,
   },
   {
     name: 'speaks-for-others',
-    what: 'passes on orders in the names of other generals, against A2',
+    what: 'impersonates other generals, which violates A2',
     node: SpeaksForOthers,
     inChaos: true,
   },
   {
     name: 'says-anything',
-    what: 'draws what it says to each: where every draw is tried, all that a traitor may say',
+    what: 'sends random orders; under the model checker this covers every behaviour of a traitor',
     node: SaysAnything,
     inChaos: false,
   },

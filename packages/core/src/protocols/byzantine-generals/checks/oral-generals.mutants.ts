@@ -54,13 +54,13 @@ export const oralMutants: readonly Mutant<OralGenerals>[] = [
   },
   {
     name: 'one-round-fewer',
-    bug: 'orders are passed on m - 1 times: OM(m - 1) against m traitors (§3)',
+    bug: 'orders are relayed m - 1 times: OM(m - 1) against m traitors (§3)',
     breaks: ['IC1', 'agreement', 'IC2'],
     node: StopsOneRoundEarly,
   },
   {
     name: 'commander-believed',
-    bug: 'a lieutenant obeys what the commander said to it, whatever he said to others (figure 2)',
+    bug: 'a lieutenant obeys the commander’s direct order, ignoring what the others relay (figure 2)',
     breaks: ['IC1', 'agreement'],
     node: BelievesCommander,
   },
@@ -69,25 +69,25 @@ export const oralMutants: readonly Mutant<OralGenerals>[] = [
     bug: 'where there is no majority a lieutenant takes its own value instead of the default (§3)',
     breaks: ['IC1', 'IC2', 'agreement'],
     node: BreaksTiesItsOwnWay,
-    // Of an even number of values half may be attacks.
+    // An even number of values can be tied.
     scenario: { nodes: 5 },
     world: fiveGenerals,
   },
   {
     name: 'own-value-left-out',
-    bug: 'the majority is taken of what the others passed on, without what the commander said (§3, step 3)',
+    bug: 'the majority omits the order received directly from the commander (§3, step 3)',
     breaks: ['IC1', 'IC2', 'agreement'],
     node: LeavesOutOwnValue,
   },
   {
     name: 'sender-unchecked',
-    bug: 'what is said in the name of another general is believed (A2)',
+    bug: 'a lieutenant does not check who sent a message (A2)',
     breaks: ['IC1', 'IC2', 'agreement'],
     node: BelievesAnySpeaker,
   },
   {
     name: 'one-attack-suffices',
-    bug: 'one voice for attack outweighs a majority for retreat (§3, step 3)',
+    bug: 'one vote for attack outweighs a majority for retreat (§3, step 3)',
     breaks: ['IC1', 'IC2', 'agreement'],
     node: CountsAttacksAlone,
   },

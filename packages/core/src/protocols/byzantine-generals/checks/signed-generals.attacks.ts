@@ -44,11 +44,11 @@ class ForgesOrder extends SignedGenerals {
 }
 
 /**
- * Traitors, the commander among them, who keep a second order to themselves until it is too late to
- * be passed on: then they show it to one loyal lieutenant alone.
+ * Colluding traitors, including the commander, who withhold a second order until it is too late to relay, and
+ * then reveal it to only one loyal lieutenant.
  */
 abstract class Conspires extends withFields(SignedGenerals, {
-  /** The names under the second order: all who have passed it on, this traitor last. */
+  /** The second order's signature chain, which ends with this traitor. */
   secret: list(Link),
   secretOrder: Order,
 }) {
@@ -96,7 +96,7 @@ abstract class Conspires extends withFields(SignedGenerals, {
   }
 }
 
-/** Each traitor signs in turn; the last shows it as late as so many names allow. */
+/** Each traitor signs in turn. The last reveals the order as late as the chain's length allows. */
 class RevealsLate extends Conspires {
   override keep(chain: readonly Link[]): void {
     const turn = this.accomplices.indexOf(this.host.self)
@@ -109,7 +109,7 @@ class RevealsLate extends Conspires {
   }
 }
 
-/** Shows the order, under two names only, when the last round is about to end. Nobody has time to pass it on. */
+/** Reveals the order, with only two signatures, just before the last round ends. Nobody has time to relay it. */
 class RevealsTooLate extends Conspires {
   override relay(_round: number): void {}
 
@@ -127,7 +127,7 @@ class RevealsTooLate extends Conspires {
   }
 }
 
-/** Signs again and again, until the order has as many names as the last round asks for. */
+/** Signs repeatedly, until the order has as many signatures as the last round requires. */
 class SignsManyTimes extends Conspires {
   override keep(chain: readonly Link[]): void {
     super.keep(chain)
@@ -138,7 +138,7 @@ class SignsManyTimes extends Conspires {
 /** An order that a traitor has signed, or was shown and has signed. */
 const Kept = struct({ order: Order, chain: list(Link) })
 
-/** Signs all orders that it gets, and draws at the end of each round which of them it shows to whom. */
+/** Signs every order that it gets, and at the end of each round sends a random selection to random generals. */
 class ShowsAnything extends withFields(SignedGenerals, { kept: list(Kept) }) {
   override start(): void {
     if (this.isCommander) for (const order of orders) this.note(order, [])
@@ -152,7 +152,7 @@ class ShowsAnything extends withFields(SignedGenerals, { kept: list(Kept) }) {
 
   override endRound(round: number): void {
     for (const { order, chain } of this.kept) {
-      // Who sees it later than that does not believe it.
+      // A lieutenant rejects the order if it arrives later than that.
       if (chain.length >= round) this.show(order, chain)
     }
     super.endRound(round)
@@ -178,7 +178,7 @@ export const signedAttacks: readonly Attack<SignedGenerals>[] = [
   },
   {
     name: 'forges-order',
-    what: 'shows the opposite order under the signature that the commander gave for another',
+    what: 'sends the opposite order with the commander’s signature of the original',
     node: ForgesOrder,
     inChaos: true,
   },
@@ -190,19 +190,19 @@ export const signedAttacks: readonly Attack<SignedGenerals>[] = [
   },
   {
     name: 'reveals-too-late',
-    what: 'shows one lieutenant a second order under two names when the last round is nearly over',
+    what: 'shows one lieutenant a second order with two signatures when the last round is nearly over',
     node: RevealsTooLate,
     inChaos: true,
   },
   {
     name: 'signs-many-times',
-    what: 'signs a second order as often as it takes to show it to one lieutenant in the last round',
+    what: 'signs a second order repeatedly, so that it can reveal it to one lieutenant in the last round',
     node: SignsManyTimes,
     inChaos: true,
   },
   {
     name: 'shows-anything',
-    what: 'draws which orders it signs and shows to whom, and when: where every draw is tried, all that a traitor may do but forge',
+    what: 'chooses at random which orders to sign, and when and to whom to send them; under the model checker this covers everything but forgery',
     node: ShowsAnything,
     inChaos: false,
   },

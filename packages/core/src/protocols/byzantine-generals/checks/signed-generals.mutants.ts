@@ -53,23 +53,23 @@ export const signedMutants: readonly Mutant<SignedGenerals>[] = [
   },
   {
     name: 'one-round-fewer',
-    bug: 'orders are passed on m - 1 times: SM(m - 1) against m traitors (§4)',
+    bug: 'orders are relayed m - 1 times: SM(m - 1) against m traitors (§4)',
     breaks: ['IC1', 'agreement', 'IC2'],
     node: StopsOneRoundEarly,
   },
   {
     name: 'signatures-unchecked',
-    bug: 'a lieutenant does not verify the signatures under an order (A4)',
+    bug: 'a lieutenant does not verify the signatures on an order (A4)',
     breaks: ['IC2', 'IC1', 'agreement'],
     node: TrustsSignatures,
     world: forger,
   },
   {
     name: 'deadline-forgotten',
-    bug: 'an order counts however late it comes for the names under it (§6)',
+    bug: 'an order is accepted after the deadline for its number of signatures (§6)',
     breaks: ['IC1', 'agreement'],
     node: ForgetsDeadline,
-    // Where messages take long, an order may come too late to be passed on.
+    // With long delays, an order may arrive too late to be relayed.
     scenario: {
       nodes: 4,
       network: 'wan',
@@ -86,14 +86,14 @@ export const signedMutants: readonly Mutant<SignedGenerals>[] = [
   },
   {
     name: 'names-counted-twice',
-    bug: 'who signs an order twice counts as two through whose hands it went (§4)',
+    bug: 'two signatures by the same general count as two signers (§4)',
     breaks: ['IC1', 'agreement'],
     node: CountsNamesTwice,
     world: conspiracy('signs-many-times'),
   },
   {
     name: 'nothing-passed-on',
-    bug: 'a lieutenant does not show the others what it has seen (§4, step 2)',
+    bug: 'a lieutenant does not relay orders (§4, step 2)',
     breaks: ['IC1', 'agreement'],
     node: KeepsOrdersToItself,
   },

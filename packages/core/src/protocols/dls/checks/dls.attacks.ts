@@ -39,7 +39,10 @@ class ProposesTwoValues extends Dls {
   }
 }
 
-/** The coordinator that lets one processor alone lock its value. The others hear of it when that one shows its locks. */
+/**
+ * A coordinator that lets only one processor lock its value. The others learn of it in the lock-release
+ * round.
+ */
 class ProposesToOne extends Dls {
   override sendLock(lock: Lock): void {
     const to = this.host.peers[this.phase % this.host.peers.length] as NodeId
@@ -90,7 +93,9 @@ class InventsValue extends Dls {
   }
 }
 
-/** Says that it has locked what it has not, finds everything acceptable, and shows every lock that it ever saw. */
+/**
+ * Acknowledges locks that it does not hold, finds every value acceptable, and replays every lock it has seen.
+ */
 class ReplaysLocks extends withFields(Dls, { seen: list(Lock) }) {
   override inRound(from: NodeId, message: RoundMessage): void {
     if (message.kind === 'lock') this.seen.push(message.lock)
@@ -112,7 +117,7 @@ class ReplaysLocks extends withFields(Dls, { seen: list(Lock) }) {
   }
 }
 
-/** Announces decisions that nobody took: one to the first half, another to the rest. */
+/** Announces false decisions: one to the first half, another to the rest. */
 class AnnouncesFalsely extends Dls {
   override beginRound(): void {
     super.beginRound()
@@ -147,7 +152,7 @@ export const dlsAttacks: readonly Attack<Dls>[] = [
   },
   {
     name: 'one-lock',
-    what: 'as the coordinator, lets one processor alone lock its value',
+    what: 'as the coordinator, lets only one processor lock its value',
     node: ProposesToOne,
     inChaos: true,
   },
@@ -159,19 +164,19 @@ export const dlsAttacks: readonly Attack<Dls>[] = [
   },
   {
     name: 'invented-value',
-    what: 'says that a value which nobody proposed is proper, and proposes it',
+    what: 'claims that a value which nobody proposed is proper, and proposes it',
     node: InventsValue,
     inChaos: true,
   },
   {
     name: 'replayed-locks',
-    what: 'acknowledges locks that it does not keep, and shows old ones in every lock-release phase',
+    what: 'acknowledges locks that it does not keep, and replays old ones in every lock-release phase',
     node: ReplaysLocks,
     inChaos: true,
   },
   {
     name: 'false-decision',
-    what: 'announces decisions that nobody took, not to all the same',
+    what: 'announces different false decisions to different processors',
     node: AnnouncesFalsely,
     inChaos: true,
   },

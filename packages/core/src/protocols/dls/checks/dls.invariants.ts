@@ -32,7 +32,7 @@ function roundSpent({ round, halted, claims, host }: Dls): number | undefined {
   return round === 0 || halted || claimed > round ? undefined : round
 }
 
-/** Consistency as a predicate over one moment, for the explorer. */
+/** Consistency as a predicate over one state, for the model checker. */
 const consistency: Invariant<Dls> = {
   property: 'consistency',
   broken(nodes) {

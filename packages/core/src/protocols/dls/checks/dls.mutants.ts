@@ -66,13 +66,13 @@ export const dlsMutants: readonly Mutant<Dls>[] = [
   },
   {
     name: 'proof-unchecked',
-    bug: 'a processor locks what the coordinator says, without the lists that prove it acceptable and proper (§3.2.2)',
+    bug: 'a processor locks the coordinator’s value without checking the lists that prove it acceptable and proper (§3.2.2)',
     breaks: ['locks are proven', 'agreement', 'locked decision', 'validity'],
     node: TrustsCoordinator,
   },
   {
     name: 'too-few-lists',
-    bug: 'a value is proposed and locked that t + 1 processors find acceptable and proper, not N - t (§3.2.2)',
+    bug: 'a value is proposed and locked on t + 1 lists instead of N - t (§3.2.2)',
     breaks: ['locks are proven', 'agreement', 'locked decision', 'validity'],
     node: NeedsFewLists,
     world: twoPhases,
@@ -97,7 +97,7 @@ export const dlsMutants: readonly Mutant<Dls>[] = [
   },
   {
     name: 'proper-by-hearsay',
-    bug: 'a value is proper as soon as one other processor says so: the rule for crash faults (algorithm 1)',
+    bug: 'a value is proper as soon as one other processor claims it, which is the rule for crash faults (algorithm 1)',
     breaks: ['validity'],
     node: BelievesAnyClaimOfProper,
     // The value must spread before another is locked, so the first phases must fail.
@@ -112,7 +112,7 @@ export const dlsMutants: readonly Mutant<Dls>[] = [
   },
   {
     name: 'one-announcement-believed',
-    bug: 'a processor decides what one other says it has decided, not t + 1 (§4.2, remark 2)',
+    bug: 'a processor decides on one announcement instead of t + 1 (§4.2, remark 2)',
     breaks: ['agreement', 'validity', 'locked decision'],
     node: BelievesOneAnnouncement,
     world: falseDecisions,

@@ -2,8 +2,8 @@ import type { SettledSettings } from '../../../model/protocol.ts'
 import type { Random } from '../../../model/random.ts'
 
 /**
- * The settings of one chaos run. In some, rounds are too short for the network at first, and grow; so
- * that phases go wrong in every way before one goes right.
+ * Swarm settings for one chaos run. In some runs the rounds start too short for the network and have to grow,
+ * so that phases fail in every way before one succeeds.
  */
 export function dlsSwarmSettings(
   draw: Random,

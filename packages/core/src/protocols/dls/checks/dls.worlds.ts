@@ -1,6 +1,6 @@
 import type { CheckWorld } from '../../../model/index.ts'
 
-/** Rounds that end whenever they like, so that every message may come too late. */
+/** Worlds for the model checker. Rounds may end at any time, so any message may be too late. */
 export const dlsWorlds: readonly CheckWorld[] = [
   {
     name: 'two processors of different minds, four rounds',
@@ -14,7 +14,7 @@ export const dlsWorlds: readonly CheckWorld[] = [
   },
 ]
 
-/** A liar announces a decision that nobody took. */
+/** A Byzantine processor announces a false decision. */
 export const falseDecisions: CheckWorld = {
   name: 'four processors, one of which announces decisions that nobody took, two rounds',
   nodes: 4,

@@ -45,7 +45,7 @@ export class LockedDecision implements Checker<Dls> {
     const who = holders === 1 ? '1 correct node holds' : `${holders} correct nodes hold`
     this.unlocked = {
       property: this.property,
-      message: `node ${decided.node} decided at phase ${decided.phase}, and only ${who} the lock, of ${this.needed} that must`,
+      message: `node ${decided.node} decided at phase ${decided.phase}, and only ${who} the lock, where ${this.needed} are required`,
       nodes: [decided.node, id],
       events: [decided.event, event],
     }

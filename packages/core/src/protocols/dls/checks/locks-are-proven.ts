@@ -10,7 +10,10 @@ import type { Dls, DlsRecord, Lock } from '../dls.ts'
 
 const property = 'locks are proven'
 
-/** What is wrong with a lock, by a reckoning of its own: N − t must have found the value acceptable and proper (§3.2.2). */
+/**
+ * Describes a lock's defect, if any. Counts independently that N − t found the value acceptable and proper
+ * (§3.2.2).
+ */
 function lackIn({ value, phase, proof }: Lock, processors: number): string | undefined {
   const faulty = Math.ceil(processors / 3) - 1
   const finders = new Set<NodeId>()
@@ -41,7 +44,7 @@ export class LocksAreProven implements Checker<Dls> {
   }
 }
 
-/** The same of the locks that processors hold at one moment. */
+/** The same property as an invariant, for the model checker. */
 export const locksAreProven: Invariant<Dls> = {
   property,
   broken(nodes) {

@@ -4,8 +4,9 @@ import { SuspicionWatcher } from './suspicion-watcher.ts'
 import { graceMicros, secondsText, suspectedSince } from './suspicions.ts'
 
 /**
- * How many suspicions may begin later. A time-out may be too short by a fraction of a tick. Then it is wrong
- * only when the ticks of two clocks happen to fall badly, and drift may take any time to bring that about.
+ * The number of false suspicions tolerated after the deadline. A time-out may be too short by a fraction of a
+ * tick. Then it is wrong only when the ticks of two clocks happen to fall badly, and drift may take any time
+ * to bring that about.
  */
 const lateMistakes = 2
 

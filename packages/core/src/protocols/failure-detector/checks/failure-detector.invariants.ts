@@ -30,7 +30,7 @@ export const perfectDetectorInvariants: readonly Invariant<FailureDetector>[] = 
   },
 ]
 
-/** Strong completeness and accuracy in the end: all that have crashed are suspected, and nobody else. */
+/** Eventual strong completeness and accuracy: exactly the crashed processes are suspected. */
 export const suspectsTheCrashed: Goal<FailureDetector> = {
   property: 'completeness and accuracy in the end',
   reached(nodes) {

@@ -34,32 +34,32 @@ class ShunsSuspects extends FailureDetector {
 export const detectorMutants: readonly Mutant<FailureDetector>[] = [
   {
     name: 'timeout-never-grows',
-    bug: 'a mistake does not make the time-out longer, so a time-out that is too short makes mistakes for ever',
+    bug: 'a false suspicion does not increase the timeout, so a short timeout causes false suspicions forever',
     breaks: ['eventual strong accuracy'],
     node: TimeoutNeverGrows,
     parameters: { timeoutTicks: 2 },
   },
   {
     name: 'never-trusts-again',
-    bug: 'whoever was suspected once stays suspected, though it is heard again',
+    bug: 'a suspected process stays suspected even after its heartbeats resume',
     breaks: ['eventual strong accuracy'],
     node: NeverTrustsAgain,
   },
   {
     name: 'never-suspects',
-    bug: 'silence says nothing: accurate, and of no use',
+    bug: 'no process is ever suspected: accurate, but not complete',
     breaks: ['strong completeness'],
     node: NeverSuspects,
   },
   {
     name: 'one-heard-for-all',
-    bug: 'a heartbeat ends the silence of every process, and not of its sender alone',
+    bug: 'a heartbeat resets the timeout of every process, not only its sender’s',
     breaks: ['strong completeness'],
     node: HearsOneForAll,
   },
   {
     name: 'suspects-shunned',
-    bug: 'no heartbeats go to suspects, so two that suspect each other never hear that they are wrong',
+    bug: 'no heartbeats are sent to suspects, so two processes that suspect each other never recover',
     breaks: ['eventual strong accuracy'],
     node: ShunsSuspects,
   },

@@ -1,8 +1,8 @@
 import type { Random } from '../../../model/random.ts'
 
 /**
- * The settings of one chaos run. First time-outs are too short in many runs, so that time-outs must
- * grow; after the faults, enough of the run is left to hold the detector to its promises.
+ * Swarm settings for one chaos run. In many runs the initial timeout is too short and has to grow. Enough
+ * time remains after the faults to check the detector's eventual properties.
  */
 export function detectorSwarmSettings(draw: Random): { readonly [setting: string]: unknown } {
   return {
@@ -17,7 +17,7 @@ export function detectorSwarmSettings(draw: Random): { readonly [setting: string
   }
 }
 
-/** The same where the network keeps its bound, from which the time-out comes. */
+/** The same for a synchronous network, whose bound determines the timeout. */
 export function perfectDetectorSwarmSettings(draw: Random): {
   readonly [setting: string]: unknown
 } {

@@ -3,7 +3,7 @@ import type { CheckWorld } from '../../../model/index.ts'
 /** Time-outs of a few ticks, so that a process may be silent for long enough within a few steps. */
 const short = { heartbeatTicks: 2, timeoutTicks: 3 } as const
 
-/** Clocks that tick when they like, so that any message may come too late. */
+/** Clocks tick independently, so any message may be too late. */
 export const detectorWorlds: readonly CheckWorld[] = [
   {
     name: 'two processes, a crash, five ticks',

@@ -41,31 +41,31 @@ class MissesFirstCrash extends PerfectFailureDetector {
 export const perfectDetectorMutants: readonly Mutant<PerfectFailureDetector>[] = [
   {
     name: 'bound-forgotten',
-    bug: 'the time-out is the period of the heartbeats, without Δ: the first late one is a mistake',
+    bug: 'the timeout equals the heartbeat interval, without Δ, so the first late heartbeat causes a false suspicion',
     breaks: ['strong accuracy'],
     node: BoundForgotten,
   },
   {
     name: 'suspected-until-heard',
-    bug: 'a process begins by suspecting everybody, until it hears of them',
+    bug: 'a process suspects every other until its first heartbeat arrives',
     breaks: ['strong accuracy'],
     node: SuspectsUnheard,
   },
   {
     name: 'never-suspects',
-    bug: 'silence says nothing: accurate, and of no use',
+    bug: 'no process is ever suspected: accurate, but not complete',
     breaks: ['strong completeness'],
     node: NeverSuspects,
   },
   {
     name: 'one-heard-for-all',
-    bug: 'a heartbeat ends the silence of every process, and not of its sender alone',
+    bug: 'a heartbeat resets the timeout of every process, not only its sender’s',
     breaks: ['strong completeness'],
     node: HearsOneForAll,
   },
   {
     name: 'one-always-forgiven',
-    bug: 'while nobody else is suspected, the one that is silent is taken for slow',
+    bug: 'a single silent process is assumed to be slow as long as no other is suspected',
     breaks: ['strong completeness'],
     node: MissesFirstCrash,
   },

@@ -4,7 +4,7 @@ import { SuspicionWatcher } from './suspicion-watcher.ts'
 import { graceMicros, mistakesOf, secondsText, suspectedSince } from './suspicions.ts'
 
 /**
- * Strong completeness: in the end every process that crashed is suspected for good by every process
+ * Strong completeness: eventually every process that crashed is permanently suspected by every process
  * that did not (Chandra and Toueg 1996, section 2.2).
  */
 export class StrongCompleteness extends SuspicionWatcher {

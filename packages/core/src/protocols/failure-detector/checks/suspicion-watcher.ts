@@ -2,7 +2,7 @@ import type { Checker, CheckerContext, Moment, NodeId, Violation } from '../../.
 import type { FailureDetector } from '../failure-detector.ts'
 import { Suspicions } from './suspicions.ts'
 
-/** What the properties of a detector have in common: they watch who suspects whom, and who is up. */
+/** The base class of the detector's checkers, which track suspicions and crashes. */
 export abstract class SuspicionWatcher implements Checker<FailureDetector> {
   abstract readonly property: string
   abstract readonly kind: 'safety' | 'liveness'

@@ -1,14 +1,14 @@
 import { type Micros, type Moment, microsPerSecond, type NodeId } from '../../../model/index.ts'
 import { type DetectorParameters, type FailureDetector, tickMicros } from '../failure-detector.ts'
 
-/** What one process thought of another, as seen from outside. */
+/** One process's suspicions of another, as seen by an observer. */
 export interface Opinion {
   suspected: boolean
   /** Every time that it began to suspect the other. */
   readonly begun: Moment[]
 }
 
-/** Since when the suspicion is in force; undefined where there is none. */
+/** When the current suspicion began, or undefined if there is none. */
 export function suspectedSince({ suspected, begun }: Opinion): Micros | undefined {
   return suspected ? begun.at(-1)?.timeMicros : undefined
 }
@@ -20,7 +20,7 @@ export function mistakesOf({ suspected, begun }: Opinion): number {
 
 /** Who suspects whom and since when, and who has crashed: what the properties of a detector are about. */
 export class Suspicions {
-  /** Of each process that is down: in which event it crashed, and when. */
+  /** For each crashed process: the event and time of its crash. */
   readonly crashes = new Map<NodeId, Moment>()
   /** Since when each process is up. */
   private readonly startedAt: Micros[]
@@ -43,7 +43,7 @@ export class Suspicions {
 
   /**
    * A process has taken a step.
-   * @returns those that it suspects from now on
+   * @returns the processes that it newly suspects
    */
   stepped(p: NodeId, { suspects }: FailureDetector, { event, timeMicros }: Moment): NodeId[] {
     const suspected: NodeId[] = []
@@ -62,7 +62,10 @@ export class Suspicions {
     this.crashes.set(id, { event, timeMicros })
   }
 
-  /** A process is back, which the model does not allow. It knows nothing, and to have suspected it was no mistake. */
+  /**
+   * A process has restarted, which the model does not allow. It has lost its state, and suspecting it was no
+   * mistake.
+   */
   restarted(id: NodeId, { timeMicros }: Moment): void {
     this.crashes.delete(id)
     this.startedAt[id] = timeMicros
@@ -75,9 +78,9 @@ function noOpinion(): Opinion {
 }
 
 /**
- * What "in the end" and "there is a time after which" mean in a run: this long after the world has
- * settled. By then delayed messages have arrived, and time-outs have grown to what the network takes,
- * by one tick with each mistake.
+ * What "eventually" and "there is a time after which" mean in a run: this long after the last fault. By then
+ * delayed messages have arrived, and time-outs have grown to what the network takes, by one tick with each
+ * mistake.
  */
 export function graceMicros(parameters: DetectorParameters): Micros {
   return 3 * microsPerSecond + 20 * parameters.heartbeatTicks * tickMicros(parameters)

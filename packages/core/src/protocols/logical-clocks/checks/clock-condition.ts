@@ -13,7 +13,7 @@ export class ClockCondition<Stamp> implements Checker {
   private readonly history: ObservedHistory<Stamp>
   private readonly less: (a: Stamp, b: Stamp) => boolean
 
-  /** @param less what the paper writes C(a) < C(b) */
+  /** @param less the paper's C(a) < C(b) */
   constructor(history: ObservedHistory<Stamp>, less: (a: Stamp, b: Stamp) => boolean) {
     this.history = history
     this.less = less

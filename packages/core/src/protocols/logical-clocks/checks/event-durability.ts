@@ -27,7 +27,7 @@ export class EventDurability<Stamp> implements Checker<AnyNode & { readonly even
     if (forgotten === undefined) return
     this.violation = {
       property: this.property,
-      message: `node ${id} came back from a crash after its event ${node.events}, and others have heard of its event ${forgotten.number}`,
+      message: `node ${id} restarted at its event ${node.events}, but others know of its event ${forgotten.number}`,
       nodes: [id],
       events: [forgotten.runEvent, moment.event],
     }

@@ -22,7 +22,7 @@ export const lamportInvariants: readonly Invariant<LamportClocks>[] = [
         for (const { stamp, node: other } of order) {
           const clock = nodes.get(other)?.clock
           if (clock !== undefined && stamp > clock) {
-            const message = `node ${id} knows of stamp ${stamp} of node ${other}, whose clock stands at ${clock}`
+            const message = `node ${id} knows of stamp ${stamp} of node ${other}, whose clock is at ${clock}`
             return { nodes: [id, other], message }
           }
         }
@@ -37,7 +37,7 @@ export const lamportInvariants: readonly Invariant<LamportClocks>[] = [
       for (const [id, { clock, order }] of nodes) {
         const known = order.find(({ stamp, node }) => node !== id && stamp >= clock)
         if (!known) continue
-        const message = `node ${id}, whose clock stands at ${clock}, has received what node ${known.node} sent at ${known.stamp}`
+        const message = `node ${id}, whose clock is at ${clock}, has received what node ${known.node} sent at ${known.stamp}`
         return { nodes: [id, known.node], message }
       }
       return undefined
@@ -49,7 +49,7 @@ export const lamportInvariants: readonly Invariant<LamportClocks>[] = [
     broken(nodes) {
       for (const [id, { events, clock }] of nodes) {
         if (events <= clock) continue
-        return { nodes: [id], message: `node ${id} has had ${events} events by ${clock}` }
+        return { nodes: [id], message: `node ${id} has had ${events} events, but its clock is at ${clock}` }
       }
       return undefined
     },

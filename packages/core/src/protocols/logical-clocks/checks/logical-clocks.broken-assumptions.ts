@@ -1,10 +1,10 @@
 import type { BrokenAssumption } from '../../../model/index.ts'
 
-/** One step outside of the model of both clocks: a crash undoes an event that others have heard of. */
+/** Scenarios just outside the model of both clocks: a crash undoes an event that others know of. */
 export const logicalClocksBrokenAssumptions: readonly BrokenAssumption[] = [
   {
     name: 'a disk that is lost',
-    what: 'A process that comes back with an empty disk counts its events again, and others have heard of them.',
+    what: 'A process that restarts with an empty disk reuses event numbers that others have seen.',
     scenario: {
       faults: ['disk-loss:1@1s+100ms'],
       for: '3s',
@@ -14,7 +14,7 @@ export const logicalClocksBrokenAssumptions: readonly BrokenAssumption[] = [
   },
   {
     name: 'a disk that lies',
-    what: 'A disk that says it has written, and has not, lets messages leave whose sending a crash undoes.',
+    what: 'A disk acknowledges writes before they are durable, so a crash undoes the send of a delivered message.',
     scenario: {
       faults: ['disk-lies:1@500ms', 'crash:1@1s+100ms'],
       for: '3s',

@@ -1,6 +1,6 @@
 import type { Random } from '../../../model/random.ts'
 
-/** The settings of one chaos run: few and many processes, busy and idle ones, talkative and quiet. */
+/** Swarm settings for one chaos run: few or many processes, busy or idle, sending often or rarely. */
 export function logicalClocksSwarmSettings(draw: Random): { readonly [setting: string]: unknown } {
   return {
     nodes: draw.pick([2, 3, 3, 5, 7]),

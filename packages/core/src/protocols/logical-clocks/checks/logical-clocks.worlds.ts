@@ -1,6 +1,9 @@
 import type { CheckWorld } from '../../../model/index.ts'
 
-/** Every order of a few steps of two processes. A step draws twice: whether it sends, which a low draw means, and to whom. */
+/**
+ * Every interleaving of a few steps of two processes. A step makes two random draws: whether it sends (a low
+ * draw means yes), and to whom.
+ */
 export const clockWorlds: readonly CheckWorld[] = [
   {
     name: 'two processes, three steps, a message lost and one repeated',

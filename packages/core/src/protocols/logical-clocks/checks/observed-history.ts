@@ -1,6 +1,6 @@
 import type { Moment, NodeId } from '../../../model/index.ts'
 
-/** What a process writes down of an event, whichever clock it uses. */
+/** The record of an event, for either kind of clock. */
 export type EventRecord<Stamp> = { readonly stamp: Stamp } & (
   | { readonly kind: 'internal' | 'send' }
   | { readonly kind: 'receive'; readonly from: NodeId; readonly number: number }
@@ -13,25 +13,25 @@ export interface ObservedEvent<Stamp> {
   readonly number: number
   /** In which event of the run it happened. */
   readonly runEvent: number
-  /** Of each process, how many of its events are in the past of this one, itself included. */
+  /** For each process, the number of its events in this event's causal past, including this one. */
   readonly past: readonly number[]
   readonly stamp: Stamp
-  /** The sending of the message, where this is a receipt. */
+  /** The send event, if this is a receipt. */
   readonly sending: ObservedEvent<Stamp> | undefined
 }
 
 /**
- * Which event happened before which, as seen by an observer of all processes. It knows which sending belongs to
- * which receipt, and looks at no stamp. The stamps are checked against it.
+ * The happened-before relation, as seen by an observer of all processes. It matches sends to receipts and
+ * ignores timestamps, which are checked against it.
  *
- * It counts, of each process, how many events are in the past of each event. An event in the past has
- * all earlier ones of its process there too, so the counts say which these are.
+ * For each event it counts how many events of each process are in its causal past. That past includes all
+ * earlier events of the same process, so the counts identify the events.
  */
 export class ObservedHistory<Stamp> {
   readonly nodes: number
-  /** Of each process, its events in order. */
+  /** The events of each process, in order. */
   private readonly events: ObservedEvent<Stamp>[][]
-  /** Of each process, the number of its last event that another has heard of. */
+  /** For each process, the number of its last event that another process knows of. */
   private readonly heard: number[]
 
   constructor(nodes: number) {
@@ -57,8 +57,9 @@ export class ObservedHistory<Stamp> {
   }
 
   /**
-   * A process has come back from a crash and knows of so many events.
-   * @returns its last event that it has forgotten although another has heard of it, if there is one
+   * A process has restarted with this many events.
+   * @returns its last forgotten event that another process
+   * knows of, if any
    */
   returned(node: NodeId, known: number): ObservedEvent<Stamp> | undefined {
     const own = this.of(node)

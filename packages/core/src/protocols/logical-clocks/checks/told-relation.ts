@@ -3,8 +3,8 @@ import type { Relation, VectorClocks, VectorRecord } from '../vector-clocks.ts'
 import { happenedBefore, type ObservedEvent, type ObservedHistory } from './observed-history.ts'
 
 /**
- * What a process concludes from two stamps is true. For each message that it receives it says whether the sending
- * happened before its own latest event, after it, or concurrently.
+ * A process draws the right conclusion from two timestamps: for each message that it receives, whether the
+ * send happened before its own latest event, after it, or concurrently.
  */
 export class ToldRelation implements Checker<VectorClocks> {
   readonly property = 'order told from stamps'

@@ -23,7 +23,7 @@ export class TotalOrder implements Checker<LamportClocks> {
   }
 }
 
-/** The first two events that stand in another order than ⇒, in words; undefined where none do. */
+/** Describes the first two events that violate the order ⇒, if any. */
 export function outOfOrder(order: readonly StampedEvent[]): string | undefined {
   for (let place = 1; place < order.length; place += 1) {
     const a = order[place - 1] as StampedEvent

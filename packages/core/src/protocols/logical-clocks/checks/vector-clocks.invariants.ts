@@ -33,7 +33,7 @@ export const vectorInvariants: readonly Invariant<VectorClocks>[] = [
     },
   },
   {
-    // What was received has in its past at least the sending.
+    // The past of a receipt includes at least the send.
     property: 'clock condition',
     broken(nodes) {
       for (const [id, node] of nodes) {

@@ -65,7 +65,7 @@ function sumOf(vector: readonly number[]): number {
 export const vectorMutants: readonly Mutant<VectorClocks>[] = [
   {
     name: 'no-maximum-on-receipt',
-    bug: 'a receipt ticks its own entry and takes nothing from the stamp of the message',
+    bug: 'a receipt increments its own entry but does not merge the message’s timestamp',
     breaks: ['clock condition'],
     node: IgnoresSendersClock,
   },
@@ -77,7 +77,7 @@ export const vectorMutants: readonly Mutant<VectorClocks>[] = [
   },
   {
     name: 'no-tick-on-receipt',
-    bug: 'a receipt is no event of its own: it merges the stamps and does not tick',
+    bug: 'a receipt merges the timestamps but does not increment its own entry',
     breaks: ['clock condition', 'strong clock condition'],
     node: DoesNotTickOnReceipt,
   },
@@ -89,25 +89,25 @@ export const vectorMutants: readonly Mutant<VectorClocks>[] = [
   },
   {
     name: 'clock-in-memory',
-    bug: 'a process that comes back from a crash begins again at zero',
+    bug: 'a restarted process resets its clock to zero',
     breaks: ['clock condition'],
     node: ClockInMemory,
   },
   {
     name: 'sent-before-written',
-    bug: 'messages leave before the event of their sending is on disk',
+    bug: 'a message is sent before its send event is on disk',
     breaks: ['event durability', 'clock condition', 'strong clock condition'],
     node: SendsBeforeWriting,
   },
   {
     name: 'compares-sums',
-    bug: 'stamps are compared by their sums, as if they were Lamport clocks: concurrent events seem ordered',
+    bug: 'timestamps are compared by their sums, like Lamport clocks, so concurrent events seem ordered',
     breaks: ['order told from stamps'],
     node: ComparesSums,
   },
   {
     name: 'compares-first-difference',
-    bug: 'stamps are compared like words, by the first entry that differs',
+    bug: 'timestamps are compared lexicographically',
     breaks: ['order told from stamps'],
     node: ComparesFirstDifference,
   },
