@@ -12,7 +12,7 @@ import { Pbft } from './pbft/pbft.ts'
 import { tendermint } from './tendermint/tendermint.protocol.ts'
 import { Tendermint } from './tendermint/tendermint.ts'
 
-// A checker that asked the protocol what a quorum is, or who leads, would find nothing wrong with any answer.
+// A checker that used the protocol's own quorum or leader formula could not detect a bug in it.
 
 class SmallerPbft extends Pbft {
   override get quorum(): number {
@@ -81,7 +81,7 @@ describe('a quorum that is one too small, and a leader that stays, are found', (
   )
 
   test.each(cases.map(([protocol, node, property]) => ({ protocol, node, property })))(
-    'in every order of events: $protocol.title, $property',
+    'in every interleaving: $protocol.title, $property',
     ({ protocol, node, property }) => {
       const broken = protocol.worlds?.slice(0, 3).map((world) => {
         const options = worldOptions(protocol, world, node)

@@ -8,7 +8,7 @@ test('every protocol of the catalogue can be loaded by itself', async () => {
   expect(await loadProtocol('raft+vote-not-persisted')).toBe(await loadProtocol('raft'))
 })
 
-test('an unknown name gets the names that there are', async () => {
+test('the error for an unknown name lists the known ones', async () => {
   await expect(loadProtocol('rafd')).rejects.toThrow(
     /^unknown protocol 'rafd': the protocols are .*nakamoto.*raft/,
   )

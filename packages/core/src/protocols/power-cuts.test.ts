@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest'
 import { Experiment, planOf } from '../experiments/index.ts'
 
-/** All nodes lose power after so many milliseconds, and again a little later; disks take five to write. */
+/** All nodes lose power after this many milliseconds, and again a little later; disks take five to write. */
 function cutAfter(protocol: string, nodes: number, ms: number) {
   const plan = planOf({
     protocol,
@@ -17,12 +17,12 @@ function cutAfter(protocol: string, nodes: number, ms: number) {
   return { ms, verdict, because }
 }
 
-// Among few nodes each write is somebody's last, and a single one has nobody to remind it.
+// In a small cluster every write matters, and a single node has no peer to recover from.
 test.each(
   ['pbft', 'tendermint', 'hotstuff'].flatMap((protocol) =>
     [1, 2, 3, 4].map((nodes) => [protocol, nodes] as const),
   ),
-)('%s goes on among %d after its power was cut between any two writes', (protocol, nodes) => {
+)('%s recovers with %d nodes after a power cut between any two writes', (protocol, nodes) => {
   for (let ms = 1; ms <= 30; ms += 1) {
     expect(cutAfter(protocol, nodes, ms)).toEqual({ ms, verdict: 'held', because: undefined })
   }

@@ -137,7 +137,7 @@ describe('step by step', () => {
     expect(nodes.get(0)).toMatchObject({ round: 1, phase: 'proposal', proposed: '1' })
   })
 
-  test('who asks for anything but 0 and 1 is refused, and who asks late is told what was decided', () => {
+  test('a value other than 0 and 1 is refused, and a late request gets the decision', () => {
     const odd = { kind: 'propose', value: Uint8Array.of(0x32) }
     const asked = [...proposals('111'), { node: 0, command: odd }, ...proposals('0')]
     const { steps, nodes } = replay({ ...options, commands: asked, ignored: 'consumed' }, [
@@ -156,7 +156,7 @@ describe('step by step', () => {
   })
 })
 
-describe('where one of six may lie', () => {
+describe('with one Byzantine node of six', () => {
   const options = { protocol: byzantineBenOr, nodes: 6, commands: proposals('011101'), draws }
   const everybody = [0, 1, 2, 3, 4, 5]
   const begun = everybody.map((node) => propose(node, node === 0 || node === 4 ? '0' : '1'))
@@ -167,7 +167,7 @@ describe('where one of six may lie', () => {
     return from.map((node) => report(node, to, 1, node === 0 || node === 4 ? '0' : '1'))
   }
 
-  test('a majority that a liar might have made is proposed by nobody', () => {
+  test('a majority that a Byzantine node might have made is not proposed', () => {
     const { nodes } = replay(options, [...begun, ...reports(0, 1)])
     expect(nodes.get(0)).toMatchObject({ phase: 'proposal', proposed: undefined })
     const four = replay(options, [...begun, ...reports(1, 4)])

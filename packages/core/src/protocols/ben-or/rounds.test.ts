@@ -20,14 +20,14 @@ function meanRounds(nodes: number, commonCoin: number): number {
 describe('the rounds until all have decided', () => {
   const sizes = [3, 7, 11, 15]
 
-  test('are the more the more nodes there are, where each tosses a coin of its own', () => {
+  test('grow with the number of nodes, with independent coins', () => {
     const rounds = sizes.map((nodes) => meanRounds(nodes, 0))
     for (const [i, mean] of rounds.slice(1).entries()) {
       expect(mean).toBeGreaterThan(1.4 * (rounds[i] as number))
     }
   })
 
-  test('are a few for any number of nodes, where all see the same coin', () => {
+  test('stay few for any number of nodes, with a common coin', () => {
     for (const nodes of sizes) expect(meanRounds(nodes, 1)).toBeLessThan(2.2)
   })
 })

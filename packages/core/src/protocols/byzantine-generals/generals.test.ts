@@ -54,7 +54,7 @@ describe('who gives orders', () => {
   })
 })
 
-describe('the usual length of a round', () => {
+describe('the default length of a round', () => {
   test.each([0, 1, 3, 20])(
     'brings a message through in every round, with %i traitors and clocks far apart',
     (traitors) => {

@@ -103,7 +103,7 @@ describe('OM(m)', () => {
 })
 
 describe('a lieutenant', () => {
-  test('believes nobody who speaks for another', () => {
+  test('rejects messages that impersonate another general', () => {
     const lie: Lie = ({ from, message }) =>
       message.kind === 'oral' && from === 3
         ? { ...message, path: [0, 1], order: 'retreat' }

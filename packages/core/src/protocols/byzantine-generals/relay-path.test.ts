@@ -2,7 +2,7 @@ import { describe, expect, test } from 'vitest'
 import { leadsTo, nextHands, pathNumber, pathsTo } from './byzantine-generals.ts'
 
 describe('the paths that an order takes', () => {
-  test('there are (n - 2)(n - 3)... of them to a lieutenant, one factor for each hand after the commander', () => {
+  test('there are (n - 2)(n - 3)... of them to a lieutenant, one factor for each general after the commander', () => {
     expect(pathsTo(3, 7, 1)).toEqual([[0]])
     expect(pathsTo(3, 7, 2)).toHaveLength(5)
     expect(pathsTo(3, 7, 3)).toHaveLength(5 * 4)

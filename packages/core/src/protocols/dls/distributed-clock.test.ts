@@ -62,7 +62,7 @@ describe('the distributed clock', () => {
     expect(one.round).toBe(1)
   })
 
-  test('brings whoever was cut off to the round of the others, by one tick', () => {
+  test('brings a partitioned processor to the others’ round with one tick', () => {
     const rounds = started()
     rounds.untilRound(6, (sent) => isClock(sent) && sent.to !== 3)
     expect(rounds.processor(3).round).toBe(1)

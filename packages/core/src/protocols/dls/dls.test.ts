@@ -111,7 +111,7 @@ const decide = (...announcements: Announcement[]): Message<'decide'> => ({
 })
 
 describe('a decision', () => {
-  test('gets about once t + 1 have taken it, and then all halt', () => {
+  test('spreads once t + 1 have made it, and then all halt', () => {
     const rounds = new ScriptedRounds(4).propose('a', 'a', 'a', 'a').untilRound(6)
     expect(rounds.decided).toEqual(new Map([[0, 'a']]))
     rounds.untilRound(8)
@@ -142,7 +142,7 @@ describe('a decision', () => {
     expect(rounds.decided).toEqual(new Map([[0, 'a']]))
   })
 
-  test('is told by who has halted to who still claims rounds', () => {
+  test('is sent by halted processors to those that still claim rounds', () => {
     const rounds = new ScriptedRounds(4).propose('a', 'a', 'a', 'a')
     rounds.untilRound(8, ({ from, to }) => from !== 3 && to !== 3)
     expect(rounds.decided.has(3)).toBe(false)

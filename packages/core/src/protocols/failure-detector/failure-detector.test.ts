@@ -21,7 +21,7 @@ const suspectsOf = (experiment: Experiment) =>
   [...nodesOf(experiment)].map(([id, { suspects }]) => [id, [...suspects].sort((a, b) => a - b)])
 
 describe('the eventually perfect detector', () => {
-  test('suspects who crashed, everywhere and for good', () => {
+  test('suspects a crashed process everywhere and permanently', () => {
     const faults = ['crash:1@2s', 'crash:3@3s']
     const run = ran({ protocol: 'failure-detector', faults })
     expect(suspectsOf(run)).toEqual([
@@ -36,7 +36,7 @@ describe('the eventually perfect detector', () => {
     const parameters = { timeoutTicks: 1 }
     const run = ran({ protocol: 'failure-detector', nodes: 2, parameters })
     const [first, second] = [...nodesOf(run).values()]
-    // FailureDetector come every five ticks: five ticks of silence are no reason for suspicion.
+    // Heartbeats come every five ticks: five ticks of silence are no reason for suspicion.
     expect(first?.suspects.size).toBe(0)
     expect(first?.timeouts.get(1)).toBeGreaterThanOrEqual(4)
     expect(first?.timeouts.get(1)).toBeLessThanOrEqual(6)
@@ -69,7 +69,7 @@ describe('the eventually perfect detector', () => {
   })
 })
 
-describe('of what a run cannot show, the verdict is open', () => {
+describe('the verdict is inconclusive if the run cannot show a property', () => {
   const because = (scenario: Omit<Scenario, 'protocol'>) => {
     const report = reportOf({ protocol: 'failure-detector', ...scenario })
     return [report.verdict, report.because]
@@ -151,7 +151,7 @@ test.each(
   expect(broken.some((name) => breaks.includes(name))).toBe(true)
 })
 
-test('who suspects itself is found in any moment', () => {
+test('a process that suspects itself violates an invariant', () => {
   const nodes = nodesOf(new Experiment(planOf({ protocol: 'failure-detector', nodes: 2 })))
   const [invariant] = detectorInvariants
   expect(invariant?.broken(nodes)).toBeUndefined()

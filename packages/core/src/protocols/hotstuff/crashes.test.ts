@@ -6,7 +6,7 @@ import type { HotStuff } from './hotstuff.ts'
 import { ScriptedCluster } from './testing/scripted-cluster.ts'
 
 // No committed entry is lost when all nodes die at once: first after every message of a short run, then
-// by power cuts one after the other, in a world with disks and liars.
+// by power cuts one after the other, in a simulation with disks and Byzantine nodes.
 
 /** Messages and disks go on in a drawn order, for so many steps. */
 function run(cluster: ScriptedCluster, steps: number, random: Random): void {

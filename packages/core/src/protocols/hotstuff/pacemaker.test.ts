@@ -15,7 +15,7 @@ describe('nodes', () => {
     expect(cluster.hosts.map(({ timers }) => timers.size)).toEqual([0, 0, 0, 1])
   })
 
-  test('begin the next view once n − f of them have given up on a leader', () => {
+  test('begin the next view once n − f of them have timed out', () => {
     const cluster = new ScriptedCluster()
     cluster.crash(1)
     cluster.write('a', first)
@@ -33,7 +33,7 @@ describe('nodes', () => {
     expect([0, 2, 3].map((id) => cluster.journal(id))).toEqual(['a', 'a', 'a'])
   })
 
-  test('give up with f + 1 others, before their own time has passed', () => {
+  test('time out with f + 1 others, before their own timer fires', () => {
     const cluster = new ScriptedCluster()
     cluster.write('a', first)
     cluster.drop()
@@ -43,7 +43,7 @@ describe('nodes', () => {
     expect(cluster.node(3).curView).toBe(2)
   })
 
-  test('wait longer when more views were given up than silent leaders explain, until something is committed', () => {
+  test('wait longer when more views timed out than silent leaders explain, until something is committed', () => {
     const cluster = new ScriptedCluster({ parameters: { viewTimeoutMs: 100 } })
     cluster.write('a', first)
     const waits: (number | undefined)[] = []
@@ -59,7 +59,7 @@ describe('nodes', () => {
     expect(cluster.node(0).timeouts).toBe(0)
   })
 
-  test('vote no more in a view that they have given up', () => {
+  test('stop voting in a view once they have timed out', () => {
     const cluster = new ScriptedCluster()
     cluster.write('a', first)
     cluster.timeout(3)
@@ -68,7 +68,7 @@ describe('nodes', () => {
     expect(cluster.node(3).votedView).toBe(0)
   })
 
-  test('reveal their votes when they give up, so that a leader cannot keep a certificate to itself', () => {
+  test('reveal their votes when they time out, so that a leader cannot withhold a certificate', () => {
     const cluster = new ScriptedCluster()
     cluster.write('a', first)
     // All votes of view 1 are with node 2, which says nothing.
@@ -96,7 +96,7 @@ describe('nodes', () => {
 })
 
 describe('a node that is behind', () => {
-  test('is brought forward by those whom it bothers with an old view', () => {
+  test('is sent the latest certificates in reply to a message of an old view', () => {
     const cluster = new ScriptedCluster()
     cluster.write('a', first)
     cluster.deliverAll(among([0, 1, 2]))
@@ -110,7 +110,7 @@ describe('a node that is behind', () => {
     expect(cluster.node(3).genericQC.view).toBe(cluster.node(0).genericQC.view)
   })
 
-  test('gets a request to all by giving up, if it alone was asked', () => {
+  test('spreads a request that only it received, by timing out', () => {
     const cluster = new ScriptedCluster()
     cluster.write('a', first, [3])
     cluster.timeout(3)

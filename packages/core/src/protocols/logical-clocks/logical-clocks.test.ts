@@ -89,7 +89,7 @@ describe('in every order of the steps of two processes', () => {
     })
   })
 
-  test('who sends before it writes is found', () => {
+  test('sending before writing is detected', () => {
     for (const protocol of [lamportClocks, vectorClocks] as Protocol[]) {
       const mutant = protocol.mutants.find(({ name }) => name === 'sent-before-written')
       const found = everyOrder(protocol, mutant?.node as Protocol['node'])

@@ -8,7 +8,7 @@ import { multiPaxos } from './multi-paxos.protocol.ts'
 import type { MultiPaxos } from './multi-paxos.ts'
 import { MultiPaxosScript } from './testing/multi-paxos-script.ts'
 
-/** What may happen next; how often is drawn from the seed, so that runs reach odd corners. */
+/** The possible next actions. Their weights are drawn from the seed, so that runs reach corner cases. */
 const actions = {
   deliver: 100,
   drop: 3,
@@ -20,7 +20,7 @@ const actions = {
 } as const
 type Action = keyof typeof actions
 
-/** A run in which everything happens in any order, and timers fire whenever it pleases. */
+/** A run in which everything happens in any order, and timers fire at any time. */
 class Schedule {
   readonly world: MultiPaxosScript
   private readonly random: Random
@@ -102,7 +102,7 @@ class Schedule {
     this.world.write(node, `${client}.${sequence}`, client, sequence)
   }
 
-  /** All is well again: a leader is found, a write is answered, and all come to the same. */
+  /** Ends the faults: a leader must be elected, a write answered, and all nodes must converge. */
   recover(): void {
     const { world, nodes } = this
     for (const node of nodes) if (!world.living.has(node)) world.restart(node)
@@ -132,7 +132,7 @@ class Schedule {
   }
 }
 
-test('messages lost, repeated and reordered, nodes crashed: every promise is kept, and all recover', () => {
+test('messages lost, duplicated and reordered, nodes crashed: safety holds, and all recover', () => {
   fc.assert(
     fc.property(fc.nat(2 ** 31), (seed) => {
       const schedule = new Schedule(seed)
@@ -143,7 +143,7 @@ test('messages lost, repeated and reordered, nodes crashed: every promise is kep
       const commands = schedule.world.journal(0).split(' ')
       expect(new Set(commands).size).toBe(commands.length)
     }),
-    // Of the examples each once found a mistake: a snapshot offered for ever that was of no use any more.
+    // Each example once found a bug: an obsolete snapshot was offered forever.
     { numRuns: 100, examples: [[264_367_283]] },
   )
 })

@@ -2,7 +2,7 @@ import { describe, expect, test } from 'vitest'
 import { among } from '../paxos/testing/script.ts'
 import { carries, MultiPaxosScript } from './testing/multi-paxos-script.ts'
 
-describe('under a leader that lasts', () => {
+describe('under a stable leader', () => {
   test('a write takes one message to each other node and one back, and no phase 1', () => {
     const world = new MultiPaxosScript({ nodes: 5 })
     world.elect(0, [0, 1, 2, 3, 4])
@@ -26,7 +26,7 @@ describe('under a leader that lasts', () => {
     expect([world.journal(1), world.journal(2)]).toEqual(['a', 'a'])
   })
 
-  test('writes are proposed without waiting, and gather into one message where many are on their way', () => {
+  test('writes are pipelined, and batched when many are in flight', () => {
     const world = new MultiPaxosScript({ parameters: { maxAcceptsInFlight: 1 } })
     world.elect(0)
     for (let i = 1; i <= 5; i += 1) world.write(0, `${i}`, i, 1)
@@ -137,7 +137,7 @@ describe('slots that are missing', () => {
     expect(world.journal(2)).toBe('1 2 3 4 5 6 7 8 9')
   })
 
-  test('pieces that are lost are asked for again, and a source that is silent is given up', () => {
+  test('lost chunks are requested again, and a silent source is abandoned', () => {
     const parameters = { snapshotSlots: 2, trailingSlots: 0, snapshotPieceBytes: 8 }
     const world = new MultiPaxosScript({ parameters })
     world.elect(0)
@@ -230,7 +230,7 @@ describe('a new leader', () => {
     expect(world.told(9, 1)).toBe('a')
   })
 
-  test('is told nothing by an acceptor that has discarded what it lacks, but sent a snapshot first', () => {
+  test('gets a snapshot instead of a promise from an acceptor that has compacted what it lacks', () => {
     const world = new MultiPaxosScript({ parameters: { snapshotSlots: 2, trailingSlots: 0 } })
     world.elect(0)
     world.crash(2)
@@ -252,7 +252,7 @@ describe('a new leader', () => {
 })
 
 describe('leaders that meet', () => {
-  test('while a leader is heard, nobody promises anything to another', () => {
+  test('leader stickiness: while a leader is alive, no acceptor promises to another', () => {
     const world = new MultiPaxosScript()
     world.elect(0)
     const { promised } = world.node(1)
@@ -285,7 +285,7 @@ describe('leaders that meet', () => {
     expect(world.told(9, 1)).toBe('not the leader')
   })
 
-  test('a leader that hears no majority makes way', () => {
+  test('CheckQuorum: a leader that hears from no majority steps down', () => {
     const world = new MultiPaxosScript()
     world.elect(0)
     world.timeout(0, 'quorum')
@@ -328,7 +328,7 @@ describe('when all nodes have crashed', () => {
 test.each([
   ['little', 1, 'leader'],
   ['more than a promise can carry', 9 << 20, 'candidate'],
-])('a node that lacks %s stands for election, and gets what it lacks', (_what, bytes, role) => {
+])('a node that lacks %s campaigns, and gets what it lacks', (_what, bytes, role) => {
   const world = new MultiPaxosScript()
   world.elect(0)
   world.write(0, 'a'.repeat(bytes), 1, 1)

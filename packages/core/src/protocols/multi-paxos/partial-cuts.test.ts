@@ -4,14 +4,14 @@ import { planOf } from '../../experiments/plan/plan.ts'
 
 const cutAtMicros = 5_000_000
 const endMicros = 25_000_000
-/** Three times as long as a node waits for a leader at most, with the usual parameters. */
+/** Three times the maximum leader timeout, with the default parameters. */
 const patienceMicros = 6_000_000
 
 /** Nothing passes between these any more, from the fifth second on. */
 const apart = (...pairs: readonly [number, string][]) =>
   pairs.map(([node, others]) => `cut:${node}>${others}@5s`)
 
-/** Cuts that leave at least one node able to speak with a majority, and be heard by it. */
+/** Cuts that leave at least one node connected to a majority in both directions. */
 const cuts = {
   'one node reaches all, and the others only that one': apart(
     [1, '2,3,4'],
@@ -67,7 +67,7 @@ test.each(
   ['multi-paxos', 'raft'].flatMap((protocol) =>
     Object.entries(cuts).map(([name, faults]) => ({ protocol, name, faults })),
   ),
-)('$protocol goes on where $name', ({ protocol, faults }) => {
+)('$protocol makes progress when $name', ({ protocol, faults }) => {
   for (let seed = 1; seed <= 4; seed += 1) {
     expect(longestPauseMicros(protocol, seed, faults)).toBeLessThan(patienceMicros)
   }

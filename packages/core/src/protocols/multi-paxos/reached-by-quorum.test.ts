@@ -2,7 +2,7 @@ import fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { reachedByQuorum } from './reached-by-quorum.ts'
 
-test('as the numbers sorted say: the one at the place of the quorum, or the floor', () => {
+test('matches the sorted values at the quorum’s index, or the floor', () => {
   const numbers = fc.array(fc.nat(20), { minLength: 1, maxLength: 9 })
   fc.assert(
     fc.property(numbers, fc.nat(), fc.nat(20), (reached, some, floor) => {

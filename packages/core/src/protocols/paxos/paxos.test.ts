@@ -182,7 +182,7 @@ describe('what disks hold', () => {
     expect(decisions(world).slice(0, 2)).toEqual([1, 1])
   })
 
-  test('a proposer that comes back takes another ballot', () => {
+  test('a proposer that restarts takes another ballot', () => {
     const world = script()
     propose(world, 0, 1)
     const { ballot } = world.node(0)
@@ -193,7 +193,7 @@ describe('what disks hold', () => {
     expect(world.node(0).ballot).toBeGreaterThan(ballot)
   })
 
-  test('a node that comes back says again what it decided', () => {
+  test('a restarted node reports its decision again', () => {
     const world = script()
     propose(world, 0, 1)
     world.deliver()

@@ -12,7 +12,7 @@ function run(replicas: ScriptedReplicas, from: number, to: number): void {
 }
 
 describe('a checkpoint', () => {
-  test('is stable when a quorum has said the same, and moves the watermarks', () => {
+  test('is stable once a quorum has signed the same digest, and moves the watermarks', () => {
     const replicas = new ScriptedReplicas({ parameters })
     run(replicas, 1, 1)
     replicas.askAll('2', 1, 2)

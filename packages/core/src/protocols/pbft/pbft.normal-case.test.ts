@@ -128,8 +128,8 @@ describe('in the normal case', () => {
   })
 })
 
-describe('what a replica says itself', () => {
-  test('leaves, and counts here too, when what it rests on is on its disk', () => {
+describe('a replica’s own vote', () => {
+  test('is sent, and counted, once its record is on disk', () => {
     const replicas = new ScriptedReplicas({ autoSync: false })
     replicas.ask(0, 'a', 1, 1)
     expect(replicas.inFlight).toEqual([])
@@ -233,7 +233,7 @@ test('a flood of votes, view changes and parts of states from one replica takes 
   expect(viewChanges.map((known) => known?.view)).toEqual([undefined, undefined, undefined, 300])
 })
 
-test('whoever equivocates alone gets one of two batches through at most', () => {
+test('a single equivocating replica gets at most one of two batches committed', () => {
   class TwoBatches extends Pbft {
     override prePrepareBatch(batch: Batch): void {
       this.assigned += 1

@@ -3,7 +3,7 @@ import { parameterValues } from '../../model/index.ts'
 import { checkPbftParameters, defaultPbftParameters, pbftParameters } from './pbft.parameters.ts'
 import { pbft } from './pbft.protocol.ts'
 
-test('parameters that cannot work together are refused in one line that says what would', () => {
+test('inconsistent parameters are rejected with a message that gives the valid range', () => {
   const check = (given: { [name: string]: number }) => () =>
     checkPbftParameters(parameterValues(pbftParameters, given))
   expect(check({})).not.toThrow()
@@ -15,7 +15,7 @@ test('parameters that cannot work together are refused in one line that says wha
   )
 })
 
-test('where messages are fast a view is given up early, and a timeout that was asked for counts more', () => {
+test('a fast network gets a short view-change timeout, unless the user sets one', () => {
   const fast = defaultPbftParameters(4, 200, {})
   const slow = defaultPbftParameters(4, 600_000, {})
   expect(slow.viewChangeTimeoutMs).toBeGreaterThan(2_400)
@@ -35,6 +35,6 @@ test('where messages are fast a view is given up early, and a timeout that was a
   }
 })
 
-test('a client believes what f + 1 replicas tell it alike', () => {
+test('a client accepts f + 1 matching replies', () => {
   expect([4, 6, 7, 10].map((nodes) => pbft.clients?.matchingReplies(nodes))).toEqual([2, 2, 3, 4])
 })

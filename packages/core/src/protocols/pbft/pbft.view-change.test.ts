@@ -74,7 +74,7 @@ describe('a backup', () => {
     expect(wait()).toBe(4_000_000)
   })
 
-  test('waits no longer than usual again when the new view has served a client', () => {
+  test('resets its timeout once the new view has served a client', () => {
     const replicas = unserved()
     for (const id of [1, 2, 3]) replicas.timeout(id, 'viewChange')
     replicas.deliverAll()

@@ -19,7 +19,7 @@ function lagging(node?: typeof Pbft): ScriptedReplicas {
   })
 }
 
-/** So many steps of the world, fewer where it comes to rest; returns the kinds of message that arrived. */
+/** Takes up to this many steps, and returns the kinds of message that arrived. */
 function steps(replicas: ScriptedReplicas, count: number): PbftMessage['kind'][] {
   const arrived: PbftMessage['kind'][] = []
   for (let step = 0; step < count; step += 1) {
@@ -44,7 +44,7 @@ const requests = (replicas: ScriptedReplicas, sequence: number) => {
   for (const client of [1, 2, 3]) replicas.askAll(`${client}.${sequence}`, client, sequence)
 }
 
-/** What the cuts fall into the middle of. */
+/** The scripts that the power cuts interrupt. */
 const scripts: { readonly [what: string]: (replicas: ScriptedReplicas) => void } = {
   'the normal case': (replicas) => requests(replicas, 1),
   'a view change': (replicas) => {
@@ -74,7 +74,7 @@ const scripts: { readonly [what: string]: (replicas: ScriptedReplicas) => void }
 /** Whether those who come back leave their view at once, or the primary is asked for more before it hears of anything. */
 type After = 'the view is left' | 'the view goes on'
 
-/** All die, and come back; what they say at first is lost. */
+/** All replicas crash and restart, and their first messages are lost. */
 function kill(replicas: ScriptedReplicas, death: number, after: After): void {
   for (const id of replicas.nodes) replicas.crash(id)
   replicas.drop()
@@ -116,7 +116,7 @@ function* cuts(what: string, longest: number, node?: typeof Pbft) {
   }
 }
 
-describe('the death of all replicas at once, wherever it falls, loses nothing that was executed:', () => {
+describe('a simultaneous crash of all replicas, at any step, loses nothing that was executed:', () => {
   test.each([
     ['the normal case', 80, ['prePrepare', 'prepare', 'commit', 'checkpoint']],
     ['a view change', 80, ['viewChange', 'newView', 'prepare', 'commit']],

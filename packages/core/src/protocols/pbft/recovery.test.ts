@@ -6,7 +6,7 @@ import { pbftCheckers } from './checks/pbft.invariants.ts'
 import { ofKind, ScriptedReplicas } from './testing/scripted-replicas.ts'
 
 describe('kill -9 of all replicas', () => {
-  test('leaves a view change as it was: who has left a view does not come back to it', () => {
+  test('preserves a view change: a replica does not return to a view that it has left', () => {
     const replicas = new ScriptedReplicas()
     for (const id of [1, 2, 3]) replicas.ask(id, 'a', 1, 1)
     replicas.timeout(1, 'viewChange')

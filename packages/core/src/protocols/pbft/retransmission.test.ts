@@ -24,7 +24,7 @@ describe('what was lost is sent again:', () => {
     }
   })
 
-  test('a request that reached backups alone, passed on by them before they lose patience', () => {
+  test('a request that reached only backups, which forward it before they time out', () => {
     const replicas = new ScriptedReplicas()
     for (const id of [1, 2, 3]) replicas.ask(id, 'a', 1, 1)
     replicas.letTimePass(1_000)
@@ -110,7 +110,7 @@ test('a replica asks all others in turn, and is not left to those that are silen
   expect(replicas.ran(behind)).toEqual(['a'])
 })
 
-test('nobody talks where nothing waits, but now and then, so that who missed all is found', () => {
+test('idle replicas send only an occasional status, so that one that missed everything catches up', () => {
   const replicas = new ScriptedReplicas()
   replicas.askAll('a', 1, 1)
   replicas.deliverAll()

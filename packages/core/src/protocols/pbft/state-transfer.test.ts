@@ -53,7 +53,7 @@ describe('a replica that was left behind', () => {
     expectCaughtUp(replicas)
   })
 
-  test('takes wrong states from nobody, and asks another', () => {
+  test('rejects a wrong state, and asks another replica', () => {
     const replicas = leftBehind({
       classes: { 1: attack('sends-wrong-state'), 2: attack('forges-checkpoints') },
       accomplices: [1, 2],

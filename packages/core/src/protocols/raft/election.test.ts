@@ -2,7 +2,7 @@ import { describe, expect, test } from 'vitest'
 import { among, ScriptedCluster } from './testing/scripted-cluster.ts'
 
 describe('leader election (§3.4)', () => {
-  test('a server that hears no leader asks for votes, and a majority makes it the leader', () => {
+  test('a server that hears from no leader campaigns, and a majority elects it', () => {
     const cluster = new ScriptedCluster({ nodes: 3 })
     cluster.elect(0)
     expect(cluster.node(0).currentTerm).toBe(1)
@@ -48,7 +48,7 @@ describe('leader election (§3.4)', () => {
     expect(cluster.node(1).votedFor).toBe(0)
   })
 
-  test('a server votes once a term, first come first served', () => {
+  test('a server votes once per term, first come first served', () => {
     const cluster = new ScriptedCluster({ nodes: 3 })
     cluster.timeout(0, 'election')
     cluster.timeout(1, 'election')
@@ -103,7 +103,7 @@ describe('leader election (§3.4)', () => {
 })
 
 describe('pre-vote (§9.6)', () => {
-  test('a server that was cut off comes back without disturbing the leader', () => {
+  test('a partitioned server rejoins without disrupting the leader', () => {
     const cluster = new ScriptedCluster({ nodes: 3 })
     cluster.elect(0)
     cluster.endLoyalty(2)
@@ -128,7 +128,7 @@ describe('pre-vote (§9.6)', () => {
     expect(cluster.host(1).records).toEqual([])
   })
 
-  test('one who lags behind in terms learns the term from the refusal', () => {
+  test('a server with a stale term learns the current one from the rejection', () => {
     const cluster = new ScriptedCluster({ nodes: 3 })
     cluster.elect(0, [0, 1])
     cluster.drop()
@@ -139,7 +139,7 @@ describe('pre-vote (§9.6)', () => {
     expect(cluster.node(2).role).toBe('follower')
   })
 
-  test('one who has asked for pre-votes may still vote for a candidate of its term', () => {
+  test('a pre-candidate may still vote for a candidate of its term', () => {
     const cluster = new ScriptedCluster({ nodes: 3 })
     cluster.timeout(0, 'election')
     cluster.deliverAll(({ message }) => message.kind.startsWith('requestPreVote'))
@@ -151,7 +151,7 @@ describe('pre-vote (§9.6)', () => {
   })
 })
 
-describe('loyalty to a live leader (§4.2.3)', () => {
+describe('leader stickiness (§4.2.3)', () => {
   test('a server that heard its leader within the minimum election timeout ignores candidates of any term', () => {
     const cluster = new ScriptedCluster({ nodes: 3 })
     cluster.elect(0)
@@ -170,7 +170,7 @@ describe('loyalty to a live leader (§4.2.3)', () => {
     expect(cluster.node(1).votedFor).toBe(2)
   })
 
-  test('a server stays loyal through a restart, for it may have heard a leader just before', () => {
+  test('stickiness survives a restart, because the server may have just heard from a leader', () => {
     const cluster = new ScriptedCluster({ nodes: 3 })
     cluster.elect(0)
     cluster.crash(1)
@@ -182,7 +182,7 @@ describe('loyalty to a live leader (§4.2.3)', () => {
   })
 })
 
-describe('the quorum of a leader (§6.2)', () => {
+describe('CheckQuorum (§6.2)', () => {
   test('a leader that hears no majority for an election timeout steps down', () => {
     const cluster = new ScriptedCluster({ nodes: 3 })
     cluster.elect(0)
@@ -193,7 +193,7 @@ describe('the quorum of a leader (§6.2)', () => {
     expect(cluster.node(0).currentTerm).toBe(1)
   })
 
-  test('a leader that hears a majority goes on', () => {
+  test('a leader that hears from a majority stays the leader', () => {
     const cluster = new ScriptedCluster({ nodes: 3 })
     cluster.elect(0)
     for (let times = 0; times < 5; times += 1) {
@@ -205,7 +205,7 @@ describe('the quorum of a leader (§6.2)', () => {
   })
 })
 
-test('with nothing in the way a leader is elected in time, and stays', () => {
+test('without faults a leader is elected in time, and stays', () => {
   const cluster = new ScriptedCluster({ nodes: 5 })
   cluster.letTimePass(5_000)
   const { leader } = cluster
@@ -216,14 +216,14 @@ test('with nothing in the way a leader is elected in time, and stays', () => {
   expect(cluster.node(leader as number).currentTerm).toBe(term)
 })
 
-test('times that cannot work together are refused in one line', () => {
+test('inconsistent timeouts are rejected with a one-line message', () => {
   expect(
     () =>
       new ScriptedCluster({ nodes: 1, parameters: { heartbeatMs: 500, electionTimeoutMs: 400 } }),
   ).toThrow('heartbeatMs is 500: it must be less than electionTimeoutMs, 400 ms')
 })
 
-test('servers whose leader is gone stay loyal for the minimum timeout, and then stand in turn', () => {
+test('servers whose leader is gone wait for the minimum timeout, and then campaign in turn', () => {
   const cluster = new ScriptedCluster({ nodes: 3, parameters: { heartbeatMs: 100 } })
   cluster.elect(0)
   const waits = [1, 2].map((id) => {

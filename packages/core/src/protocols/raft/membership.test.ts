@@ -62,7 +62,7 @@ describe('membership changes by joint consensus (§4.3)', () => {
     expect(on.node(0).commitIndex).toBeGreaterThan(commitIndex)
   })
 
-  test('a configuration rules from when it is in the log, and not after it was overwritten (§4.1)', () => {
+  test('a configuration applies as soon as it is in the log, and until it is overwritten (§4.1)', () => {
     const on = cluster(3)
     configure(on, [0, 1])
     expect(on.node(0).configuration.voters).toEqual([0, 1])
@@ -137,7 +137,7 @@ describe('learners (§4.2.1)', () => {
     expect(on.journal(3)).toBe('a')
   })
 
-  test('a learner never stands for election', () => {
+  test('a learner never campaigns', () => {
     const on = cluster(3, { initialLearners: 1 })
     on.heartbeat(0)
     on.endLoyalty(3)
@@ -174,7 +174,7 @@ describe('learners (§4.2.1)', () => {
     expect(on.node(0).configuration.voters).toEqual([0, 1, 2, 3])
   })
 
-  test('a change that waits for a dead server gives way to another', () => {
+  test('a change that waits for a dead server can be replaced by another', () => {
     const on = cluster(3)
     on.crash(4)
     configure(on, [0, 1, 2, 4])
@@ -211,7 +211,7 @@ describe('removed servers', () => {
     expect(on.node(on.leader as number).currentTerm).toBe(2)
   })
 
-  test('a removed server disturbs nobody (§4.2.3)', () => {
+  test('a removed server does not disrupt the cluster (§4.2.3)', () => {
     const on = cluster(3)
     configure(on, [0, 1])
     on.deliverAll(among([0, 1]))

@@ -9,7 +9,7 @@ test('any two majorities share a voter, and none is larger than it must be', () 
   }
 })
 
-test('what a majority has reached is the middle of the sorted values', () => {
+test('the index that a majority has reached is the median', () => {
   const values = fc.array(fc.nat(20), { minLength: 1, maxLength: 9 })
   fc.assert(
     fc.property(values, fc.nat(20), (values, floor) => {

@@ -9,13 +9,13 @@ test('every initial value of a parameter is within its own limits', () => {
   expect(parameterValues(raftParameters, initial)).toEqual(initial)
 })
 
-test('a majority of correct servers is what it takes', () => {
+test('Raft needs a majority of correct servers', () => {
   expect([1, 2, 3, 4, 5].map((nodes) => raft.resilience.maximumFaulty(nodes))).toEqual([
     0, 0, 1, 1, 2,
   ])
 })
 
-test('roles are told by what a server does, and learners by the configuration', () => {
+test('roles follow from a server’s state, and learners from the configuration', () => {
   const cluster = new ScriptedCluster({
     nodes: 4,
     parameters: { initialVoters: 2, initialLearners: 1 },
@@ -27,7 +27,7 @@ test('roles are told by what a server does, and learners by the configuration', 
   expect(roles()).toEqual(['leader', 'follower', 'learner', 'follower'])
 })
 
-test('the wishes of a workload are commands of Raft', () => {
+test('a workload’s requests map to Raft commands', () => {
   const { command } = raft.node.schema
   const body = Uint8Array.of(1)
   for (const wish of [

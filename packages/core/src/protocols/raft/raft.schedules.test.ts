@@ -2,7 +2,7 @@ import fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import { RandomSchedule, type ScheduleOptions } from './testing/random-schedule.ts'
 
-/** Safety while everything goes wrong; then everything is well again, and there must be progress. */
+/** Checks safety under faults, then ends the faults and checks progress. */
 function holdsAndRecovers(options: ScheduleOptions): void {
   const schedule = new RandomSchedule(options).run()
   expect(schedule.violation).toBeUndefined()
@@ -13,14 +13,14 @@ function holdsAndRecovers(options: ScheduleOptions): void {
 const seed = fc.nat(2 ** 31)
 
 describe('messages lost, repeated and reordered, servers cut off and crashed, disks that lag', () => {
-  test('three servers keep every promise, and recover', () => {
+  test('three servers stay safe, and recover', () => {
     fc.assert(
       fc.property(seed, (seed) => holdsAndRecovers({ seed, steps: 2_000 })),
       { numRuns: 100 },
     )
   })
 
-  test('five servers keep every promise while their members change, and recover', () => {
+  test('five servers stay safe while their members change, and recover', () => {
     fc.assert(
       fc.property(seed, fc.integer({ min: 2, max: 5 }), (seed, initialVoters) =>
         holdsAndRecovers({
@@ -35,7 +35,7 @@ describe('messages lost, repeated and reordered, servers cut off and crashed, di
     )
   })
 
-  test('with few sessions and narrow windows all servers still come to the same', () => {
+  test('with few sessions and narrow windows all servers still converge', () => {
     fc.assert(
       fc.property(seed, fc.integer({ min: 8, max: 200 }), (seed, maxBytesInFlight) =>
         holdsAndRecovers({

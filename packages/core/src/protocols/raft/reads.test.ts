@@ -11,7 +11,7 @@ function cluster(): ScriptedCluster {
 
 const kinds = (sent: readonly InFlight[]): string[] => sent.map(({ message }) => message.kind)
 
-describe('reads by read index (§6.4)', () => {
+describe('ReadIndex (§6.4)', () => {
   test('a leader answers after a round of heartbeats, and writes nothing', () => {
     const on = cluster()
     const records = on.host(0).records.length
@@ -94,7 +94,7 @@ describe('reads by read index (§6.4)', () => {
     expect(on.answer(9, 1)).toBe('a')
   })
 
-  test('a question that was lost is asked again', () => {
+  test('a lost ReadIndex request is retried', () => {
     const on = cluster()
     on.read(2, 9, 1)
     on.drop()
@@ -113,7 +113,7 @@ describe('reads by read index (§6.4)', () => {
     expect(on.answer(9, 1)).toBe('a')
   })
 
-  test('an answer to a question of an earlier life is not taken for one of this', () => {
+  test('a reply to a request from before a restart is ignored', () => {
     const on = cluster()
     on.read(2, 9, 1)
     on.deliverUntil(() => on.inFlight.some(({ message }) => message.kind === 'readIndexReply'))
@@ -152,7 +152,7 @@ describe('reads by lease (§6.4.1)', () => {
     expect(on.inFlight).toEqual([])
   })
 
-  test('the lease is shorter than the loyalty of the voters, by the drift of both clocks', () => {
+  test('the lease is shorter than the stickiness period, by the drift of both clocks', () => {
     const on = cluster()
     on.heartbeat(0)
     on.drop()
@@ -187,7 +187,7 @@ describe('reads by lease (§6.4.1)', () => {
     expect(on.inFlight).toEqual([])
   })
 
-  test('a leader that has asked another to take over has no lease any more (§3.10)', () => {
+  test('a leader gives up its lease when it sends TimeoutNow (§3.10)', () => {
     const on = cluster()
     on.heartbeat(0)
     on.propose(0, { kind: 'transfer', to: 1 }, { client: 5, sequence: 1 })

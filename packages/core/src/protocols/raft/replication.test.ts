@@ -99,7 +99,7 @@ describe('log replication (§3.5)', () => {
     ['(d) has extra entries of a later term', [1, 1, 1, 4, 4, 5, 5, 6, 6, 6, 7, 7]],
     ['(e) has other entries of one term', [1, 1, 1, 4, 4, 4, 4]],
     ['(f) has other entries of two terms', [1, 1, 1, 2, 2, 2, 3, 3, 3, 3, 3]],
-  ])('a leader brings a follower to its own log that %s (figure 3.6)', (_name, terms) => {
+  ])('a leader repairs the log of a follower that %s (figure 3.6)', (_name, terms) => {
     const cluster = new ScriptedCluster({ nodes: 3 })
     const give = (id: number, log: readonly number[]) => {
       const entries = log.map((term) => Entry({ term, content: { kind: 'noOp' } }))
@@ -119,7 +119,7 @@ describe('log replication (§3.5)', () => {
     expect(cluster.node(0).commitIndex).toBe(11)
   })
 
-  test('to find where logs agree takes one message a term, not one an entry (§3.5)', () => {
+  test('finding where logs agree takes one message per term, not per entry (§3.5)', () => {
     const cluster = new ScriptedCluster({ nodes: 3 })
     cluster.elect(0)
     cluster.drop()
@@ -196,7 +196,7 @@ describe('commitment of earlier terms (§3.6.2)', () => {
   })
 })
 
-describe('flow to a follower (§10.2)', () => {
+describe('flow control (§10.2)', () => {
   test('AppendEntries are pipelined: more leave before the first is answered', () => {
     const cluster = new ScriptedCluster({ nodes: 3 })
     cluster.elect(0)
@@ -204,7 +204,7 @@ describe('flow to a follower (§10.2)', () => {
     expect(appendsTo(cluster, 1).map(({ prevLogIndex }) => prevLogIndex)).toEqual([1, 2, 3])
   })
 
-  test('beyond the window entries gather, and leave as one batch', () => {
+  test('entries beyond the inflight window are sent as one batch', () => {
     const cluster = new ScriptedCluster({
       nodes: 3,
       parameters: { maxAppendsInFlight: 2, maxEntriesPerAppend: 5 },
@@ -229,7 +229,7 @@ describe('flow to a follower (§10.2)', () => {
     expect(cluster.node(0).flows[1]?.bytesInFlight).toBe(0)
   })
 
-  test('followers that are equally far share one message', () => {
+  test('followers with the same nextIndex share one message', () => {
     const cluster = new ScriptedCluster({ nodes: 3 })
     cluster.elect(0)
     const sent: unknown[] = []
@@ -277,7 +277,7 @@ describe('flow to a follower (§10.2)', () => {
     expect(cluster.journal(2)).toBe('x x x x x')
   })
 
-  test('a follower that has lost its disk is tried once a heartbeat, not without end', () => {
+  test('a follower that has lost its disk is probed once per heartbeat, not in a loop', () => {
     const cluster = new ScriptedCluster({ nodes: 3 })
     cluster.elect(0)
     for (let i = 1; i <= 5; i += 1) cluster.write(0, 'x', 1, i)
@@ -291,7 +291,7 @@ describe('flow to a follower (§10.2)', () => {
     }
   })
 
-  test('a follower that has lost its disk has everything again when the log no longer reaches back as far', () => {
+  test('a follower that has lost its disk recovers once the leader has compacted its log', () => {
     const cluster = new ScriptedCluster({
       nodes: 3,
       parameters: { snapshotEntries: 5, trailingEntries: 1 },
@@ -320,7 +320,7 @@ describe('flow to a follower (§10.2)', () => {
   })
 })
 
-test('who does not lead refuses, and names the leader it knows', () => {
+test('a server that is not the leader refuses, and names the leader that it knows', () => {
   const cluster = new ScriptedCluster({ nodes: 3 })
   cluster.write(1, 'a', 1, 1)
   expect(cluster.replies.at(-1)?.outcome).toEqual({

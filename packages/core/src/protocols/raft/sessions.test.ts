@@ -68,7 +68,7 @@ describe('client sessions (§6.3)', () => {
     expect(on.journal(0)).toBe('7.1 7.2')
   })
 
-  test('the session unused for longest expires, at the same place of the log on every server', () => {
+  test('the least recently used session expires, at the same log index on every server', () => {
     const on = cluster({ maxSessions: 2 })
     write(on, 1, 1)
     write(on, 2, 1)
@@ -78,7 +78,7 @@ describe('client sessions (§6.3)', () => {
     for (const id of on.nodes) expect(new Set(on.node(id).sessions.keys())).toEqual(new Set([1, 3]))
   })
 
-  test('a request of an expired session is refused, for it may be a retry', () => {
+  test('a request of an expired session is refused, because it may be a retry', () => {
     const on = cluster({ maxSessions: 2 })
     for (const client of [1, 2, 3]) write(on, client, 1)
     expect(write(on, 1, 2)).toBe('session expired')
@@ -92,7 +92,7 @@ describe('client sessions (§6.3)', () => {
     expect(on.journal(0)).toBe('1.1 2.1 3.1 1.1')
   })
 
-  test('many sessions expire in portions', () => {
+  test('many sessions expire in batches', () => {
     const on = cluster({ maxSessions: 80 })
     for (let client = 0; client <= 80; client += 1) write(on, client, 1)
     expect(on.node(0).sessions.size).toBe(71)

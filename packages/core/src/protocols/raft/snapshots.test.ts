@@ -51,7 +51,7 @@ describe('log compaction (§5.1)', () => {
 })
 
 describe('InstallSnapshot (§5.1, figure 5.3)', () => {
-  test('a follower for which the log is too short gets a snapshot, in pieces, and then the log', () => {
+  test('a follower that needs compacted entries gets a snapshot in chunks, and then the log', () => {
     const cluster = leftBehind()
     cluster.timeout(0, 'heartbeat')
     let pieces = 0
@@ -67,7 +67,7 @@ describe('InstallSnapshot (§5.1, figure 5.3)', () => {
     ).toBe(true)
   })
 
-  test('pieces may be lost, repeated and reordered', () => {
+  test('chunks may be lost, duplicated and reordered', () => {
     const cluster = leftBehind()
     let turn = 0
     for (let beats = 0; beats < 40 && cluster.journal(2) !== journal; beats += 1) {
@@ -84,7 +84,7 @@ describe('InstallSnapshot (§5.1, figure 5.3)', () => {
     expect(cluster.journal(2)).toBe(journal)
   })
 
-  test('pieces leave a window ahead of the answers', () => {
+  test('chunks are pipelined within the inflight window', () => {
     const cluster = leftBehind({ maxBytesInFlight: 40 })
     cluster.timeout(0, 'heartbeat')
     cluster.deliver(({ to }) => to === 2)
@@ -94,7 +94,7 @@ describe('InstallSnapshot (§5.1, figure 5.3)', () => {
     ])
   })
 
-  test('answers that arrive late or twice cause no piece to be sent again', () => {
+  test('late or duplicate replies cause no chunk to be resent', () => {
     const cluster = leftBehind({ maxBytesInFlight: 64 })
     cluster.timeout(0, 'heartbeat')
     const late: InFlight[] = []
@@ -138,7 +138,7 @@ describe('InstallSnapshot (§5.1, figure 5.3)', () => {
     expect(restored.length).toBe(1)
   })
 
-  test('a follower that falls silent is given up, and does not hold back the log', () => {
+  test('the transfer to a silent follower is aborted, and does not block compaction', () => {
     const cluster = leftBehind({ maxBytesInFlight: 16 })
     cluster.timeout(0, 'heartbeat')
     cluster.deliverUntil(() => (cluster.node(2).arrivingSnapshot?.received ?? 0) >= 16)

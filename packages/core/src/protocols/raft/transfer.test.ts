@@ -12,7 +12,7 @@ function transfer(on: ScriptedCluster, to: number | undefined): void {
 }
 
 describe('leadership transfer (§3.10)', () => {
-  test('the other takes over at once, though everybody is loyal', () => {
+  test('the target takes over at once, despite leader stickiness', () => {
     const on = cluster()
     on.heartbeat(0)
     transfer(on, 2)
@@ -21,7 +21,7 @@ describe('leadership transfer (§3.10)', () => {
     expect(on.answer(5, 1)).toBe('')
   })
 
-  test('the other first gets all of the log', () => {
+  test('the target first gets the whole log', () => {
     const on = cluster()
     on.write(0, 'a', 1, 1)
     on.drop()
@@ -33,7 +33,7 @@ describe('leadership transfer (§3.10)', () => {
     expect(on.journal(0)).toBe('a')
   })
 
-  test('without a name, the voter with the most complete log takes over', () => {
+  test('without a target, the most up-to-date voter takes over', () => {
     const on = cluster()
     on.write(0, 'a', 1, 1)
     on.deliverAll(among([0, 2]))
@@ -50,7 +50,7 @@ describe('leadership transfer (§3.10)', () => {
     expect(on.answer(1, 1)).toBe('transferring leadership')
   })
 
-  test('after an election timeout the leader goes on, and refuses what was never asked', () => {
+  test('the transfer times out, and is refused if TimeoutNow was never sent', () => {
     const on = cluster()
     on.write(0, 'a', 1, 1)
     on.drop()
@@ -62,7 +62,7 @@ describe('leadership transfer (§3.10)', () => {
     expect(on.answer(2, 1)).toBe('2')
   })
 
-  test('once the other was asked, an abort says nothing to the client: it may still happen', () => {
+  test('after TimeoutNow an abort sends no reply, because the transfer may still succeed', () => {
     const on = cluster()
     transfer(on, 2)
     const late = on.drop()
@@ -73,7 +73,7 @@ describe('leadership transfer (§3.10)', () => {
     expect(on.leader).toBe(2)
   })
 
-  test('who does not vote cannot take over', () => {
+  test('a non-voter cannot take over', () => {
     const on = new ScriptedCluster({ nodes: 3, parameters: { initialVoters: 2 } })
     on.elect(0, [0, 1])
     transfer(on, 2)

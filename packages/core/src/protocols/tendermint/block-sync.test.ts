@@ -113,7 +113,7 @@ describe('a snapshot', () => {
   })
 })
 
-test('one peer that boasts of a height does not keep a validator from asking the others', () => {
+test('a peer that claims a false height does not keep a validator from asking the others', () => {
   const world = behind(3)
   world.drop()
   const boast = world.vote('prevote', 2, 1_000_000, 0)

@@ -7,13 +7,13 @@ const ofKind =
   ({ message }: InFlight): boolean =>
     kinds.includes(message.kind)
 
-/** A validator that got nowhere since it last looked says so. */
+/** Makes a stalled validator send its status. */
 function sayWhereItIs(world: ScriptedValidators, id: number): void {
   world.timeout(id, 'status')
   world.timeout(id, 'status')
 }
 
-describe('what a validator lacks is sent again when it says where it is', () => {
+describe('what a validator lacks is retransmitted when it sends its status', () => {
   test.each(['proposal', 'vote'] as const)('a lost %s', (kind) => {
     const world = new ScriptedValidators()
     world.write('a', { client: 1, sequence: 1 })
@@ -51,7 +51,7 @@ describe('what a validator lacks is sent again when it says where it is', () => 
   })
 })
 
-test('nothing is said while a validator gets on', () => {
+test('no status is sent while a validator makes progress', () => {
   const world = new ScriptedValidators()
   world.write('a', { client: 1, sequence: 1 }, [1])
   world.drop()
@@ -64,7 +64,7 @@ test('nothing is said while a validator gets on', () => {
   expect(world.inFlight.map(({ message }) => message.kind)).toEqual(Array(3).fill('status'))
 })
 
-test('an answer is not answered, and who lacks nothing does not answer', () => {
+test('a reply is not replied to, and a validator that lacks nothing does not reply', () => {
   const world = new ScriptedValidators()
   world.write('a', { client: 1, sequence: 1 })
   world.drop()
@@ -73,7 +73,7 @@ test('an answer is not answered, and who lacks nothing does not answer', () => {
   expect(world.inFlight.filter(ofKind('status'))).toEqual([])
 })
 
-test('voters that sign for both sides cannot keep a polka from those who heard them first on the other', () => {
+test('equivocating voters cannot hide a polka from validators that saw their other votes first', () => {
   const world = new ScriptedValidators({ nodes: 4 })
   const [v, w] = [world.block('v', 2), world.block('w', 2, 2)]
   world.crash(0)

@@ -38,7 +38,7 @@ describe('votes', () => {
     expect(node.roundAt(0).prevotes.power).toBe(1)
   })
 
-  test('of rounds far ahead are kept for two of them a voter: nobody fills the memory of others', () => {
+  test('of rounds far ahead are kept for only two rounds per voter, which bounds memory', () => {
     const { world, first, node } = started()
     for (let round = 0; round <= 1_000; round += 1) {
       world.votes(real, 'prevote', [1], round)
@@ -77,7 +77,7 @@ describe('votes', () => {
     expect(node.round).toBe(900)
   })
 
-  test('in its own name a validator believes from its own disk alone', () => {
+  test('in a validator’s own name are accepted only from its own disk', () => {
     const { world, first, node } = started()
     world.votes(real, 'prevote', [real], 0, first)
     expect(node.rounds.size).toBe(0)

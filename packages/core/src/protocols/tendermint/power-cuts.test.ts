@@ -103,7 +103,7 @@ class StormyValidators {
     return this.world.hosts.some(({ durable, records }) => durable < records.length)
   }
 
-  /** Committed entries that validators have told of and no longer have; the last request, where it is not done; violations. */
+  /** Reports lost committed entries, an unanswered last request, and violations. */
   faults(): string[] {
     const { world } = this
     const violations = this.checkers.flatMap(({ violation }) => violation?.message ?? [])
@@ -129,7 +129,7 @@ function faultsAfter(story: readonly Step[], protocol: typeof Tendermint): strin
   return storm.faults()
 }
 
-/** What 150 stories find wrong: one of them, or none. */
+/** The first failure in 150 random schedules, if any. */
 function found(protocol: typeof Tendermint): string[] {
   let faults: string[] = []
   const holds = fc.property(steps, (story) => {
@@ -140,7 +140,7 @@ function found(protocol: typeof Tendermint): string[] {
   return faults
 }
 
-test('whatever is lost when power fails, of one validator or of all, nothing is that was committed', () => {
+test('a power cut at one validator or at all of them loses nothing that was committed', () => {
   expect(found(Tendermint)).toEqual([])
 })
 

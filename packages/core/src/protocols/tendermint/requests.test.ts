@@ -71,7 +71,7 @@ describe('a request', () => {
     expect(answersTo(world)).toEqual(Array(4).fill('session expired'))
   })
 
-  test('gives way to a later one of the same client, which has given it up', () => {
+  test('is replaced by a later one from the same client', () => {
     const world = new ScriptedValidators()
     for (let sequence = 1; sequence <= 3; sequence += 1) {
       world.write(`${sequence}`, { client: 1, sequence }, [3])

@@ -21,7 +21,7 @@ test('timeouts follow the network’s bound, and go together with what is asked 
   expect(times(600, { idleStatusMs: 50 })?.statusMs).toBe(50)
 })
 
-test('a third of all, and one more, is what it takes to be believed by a client', () => {
+test('a client accepts matching replies from more than a third of the validators', () => {
   expect([4, 5, 6, 7].map((nodes) => tendermint.clients?.matchingReplies(nodes))).toEqual([
     2, 2, 2, 3,
   ])

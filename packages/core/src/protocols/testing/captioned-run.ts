@@ -74,7 +74,7 @@ export class CaptionedRun {
       presentation.relayedOrders?.(node)
       presentation.chain?.(node)
       presentation.caption(nodes, this.faultState)
-      if (hash() !== before) throw new Error(`the looks have changed node ${id}`)
+      if (hash() !== before) throw new Error(`the presentation has changed node ${id}`)
     }
   }
 

@@ -2,7 +2,7 @@ import { decode, encode, list, type StateMachine, text } from '../../model/index
 
 const lines = list(text)
 
-/** A machine that remembers every command, in order: what was run, how often, and after what, all shows. */
+/** A state machine that records every command in order, so that tests see duplicates and reordering. */
 export class Journal implements StateMachine {
   private written: string[] = []
 

@@ -14,16 +14,16 @@ import {
 import type { IdealSignatures } from '../../simulator/signatures.ts'
 import { Journal } from './journal.ts'
 
-/** Where scripted hosts live: what they ask, and whom they tell what their nodes do. */
+/** The environment of scripted hosts: the services that they call, and the observer of their nodes. */
 export interface ScriptedWorld<Message, Record> {
   readonly nodes: readonly NodeId[]
-  /** The Byzantine nodes; none where it is left out. */
+  /** The Byzantine nodes (default: none). */
   readonly accomplices?: readonly NodeId[]
-  /** Left out where the protocol has no signatures. */
+  /** Omitted if the protocol has no signatures. */
   readonly signatures?: IdealSignatures
-  /** Zero for good where it is left out. */
+  /** The current time (default: always zero). */
   readonly now?: Micros
-  /** Always one half where it is left out. */
+  /** A random number (default: always one half). */
   random?(): number
   sent(from: NodeId, to: NodeId, message: Message): void
   recorded?(node: NodeId, record: Record): void
@@ -45,7 +45,7 @@ export class ScriptedHost<Node, Message, Record, Timer extends string>
   application: StateMachine
   /** Undefined while it is down. */
   node: Node | undefined = undefined
-  /** All records of all lives, of which the first `durable` are on disk. */
+  /** All records, across restarts, of which the first `durable` are on disk. */
   readonly records: Record[] = []
   durable: LogPosition = 0
   /** The deadlines of the armed timers. */
@@ -120,7 +120,10 @@ export class ScriptedHost<Node, Message, Record, Timer extends string>
     else this.held.push({ position: this.records.length, leave })
   }
 
-  /** The disk takes the records up to `position`, and what waited for them leaves. The node is to be told. */
+  /**
+   * Makes the records up to `position` durable, and releases the messages held for them. The caller notifies
+   * the node.
+   */
   reach(position: LogPosition): void {
     for (const record of this.records.slice(this.durable, position)) {
       this.world.written?.(this.self, record)
@@ -132,8 +135,9 @@ export class ScriptedHost<Node, Message, Record, Timer extends string>
   }
 
   /**
-   * The node dies, and with it all but what the disk holds.
-   * @param surviving so many records are on disk: the durable ones, and maybe some that were being written
+   * Crashes the node, which loses everything but its disk.
+   * @param surviving the number of records on disk:
+   * the durable ones, and perhaps some that were being written
    */
   crash(surviving: LogPosition = this.durable): void {
     this.node = undefined

@@ -66,10 +66,10 @@ export abstract class ScriptedNodes<
     this.hosts = this.nodes.map((id) => new ScriptedHost(this, id, parts.emptyMachine))
   }
 
-  /** A node as it is before its records come back and it starts. */
+  /** Creates a node, before its records are replayed and it starts. */
   protected abstract create(host: ScriptedHost<Node, Message, Record, Timer>): Node
 
-  // ── What hosts tell their world. ──
+  // ── Callbacks from the hosts. ──
 
   sent(from: NodeId, to: NodeId, message: Message): void {
     const passed = decode(this.messages, encode(this.messages, message))
@@ -107,7 +107,7 @@ export abstract class ScriptedNodes<
 
   // ── Steps. ──
 
-  /** A node does something, and after that its disk, where that takes no time. */
+  /** Runs one step of a node, and then syncs its disk if `autoSync` is set. */
   step(id: NodeId, act: (node: Node) => void): void {
     act(this.node(id))
     if (this.autoSync) this.sync(id)
@@ -133,7 +133,7 @@ export abstract class ScriptedNodes<
     this.step(id, (node) => node.timeout(timer))
   }
 
-  /** @param surviving how many of its records are on disk: the durable ones where it is left out */
+  /** @param surviving how many of its records are on disk: by default, the durable ones */
   crash(id: NodeId, surviving?: LogPosition): void {
     this.host(id).crash(surviving)
   }
@@ -151,7 +151,7 @@ export abstract class ScriptedNodes<
 
   // ── The network. ──
 
-  /** Delivers the oldest message that passes; returns it, or undefined where none does. */
+  /** Delivers the oldest matching message, and returns it, or undefined if there is none. */
   deliver(
     passes: (sent: MessageInFlight<Message>) => boolean = () => true,
   ): MessageInFlight<Message> | undefined {
@@ -171,7 +171,7 @@ export abstract class ScriptedNodes<
     if (this.host(to).node !== undefined) this.step(to, (node) => node.receive(from, message))
   }
 
-  /** Delivers everything that passes, and what follows from it, until nothing passes. Returns how many. */
+  /** Delivers matching messages, including those that they cause, until none is left. Returns how many. */
   deliverAll(passes: (sent: MessageInFlight<Message>) => boolean = () => true): number {
     for (let delivered = 0; ; delivered += 1) {
       if (this.deliver(passes) === undefined) return delivered
@@ -179,7 +179,7 @@ export abstract class ScriptedNodes<
     }
   }
 
-  /** Loses the messages that pass; returns them, so that a script can let them arrive later. */
+  /** Drops the matching messages, and returns them, so that a script can deliver them later. */
   drop(
     passes: (sent: MessageInFlight<Message>) => boolean = () => true,
   ): MessageInFlight<Message>[] {

@@ -27,11 +27,11 @@ const counts = [
   ],
 ] satisfies [string, WorldCounts][]
 
-describe('Ben-Or, every order of events', () => {
+describe('Ben-Or, every interleaving', () => {
   testWorlds(benOr, counts)
 })
 
-describe('a planted bug of Ben-Or is found by a shortest way', () => {
+describe('a planted bug of Ben-Or is found by a shortest counterexample', () => {
   testShortestCounterexamples(benOr, [
     ['reports-decide', 'decision binds', 7],
     ['majority-of-those-heard', 'one value a round', 8],
@@ -50,7 +50,7 @@ test.for([
   expect(stepsToHopeless(benOr, name)).toBe(steps)
 })
 
-describe('the protocol that withstands liars', () => {
+describe('the Byzantine protocol', () => {
   testWorlds(byzantineBenOr, [
     [
       'two nodes of different minds, four rounds',

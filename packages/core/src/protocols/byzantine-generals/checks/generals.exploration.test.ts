@@ -67,7 +67,7 @@ describe('signed messages, whatever traitors sign, in every order', () => {
   testWorlds(signedGenerals, signedCounts)
 })
 
-describe('a planted bug of oral messages is found by a shortest way', () => {
+describe('a planted bug of oral messages is found by a shortest counterexample', () => {
   testShortestCounterexamples(byzantineGenerals, [
     ['one-round-fewer', 'IC1', 9],
     ['commander-believed', 'IC1', 19],
@@ -78,7 +78,7 @@ describe('a planted bug of oral messages is found by a shortest way', () => {
   ])
 })
 
-describe('a planted bug of signed messages is found by a shortest way', () => {
+describe('a planted bug of signed messages is found by a shortest counterexample', () => {
   testShortestCounterexamples(signedGenerals, [
     ['one-round-fewer', 'IC1', 6],
     ['signatures-unchecked', 'IC2', 13],

@@ -13,13 +13,13 @@ const counts = [
   ],
 ] satisfies [string, WorldCounts][]
 
-describe('DLS, every order of events', () => {
+describe('DLS, every interleaving', () => {
   testWorlds(dls, counts)
 })
 
 // Not among them: locks, their proofs and their acknowledgements, which take four processors of whom one may
 // lie, and two phases of four rounds each.
-describe('a planted bug of DLS is found by a shortest way', () => {
+describe('a planted bug of DLS is found by a shortest counterexample', () => {
   testShortestCounterexamples(dls, [
     ['too-few-lists', 'locks are proven', 2],
     ['one-announcement-believed', 'consistency', 4],

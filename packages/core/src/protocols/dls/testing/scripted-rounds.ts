@@ -42,7 +42,7 @@ export class ScriptedRounds {
     return this.processors[id] as Dls
   }
 
-  /** Each processor begins with the value at its place, if there is one. */
+  /** Each processor begins with the value at its index, if there is one. */
   propose(...texts: (string | undefined)[]): this {
     for (const [id, text] of texts.entries()) {
       if (text === undefined) continue

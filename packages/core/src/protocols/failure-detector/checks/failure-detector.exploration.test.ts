@@ -39,11 +39,11 @@ const perfectCounts = [
   ],
 ] satisfies [string, WorldCounts][]
 
-describe('◊P suspects those who crashed, and nobody else, in the end, in every order of events', () => {
+describe('◊P suspects those who crashed, and nobody else, in the end, in every interleaving', () => {
   testWorlds(failureDetector, counts)
 })
 
-describe('P is never wrong where messages come in time, in every order of events', () => {
+describe('P is never wrong where messages come in time, in every interleaving', () => {
   testWorlds(perfectFailureDetector, perfectCounts)
 
   test.for([
@@ -60,7 +60,7 @@ describe('P is never wrong where messages come in time, in every order of events
 
 // Not among them: time-outs that never grow, with which suspicions come and go for ever: what is reached
 // now and then counts as reached.
-describe('a planted bug keeps the truth out of reach', () => {
+describe('a planted bug keeps the detector from becoming accurate', () => {
   test.for([
     ['never-trusts-again', 10],
     ['never-suspects', 7],

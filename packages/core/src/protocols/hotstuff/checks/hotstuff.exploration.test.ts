@@ -25,13 +25,13 @@ const counts = [
   ],
 ] satisfies [string, WorldCounts][]
 
-describe('HotStuff, every order of events', () => {
+describe('HotStuff, every interleaving', () => {
   testWorlds(hotstuff, counts)
 })
 
 // Not among them: locks, commits by three in a row and votes in memory, which take several views of four
 // nodes; and what only keeps it from going on.
-describe('a planted bug of HotStuff is found by a shortest way', () => {
+describe('a planted bug of HotStuff is found by a shortest counterexample', () => {
   testShortestCounterexamples(hotstuff, [
     ['requests-on-trust', 'validity', 15],
     ['votes-counted-twice', 'certificates have a quorum', 7],

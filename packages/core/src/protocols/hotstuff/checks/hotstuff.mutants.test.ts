@@ -13,7 +13,7 @@ describe('a campaign finds', () => {
   )
 })
 
-describe('HotStuff itself holds in the settings that show', () => {
+describe('HotStuff itself holds in the settings that expose', () => {
   const settled = hotStuffMutants.filter(({ scenario }) => scenario !== undefined)
   test.each(settled.map((mutant) => [mutant.name, mutant] as const))('%s', (_, mutant) => {
     for (let seed = 1; seed <= 10; seed += 1) {
@@ -26,7 +26,7 @@ describe('HotStuff itself holds in the settings that show', () => {
   })
 })
 
-test('every planted bug has a name of its own, and a class of its own', () => {
+test('every planted bug has its own name and its own class', () => {
   expect(new Set(hotStuffMutants.map(({ name }) => name)).size).toBe(hotStuffMutants.length)
   expect(new Set(hotStuffMutants.map(({ node }) => node)).size).toBe(hotStuffMutants.length)
   for (const { node } of hotStuffMutants) expect(Object.getPrototypeOf(node)).toBe(HotStuff)

@@ -6,7 +6,7 @@ function runOf(scenario: Scenario) {
   return new Experiment(planOf(scenario), { verifyFold: true }).complete().report(0)
 }
 
-test('in a world of chaos and liars HotStuff keeps every promise, and goes on when the world has healed', () => {
+test('in a world of chaos and liars HotStuff keeps every property, and makes progress once the faults end', () => {
   for (let seed = 1; seed <= 8; seed += 1) {
     const { verdict, because } = runOf(campaignScenario('hotstuff', seed))
     expect({ seed, verdict, because }).toEqual({ seed, verdict: 'held', because: undefined })

@@ -17,11 +17,11 @@ const counts = [
   ],
 ] satisfies [string, WorldCounts][]
 
-describe('Lamport clocks, every order of events', () => {
+describe('Lamport clocks, every interleaving', () => {
   testWorlds(lamportClocks, counts)
 })
 
-describe('a planted bug of Lamport clocks is found by a shortest way', () => {
+describe('a planted bug of Lamport clocks is found by a shortest counterexample', () => {
   testShortestCounterexamples(lamportClocks, [
     ['copied-on-receipt', 'no stamp from the future', 4],
     ['no-maximum-on-receipt', 'clock condition', 2],

@@ -17,13 +17,13 @@ const counts = [
   ],
 ] satisfies [string, WorldCounts][]
 
-describe('Vector clocks, every order of events', () => {
+describe('Vector clocks, every interleaving', () => {
   testWorlds(vectorClocks, counts)
 })
 
 // Not among them: stamps that are copied or wrongly compared, which no moment shows: it takes the order of
 // the run.
-describe('a planted bug of Vector clocks is found by a shortest way', () => {
+describe('a planted bug of Vector clocks is found by a shortest counterexample', () => {
   testShortestCounterexamples(vectorClocks, [
     ['no-maximum-on-receipt', 'clock condition', 2],
     ['no-tick-on-receipt', 'ticks between events', 2],

@@ -63,13 +63,13 @@ const counts = [
   ],
 ] satisfies [string, WorldCounts][]
 
-describe('Multi-Paxos, every order of events', () => {
+describe('Multi-Paxos, every interleaving', () => {
   testWorlds(multiPaxos, counts)
 
   testInsertionOrder(multiPaxos, 'two nodes, two leaders, a write, a crash')
 })
 
-describe('a planted bug of Multi-Paxos is found by a shortest way', () => {
+describe('a planted bug of Multi-Paxos is found by a shortest counterexample', () => {
   testShortestCounterexamples(multiPaxos, [
     ['promise-not-persisted', 'promises kept', 5],
     ['accept-below-promise', 'promises kept', 7],

@@ -6,7 +6,7 @@ import type { Message, MultiPaxos, MultiPaxosMessage } from '../multi-paxos.ts'
 
 type Sent = InFlight<MultiPaxosMessage>
 
-/** A script for Multi-Paxos, with what its scripts do all the time. */
+/** A scripted Multi-Paxos cluster, with common steps. */
 export class MultiPaxosScript extends Script<MultiPaxos, MultiPaxosMessage> {
   constructor(options: Partial<ScriptOptions<MultiPaxos>> = {}) {
     super({ node: multiPaxos.node, nodes: 3, application: () => new Journal(), ...options })
@@ -28,7 +28,7 @@ export class MultiPaxosScript extends Script<MultiPaxos, MultiPaxosMessage> {
     this.propose(id, { kind: 'read', body: encode(text, '') }, client, sequence)
   }
 
-  /** What a client was told: the text of its result, the reason of a refusal, or undefined. */
+  /** A client's reply: the text of its result, the reason for a refusal, or undefined. */
   told(client: number, sequence: number): string | undefined {
     const outcome = this.answer(client, sequence)
     if (outcome === undefined) return undefined
@@ -40,7 +40,7 @@ export class MultiPaxosScript extends Script<MultiPaxos, MultiPaxosMessage> {
     this.deliver(passes)
   }
 
-  /** What the machine of `id` has run. */
+  /** The commands that the state machine of `id` has applied. */
   journal(id: NodeId): string {
     return decode(text, this.node(id).host.application.query(new Uint8Array(0)))
   }

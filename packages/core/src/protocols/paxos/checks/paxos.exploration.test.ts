@@ -32,13 +32,13 @@ const counts = [
   ['two proposers', { uniqueStates: 1_810_302, generatedStates: 5_742_747, depth: 21 }],
 ] satisfies [string, WorldCounts][]
 
-describe('Paxos decides one value, and in the end, in every order of events', () => {
+describe('Paxos decides one value, and in the end, in every interleaving', () => {
   testWorlds(paxos, counts)
 
   testInsertionOrder(paxos, 'one proposer, a crash, a message lost')
 })
 
-describe('a planted bug of Paxos is found by a shortest way', () => {
+describe('a planted bug of Paxos is found by a shortest counterexample', () => {
   testShortestCounterexamples(paxos, [
     ['promise-not-persisted', 'promises kept', 5],
     ['accept-below-promise', 'promises kept', 5],

@@ -13,7 +13,7 @@ function run(scenario: Scenario): Experiment {
   return new Experiment(planOf(scenario), { verifyFold: true }).complete()
 }
 
-test('in a world of chaos Paxos keeps every promise, and decides when the world has healed', () => {
+test('under chaos, Paxos keeps every property, and decides once the faults end', () => {
   for (let seed = 1; seed <= 100; seed += 1) {
     const { verdict, properties } = run(campaignScenario('paxos', seed)).report(0)
     const broken = properties.filter(({ held }) => !held)
@@ -52,7 +52,7 @@ describe('two proposers that hear of each other after equal times', () => {
   const highest = ({ world }: Experiment): number =>
     Math.max(...[...world.alive().values()].map((node) => Number(Reflect.get(node, 'promised'))))
 
-  test('duel for as long as anyone watches if they strike back at once', () => {
+  test('duel indefinitely without backoff', () => {
     for (let seed = 1; seed <= 5; seed += 1) {
       const experiment = run({ ...duel(0), seed })
       const { verdict, properties } = experiment.report(0)
@@ -62,7 +62,7 @@ describe('two proposers that hear of each other after equal times', () => {
     }
   })
 
-  test('decide soon if they wait for random times', () => {
+  test('decide soon with a random backoff', () => {
     for (let seed = 1; seed <= 5; seed += 1) {
       const experiment = run({ ...duel(10), seed })
       expect(experiment.report(0)).toMatchObject({ verdict: 'held' })

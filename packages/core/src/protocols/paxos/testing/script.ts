@@ -29,7 +29,7 @@ export interface ScriptOptions<N extends AnyNode> {
   readonly application?: () => StateMachine
 }
 
-/** What of a node passes through its host. */
+/** A node's host-side state. */
 interface Place<N> {
   node: N | undefined
   host: Host<unknown, unknown, string>

@@ -89,13 +89,13 @@ const counts = [
   ],
 ] satisfies [string, WorldCounts][]
 
-describe('PBFT in every order of events', () => {
+describe('PBFT in every interleaving', () => {
   testWorlds(pbft, counts)
 
   testInsertionOrder(pbft, 'two replicas, two requests and a view change')
 })
 
-describe('a planted bug of PBFT is found by a shortest way', () => {
+describe('a planted bug of PBFT is found by a shortest counterexample', () => {
   testShortestCounterexamples(pbft, [
     ['quorum-of-2f', 'certificates have a quorum', 3],
     ['prepare-skipped', 'certificates have a quorum', 3],

@@ -3,7 +3,7 @@ import { campaignRun } from '../../../experiments/campaign.ts'
 import { Pbft } from '../pbft.ts'
 import { pbftMutants } from './pbft.mutants.ts'
 
-/** The property that the first run of a campaign breaks which breaks any. */
+/** The first property violated in a campaign. */
 function firstBroken(name: string, maximumRuns: number): string | undefined {
   for (let seed = 1; seed <= maximumRuns; seed += 1) {
     const { verdict, properties } = campaignRun(`pbft+${name}`, seed)
@@ -20,7 +20,7 @@ test.each(pbftMutants.map((mutant) => [mutant.name, mutant]))(
   },
 )
 
-test('every planted bug has a name of its own, and a class of its own', () => {
+test('every planted bug has its own name and its own class', () => {
   expect(new Set(pbftMutants.map(({ name }) => name)).size).toBe(pbftMutants.length)
   expect(new Set(pbftMutants.map(({ node }) => node)).size).toBe(pbftMutants.length)
   for (const { node } of pbftMutants) expect(Object.getPrototypeOf(node)).toBe(Pbft)

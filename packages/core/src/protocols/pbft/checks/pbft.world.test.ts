@@ -3,14 +3,14 @@ import { campaignRun } from '../../../experiments/campaign.ts'
 import { campaignScenario, Experiment, planOf } from '../../../experiments/index.ts'
 import { powerCuts } from './pbft.mutants.ts'
 
-/** Chaos that a seed draws: settings, faults, who lies and how; then the world heals. */
+/** Random settings, faults and attacks from a seed, after which the faults end. */
 function chaos(seed: number, settings: object = {}) {
   const plan = planOf({ ...campaignScenario('pbft', seed), ...settings })
   return new Experiment(plan).complete().report(0)
 }
 
-describe('in a world of chaos PBFT', () => {
-  test('keeps every promise, whoever lies, and goes on when the world has healed', () => {
+describe('under chaos, PBFT', () => {
+  test('keeps every property despite Byzantine replicas, and makes progress once the faults end', () => {
     for (let seed = 1; seed <= 15; seed += 1) {
       const { verdict, properties } = chaos(seed)
       const broken = properties.filter(({ held }) => !held)

@@ -66,7 +66,7 @@ export class ScriptedReplicas extends ScriptedNodes<Pbft, PbftMessage, PbftRecor
     return new Class(host, parameterValues(pbftParameters, this.options.parameters))
   }
 
-  // ── What hosts tell their world. ──
+  // ── Callbacks from the hosts. ──
 
   recorded(node: NodeId, record: PbftRecord): void {
     this.tell(node, (checker) => checker.recorded?.(node, record, this.moment))
@@ -139,13 +139,13 @@ export class ScriptedReplicas extends ScriptedNodes<Pbft, PbftMessage, PbftRecor
 
   // ── What scripts look at. ──
 
-  /** What the machine of `id` has run. */
+  /** The commands that the state machine of `id` has applied. */
   ran(id: NodeId): string[] {
     const commands = decode(list(bytes), this.host(id).application.snapshot())
     return commands.map((command) => decode(text, command))
   }
 
-  /** Fires the status timer of `id` until it says how far it is. */
+  /** Fires the status timer of `id` until it sends its status. */
   speak(id: NodeId): void {
     const said = () =>
       this.inFlight.some(({ from, message }) => from === id && message.kind === 'status')

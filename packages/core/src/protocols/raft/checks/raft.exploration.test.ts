@@ -146,12 +146,12 @@ const counts = [
   ],
 ] satisfies [string, WorldCounts][]
 
-describe('Raft with three servers, every order of events', () => {
+describe('Raft with three servers, every interleaving', () => {
   testWorlds(raft, counts)
 
   testInsertionOrder(raft, 'an election, a write, a crash')
 
-  test('as many states as when counted naively', () => {
+  test('the state count matches a naive search', () => {
     const { uniqueStates, generatedStates, depth } = naiveExplore({
       nodeClass: raft.node,
       nodes: 3,
@@ -173,12 +173,12 @@ describe('Raft with three servers, every order of events', () => {
   })
 })
 
-describe('a planted bug of Raft is found by a shortest way', () => {
+describe('a planted bug of Raft is found by a shortest counterexample', () => {
   testShortestCounterexamples(raft, [
     // Each candidate: a timeout, a pre-vote asked and granted, a vote asked and granted.
     ['two-votes-in-a-term', 'election safety', 2 * 5],
     // Beside the ten events of two elections: a crash, a restart, and the timeout that ends the
-    // restarted server's loyalty to a leader that it may have heard.
+    // restarted server's leader stickiness.
     ['vote-not-persisted', 'election safety', 2 * 5 + 3],
     ['stale-log-elected', 'leader completeness', 14],
     ['truncate-on-matching-append', 'assertion', 12],
@@ -266,7 +266,7 @@ describe('a planted bug of Raft is found by a shortest way', () => {
     )
   })
 
-  test('a leader that never steps back sends the same for ever, and a follower rejects it for ever', () => {
+  test('a leader that never lowers nextIndex resends the same entries forever', () => {
     const mutant = raft.mutants.find(({ name }) => name === 'never-steps-back')
     if (!mutant?.world) throw new Error('no such planted bug')
     const livenessOf = (node: typeof mutant.node) => {
@@ -276,7 +276,7 @@ describe('a planted bug of Raft is found by a shortest way', () => {
     }
     const { verdict, violation } = livenessOf(mutant.node)
     expect(verdict).toBe('violated')
-    // Two elections with their first append, a crash, a restart, and the end of the loyalty.
+    // Two elections with their first append, a crash, a restart, and the end of leader stickiness.
     expect(violation?.path).toHaveLength(2 * 5 + 6)
     expect(violation?.cycle.map(({ kind }) => kind)).toEqual(['deliver', 'deliver'])
     expect(livenessOf(Raft).verdict).toBe('held')

@@ -34,8 +34,8 @@ function broken(nodes: ReadonlyMap<number, Raft>): string[] {
   return raftInvariants.filter((one) => one.broken(nodes)).map(({ property }) => property)
 }
 
-describe('the invariants of one moment', () => {
-  test('hold of a cluster at work', () => {
+describe('the state invariants', () => {
+  test('hold in a working cluster', () => {
     const cluster = new ScriptedCluster({
       nodes: 3,
       parameters: { snapshotEntries: 3, trailingEntries: 1 },
@@ -107,7 +107,7 @@ describe('the checkers of a run', () => {
     checker.stepped?.(id, node, moment)
   }
 
-  test('election safety remembers leaders that are no more', () => {
+  test('election safety remembers former leaders', () => {
     const checker = new ElectionSafety()
     const leader = nodeWith(inTerm(3))
     leader.role = 'leader'

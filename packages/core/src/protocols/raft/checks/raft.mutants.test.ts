@@ -39,7 +39,7 @@ function verdicts(
   })
 }
 
-describe('a planted bug is seen where it hurts, and Raft itself passes', () => {
+describe('the checkers catch each planted bug, and Raft itself passes', () => {
   test('commit-earlier-term: figure 3.7', () => {
     const [bug, raft] = verdicts(
       'commit-earlier-term',
@@ -164,7 +164,7 @@ describe('random schedules find', () => {
   })
 })
 
-test('every planted bug has a name of its own, and a class of its own', () => {
+test('every planted bug has its own name and its own class', () => {
   expect(new Set(raftMutants.map(({ name }) => name)).size).toBe(raftMutants.length)
   expect(new Set(raftMutants.map(({ node }) => node)).size).toBe(raftMutants.length)
   for (const { node } of raftMutants) expect(Object.getPrototypeOf(node)).toBe(Raft)

@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest'
 import { campaignScenario, Experiment, planOf } from '../../../experiments/index.ts'
 
-/** Chaos that a seed draws: settings, faults, changes of members; then the world heals. */
+/** Random settings, faults and membership changes from a seed, after which the faults end. */
 function chaos(seed: number, passing = 'reference') {
   const plan = planOf({ ...campaignScenario('raft', seed), membershipChanges: true, passing })
   return new Experiment(plan, { verifyFold: true }).complete().report(0)
@@ -9,8 +9,8 @@ function chaos(seed: number, passing = 'reference') {
 
 const seeds = Array.from({ length: 30 }, (_, i) => i + 1)
 
-describe('in a world of chaos Raft', () => {
-  test('keeps every promise, and goes on when the world has healed', () => {
+describe('under chaos, Raft', () => {
+  test('keeps every property, and makes progress once the faults end', () => {
     for (const seed of seeds) {
       const { verdict, properties } = chaos(seed)
       const broken = properties.filter(({ held }) => !held)

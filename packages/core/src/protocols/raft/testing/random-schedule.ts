@@ -28,11 +28,11 @@ export interface ScheduleOptions {
   readonly parameters?: { readonly [name: string]: number }
   /** Sessions expire while their first requests are still under way, and so may run again. */
   readonly fewSessions?: boolean
-  /** How likely some actions are, in place of what is drawn from the seed. */
+  /** Weights for some actions, which override those drawn from the seed. */
   readonly weights?: { readonly [A in Action]?: number }
 }
 
-/** What may happen next; how often is drawn from the seed, so that campaigns reach odd corners. */
+/** The possible next actions. Their weights are drawn from the seed, so that runs reach corner cases. */
 const actions = {
   deliver: 150,
   drop: 4,
@@ -63,7 +63,7 @@ const administrator = 2_000_000
 
 /**
  * A run in which everything happens in any order: the asynchronous model. No clock moves, so timers
- * fire whenever it pleases the schedule, and leases are not to be trusted.
+ * fire whenever the schedule chooses, and leases are not valid.
  */
 export class RandomSchedule {
   readonly cluster: ScriptedCluster
@@ -280,8 +280,8 @@ export class RandomSchedule {
   }
 
   /**
-   * Ends the faults and lets time pass, with messages that take none: within it, a write must be
-   * answered, and every member must have run the same.
+   * Ends the faults and lets time pass, with instant messages. A write must then be answered, and all members
+   * must have applied the same commands.
    */
   recover(): void {
     const { cluster } = this

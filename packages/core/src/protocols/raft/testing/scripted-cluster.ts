@@ -38,7 +38,7 @@ export interface ClusterOptions {
   readonly seed?: number
 }
 
-/** All of Raft's checkers but that of leases, which rest on clocks: here these stand still while timers fire. */
+/** All of Raft's checkers except the lease checker, because clocks stand still here while timers fire. */
 export function checkersWithoutClocks(context: CheckerContext): Checker<Raft>[] {
   return raftCheckers(context).filter(({ property }) => property !== 'one lease')
 }
@@ -71,7 +71,7 @@ export class ScriptedCluster extends ScriptedNodes<Raft, RaftMessage, RaftRecord
     return new (this.options.node ?? Raft)(host, parameters)
   }
 
-  // ── What hosts ask of their world. ──
+  // ── Callbacks from the hosts. ──
 
   random(): number {
     return this.stream.next()
@@ -151,7 +151,7 @@ export class ScriptedCluster extends ScriptedNodes<Raft, RaftMessage, RaftRecord
     for (const checker of this.checkers) checker.restarted?.(id, this.node(id), this.moment)
   }
 
-  /** Gives a server another past: it comes back with these records. */
+  /** Restarts a server with these records on its disk. */
   replaceDisk(id: NodeId, records: readonly RaftRecord[]): void {
     const host = this.host(id)
     this.crash(id)
@@ -166,7 +166,7 @@ export class ScriptedCluster extends ScriptedNodes<Raft, RaftMessage, RaftRecord
 
   // ── The network. ──
 
-  /** Delivers one message after the other, of those that pass, until `happened` is true. */
+  /** Delivers the matching messages one by one, until `happened` is true. */
   deliverUntil(happened: () => boolean, passes: (sent: InFlight) => boolean = () => true): void {
     while (!happened()) {
       if (this.deliver(passes) === undefined) throw new Error('no message brings it about')
@@ -189,9 +189,12 @@ export class ScriptedCluster extends ScriptedNodes<Raft, RaftMessage, RaftRecord
     this.now = end
   }
 
-  // ── What scripts do all the time. ──
+  // ── Common steps. ──
 
-  /** Makes `id` leader: the others' loyalty ends, its election timeout fires, all messages among `within` arrive. */
+  /**
+   * Elects `id`: ends the others' leader stickiness, fires its election timeout, and delivers all within
+   * `within`.
+   */
   elect(id: NodeId, within: readonly NodeId[] = this.nodes): void {
     for (const other of within) this.endLoyalty(other)
     this.timeout(id, 'election')
@@ -199,7 +202,7 @@ export class ScriptedCluster extends ScriptedNodes<Raft, RaftMessage, RaftRecord
     if (this.node(id).role !== 'leader') throw new Error(`node ${id} was not elected`)
   }
 
-  /** The minimum election timeout passes at `id` without a word from its leader. */
+  /** Ends leader stickiness at `id`, by letting the minimum election timeout pass. */
   endLoyalty(id: NodeId): void {
     if (this.host(id).node?.leaderAlive) this.timeout(id, 'election')
   }
@@ -223,7 +226,7 @@ export class ScriptedCluster extends ScriptedNodes<Raft, RaftMessage, RaftRecord
     this.propose(id, { kind: 'read', body: encode(text, ''), consistency }, { client, sequence })
   }
 
-  /** What a client was told: the text of its result, the reason of a refusal, or undefined. */
+  /** A client's reply: the text of its result, the reason for a refusal, or undefined. */
   answer(client: number, sequence: number): string | undefined {
     const reply = this.replies.findLast(
       ({ request }) => request.client === client && request.sequence === sequence,
@@ -234,7 +237,7 @@ export class ScriptedCluster extends ScriptedNodes<Raft, RaftMessage, RaftRecord
     return outcome.result.length === 0 ? '' : decode(text, outcome.result)
   }
 
-  /** What the machine of `id` has run. */
+  /** The commands that the state machine of `id` has applied. */
   journal(id: NodeId): string {
     return decode(text, this.host(id).application.query(new Uint8Array(0)))
   }

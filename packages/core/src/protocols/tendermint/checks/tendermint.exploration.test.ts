@@ -17,13 +17,13 @@ const counts = [
   ],
 ] satisfies [string, WorldCounts][]
 
-describe('Tendermint, every order of events', () => {
+describe('Tendermint, every interleaving', () => {
   testWorlds(tendermint, counts)
 })
 
 // Not among them: what takes several rounds of four validators (polkas that are believed, votes in
 // memory), and what only time shows (timeouts, values that are not repeated).
-describe('a planted bug of Tendermint is found by a shortest way', () => {
+describe('a planted bug of Tendermint is found by a shortest counterexample', () => {
   testShortestCounterexamples(tendermint, [
     ['lock-ignored', 'one precommitted value a height', 11, 'long'],
     ['quorum-of-2f', 'certificates have a quorum', 1],

@@ -99,13 +99,13 @@ describe('vote durability', () => {
     return durability.violation?.message
   }
 
-  test('is broken by who comes back without a vote that was counted', () => {
+  test('is violated by a validator that restarts without a vote that was counted', () => {
     const message = 'node 3 came back without the precommit of height 0, round 0, that was counted'
     expect(backWith(2)).toBe(message)
     expect(backWith(0)).toBe(message.replace('precommit', 'prevote'))
   })
 
-  test('holds of who comes back with its votes, or with the decision', () => {
+  test('holds for a validator that restarts with its votes, or with the decision', () => {
     expect(backWith(3)).toBeUndefined()
     expect(backWith(4)).toBeUndefined()
   })

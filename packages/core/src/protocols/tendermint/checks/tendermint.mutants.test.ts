@@ -25,7 +25,7 @@ describe.each(tendermintMutants.map((mutant) => [mutant.name, mutant] as const))
   },
 )
 
-test('every planted bug has a name of its own, and a class of its own', () => {
+test('every planted bug has its own name and its own class', () => {
   expect(new Set(tendermintMutants.map(({ name }) => name)).size).toBe(tendermintMutants.length)
   for (const { node } of tendermintMutants) expect(Object.getPrototypeOf(node)).toBe(Tendermint)
 })

@@ -5,8 +5,8 @@ function runOf(scenario: Scenario) {
   return new Experiment(planOf(scenario), { verifyFold: true }).complete().report(0)
 }
 
-describe('in a world of chaos and Byzantine validators Tendermint', () => {
-  test('keeps every promise, and goes on when the world has healed', () => {
+describe('under chaos and with Byzantine validators, Tendermint', () => {
+  test('keeps every property, and makes progress once the faults end', () => {
     for (let seed = 1; seed <= 12; seed += 1) {
       const { verdict, because } = runOf(campaignScenario('tendermint', seed))
       expect({ seed, verdict, because }).toEqual({ seed, verdict: 'held', because: undefined })
@@ -27,8 +27,8 @@ describe('no committed entry is lost', () => {
 
   test.each([
     ['all at once, in the middle of whatever they do', []],
-    ['all at once, while one of them lies', ['3=leaves-one-decided']],
-    ['all at once, while one of them signs for both sides', ['0=equivocates']],
+    ['all at once, while one of them is Byzantine', ['3=leaves-one-decided']],
+    ['all at once, while one of them equivocates', ['0=equivocates']],
   ])('when validators crash and restart 150 times, %s', (_, byzantine) => {
     const rhythms = process.env.QUORATE_LONG_TESTS ? [61, 67, 71, 83, 97] : [67]
     for (const [seed, everyMs] of rhythms.entries()) {
@@ -41,7 +41,7 @@ describe('no committed entry is lost', () => {
   })
 })
 
-test('a decision takes messages in the square of the number of validators', () => {
+test('the messages per decision grow quadratically with the number of validators', () => {
   const perDecision = [4, 8, 16].map((nodes) => {
     const scenario = { protocol: 'tendermint', nodes, until: 100, clients: 1, for: '60s' }
     const { metrics } = runOf(scenario)
