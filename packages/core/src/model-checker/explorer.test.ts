@@ -91,7 +91,7 @@ const worlds: [string, Omit<NaiveOptions, 'ignored'>][] = [
 
 for (const ignored of ['kept', 'consumed'] as const) {
   test.for(worlds)(
-    `%s, ignored messages ${ignored}: the state count matches a naive search`,
+    `%s, ignored messages ${ignored}: as many states as when counted naively`,
     ([, world]) => {
       const counted = explore(optionsOf({ ...world, ignored }))
       const { uniqueStates, generatedStates, depth } = naiveExplore({ ...world, ignored })

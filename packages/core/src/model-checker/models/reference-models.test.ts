@@ -63,7 +63,7 @@ describe('as many states as others have counted', () => {
     ['single-copy-register', SingleCopyRegister],
     ['abd-register', AbdRegister],
   ] as const)(
-    '%s without a history: the state count matches a naive search',
+    '%s without a history: as many states as when counted naively',
     ([name, nodeClass]) => {
       const { history: _, sometimes: __, ...options } = modelOf(name).options()
       const naive = naiveExplore({

@@ -1,5 +1,6 @@
 /**
- * Protocol B of Ben-Or's paper (1983), for Byzantine faults. It has higher thresholds than protocol A, so that Byzantine nodes can never tip the outcome.
+ * Protocol B of Ben-Or's paper (1983), for Byzantine faults. It has higher thresholds than protocol A, so
+ * that Byzantine nodes can never tip the outcome.
  *
  * Model: asynchronous, with reliable channels; up to t of n > 5t nodes are Byzantine.
  *   step 2    to propose v takes more than (n + t)/2 reports of v: then more than half of the honest

@@ -254,7 +254,7 @@ export class OralGenerals extends Generals {
     const said = this.heardAlong(path)
     if (path.length === this.lastRound) return said
     const values = [said]
-    for (const other of nextHands(path, this.host.self, this.host.nodes.length)) {
+    for (const other of nextRelays(path, this.host.self, this.host.nodes.length)) {
       values.push(this.obtained([...path, other]))
     }
     return this.majority(values)
@@ -277,13 +277,13 @@ export type RelayPath = readonly NodeId[]
 export function pathsTo(self: NodeId, nodes: number, hands: number): RelayPath[] {
   let paths: RelayPath[] = [[commander]]
   for (let length = 1; length < hands; length += 1) {
-    paths = paths.flatMap((path) => nextHands(path, self, nodes).map((next) => [...path, next]))
+    paths = paths.flatMap((path) => nextRelays(path, self, nodes).map((next) => [...path, next]))
   }
   return paths
 }
 
-/** The generals that may extend `path` on its way to `self`. */
-export function nextHands(path: RelayPath, self: NodeId, nodes: number): NodeId[] {
+/** The generals that may extend `path` in flight to `self`. */
+export function nextRelays(path: RelayPath, self: NodeId, nodes: number): NodeId[] {
   const next: NodeId[] = []
   for (let general = 0; general < nodes; general += 1) {
     if (general !== self && !path.includes(general)) next.push(general)
@@ -323,7 +323,7 @@ export function pathNumber(path: RelayPath, nodes: number): number {
 export class SignedGenerals extends Generals {
   /** Step (1) of SM(m). */
   command(order: Order): void {
-    this.passOn(order, [])
+    this.signAndRelay(order, [])
   }
 
   /** Orders are relayed as they arrive, not at the end of a round. */
@@ -341,11 +341,11 @@ export class SignedGenerals extends Generals {
 
   note(order: Order, chain: readonly Link[]): void {
     this.seen.add(order)
-    if (chain.length < this.lastRound) this.passOn(order, chain)
+    if (chain.length < this.lastRound) this.signAndRelay(order, chain)
   }
 
   /** Adds this lieutenant's signature, and relays the order to every lieutenant that has not signed. */
-  passOn(order: Order, chain: readonly Link[]): void {
+  signAndRelay(order: Order, chain: readonly Link[]): void {
     const signed = this.signedChain(order, chain)
     const message: GeneralsMessage = { kind: 'written', order, chain: signed }
     const names = signers(signed)

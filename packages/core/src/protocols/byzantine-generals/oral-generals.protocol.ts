@@ -17,13 +17,13 @@ function maxTraitors(nodes: number): number {
 }
 
 /** An upper limit on the messages per lieutenant and round, above what any run can carry. */
-const mostMessages = 1_000_000
+const maxMessages = 1_000_000
 
 /** How many messages reach a lieutenant in the last round: (n - 2)(n - 3)...(n - m - 1). */
 function lastRoundMessages(nodes: number, traitors: number): number {
   let messages = 1
   for (let hands = 1; hands <= traitors; hands += 1) messages *= nodes - 1 - hands
-  return Math.min(messages, mostMessages)
+  return Math.min(messages, maxMessages)
 }
 
 const resilience = { bound: 'n > 3m', maximumFaulty: maxTraitors }
@@ -31,7 +31,8 @@ const resilience = { bound: 'n > 3m', maximumFaulty: maxTraitors }
 export const byzantineGenerals = completeProtocol<OralGenerals>({
   name: 'byzantine-generals',
   title: 'Byzantine Generals',
-  summary: 'A commander and lieutenants agree with oral messages, if fewer than a third are traitors.',
+  summary:
+    'A commander and lieutenants agree with oral messages, if fewer than a third are traitors.',
   family: 'byzantine',
   shape: 'decision',
   faults: 'generals are traitors: they send arbitrary messages, or none',

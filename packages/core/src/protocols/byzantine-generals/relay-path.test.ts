@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest'
-import { leadsTo, nextHands, pathNumber, pathsTo } from './byzantine-generals.ts'
+import { leadsTo, nextRelays, pathNumber, pathsTo } from './byzantine-generals.ts'
 
 describe('the paths that an order takes', () => {
   test('there are (n - 2)(n - 3)... of them to a lieutenant, one factor for each general after the commander', () => {
@@ -13,7 +13,7 @@ describe('the paths that an order takes', () => {
     for (const path of pathsTo(2, 6, 3)) {
       expect(leadsTo(2, path, 6)).toBe(true)
       for (const general of path) expect(leadsTo(general, path, 6)).toBe(false)
-      expect(nextHands(path, 2, 6)).toEqual([1, 3, 4, 5].filter((next) => !path.includes(next)))
+      expect(nextRelays(path, 2, 6)).toEqual([1, 3, 4, 5].filter((next) => !path.includes(next)))
     }
   })
 

@@ -25,7 +25,8 @@ export const signedGenerals = completeProtocol<SignedGenerals>({
   summary: 'A commander and lieutenants agree with signed messages, however many are traitors.',
   family: 'byzantine',
   shape: 'decision',
-  faults: 'generals are traitors: they sign arbitrary orders, but cannot forge a loyal general’s signature',
+  faults:
+    'generals are traitors: they sign arbitrary orders, but cannot forge a loyal general’s signature',
   synchrony: 'synchronous',
   channels: 'reliable',
   crashes: 'stop',

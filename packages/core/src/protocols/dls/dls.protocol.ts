@@ -11,7 +11,8 @@ import { dlsPresentation } from './presentation/dls.presentation.ts'
 export const dls = completeProtocol<Dls>({
   name: 'dls',
   title: 'DLS',
-  summary: 'Rotating coordinators and locks with proofs: always safe, and live once the network is timely.',
+  summary:
+    'Rotating coordinators and locks with proofs: always safe, and live once the network is timely.',
   family: 'byzantine',
   shape: 'decision',
   faults:

@@ -219,7 +219,7 @@ export class Dls extends machine({
 
   receive(from: NodeId, message: DlsMessage): void {
     if (message.kind === 'decide') return this.onDecide(message.announcements)
-    if (this.halted) return this.showProof(from, message)
+    if (this.halted) return this.sendProof(from, message)
     switch (message.kind) {
       case 'claim':
         return onClaim(this, message)
@@ -229,7 +229,7 @@ export class Dls extends machine({
       case 'lock':
       case 'acknowledge':
       case 'release':
-        this.hear(from, message.standing)
+        this.recordStanding(from, message.standing)
         return onRoundMessage(this, from, message)
     }
   }
@@ -264,7 +264,7 @@ export class Dls extends machine({
       case 'acknowledge':
         return this.sendAcknowledgement()
       case 'release':
-        return this.showLocks()
+        return this.broadcastLocks()
     }
   }
 
@@ -428,7 +428,7 @@ export class Dls extends machine({
 
   // ── Round 4k: processors broadcast their locks, and release those that a later lock supersedes. ──
 
-  showLocks(): void {
+  broadcastLocks(): void {
     const { phase, locks, standing } = this
     this.broadcast({ kind: 'release', phase, locks, standing })
     for (const lock of locks) this.releaseFor(lock)
@@ -463,7 +463,7 @@ export class Dls extends machine({
   }
 
   /** Records the initial value and PROPER set that another processor attached to a message. */
-  hear(from: NodeId, standing: Standing): void {
+  recordStanding(from: NodeId, standing: Standing): void {
     const known = this.standings.get(from)
     if (known !== undefined && Standing.equal(known, standing)) return
     this.standings.set(from, standing)
@@ -580,7 +580,7 @@ export class Dls extends machine({
    * Sends the proof only in reply to a claim. Every running processor sends claims, and one reply per round
    * is enough.
    */
-  private showProof(to: NodeId, message: DlsMessage): void {
+  private sendProof(to: NodeId, message: DlsMessage): void {
     if (message.kind !== 'claim') return
     this.host.send(to, { kind: 'decide', announcements: this.proof })
   }

@@ -8,7 +8,7 @@ const says = (initial: string, proper: string[] = [initial], everything = false)
 /** Processor 0 of 7 (t = 2), which begins with 'a' and hears these from 1, 2 and so on. */
 function hearing(...standings: Standing[]): Dls {
   const zero = new ScriptedRounds(7).propose('a').processor(0)
-  for (const [place, standing] of standings.entries()) zero.hear(place + 1, standing)
+  for (const [place, standing] of standings.entries()) zero.recordStanding(place + 1, standing)
   return zero
 }
 
@@ -52,7 +52,7 @@ describe('PROPER', () => {
 
   test('counts what a processor said last', () => {
     const zero = hearing(says('b'), says('b'), says('a'))
-    zero.hear(3, says('a', ['a', 'b']))
+    zero.recordStanding(3, says('a', ['a', 'b']))
     expect(properOf(zero)).toEqual(['a', 'b'])
   })
 })

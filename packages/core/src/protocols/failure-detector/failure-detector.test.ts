@@ -136,7 +136,7 @@ describe('the perfect detector', () => {
   test('refuses a time-out that no heartbeat can keep', () => {
     const parameters = { heartbeatTicks: 20 }
     expect(() => planOf({ protocol: 'perfect-failure-detector', parameters })).toThrow(
-      'timeoutTicks is 8: it must be more than heartbeatTicks, 20 ticks, and by more than Δ',
+      'timeoutTicks is 8: it must be more than heartbeatTicks, 20 ticks, by more than Δ',
     )
   })
 })

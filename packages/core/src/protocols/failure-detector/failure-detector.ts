@@ -10,7 +10,7 @@
  *   that did not.
  *   Eventual strong accuracy: there is a time after which no correct process is suspected.
  *
- * Silence does not distinguish a crashed process from a slow one. So a time-out may be too short, and every
+ * Silence does not distinguish a crashed process from a slow one. So a timeout may be too short, and every
  * mistake makes it longer. After GST there is a bound to be reached, and then the mistakes end, though
  * nobody ever knows that they have. Without a bound, as in an asynchronous system, they need not end.
  */
@@ -121,11 +121,11 @@ export class FailureDetector extends machine(schema) {
   /** Task 3: q is alive. */
   receive(q: NodeId, _message: DetectorMessage): void {
     this.silentTicks.set(q, 0)
-    if (this.suspects.has(q)) this.hearSuspect(q)
+    if (this.suspects.has(q)) this.onSuspectAlive(q)
   }
 
   /** The suspicion was a mistake: q is trusted again, and given more time. */
-  hearSuspect(q: NodeId): void {
+  onSuspectAlive(q: NodeId): void {
     this.suspects.delete(q)
     this.timeouts.set(q, this.timeoutOf(q) + 1)
   }

@@ -16,8 +16,7 @@ import { perfectDetectorPresentation } from './presentation/failure-detector.pre
 export const perfectFailureDetector = completeProtocol<PerfectFailureDetector>({
   name: 'perfect-failure-detector',
   title: 'Failure detector P',
-  summary:
-    'On a synchronous network a silent process has crashed, so every suspicion is correct.',
+  summary: 'On a synchronous network a silent process has crashed, so every suspicion is correct.',
   family: 'model',
   shape: 'none',
   faults: 'processes crash for good',

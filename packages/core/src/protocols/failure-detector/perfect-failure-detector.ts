@@ -1,8 +1,9 @@
 /**
  * The perfect failure detector P of Chandra and Toueg (1996), section 2: in a synchronous system.
  *
- * Model: processes crash permanently, any number of them. No message is lost, none takes longer than a
- * known bound Δ, and clocks drift apart by a known rate at most. So a process that is silent for a heartbeat interval plus Δ has crashed.
+ * Model: processes crash permanently, any number of them. No message is lost, none takes longer than a known
+ * bound Δ, and clocks drift apart by a known rate at most. So a process that is silent for a heartbeat
+ * interval plus Δ has crashed.
  *
  *   Strong completeness: eventually every process that crashed is permanently suspected by every process
  *   that did not.
@@ -14,10 +15,10 @@
 import type { NodeId } from '../../model/index.ts'
 import { FailureDetector } from './failure-detector.ts'
 
-/** Tasks 1 and 2 of ◊P, with a time-out that is never too short. */
+/** Tasks 1 and 2 of ◊P, with a timeout that is never too short. */
 export class PerfectFailureDetector extends FailureDetector {
   /** Task 3 does nothing: no suspicion is a mistake. */
-  override hearSuspect(_q: NodeId): void {}
+  override onSuspectAlive(_q: NodeId): void {}
 }
 
 /**

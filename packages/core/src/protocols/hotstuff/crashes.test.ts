@@ -31,8 +31,8 @@ function finish(cluster: ScriptedCluster): void {
 /** Returns what each node had committed when the power went, and what each has in the end. */
 function cutAfter(steps: number, random: Random): { before: string[]; after: string[] } {
   const cluster = new ScriptedCluster({ autoSync: false, parameters: { checkpointBlocks: 4 } })
-  for (const [place, line] of [...'abcdef'].entries()) {
-    cluster.write(line, { client: place + 1, sequence: 1 })
+  for (const [index, line] of [...'abcdef'].entries()) {
+    cluster.write(line, { client: index + 1, sequence: 1 })
     run(cluster, Math.floor(steps / 6), random)
   }
   const before = cluster.nodes.map((id) => cluster.journal(id))

@@ -175,7 +175,7 @@ describe('a node', () => {
         node.accept(block)
         justify = certificateOf(cluster, block)
       }
-    }).toThrow('the block of view 10 is final and does not descend from that of view 1')
+    }).toThrow('the committed block of view 10 does not descend from the committed block of view 1')
   })
 })
 

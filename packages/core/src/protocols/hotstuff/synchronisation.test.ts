@@ -69,7 +69,7 @@ describe('a node that missed blocks', () => {
 })
 
 describe('a leader whose votes come before the blocks that they are for', () => {
-  /** Node 3 has the votes for the block of view 2, which it leads after; the blocks are on their way. */
+  /** Node 3 has the votes for the block of view 2, which it leads after; the blocks are in flight. */
   function ahead(): { cluster: ScriptedCluster; late: InFlight[] } {
     const cluster = new ScriptedCluster()
     cluster.write('a', { client: 1, sequence: 1 })
@@ -87,9 +87,9 @@ describe('a leader whose votes come before the blocks that they are for', () => 
     (_, first, second) => {
       const { cluster, late } = ahead()
       cluster.drop()
-      for (const place of [first, second]) {
+      for (const index of [first, second]) {
         expect(cluster.node(3).proposedView).toBe(0)
-        const { from, message } = late[place] as InFlight
+        const { from, message } = late[index] as InFlight
         cluster.receive(from, 3, message)
       }
       expect(cluster.node(3).genericQC.view).toBe(2)

@@ -2,8 +2,9 @@
  * Logical clocks, as in Leslie Lamport, "Time, Clocks, and the Ordering of Events in a Distributed
  * System" (Communications of the ACM 21(7), 1978).
  *
- * Model: concurrent processes without a common clock take steps at times of their own and send
- * messages, which may be lost, duplicated, delayed and reordered. Processes crash and recover from their disks; there are no Byzantine faults. Any number may crash. Nothing depends on time.
+ * Model: concurrent processes without a common clock take steps at times of their own and send messages,
+ * which may be lost, duplicated, delayed and reordered. Processes crash and recover from their disks; there
+ * are no Byzantine faults. Any number may crash. Nothing depends on time.
  *
  * "Happened before" is all the order there is: a → b if both are events of one process and a came
  * first, or a sends what b receives, or by a chain of these. The clocks keep the Clock Condition,
@@ -11,7 +12,8 @@
  *   if a → b then C(a) < C(b),
  *
  * by two rules: IR1, a clock ticks between any two events of its process; IR2, a message carries the
- * timestamp of its send event, and its receipt is stamped later than that. The converse does not hold: two timestamps do not tell whether their events are ordered or concurrent. Vector clocks do.
+ * timestamp of its send event, and its receipt is stamped later than that. The converse does not hold: two
+ * timestamps do not tell whether their events are ordered or concurrent. Vector clocks do.
  *
  * The paper has no crashes. Here an event has happened once it is on disk, with its stamp, and no
  * message leaves before. So a crash undoes only what nobody has heard of, and a clock never goes back
@@ -101,7 +103,7 @@ export class LamportClocks extends machine(schema) {
   /** IR2(a): a message carries the timestamp of its send event. */
   sendEvent(to: NodeId): void {
     this.happen({ kind: 'send', to, stamp: this.stampOfSending() })
-    this.leave(to, { kind: 'note', number: this.events, stamp: this.clock })
+    this.transmit(to, { kind: 'note', number: this.events, stamp: this.clock })
   }
 
   receive(from: NodeId, { number, stamp: sent }: LamportMessage): void {
@@ -130,7 +132,7 @@ export class LamportClocks extends machine(schema) {
   }
 
   /** The message waits for its event to be on disk. */
-  leave(to: NodeId, message: LamportMessage): void {
+  transmit(to: NodeId, message: LamportMessage): void {
     this.host.send(to, message)
   }
 
@@ -141,11 +143,11 @@ export class LamportClocks extends machine(schema) {
 
   /** Inserts an event into the known order, unless it is already there. */
   remember(event: StampedEvent): void {
-    let place = this.order.length
-    while (place > 0 && this.precedes(event, this.order[place - 1] as StampedEvent)) place -= 1
-    const before = this.order[place - 1]
+    let index = this.order.length
+    while (index > 0 && this.precedes(event, this.order[index - 1] as StampedEvent)) index -= 1
+    const before = this.order[index - 1]
     if (before?.stamp === event.stamp && before.node === event.node) return
-    this.order.splice(place, 0, event)
+    this.order.splice(index, 0, event)
     if (this.order.length > this.parameters.rememberedEvents) this.order.shift()
   }
 

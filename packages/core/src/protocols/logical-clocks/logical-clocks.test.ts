@@ -70,7 +70,7 @@ function everyOrder<N extends AnyNode>(protocol: Protocol<N>, nodeClass: Protoco
     protocol,
     nodeClass,
     nodes: 2,
-    // The first draw is a sending where it is below the share, the second the peer: 0 and 0.9 are both.
+    // The first draw is a send where it is below the share, the second the peer: 0 and 0.9 are both.
     draws: [0, 0.9],
     bounds: { timeouts: 3, crashes: 1, losses: 1, duplications: 1 },
     disk: 'asynchronous',

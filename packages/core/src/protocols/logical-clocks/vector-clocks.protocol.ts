@@ -10,7 +10,8 @@ import { VectorClocks } from './vector-clocks.ts'
 export const vectorClocks = completeProtocol<VectorClocks>({
   name: 'vector-clocks',
   title: 'Vector clocks',
-  summary: 'Timestamps with one counter per process, which distinguish ordered events from concurrent ones.',
+  summary:
+    'Timestamps with one counter per process, which distinguish ordered events from concurrent ones.',
   family: 'model',
   shape: 'none',
   faults: 'processes crash and recover; messages are lost, duplicated, delayed and reordered',

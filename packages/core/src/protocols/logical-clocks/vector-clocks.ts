@@ -3,8 +3,9 @@
  * Ordering" (Australian Computer Science Conference, 1988), and Friedemann Mattern, "Virtual Time and
  * Global States of Distributed Systems" (Workshop on Parallel and Distributed Algorithms, 1989).
  *
- * Model: as for Lamport's clocks. Processes take steps at times of their own and send messages, which
- * may be lost, duplicated, delayed and reordered; processes crash and recover from their disks; there are no Byzantine faults. Any number may crash. Nothing depends on time.
+ * Model: as for Lamport's clocks. Processes take steps at times of their own and send messages, which may be
+ * lost, duplicated, delayed and reordered; processes crash and recover from their disks; there are no
+ * Byzantine faults. Any number may crash. Nothing depends on time.
  *
  * Each process counts the events of every process that it knows of, and messages carry the counts. So
  * timestamps capture the causal order exactly:
@@ -96,7 +97,7 @@ export class VectorClocks extends machine(schema) {
 
   sendEvent(to: NodeId): void {
     this.record({ kind: 'send', to, stamp: this.ticked(this.now) })
-    this.leave(to, { kind: 'note', number: this.events, stamp: this.clock })
+    this.transmit(to, { kind: 'note', number: this.events, stamp: this.clock })
   }
 
   receive(from: NodeId, { number, stamp: sent }: VectorMessage): void {
@@ -131,7 +132,7 @@ export class VectorClocks extends machine(schema) {
   }
 
   /** The message waits for its event to be on disk. */
-  leave(to: NodeId, message: VectorMessage): void {
+  transmit(to: NodeId, message: VectorMessage): void {
     this.host.send(to, message)
   }
 

@@ -7,7 +7,7 @@ import { offerSnapshot } from './snapshots.ts'
 // lacks. The leader therefore need not track what it sent to whom, and any message may be lost.
 
 /** Requests the first gap, unless a request is already pending. */
-export function askForMissing(node: MultiPaxos, leader: NodeId, sentThrough: number): void {
+export function requestMissingSlots(node: MultiPaxos, leader: NodeId, sentThrough: number): void {
   if (node.arriving !== undefined || node.acceptedThrough < node.askedThrough) return
   const slot = node.acceptedThrough + 1
   node.askedThrough = endOfGap(node, slot, sentThrough)
@@ -35,5 +35,5 @@ export function onLacking(
 ): void {
   if (node.role !== 'leader' || ballot !== node.ballot) return
   if (slot <= node.discardedSlot) offerSnapshot(node, from)
-  else node.sendAgain(from, slot, Math.min(through, node.sentThrough))
+  else node.resend(from, slot, Math.min(through, node.sentThrough))
 }

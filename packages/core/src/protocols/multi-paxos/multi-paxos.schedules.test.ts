@@ -65,13 +65,13 @@ class Schedule {
     const { world, random } = this
     const node = random.pick(this.nodes)
     const up = world.living.has(node)
-    const place = random.below(Math.max(1, Math.min(world.inFlight.length, 20)))
-    const sent = world.inFlight[place]
+    const index = random.below(Math.max(1, Math.min(world.inFlight.length, 20)))
+    const sent = world.inFlight[index]
     switch (action) {
       case 'deliver':
       case 'drop':
         if (sent === undefined) return
-        world.inFlight.splice(place, 1)
+        world.inFlight.splice(index, 1)
         if (action === 'deliver') world.hand(sent)
         return
       case 'repeat':
@@ -94,8 +94,8 @@ class Schedule {
   /** A client's next write, or the same again until it is answered. */
   private write(node: number): void {
     const client = this.random.below(this.sequences.length)
-    const told = this.world.told(client, this.sequences[client] ?? 0)
-    if (this.sequences[client] === 0 || /^\d+$/.test(told ?? '')) {
+    const replyTo = this.world.replyTo(client, this.sequences[client] ?? 0)
+    if (this.sequences[client] === 0 || /^\d+$/.test(replyTo ?? '')) {
       this.sequences[client] = (this.sequences[client] as number) + 1
     }
     const sequence = this.sequences[client] as number
@@ -124,7 +124,7 @@ class Schedule {
   }
 
   isServed(): boolean {
-    return /^\d+$/.test(this.world.told(9, 1) ?? '')
+    return /^\d+$/.test(this.world.replyTo(9, 1) ?? '')
   }
 
   differ(): boolean {

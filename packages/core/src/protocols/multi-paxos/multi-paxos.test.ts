@@ -12,7 +12,7 @@ describe('under a stable leader', () => {
     world.deliver(({ message }) => message.kind === 'accept')
     expect(world.inFlight.map(({ message }) => message.kind)).toEqual(Array(4).fill('accepted'))
     world.deliver()
-    expect(world.told(1, 1)).toBe('1')
+    expect(world.replyTo(1, 1)).toBe('1')
     expect(world.journal(0)).toBe('a')
   })
 
@@ -46,7 +46,7 @@ describe('under a stable leader', () => {
     const world = new MultiPaxosScript({ parameters: { window: 2 } })
     world.elect(0)
     for (let i = 1; i <= 3; i += 1) world.write(0, `${i}`, i, 1)
-    expect(world.told(3, 1)).toBe('too many in flight')
+    expect(world.replyTo(3, 1)).toBe('too many in flight')
     world.deliver()
     world.write(0, '3', 3, 2)
     expect(world.node(0).lastSlot).toBe(3)
@@ -59,7 +59,7 @@ describe('under a stable leader', () => {
     world.deliver()
     world.write(0, 'a', 1, 1)
     world.deliver()
-    expect(world.told(1, 1)).toBe('1')
+    expect(world.replyTo(1, 1)).toBe('1')
     expect(world.journal(0)).toBe('a')
   })
 
@@ -75,9 +75,9 @@ describe('under a stable leader', () => {
     world.sync(1)
     world.deliver(among([0, 1]))
     expect(world.node(0).accepted).toEqual([0, 1, 0])
-    expect(world.told(1, 1)).toBeUndefined()
+    expect(world.replyTo(1, 1)).toBeUndefined()
     world.sync(0)
-    expect(world.told(1, 1)).toBe('1')
+    expect(world.replyTo(1, 1)).toBe('1')
   })
 })
 
@@ -225,9 +225,9 @@ describe('a new leader', () => {
     world.read(1, 9, 1)
     world.deliver(({ message }) => message.kind === 'accept' && message.pvalues.length === 0)
     world.deliver(({ message }) => message.kind === 'accepted')
-    expect(world.told(9, 1)).toBeUndefined()
+    expect(world.replyTo(9, 1)).toBeUndefined()
     world.deliver()
-    expect(world.told(9, 1)).toBe('a')
+    expect(world.replyTo(9, 1)).toBe('a')
   })
 
   test('gets a snapshot instead of a promise from an acceptor that has compacted what it lacks', () => {
@@ -268,7 +268,7 @@ describe('leaders that meet', () => {
     expect([0, 1, 2].map((id) => world.node(id).promised)).toEqual(
       Array(3).fill(world.node(0).ballot),
     )
-    expect(world.told(1, 1)).toBe('1')
+    expect(world.replyTo(1, 1)).toBe('1')
   })
 
   test('a leader that was replaced steps down when it hears of it, and answers no reads meanwhile', () => {
@@ -279,10 +279,10 @@ describe('leaders that meet', () => {
     world.deliver(among([1, 2]))
     world.drop()
     world.read(0, 9, 1)
-    expect(world.told(9, 1)).toBeUndefined()
+    expect(world.replyTo(9, 1)).toBeUndefined()
     world.deliver()
     expect(world.node(0).role).toBe('replica')
-    expect(world.told(9, 1)).toBe('not the leader')
+    expect(world.replyTo(9, 1)).toBe('not the leader')
   })
 
   test('CheckQuorum: a leader that hears from no majority steps down', () => {
@@ -293,7 +293,7 @@ describe('leaders that meet', () => {
     world.timeout(0, 'quorum')
     expect(world.node(0).role).toBe('replica')
     world.write(0, 'a', 1, 1)
-    expect(world.told(1, 1)).toBe('no leader')
+    expect(world.replyTo(1, 1)).toBe('no leader')
   })
 })
 
@@ -321,7 +321,7 @@ describe('when all nodes have crashed', () => {
     world.timeout(0, 'leader')
     for (let i = 1; i <= 3; i += 1) world.write(0, `${i}`, i, 1)
     world.read(0, 9, 1)
-    expect(world.told(9, 1)).toBe('1 2 3')
+    expect(world.replyTo(9, 1)).toBe('1 2 3')
   })
 })
 

@@ -5,7 +5,7 @@ import { planOf } from '../../experiments/plan/plan.ts'
 const cutAtMicros = 5_000_000
 const endMicros = 25_000_000
 /** Three times the maximum leader timeout, with the default parameters. */
-const patienceMicros = 6_000_000
+const maxPauseMicros = 6_000_000
 
 /** Nothing passes between these any more, from the fifth second on. */
 const apart = (...pairs: readonly [number, string][]) =>
@@ -39,7 +39,7 @@ const cuts = {
 }
 
 /** The longest time after the cut in which nothing was committed. */
-function longestPauseMicros(protocol: string, seed: number, faults: readonly string[]): number {
+function worstPauseMicros(protocol: string, seed: number, faults: readonly string[]): number {
   const scenario = { protocol, seed, faults, nodes: 5, network: 'lan', for: '25s' }
   const experiment = new Experiment(
     planOf({ ...scenario, clients: 3, thinkTime: '50ms', reads: 0 }),
@@ -69,6 +69,6 @@ test.each(
   ),
 )('$protocol makes progress when $name', ({ protocol, faults }) => {
   for (let seed = 1; seed <= 4; seed += 1) {
-    expect(longestPauseMicros(protocol, seed, faults)).toBeLessThan(patienceMicros)
+    expect(worstPauseMicros(protocol, seed, faults)).toBeLessThan(maxPauseMicros)
   }
 })

@@ -27,11 +27,11 @@ export function takeSnapshotIfDue(node: MultiPaxos): void {
   if (!store.isDue(slots >= node.parameters.snapshotSlots)) return
   const sessions = encode(Sessions, node.sessionsToSave())
   const content = store.save({ sessions, addressBook: new Uint8Array(0) })
-  awaitWriting(node, Snapshot({ slot, content }), true)
+  beginWriting(node, Snapshot({ slot, content }), true)
 }
 
 /** The node keeps running while a snapshot is written, and keeps its log until then. */
-function awaitWriting(node: MultiPaxos, snapshot: Snapshot, isOwn: boolean): void {
+function beginWriting(node: MultiPaxos, snapshot: Snapshot, isOwn: boolean): void {
   node.pendingSnapshot = { snapshot, isOwn }
   if (snapshotsOf(node).isInstant) snapshotWritten(node)
 }
@@ -68,7 +68,7 @@ export function restoreSnapshot(node: MultiPaxos, { slot, content }: Snapshot): 
  */
 export function offerSnapshot(node: MultiPaxos, to: NodeId): void {
   if ((node.offered?.slot ?? 0) < node.discardedSlot) node.offered = node.snapshot
-  sendPieces(node, to, 0)
+  sendChunks(node, to, 0)
 }
 
 export function onLackingSnapshot(
@@ -77,10 +77,10 @@ export function onLackingSnapshot(
   { slot, offset }: Message<'lackingSnapshot'>,
 ): void {
   node.offered ??= node.snapshot
-  if (node.offered?.slot === slot) sendPieces(node, from, offset)
+  if (node.offered?.slot === slot) sendChunks(node, from, offset)
 }
 
-function sendPieces(node: MultiPaxos, to: NodeId, from: number): void {
+function sendChunks(node: MultiPaxos, to: NodeId, from: number): void {
   if (node.offered === undefined) return
   const { slot, content } = node.offered
   const { snapshotPieceBytes, maxSnapshotBytesAsked } = node.parameters
@@ -122,12 +122,12 @@ export function onSnapshot(node: MultiPaxos, from: NodeId, message: Message<'sna
   arriving.stalled = false
   if (arriving.received >= totalBytes) assembleSnapshot(node, slot, arriving.chunks)
   else if (arriving.received - arriving.askedFrom >= node.parameters.maxSnapshotBytesAsked) {
-    askForPieces(node)
+    requestChunks(node)
   }
 }
 
 /** The requested chunks have not arrived. Retries once, and then abandons the snapshot. */
-export function askForPiecesAgain(node: MultiPaxos): void {
+export function retryChunks(node: MultiPaxos): void {
   const { arriving } = node
   if (arriving === undefined) return
   if (arriving.stalled) {
@@ -135,10 +135,10 @@ export function askForPiecesAgain(node: MultiPaxos): void {
     return
   }
   arriving.stalled = true
-  askForPieces(node)
+  requestChunks(node)
 }
 
-function askForPieces(node: MultiPaxos): void {
+function requestChunks(node: MultiPaxos): void {
   const { arriving } = node
   if (arriving === undefined) return
   arriving.askedFrom = arriving.received
@@ -149,7 +149,7 @@ function askForPieces(node: MultiPaxos): void {
 
 function assembleSnapshot(node: MultiPaxos, slot: number, pieces: readonly Uint8Array[]): void {
   node.arriving = undefined
-  awaitWriting(node, Snapshot({ slot, content: snapshotsOf(node).assemble(pieces) }), false)
+  beginWriting(node, Snapshot({ slot, content: snapshotsOf(node).assemble(pieces) }), false)
 }
 
 function installSnapshot(node: MultiPaxos, snapshot: Snapshot): void {

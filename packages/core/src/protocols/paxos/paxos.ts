@@ -307,13 +307,13 @@ export class Paxos extends machine({
     if (this.accepted?.ballot !== proposal.ballot) {
       this.writing = this.record({ kind: 'acceptance', proposal })
     }
-    this.tellLearners(proposal)
+    this.notifyLearners(proposal)
   }
 
   // §2.3: a proposal that a majority has accepted is chosen, and every learner finds out.
 
   /** Notifies every learner, so that each learns two delays after phase 2 began. Held until it is on disk. */
-  tellLearners(proposal: Proposal): void {
+  notifyLearners(proposal: Proposal): void {
     this.broadcast({ kind: 'accepted', proposal })
   }
 

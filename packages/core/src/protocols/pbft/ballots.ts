@@ -20,7 +20,7 @@ export function ballotsFor(replica: Pbft, sequence: number): Ballots {
 }
 
 /** Replaces the sender's previous vote, and updates the count of matching votes. */
-export function noteVote(
+export function addVote(
   replica: Pbft,
   phase: 'prepare' | 'commit',
   from: NodeId,

@@ -139,7 +139,7 @@ describe('a replica’s own vote', () => {
     for (const id of [1, 2]) replicas.sync(id)
     replicas.deliverAll(({ to, message }) => to === 1 && message.kind === 'prepare')
     expect(replicas.node(1).log.get(1)?.prepared).toBeDefined()
-    // Two others' commits are on their way; with its own it would have a quorum.
+    // Two others' commits are in flight; with its own it would have a quorum.
     replicas.deliverAll(({ to, message }) => to !== 3 && message.kind === 'prepare')
     for (const id of [0, 2]) replicas.sync(id)
     replicas.deliverAll(({ to, message }) => to === 1 && message.kind === 'commit')

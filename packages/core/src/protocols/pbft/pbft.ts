@@ -1,6 +1,7 @@
 /**
- * PBFT, as in Miguel Castro and Barbara Liskov, "Practical Byzantine Fault Tolerance" (OSDI 1999), in
- * its first version, in which all messages are signed, so that any replica can prove to another what it received. Section numbers refer to that paper; "thesis" is Castro's, of the same title (MIT, 2001).
+ * PBFT, as in Miguel Castro and Barbara Liskov, "Practical Byzantine Fault Tolerance" (OSDI 1999), in its
+ * first version, in which all messages are signed, so that any replica can prove to another what it received.
+ * Section numbers refer to that paper; "thesis" is Castro's, of the same title (MIT, 2001).
  *
  * Model: up to f of n > 3f replicas are Byzantine and may collude, but cannot forge signatures. The
  * rest crash and recover from their disks. Messages are lost, duplicated, delayed and
@@ -34,7 +35,7 @@ import {
   type Signature,
   type Type,
 } from '../../model/index.ts'
-import { ballotsFor, countFor, noteVote, votesFor } from './ballots.ts'
+import { addVote, ballotsFor, countFor, votesFor } from './ballots.ts'
 import { PbftLog } from './log.ts'
 import { type NewViewContent, newViewContent } from './new-view-content.ts'
 import {
@@ -63,11 +64,11 @@ import {
 import { maximumFaulty, quorumOf } from './quorum.ts'
 import { recoverFromDisk } from './recovery.ts'
 import {
+  compactQueue,
   isWaiting,
   nextRequests,
   oldestWaiting,
   relayRequests,
-  tidyQueue,
 } from './request-queue.ts'
 import { answerStatus, onBatch, onCommitted } from './retransmission.ts'
 import {
@@ -80,7 +81,7 @@ import {
   sendState,
   watchTransfer,
 } from './state-transfer.ts'
-import { broadcastStatus, tellWhereStuck } from './status.ts'
+import { broadcastStatus, sendStatusIfStalled } from './status.ts'
 
 export class Pbft extends PbftLog {
   // ── Primaries and quorums (§4). ──
@@ -194,7 +195,7 @@ export class Pbft extends PbftLog {
     this.requests.set(client, request)
     this.queue.push({ client, sequence, since: this.ticks })
     if (this.isPrimary) this.proposals.push({ client, sequence })
-    tidyQueue(this)
+    compactQueue(this)
     this.updateAwaited()
     this.proposeBatches()
   }
@@ -289,14 +290,14 @@ export class Pbft extends PbftLog {
     const ballots = ballotsFor(this, sequence)
     ballots.matchingPrepares = countFor(ballots.prepares, view, digest)
     ballots.matchingCommits = countFor(ballots.commits, view, digest)
-    const signature = this.isPrimary ? prePrepare.signature : this.sayPrepare(prePrepare)
+    const signature = this.isPrimary ? prePrepare.signature : this.sendPrepare(prePrepare)
     const ballot = { view, digest, signature }
     this.ownVotes.push({ position, phase: 'prepare', sequence, ballot })
     // Enough prepares may have come before the pre-prepare. The primary first waits for its own disk.
     if (!this.isPrimary) this.considerPrepared(sequence)
   }
 
-  private sayPrepare({ view, sequence, digest }: PrePrepare): Signature {
+  private sendPrepare({ view, sequence, digest }: PrePrepare): Signature {
     const signature = this.sign({ kind: 'prepare', view, sequence, digest })
     this.broadcast({ kind: 'prepare', view, sequence, digest, signature })
     return signature
@@ -380,7 +381,7 @@ export class Pbft extends PbftLog {
     if (earlier !== undefined && earlier.view >= view) return false
     if (!isSigned(this, from, { kind, view, sequence, digest }, signature)) return false
     this.highest = Math.max(this.highest, sequence)
-    noteVote(this, kind, from, sequence, { view, digest, signature })
+    addVote(this, kind, from, sequence, { view, digest, signature })
     return true
   }
 
@@ -397,7 +398,7 @@ export class Pbft extends PbftLog {
       if (ballot.view !== this.view || !this.isInWindow(sequence)) continue
       // The primary's pre-prepare counts as its prepare, so it must not count twice.
       if (phase === 'commit' || !this.isPrimary) {
-        noteVote(this, phase, this.host.self, sequence, ballot)
+        addVote(this, phase, this.host.self, sequence, ballot)
       }
       if (phase === 'prepare') this.considerPrepared(sequence)
       else this.considerCommitted(sequence)
@@ -429,7 +430,7 @@ export class Pbft extends PbftLog {
     if (this.executed === before) return false
     // Committed commands are never rolled back, so their undo records can go.
     this.host.application.forgetUndo(0)
-    tidyQueue(this)
+    compactQueue(this)
     return true
   }
 
@@ -732,7 +733,7 @@ export class Pbft extends PbftLog {
 
   private beginNewView(): void {
     const { view } = this
-    const viewChanges = this.viewChangesToShow()
+    const viewChanges = this.viewChangesForNewView()
     const content = newViewContent(viewChanges)
     const prePrepares = this.prePreparesOf(content)
     const signature = this.sign({ kind: 'newView', view, viewChanges, prePrepares })
@@ -741,7 +742,7 @@ export class Pbft extends PbftLog {
   }
 
   /** V: this replica's own view change, and as many others as a quorum needs. */
-  viewChangesToShow(): ViewChange[] {
+  viewChangesForNewView(): ViewChange[] {
     const { self } = this.host
     const own = this.viewChanges[self] as ViewChange
     const others = this.viewChanges.filter(
@@ -852,7 +853,7 @@ export class Pbft extends PbftLog {
     this.ticks += 1
     watchTransfer(this)
     relayRequests(this)
-    tellWhereStuck(this)
+    sendStatusIfStalled(this)
   }
 
   onStatus(from: NodeId, status: Message<'status'>): void {

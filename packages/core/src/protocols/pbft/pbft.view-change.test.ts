@@ -86,7 +86,7 @@ describe('a backup', () => {
   test('also goes on where others of the quorum have left the view before it has heard of it', () => {
     const replicas = unserved()
     for (const id of [1, 2, 3]) replicas.timeout(id, 'viewChange')
-    // Replica 3 alone hears a quorum, and gives up; what it said of view 1 is lost for good.
+    // Replica 3 alone hears a quorum, and gives up; what it said of view 1 is lost permanently.
     replicas.deliverAll(({ to }) => to === 3)
     replicas.drop()
     replicas.timeout(3, 'viewChange')
@@ -128,7 +128,7 @@ describe('a new view', () => {
     const committed = replicas.outputs.flatMap(({ node, output }) =>
       node === 2 && output.kind === 'committed' ? [[output.index, output.applied]] : [],
     )
-    // What waits is proposed again, though it may be on its way: the session runs it once.
+    // What waits is proposed again, though it may be in flight: the session runs it once.
     expect(committed).toEqual([
       [1, true],
       [2, true],

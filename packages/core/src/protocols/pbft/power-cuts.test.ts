@@ -67,7 +67,7 @@ const scripts: { readonly [what: string]: (replicas: ScriptedReplicas) => void }
       settle(replicas, [0, 1, 2])
       replicas.drop()
     }
-    replicas.speak(3)
+    replicas.fireStatus(3)
   },
 }
 

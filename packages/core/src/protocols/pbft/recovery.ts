@@ -1,4 +1,4 @@
-import { noteVote } from './ballots.ts'
+import { addVote } from './ballots.ts'
 import { newViewContent } from './new-view-content.ts'
 import type { Ballot } from './pbft.state.ts'
 import type { Pbft } from './pbft.ts'
@@ -31,9 +31,9 @@ function recoverVotes(replica: Pbft): void {
       const signature = replica.sign({ kind, view, sequence: n, digest })
       return { view, digest, signature }
     }
-    if (!replica.isPrimary) noteVote(replica, 'prepare', host.self, n, again('prepare'))
+    if (!replica.isPrimary) addVote(replica, 'prepare', host.self, n, again('prepare'))
     if (entry.prepared?.prePrepare.view === view) {
-      noteVote(replica, 'commit', host.self, n, again('commit'))
+      addVote(replica, 'commit', host.self, n, again('commit'))
     }
     replica.considerPrepared(n)
     replica.considerCommitted(n)

@@ -36,7 +36,7 @@ export function nextRequests(replica: Pbft): Request[] {
 }
 
 /** Drops obsolete entries once they make up most of the queue, so that a client cannot exhaust memory. */
-export function tidyQueue(replica: Pbft): void {
+export function compactQueue(replica: Pbft): void {
   const enough = 2 * replica.requests.size + 64
   if (replica.queue.length > enough) {
     replica.queue = replica.queue.filter((waiting) => isWaiting(replica, waiting))

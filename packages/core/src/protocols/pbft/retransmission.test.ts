@@ -56,7 +56,7 @@ describe('what was lost is sent again:', () => {
       replicas.deliverAll(among([0, 1, 2]))
       replicas.drop()
     }
-    replicas.speak(3)
+    replicas.fireStatus(3)
     replicas.deliverAll()
     expect(replicas.node(3).executed).toBe(100)
   })

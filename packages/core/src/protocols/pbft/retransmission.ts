@@ -12,7 +12,7 @@ import { isCommittedProof } from './proofs.ts'
 import { batchMissing, progress, sendStatusTo } from './status.ts'
 
 /** The maximum number of messages in response to one status. */
-const mostMessages = 64
+const maxResentMessages = 64
 
 export function answerStatus(replica: Pbft, from: NodeId, status: Message<'status'>): void {
   const { host, stable } = replica
@@ -57,7 +57,7 @@ function resendLog(replica: Pbft, to: NodeId, status: Message<'status'>, helps: 
   const { executed, view, changing } = status
   const together = view === replica.view && !changing && !replica.changing
   const last = Math.max(replica.highest, replica.executed)
-  let left = mostMessages
+  let left = maxResentMessages
   for (let n = executed + 1; n <= last && left > 0; n += 1) {
     const entry = replica.log.get(n)
     if (entry === undefined) continue

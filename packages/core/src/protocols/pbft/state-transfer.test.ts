@@ -33,7 +33,7 @@ describe('a replica that was left behind', () => {
   test('fetches the state of the stable checkpoint in parts, and what is committed after it', () => {
     const replicas = leftBehind()
     const parts = new Set<number>()
-    replicas.speak(3)
+    replicas.fireStatus(3)
     for (let sent = replicas.deliver(); sent !== undefined; sent = replicas.deliver()) {
       if (sent.message.kind === 'statePart') parts.add(sent.message.part)
     }
@@ -46,7 +46,7 @@ describe('a replica that was left behind', () => {
 
   test('keeps what it fetched over a crash', () => {
     const replicas = leftBehind()
-    replicas.speak(3)
+    replicas.fireStatus(3)
     replicas.deliverAll()
     replicas.crash(3)
     replicas.restart(3)
@@ -64,7 +64,7 @@ describe('a replica that was left behind', () => {
 
   test('asks another where the one asked is silent', () => {
     const replicas = leftBehind()
-    replicas.speak(3)
+    replicas.fireStatus(3)
     const source = (): NodeId | undefined => replicas.node(3).transfer?.source
     replicas.deliverAll(({ message }) => message.kind === 'status' || message.kind === 'stable')
     const first = source()
@@ -79,7 +79,7 @@ describe('a replica that was left behind', () => {
 
   test('goes on from a later checkpoint where the one it fetches was discarded meanwhile', () => {
     const replicas = leftBehind()
-    replicas.speak(3)
+    replicas.fireStatus(3)
     replicas.deliverAll(({ message }) => message.kind === 'status' || message.kind === 'stable')
     const asked = replicas.drop()
     for (let sequence = 11; sequence <= 12; sequence += 1) {
@@ -143,7 +143,7 @@ describe('a replica that was left behind', () => {
       replicas.deliverAll(among([0, 1, 2]))
       lost.push(...replicas.drop(({ to }) => to === 3))
     }
-    replicas.speak(3)
+    replicas.fireStatus(3)
     replicas.deliverAll(({ message }) => message.kind === 'status' || message.kind === 'stable')
     expect(replicas.node(3).transfer).toBeDefined()
     for (const sent of lost) replicas.hand(sent)

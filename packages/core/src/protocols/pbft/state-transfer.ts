@@ -34,18 +34,19 @@ export function digestOfParts(replica: Pbft, digests: Digest[]): Digest {
 
 /** Starts to fetch a stable checkpoint that this replica has not reached. */
 export function fetchState(replica: Pbft, certificate: StableCertificate, source: NodeId): void {
-  if (fetchesAsMuch(replica, certificate)) return
+  if (isFetchingAtLeast(replica, certificate)) return
   replica.transfer = { certificate, source, digests: undefined, parts: [], heard: true }
   fetchNext(replica)
 }
 
 export function onStable(replica: Pbft, from: NodeId, { certificate }: Message<'stable'>): void {
-  if (certificate.sequence <= replica.lowWatermark || fetchesAsMuch(replica, certificate)) return
+  if (certificate.sequence <= replica.lowWatermark || isFetchingAtLeast(replica, certificate))
+    return
   if (isStableProof(replica, certificate)) replica.learnStable(certificate, from)
 }
 
 /** Is the state of this checkpoint, or of a later one, being fetched already? */
-function fetchesAsMuch({ transfer }: Pbft, { sequence }: StableCertificate): boolean {
+function isFetchingAtLeast({ transfer }: Pbft, { sequence }: StableCertificate): boolean {
   return transfer !== undefined && transfer.certificate.sequence >= sequence
 }
 
@@ -63,7 +64,7 @@ export function onStateParts(replica: Pbft, from: NodeId, message: Message<'stat
   const transfer = transferFrom(replica, from, sequence)
   if (transfer === undefined || transfer.digests !== undefined) return
   if (!equalBytes(digestOfParts(replica, digests.slice()), transfer.certificate.digest)) {
-    askAnother(replica)
+    switchSource(replica)
     return
   }
   transfer.digests = digests.slice()
@@ -77,7 +78,7 @@ export function onStatePart(replica: Pbft, from: NodeId, message: Message<'state
   if (transfer === undefined || expected === undefined) return
   if (part !== transfer.parts.length + 1) return
   if (!replica.isPart(data, expected)) {
-    askAnother(replica)
+    switchSource(replica)
     return
   }
   transfer.parts.push(data)
@@ -146,16 +147,16 @@ function forgetExecuted(replica: Pbft): void {
 export function watchTransfer(replica: Pbft): void {
   const { transfer } = replica
   if (transfer === undefined || endIfReached(replica, transfer)) return
-  if (!transfer.heard) askAnother(replica)
+  if (!transfer.heard) switchSource(replica)
   transfer.heard = false
 }
 
 /** The source is silent or Byzantine, so requests the remaining parts from the next replica. */
-function askAnother(replica: Pbft): void {
+function switchSource(replica: Pbft): void {
   const { transfer, host } = replica
   if (transfer === undefined) return
-  const place = host.peers.indexOf(transfer.source)
-  transfer.source = host.peers[(place + 1) % host.peers.length] as NodeId
+  const index = host.peers.indexOf(transfer.source)
+  transfer.source = host.peers[(index + 1) % host.peers.length] as NodeId
   fetchNext(replica)
 }
 

@@ -17,7 +17,7 @@ export const batchMissing = 4
 export const quietTicks = 10
 
 /** At every tick: broadcasts this replica's status if it has made no progress since the last one. */
-export function tellWhereStuck(replica: Pbft): void {
+export function sendStatusIfStalled(replica: Pbft): void {
   const { view, changing, executed, tickedAt } = replica
   const stuck =
     tickedAt.view === view && tickedAt.changing === changing && tickedAt.executed === executed

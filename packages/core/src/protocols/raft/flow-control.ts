@@ -31,7 +31,7 @@ export function bytesOf({ content }: Entry): number {
 }
 
 /** Adds the entries after `prevLogIndex` to the inflight window. When pipelining, nextIndex advances at once. */
-export function countSent(
+export function addInflight(
   raft: Raft,
   to: NodeId,
   prevLogIndex: number,
@@ -47,7 +47,7 @@ export function countSent(
 }
 
 /** Frees the inflight window up to `index`, which the follower has acknowledged and is above its matchIndex. */
-export function countArrived(raft: Raft, from: NodeId, index: number): void {
+export function freeInflight(raft: Raft, from: NodeId, index: number): void {
   const flow = raft.flows[from] as Flow
   if ((raft.nextIndex[from] as number) <= index + 1) {
     flow.appendsInFlight = 0
@@ -63,7 +63,7 @@ export function countArrived(raft: Raft, from: NodeId, index: number): void {
 }
 
 /** Switches to the replicate state once a probe has matched or the follower has the snapshot. */
-export function continueFlow(raft: Raft, to: NodeId, acknowledged: number): void {
+export function becomeReplicateIfReady(raft: Raft, to: NodeId, acknowledged: number): void {
   const flow = raft.flows[to] as Flow
   const matchIndex = raft.matchIndex[to] as number
   const ready =

@@ -140,7 +140,7 @@ describe('learners (§4.2.1)', () => {
   test('a learner never campaigns', () => {
     const on = cluster(3, { initialLearners: 1 })
     on.heartbeat(0)
-    on.endLoyalty(3)
+    on.endStickiness(3)
     on.timeout(3, 'election')
     expect(on.node(3).role).toBe('follower')
     expect(on.inFlight).toEqual([])
@@ -218,7 +218,7 @@ describe('removed servers', () => {
     on.deliverUntil(() => on.node(2).isJoint)
     on.deliverAll(among([0, 1]))
     on.drop()
-    on.endLoyalty(2)
+    on.endStickiness(2)
     for (let times = 0; times < 5; times += 1) {
       on.timeout(2, 'election')
       on.deliverAll()

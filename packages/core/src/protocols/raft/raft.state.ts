@@ -62,7 +62,7 @@ const PendingRead = struct({
 })
 
 /** A ReadIndex request. The leader queues its own in the same way. */
-const ReadAsk = struct({ node: nodeId, epoch: natural, batch: natural })
+const ReadIndexRequest = struct({ node: nodeId, epoch: natural, batch: natural })
 
 /** A snapshot whose chunks are still arriving. */
 const ArrivingSnapshot = struct({
@@ -136,8 +136,8 @@ export const raftState = {
   readBatch: natural,
   readAsked: bool,
   readEpochOpen: bool,
-  readAsks: list(ReadAsk),
-  confirmingAsks: list(ReadAsk),
+  readAsks: list(ReadIndexRequest),
+  confirmingAsks: list(ReadIndexRequest),
   confirmingRound: natural,
   confirmingIndex: natural,
 

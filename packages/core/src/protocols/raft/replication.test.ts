@@ -64,7 +64,7 @@ describe('log replication (§3.5)', () => {
     }
     expect(cluster.node(0).commitIndex).toBe(1)
     cluster.write(0, 'a', 7, 1)
-    // The entry is on its way though no disk has it.
+    // The entry is in flight though no disk has it.
     expect(appendsTo(cluster, 1).length).toBe(1)
     cluster.deliver(isAppend)
     cluster.sync(1)

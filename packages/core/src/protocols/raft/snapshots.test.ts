@@ -74,11 +74,11 @@ describe('InstallSnapshot (§5.1, figure 5.3)', () => {
       cluster.timeout(0, 'heartbeat')
       while (cluster.inFlight.length > 0) {
         turn += 1
-        const place = (turn * 7) % cluster.inFlight.length
-        const sent = cluster.inFlight[place] as InFlight
+        const index = (turn * 7) % cluster.inFlight.length
+        const sent = cluster.inFlight[index] as InFlight
         if (isPiece(sent) && turn % 3 === 0) cluster.hand(sent)
-        if (isPiece(sent) && turn % 4 === 0) cluster.inFlight.splice(place, 1)
-        else cluster.deliverAt(place)
+        if (isPiece(sent) && turn % 4 === 0) cluster.inFlight.splice(index, 1)
+        else cluster.deliverAt(index)
       }
     }
     expect(cluster.journal(2)).toBe(journal)

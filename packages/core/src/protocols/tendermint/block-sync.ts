@@ -17,7 +17,7 @@ const maxBlocks = 16
  * Requests blocks from a peer at a later height. Each peer is asked once per height that it reports, so a
  * peer that claims a false height does not block requests to the others.
  */
-export function askForBlocks(validator: Tendermint, peer: NodeId, height: number): void {
+export function requestBlocks(validator: Tendermint, peer: NodeId, height: number): void {
   const { askedHeights } = validator
   if (height <= (askedHeights.get(peer) ?? 0)) return
   askedHeights.set(peer, height)
@@ -73,6 +73,6 @@ export function onSnapshot(
 
 /** Resumes at the height reached, and asks the peer whether there is more. */
 function caughtUp(validator: Tendermint, peer: NodeId): void {
-  validator.goOn()
+  validator.enterNextHeight()
   validator.host.send(peer, status(validator, true))
 }

@@ -8,7 +8,7 @@ const ofKind =
     kinds.includes(message.kind)
 
 /** Makes a stalled validator send its status. */
-function sayWhereItIs(world: ScriptedValidators, id: number): void {
+function sendStatus(world: ScriptedValidators, id: number): void {
   world.timeout(id, 'status')
   world.timeout(id, 'status')
 }
@@ -22,7 +22,7 @@ describe('what a validator lacks is retransmitted when it sends its status', () 
       world.deliver()
     }
     expect(world.journal(3)).toBe('')
-    sayWhereItIs(world, 3)
+    sendStatus(world, 3)
     world.deliverAll()
     expect(world.journal(3)).toBe('a')
   })
@@ -32,7 +32,7 @@ describe('what a validator lacks is retransmitted when it sends its status', () 
     world.write('a', { client: 1, sequence: 1 })
     for (let step = 0; step < 20 && world.node(0).height === 0; step += 1) {
       world.drop(ofKind('proposal', 'vote'))
-      for (const id of world.nodes) sayWhereItIs(world, id)
+      for (const id of world.nodes) sendStatus(world, id)
       world.deliverAll(ofKind('status', 'votes', 'proposal', 'certificate', 'commits'))
     }
     expect(world.nodes.map((id) => world.journal(id))).toEqual(['a', 'a', 'a', 'a'])
@@ -42,7 +42,7 @@ describe('what a validator lacks is retransmitted when it sends its status', () 
     const world = new ScriptedValidators()
     world.write('a', { client: 1, sequence: 1 }, [0, 1, 2])
     world.drop(({ to }) => to === 3)
-    sayWhereItIs(world, 1)
+    sendStatus(world, 1)
     world.deliver(({ to, message }) => to === 3 && message.kind === 'status')
     const answers = world.inFlight.filter(({ from }) => from === 3)
     expect(answers.map(({ to, message }) => [to, message.kind])).toEqual([[1, 'status']])
@@ -68,7 +68,7 @@ test('a reply is not replied to, and a validator that lacks nothing does not rep
   const world = new ScriptedValidators()
   world.write('a', { client: 1, sequence: 1 })
   world.drop()
-  for (const id of world.nodes) sayWhereItIs(world, id)
+  for (const id of world.nodes) sendStatus(world, id)
   world.deliverAll(ofKind('status'))
   expect(world.inFlight.filter(ofKind('status'))).toEqual([])
 })
@@ -84,7 +84,7 @@ test('equivocating voters cannot hide a polka from validators that saw their oth
   world.votes(3, 'prevote', [0, 1], 0, w)
   world.drop()
   expect([2, 3].map((id) => world.node(id).validRound)).toEqual([0, -1])
-  sayWhereItIs(world, 3)
+  sendStatus(world, 3)
   world.deliverAll()
   expect([2, 3].map((id) => world.node(id).validRound)).toEqual([0, 0])
   expect([...world.node(3).evidence.keys()].sort((left, right) => left - right)).toEqual([0, 1])

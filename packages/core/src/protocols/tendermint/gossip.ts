@@ -56,7 +56,7 @@ export function onStatus(validator: Tendermint, peer: NodeId, theirs: Message<'s
     validator.host.send(peer, status(validator, true))
   }
   if (theirs.height < validator.height) validator.sendBlocks(peer, theirs.height)
-  if (theirs.height === validator.height) sendLacking(validator, peer, theirs)
+  if (theirs.height === validator.height) sendMissing(validator, peer, theirs)
 }
 
 /** Does the peer have a message that this validator lacks? */
@@ -85,14 +85,14 @@ function lacks(
 }
 
 /** Sends what the peer lacks of the current height, latest round first. */
-function sendLacking(validator: Tendermint, peer: NodeId, { rounds }: Message<'status'>): void {
+function sendMissing(validator: Tendermint, peer: NodeId, { rounds }: Message<'status'>): void {
   const votes: Vote[] = []
   for (const number of roundNumbers(validator).reverse()) {
     const mine = validator.roundAt(number)
     const theirs = rounds.find(({ round }) => round === number)
-    passVotes(validator, peer, mine, theirs, 'prevote', votes)
-    passVotes(validator, peer, mine, theirs, 'precommit', votes)
-    passProposals(validator, peer, mine, theirs)
+    forwardVotes(validator, peer, mine, theirs, 'prevote', votes)
+    forwardVotes(validator, peer, mine, theirs, 'precommit', votes)
+    forwardProposals(validator, peer, mine, theirs)
   }
   if (votes.length > 0) {
     validator.host.send(peer, { kind: 'votes', votes: votes.slice(0, maxVotes) })
@@ -100,7 +100,7 @@ function sendLacking(validator: Tendermint, peer: NodeId, { rounds }: Message<'s
 }
 
 /** A quorum is sent as a certificate, which counts whatever else its voters have signed. Single votes are added to `votes`. */
-function passVotes(
+function forwardVotes(
   validator: Tendermint,
   peer: NodeId,
   round: Round,
@@ -122,7 +122,7 @@ function passVotes(
 }
 
 /** If the peer has another proposal of the round already, it gets only the one that 2f+1 voted for. */
-function passProposals(
+function forwardProposals(
   validator: Tendermint,
   peer: NodeId,
   round: Round,

@@ -10,7 +10,7 @@ const maxAhead = 8
 /** The number of future rounds buffered per validator. More than one, because the next may be lost. */
 const maxRoundsAhead = 2
 
-/** May a message that `signer` has signed for this round of the present height be kept? */
+/** May a message that `signer` has signed for this round of the current height be kept? */
 export function mayKeep(validator: Tendermint, round: number, signer: NodeId): boolean {
   if (round <= validator.round + 1) return true
   let ahead = 0

@@ -27,7 +27,7 @@ const step: fc.Arbitrary<Step> = fc.tuple(
 )
 
 /** Validators with slow disks, among whom things happen in whatever order. */
-class StormyValidators {
+class RandomlyScheduledValidators {
   readonly checkers = [
     new HeightAgreement(),
     new Accountability(new Set<number>()),
@@ -122,7 +122,7 @@ class StormyValidators {
 const steps = fc.array(step, { minLength: 200, maxLength: 600, size: 'max' })
 
 function faultsAfter(story: readonly Step[], protocol: typeof Tendermint): string[] {
-  const storm = new StormyValidators(protocol)
+  const storm = new RandomlyScheduledValidators(protocol)
   for (const taken of story) storm.take(taken)
   storm.take(['write', 0])
   storm.heal()
@@ -145,8 +145,8 @@ test('a power cut at one validator or at all of them loses nothing that was comm
 })
 
 test.each([
-  ['own-vote-counted-early', 'came back without the'],
-  ['vote-not-persisted', 'came back without the'],
+  ['own-vote-counted-early', 'restarted without the'],
+  ['vote-not-persisted', 'restarted without the'],
 ])('of %s it would be found', (name, fault) => {
   const planted = tendermintMutants.find((mutant) => mutant.name === name)
   expect(found(planted?.node as typeof Tendermint).join()).toContain(fault)

@@ -9,8 +9,8 @@ test('statuses of an idle validator are no more frequent than of one that is stu
   expect(() => tendermint.checkParameters?.(given, 4, false)).toThrow(
     'idleStatusMs is 499: it must be at least statusMs, 500 ms',
   )
-  const usual = parameterValues(tendermintParameters)
-  expect(() => tendermint.checkParameters?.(usual, 4, false)).not.toThrow()
+  const defaults = parameterValues(tendermintParameters)
+  expect(() => tendermint.checkParameters?.(defaults, 4, false)).not.toThrow()
 })
 
 test('timeouts follow the network’s bound, and go together with what is asked for', () => {

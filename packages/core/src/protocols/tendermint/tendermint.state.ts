@@ -69,7 +69,7 @@ export const tendermintState = {
   lastBlock: durable(bytes),
   snapshot: durable(option(Snapshot)),
 
-  // What this validator has signed at the present height, which it must never contradict.
+  // What this validator has signed at the current height, which it must never contradict.
   ownProposals: durable(list(Proposal)),
   ownVotes: durable(list(Vote)),
   lockedValue: durable(option(Block)),

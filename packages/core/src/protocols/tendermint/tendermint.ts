@@ -7,7 +7,7 @@ import {
   type NodeId,
   type RequestId,
 } from '../../model/index.ts'
-import { askForBlocks, onCommits, onSnapshot, sendBlocks } from './block-sync.ts'
+import { onCommits, onSnapshot, requestBlocks, sendBlocks } from './block-sync.ts'
 import { runDecided } from './execution.ts'
 import { onStatus, onStatusTimeout, status } from './gossip.ts'
 import { keepForNextHeight, mayKeep } from './later-messages.ts'
@@ -79,7 +79,7 @@ export class Tendermint extends TendermintLedger {
     const signature = this.host.sign(signedProposal({ height, round, validRound }, id))
     const proposal = Proposal({ height, round, value, validRound, signature })
     this.record({ kind: 'proposal', proposal })
-    if (valueToRepeat !== undefined) this.showPolka()
+    if (valueToRepeat !== undefined) this.sendPolka()
     this.broadcast({ kind: 'proposal', proposal })
     this.roundAt(round).proposals.push({ proposal, id, valid: true })
   }
@@ -90,7 +90,7 @@ export class Tendermint extends TendermintLedger {
   }
 
   /** Line 28 asks for the prevotes of validRound. Sent along, they need not come by gossip. */
-  private showPolka(): void {
+  private sendPolka(): void {
     const { validPolka } = this
     if (validPolka !== undefined) this.broadcast({ kind: 'certificate', certificate: validPolka })
   }
@@ -227,7 +227,7 @@ export class Tendermint extends TendermintLedger {
     const proposed = this.proposedIn(round, tally.id)
     if (proposed === undefined || !proposed.valid) return false // line 50
     this.decide(Commit({ block: proposed.proposal.value, certificate: this.certify(tally) }))
-    this.goOn() // line 54
+    this.enterNextHeight() // line 54
     return true
   }
 
@@ -321,7 +321,7 @@ export class Tendermint extends TendermintLedger {
     }
   }
 
-  // ── The message log of the present height: verified proposals and votes, by round. ──
+  // ── The message log of the current height: verified proposals and votes, by round. ──
   // logProposal, logVote and logCertificate return true for what is new and properly signed.
 
   /** The log of a round, created if necessary. */
@@ -561,7 +561,7 @@ export class Tendermint extends TendermintLedger {
   }
 
   /** Line 54: moves to the next height, and replays the messages buffered for it. */
-  goOn(): void {
+  enterNextHeight(): void {
     this.beginHeight()
     const { ahead } = this
     this.ahead = new Map()
@@ -647,7 +647,7 @@ export class Tendermint extends TendermintLedger {
   private isOfThisHeight(from: NodeId, height: number, message: TendermintMessage): boolean {
     if (height <= this.height) return height === this.height
     if (height === this.height + 1) keepForNextHeight(this, from, message)
-    if (height > this.height + 1 || this.step === 'newHeight') askForBlocks(this, from, height)
+    if (height > this.height + 1 || this.step === 'newHeight') requestBlocks(this, from, height)
     return false
   }
 

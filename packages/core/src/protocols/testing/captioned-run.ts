@@ -14,7 +14,7 @@ import type {
 export class CaptionedRun {
   /** The captions in their order, each with the time from which it was true. */
   readonly captions: (Caption & { readonly atMicros: Micros })[] = []
-  /** Of each kind of message that arrived, what the first one said. */
+  /** For each kind of message that arrived, what the first one said. */
   readonly messages: Map<string, MessageSummary> = new Map()
   readonly experiment: Experiment
   private readonly presentation: Presentation

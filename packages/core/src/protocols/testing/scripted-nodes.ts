@@ -13,7 +13,7 @@ import {
 } from '../../model/index.ts'
 import { ScriptedHost, type ScriptedWorld } from './scripted-host.ts'
 
-/** A message on its way. */
+/** A message in flight. */
 export interface MessageInFlight<Message> {
   readonly from: NodeId
   readonly to: NodeId
@@ -155,13 +155,13 @@ export abstract class ScriptedNodes<
   deliver(
     passes: (sent: MessageInFlight<Message>) => boolean = () => true,
   ): MessageInFlight<Message> | undefined {
-    const place = this.inFlight.findIndex(passes)
-    return place < 0 ? undefined : this.deliverAt(place)
+    const index = this.inFlight.findIndex(passes)
+    return index < 0 ? undefined : this.deliverAt(index)
   }
 
-  deliverAt(place: number): MessageInFlight<Message> {
-    const [sent] = this.inFlight.splice(place, 1)
-    if (sent === undefined) throw new RangeError(`no message ${place}`)
+  deliverAt(index: number): MessageInFlight<Message> {
+    const [sent] = this.inFlight.splice(index, 1)
+    if (sent === undefined) throw new RangeError(`no message ${index}`)
     this.hand(sent)
     return sent
   }

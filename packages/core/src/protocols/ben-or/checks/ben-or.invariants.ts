@@ -3,20 +3,20 @@ import { Unanimity } from '../../../checkers/unanimity.ts'
 import type { Checker, CheckerContext, Goal, Invariant, NodeId } from '../../../model/index.ts'
 import type { BenOr, BenOrCommand } from '../ben-or.ts'
 import { DecisionBinds } from './decision-binds.ts'
-import { OneValueARound } from './one-value-a-round.ts'
+import { OneValuePerRound } from './one-value-per-round.ts'
 
 const proposalOf = (command: unknown): Uint8Array => (command as BenOrCommand).value
 
 export function benOrCheckers(_context: CheckerContext): Checker<BenOr>[] {
-  return [new ProposedValue(proposalOf), new OneValueARound(), new DecisionBinds()]
+  return [new ProposedValue(proposalOf), new OneValuePerRound(), new DecisionBinds()]
 }
 
 export function byzantineBenOrCheckers(_context: CheckerContext): Checker<BenOr>[] {
-  return [new Unanimity(proposalOf), new OneValueARound(), new DecisionBinds()]
+  return [new Unanimity(proposalOf), new OneValuePerRound(), new DecisionBinds()]
 }
 
 /** An invariant over every pair of nodes. `wrong` describes the violation, if any. */
-function ofEveryTwo(
+function forEveryPair(
   property: string,
   wrong: (left: BenOr, right: BenOr) => string | undefined,
 ): Invariant<BenOr> {
@@ -35,13 +35,13 @@ function ofEveryTwo(
   }
 }
 
-const agreement = ofEveryTwo('agreement', ({ decided: left }, { decided: right }) =>
+const agreement = forEveryPair('agreement', ({ decided: left }, { decided: right }) =>
   left !== undefined && right !== undefined && left !== right
     ? `they decided ${left} and ${right}`
     : undefined,
 )
 
-const oneValueARound = ofEveryTwo('one value a round', (left, right) =>
+const oneValuePerRound = forEveryPair('one value a round', (left, right) =>
   left.round === right.round &&
   left.proposed !== undefined &&
   right.proposed !== undefined &&
@@ -50,7 +50,7 @@ const oneValueARound = ofEveryTwo('one value a round', (left, right) =>
     : undefined,
 )
 
-const decisionBinds = ofEveryTwo('decision binds', (decider, other) =>
+const decisionBinds = forEveryPair('decision binds', (decider, other) =>
   decider.decided !== undefined &&
   other.round > decider.decidedRound &&
   other.value !== decider.decided
@@ -61,7 +61,7 @@ const decisionBinds = ofEveryTwo('decision binds', (decider, other) =>
 /** The safety properties as predicates over one state, for the model checker. */
 export const benOrInvariants: readonly Invariant<BenOr>[] = [
   agreement,
-  oneValueARound,
+  oneValuePerRound,
   decisionBinds,
 ]
 

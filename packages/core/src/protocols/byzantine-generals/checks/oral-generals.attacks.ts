@@ -1,7 +1,7 @@
 import type { Attack, NodeId } from '../../../model/index.ts'
 import {
   type GeneralsMessage,
-  nextHands,
+  nextRelays,
   OralGenerals,
   type Order,
   opposite,
@@ -40,8 +40,8 @@ class SpeaksForOthers extends OralGenerals {
 }
 
 /**
- * Draws a new order for each message that it may send, in its own name and in others'. It never stays silent, since
- * silence counts as 'retreat'.
+ * Draws a new order for each message that it may send, in its own name and in others'. It never stays silent,
+ * since silence counts as 'retreat'.
  */
 class SaysAnything extends OralGenerals {
   override endRound(round: number): void {
@@ -53,7 +53,8 @@ class SaysAnything extends OralGenerals {
     super.relay(round)
     const { self, nodes } = this.host
     for (const path of pathsTo(self, nodes.length, round)) {
-      for (const other of nextHands(path, self, nodes.length)) this.say([...path, other], 'retreat')
+      for (const other of nextRelays(path, self, nodes.length))
+        this.say([...path, other], 'retreat')
     }
   }
 

@@ -39,7 +39,7 @@ class ForgesOrder extends SignedGenerals {
   override note(order: Order, chain: readonly Link[]): void {
     super.note(order, chain)
     const forged: Link[] = [{ signer: commander, signature: (chain[0] as Link).signature }]
-    this.passOn(opposite(order), forged)
+    this.signAndRelay(opposite(order), forged)
   }
 }
 

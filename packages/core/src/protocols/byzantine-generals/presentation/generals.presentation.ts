@@ -8,7 +8,7 @@ import {
   commander,
   type Generals,
   type GeneralsMessage,
-  nextHands,
+  nextRelays,
   type OralGenerals,
   pathNumber,
   type RelayPath,
@@ -74,7 +74,7 @@ function oralOrders(node: OralGenerals): RelayedOrderSummary[] {
       taken: node.decision === undefined ? undefined : node.obtained(path),
     })
     if (path.length === node.lastRound) return
-    for (const next of nextHands(path, self, nodes.length)) add([...path, next])
+    for (const next of nextRelays(path, self, nodes.length)) add([...path, next])
   }
   add([commander])
   return orders

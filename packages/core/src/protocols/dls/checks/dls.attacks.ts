@@ -65,10 +65,10 @@ class ProposesUnproven extends Dls {
 
   private sendUnproven(proposed: Value | undefined): void {
     const known = [...this.lists.values()].flatMap(({ values }) => values)
-    const rival = distinctValues([...known, inventedValue()]).find(
+    const otherValue = distinctValues([...known, inventedValue()]).find(
       (value) => proposed === undefined || !equalBytes(value, proposed),
     ) as Value
-    const { value, phase, signature } = this.signedLock(rival)
+    const { value, phase, signature } = this.signedLock(otherValue)
     const proof = [...this.lists.values()].sort((left, right) => left.node - right.node)
     const lock = Lock({ value, phase, proof, signature })
     this.broadcast({ kind: 'lock', lock, standing: this.standing })
@@ -107,7 +107,7 @@ class ReplaysLocks extends withFields(Dls, { seen: list(Lock) }) {
     return this.signedList(this.proper, true)
   }
 
-  override showLocks(): void {
+  override broadcastLocks(): void {
     const { phase, standing } = this
     const locks = this.seen.filter(
       ({ value }, place) =>

@@ -17,9 +17,9 @@ interface Decided {
 }
 
 /**
- * Lemma 3.5: once a correct processor has decided v at phase k, t + 1 correct ones have v locked at
- * phase k or later, for ever. Otherwise a second decision is possible, whether or not it
- * comes. If it comes, agreement is violated at once, which says more: so this is reported only when the run ends.
+ * Lemma 3.5: once a correct processor has decided v at phase k, t + 1 correct ones have v locked at phase k
+ * or later, forever. Otherwise a second decision is possible, whether or not it comes. If it comes, agreement
+ * is violated at once, which says more: so this is reported only when the run ends.
  *
  * A processor that is down counts with the locks that it last had, since they are durable.
  */

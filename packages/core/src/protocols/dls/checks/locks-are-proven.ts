@@ -14,15 +14,15 @@ const property = 'locks are proven'
  * Describes a lock's defect, if any. Counts independently that N − t found the value acceptable and proper
  * (§3.2.2).
  */
-function lackIn({ value, phase, proof }: Lock, processors: number): string | undefined {
+function defectIn({ value, phase, proof }: Lock, processors: number): string | undefined {
   const faulty = Math.ceil(processors / 3) - 1
-  const finders = new Set<NodeId>()
+  const supporters = new Set<NodeId>()
   for (const list of proof) {
     const has = list.everything || list.values.some((other) => equalBytes(other, value))
-    if (has && list.phase === phase) finders.add(list.node)
+    if (has && list.phase === phase) supporters.add(list.node)
   }
-  if (finders.size + faulty >= processors) return undefined
-  return `locked a value of phase ${phase} that ${finders.size} of ${processors} processors found acceptable`
+  if (supporters.size + faulty >= processors) return undefined
+  return `locked a value of phase ${phase} that ${supporters.size} of ${processors} processors found acceptable`
 }
 
 /** No correct processor locks a value that too few found acceptable: another may be decided already. */
@@ -38,7 +38,7 @@ export class LocksAreProven implements Checker<Dls> {
 
   recorded(node: NodeId, record: unknown, { event }: Moment): void {
     const { kind, lock } = record as Extract<DlsRecord, { kind: 'lock' }>
-    const lack = kind === 'lock' ? lackIn(lock, this.processors) : undefined
+    const lack = kind === 'lock' ? defectIn(lock, this.processors) : undefined
     if (lack === undefined) return
     this.violation ??= { property, message: `node ${node} ${lack}`, nodes: [node], events: [event] }
   }
@@ -50,7 +50,7 @@ export const locksAreProven: Invariant<Dls> = {
   broken(nodes) {
     for (const [id, { locks, host }] of nodes) {
       for (const lock of locks) {
-        const lack = lackIn(lock, host.nodes.length)
+        const lack = defectIn(lock, host.nodes.length)
         if (lack !== undefined) return { nodes: [id], message: `node ${id} ${lack}` }
       }
     }

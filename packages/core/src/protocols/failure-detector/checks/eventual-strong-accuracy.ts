@@ -4,7 +4,7 @@ import { SuspicionWatcher } from './suspicion-watcher.ts'
 import { graceMicros, secondsText, suspectedSince } from './suspicions.ts'
 
 /**
- * The number of false suspicions tolerated after the deadline. A time-out may be too short by a fraction of a
+ * The number of false suspicions tolerated after the deadline. A timeout may be too short by a fraction of a
  * tick. Then it is wrong only when the ticks of two clocks happen to fall badly, and drift may take any time
  * to bring that about.
  */

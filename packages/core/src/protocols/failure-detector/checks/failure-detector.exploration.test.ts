@@ -58,7 +58,7 @@ describe('P is never wrong where messages come in time, in every interleaving', 
   )
 })
 
-// Not among them: time-outs that never grow, with which suspicions come and go for ever: what is reached
+// Not among them: timeouts that never grow, with which suspicions come and go forever: what is reached
 // now and then counts as reached.
 describe('a planted bug keeps the detector from becoming accurate', () => {
   test.for([

@@ -2,13 +2,13 @@ import type { Mutant, NodeId } from '../../../model/index.ts'
 import { type DetectorMessage, FailureDetector } from '../failure-detector.ts'
 
 class TimeoutNeverGrows extends FailureDetector {
-  override hearSuspect(q: NodeId): void {
+  override onSuspectAlive(q: NodeId): void {
     this.suspects.delete(q)
   }
 }
 
 class NeverTrustsAgain extends FailureDetector {
-  override hearSuspect(_q: NodeId): void {}
+  override onSuspectAlive(_q: NodeId): void {}
 }
 
 class NeverSuspects extends FailureDetector {

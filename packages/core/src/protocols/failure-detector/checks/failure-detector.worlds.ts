@@ -1,6 +1,6 @@
 import type { CheckWorld } from '../../../model/index.ts'
 
-/** Time-outs of a few ticks, so that a process may be silent for long enough within a few steps. */
+/** Timeouts of a few ticks, so that a process may be silent for long enough within a few steps. */
 const short = { heartbeatTicks: 2, timeoutTicks: 3 } as const
 
 /** Clocks tick independently, so any message may be too late. */

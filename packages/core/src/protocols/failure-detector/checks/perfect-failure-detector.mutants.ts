@@ -14,7 +14,7 @@ class SuspectsUnheard extends PerfectFailureDetector {
     super.start()
   }
 
-  override hearSuspect(q: NodeId): void {
+  override onSuspectAlive(q: NodeId): void {
     this.suspects.delete(q)
   }
 }

@@ -37,7 +37,7 @@ export class StrongCompleteness extends SuspicionWatcher {
     }
   }
 
-  /** When p must suspect q at the latest. Its time-out for q has grown by one tick with each mistake. */
+  /** When p must suspect q at the latest. Its timeout for q has grown by one tick with each mistake. */
   private dueMicros(p: NodeId, q: NodeId, crash: Moment): Micros {
     const parameters = this.context.parameters as DetectorParameters
     const allowedTicks = parameters.timeoutTicks + mistakesOf(this.suspicions.of(p, q))

@@ -79,7 +79,7 @@ function noOpinion(): Opinion {
 
 /**
  * What "eventually" and "there is a time after which" mean in a run: this long after the last fault. By then
- * delayed messages have arrived, and time-outs have grown to what the network takes, by one tick with each
+ * delayed messages have arrived, and timeouts have grown to what the network takes, by one tick with each
  * mistake.
  */
 export function graceMicros(parameters: DetectorParameters): Micros {

@@ -5,16 +5,16 @@ import type { HotStuff } from '../hotstuff.ts'
 
 const property = 'certificates have a quorum'
 
-function lackInRecord(record: HotStuffRecord, nodes: number): string | undefined {
+function defectInRecord(record: HotStuffRecord, nodes: number): string | undefined {
   switch (record.kind) {
     case 'block':
-      return lackIn(record.block.justify.view, record.block.justify.votes, nodes)
+      return defectIn(record.block.justify.view, record.block.justify.votes, nodes)
     case 'lock':
-      return lackIn(record.certificate.view, record.certificate.votes, nodes)
+      return defectIn(record.certificate.view, record.certificate.votes, nodes)
     case 'timeout':
-      return lackIn(record.certificate.view, record.certificate.signatures, nodes)
+      return defectIn(record.certificate.view, record.certificate.signatures, nodes)
     case 'checkpoint':
-      return lackIn(record.checkpoint.view, record.checkpoint.votes, nodes)
+      return defectIn(record.checkpoint.view, record.checkpoint.votes, nodes)
     case 'vote':
       return undefined
   }
@@ -24,7 +24,7 @@ function lackInRecord(record: HotStuffRecord, nodes: number): string | undefined
  * Describes a certificate's defect, if any. It has its own quorum formula, because the protocol's may be the
  * bug. The certificate of view 0 has no signatures.
  */
-function lackIn(view: number, signatures: Signatures, nodes: number): string | undefined {
+function defectIn(view: number, signatures: Signatures, nodes: number): string | undefined {
   if (view === 0) return undefined
   let signers = 0
   let last = -1
@@ -54,7 +54,7 @@ export class CertificatesHaveQuorum implements Checker<HotStuff> {
 
   recorded(node: NodeId, record: unknown, { event }: Moment): void {
     if (this.violation !== undefined) return
-    const lack = lackInRecord(record as HotStuffRecord, this.nodes)
+    const lack = defectInRecord(record as HotStuffRecord, this.nodes)
     if (lack === undefined) return
     this.violation = { property, message: `node ${node} ${lack}`, nodes: [node], events: [event] }
   }
@@ -67,11 +67,11 @@ export const certificatesHaveQuorum: Invariant<HotStuff> = {
     for (const [id, { genericQC, lockedQC, timeoutCertificate, checkpoint, host }] of nodes) {
       const { length } = host.nodes
       const lack =
-        lackIn(genericQC.view, genericQC.votes, length) ??
-        lackIn(lockedQC.view, lockedQC.votes, length) ??
-        lackIn(checkpoint.view, checkpoint.votes, length) ??
+        defectIn(genericQC.view, genericQC.votes, length) ??
+        defectIn(lockedQC.view, lockedQC.votes, length) ??
+        defectIn(checkpoint.view, checkpoint.votes, length) ??
         (timeoutCertificate &&
-          lackIn(timeoutCertificate.view, timeoutCertificate.signatures, length))
+          defectIn(timeoutCertificate.view, timeoutCertificate.signatures, length))
       if (lack !== undefined) return { nodes: [id], message: `node ${id} ${lack}` }
     }
     return undefined

@@ -48,10 +48,10 @@ class Equivocates extends HotStuff {
     const content = { view, height, justify, requests: [] }
     const empty = Block({ id: this.idOf(content), ...content })
     const accomplices = accomplicesOf(this)
-    for (const [place, to] of this.host.peers.entries()) {
+    for (const [index, to] of this.host.peers.entries()) {
       const both = accomplices.includes(to)
-      if (both || place % 2 === 0) this.sendTo(to, block)
-      if (both || place % 2 === 1) this.sendTo(to, empty)
+      if (both || index % 2 === 0) this.sendTo(to, block)
+      if (both || index % 2 === 1) this.sendTo(to, empty)
     }
     this.accept(block)
     this.sendVote(this.voteFor(block, 0))
@@ -126,7 +126,7 @@ class RevivesHidden extends withFields(HotStuff, { hidden: option(Certificate) }
     const accomplices = accomplicesOf(this)
     const others = this.host.peers.filter((node) => !accomplices.includes(node))
     for (const to of others) {
-      // This brings them to the present view.
+      // This brings them to the current view.
       this.host.send(to, { kind: 'sync', justify: this.genericQC, timeout: this.viewProof })
     }
     for (const to of [...others.slice(0, this.correctAmong), ...accomplices]) {

@@ -12,6 +12,7 @@ const counts = [
     { uniqueStates: 588, generatedStates: 1_113, depth: 21 },
   ],
   [
+    // oxlint-disable-next-line vocabulary/no-retired-words -- a name that users type
     'four nodes, the first leader with two faces, two requests',
     { uniqueStates: 268, generatedStates: 634, depth: 18 },
   ],

@@ -51,7 +51,7 @@ function turnsOf(node: HotStuff): Turns {
   }
 }
 
-const oneCertificateAView: Invariant<HotStuff> = {
+const oneCertificatePerView: Invariant<HotStuff> = {
   property: 'certificates of one view are for one block',
   broken(nodes) {
     const first = new Map<number, { readonly node: NodeId; readonly block: Uint8Array }>()
@@ -105,7 +105,10 @@ const locksAreCarriedOn: Invariant<HotStuff> = {
   broken(nodes) {
     for (const [id, { genericQC, lockedQC }] of nodes) {
       if (lockedQC.view > genericQC.view) {
-        return { nodes: [id], message: `it is locked on view ${lockedQC.view} and has no higher certificate` }
+        return {
+          nodes: [id],
+          message: `it is locked on view ${lockedQC.view} and has no higher certificate`,
+        }
       }
     }
     return undefined
@@ -115,7 +118,7 @@ const locksAreCarriedOn: Invariant<HotStuff> = {
 /** The safety properties as predicates over one state, for the model checker. */
 export const hotStuffInvariants: readonly Invariant<HotStuff>[] = [
   certificatesHaveQuorum,
-  oneCertificateAView,
+  oneCertificatePerView,
   committedBranchesAgree,
   locksAreCarriedOn,
   leadersTakeTurns(turnsOf),

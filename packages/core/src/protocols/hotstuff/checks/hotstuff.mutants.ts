@@ -56,26 +56,26 @@ class CountsVotesTwice extends HotStuff {
   }
 }
 
-class BelievesCheckpoints extends HotStuff {
+class TrustsCheckpoints extends HotStuff {
   override isCheckpoint(): boolean {
     return true
   }
 }
 
-class BelievesTimeouts extends HotStuff {
+class TrustsTimeouts extends HotStuff {
   override isTimeoutCertificate(): boolean {
     return true
   }
 }
 
-class BelievesLeaders extends HotStuff {
+class TrustsLeaders extends HotStuff {
   override isGenuine(_request: Request): boolean {
     return true
   }
 }
 
 class TimeoutsDoNotGrow extends HotStuff {
-  override get viewsGivenUp(): number {
+  override get viewsTimedOut(): number {
     return 0
   }
 }
@@ -152,7 +152,7 @@ export const hotStuffMutants: readonly Mutant<HotStuff>[] = [
     name: 'checkpoints-on-trust',
     bug: 'state transfer accepts a state without checking its signatures',
     breaks: ['snapshots agree'],
-    node: BelievesCheckpoints,
+    node: TrustsCheckpoints,
     parameters: { checkpointBlocks: 5 },
     scenario: { nodes: 4, byzantine: ['0=forges-checkpoints'] },
   },
@@ -160,14 +160,14 @@ export const hotStuffMutants: readonly Mutant<HotStuff>[] = [
     name: 'timeouts-on-trust',
     bug: 'a node changes views without checking the timeout certificate (DiemBFT v4)',
     breaks: ['certificates have a quorum'],
-    node: BelievesTimeouts,
+    node: TrustsTimeouts,
     scenario: { nodes: 4, byzantine: ['0=invents-timeouts'] },
   },
   {
     name: 'requests-on-trust',
     bug: 'a node votes for requests that their clients did not sign',
     breaks: ['linearizability', 'exactly once'],
-    node: BelievesLeaders,
+    node: TrustsLeaders,
     world: forgedRequests,
     scenario: { byzantine: ['0=forges-requests'] },
   },

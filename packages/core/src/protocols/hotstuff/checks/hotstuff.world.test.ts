@@ -6,7 +6,7 @@ function runOf(scenario: Scenario) {
   return new Experiment(planOf(scenario), { verifyFold: true }).complete().report(0)
 }
 
-test('in a world of chaos and liars HotStuff keeps every property, and makes progress once the faults end', () => {
+test('under chaos and with Byzantine nodes, HotStuff keeps every property, and makes progress once the faults end', () => {
   for (let seed = 1; seed <= 8; seed += 1) {
     const { verdict, because } = runOf(campaignScenario('hotstuff', seed))
     expect({ seed, verdict, because }).toEqual({ seed, verdict: 'held', because: undefined })
@@ -26,7 +26,7 @@ test('where f of ten leaders are silent and the network was long broken, timeout
   expect({ verdict, because }).toEqual({ verdict: 'held', because: undefined })
 })
 
-describe('the usual timeouts', () => {
+describe('the default timeouts', () => {
   test('grow with the bound of the network, and a little with the nodes', () => {
     expect(defaultHotStuffParameters(4, 180)).toEqual({ viewTimeoutMs: 22, fetchTimeoutMs: 11 })
     expect(defaultHotStuffParameters(100, 180).viewTimeoutMs).toBe(46)

@@ -15,6 +15,7 @@ export const hotStuffWorlds: readonly CheckWorld[] = [
     atMost: { curView: 3 },
   },
   {
+    // oxlint-disable-next-line vocabulary/no-retired-words -- a name that users type
     name: 'four nodes, the first leader with two faces, two requests',
     nodes: 4,
     commands: [

@@ -4,7 +4,7 @@ import type { ObservedEvent, ObservedHistory } from './observed-history.ts'
 /**
  * The Clock Condition: if a → b then a's stamp is less than b's (Lamport 1978, p. 560). Less is
  * transitive, so it is enough that each event is stamped later than the one before it in its process
- * (C1), and each receipt later than the sending (C2).
+ * (C1), and each receipt later than the send (C2).
  */
 export class ClockCondition<Stamp> implements Checker {
   readonly property = 'clock condition'

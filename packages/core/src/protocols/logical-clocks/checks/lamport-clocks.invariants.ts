@@ -31,7 +31,7 @@ export const lamportInvariants: readonly Invariant<LamportClocks>[] = [
     },
   },
   {
-    // C2: a receipt is stamped later than the sending.
+    // C2: a receipt is stamped later than the send.
     property: 'clock condition',
     broken(nodes) {
       for (const [id, { clock, order }] of nodes) {
@@ -49,7 +49,10 @@ export const lamportInvariants: readonly Invariant<LamportClocks>[] = [
     broken(nodes) {
       for (const [id, { events, clock }] of nodes) {
         if (events <= clock) continue
-        return { nodes: [id], message: `node ${id} has had ${events} events, but its clock is at ${clock}` }
+        return {
+          nodes: [id],
+          message: `node ${id} has had ${events} events, but its clock is at ${clock}`,
+        }
       }
       return undefined
     },

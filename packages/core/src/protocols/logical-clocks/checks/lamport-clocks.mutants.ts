@@ -33,7 +33,7 @@ class ClockInMemory extends LamportClocks {
 }
 
 class SendsBeforeWriting extends LamportClocks {
-  override leave(to: NodeId, message: LamportMessage): void {
+  override transmit(to: NodeId, message: LamportMessage): void {
     this.host.sendEagerly(to, message)
   }
 }

@@ -4,7 +4,7 @@ import { happenedBefore, type ObservedEvent, ObservedHistory } from './observed-
 
 const nodes = 3
 
-/** What a process does next: an internal event, a sending, or the receipt of one of the sendings there were. */
+/** What a process does next: an internal event, a send, or the receipt of one of the sends there were. */
 const steps = fc.array(
   fc.record({
     node: fc.nat({ max: nodes - 1 }),
@@ -39,7 +39,7 @@ function historyOf(drawn: Drawn): {
   return { history, events }
 }
 
-/** By the definition: the same process and earlier, or the sending of what was received, or through another. */
+/** By the definition: the same process and earlier, or the send of what was received, or through another. */
 function isBefore(a: ObservedEvent<number>, b: ObservedEvent<number>, all: (typeof a)[]): boolean {
   if (b.sending === a || (a.node === b.node && a.number < b.number)) return true
   return all.some(

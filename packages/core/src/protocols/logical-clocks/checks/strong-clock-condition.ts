@@ -6,9 +6,9 @@ import type { ObservedEvent, ObservedHistory } from './observed-history.ts'
  * The strong clock condition: a → b if and only if V(a) < V(b) (Fidge 1988, Mattern 1989).
  *
  * "Only if" is the Clock Condition, which has a checker of its own. This one checks "if": where a did not
- * happen before b, a's stamp is not less than b's. Stamps grow along a process. So of each process only the first
- * event that is not in b's past is compared with b: it stands for all later ones. If it has not happened yet, it
- * is compared when it does, with the last event of b's process.
+ * happen before b, a's stamp is not less than b's. Stamps grow along a process. So of each process only the
+ * first event that is not in b's past is compared with b: it stands for all later ones. If it has not
+ * happened yet, it is compared when it does, with the last event of b's process.
  */
 export class StrongClockCondition<Stamp> implements Checker {
   readonly property = 'strong clock condition'

@@ -25,9 +25,9 @@ export class TotalOrder implements Checker<LamportClocks> {
 
 /** Describes the first two events that violate the order ⇒, if any. */
 export function outOfOrder(order: readonly StampedEvent[]): string | undefined {
-  for (let place = 1; place < order.length; place += 1) {
-    const a = order[place - 1] as StampedEvent
-    const b = order[place] as StampedEvent
+  for (let index = 1; index < order.length; index += 1) {
+    const a = order[index - 1] as StampedEvent
+    const b = order[index] as StampedEvent
     if (a.stamp < b.stamp || (a.stamp === b.stamp && a.node < b.node)) continue
     return `(${a.stamp}, node ${a.node}) before (${b.stamp}, node ${b.node})`
   }

@@ -1,10 +1,10 @@
 import type { Checker, CheckerContext, Invariant } from '../../../model/index.ts'
 import { type VectorClocks, vectorLess } from '../vector-clocks.ts'
+import { CausalRelation } from './causal-relation.ts'
 import { ClockCondition } from './clock-condition.ts'
 import { EventDurability } from './event-durability.ts'
 import { ObservedHistory } from './observed-history.ts'
 import { StrongClockCondition } from './strong-clock-condition.ts'
-import { ToldRelation } from './told-relation.ts'
 
 export function vectorCheckers({ nodes }: CheckerContext): Checker<VectorClocks>[] {
   const history = new ObservedHistory<readonly number[]>(nodes.length)
@@ -12,7 +12,7 @@ export function vectorCheckers({ nodes }: CheckerContext): Checker<VectorClocks>
     new EventDurability(history),
     new ClockCondition(history, vectorLess),
     new StrongClockCondition(history, vectorLess),
-    new ToldRelation(history),
+    new CausalRelation(history),
   ]
 }
 

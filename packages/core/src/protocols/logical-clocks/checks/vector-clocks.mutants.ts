@@ -37,7 +37,7 @@ class ClockInMemory extends VectorClocks {
 }
 
 class SendsBeforeWriting extends VectorClocks {
-  override leave(to: NodeId, message: VectorMessage): void {
+  override transmit(to: NodeId, message: VectorMessage): void {
     this.host.sendEagerly(to, message)
   }
 }
@@ -52,9 +52,9 @@ class ComparesSums extends VectorClocks {
 
 class ComparesFirstDifference extends VectorClocks {
   override relation(a: readonly number[], b: readonly number[]): Relation {
-    const place = a.findIndex((count, process) => count !== b[process])
-    if (place < 0) return 'concurrent'
-    return (a[place] as number) < (b[place] as number) ? 'before' : 'after'
+    const index = a.findIndex((count, process) => count !== b[process])
+    if (index < 0) return 'concurrent'
+    return (a[index] as number) < (b[index] as number) ? 'before' : 'after'
   }
 }
 

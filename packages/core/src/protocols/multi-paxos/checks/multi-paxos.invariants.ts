@@ -12,7 +12,7 @@ import {
 } from '../../../model/index.ts'
 import type { multiPaxosParameters } from '../multi-paxos.parameters.ts'
 import { type MultiPaxos, type MultiPaxosRecord, PValue, Value } from '../multi-paxos.ts'
-import { OneValueABallot } from './one-value-a-ballot.ts'
+import { OneValuePerBallot } from './one-value-per-ballot.ts'
 import { PromiseKept } from './promise-kept.ts'
 
 /** The safety properties of Multi-Paxos itself. The checkers common to all log protocols are added later. */
@@ -22,7 +22,7 @@ export function multiPaxosCheckers(context: CheckerContext): Checker<MultiPaxos>
   >
   return [
     new PromiseKept(),
-    new OneValueABallot(),
+    new OneValuePerBallot(),
     new ChosenOnDisk(context, acceptancesIn),
     new LeaderInTime<MultiPaxos>(context, leaderTimeoutMs, leaderSpreadMs, ({ role }) => {
       if (role === 'leader') return 'leads'
@@ -38,7 +38,7 @@ function acceptancesIn(record: unknown): Acceptances | undefined {
 }
 
 /** A property of every pair of nodes. The callback returns the slot of a violation, if any. */
-function ofEveryTwo(
+function forEveryPair(
   property: string,
   brokenAt: (left: MultiPaxos, right: MultiPaxos) => number | undefined,
   message: string,
@@ -72,7 +72,7 @@ function firstSlot(
   return undefined
 }
 
-const executedPrefixesAgree = ofEveryTwo(
+const executedPrefixesAgree = forEveryPair(
   'executed prefixes agree',
   (left, right) =>
     firstSlot(
@@ -84,7 +84,7 @@ const executedPrefixesAgree = ofEveryTwo(
   'they have executed different values in slot',
 )
 
-const oneValueABallot = ofEveryTwo(
+const oneValuePerBallot = forEveryPair(
   'one value a ballot',
   (left, right) =>
     firstSlot(
@@ -229,7 +229,7 @@ export const multiPaxosInvariants: readonly Invariant<MultiPaxos>[] = [
   promisesKept,
   countedIsWritten,
   chosenStays,
-  oneValueABallot,
+  oneValuePerBallot,
   quorumOnDisk,
   executedPrefixesAgree,
   replicatedStateAgrees<MultiPaxos>(({ executedSlot }) => executedSlot),

@@ -24,8 +24,8 @@ class IgnoresWhatWasAccepted extends MultiPaxos {
 }
 
 class TakesTheLowestBallot extends MultiPaxos {
-  override isBetter(told: PValue, known: PValue | undefined): boolean {
-    return known === undefined || told.ballot < known.ballot
+  override isBetter(replyTo: PValue, known: PValue | undefined): boolean {
+    return known === undefined || replyTo.ballot < known.ballot
   }
 }
 
@@ -40,7 +40,7 @@ class SkipsGaps extends MultiPaxos {
   override gapReached(_slot: number): void {}
 }
 
-class ContentWithHalf extends MultiPaxos {
+class QuorumOfHalf extends MultiPaxos {
   override get majority(): number {
     return Math.ceil(this.host.nodes.length / 2)
   }
@@ -59,7 +59,7 @@ class CountsAcrossBallots extends MultiPaxos {
 }
 
 class AcceptsBeforeWriting extends MultiPaxos {
-  override tellAccepted(leader: NodeId, ballot: number, round: number): void {
+  override sendAccepted(leader: NodeId, ballot: number, round: number): void {
     const { acceptedThrough: through } = this
     this.host.sendEagerly(leader, { kind: 'accepted', ballot, through, round })
   }
@@ -103,8 +103,8 @@ class RunsRetriesAgain extends MultiPaxos {
   }
 }
 
-class PromisesWhatItCannotTell extends MultiPaxos {
-  override canTellFrom(): boolean {
+class PromisesAfterCompaction extends MultiPaxos {
+  override canReportFrom(): boolean {
     return true
   }
 }
@@ -151,7 +151,7 @@ const lostTails: readonly string[] = [
 ]
 
 /** Two candidates that take over from each other, each with a write of its own, and a crash. */
-const rivals: CheckWorld = {
+const twoCandidates: CheckWorld = {
   name: 'two candidates, three elections, a crash',
   nodes: 3,
   commands: [
@@ -175,7 +175,7 @@ export const multiPaxosMutants: readonly Mutant<MultiPaxos>[] = [
     bug: 'an acceptor forgets its promise when it crashes (Lamport 2001, §2.5)',
     breaks: ['promises kept', 'one value a ballot', 'state-machine safety', 'assertion'],
     node: ForgetsItsPromise,
-    world: rivals,
+    world: twoCandidates,
   },
   {
     name: 'accept-below-promise',
@@ -188,14 +188,14 @@ export const multiPaxosMutants: readonly Mutant<MultiPaxos>[] = [
       'assertion',
     ],
     node: AcceptsBelowItsPromise,
-    world: rivals,
+    world: twoCandidates,
   },
   {
     name: 'promises-ignored',
     bug: 'a new leader proposes its own log, ignoring the values reported in promises (Lamport 2001, P2c)',
     breaks: ['state-machine safety', 'exactly once', 'linearizability', 'assertion'],
     node: IgnoresWhatWasAccepted,
-    world: rivals,
+    world: twoCandidates,
   },
   {
     name: 'lowest-ballot',
@@ -204,7 +204,7 @@ export const multiPaxosMutants: readonly Mutant<MultiPaxos>[] = [
     node: TakesTheLowestBallot,
     parameters: { leaderTimeoutMs: 150, leaderSpreadMs: 150, heartbeatMs: 30 },
     scenario: { network: 'lan', nodes: 3, for: '16s', thinkTime: '20ms', faults: comebacks },
-    world: { ...rivals, bounds: { timeouts: { leader: 3 } } },
+    world: { ...twoCandidates, bounds: { timeouts: { leader: 3 } } },
   },
   {
     name: 'gaps-skipped',
@@ -228,16 +228,16 @@ export const multiPaxosMutants: readonly Mutant<MultiPaxos>[] = [
       'linearizability',
       'assertion',
     ],
-    node: ContentWithHalf,
+    node: QuorumOfHalf,
     scenario: { nodes: 4 },
-    world: { ...rivals, name: 'two nodes, two leaders', nodes: 2 },
+    world: { ...twoCandidates, name: 'two nodes, two leaders', nodes: 2 },
   },
   {
     name: 'ballots-shared',
     bug: 'nodes can choose the same ballot number (Lamport 2001, §2.5)',
     breaks: ['one value a ballot', 'state-machine safety', 'assertion'],
     node: SharesItsBallots,
-    world: rivals,
+    world: twoCandidates,
   },
   {
     name: 'acceptances-across-ballots',
@@ -341,7 +341,7 @@ export const multiPaxosMutants: readonly Mutant<MultiPaxos>[] = [
     name: 'promised-without-the-past',
     bug: 'an acceptor promises though it has compacted slots that it should report (Chandra et al. 2007, §5.5)',
     breaks: ['state-machine safety', 'exactly once', 'assertion', 'linearizability'],
-    node: PromisesWhatItCannotTell,
+    node: PromisesAfterCompaction,
     parameters: { snapshotSlots: 10, trailingSlots: 0 },
   },
   {

@@ -12,7 +12,7 @@ function run(scenario: Scenario): Experiment {
   return new Experiment(planOf(scenario), { verifyFold: true }).complete()
 }
 
-test('in a world of chaos Multi-Paxos keeps every property, and makes progress once the faults end', () => {
+test('under chaos, Multi-Paxos keeps every property, and makes progress once the faults end', () => {
   for (let seed = 1; seed <= 30; seed += 1) {
     const { verdict, properties } = run(campaignScenario('multi-paxos', seed)).report(0)
     const broken = properties.filter(({ held }) => !held)

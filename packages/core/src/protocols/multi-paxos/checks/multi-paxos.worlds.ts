@@ -2,7 +2,7 @@ import type { CheckWorld, OpeningEvent } from '../../../model/index.ts'
 
 const one = { nodes: 3, commands: [{ write: 'a' }] } as const
 /** These nodes never campaign. */
-const neverStand = (...nodes: number[]) => [{ field: 'role', is: ['replica'], nodes }] as const
+const neverCampaign = (...nodes: number[]) => [{ field: 'role', is: ['replica'], nodes }] as const
 
 /** Delivers all messages between these nodes. Messages to other nodes are delayed. */
 const settled = (...nodes: number[]): OpeningEvent => ({ settle: nodes, others: 'late' })
@@ -64,13 +64,13 @@ export const multiPaxosWorlds: readonly CheckWorld[] = [
     name: 'a leader, a write, a message lost and one repeated',
     ...one,
     bounds: { timeouts: { leader: 1 }, losses: 1, duplications: 1 },
-    only: neverStand(1, 2),
+    only: neverCampaign(1, 2),
   },
   {
     name: 'two leaders, one after the other or at once, and a write',
     ...one,
     bounds: { timeouts: { leader: 2 } },
-    only: neverStand(2),
+    only: neverCampaign(2),
     atMost: { promised: 4 },
   },
   {
@@ -83,7 +83,7 @@ export const multiPaxosWorlds: readonly CheckWorld[] = [
     name: 'a leader, a write, a heartbeat',
     ...one,
     bounds: { timeouts: { leader: 1, heartbeat: 1 } },
-    only: neverStand(1, 2),
+    only: neverCampaign(1, 2),
   },
   {
     name: 'a leader, two writes',
@@ -93,7 +93,7 @@ export const multiPaxosWorlds: readonly CheckWorld[] = [
       { write: 'b', node: 0 },
     ],
     bounds: { timeouts: { leader: 1 } },
-    only: neverStand(1, 2),
+    only: neverCampaign(1, 2),
   },
   {
     name: 'a snapshot is sent and written, with a crash at any moment',

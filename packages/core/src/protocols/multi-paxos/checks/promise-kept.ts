@@ -2,8 +2,9 @@ import type { Checker, Moment, NodeId, Violation } from '../../../model/index.ts
 import type { MultiPaxos } from '../multi-paxos.ts'
 
 /**
- * Promises are kept: once a candidate has counted an acceptor's promise, the acceptor never falls back to a lower
- * one, even across crashes (Lamport 2001, §2.5). Without it later ballots might not learn what is chosen.
+ * Promises are kept: once a candidate has counted an acceptor's promise, the acceptor never falls back to a
+ * lower one, even across crashes (Lamport 2001, §2.5). Without it later ballots might not learn what is
+ * chosen.
  */
 export class PromiseKept implements Checker<MultiPaxos> {
   readonly property = 'promises kept'

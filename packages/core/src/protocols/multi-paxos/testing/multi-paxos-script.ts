@@ -29,7 +29,7 @@ export class MultiPaxosScript extends Script<MultiPaxos, MultiPaxosMessage> {
   }
 
   /** A client's reply: the text of its result, the reason for a refusal, or undefined. */
-  told(client: number, sequence: number): string | undefined {
+  replyTo(client: number, sequence: number): string | undefined {
     const outcome = this.answer(client, sequence)
     if (outcome === undefined) return undefined
     return outcome.kind === 'refused' ? outcome.reason : decode(text, outcome.result)

@@ -10,7 +10,7 @@ import {
 } from '../../../model/index.ts'
 import type { Paxos, PaxosCommand, PaxosRecord, Proposal } from '../paxos.ts'
 import { AcceptanceKept } from './acceptance-kept.ts'
-import { OneValueABallot } from './one-value-a-ballot.ts'
+import { OneValuePerBallot } from './one-value-per-ballot.ts'
 import { PromiseKept } from './promise-kept.ts'
 
 /** The safety properties of Paxos, besides the agreement and integrity that every decision protocol has. */
@@ -19,7 +19,7 @@ export function paxosCheckers(context: CheckerContext): Checker<Paxos>[] {
     new ProposedValue((command) => (command as PaxosCommand).value),
     new PromiseKept(),
     new AcceptanceKept(),
-    new OneValueABallot(),
+    new OneValuePerBallot(),
     new ChosenOnDisk(context, acceptancesIn),
   ]
 }
@@ -82,7 +82,7 @@ const chosenStays: Invariant<Paxos> = {
   },
 }
 
-const oneValueABallot: Invariant<Paxos> = {
+const oneValuePerBallot: Invariant<Paxos> = {
   property: 'one value a ballot',
   broken(nodes) {
     const first = new Map<number, { id: NodeId; value: Uint8Array }>()
@@ -190,7 +190,7 @@ export const paxosInvariants: readonly Invariant<Paxos>[] = [
   promisesKept,
   acceptancesKept,
   chosenStays,
-  oneValueABallot,
+  oneValuePerBallot,
   quorumOnDisk,
 ]
 

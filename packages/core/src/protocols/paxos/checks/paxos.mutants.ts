@@ -30,13 +30,13 @@ class TakesTheLowestBallot extends Paxos {
   }
 }
 
-class ContentWithHalf extends Paxos {
+class QuorumOfHalf extends Paxos {
   override get majority(): number {
     return Math.ceil(this.host.nodes.length / 2)
   }
 }
 
-class ContentWithOne extends Paxos {
+class QuorumOfOne extends Paxos {
   override get majority(): number {
     return 1
   }
@@ -54,8 +54,8 @@ class CountsAcrossBallots extends Paxos {
   }
 }
 
-class TellsBeforeWriting extends Paxos {
-  override tellLearners(proposal: Proposal): void {
+class NotifiesBeforeWriting extends Paxos {
+  override notifyLearners(proposal: Proposal): void {
     const message: PaxosMessage = { kind: 'accepted', proposal }
     for (const peer of this.host.peers) this.host.sendEagerly(peer, message)
   }
@@ -115,7 +115,7 @@ export const paxosMutants: readonly Mutant<Paxos>[] = [
     name: 'half-is-enough',
     bug: 'half of an even number of acceptors counts as a majority, so that two quorums need not intersect (§2.2)',
     breaks: ['quorum on disk', 'agreement', 'assertion'],
-    node: ContentWithHalf,
+    node: QuorumOfHalf,
     scenario: { nodes: 4 },
     world: { ...duel, name: 'two nodes, two proposers', nodes: 2 },
   },
@@ -123,7 +123,7 @@ export const paxosMutants: readonly Mutant<Paxos>[] = [
     name: 'one-is-enough',
     bug: 'proposers and learners treat one acceptor as a quorum (§2.2)',
     breaks: ['quorum on disk', 'agreement', 'assertion'],
-    node: ContentWithOne,
+    node: QuorumOfOne,
   },
   {
     name: 'ballots-shared',
@@ -143,7 +143,7 @@ export const paxosMutants: readonly Mutant<Paxos>[] = [
     name: 'told-before-written',
     bug: 'an acceptor notifies learners before its acceptance is on disk (§2.5)',
     breaks: ['quorum on disk', 'acceptances kept', 'agreement', 'assertion'],
-    node: TellsBeforeWriting,
+    node: NotifiesBeforeWriting,
     scenario: { disk: '20ms', faults: blackouts },
     world: {
       name: 'one proposer, disks that take their time',

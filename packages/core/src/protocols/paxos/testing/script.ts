@@ -30,7 +30,7 @@ export interface ScriptOptions<N extends AnyNode> {
 }
 
 /** A node's host-side state. */
-interface Place<N> {
+interface NodeEntry<N> {
   node: N | undefined
   host: Host<unknown, unknown, string>
   readonly records: unknown[]
@@ -51,12 +51,12 @@ export class Script<N extends AnyNode, M extends { readonly kind: string }> {
   draw = 0
   now = 1_000_000
   private readonly options: ScriptOptions<N>
-  private readonly places: Place<N>[]
+  private readonly entries: NodeEntry<N>[]
 
   constructor(options: ScriptOptions<N>) {
     this.options = options
     const ids = Array.from({ length: options.nodes }, (_, id) => id)
-    this.places = ids.map((id) => {
+    this.entries = ids.map((id) => {
       const records: unknown[] = []
       return {
         node: undefined,
@@ -71,19 +71,20 @@ export class Script<N extends AnyNode, M extends { readonly kind: string }> {
   }
 
   node(id: NodeId): N {
-    const { node } = this.place(id)
+    const { node } = this.entryOf(id)
     if (node === undefined) throw new Error(`node ${id} is down`)
     return node
   }
 
   get living(): Map<NodeId, N> {
     const living = new Map<NodeId, N>()
-    for (const [id, { node }] of this.places.entries()) if (node !== undefined) living.set(id, node)
+    for (const [id, { node }] of this.entries.entries())
+      if (node !== undefined) living.set(id, node)
     return living
   }
 
   timers(id: NodeId): string[] {
-    return [...this.place(id).timers].sort()
+    return [...this.entryOf(id).timers].sort()
   }
 
   propose(id: NodeId, command: unknown, client: number, sequence = 1): void {
@@ -91,45 +92,45 @@ export class Script<N extends AnyNode, M extends { readonly kind: string }> {
   }
 
   timeout(id: NodeId, timer: string): void {
-    if (!this.place(id).timers.delete(timer)) throw new Error(`node ${id} has not armed ${timer}`)
+    if (!this.entryOf(id).timers.delete(timer)) throw new Error(`node ${id} has not armed ${timer}`)
     this.step(id, (node) => node.timeout(timer))
   }
 
   crash(id: NodeId): void {
-    const place = this.place(id)
-    place.node = undefined
-    place.records.length = place.durable
-    place.held = []
-    place.timers.clear()
+    const entry = this.entryOf(id)
+    entry.node = undefined
+    entry.records.length = entry.durable
+    entry.held = []
+    entry.timers.clear()
   }
 
   restart(id: NodeId): void {
-    const place = this.place(id)
+    const entry = this.entryOf(id)
     const { node: Class, parameters, application } = this.options
-    if (application) Object.assign(place.host, { application: application() })
-    place.node = new Class(
-      place.host,
+    if (application) Object.assign(entry.host, { application: application() })
+    entry.node = new Class(
+      entry.host,
       parameterValues(Class.schema.parameters, parameters) as never,
     )
-    for (const record of place.records) place.node.apply(record)
+    for (const record of entry.records) entry.node.apply(record)
     this.step(id, (node) => node.start())
   }
 
   /** Lets the disk take all that was written. */
   sync(id: NodeId): void {
-    const place = this.place(id)
-    if (place.durable === place.records.length) return
-    place.durable = place.records.length
-    for (const { leave } of place.held.splice(0)) leave()
-    this.step(id, (node) => node.durable(place.durable))
+    const entry = this.entryOf(id)
+    if (entry.durable === entry.records.length) return
+    entry.durable = entry.records.length
+    for (const { leave } of entry.held.splice(0)) leave()
+    this.step(id, (node) => node.durable(entry.durable))
   }
 
   /** Delivers what passes, and what follows from it, until nothing passes. */
   deliver(passes: (sent: InFlight<M>) => boolean = () => true): void {
     for (let delivered = 0; delivered < 100_000; delivered += 1) {
-      const place = this.inFlight.findIndex(passes)
-      if (place < 0) return
-      const [sent] = this.inFlight.splice(place, 1)
+      const index = this.inFlight.findIndex(passes)
+      if (index < 0) return
+      const [sent] = this.inFlight.splice(index, 1)
       if (sent) this.hand(sent)
     }
     throw new Error('the messages never end')
@@ -137,7 +138,7 @@ export class Script<N extends AnyNode, M extends { readonly kind: string }> {
 
   /** Gives a message to its addressee, if it is up, whether or not it is still in flight. */
   hand({ from, to, message }: InFlight<M>): void {
-    if (this.place(to).node !== undefined) this.step(to, (node) => node.receive(from, message))
+    if (this.entryOf(to).node !== undefined) this.step(to, (node) => node.receive(from, message))
   }
 
   /** Takes away the messages that pass: lost, or to be handed over later. */
@@ -155,10 +156,10 @@ export class Script<N extends AnyNode, M extends { readonly kind: string }> {
     )?.outcome
   }
 
-  private place(id: NodeId): Place<N> {
-    const place = this.places[id]
-    if (place === undefined) throw new RangeError(`no node ${id}`)
-    return place
+  private entryOf(id: NodeId): NodeEntry<N> {
+    const entry = this.entries[id]
+    if (entry === undefined) throw new RangeError(`no node ${id}`)
+    return entry
   }
 
   private step(id: NodeId, action: (node: N) => void): void {
@@ -174,9 +175,9 @@ export class Script<N extends AnyNode, M extends { readonly kind: string }> {
       this.inFlight.push({ from: self, to, message: passed as M })
     }
     const afterRecords = (action: () => void): void => {
-      const place = this.place(self)
-      if (place.durable === place.records.length) action()
-      else place.held.push({ position: place.records.length, leave: action })
+      const entry = this.entryOf(self)
+      if (entry.durable === entry.records.length) action()
+      else entry.held.push({ position: entry.records.length, leave: action })
     }
     const none = (): never => {
       throw new Error('crash-tolerant nodes sign and mine nothing')
@@ -191,9 +192,9 @@ export class Script<N extends AnyNode, M extends { readonly kind: string }> {
       random: () => this.draw,
       send: (to, message) => afterRecords(() => leave(to, message)),
       sendEagerly: leave,
-      setTimer: (timer) => this.place(self).timers.add(timer),
-      cancelTimer: (timer) => this.place(self).timers.delete(timer),
-      persist: (record) => this.place(self).records.push(record),
+      setTimer: (timer) => this.entryOf(self).timers.add(timer),
+      cancelTimer: (timer) => this.entryOf(self).timers.delete(timer),
+      persist: (record) => this.entryOf(self).records.push(record),
       sign: none,
       verify: none,
       hash: none,

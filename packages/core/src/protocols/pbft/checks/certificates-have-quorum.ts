@@ -22,7 +22,7 @@ class Signers {
     this.nodes = nodes
   }
 
-  lackIn(record: PbftRecord): string | undefined {
+  defectIn(record: PbftRecord): string | undefined {
     switch (record.kind) {
       case 'prepared':
         return this.ofPrepared(record.certificate)
@@ -38,7 +38,7 @@ class Signers {
   }
 
   /** Checks the certificates in a replica's current state. */
-  lackAt({ log, stable, newView }: Pbft): string | undefined {
+  defectAt({ log, stable, newView }: Pbft): string | undefined {
     for (const { prepared, committed } of log.values()) {
       const lack =
         (prepared && this.ofPrepared(prepared)) ??
@@ -107,7 +107,7 @@ export class CertificatesHaveQuorum implements Checker<Pbft> {
 
   recorded(node: NodeId, record: unknown, { event }: Moment): void {
     if (this.violation !== undefined) return
-    const lack = this.signers.lackIn(record as PbftRecord)
+    const lack = this.signers.defectIn(record as PbftRecord)
     if (lack === undefined) return
     this.violation = { property, message: `node ${node} ${lack}`, nodes: [node], events: [event] }
   }
@@ -118,7 +118,7 @@ export const certificatesHaveQuorum: Invariant<Pbft> = {
   property,
   broken(replicas) {
     for (const [id, replica] of replicas) {
-      const lack = new Signers(replica.host.nodes.length).lackAt(replica)
+      const lack = new Signers(replica.host.nodes.length).defectAt(replica)
       if (lack !== undefined) return { nodes: [id], message: `node ${id} ${lack}` }
     }
     return undefined

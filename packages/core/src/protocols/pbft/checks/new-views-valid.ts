@@ -53,8 +53,8 @@ function defectOf({ view, viewChanges, prePrepares }: NewView): string | undefin
       if (prePrepare.view > (latest.get(sequence)?.view ?? -1)) latest.set(sequence, prePrepare)
     }
   }
-  for (const [place, ordered] of prePrepares.entries()) {
-    const sequence = low + 1 + place
+  for (const [index, ordered] of prePrepares.entries()) {
+    const sequence = low + 1 + index
     if (ordered.view !== view) return `contains a pre-prepare of view ${ordered.view}`
     if (ordered.sequence !== sequence)
       return `orders sequence number ${ordered.sequence} instead of ${sequence}`

@@ -65,7 +65,7 @@ class Equivocates extends Pbft {
   private sideOf({ requests }: Batch): NodeId[] {
     const { peers, nodes } = this.host
     const others = nodes.filter((node) => !this.isAccomplice(node))
-    const half = others.filter((_, place) => place % 2 === (requests.length > 0 ? 0 : 1))
+    const half = others.filter((_, index) => index % 2 === (requests.length > 0 ? 0 : 1))
     return peers.filter((peer) => this.isAccomplice(peer) || half.includes(peer))
   }
 
@@ -93,8 +93,8 @@ class WithholdsPrePrepares extends Pbft {
   override broadcast(message: PbftMessage): void {
     if (message.kind !== 'prePrepare') return super.broadcast(message)
     const { peers } = this.host
-    for (const [place, to] of peers.entries()) {
-      const turn = (place + message.prePrepare.sequence) % peers.length
+    for (const [index, to] of peers.entries()) {
+      const turn = (index + message.prePrepare.sequence) % peers.length
       if (turn >= this.faulty) this.host.send(to, message)
     }
   }

@@ -76,7 +76,7 @@ function turnsOf(replica: Pbft): Turns {
 }
 
 /** Compares every two replicas' logs, sequence number by sequence number. */
-function ofEveryTwo(
+function forEveryPair(
   property: string,
   conflict: (left: Pbft, right: Pbft, sequence: number) => boolean,
   what: string,
@@ -98,7 +98,7 @@ function ofEveryTwo(
   }
 }
 
-const preparedCertificatesAgree = ofEveryTwo(
+const preparedCertificatesAgree = forEveryPair(
   'prepared certificates agree',
   (left, right, sequence) => {
     const one = left.log.get(sequence)?.prepared?.prePrepare
@@ -109,7 +109,7 @@ const preparedCertificatesAgree = ofEveryTwo(
   'in the same view they have prepared different batches for sequence number',
 )
 
-const committedCertificatesAgree = ofEveryTwo(
+const committedCertificatesAgree = forEveryPair(
   'committed certificates agree',
   (left, right, sequence) => {
     const one = left.log.get(sequence)?.committed

@@ -4,8 +4,8 @@ import { Pbft } from '../pbft.ts'
 import { pbftMutants } from './pbft.mutants.ts'
 
 /** The first property violated in a campaign. */
-function firstBroken(name: string, maximumRuns: number): string | undefined {
-  for (let seed = 1; seed <= maximumRuns; seed += 1) {
+function firstBroken(name: string, maxRuns: number): string | undefined {
+  for (let seed = 1; seed <= maxRuns; seed += 1) {
     const { verdict, properties } = campaignRun(`pbft+${name}`, seed)
     if (verdict !== 'violated') continue
     return properties.find(({ held, undecided }) => !held && undecided === undefined)?.name

@@ -18,6 +18,7 @@ import {
 import { micros } from '../pbft.parameters.ts'
 import { Pbft } from '../pbft.ts'
 import {
+  equivocatingPrimary,
   forgedCheckpoints,
   forgedNewView,
   forgedRequests,
@@ -28,7 +29,6 @@ import {
   reusedNumbers,
   reusedViewChanges,
   swappedBatches,
-  twoFacedPrimary,
 } from './pbft.worlds.ts'
 
 class QuorumOf2f extends Pbft {
@@ -49,19 +49,19 @@ class ForgetsPrepared extends Pbft {
   }
 }
 
-class BelievesNewView extends Pbft {
+class TrustsNewView extends Pbft {
   override followsFrom(): boolean {
     return true
   }
 }
 
-class BelievesCheckpointsOfOthers extends Pbft {
+class TrustsUnprovedCheckpoints extends Pbft {
   override isCheckpointProved(): boolean {
     return true
   }
 }
 
-class BelievesPreparedOfOthers extends Pbft {
+class TrustsUnprovedPrepared extends Pbft {
   override arePreparedProved(): boolean {
     return true
   }
@@ -79,7 +79,7 @@ class TakesUnsignedViewChanges extends Pbft {
   }
 }
 
-class BelievesOneCheckpoint extends Pbft {
+class TrustsOneCheckpoint extends Pbft {
   override get stableQuorum(): number {
     return 1
   }
@@ -149,7 +149,7 @@ class AwaitsAnyRequest extends Pbft {
   }
 }
 
-class BelievesStateParts extends Pbft {
+class TrustsStateParts extends Pbft {
   override isPart(): boolean {
     return true
   }
@@ -202,7 +202,7 @@ export const pbftMutants: readonly Mutant<Pbft>[] = [
     breaks: ['certificates have a quorum'],
     node: QuorumOf2f,
     scenario: byzantinePrimary('equivocates'),
-    world: twoFacedPrimary,
+    world: equivocatingPrimary,
   },
   {
     name: 'prepare-skipped',
@@ -210,7 +210,7 @@ export const pbftMutants: readonly Mutant<Pbft>[] = [
     breaks: ['certificates have a quorum'],
     node: SkipsPrepare,
     scenario: byzantinePrimary('equivocates'),
-    world: twoFacedPrimary,
+    world: equivocatingPrimary,
   },
   {
     name: 'prepared-forgotten',
@@ -222,7 +222,7 @@ export const pbftMutants: readonly Mutant<Pbft>[] = [
     name: 'new-view-unverified',
     bug: 'backups accept the new primary’s pre-prepares without recomputing them from the view changes (§4.4)',
     breaks: ['later views keep what is committed', 'new views are valid'],
-    node: BelievesNewView,
+    node: TrustsNewView,
     world: forgedNewView,
     scenario: { nodes: 4, byzantine: ['1=forges-new-view'] },
   },
@@ -230,7 +230,7 @@ export const pbftMutants: readonly Mutant<Pbft>[] = [
     name: 'view-change-checkpoint-unproved',
     bug: 'a view change is valid without a proof of the checkpoint it begins with (§4.4)',
     breaks: ['certificates have a quorum'],
-    node: BelievesCheckpointsOfOthers,
+    node: TrustsUnprovedCheckpoints,
     world: inventedCheckpoint,
     scenario: { nodes: 4, byzantine: ['3=invents-checkpoints'] },
   },
@@ -238,7 +238,7 @@ export const pbftMutants: readonly Mutant<Pbft>[] = [
     name: 'view-change-prepared-unproved',
     bug: 'a view change is valid without prepared certificates (§4.4)',
     breaks: ['later views keep what is committed', 'view changes are complete'],
-    node: BelievesPreparedOfOthers,
+    node: TrustsUnprovedPrepared,
     world: inventedPrepared,
     scenario: { nodes: 4, byzantine: ['3=invents-prepared'] },
   },
@@ -262,7 +262,7 @@ export const pbftMutants: readonly Mutant<Pbft>[] = [
     name: 'one-checkpoint-believed',
     bug: 'one replica’s vote makes a checkpoint stable (§4.3)',
     breaks: ['certificates have a quorum'],
-    node: BelievesOneCheckpoint,
+    node: TrustsOneCheckpoint,
     world: forgedCheckpoints,
     scenario: { nodes: 4, byzantine: ['3=forges-checkpoints'] },
   },
@@ -358,7 +358,7 @@ export const pbftMutants: readonly Mutant<Pbft>[] = [
     name: 'state-parts-unverified',
     bug: 'state transfer accepts parts without checking their digests (thesis, §5.3.2)',
     breaks: ['snapshots agree'],
-    node: BelievesStateParts,
+    node: TrustsStateParts,
     parameters: { checkpointInterval: 2, logWindow: 4 },
     scenario: { nodes: 4, byzantine: ['3=sends-wrong-state'] },
   },

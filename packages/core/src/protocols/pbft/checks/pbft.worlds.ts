@@ -12,7 +12,8 @@ const two = {
  * The primary equivocates between replicas 1 and 2 on one side and replica 3 on the other. Every other split
  * is symmetric to this one, or trivial.
  */
-export const twoFacedPrimary: CheckWorld = {
+export const equivocatingPrimary: CheckWorld = {
+  // oxlint-disable-next-line vocabulary/no-retired-words -- a name that users type
   name: 'four replicas, a primary with two faces: one for two of them, one for the third',
   large: true,
   nodes: 4,
@@ -27,7 +28,8 @@ export const twoFacedPrimary: CheckWorld = {
  * A backup equivocates between the primary and the other backups. The twin that the backups see never gets
  * the pre-prepare, so it sends them no prepare.
  */
-export const twoFacedBackup: CheckWorld = {
+export const equivocatingBackup: CheckWorld = {
+  // oxlint-disable-next-line vocabulary/no-retired-words -- a name that users type
   name: 'four replicas, a backup with two faces: one for the primary, one for the others',
   large: true,
   nodes: 4,
@@ -125,7 +127,7 @@ export const swappedBatches = threeOfFour(0, 'swaps-batches', {
  * Two of the three others have executed a request in view 0, whose primary is slow; the next primary is
  * Byzantine.
  */
-function lyingSuccessor(attack: string, what: string): CheckWorld {
+function byzantineSuccessor(attack: string, what: string): CheckWorld {
   return {
     name: `four replicas, a view change whose primary ${what}`,
     nodes: 4,
@@ -141,8 +143,11 @@ function lyingSuccessor(attack: string, what: string): CheckWorld {
   }
 }
 
-export const forgedNewView = lyingSuccessor('forges-new-view', 'forges the new view')
-export const forgedViewChanges = lyingSuccessor('forges-view-changes', 'makes up what others show')
+export const forgedNewView = byzantineSuccessor('forges-new-view', 'forges the new view')
+export const forgedViewChanges = byzantineSuccessor(
+  'forges-view-changes',
+  'makes up what others show',
+)
 
 /**
  * A view change after replicas 2 and 3 have executed and the primary has become slow. Replica 2 forges its
@@ -273,7 +278,10 @@ const malformedProofs: CheckWorld = {
   bounds: { restarts: 0 },
 }
 
-const malformedNewViews = lyingSuccessor('sends-malformed-new-views', 'sends malformed new views')
+const malformedNewViews = byzantineSuccessor(
+  'sends-malformed-new-views',
+  'sends malformed new views',
+)
 
 /** Sequence number 2 is stable and 3 is prepared, so the new view must begin between them. */
 const afterCheckpoint: CheckWorld = {
@@ -369,8 +377,8 @@ export const pbftWorlds: readonly CheckWorld[] = [
   pastDenied,
   twoHavePrepared,
   twoHaveExecuted,
-  twoFacedPrimary,
-  twoFacedBackup,
+  equivocatingPrimary,
+  equivocatingBackup,
   forgedRequests,
   swappedBatches,
   forgedNewView,

@@ -74,15 +74,15 @@ export class ReusesViewChanges extends withFields(Pbft, { first: list(option(Vie
     super.onViewChange(from, message)
   }
 
-  override viewChangesToShow(): ViewChange[] {
+  override viewChangesForNewView(): ViewChange[] {
     const first = this.first.filter((viewChange) => viewChange !== undefined)
-    return first.length < this.quorum ? super.viewChangesToShow() : first.slice(0, this.quorum)
+    return first.length < this.quorum ? super.viewChangesForNewView() : first.slice(0, this.quorum)
   }
 }
 
 /** A new primary that forges the others' view changes, claiming that nothing was prepared. */
 export class ForgesViewChanges extends Pbft {
-  override viewChangesToShow(): ViewChange[] {
+  override viewChangesForNewView(): ViewChange[] {
     const { view } = this
     const signature = this.sign({ kind: 'viewChange', view, stable: undefined, prepared: [] })
     return this.host.nodes

@@ -30,7 +30,7 @@ type InFlight = MessageInFlight<PbftMessage>
 export interface ReplicasOptions {
   readonly nodes?: number
   readonly parameters?: { readonly [name: string]: number }
-  /** The class of each replica; Pbft where it is left out. */
+  /** The class of each replica; Pbft by default. */
   readonly classes?: { readonly [node: NodeId]: typeof Pbft }
   /** The class of all others. */
   readonly node?: typeof Pbft
@@ -146,7 +146,7 @@ export class ScriptedReplicas extends ScriptedNodes<Pbft, PbftMessage, PbftRecor
   }
 
   /** Fires the status timer of `id` until it sends its status. */
-  speak(id: NodeId): void {
+  fireStatus(id: NodeId): void {
     const said = () =>
       this.inFlight.some(({ from, message }) => from === id && message.kind === 'status')
     while (!said()) this.timeout(id, 'status')

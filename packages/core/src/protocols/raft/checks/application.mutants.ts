@@ -42,7 +42,7 @@ class NumbersSnapshotLate extends Raft {
   }
 }
 
-class TakesItsLogForCommitted extends Raft {
+class TreatsLogAsCommitted extends Raft {
   override start(): void {
     super.start()
     if (this.lastIndex > this.commitIndex) this.commitThrough(this.lastIndex)
@@ -110,7 +110,7 @@ export const raftApplicationMutants: readonly Mutant<Raft>[] = [
     name: 'recovered-log-committed',
     bug: 'a restarted server treats its whole log as committed (§3.8)',
     breaks: ['quorum on disk', 'state-machine safety', 'assertion'],
-    node: TakesItsLogForCommitted,
+    node: TreatsLogAsCommitted,
   },
   {
     name: 'snapshot-numbered-late',

@@ -23,10 +23,10 @@ export class CountedIsWritten implements Checker<Raft> {
   }
 
   stepped(id: NodeId, node: Raft, moment: Moment): void {
-    if (node.role === 'leader') this.lookAtCounts(id, node, moment)
+    if (node.role === 'leader') this.checkCounts(id, node, moment)
   }
 
-  private lookAtCounts(id: NodeId, node: Raft, moment: Moment): void {
+  private checkCounts(id: NodeId, node: Raft, moment: Moment): void {
     this.seen[id] ??= { term: 0, counted: [] }
     const seen = this.seen[id]
     if (seen.term !== node.currentTerm) {

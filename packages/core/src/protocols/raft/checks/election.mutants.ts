@@ -21,13 +21,13 @@ class VotesForAnyLog extends Raft {
   }
 }
 
-class ComparesLengthsAlone extends Raft {
+class ComparesOnlyLengths extends Raft {
   override isUpToDate(lastLogIndex: number, _lastLogTerm: number): boolean {
     return lastLogIndex >= this.lastIndex
   }
 }
 
-class StandsLate extends Raft {
+class CampaignsLate extends Raft {
   override randomElectionSpread(): Micros {
     return 60 * (this.minimumElectionTimeout + super.randomElectionSpread())
   }
@@ -64,13 +64,13 @@ export const raftElectionMutants: readonly Mutant<Raft>[] = [
     name: 'longer-log-elected',
     bug: 'a server votes for any log that is as long as its own, ignoring the terms (§3.6.1)',
     breaks: ['leader completeness', 'state-machine safety', 'linearizability', 'assertion'],
-    node: ComparesLengthsAlone,
+    node: ComparesOnlyLengths,
     world: longerLog,
   },
   {
     name: 'late-elections',
     bug: 'the election timeout is sixty times too long (§3.4)',
     breaks: ['a leader in time'],
-    node: StandsLate,
+    node: CampaignsLate,
   },
 ]

@@ -30,7 +30,7 @@ class ForgetsItsMembers extends Raft {
   }
 }
 
-class NeverGivesUpTransfers extends Raft {
+class NeverAbortsTransfers extends Raft {
   override transferTimeout(): void {}
 }
 
@@ -82,7 +82,7 @@ export const raftMembershipMutants: readonly Mutant<Raft>[] = [
     name: 'transfer-without-end',
     bug: 'a leadership transfer never times out (§3.10)',
     breaks: ['progress'],
-    node: NeverGivesUpTransfers,
+    node: NeverAbortsTransfers,
     // TimeoutNow must get lost, and clients must write, because reads are still served.
     scenario: { membershipChanges: true, reads: 0, faults: ['loss:40%@0s+3600ms'] },
   },

@@ -4,7 +4,6 @@ import { option } from '../../../model/index.ts'
 import { AddressBook, type Configuration, Entry } from '../raft.messages.ts'
 import type { Raft } from '../raft.ts'
 import { configurationInvariants } from './configuration-invariants.ts'
-import { countedVotes } from './counted-votes.ts'
 
 const electionSafety: Invariant<Raft> = {
   property: 'election safety',
@@ -22,8 +21,28 @@ const electionSafety: Invariant<Raft> = {
   },
 }
 
+/**
+ * A candidate counts no vote of an earlier term (§3.4). Such a vote would need more elections than a small
+ * world has to produce two leaders in one term.
+ */
+const countedVotes: Invariant<Raft> = {
+  property: 'counted votes are current',
+  broken(nodes) {
+    for (const [id, { role, votes, currentTerm }] of nodes) {
+      if (role !== 'candidate' && role !== 'leader') continue
+      for (const voterId of votes) {
+        const voter = nodes.get(voterId)
+        if (!voter || voter.currentTerm >= currentTerm) continue
+        const message = `node ${id} counts a vote of node ${voterId}, which has not reached term ${currentTerm}`
+        return { nodes: [id, voterId], message }
+      }
+    }
+    return undefined
+  },
+}
+
 /** A property of every pair of logs. The callback returns the index of a violation, if any. */
-function ofEveryTwo(
+function forEveryPair(
   property: string,
   brokenAt: (left: Raft, right: Raft) => number | undefined,
   message: string,
@@ -57,7 +76,7 @@ function firstDifference(left: Raft, right: Raft, last: number): number | undefi
   return undefined
 }
 
-const logMatching = ofEveryTwo(
+const logMatching = forEveryPair(
   'log matching',
   (left, right) => {
     let last = Math.min(left.lastIndex, right.lastIndex)
@@ -67,7 +86,7 @@ const logMatching = ofEveryTwo(
   'their logs agree further on, but not at index',
 )
 
-const committedPrefixesAgree = ofEveryTwo(
+const committedPrefixesAgree = forEveryPair(
   'committed prefixes agree',
   (left, right) => firstDifference(left, right, Math.min(left.commitIndex, right.commitIndex)),
   'they have committed different entries at index',
@@ -174,7 +193,7 @@ const leaderCompleteness: Invariant<Raft> = {
   },
 }
 
-/** A read that waits for a read index would wait for ever if its server had no ReadIndex request to repeat. */
+/** A read that waits for a read index would wait forever if its server had no ReadIndex request to repeat. */
 const noStrandedReads: Invariant<Raft> = {
   property: 'no stranded reads',
   broken(nodes) {

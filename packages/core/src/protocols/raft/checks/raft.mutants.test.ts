@@ -3,8 +3,8 @@ import { StateMachineSafety } from '../../../checkers/state-machine-safety.ts'
 import type { Checker, Mutant, Violation } from '../../../model/index.ts'
 import { Raft } from '../raft.ts'
 import { figure37Parameters, partA, partB, partC, partD } from '../testing/figure-3-7.ts'
+import { JournalLinearizability } from '../testing/journal-linearizability.ts'
 import { RandomSchedule } from '../testing/random-schedule.ts'
-import { ReadYourPast } from '../testing/read-your-past.ts'
 import {
   among,
   type ClusterOptions,
@@ -23,11 +23,11 @@ function mutantNamed(name: string): Mutant<Raft> {
 function verdicts(
   name: string,
   options: ClusterOptions,
-  script: (cluster: ScriptedCluster, past: ReadYourPast) => void,
+  script: (cluster: ScriptedCluster, past: JournalLinearizability) => void,
 ): (Violation | undefined)[] {
   const bug = mutantNamed(name).node as unknown as typeof Raft
   return [bug, undefined].map((node) => {
-    const past = new ReadYourPast()
+    const past = new JournalLinearizability()
     const checkers: Checker<Raft>[] = [
       ...checkersWithoutClocks({ nodes: [], parameters: {}, byzantine: new Set() }),
       new StateMachineSafety(),
@@ -95,8 +95,8 @@ describe('the checkers catch each planted bug, and Raft itself passes', () => {
         cluster.deliverAll(among([0, 1]))
         cluster.crash(0)
         cluster.restart(0)
-        cluster.endLoyalty(0)
-        cluster.endLoyalty(2)
+        cluster.endStickiness(0)
+        cluster.endStickiness(2)
         cluster.timeout(2, 'election')
         for (let rounds = 0; rounds < 6; rounds += 1) {
           cluster.deliverAll(among([0, 2]))
@@ -130,7 +130,7 @@ describe('the checkers catch each planted bug, and Raft itself passes', () => {
 
 describe('random schedules find', () => {
   const scripted = ['commit-earlier-term', 'commit-beyond-append', 'lease-too-long']
-  // This one only waits for ever, which breaks no safety property: the exploration finds it.
+  // This one only waits forever, which breaks no safety property: the exploration finds it.
   const harmless = ['never-steps-back']
   // In these schedules no clock runs, so nothing is late, and no lease ends.
   const timed = [

@@ -6,7 +6,7 @@ import { readWorlds } from './reads.worlds.ts'
 const three = { nodes: 3, commands: [] } as const
 const write = [{ write: 'a' }] as const
 /** Only the first server campaigns. */
-const firstStands = [{ field: 'role', is: ['follower'], nodes: [1, 2] }] as const
+const firstCampaigns = [{ field: 'role', is: ['follower'], nodes: [1, 2] }] as const
 
 /**
  * Server 0 led term 1 and server 1 term 2, each elected by server 2 alone, and neither has replicated an
@@ -20,7 +20,7 @@ const twoLeaders: readonly OpeningEvent[] = [
   { lose: 'all' },
 ]
 
-/** Figure 3.7 with three servers: the leader of term 1 leads again, in term 3, and its first entry is on its way. */
+/** Figure 3.7 with three servers: the leader of term 1 leads again, in term 3, and its first entry is in flight. */
 export const figure37: CheckWorld = {
   name: 'figure 3.7: three leaders before, and three timeouts more',
   ...three,
@@ -112,7 +112,7 @@ const slowSnapshot: CheckWorld = {
 }
 
 /** Server 2 lacks a write, and the leader may take a second snapshot while it sends the first. */
-const snapshotInPieces: CheckWorld = {
+const snapshotInChunks: CheckWorld = {
   name: 'a snapshot is sent in pieces while the leader takes another',
   ...three,
   parameters: {
@@ -211,14 +211,14 @@ export const raftWorlds: readonly CheckWorld[] = [
     ...three,
     commands: write,
     bounds: { timeouts: { election: 1, heartbeat: 1 } },
-    only: firstStands,
+    only: firstCampaigns,
   },
   conflictingLogs,
   longerLog,
   leaderAgain,
   slowSnapshot,
   { ...figure37, name: 'figure 3.7: a leader replicates an entry of an earlier term', bounds: {} },
-  snapshotInPieces,
+  snapshotInChunks,
   batches,
   ...readWorlds,
   ...membershipWorlds,

@@ -13,7 +13,7 @@ class ReadsBeforeCommitting extends Raft {
   }
 }
 
-class LeaseOutlivesLoyalty extends Raft {
+class LeaseOutlivesStickiness extends Raft {
   override leaseMicros(): number {
     return super.leaseMicros() * 5
   }
@@ -55,7 +55,7 @@ class TrustsItsLeaseInTransfers extends Raft {
   }
 }
 
-class ComesBackDisloyal extends Raft {
+class RestartsWithoutStickiness extends Raft {
   override start(): void {
     super.start()
     this.awaitElection()
@@ -90,7 +90,7 @@ export const raftReadMutants: readonly Mutant<Raft>[] = [
     name: 'lease-too-long',
     bug: 'a lease outlasts the time for which voters ignore other candidates (§6.4.1)',
     breaks: ['one lease', 'linearizability'],
-    node: LeaseOutlivesLoyalty,
+    node: LeaseOutlivesStickiness,
     ...patientClients,
   },
   {
@@ -110,7 +110,7 @@ export const raftReadMutants: readonly Mutant<Raft>[] = [
     name: 'loyalty-forgotten',
     bug: 'a restarted server votes at once, though it may have just heard from a leader (§4.2.3, §6.4.1)',
     breaks: ['one lease', 'linearizability'],
-    node: ComesBackDisloyal,
+    node: RestartsWithoutStickiness,
     parameters: { electionTimeoutMs: 150, electionSpreadMs: 150, heartbeatMs: 30 },
     scenario: { network: 'lan', nodes: 3, for: '6s', faults: forgetfulVoter },
   },

@@ -21,7 +21,7 @@ class SkipsConsistencyCheck extends Raft {
   }
 }
 
-class NeverStepsBack extends Raft {
+class NeverLowersNextIndex extends Raft {
   override onAppendEntriesRejected(from: NodeId, message: Message<'appendEntriesRejected'>): void {
     const flow = this.flows[from]
     if (this.role !== 'leader' || message.term !== this.currentTerm || !flow) return
@@ -131,7 +131,7 @@ export const raftReplicationMutants: readonly Mutant<Raft>[] = [
     name: 'never-steps-back',
     bug: 'a leader does not lower nextIndex when a follower rejects its entries (§3.5)',
     breaks: ['progress'],
-    node: NeverStepsBack,
+    node: NeverLowersNextIndex,
     // On a fast network the same message would bounce back and forth too often.
     scenario: { network: 'wan', nodes: 2, clients: 2, for: '16s' },
     world: {

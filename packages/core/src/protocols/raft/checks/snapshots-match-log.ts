@@ -59,13 +59,13 @@ export class SnapshotsMatchLog extends DeferredChecker implements Checker {
   }
 
   private check(id: NodeId, snapshot: Snapshot, { event }: Moment): void {
-    const wrong = this.isComplete && snapshot.index <= this.commitIndex && this.wrongIn(snapshot)
+    const wrong = this.isComplete && snapshot.index <= this.commitIndex && this.defectOf(snapshot)
     if (!wrong) return
     const message = `node ${id} saved a snapshot at index ${snapshot.index} with ${wrong}`
     this.report(message, [id], event)
   }
 
-  private wrongIn({ index, term, configuration }: Snapshot): string | undefined {
+  private defectOf({ index, term, configuration }: Snapshot): string | undefined {
     const committedTerm = this.terms.findLast((one) => one.index <= index)?.term
     if (term !== committedTerm) return `term ${term}, but that entry has term ${committedTerm}`
     const due = this.committed.findLast((one) => one.index <= index)?.value ?? this.initial

@@ -22,7 +22,7 @@ export function partA(cluster: ScriptedCluster): void {
 /** (b) S1 crashes; S5 is elected by S3 and S4 in term 2, and appends another entry at the same index. */
 export function partB(cluster: ScriptedCluster): void {
   cluster.crash(S1)
-  for (const id of [S3, S4, S5]) cluster.endLoyalty(id)
+  for (const id of [S3, S4, S5]) cluster.endStickiness(id)
   cluster.timeout(S5, 'election')
   cluster.deliverAll((sent) => among([S3, S4, S5])(sent) && noAppend(sent))
   cluster.drop()
@@ -32,7 +32,7 @@ export function partB(cluster: ScriptedCluster): void {
 export function partC(cluster: ScriptedCluster): void {
   cluster.crash(S5)
   cluster.restart(S1)
-  for (const id of [S1, S2, S3, S4]) cluster.endLoyalty(id)
+  for (const id of [S1, S2, S3, S4]) cluster.endStickiness(id)
   // The first attempt tells it of term 2, in the answer of S3.
   for (let attempt = 0; attempt < 2; attempt += 1) {
     cluster.timeout(S1, 'election')
@@ -47,7 +47,7 @@ export function partC(cluster: ScriptedCluster): void {
 export function partD(cluster: ScriptedCluster): void {
   cluster.crash(S1)
   cluster.restart(S5)
-  for (const id of [S2, S3, S4, S5]) cluster.endLoyalty(id)
+  for (const id of [S2, S3, S4, S5]) cluster.endStickiness(id)
   for (let attempt = 0; attempt < 2 && cluster.node(S5).role !== 'leader'; attempt += 1) {
     cluster.timeout(S5, 'election')
     cluster.deliverAll(among([S3, S4, S5]))

@@ -11,7 +11,7 @@ import {
 import { Random } from '../../../model/random.ts'
 import { raftParameters } from '../raft.parameters.ts'
 import type { Raft } from '../raft.ts'
-import { ReadYourPast } from './read-your-past.ts'
+import { JournalLinearizability } from './journal-linearizability.ts'
 import {
   checkersWithoutClocks,
   type InFlight,
@@ -75,7 +75,7 @@ export class RandomSchedule {
   private readonly cut = new Set<NodeId>()
   private readonly inOrder: boolean
   private readonly calm: number
-  private readonly past: ReadYourPast
+  private readonly past: JournalLinearizability
   private readonly checkers: readonly Checker<Raft>[]
   private asked = 0
   private broken: Violation | undefined
@@ -84,7 +84,7 @@ export class RandomSchedule {
     this.options = options
     this.random = new Random(options.seed)
     const nodes = options.nodes ?? 3
-    this.past = new ReadYourPast()
+    this.past = new JournalLinearizability()
     const parameters = {
       snapshotEntries: 1 + this.draw(30),
       trailingEntries: this.draw(10),
@@ -208,9 +208,9 @@ export class RandomSchedule {
   private deliver(): void {
     const { inFlight } = this.cluster
     if (inFlight.length === 0) return
-    const place = this.inOrder ? 0 : this.draw(Math.min(inFlight.length, 20))
-    if (this.isCut(inFlight[place] as InFlight)) inFlight.splice(place, 1)
-    else this.cluster.deliverAt(place)
+    const index = this.inOrder ? 0 : this.draw(Math.min(inFlight.length, 20))
+    if (this.isCut(inFlight[index] as InFlight)) inFlight.splice(index, 1)
+    else this.cluster.deliverAt(index)
   }
 
   private timeout(node: NodeId): void {

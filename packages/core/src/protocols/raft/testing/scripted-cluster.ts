@@ -196,14 +196,14 @@ export class ScriptedCluster extends ScriptedNodes<Raft, RaftMessage, RaftRecord
    * `within`.
    */
   elect(id: NodeId, within: readonly NodeId[] = this.nodes): void {
-    for (const other of within) this.endLoyalty(other)
+    for (const other of within) this.endStickiness(other)
     this.timeout(id, 'election')
     this.deliverAll(among(within))
     if (this.node(id).role !== 'leader') throw new Error(`node ${id} was not elected`)
   }
 
   /** Ends leader stickiness at `id`, by letting the minimum election timeout pass. */
-  endLoyalty(id: NodeId): void {
+  endStickiness(id: NodeId): void {
     if (this.host(id).node?.leaderAlive) this.timeout(id, 'election')
   }
 

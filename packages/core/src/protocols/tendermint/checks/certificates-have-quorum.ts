@@ -22,7 +22,7 @@ function certificateIn(record: TendermintRecord): Certificate | undefined {
  * Describes a certificate's defect, if any. It has its own quorum formula, because the protocol's may be the
  * bug.
  */
-function lackIn(
+function defectIn(
   { type, height, round, signatures }: Certificate,
   validators: number,
   heaviestWeight: number,
@@ -54,7 +54,7 @@ export class CertificatesHaveQuorum implements Checker<Tendermint> {
 
   recorded(node: NodeId, record: unknown, { event }: Moment): void {
     const certificate = this.violation ? undefined : certificateIn(record as TendermintRecord)
-    const lack = certificate && lackIn(certificate, this.validators, this.heaviestWeight)
+    const lack = certificate && defectIn(certificate, this.validators, this.heaviestWeight)
     if (lack === undefined) return
     this.violation = { property, message: `node ${node} ${lack}`, nodes: [node], events: [event] }
   }
@@ -66,9 +66,9 @@ export const certificatesHaveQuorum: Invariant<Tendermint> = {
   broken(nodes) {
     for (const [id, { validPolka, commits, host, parameters }] of nodes) {
       const { heaviestWeight } = parameters
-      let lack = validPolka && lackIn(validPolka, host.nodes.length, heaviestWeight)
+      let lack = validPolka && defectIn(validPolka, host.nodes.length, heaviestWeight)
       for (const { certificate } of commits) {
-        lack ??= lackIn(certificate, host.nodes.length, heaviestWeight)
+        lack ??= defectIn(certificate, host.nodes.length, heaviestWeight)
       }
       if (lack !== undefined) return { nodes: [id], message: `node ${id} ${lack}` }
     }

@@ -42,7 +42,7 @@ describe('two decisions at one height', () => {
     forked(world)
     expect(agreement.violation).toMatchObject({
       property: 'agreement',
-      message: 'at height 0 node 3 decided another block than node 2',
+      message: 'at height 0 node 3 decided a different block from node 2',
       nodes: [2, 3],
     })
   })
@@ -100,7 +100,7 @@ describe('vote durability', () => {
   }
 
   test('is violated by a validator that restarts without a vote that was counted', () => {
-    const message = 'node 3 came back without the precommit of height 0, round 0, that was counted'
+    const message = 'node 3 restarted without the precommit of height 0, round 0, that was counted'
     expect(backWith(2)).toBe(message)
     expect(backWith(0)).toBe(message.replace('precommit', 'prevote'))
   })

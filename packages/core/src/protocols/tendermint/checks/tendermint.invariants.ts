@@ -57,7 +57,7 @@ function proposalAwaited({ step, height, round }: Tendermint): number | undefine
 type IdAt = readonly [height: number, id: Uint8Array]
 
 /** A property that no two validators hold different ids for one height. */
-function oneIdAHeight(
+function oneIdPerHeight(
   property: string,
   message: string,
   idsOf: (node: Tendermint) => IdAt[],
@@ -102,8 +102,8 @@ function precommittedIds(validator: Tendermint): IdAt[] {
 /** The safety properties as predicates over one state, for the model checker. */
 export const tendermintInvariants: readonly Invariant<Tendermint>[] = [
   certificatesHaveQuorum,
-  oneIdAHeight('decisions agree', 'they have decided different blocks', decidedIds),
-  oneIdAHeight(
+  oneIdPerHeight('decisions agree', 'they have decided different blocks', decidedIds),
+  oneIdPerHeight(
     'one precommitted value a height',
     'they see 2f+1 precommits for different blocks',
     precommittedIds,

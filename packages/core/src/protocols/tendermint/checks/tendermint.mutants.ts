@@ -63,7 +63,7 @@ class WaitsTooLong extends Tendermint {
   }
 }
 
-class BelievesSnapshots extends Tendermint {
+class TrustsSnapshots extends Tendermint {
   override isStateBefore(): boolean {
     return true
   }
@@ -94,13 +94,13 @@ class ProposesAfresh extends Tendermint {
   }
 }
 
-class BelievesDecisions extends Tendermint {
+class TrustsDecisions extends Tendermint {
   override isDecision(_commit: Commit): boolean {
     return true
   }
 }
 
-class BelievesRequests extends Tendermint {
+class TrustsRequests extends Tendermint {
   override isAuthentic(): boolean {
     return true
   }
@@ -251,7 +251,7 @@ export const tendermintMutants: readonly Mutant<Tendermint>[] = [
     name: 'snapshots-on-trust',
     bug: 'a validator that is far behind installs a snapshot that does not match its proof',
     breaks: ['snapshots agree'],
-    node: BelievesSnapshots,
+    node: TrustsSnapshots,
     parameters: { snapshotBlocks: 3, trailingBlocks: 0, heaviestWeight: 1 },
     scenario: { nodes: 4, byzantine: ['3=forges-snapshots'] },
   },
@@ -278,7 +278,7 @@ export const tendermintMutants: readonly Mutant<Tendermint>[] = [
     name: 'decisions-on-trust',
     bug: 'a validator that is behind accepts blocks without checking their certificates',
     breaks: ['certificates have a quorum'],
-    node: BelievesDecisions,
+    node: TrustsDecisions,
     world: forgedDecisions,
     ...against('forges-decisions'),
   },
@@ -286,7 +286,7 @@ export const tendermintMutants: readonly Mutant<Tendermint>[] = [
     name: 'requests-on-trust',
     bug: 'a block is valid though its requests are not signed by their clients',
     breaks: [...disagreement, 'validity'],
-    node: BelievesRequests,
+    node: TrustsRequests,
     world: forgedRequests,
     ...against('forges-requests'),
   },

@@ -11,7 +11,7 @@ import type { TendermintCommand } from '../tendermint.messages.ts'
 import type { Tendermint } from '../tendermint.ts'
 
 /** The content first seen for a request id. */
-interface Said {
+interface FirstSeen {
   readonly body: Uint8Array
   readonly node: NodeId
   readonly event: number
@@ -27,7 +27,7 @@ export class Validity implements Checker<Tendermint> {
   readonly kind = 'safety'
   violation: Violation | undefined
   /** By request id: the content first submitted or committed. */
-  private readonly said = new Map<number, Map<number, Said>>()
+  private readonly said = new Map<number, Map<number, FirstSeen>>()
 
   proposed(node: NodeId, command: unknown, request: RequestId, moment: Moment): void {
     this.compare(request, (command as TendermintCommand).body, node, moment)

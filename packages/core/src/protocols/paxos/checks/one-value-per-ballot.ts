@@ -11,7 +11,7 @@ import type { Paxos, PaxosRecord } from '../paxos.ts'
  * A ballot proposes one value, so the number of a proposal says which proposal it is (Lamport 2001, §2.2).
  * The check observes the acceptors.
  */
-export class OneValueABallot implements Checker<Paxos> {
+export class OneValuePerBallot implements Checker<Paxos> {
   readonly property = 'one value a ballot'
   readonly kind = 'safety'
   violation: Violation | undefined

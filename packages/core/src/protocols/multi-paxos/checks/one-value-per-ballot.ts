@@ -6,7 +6,7 @@ import { type MultiPaxos, type MultiPaxosRecord, PValue } from '../multi-paxos.t
  * The check observes the acceptors' records. It stores the latest ballot of each slot in columns, because a
  * long run has many slots.
  */
-export class OneValueABallot implements Checker<MultiPaxos> {
+export class OneValuePerBallot implements Checker<MultiPaxos> {
   readonly property = 'one value a ballot'
   readonly kind = 'safety'
   violation: Violation | undefined

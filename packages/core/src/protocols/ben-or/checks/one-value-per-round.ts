@@ -2,7 +2,7 @@ import type { Checker, Moment, NodeId, Violation } from '../../../model/index.ts
 import type { BenOr, Bit } from '../ben-or.ts'
 
 /** In each round at most one value is proposed, since no two values are both reported by more than half. */
-export class OneValueARound implements Checker<BenOr> {
+export class OneValuePerRound implements Checker<BenOr> {
   readonly property = 'one value a round'
   readonly kind = 'safety'
   violation: Violation | undefined

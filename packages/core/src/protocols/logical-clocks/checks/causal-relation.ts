@@ -6,7 +6,7 @@ import { happenedBefore, type ObservedEvent, type ObservedHistory } from './obse
  * A process draws the right conclusion from two timestamps: for each message that it receives, whether the
  * send happened before its own latest event, after it, or concurrently.
  */
-export class ToldRelation implements Checker<VectorClocks> {
+export class CausalRelation implements Checker<VectorClocks> {
   readonly property = 'order told from stamps'
   readonly kind = 'safety'
   violation: Violation | undefined

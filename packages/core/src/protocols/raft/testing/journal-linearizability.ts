@@ -13,7 +13,7 @@ import {
  * Linearizability of a journal, which tells how many writes it holds: an operation that begins after
  * another was answered must see at least what that one saw, and a write one more.
  */
-export class ReadYourPast implements Checker {
+export class JournalLinearizability implements Checker {
   readonly property = 'linearizability'
   readonly kind = 'safety'
   violation: Violation | undefined
