@@ -4,7 +4,7 @@ import { ByzantineBenOr } from '../byzantine-ben-or.ts'
 
 /** Equivocates: sends 0 to half of the nodes and 1 to the rest, and claims a majority for both. */
 class Equivocates extends ByzantineBenOr {
-  override broadcast(message: BenOrMessage): void {
+  override sendToAll(message: BenOrMessage): void {
     for (const to of this.host.peers) {
       const value: Bit = to % 2 === 0 ? '0' : '1'
       this.host.send(to, { ...message, value })
@@ -15,7 +15,7 @@ class Equivocates extends ByzantineBenOr {
 
 /** Waits for the others' reports and sends the minority value, to prevent a majority. */
 class Balances extends ByzantineBenOr {
-  override broadcast(message: BenOrMessage): void {
+  override sendToAll(message: BenOrMessage): void {
     this.note(this.host.self, message)
     const { reports } = this.arrivedIn(message.round)
     const value: Bit = countOf(reports, '1') > countOf(reports, '0') ? '0' : '1'
@@ -25,9 +25,9 @@ class Balances extends ByzantineBenOr {
 
 /** Reports honestly, and proposes what it did not report. */
 class ClaimsAMajority extends ByzantineBenOr {
-  override broadcast(message: BenOrMessage): void {
+  override sendToAll(message: BenOrMessage): void {
     const opposite: Bit = this.value === '0' ? '1' : '0'
-    super.broadcast(message.kind === 'report' ? message : { ...message, value: opposite })
+    super.sendToAll(message.kind === 'report' ? message : { ...message, value: opposite })
   }
 }
 
