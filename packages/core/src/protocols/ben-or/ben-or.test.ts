@@ -174,7 +174,7 @@ describe('with one Byzantine node of six', () => {
     expect(four.nodes.get(1)).toMatchObject({ phase: 'proposal', proposed: '1' })
   })
 
-  test('one proposal is not believed, and two are not enough to decide', () => {
+  test('one proposal is not adopted, and two are not enough to decide', () => {
     const after = (proposers: readonly number[]) => {
       const hearing = proposers.flatMap((node) => reports(node, 4))
       const others = everybody.slice(1, 5).filter((node) => !proposers.includes(node))

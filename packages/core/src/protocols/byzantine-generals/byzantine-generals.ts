@@ -43,7 +43,7 @@ export const Order = oneOf('retreat', 'attack')
 export type Order = Infer<typeof Order>
 export const orders: readonly Order[] = ['retreat', 'attack']
 
-/** Obeyed, and passed on, where there is no order (§3). */
+/** The order to obey and relay if none was received (§3). */
 const defaultOrder: Order = 'retreat'
 
 /** The general who gives the order; all others are lieutenants. */

@@ -3,7 +3,7 @@ import { type Micros, microsPerMillisecond, type Resilience } from '../../model/
 /** The maximum clock drift that the round length allows for. */
 export const largestDriftPpm = 1_000
 
-/** The time that a general may need for the messages of one round, beside `perMessageMicros` for each. */
+/** The time that a general may need for the messages of one round, in addition to `perMessageMicros` for each. */
 const handlingMicros: Micros = 10_000
 
 /**

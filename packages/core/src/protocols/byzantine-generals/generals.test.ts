@@ -21,7 +21,7 @@ describe('who gives orders', () => {
     expect(outcomeOf('attack', 0)).toBeUndefined()
   })
 
-  test('the first order stands, and who asks later is told what was decided', () => {
+  test('the first order stands, and a later request gets the decision', () => {
     const army = new Lockstep(OralGenerals, { nodes: 4, m: 1 })
     const [commander] = army.generals
     commander?.propose(propose('attack'), { client: 0, sequence: 1 })

@@ -9,7 +9,7 @@ import { oralMutants } from './checks/oral-generals.mutants.ts'
 import { checkTraitors, excessOf, largestDriftPpm, roundFor } from './generals.parameters.ts'
 import { oralPresentation } from './presentation/generals.presentation.ts'
 
-/** What it costs a general to handle one message, at most. */
+/** The maximum time that a general needs to handle one message. */
 const perMessageMicros = 20
 
 function maxTraitors(nodes: number): number {

@@ -15,7 +15,7 @@ function lying(list: readonly (typeof choices)[number][]): Lie {
   }
 }
 
-/** Every list of so many choices. */
+/** Every list of this many choices. */
 function allLists(length: number): (typeof choices)[number][][] {
   if (length === 0) return [[]]
   return allLists(length - 1).flatMap((list) => choices.map((choice) => [...list, choice]))

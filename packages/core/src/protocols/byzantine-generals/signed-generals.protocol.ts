@@ -9,7 +9,7 @@ import { signedMutants } from './checks/signed-generals.mutants.ts'
 import { checkTraitors, excessOf, largestDriftPpm, roundFor } from './generals.parameters.ts'
 import { signedPresentation } from './presentation/generals.presentation.ts'
 
-/** What it costs a lieutenant to verify one signature, at most. */
+/** The maximum time that a lieutenant needs to verify one signature. */
 const perSignatureMicros = 200
 
 /** With fewer than two loyal generals the problem is vacuous (§4). */

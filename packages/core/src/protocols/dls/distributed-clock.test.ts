@@ -53,7 +53,7 @@ describe('the distributed clock', () => {
     expect(one.round).toBe(5)
   })
 
-  test('believes no claim in the name of another', () => {
+  test('rejects a claim made in another processor’s name', () => {
     const rounds = started()
     const one = rounds.processor(1)
     one.receive(3, claim(claimOf(rounds, 3, 9)))

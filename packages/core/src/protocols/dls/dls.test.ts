@@ -120,7 +120,7 @@ describe('a decision', () => {
     expect(rounds.sent).toEqual([])
   })
 
-  test('is not believed of t, though they say it again and again', () => {
+  test('is not accepted from t processors, however often they announce it', () => {
     const rounds = new ScriptedRounds(4).propose('a', 'a', 'a', 'a')
     const one = rounds.processor(1)
     for (let i = 0; i < 3; i += 1) one.receive(3, decide(announcementBy(rounds, 3, 'z')))

@@ -148,7 +148,7 @@ const state = {
 
   // A coordinator in its own phase.
   phaseTried: natural,
-  /** The lists of the phase, by who sent them. */
+  /** The lists of the phase, by sender. */
   lists: perNode(AcceptableList),
   proposal: option(bytes),
   acknowledged: nodeSet,
@@ -524,7 +524,7 @@ export class Dls extends machine({
     this.announce()
   }
 
-  /** "Decide v", at once and then once a phase, until t + 1 have said it. */
+  /** Announces "decide v" at once, and then once per phase until there are t + 1 announcements. */
   announce(): void {
     const { decision: value, host } = this
     if (value === undefined || this.halted) return

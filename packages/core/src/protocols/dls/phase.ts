@@ -1,7 +1,7 @@
 import type { NodeId } from '../../model/index.ts'
 import type { RoundMessage } from './dls.ts'
 
-/** What is sent in each of the four rounds of a phase: three of trying, one of lock release. */
+/** The message kinds of a phase's four rounds: three trying rounds, and one for lock release. */
 export type Step = RoundMessage['kind']
 const steps: readonly Step[] = ['list', 'lock', 'acknowledge', 'release']
 

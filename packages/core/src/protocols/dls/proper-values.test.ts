@@ -24,7 +24,7 @@ describe('PROPER', () => {
     expect(properOf(hearing(says('b'), says('b'), says('a', ['a', 'b'])))).toEqual(['a', 'b'])
   })
 
-  test('counts who holds everything proper for any value', () => {
+  test('counts a processor whose PROPER set is all of V for every value', () => {
     const zero = hearing(says('b', ['b'], true), says('b', ['b'], true), says('b'))
     expect(zero.everythingProper).toBe(false)
     expect(properOf(zero)).toEqual(['a', 'b'])

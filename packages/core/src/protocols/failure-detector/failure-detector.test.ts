@@ -62,7 +62,7 @@ describe('the eventually perfect detector', () => {
     }
   })
 
-  test('trusts a process that comes back, though the model has it that none does', () => {
+  test('trusts a restarted process, though the model has no restarts', () => {
     const run = ran({ protocol: 'failure-detector', faults: ['crash:1@2s+3s'] })
     expect(suspectsOf(run).every(([, suspects]) => (suspects as number[]).length === 0)).toBe(true)
     expect(run.report(0).verdict).toBe('held')
@@ -102,21 +102,18 @@ describe('the verdict is inconclusive if the run cannot show a property', () => 
 })
 
 describe('the perfect detector', () => {
-  test.each(['lan', 'zones', 'wan'])(
-    'suspects on %s who crashed, and nobody else ever',
-    (network) => {
-      for (const seed of [1, 2, 3]) {
-        const scenario = { protocol: 'perfect-failure-detector', network, seed, nodes: 6 }
-        const run = ran({ ...scenario, faults: ['crash:0@1s', 'crash:5@2s', 'crash:2@2s'] })
-        expect(suspectsOf(run)).toEqual([
-          [1, [0, 2, 5]],
-          [3, [0, 2, 5]],
-          [4, [0, 2, 5]],
-        ])
-        expect(run.report(0).verdict).toBe('held')
-      }
-    },
-  )
+  test.each(['lan', 'zones', 'wan'])('suspects on %s exactly the crashed processes', (network) => {
+    for (const seed of [1, 2, 3]) {
+      const scenario = { protocol: 'perfect-failure-detector', network, seed, nodes: 6 }
+      const run = ran({ ...scenario, faults: ['crash:0@1s', 'crash:5@2s', 'crash:2@2s'] })
+      expect(suspectsOf(run)).toEqual([
+        [1, [0, 2, 5]],
+        [3, [0, 2, 5]],
+        [4, [0, 2, 5]],
+      ])
+      expect(run.report(0).verdict).toBe('held')
+    }
+  })
 
   test('would be wrong with a time-out that is shorter by what Δ takes', () => {
     const scenario = { protocol: 'perfect-failure-detector', network: 'wan', nodes: 10 } as const

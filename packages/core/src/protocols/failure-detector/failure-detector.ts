@@ -98,7 +98,7 @@ export class FailureDetector extends machine(schema) {
     this.host.setTimer('tick', tickMicros(this.parameters))
   }
 
-  /** Task 1: periodically, tell all that p is alive. */
+  /** Task 1: periodically send "p-is-alive" to all. */
   sendHeartbeats(): void {
     this.ticksToHeartbeat = this.parameters.heartbeatTicks
     this.broadcast({ kind: 'alive' })

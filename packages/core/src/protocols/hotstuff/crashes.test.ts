@@ -8,7 +8,7 @@ import { ScriptedCluster } from './testing/scripted-cluster.ts'
 // No committed entry is lost when all nodes die at once: first after every message of a short run, then
 // by power cuts one after the other, in a simulation with disks and Byzantine nodes.
 
-/** Messages and disks go on in a drawn order, for so many steps. */
+/** Delivers messages and syncs disks in random order, for this many steps. */
 function run(cluster: ScriptedCluster, steps: number, random: Random): void {
   for (let step = 0; step < steps; step += 1) {
     while (random.bernoulli(0.5)) cluster.sync(random.below(4))
@@ -17,7 +17,7 @@ function run(cluster: ScriptedCluster, steps: number, random: Random): void {
   }
 }
 
-/** Everything goes on by itself until nobody waits any more. */
+/** Runs until no request is pending. */
 function finish(cluster: ScriptedCluster): void {
   for (let round = 0; round < 30; round += 1) {
     cluster.deliverAll()
@@ -49,7 +49,7 @@ function cutAfter(steps: number, random: Random): { before: string[]; after: str
 }
 
 describe('when the power goes', () => {
-  test('after any number of messages, with disks in any state, all that was committed comes back', () => {
+  test('after any number of messages, with disks in any state, all that was committed is recovered', () => {
     const random = new Random(1)
     let lines = 0
     for (let steps = 0; steps < 240; steps += 1) {

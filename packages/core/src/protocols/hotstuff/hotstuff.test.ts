@@ -36,7 +36,7 @@ describe('in the normal case', () => {
     const cluster = new ScriptedCluster()
     cluster.write('a', { client: 1, sequence: 1 })
     cluster.deliverAll(({ message }) => message.kind !== 'generic' || message.block.view <= 3)
-    // Views 1 to 3 are certified: who collected the votes of view 3 knows it.
+    // Views 1 to 3 are certified: the node that collected the votes of view 3 knows it.
     expect(cluster.nodes.map((id) => cluster.journal(id))).toEqual(['a', '', '', ''])
     cluster.deliverAll()
     expect(cluster.nodes.map((id) => cluster.journal(id))).toEqual(['a', 'a', 'a', 'a'])
@@ -180,7 +180,7 @@ describe('a node', () => {
 })
 
 describe('what is on disk', () => {
-  test('keeps a node that comes back from voting twice in a view', () => {
+  test('keeps a restarted node from voting twice in a view', () => {
     const cluster = new ScriptedCluster({ autoSync: false })
     const block = leaf(cluster.node(3), 1, cluster.node(3).genericQC)
     cluster.receive(1, 3, generic(block))

@@ -118,7 +118,7 @@ describe('a node that is behind', () => {
     expect(cluster.nodes.map((id) => cluster.journal(id))).toEqual(['a', 'a', 'a', 'a'])
   })
 
-  test('does not believe that a view has begun without a certificate', () => {
+  test('does not enter a view without a certificate', () => {
     const cluster = new ScriptedCluster()
     const node = cluster.node(3)
     const signature = cluster.node(2).signed({ kind: 'newView', view: 9 })

@@ -26,7 +26,7 @@ describe('a request', () => {
     expect(cluster.node(2).isBusy).toBe(false)
   })
 
-  test('of a session that is not known any more is refused by everybody alike', () => {
+  test('of an expired session is refused by every node', () => {
     const cluster = new ScriptedCluster()
     cluster.write('a', { client: 1, sequence: 2 })
     cluster.deliverAll()

@@ -175,7 +175,7 @@ describe('checkpoints', () => {
     expect(restored).toHaveLength(1)
   })
 
-  test('are not believed without the signatures of n − f nodes', () => {
+  test('are not accepted without the signatures of n − f nodes', () => {
     const cluster = new ScriptedCluster({ parameters })
     without3(cluster, 8)
     const node = cluster.node(3)
@@ -192,7 +192,7 @@ describe('checkpoints', () => {
     expect(node.executed.height).toBe(height)
   })
 
-  test('are what a node begins with when it comes back', () => {
+  test('are what a restarted node begins with', () => {
     const cluster = new ScriptedCluster({ parameters })
     for (let sequence = 1; sequence <= 9; sequence += 1) {
       cluster.write(`${sequence}`, { client: 1, sequence })

@@ -62,7 +62,7 @@ export abstract class HotStuffTree extends machine({
     return [...this.tree.values()].sort((left, right) => left.view - right.view)
   }
 
-  /** The block that this certificate is for, where it is in the tree. */
+  /** The block that this certificate is for, if it is in the tree. */
   blockOf(certificate: Certificate): Block | undefined {
     const block = this.tree.get(certificate.view)
     return block !== undefined && equalBytes(block.id, certificate.block) ? block : undefined

@@ -136,7 +136,7 @@ export class LamportClocks extends machine(schema) {
     this.host.send(to, message)
   }
 
-  /** The total order ⇒: by stamps, and where these are equal by an order ≺ of the processes. */
+  /** The total order ⇒: by timestamps, with ties broken by an order ≺ of the processes. */
   precedes(a: StampedEvent, b: StampedEvent): boolean {
     return a.stamp < b.stamp || (a.stamp === b.stamp && a.node < b.node)
   }

@@ -41,7 +41,7 @@ describe('the clock condition', () => {
     )
   })
 
-  test('says nothing of events that lie as they may: most pairs of a quiet run are concurrent', () => {
+  test('does not order unrelated events: most pairs in a quiet run are concurrent', () => {
     let history: ObservedHistory<readonly number[]> | undefined
     const quiet = { sendPercent: 1, paceMs: 5 }
     properties({ protocol: 'vector-clocks', for: '1s', parameters: quiet }, ({ nodes }) => {

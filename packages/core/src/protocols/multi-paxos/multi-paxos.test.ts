@@ -108,7 +108,7 @@ describe('slots that are missing', () => {
     expect(world.journal(2)).toBe('a')
   })
 
-  test('that the log no longer has come as a snapshot, in pieces, with the sessions', () => {
+  test('that were compacted come as a snapshot, in chunks, with the sessions', () => {
     const parameters = {
       snapshotSlots: 4,
       trailingSlots: 0,

@@ -155,7 +155,7 @@ function assembleSnapshot(node: MultiPaxos, slot: number, pieces: readonly Uint8
 function installSnapshot(node: MultiPaxos, snapshot: Snapshot): void {
   const { slot } = snapshot
   node.askedThrough = 0
-  // What was accepted beyond it stays in the log.
+  // Acceptances beyond the snapshot stay in the log.
   node.record({ kind: 'snapshot', snapshot, discardedSlot: slot })
   restoreSnapshot(node, snapshot)
   node.host.output({ kind: 'restored', index: slot, term: 0 })

@@ -220,7 +220,7 @@ export class Paxos extends machine({
     this.highestSeen = this.ballot
     this.promises.clear()
     this.ballots += 1
-    // Each ballot has more time than the last, so that nobody need know how long messages take.
+    // Each ballot gets a longer timeout than the last, so the message delay need not be known.
     this.host.setTimer('ballot', this.ballots * micros(this.parameters.ballotTimeoutMs))
     // A proposer must remember the highest ballot that it has begun (§2.5). The promise of its own
     // acceptor does that, and no request leaves before it is on disk.

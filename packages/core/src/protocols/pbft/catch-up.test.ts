@@ -21,6 +21,6 @@ test('a replica that was down must catch up, even though clients are served with
   })
 })
 
-test('a replica that is cut off for good need not catch up', () => {
+test('a replica that is permanently partitioned need not catch up', () => {
   expect(run('partition:3|rest@1s', Pbft)).toEqual({ verdict: 'held', broken: [] })
 })

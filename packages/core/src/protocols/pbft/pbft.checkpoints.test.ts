@@ -3,7 +3,7 @@ import { ofKind, ScriptedReplicas } from './testing/scripted-replicas.ts'
 
 const parameters = { checkpointInterval: 2, logWindow: 4 }
 
-/** So many requests, one after the other, each in a batch of its own. */
+/** Runs this many requests, one after the other, each in its own batch. */
 function run(replicas: ScriptedReplicas, from: number, to: number): void {
   for (let sequence = from; sequence <= to; sequence += 1) {
     replicas.askAll(`${sequence}`, 1, sequence)

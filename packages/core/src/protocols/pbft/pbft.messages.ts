@@ -61,7 +61,7 @@ export const StableCertificate = shared('StableCertificate', {
 })
 export type StableCertificate = Infer<typeof StableCertificate>
 
-/** ⟨VIEW-CHANGE, v + 1, n, C, P, i⟩ (§4.4); `stable` is n and C, and undefined where n is 0. */
+/** ⟨VIEW-CHANGE, v + 1, n, C, P, i⟩ (§4.4); `stable` is n and C, and undefined if n is 0. */
 export const ViewChange = shared('ViewChange', {
   view: natural,
   replica: nodeId,

@@ -88,7 +88,7 @@ export const pbftState = {
   view: durable(natural),
   /** A view change to `view` is in progress. */
   changing: durable(bool),
-  /** The new view that began `view`, for those who missed it; none in view 0. */
+  /** The new-view message that began `view`, for replicas that missed it; none in view 0. */
   newView: durable(option(NewView)),
   /** By sequence number, those after the stable checkpoint. */
   log: durable(map(natural, LogEntry)),

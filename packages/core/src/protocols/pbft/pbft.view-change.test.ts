@@ -83,7 +83,7 @@ describe('a backup', () => {
     expect((deadline(replicas, 2) ?? 0) - replicas.now).toBe(2_000_000)
   })
 
-  test('also goes on where others of the quorum have left the view before it has heard of it', () => {
+  test('also continues if others in the quorum left the view before it heard of it', () => {
     const replicas = unserved()
     for (const id of [1, 2, 3]) replicas.timeout(id, 'viewChange')
     // Replica 3 alone hears a quorum, and gives up; what it said of view 1 is lost permanently.

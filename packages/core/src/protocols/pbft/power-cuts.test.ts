@@ -71,7 +71,7 @@ const scripts: { readonly [what: string]: (replicas: ScriptedReplicas) => void }
   },
 }
 
-/** Whether those who come back leave their view at once, or the primary is asked for more before it hears of anything. */
+/** Whether the restarted replicas leave their view at once, or the primary first gets more requests. */
 type After = 'the view is left' | 'the view goes on'
 
 /** All replicas crash and restart, and their first messages are lost. */
@@ -90,7 +90,7 @@ function kill(replicas: ScriptedReplicas, death: number, after: After): void {
   }
 }
 
-/** All die `before` steps into the script, and again some steps after they have come back. */
+/** All replicas crash `before` steps into the script, and again some steps after their restart. */
 function cut(replicas: ScriptedReplicas, what: string, before: number, after: After) {
   scripts[what]?.(replicas)
   const cutIn: (string | undefined)[] = []

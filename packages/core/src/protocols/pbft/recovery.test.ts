@@ -17,7 +17,7 @@ describe('kill -9 of all replicas', () => {
     expect(replicas.inFlight.filter(ofKind('viewChange')).length).toBeGreaterThan(0)
   })
 
-  test('lets the primary go on where it was, and never use a sequence number twice', () => {
+  test('lets the primary resume, and never use a sequence number twice', () => {
     const replicas = new ScriptedReplicas()
     replicas.askAll('a', 1, 1)
     replicas.drop()

@@ -77,7 +77,7 @@ describe('a replica that was left behind', () => {
     expectCaughtUp(replicas)
   })
 
-  test('goes on from a later checkpoint where the one it fetches was discarded meanwhile', () => {
+  test('switches to a later checkpoint if the one that it is fetching was discarded', () => {
     const replicas = leftBehind()
     replicas.fireStatus(3)
     replicas.deliverAll(({ message }) => message.kind === 'status' || message.kind === 'stable')
@@ -116,7 +116,7 @@ describe('a replica that was left behind', () => {
     expect(replicas.ran(1)).toContain('11')
   })
 
-  test('takes what O says beyond its window into its log when the window has moved there, for good', () => {
+  test('durably accepts the pre-prepares of O beyond its window once the window has moved there', () => {
     const replicas = new ScriptedReplicas({ parameters })
     const up = [0, 1, 2]
     for (let sequence = 1; sequence <= 10; sequence += 1) {

@@ -10,7 +10,7 @@ import type { Pbft } from './pbft.ts'
 
 /** The phase that a sequence number has reached at a replica. */
 export const progress = { nothing: 0, prePrepared: 1, prepared: 2, committed: 3 } as const
-/** Added where the digest is known and the batch is not. */
+/** A flag: the digest is known, but the batch is missing. */
 export const batchMissing = 4
 
 /** An idle replica still sends its status once in this many ticks, in case it has missed everything. */

@@ -70,7 +70,7 @@ export const RaftMessage = union({
     term: natural,
     /** Which request was rejected. */
     prevLogIndex: natural,
-    /** The term of the entry in conflict, 0 where the log is too short (§3.5). */
+    /** The term of the entry in conflict, or 0 if the log is too short (§3.5). */
     conflictTerm: natural,
     /** The first index of that term; or the one after the end of the log. */
     conflictIndex: natural,

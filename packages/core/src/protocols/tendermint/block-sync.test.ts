@@ -3,7 +3,7 @@ import { decode, encode } from '../../model/index.ts'
 import { Block, Commit, Snapshot, SnapshotContent } from './tendermint.messages.ts'
 import { among, ScriptedValidators } from './testing/scripted-validators.ts'
 
-/** Validators 0 to 2 decide so many blocks while validator 3 is down; then it comes back. */
+/** Validators 0 to 2 decide this many blocks while validator 3 is down; then it restarts. */
 function behind(blocks: number, parameters = {}): ScriptedValidators {
   const world = new ScriptedValidators({ parameters })
   world.crash(3)
@@ -88,7 +88,7 @@ describe('a snapshot', () => {
       world.crash(3, surviving)
       world.start(3)
       world.drop()
-      // What it has it gives to those who are still further behind; the rest it gets.
+      // It serves what it has to validators that are further behind, and fetches the rest.
       const { height } = world.node(3)
       world.receive(3, 1, { kind: 'status', height: 0, rounds: [], answer: true })
       expect(world.drop().map(({ message }) => message.kind)).toEqual(

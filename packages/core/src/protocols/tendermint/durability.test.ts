@@ -40,7 +40,7 @@ describe('a vote of its own', () => {
     const { agreement, world, block } = aboutToDecide()
     world.sync(real)
     world.votes(real, 'precommit', [0, 1], 0, block)
-    // Its lock and its precommit are lost. Validator 0 lies, and 1 alone is locked: 0, 2 and 3 decide w.
+    // Its lock and its precommit are lost. Validator 0 is Byzantine, and only 1 is locked: 0, 2 and 3 decide w.
     world.crash(real, 1)
     world.start(real)
     const other = world.block('w', real, 2)

@@ -80,7 +80,7 @@ export abstract class TendermintLedger extends machine({
     this.applyCommit(commit)
   }
 
-  /** Line 53. What was signed at a height that is decided cannot be contradicted any more. */
+  /** Line 53. Messages signed at a decided height no longer need to be remembered. */
   private forgetHeight(): void {
     this.lockedRound = -1
     this.lockedValue = undefined

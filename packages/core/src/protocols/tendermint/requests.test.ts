@@ -11,7 +11,7 @@ function answersTo(world: ScriptedValidators): string[] {
 }
 
 describe('a request', () => {
-  test('is answered by every validator alike', () => {
+  test('gets the same reply from every validator', () => {
     const world = new ScriptedValidators()
     world.write('a', asked)
     world.deliverAll()

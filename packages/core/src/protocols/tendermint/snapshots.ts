@@ -7,7 +7,7 @@ import type { Tendermint } from './tendermint.ts'
 
 const noBytes = new Uint8Array(0)
 
-/** Takes a snapshot where one is due. It replaces nothing before a decision proves it. */
+/** Takes a snapshot if one is due. It replaces nothing before a decision proves it. */
 export function takeCheckpoint(validator: Tendermint): void {
   const { executed, index, sessions, host } = validator
   validator.stateHash = noBytes

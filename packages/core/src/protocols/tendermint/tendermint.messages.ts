@@ -42,7 +42,7 @@ export type Proposal = Infer<typeof Proposal>
 export const VoteType = oneOf('prevote', 'precommit')
 export type VoteType = Infer<typeof VoteType>
 
-/** ⟨PREVOTE, h, round, id(v)⟩ or ⟨PRECOMMIT, h, round, id(v)⟩, signed by its voter. No id stands for nil. */
+/** ⟨PREVOTE, h, round, id(v)⟩ or ⟨PRECOMMIT, h, round, id(v)⟩, signed by its voter. A missing id means nil. */
 export const Vote = shared('Vote', {
   type: VoteType,
   height: natural,
@@ -93,7 +93,7 @@ export const Evidence = union({
 })
 export type Evidence = Infer<typeof Evidence>
 
-/** What a validator holds of one round, so that its peers can see what it lacks. */
+/** The messages that a validator has of one round, so that its peers can see which it lacks. */
 export const RoundHeld = struct({
   round: natural,
   proposals: list(bytes),
@@ -129,7 +129,7 @@ export const TendermintRecord = union({
   vote: { vote: Vote },
   /** Lines 38, 39, 42 and 43: locked on a value, which is valid too, by this polka. */
   lock: { value: Block, polka: Certificate },
-  /** Lines 42 and 43 alone: too late to lock. */
+  /** Lines 42 and 43 only: too late to lock. */
   valid: { value: Block, polka: Certificate },
   /** Lines 51 to 53: the decision of a height, which ends it. */
   commit: { commit: Commit },

@@ -28,7 +28,7 @@ test('a client accepts matching replies from more than a third of the validators
   expect(tendermint.clients).toMatchObject({ asks: 'all', signs: true })
 })
 
-test('the proposer of the present round has that role, the others are validators', () => {
+test('the proposer of the current round has that role, the others are validators', () => {
   const world = new ScriptedValidators()
   const roles = () => world.nodes.map((id) => tendermint.roleOf(world.node(id)))
   expect(roles()).toEqual(['proposer', 'validator', 'validator', 'validator'])

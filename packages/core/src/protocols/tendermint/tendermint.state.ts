@@ -27,7 +27,7 @@ import {
   Vote,
 } from './tendermint.messages.ts'
 
-/** A round, or −1 where there is none. */
+/** A round, or −1 if there is none. */
 const roundOrNone: Type<number> = { ...int, initial: () => -1 }
 
 /** Votes for one id, or for nil. */

@@ -66,7 +66,7 @@ export const oralMutants: readonly Mutant<OralGenerals>[] = [
   },
   {
     name: 'tie-to-own-value',
-    bug: 'where there is no majority a lieutenant takes its own value instead of the default (§3)',
+    bug: 'without a majority, a lieutenant takes its own value instead of the default (§3)',
     breaks: ['IC1', 'IC2', 'agreement'],
     node: BreaksTiesItsOwnWay,
     // An even number of values can be tied.

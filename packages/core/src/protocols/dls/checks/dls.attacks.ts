@@ -75,7 +75,7 @@ class ProposesUnproven extends Dls {
   }
 }
 
-/** Began with a value that nobody proposed, says that it is proper, and proposes it if it can. */
+/** Starts with a value that nobody proposed, claims that it is proper, and proposes it if it can. */
 class InventsValue extends Dls {
   override get standing(): Standing {
     const value = inventedValue()

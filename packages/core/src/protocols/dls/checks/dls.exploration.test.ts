@@ -17,8 +17,8 @@ describe('DLS, every interleaving', () => {
   testWorlds(dls, counts)
 })
 
-// Not among them: locks, their proofs and their acknowledgements, which take four processors of whom one may
-// lie, and two phases of four rounds each.
+// Not included: bugs in locks, their proofs and their acknowledgements, which need four processors, one of
+// them Byzantine, and two phases of four rounds each.
 describe('a planted bug of DLS is found by a shortest counterexample', () => {
   testShortestCounterexamples(dls, [
     ['too-few-lists', 'locks are proven', 2],

@@ -73,7 +73,7 @@ export class ScriptedRounds {
     return this
   }
 
-  /** Whole rounds: delivered, ended, and so on, until all that go on are in this one and have heard what is said in it. */
+  /** Runs whole rounds, until all running processors are in this round and have received its messages. */
   untilRound(round: number, passes?: (sent: Sent) => boolean): this {
     this.deliver(passes)
     for (

@@ -18,7 +18,7 @@ export function mistakesOf({ suspected, begun }: Opinion): number {
   return begun.length - (suspected ? 1 : 0)
 }
 
-/** Who suspects whom and since when, and who has crashed: what the properties of a detector are about. */
+/** Tracks suspicions and crashes with their times, for the detector's checkers. */
 export class Suspicions {
   /** For each crashed process: the event and time of its crash. */
   readonly crashes = new Map<NodeId, Moment>()

@@ -90,7 +90,7 @@ const committedBranchesAgree: Invariant<HotStuff> = {
   },
 }
 
-/** The id of the block that a node has committed at a height, where it still knows it. */
+/** The id of the block that a node has committed at a height, if it still knows it. */
 function committedAt(node: HotStuff, height: number): Uint8Array | undefined {
   const { executed, checkpoint } = node
   if (height > executed.height || height < checkpoint.height) return undefined

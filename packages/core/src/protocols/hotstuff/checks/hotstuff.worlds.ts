@@ -1,6 +1,6 @@
 import type { CheckWorld } from '../../../model/index.ts'
 
-/** What the nodes send when they start has arrived; votes count once their positions are durable. */
+/** The nodes' initial messages have arrived; votes count once their positions are durable. */
 const started = { opening: 'settled', positions: 'counted' } as const
 
 /** Worlds for the model checker: one request's blocks, votes and certificates, timeouts, and equivocation. */

@@ -2,7 +2,7 @@ import type { Checker, Moment, NodeId, Violation } from '../../../model/index.ts
 import type { Certificate } from '../hotstuff.messages.ts'
 import type { HotStuff } from '../hotstuff.ts'
 
-/** What a node may not forget, since others have counted on it. */
+/** The state that a node must not forget, because others have relied on it. */
 interface Promised {
   /** The latest view in which it voted for a block that was certified. */
   votedView: number

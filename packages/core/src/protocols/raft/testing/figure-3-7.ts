@@ -28,7 +28,7 @@ export function partB(cluster: ScriptedCluster): void {
   cluster.drop()
 }
 
-/** (c) S5 crashes; S1 comes back, leads term 3, and replicates the old entry to S3: a majority has it. */
+/** (c) S5 crashes; S1 restarts, leads term 3, and replicates the old entry to S3: a majority has it. */
 export function partC(cluster: ScriptedCluster): void {
   cluster.crash(S5)
   cluster.restart(S1)
@@ -43,7 +43,7 @@ export function partC(cluster: ScriptedCluster): void {
   cluster.drop()
 }
 
-/** (d) S1 crashes; S5 comes back, is elected by S3 and S4, and overwrites the entry. */
+/** (d) S1 crashes; S5 restarts, is elected by S3 and S4, and overwrites the entry. */
 export function partD(cluster: ScriptedCluster): void {
   cluster.crash(S1)
   cluster.restart(S5)

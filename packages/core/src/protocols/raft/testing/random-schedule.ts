@@ -50,7 +50,7 @@ const actions = {
 } as const
 type Action = keyof typeof actions
 
-/** A client's present session: another one, once it has expired. */
+/** A client's current session, which is replaced when it expires. */
 interface Client {
   session: number
   sequence: number

@@ -21,8 +21,8 @@ describe('Tendermint, every interleaving', () => {
   testWorlds(tendermint, counts)
 })
 
-// Not among them: what takes several rounds of four validators (polkas that are believed, votes in
-// memory), and what only time shows (timeouts, values that are not repeated).
+// Not included: bugs that need several rounds of four validators (unchecked polkas, votes in memory), and
+// those that need real time (timeouts, values that are not proposed again).
 describe('a planted bug of Tendermint is found by a shortest counterexample', () => {
   testShortestCounterexamples(tendermint, [
     ['lock-ignored', 'one precommitted value a height', 11, 'long'],

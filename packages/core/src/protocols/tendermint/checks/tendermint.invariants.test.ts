@@ -6,7 +6,7 @@ import { tendermintInvariants } from './tendermint.invariants.ts'
 import { Validity } from './validity.ts'
 import { VoteDurability } from './vote-durability.ts'
 
-/** Validators 0 and 1 lie: 2f+1 votes of theirs and of one other decide another block on each side. */
+/** Validators 0 and 1 are Byzantine: 2f+1 votes of theirs and of one other decide another block on each side. */
 function forked(world: ScriptedValidators): void {
   const [v, w] = [world.block('v', 2), world.block('w', 2, 2)]
   for (const [id, block] of [
@@ -80,7 +80,7 @@ describe('accountability', () => {
 })
 
 describe('vote durability', () => {
-  /** Validator 3 has decided by its own precommit among others, and comes back with so many records. */
+  /** Validator 3 has decided by its own precommit among others, and restarts with this many records. */
   const backWith = (surviving: number) => {
     const durability = new VoteDurability()
     const world = new ScriptedValidators({ checkers: [durability] })
