@@ -13,7 +13,7 @@ import { encodeHeader, headerBytes, headerOffset, regtest } from '@quorate/core/
 
 const root = join(import.meta.dirname, '..')
 const address = 'bcrt1qw508d6qejxtdg4y5r3zarvary0c5xw7kygt080'
-/** Makes the command's process tell its processor time whenever it is asked. */
+/** Makes the command's process report its processor time on request. */
 const probe = 'data:text/javascript,process.on("message", () => process.send(process.cpuUsage()))'
 
 execFileSync(process.execPath, [join(root, 'scripts/bundle.js'), '--tests'])
@@ -77,7 +77,7 @@ async function start(...words: string[]) {
   return { child, printed: JSON.parse(String(text)), lap }
 }
 
-/** A chain of regtest, one header a second from its genesis block on. */
+/** A regtest chain with one header per second, starting at its genesis block. */
 function minedHeaders(count: number): Buffer {
   const all = Buffer.alloc(count * headerBytes)
   const header = Buffer.from(encodeHeader(regtest.genesis.header))

@@ -1,8 +1,8 @@
 /// <reference lib="dom" />
 /**
- * The lab in headless Chromium: what it downloads, how soon it moves, what a frame costs, and how fast it reaches
- * any moment of a long run. Thread time is the processor time of the page's thread, so other work on the machine
- * changes it little. `LAB_EVENTS` sets the length of the long run.
+ * The lab in headless Chromium: download size, time to the first animation, cost per frame, and the time to
+ * seek in a long run. Thread time is the processor time of the page's thread, so other load on the machine
+ * hardly affects it. `LAB_EVENTS` sets the length of the long run.
  */
 import { greatestOf } from '@quorate/core/model'
 import type { Page } from 'playwright-core'

@@ -1,8 +1,8 @@
 /**
- * The explorer: unique states a second in worlds that are explored completely, and the memory of a state in
- * tables and heap together. Every number of states is checked: for the reference models against the
- * published one, for the rest against earlier measurements. Each world has a process of its own, so
- * that the code that the compiler optimized for one does not affect the next.
+ * The model checker: unique states per second in worlds that are explored completely, and the memory per
+ * state in tables and heap together. Every state count is checked: for the reference models against the
+ * published one, and for the rest against earlier measurements. Each world runs in its own process, so that
+ * code optimized for one does not affect the next.
  */
 import { spawnSync } from 'node:child_process'
 import type { AnyNode, Protocol } from '@quorate/core/model'

@@ -1,4 +1,7 @@
-/** Quorate beside its peers: the same work in turns, the same answers, and the ratio of the times. */
+/**
+ * Compares Quorate with its peers: runs the same work alternately, checks the answers, and prints the ratio
+ * of the times.
+ */
 import { availableParallelism, cpus, loadavg } from 'node:os'
 import { parseArgs } from 'node:util'
 import { type Comparison, comparisonOf, type Round, runRound } from './peers/comparison.ts'

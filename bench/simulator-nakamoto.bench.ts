@@ -1,6 +1,6 @@
 /**
- * The simulator on Nakamoto consensus: blocks a second with 1,000 nodes on the `bitcoin` network, and
- * the memory of a node.
+ * The simulator on Nakamoto consensus: blocks per second with 1,000 nodes on the `bitcoin` network, and the
+ * memory per node.
  */
 import { formatInteger, type Scenario } from '@quorate/core/experiments'
 import { heapBytesOf, measure, show } from './simulated-run.ts'

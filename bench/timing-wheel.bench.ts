@@ -1,6 +1,6 @@
 /**
- * Compares the simulator's event queue with a binary heap, in millions of events
- * a second. For each event that is taken out, a new one is put in, as in a run with a steady load.
+ * Compares the simulator's event queue with a binary heap, in millions of events per second. Each removed
+ * event is replaced with a new one, as in a run with a steady load.
  */
 import { Random } from '../packages/core/src/model/random.ts'
 import { EventHeap } from '../packages/core/src/simulator/event-queue/event-heap.ts'
@@ -33,7 +33,7 @@ const repetitions = 5
 /** A message takes up to 2 ms. */
 const maxDelayMicros = 2_000
 
-/** Events a second, with `pending` messages in the queue. */
+/** Events per second, with `pending` messages in the queue. */
 function measure(queue: Queue, pending: number): number {
   const random = new Random(1)
   const payload = { text: 'a message' }

@@ -5,9 +5,9 @@ import { greatestOf } from '@quorate/core/model'
 export interface Finding {
   /** `raft+vote-not-persisted` */
   readonly variant: string
-  /** How it was searched: by runs in chaos, or by the explorer. */
+  /** How the bug was searched for: by chaos runs, or by the model checker. */
   readonly by: 'chaos' | 'check'
-  /** The number of runs in chaos, or of steps in the explorer's counterexample. */
+  /** The number of chaos runs, or of steps in the model checker's counterexample. */
   readonly after: number
   /** The property that the bug broke; undefined if it was not found. */
   readonly property: string | undefined

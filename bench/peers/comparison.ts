@@ -5,7 +5,7 @@ import { outputOf } from './programs.ts'
 export interface Side {
   readonly name: string
   readonly command: readonly string[]
-  /** For a driver whose last line has no answer: finds it in the lines before. */
+  /** For a driver whose last line has no answer: extracts it from the earlier lines. */
   readonly answerIn?: (output: string) => string
 }
 

@@ -1,14 +1,14 @@
 /** What a driver prints, as JSON on its last line. The drivers in Go and Rust print the same. */
 export interface Measurement extends Cost {
-  /** Both sides must give the same. */
+  /** The result of the work, which must be equal on both sides. */
   readonly answer: string
 }
 
 interface Cost {
-  /** Of all threads, so with those of the compiler and the garbage collector. */
+  /** Summed over all threads, including those of the compiler and the garbage collector. */
   readonly processorSeconds: number
   readonly wallSeconds: number
-  /** The largest resident size of the whole process. */
+  /** The peak resident set size of the process. */
   readonly peakBytes: number
 }
 

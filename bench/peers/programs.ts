@@ -9,7 +9,7 @@ const root = join(here, '../..')
 const target = join(here, '../dist/peers')
 const releasedCommit = '9d0a8a4'
 
-/** A toolchain or a commit that this machine lacks. The rows that need it are left out. */
+/** Thrown for a toolchain or a commit that this machine lacks. The rows that need it are skipped. */
 export class Missing extends Error {}
 
 export interface Program {
@@ -44,7 +44,7 @@ export const simulator = once(async (): Promise<Program> => {
   return { name: (await checkout()).name, path }
 })
 
-/** That of the released commit, taken from git and bundled in the same way. */
+/** The simulator of version 0.1.0, taken from git and bundled in the same way. */
 export const release = once(async (): Promise<Program> => {
   if (spawnSync('git', ['cat-file', '-e', releasedCommit], { cwd: root }).status !== 0) {
     throw new Missing(`git does not have the commit ${releasedCommit}`)

@@ -17,9 +17,9 @@ import {
 export interface Row {
   readonly name: string
   readonly what: string
-  /** Processor time where absent. */
+  /** Default: processor time. */
   readonly clock?: Clock
-  /** A row that takes milliseconds varies more, and gets so many times the rounds. */
+  /** A row that takes milliseconds varies more, so its rounds are multiplied by this. */
   readonly roundFactor?: number
   /** Builds what the row needs. */
   readonly sides: () => Promise<readonly [ours: Side, peer: Side]>

@@ -1,4 +1,4 @@
-/** Imported before the command `quorate`, this makes a driver of it. */
+/** Import this before the command `quorate` to use the command as a driver. */
 import { writeSync } from 'node:fs'
 import { enableCompileCache } from 'node:module'
 import { costSoFar } from '../measurement.ts'

@@ -8,8 +8,8 @@ import { campaignScenario } from './scenario/drawn-settings.ts'
 export { campaignScenario } from './scenario/drawn-settings.ts'
 
 /**
- * The variants that campaigns run: each protocol, and each of its planted bugs except those that
- * only the explorer finds.
+ * The variants that campaigns run: each protocol, and each of its planted bugs except those that only the
+ * model checker finds.
  */
 export function campaignVariants(): { readonly variant: string; readonly planted: boolean }[] {
   return catalogue.flatMap(({ name, mutants }) => [
@@ -20,7 +20,7 @@ export function campaignVariants(): { readonly variant: string; readonly planted
   ])
 }
 
-/** The workloads of the store that campaigns run too: the honest one, and each of its planted bugs. */
+/** The store workloads that campaigns also run: the correct one, and one for each planted bug. */
 export function storeVariants(): {
   readonly variant: string
   readonly workload: string
@@ -32,16 +32,16 @@ export function storeVariants(): {
   ]
 }
 
-/** One run of a campaign, to its end. */
+/** Runs one seed of a campaign to its end. */
 export function campaignRun(variant: string, seed: number, workload?: string): RunReport {
   const scenario = campaignScenario(variant, seed, workload === undefined ? {} : { workload })
   return new Experiment(planOf(scenario)).complete().report(0)
 }
 
-/** What a search for a planted bug came to. */
+/** The result of a search for a planted bug. */
 export interface Hunt {
   readonly runs: number
-  /** The run that showed it; undefined if none did. */
+  /** The run that exposed the bug; undefined if none did. */
   readonly found: RunReport | undefined
 }
 

@@ -38,42 +38,45 @@ import { type Ending, endingOf, isAsExpected, reportOf, verdictOf } from './verd
 
 export type { ExperimentOptions }
 
-/** While progress is due and has not been seen, a run is extended by this much at a time. */
+/** A run is extended in steps of this length while it still waits for progress. */
 const graceMicros = 100_000
 const withReplay = lateProperty('replay')
 
 /**
- * One run of a plan: the world, its clients, its faults, its checkers and its figures. It advances
- * in slices, so that a caller can show progress, be interrupted, or draw what goes on.
+ * One simulated run of a plan, with its clients, faults, checkers and metrics. Call `complete` and then
+ * `report`, or call `advance` repeatedly to show progress, allow interruption, or draw the run.
  */
 export class Experiment {
   readonly plan: Plan
   readonly world: World
   readonly clients: Clients
   readonly chain: ChainMetrics | undefined
-  /** Commands that were committed and ran, the height of the chain, or the nodes that have decided. */
+  /**
+   * The number of committed and applied commands, the height of the chain, or the number of nodes that have
+   * decided.
+   */
   decisions = 0
-  /** Remembers what clients asked for; undefined if that is not recorded. */
+  /** @internal The text of each client command; undefined unless `recordSendings` is on. */
   readonly asked: RememberedForms | undefined
   private readonly checkers: readonly Checker[]
   readonly faults: FaultDriver
-  /** Undefined if the scenario scripts no request. */
+  /** @internal Undefined if the scenario scripts no request. */
   readonly requests: ScriptedRequests | undefined
   private readonly progress: Progress
   /** The greatest index that any node has committed. */
   private committedIndex = 0
-  /** What the correct nodes have decided, in any of their lives. */
+  /** The decisions of the correct nodes, in any incarnation. */
   private readonly decided = new Decisions()
   private nextIntervention = 0
-  /** How many of those that have a time are still to come. */
+  /** The number of timed interventions that are still to come. */
   private interventionsLeft = 0
   /** When the run ends. It must not depend on how a caller slices the run. */
   private limitMicros: Micros
-  /** Whether the run has come to its end; not so if it was halted. */
+  /** Whether the run has reached its end. False if it was halted. */
   isOver = false
-  /** Why the run was ended before its time, if it was. */
+  /** Why the run was halted, if it was. */
   private halted: string | undefined
-  /** How long clients waited for what was answered or given up. */
+  /** The latencies of the operations that completed or were given up. */
   private readonly waited = new LatencyHistogram()
   private readonly outages = new Outages(() => this.clients.waits(this.world))
   private clientCheck: ClientHistoryCheck | undefined
@@ -85,7 +88,7 @@ export class Experiment {
     this.chain = plan.protocol.shape === 'chain' ? new ChainMetrics(plan.nodes) : undefined
     this.progress = new Progress(faultsEndOf(plan), lastDisruptionOf(plan), progressBoundOf(plan))
     this.asked = options.recordSendings ? new RememberedForms(plan.protocol.requests) : undefined
-    // Bound, here and below: V8 makes an arrow that is assigned to a property among its old objects.
+    // `bind`, here and below: V8 allocates an arrow that is assigned to a property in the old generation.
     const onLatency = this.operationEnded.bind(this)
     // `mostOperations` is @deprecated, but still accepted.
     const maxOperations = options.maxOperations ?? options.mostOperations
@@ -111,12 +114,12 @@ export class Experiment {
       plan.requests && new ScriptedRequests(plan, this.world, this.clients, this.faults)
     if (plan.chaos) this.world.at(healingMicrosOf(plan), () => this.faults.healForGood())
     this.demandProgressLater()
-    // They come last, so that whatever else begins at their time begins as it would without them.
+    // Scheduled last, so that other events at the same time run as they would without them.
     for (const fault of plan.timedInterventions) this.interveneAt(fault)
     this.world.start()
   }
 
-  /** How long clients have waited until now, answered or not. */
+  /** The latencies of all client operations so far, including those that are still waiting. */
   get latency(): LatencyHistogram {
     return withWaiting(this.waited, this.clients.waits(this.world)).latency
   }
@@ -126,7 +129,7 @@ export class Experiment {
     this.outages.ended(this.world.nowMicros, waitedMicros, isGivenUp)
   }
 
-  /** Once the faults are over, begins to count which clients are served. */
+  /** Once the faults are over, starts to track which clients make progress. */
   private demandProgressLater(): void {
     const { progress, world } = this
     const { sinceMicros } = progress
@@ -146,7 +149,7 @@ export class Experiment {
     })
   }
 
-  /** Adds a fault now. Progress is then demanded only once this one is over too. */
+  /** Injects a fault now, and postpones the progress check until it is over. */
   private intervene(fault: Fault): void {
     this.faults.inject(fault)
     this.postponeProgress(this.world.nowMicros + (fault.forMicros ?? 0))
@@ -178,7 +181,7 @@ export class Experiment {
     this.stopOnceAllDecided()
   }
 
-  /** Nothing more can happen once every correct node has decided, its client knows, and no fault is to come. */
+  /** Stops the run once every correct node has decided, its client has the reply, and no fault is pending. */
   private stopOnceAllDecided(): void {
     const { plan, progress, world, clients, decided } = this
     if (plan.protocol.shape !== 'decision' || plan.until !== undefined || plan.steps) return
@@ -188,7 +191,7 @@ export class Experiment {
   }
 
   /**
-   * Advances by at most so many events.
+   * Runs at most `maxEvents` events.
    * @returns true once the run is over
    */
   advance(maxEvents: number): boolean {
@@ -211,14 +214,14 @@ export class Experiment {
   }
 
   /**
-   * Ends the run as it is, because of a limit of the machine rather than of the scenario.
-   * @param limit the limit, as the report will name it
+   * Ends the run early because of a resource limit, such as memory.
+   * @param limit the name of the limit in the report
    */
   halt(limit: string): void {
     if (!this.isOver) this.halted ??= limit
   }
 
-  /** Goes on to the end. */
+  /** Runs to the end. */
   complete(): this {
     while (!this.advance(Number.POSITIVE_INFINITY));
     return this
@@ -230,7 +233,7 @@ export class Experiment {
     this.world.finish()
   }
 
-  /** At the end of the run: extends it a little while progress is due and has not been seen. */
+  /** At the time limit, extends the run a little if it is still waiting for progress. */
   private atLimit(): void {
     const { plan, progress } = this
     const demanded = plan.chaos && progress.marked && this.obstacle() === undefined
@@ -239,7 +242,7 @@ export class Experiment {
     else this.end()
   }
 
-  /** How many clients have had no answer since the faults ended; until then, all of them. */
+  /** The number of clients without a reply since the faults ended. Before that, all of them. */
   private waiting(): number {
     if (this.plan.protocol.shape === 'decision') return this.undecided()
     if (!this.progress.marked) return this.plan.clients
@@ -255,34 +258,31 @@ export class Experiment {
     return undecided
   }
 
-  /** Why no progress can be demanded, if it cannot. */
+  /** Why progress cannot be required; undefined if it can. */
   private obstacle(): string | undefined {
     return obstacleOf(this.plan, this.world, this.faults)
   }
 
   /**
-   * Works for some milliseconds on the one question that takes long to decide: whether what the
-   * clients were told until now is linearizable. `report` does whatever is left of it.
-   * @returns true once all is decided
+   * Works for a few milliseconds on the only slow check: the linearizability of the client history so far.
+   * `report` finishes whatever is left.
+   * @returns true once the check is decided
    */
   decide(): boolean {
     return this.checkOfClients()?.advance() ?? true
   }
 
-  /** How far `decide` is, in words. */
+  /** A description of the progress of `decide`. */
   get deciding(): string {
     return this.checkOfClients()?.progress ?? ''
   }
 
-  /** Leaves open what is not decided yet, so that a report comes at once. */
+  /** Abandons the linearizability check, so that `report` returns at once. */
   leaveUndecided(): void {
     this.checkOfClients()?.abandon()
   }
 
-  /**
-   * The check of what the clients were told until now. It stays the same one until they are told
-   * more.
-   */
+  /** The check of the client history so far. It is reused until the history grows. */
   private checkOfClients(): ClientHistoryCheck | undefined {
     const { keyValue, listed } = this.clients
     const clients = keyValue ?? (this.plan.workload === 'key-value' ? listed : undefined)
@@ -294,7 +294,10 @@ export class Experiment {
     return this.clientCheck
   }
 
-  /** What is known now. Until `advance` has returned true, the verdict is at best inconclusive. */
+  /**
+   * The report on the run so far. Until `advance` has returned true, the verdict is at best inconclusive.
+   * @param wallSeconds the wall-clock time that the run took, for the metrics
+   */
   report(wallSeconds: number): RunReport {
     const { plan, world, clients } = this
     const { latency, stillWaiting } = withWaiting(this.waited, clients.waits(world))
@@ -338,7 +341,7 @@ export class Experiment {
       ...(this.chain ? { chain: this.chain.report(longestChainOf(world, plan.protocol)) } : {}),
       traceHash: world.trace.hash,
     }
-    // Made when it is read: it takes longer than a short run, and sweeps have no use for most.
+    // Computed lazily: it takes longer than a short run, and sweeps rarely need it.
     return withReplay(report, () => replayCommand(plan.scenario))
   }
 
@@ -356,14 +359,14 @@ export class Experiment {
     })
   }
 
-  /** What has happened in the run so far that the protocol assumes never happens. */
+  /** The protocol's assumptions that the run has broken so far. */
   private outside(): string[] {
     return brokenAssumptionsOf(this.plan, this.faults.injected)
   }
 
   /**
-   * What is known now of each property.
-   * @param withLinearizability false leaves out the one that takes long to decide
+   * The current state of each property.
+   * @param withLinearizability false skips the slow linearizability check
    */
   properties(withLinearizability = true): PropertyReport[] {
     const { world } = this

@@ -1,8 +1,8 @@
 /**
- * Makes a function that gives an object one more property, which is worked out whenever it is read.
+ * Returns a function that adds a lazily computed property to an object.
  *
- * A getter in an object literal would do the same. But V8 makes that among its old objects, where it keeps
- * all that it can reach alive until a full collection: a whole run, thousands of times in a sweep.
+ * A getter in an object literal would do the same, but V8 allocates it in the old generation. There it keeps
+ * everything that it references alive until a full collection: a whole run, thousands of times in a sweep.
  */
 export function lateProperty<Name extends string>(name: Name) {
   const source = Symbol(name)

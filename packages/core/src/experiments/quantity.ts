@@ -1,4 +1,4 @@
-/** Numbers as people read them: the same in a terminal and on a page, whatever the place. */
+/** Number formatting that is the same in a terminal and in a browser, in every locale. */
 
 /** `4,489`. */
 export function formatInteger(value: number): string {
@@ -11,7 +11,7 @@ export function formatNumber(value: number): string {
   return grouped(String(Number(value.toFixed(digits))))
 }
 
-/** Sets commas between thousands. */
+/** Inserts thousands separators. */
 function grouped(number: string): string {
   const [integer = '', fraction] = number.split('.')
   const thousands = integer.replace(/\B(?=(\d{3})+$)/g, ',')

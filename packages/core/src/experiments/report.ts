@@ -3,23 +3,23 @@ import type { Scenario } from './scenario/scenario.ts'
 
 export type Verdict = 'held' | 'violated' | 'inconclusive'
 
-/** One named property of a run, as a report states it. */
+/** The result of checking one property in a run. */
 export interface PropertyReport {
   readonly name: string
   readonly kind: 'safety' | 'liveness'
   readonly held: boolean
-  /** If it did not hold: the nodes, the events, and one sentence. */
+  /** The violation, if there is one: a message, and the nodes and events involved. */
   readonly witness?: Pick<Violation, 'message' | 'nodes' | 'events'>
-  /** Why nothing can be said: a limit was reached, or the premise of a liveness property was not met. */
+  /** Why the property is inconclusive: a limit was reached, or the premise of a liveness property was not met. */
   readonly undecided?: string
   /**
-   * Equal to `witness` if the property is a lemma that broke outside of what the protocol assumes.
-   * The run went on after it.
+   * Equal to `witness` if the property is a lemma that broke outside the protocol's assumptions. The run
+   * continued after it.
    */
   readonly beyond?: Pick<Violation, 'message' | 'nodes' | 'events'>
 }
 
-/** A block, for people: who mined it. */
+/** A block and its miner. */
 interface BlockReport {
   readonly block: string
   readonly miner: number
@@ -28,7 +28,7 @@ interface BlockReport {
 /** A height at which more than one block was mined. */
 export interface ForkReport {
   readonly height: number
-  /** The one that stayed on the chain; null while the fork is open. */
+  /** The block that stayed on the chain; null while the fork is unresolved. */
   readonly chain: BlockReport | null
   readonly stale: readonly BlockReport[]
 }
@@ -36,7 +36,7 @@ export interface ForkReport {
 /** What a chain protocol adds to the report. */
 export interface ChainReport {
   readonly height: number
-  /** Blocks that anybody mined. */
+  /** The number of blocks that were mined. */
   readonly blocks: number
   /** The share of them that did not stay on the chain. */
   readonly staleRate: number
@@ -45,43 +45,40 @@ export interface ChainReport {
   readonly minerShares: readonly number[]
   /** The latest forks, at most five, lowest first. */
   readonly lastForks: readonly ForkReport[]
-  /** Median time from a block's mining until these shares of the nodes had adopted it, over the blocks of the chain. */
+  /** The median time, over the chain's blocks, until 50%, 90% and 100% of the nodes had adopted a block. */
   readonly propagationSeconds: { readonly p50: number; readonly p90: number; readonly p100: number }
 }
 
-/** A value that was decided, and by which of the nodes that follow the protocol, in order. */
+/** A decided value, and the correct nodes that decided it, in order. */
 export interface DecidedReport {
-  /** As text if it is text, else its bytes as `0x` and hexadecimal digits. */
+  /** The value as text if it is text, else as `0x` and hexadecimal digits. */
   readonly value: string
   readonly nodes: readonly NodeId[]
 }
 
-/** One simulated run: what `quorate run --json` prints. */
+/** The report on one simulated run, as `quorate run --json` prints it. */
 export interface RunReport {
   readonly schema: 'quorate.run/1'
   readonly protocol: string
   readonly nodes: number
   readonly seed: number
   readonly scenario: Scenario
-  /** Who did not follow the protocol, and how: `3=twins:500ms`; absent if everybody did. */
+  /** The Byzantine nodes and their strategies, such as `3=twins:500ms`; absent if there are none. */
   readonly byzantine?: readonly string[]
   readonly virtualSeconds: number
   readonly verdict: Verdict
   /** Why the verdict is not `held`, in one sentence. */
   readonly because?: string
-  /** Whether that is what the scenario expects; absent if it expects nothing. */
+  /** Whether the verdict matches the scenario's `expect`; absent if the scenario has none. */
   readonly asExpected?: boolean
-  /**
-   * What happened in the run that the protocol assumes never happens, a sentence each; absent if
-   * there is nothing.
-   */
+  /** One sentence for each assumption of the protocol that the run broke; absent if there are none. */
   readonly outside?: readonly string[]
   /**
-   * Faults that changed nothing, since the message at which they were aimed was not on its way, in a
-   * sentence each; absent if there are none.
+   * One sentence for each fault that had no effect, such as one whose message was not in flight; absent if
+   * there are none.
    */
   readonly missed?: readonly string[]
-  /** What became of each scripted request, in one line each. */
+  /** The outcome of each scripted request, one line each. */
   readonly requests?: readonly string[]
   readonly properties: readonly PropertyReport[]
   readonly metrics: {
@@ -90,17 +87,17 @@ export interface RunReport {
     readonly messagesPerDecision: number | null
     readonly bytes: number
     /**
-     * How long clients waited, from when an operation was due until it was answered or given up.
-     * For those of `stillWaiting`, until the end of the run. Null if nobody waited.
+     * Client latency, from when an operation was due until it completed or was given up. Operations in
+     * `stillWaiting` count until the end of the run. Null if there were no operations.
      */
     readonly latencyMs: { readonly p50: number; readonly p99: number; readonly max: number } | null
-    /** Operations that were never answered, and that their clients gave up. */
+    /** The operations that clients gave up on without a reply. */
     readonly givenUp: number
-    /** Operations that still had no answer at the end, and had waited longer than 99% of the others. */
+    /** The operations that were still outstanding at the end, and had waited longer than 99% of the others. */
     readonly stillWaiting: number
     /**
-     * The longest time in which clients waited and none of them got an answer. Null if nobody
-     * waited. Every run reports it; reports that were stored by older versions do not have it.
+     * The longest time in which clients waited and none got a reply. Null if there were no operations. Absent
+     * only in reports that older versions stored.
      */
     readonly longestOutageMs?: number | null
     readonly faults: number
@@ -108,10 +105,10 @@ export interface RunReport {
     readonly wallSeconds: number
     readonly eventsPerSecond: number
   }
-  /** What a protocol that decides once has decided: one value, if agreement holds. */
+  /** The decision of a single-decree protocol. It has one value if agreement holds. */
   readonly decided?: readonly DecidedReport[]
   readonly chain?: ChainReport
   readonly traceHash: string
-  /** The command that gives this run again, event for event. */
+  /** The command that reproduces this run, event for event. */
   readonly replay: string
 }

@@ -27,7 +27,7 @@ const twoTo54 = 18014398509481984
 const maxArgument = 709.782712893384
 const minArgument = -745.1332191019411
 
-/** Correctly rounded by IEEE 754, so every engine's own will do. */
+/** IEEE 754 requires correct rounding, so the built-in function is safe. */
 export const sqrt: (x: number) => number = Math.sqrt
 
 /** The natural logarithm: −Infinity of 0, NaN of a negative number. */

@@ -4,8 +4,8 @@ import { requestId } from './request-id.ts'
 import { bool, bytes, list, natural, option, type Type, text, union } from './schema/index.ts'
 import { checkMatches, describeValue } from './schema/mismatch.ts'
 
-// Checks of the arguments that a node gives to its host. The simulator and the explorer share them, so
-// that a mistake is reported in the call that makes it, and in the same words. Each throws a RangeError.
+// Checks of the arguments that a node passes to its host. The simulator and the model checker share them, so
+// that a mistake is reported in the call that makes it, with the same message. Each throws a RangeError.
 
 /** @param nodes how many nodes there are */
 export function checkReceiver(to: NodeId, message: unknown, nodes: number): void {

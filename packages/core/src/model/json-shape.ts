@@ -10,15 +10,14 @@ export interface JsonShape {
   readonly properties?: { readonly [name: string]: JsonShape }
   readonly additionalProperties?: false | JsonShape
   readonly items?: JsonShape
-  /** For people; it checks nothing. */
+  /** A description, which is not checked. */
   readonly description?: string
 }
 
 /**
- * Checks that data from outside (a file, a page's address) has the shape that a JSON Schema
- * describes.
- * @param root what the data is, such as `the scenario`. The names of places inside leave it out
- * @throws RangeError that names the place and says what would be right
+ * Validates untrusted data, from a file or a URL, against a JSON Schema.
+ * @param root the name of the data, such as `the scenario`. The paths of nested fields omit it.
+ * @throws RangeError that names the field and says how to fix it
  */
 export function checkShape(data: unknown, schema: JsonShape, root: string): void {
   check(data, schema, root, root)

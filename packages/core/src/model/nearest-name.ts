@@ -1,6 +1,6 @@
 /**
- * The hint after a refused name, ` (Did you mean raft?)`, if a known name is similar; else an empty
- * text. Letter case and the separators between words do not count.
+ * The hint after an unknown name, ` (Did you mean raft?)`, or an empty string if no known name is similar.
+ * Case and word separators are ignored.
  */
 export function didYouMean(name: string, known: readonly string[]): string {
   const given = plain(name)
@@ -16,7 +16,7 @@ function plain(name: string): string {
   return name.toLowerCase().replace(/[\s_-]/g, '')
 }
 
-/** How many letters are left out, added, changed or swapped with their neighbour (Damerau and Levenshtein). */
+/** The Damerau-Levenshtein distance: the number of insertions, deletions, substitutions and transpositions. */
 function editDistance(one: string, other: string): number {
   // Names whose lengths differ by more are never similar. This also bounds the work, since the
   // given name may be of any length.

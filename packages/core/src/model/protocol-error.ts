@@ -19,7 +19,7 @@ export function thrownText(error: unknown): string {
   return `${error.message}${hint}${location === undefined ? '' : `, at ${location}`}`
 }
 
-/** One line on an exception that a user's protocol caused; undefined for any other exception. */
+/** A one-line message for an exception that a user's protocol caused; undefined for any other exception. */
 export function protocolErrorText(error: unknown): string | undefined {
   if (!(error instanceof Error)) return undefined
   // Compares names, since an error that comes from another thread has lost its class.

@@ -1,7 +1,7 @@
 import { exp, ln, sqrt } from './exact-math.ts'
 import { edges, heights, layers } from './ziggurat.ts'
 
-/** All that a stream is: four words that advance, and two that name it and never change. */
+/** The full state of a stream: four words of generator state, and two constant words that identify the stream. */
 export type RandomState = readonly [number, number, number, number, number, number]
 
 const twoTo32 = 4294967296
@@ -9,12 +9,12 @@ const twoTo24 = 16777216
 const twoTo21 = 2097152
 
 /**
- * A stream of random numbers, the same for the same seed in every JavaScript engine.
+ * A seeded, splittable pseudorandom number generator that gives the same numbers in every JavaScript engine.
  *
- * The generator is xoshiro128** (Blackman and Vigna, "Scrambled linear pseudorandom number
- * generators", 2021). A stream has a name, a path that begins with the seed; `split` derives further
- * streams from the name alone, never from how much was drawn. So a draw added to one stream moves
- * no other: a run with one more fault keeps its latencies.
+ * The algorithm is xoshiro128** (Blackman and Vigna, "Scrambled linear pseudorandom number generators",
+ * 2021). A stream has a name, which is a path that begins with the seed. `split` derives a new stream from
+ * the name alone, whatever has been drawn. So an extra draw from one stream does not affect another: a run
+ * with one more fault keeps its latencies.
  */
 export class Random {
   #word0 = 0
@@ -34,14 +34,14 @@ export class Random {
     this.#begin()
   }
 
-  /** The stream whose `state()` returned this. */
+  /** Creates a stream from the result of `state()`. */
   static fromState(state: RandomState): Random {
     const random = new Random(0)
     random.become(state)
     return random
   }
 
-  /** Goes on like the stream whose `state()` returned this. */
+  /** Restores the state that `state()` returned. */
   become(state: RandomState): void {
     ;[this.#word0, this.#word1, this.#word2, this.#word3, this.#nameHigh, this.#nameLow] = state
   }
@@ -88,8 +88,8 @@ export class Random {
   }
 
   /**
-   * An integer in [0, bound), for an integer bound of at least 1. Up to 2^32 the probabilities are
-   * off by less than bound parts in 2^32: not exact, but cheap, and beyond what a run could notice.
+   * An integer in [0, bound), for an integer bound of at least 1. Up to 2^32, the bias is less than `bound`
+   * parts in 2^32. That is not exact, but it is cheap, and too small for a run to notice.
    */
   below(bound: number): number {
     if (bound <= twoTo32) return Math.floor(this.next() * bound)
@@ -108,17 +108,17 @@ export class Random {
     return this.next() < probability
   }
 
-  /** A real number greater than 0: the waiting time of a memoryless event that takes `mean` on average. */
+  /** The exponential distribution with this mean. The result is greater than 0. */
   exponential(mean: number): number {
     return mean * this.#standardExponential()
   }
 
-  /** The standard normal distribution, by its inverse: one draw, one number. */
+  /** The standard normal distribution, by inverse transform sampling, which uses one draw per number. */
   normal(): number {
     return inverseNormal(this.#nextInside())
   }
 
-  /** Half of the draws are below `median`; the logarithm's standard deviation is `sigma`. */
+  /** The log-normal distribution with this median. `sigma` is the standard deviation of the logarithm. */
   logNormal(median: number, sigma: number): number {
     return median * exp(sigma * this.normal())
   }
@@ -134,7 +134,7 @@ export class Random {
     return list[this.below(list.length)] as T
   }
 
-  /** An index into `weights`, each as likely as its weight; at least one must be positive. */
+  /** An index into `weights`, with a probability proportional to its weight. At least one must be positive. */
   weighted(weights: readonly number[]): number {
     let total = 0
     for (const weight of weights) total += weight
@@ -151,7 +151,7 @@ export class Random {
     return last
   }
 
-  /** Puts a list in a random order, in place (Fisher and Yates), and returns it. */
+  /** Shuffles a list in place (Fisher-Yates), and returns it. */
   shuffle<T>(list: T[]): T[] {
     for (let i = list.length - 1; i > 0; i--) {
       const j = this.below(i + 1)
@@ -162,19 +162,19 @@ export class Random {
     return list
   }
 
-  /** The exponential distribution of mean 1: a point of the ziggurat, if it lies under the curve. */
+  /** The exponential distribution with mean 1, by the ziggurat method. */
   #standardExponential(): number {
     const word = this.nextUint32()
     const layer = word & (layers - 1)
     const x = pointOf(word)
-    // Without the `+`, V8 allocates `x` on the heap, to give both branches one form.
+    // Without the `+`, V8 boxes `x` to give both branches the same representation.
     return x < (edges[layer + 1] as number) ? x : +this.#nearTheCurve(word)
   }
 
   #nearTheCurve(word: number): number {
     const layer = word & (layers - 1)
     const x = pointOf(word)
-    // The distribution has no memory: past the beginning of the tail it begins anew.
+    // The distribution is memoryless, so the tail is a shifted copy of the whole.
     if (layer === 0) return (edges[1] as number) + this.#standardExponential()
     const low = heights[layer] as number
     const y = low + this.next() * ((heights[layer + 1] as number) - low)
@@ -186,13 +186,13 @@ export class Random {
     return (this.nextUint32() + 0.5) / twoTo32
   }
 
-  /** Mixes a word into the name; a bijection for every word, so that names which differ stay apart. */
+  /** Mixes a word into the name. It is a bijection for every word, so different names stay different. */
   #absorb(value: number): void {
     this.#nameLow ^= value
     this.#mixName(0x9e3779b9)
   }
 
-  /** Fills the generator from the name: different names give different words 0 and 1. */
+  /** Seeds the generator from the name. Different names give different words 0 and 1. */
   #begin(): void {
     const nameHigh = this.#nameHigh
     const nameLow = this.#nameLow
@@ -204,7 +204,7 @@ export class Random {
     this.#word3 = this.#nameHigh
     this.#nameHigh = nameHigh
     this.#nameLow = nameLow
-    // From all zeros the generator would never draw anything but zeros.
+    // The all-zero state would generate only zeros.
     if ((this.#word0 | this.#word1 | this.#word2 | this.#word3) === 0) this.#word0 = 1
   }
 
@@ -217,7 +217,7 @@ export class Random {
   }
 }
 
-/** As `Random.next`, for a stream whose `state()` is kept in a row of numbers, from `at` on. */
+/** Like `Random.next`, for a stream whose `state()` is stored in an array at offset `at`. */
 export function nextInRow(words: Int32Array, at: number): number {
   const word0 = words[at] as number
   const word1 = words[at + 1] as number
@@ -245,8 +245,8 @@ function scramble(value: number): number {
 }
 
 /**
- * The x below which a standard normal variable falls with probability p in (0, 1), to about 1 part
- * in 10^16 (Wichura, "Algorithm AS 241: the percentage points of the normal distribution", 1988).
+ * The inverse of the standard normal distribution function for p in (0, 1), to about 1 part in 10^16
+ * (Wichura, "Algorithm AS 241: the percentage points of the normal distribution", 1988).
  */
 function inverseNormal(p: number): number {
   const q = p - 0.5

@@ -1,19 +1,19 @@
-/** Stands for a snapshot in a node's state and records. Only the store that gave it can read it. */
+/** Identifies a snapshot in a node's state and records. Only the store that issued it can read it. */
 export type SnapshotHandle = Uint8Array
 
-/** What a protocol replicates beside the machine, encoded. It is small. */
+/** The small amount of encoded state that a protocol replicates besides the state machine. */
 export interface SnapshotHead {
   readonly sessions: Uint8Array
-  /** Empty where the protocol has none. */
+  /** Empty if the protocol has none. */
   readonly addressBook: Uint8Array
 }
 
 /**
- * Keeps a node's snapshots, so that the protocol never handles the machine's whole state in one step.
+ * Stores a node's snapshots, so that the protocol never handles the whole state machine in one step.
  *
- * `save` and `assemble` begin work that goes on beside the node, and cancel the work begun before. When it is
- * done, the store fires the node's timer `snapshot`. Only then may the node record the handle and discard
- * its log. A crash before that record loses the snapshot, and nothing else.
+ * `save` and `assemble` start background work, and cancel any earlier work. When the work is done, the store
+ * fires the node's timer `snapshot`. Only then may the node record the handle and discard its log. A crash
+ * before that record loses only the snapshot.
  */
 export interface SnapshotStore {
   /** True if the work is done when `save` or `assemble` returns. No timer fires then. */
@@ -22,11 +22,14 @@ export interface SnapshotStore {
   isDue(hasEnoughEntries: boolean): boolean
   /** Saves the machine as it is at this call. The node may go on applying commands. */
   save(head: SnapshotHead): SnapshotHandle
-  /** Keeps a peer's snapshot, given as the pieces that `read` gave there, and prepares to restore it. */
+  /**
+   * Stores a peer's snapshot, given as the chunks that the peer's `read` returned, and prepares to restore
+   * it.
+   */
   assemble(pieces: readonly Uint8Array[]): SnapshotHandle
   /** Replaces the machine's state by the snapshot's. */
   restore(handle: SnapshotHandle): SnapshotHead
-  /** How many bytes there are to send. */
+  /** The size of the snapshot in bytes. */
   size(handle: SnapshotHandle): number
   /** The bytes from `start` to `end`; fewer if the snapshot ends before. */
   read(handle: SnapshotHandle, start: number, end: number): Uint8Array

@@ -1,11 +1,10 @@
 /**
- * UTF-8 (RFC 3629), exact in both directions: text with a lone surrogate has no encoding, and
- * bytes that are not the one encoding of some text are refused. A byte order mark is a character
- * like any other. So `readUtf8` and `writeUtf8` are each other's inverse, which codecs, hashes and
- * signatures over encoded text rely on.
+ * Strict UTF-8 (RFC 3629). Text with a lone surrogate has no encoding, and bytes that are not the canonical
+ * encoding of some text are rejected. A byte order mark is an ordinary character. So `readUtf8` and
+ * `writeUtf8` are inverses, which codecs, hashes and signatures over encoded text rely on.
  */
 
-/** Text or bytes with no counterpart on the other side. `position` counts code units or bytes. */
+/** Thrown for text or bytes that cannot be converted. `position` counts code units or bytes. */
 export class Utf8Error extends Error {
   readonly position: number
 
@@ -89,7 +88,7 @@ export function readUtf8(bytes: Uint8Array, start: number, end: number): string 
   checkRange(bytes, start, end)
   let text = ''
   let index = start
-  // Eight characters a call: several times faster than one, and no array is made.
+  // Eight characters per call is several times faster than one, and allocates no array.
   for (; index + 8 <= end; index += 8) {
     const a = bytes[index] as number
     const b = bytes[index + 1] as number

@@ -1,13 +1,10 @@
 /**
- * Characters that nobody sees but a terminal obeys: control characters (Cc) except line ends and
- * tabs, and those that change the direction or the order of text.
+ * Invisible characters that a terminal interprets: control characters (Cc) except line ends and tabs, and
+ * bidirectional overrides.
  */
 const hidden = /[^\P{Cc}\n\t]|[\u2028-\u202e\u2066-\u2069]/gu
 
-/**
- * The text with its hidden characters written out, such as `\u001b`. Line ends and tabs stay. JSON
- * text keeps its meaning.
- */
+/** Escapes invisible characters, as in `\u001b`. Line ends and tabs stay, and JSON text keeps its meaning. */
 export function visibleLines(text: string): string {
   return text.replace(
     hidden,
@@ -15,7 +12,7 @@ export function visibleLines(text: string): string {
   )
 }
 
-/** The same on one line: line ends and tabs are written out too. */
+/** Like `visibleLines`, but also escapes line ends and tabs. */
 export function visibleText(text: string): string {
   return visibleLines(text.replaceAll('\n', '\\n').replaceAll('\t', '\\t').replaceAll('\r', '\\r'))
 }

@@ -1,6 +1,6 @@
 import { exp, ln } from './exact-math.ts'
 
-/** How many layers the area under the curve is cut into, all of one area. */
+/** The number of layers, which all have the same area. */
 export const layers = 256
 /** Where the base layer's tail begins, and the area of a layer (Marsaglia and Tsang 2000). */
 const tail = 7.69711747013105

@@ -5,10 +5,9 @@ const yes = ['true', 'yes', 'on']
 const no = ['false', 'no', 'off']
 
 /**
- * A scenario as a person has typed it, with the names and values that are meant: `Network: LAN`,
- * `nodes: "7"`, one fault without a list around it. What is not clear stays as it is, and the
- * scenario's own rules refuse it.
- * @throws RangeError for a setting that is there twice, or that has no value and needs one
+ * Normalizes a hand-written scenario, which may have `Network: LAN`, `nodes: "7"`, or a single fault instead
+ * of a list. Anything ambiguous is left as it is, for validation to reject.
+ * @throws RangeError for a setting that appears twice, or lacks a required value
  */
 export function normalizeSettings(data: unknown): unknown {
   if (typeof data !== 'object' || data === null || Array.isArray(data)) return data
@@ -18,13 +17,13 @@ export function normalizeSettings(data: unknown): unknown {
     const name = field ?? key
     if (meant.has(name)) throw new RangeError(`'${key}' is there twice, as '${name}': give it once`)
     const content = field === undefined ? value : normalizeValue(field, value)
-    // What is left empty is left out.
+    // An empty setting is dropped.
     if (content !== null) meant.set(name, content)
   }
   return Object.fromEntries(meant)
 }
 
-/** The names that a setting may go by: its own, and that of its flag. */
+/** A setting may be given by its own name or by that of its flag. */
 function normalizeField(key: string): SettingField | undefined {
   const plain = letters(key)
   return settingFields.find(
@@ -85,7 +84,7 @@ function normalizeBoolean(value: unknown): unknown {
   return no.includes(word) ? false : value
 }
 
-/** For YAML, `- crash: leader@5s` is a key with a value: it has a space too many. */
+/** YAML parses `- crash: leader@5s` as a key with a value, because of the extra space. */
 function normalizeText(value: unknown): unknown {
   if (typeof value === 'string') return plainWord(value)
   if (typeof value !== 'object' || value === null) return value

@@ -2,10 +2,10 @@ import { userProtocolNamed } from '../user-protocols/registry.ts'
 import { type Setting, type SettingField, settings } from './settings.ts'
 
 /**
- * The value of a setting after a text was given for it, with its flag or in an address.
- * @param earlier its value before that: texts and parameters are given one by one
- * @param label what errors call the setting: `--nodes`, `nodes`
- * @throws RangeError with one line that says what would be right
+ * Parses a setting from the text of a flag or a URL parameter.
+ * @param earlier its previous value, since lists and parameters are given one item at a time
+ * @param label the setting's name in error messages: `--nodes`, `nodes`
+ * @throws RangeError with a one-line message that says how to fix the input
  */
 export function settingFrom(
   field: SettingField,
@@ -46,7 +46,7 @@ export function settingFrom(
   }
 }
 
-/** The value of a setting, as texts that `settingFrom` reads. */
+/** Formats a setting as the texts that `settingFrom` parses. */
 export function settingTexts(field: SettingField, value: unknown): readonly string[] {
   const setting: Setting = settings[field]
   switch (setting.kind) {
@@ -71,7 +71,7 @@ export function settingTexts(field: SettingField, value: unknown): readonly stri
   }
 }
 
-/** A word in its plain form: in small letters of the usual width, without spaces of any kind. */
+/** Normalizes a word: lower case, no full-width forms, and no whitespace. */
 export function plainWord(text: string): string {
   return text
     .normalize('NFKC')
@@ -79,10 +79,7 @@ export function plainWord(text: string): string {
     .toLowerCase()
 }
 
-/**
- * The name of a protocol or network. The names of files and of a program's own protocols keep their
- * letters.
- */
+/** Normalizes the name of a protocol or network. File names and user protocols keep their case. */
 export function plainName(text: string): string {
   const name = text.trim()
   const isOwn = /[./\\]/.test(name) || userProtocolNamed(name.split('+')[0] as string) !== undefined
@@ -96,8 +93,8 @@ export function isRepeatable(field: SettingField): boolean {
 }
 
 /**
- * A whole number as people write it.
- * @throws RangeError that says the range
+ * Parses an integer.
+ * @throws RangeError that states the allowed range
  */
 export function wholeNumberIn(text: string, label: string, least: number, most?: number): number {
   const value = Number(text)
@@ -113,7 +110,7 @@ function decimalIn(text: string, label: string, least: number, most: number): nu
   throw new RangeError(`${label} is '${text}': it must be a number from ${least} to ${most}`)
 }
 
-/** A finite number, with a point for its decimals. */
+/** Parses a finite number with a decimal point. */
 export function isDecimal(text: string): boolean {
   return /^[+-]?(\d+(\.\d*)?|\.\d+)(e[+-]?\d+)?$/i.test(text) && Number.isFinite(Number(text))
 }

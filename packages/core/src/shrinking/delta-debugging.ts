@@ -1,6 +1,6 @@
-/** What is left of a list once nothing more can be left out, and whether that is certain. */
+/** The result of delta debugging. */
 export interface Minimised<T> {
-  /** In the order of the whole list. */
+  /** In their original order. */
   readonly kept: readonly T[]
   /** True if every single element is known to be needed; false if the tests ran out first. */
   readonly minimal: boolean
@@ -9,22 +9,19 @@ export interface Minimised<T> {
 }
 
 export interface MinimiseOptions {
-  /**
-   * At most so many lists are tried. If left out, as many as it takes, which is at most quadratic
-   * in the length of the list.
-   */
+  /** The most lists to try (default: no limit, which is at most quadratic in the length of the list). */
   readonly maxTests?: number
-  /** Asked before each test: returns true once the caller's own budget is spent. */
+  /** Called before each test. Returns true once the caller's own budget is spent. */
   exhausted?(): boolean
 }
 
 /**
- * Delta debugging (Zeller and Hildebrandt, "Simplifying and Isolating Failure-Inducing Input", 2002):
- * a shortest list that still fails, in the sense that no single element can be left out of it.
+ * Delta debugging (ddmin; Zeller and Hildebrandt, "Simplifying and Isolating Failure-Inducing Input", 2002).
+ * Returns a 1-minimal sublist that still fails: no single element can be removed from it.
  *
- * Deterministic: the same list and the same answers give the same result. `stillFails` is not asked
- * of the whole list, which is known to fail; and may be asked of the empty one.
- * @param stillFails whether a part of the list, in its order, shows the failure too
+ * It is deterministic. `stillFails` is never called with the whole list, which is known to fail, but may be
+ * called with the empty one.
+ * @param stillFails whether a sublist, in its original order, reproduces the failure
  */
 export function minimise<T>(
   list: readonly T[],
@@ -40,33 +37,28 @@ export function minimise<T>(
 }
 
 /**
- * The same search, one question at a time, for callers that cannot answer at once or want to be
- * interrupted. While it is not `over`, `candidate` is the next part to try, and `answer` says what
- * it showed.
+ * Delta debugging one test at a time, for callers that cannot answer synchronously or must be interruptible.
+ * Until it is `over`, test `candidate` and pass the result to `answer`.
  *
- * Pieces of the list are left out: first the whole, then halves, quarters and so on down to single
- * elements, which are tried until none of them can be left out. The paper also tests each piece
- * alone. Here only halves are, since leaving out the other pieces finds the same. Pieces are tried
- * from the end: late events of a run have fewer consequences, so leaving them out changes less of
- * the rest.
+ * It removes chunks of the list: first the whole, then halves, quarters and so on down to single elements,
+ * which are tried until none can be removed. The paper also tests each chunk alone. Here only the halves are,
+ * since removing the other chunks finds the same. Chunks are tried from the end, because late events of a run
+ * have fewer consequences.
  */
 export class DeltaDebugger<T> {
   tests = 0
-  /** Nothing is left to be tried: what is kept is minimal. */
+  /** True once the kept list is minimal. */
   over = false
   private kept: readonly T[]
-  /** The length of the pieces that are left out now. */
+  /** The current chunk length. */
   private size: number
-  /** The end of the piece that is left out now. */
+  /** The end of the current chunk. */
   private end: number
-  /** Whether this pass over the pieces has left one out. */
+  /** Whether this pass has removed a chunk. */
   private shorter = false
   private readonly smallest: number
 
-  /**
-   * @param smallest the length of the shortest pieces that are tried; with more than 1, what is
-   * kept may not be minimal
-   */
+  /** @param smallest the shortest chunk length to try. With more than 1, the result may not be minimal. */
   constructor(list: readonly T[], smallest = 1) {
     this.kept = list
     this.smallest = smallest
@@ -80,7 +72,7 @@ export class DeltaDebugger<T> {
     return { kept: this.kept, minimal, tests: this.tests }
   }
 
-  /** What is kept, without the piece that is tried now. */
+  /** The kept list without the current chunk. */
   get candidate(): readonly T[] {
     return [...this.kept.slice(0, this.start), ...this.kept.slice(this.end)]
   }
@@ -102,7 +94,7 @@ export class DeltaDebugger<T> {
     if (this.end === 0) this.goThroughAgain()
   }
 
-  /** All pieces of this size were tried. */
+  /** All chunks of this length have been tried. */
   private goThroughAgain(): void {
     const { length } = this.kept
     this.end = length

@@ -11,9 +11,9 @@ import {
 } from '../model/index.ts'
 import type { Random } from '../model/random.ts'
 
-/** How a node that does not follow its protocol behaves. It still cannot sign for another. */
+/** The behaviour of a Byzantine node. No strategy can forge another node's signature. */
 export type ByzantineStrategy = ByzantineBehaviour & {
-  /** Until then the node follows its protocol; if left out, it never does. */
+  /** The node follows its protocol until this time (default: Byzantine from the start). */
   readonly sinceMicros?: Micros
 }
 
@@ -33,24 +33,24 @@ type ByzantineBehaviour =
   /** Runs an attack that was written for the protocol: one of its `attacks`. */
   | { readonly kind: 'attack'; readonly name: string }
 
-/** How many of a hundred honest nodes see both twins at once. The others see one of them. */
+/** The percentage of honest nodes that see both twins at once. The others see only one. */
 const seesBothPercent = 10
 
-/** What the strategies of Byzantine nodes do to what they send, and to what reaches them. */
+/** Applies the strategies of Byzantine nodes to the messages that they send and receive. */
 export class Adversary {
-  /** Who lies by now, in ascending order. */
+  /** The nodes that are Byzantine by now, in ascending order. */
   readonly accomplices: NodeId[] = []
-  /** The nodes that have a second copy, or will have one, in the order of the copies' places. */
+  /** The nodes that have or will have a twin, in the order of the twins' host indexes. */
   readonly twins: readonly NodeId[]
-  /** The strategies of those that lie by now. */
+  /** The strategies that are active. */
   readonly #strategies = new Map<NodeId, ByzantineStrategy>()
   readonly #nodes: number
-  /** The place of each second copy that there is by now, among the nodes of the world. */
+  /** The host index of each twin's second copy that has been started. */
   readonly #secondCopies = new Map<NodeId, number>()
   readonly #random: Random
   readonly #sides: number
 
-  /** @param nodes how many nodes there are: second copies are counted from there on */
+  /** @param nodes the number of nodes; the host indexes of second copies start there */
   constructor(strategies: ReadonlyMap<NodeId, ByzantineStrategy>, nodes: number, random: Random) {
     this.#nodes = nodes
     this.#random = random
@@ -64,7 +64,7 @@ export class Adversary {
       if (strategy.sinceMicros === undefined) this.begin(node, strategy)
   }
 
-  /** From now on a node follows this strategy in place of its protocol. */
+  /** From now on the node follows this strategy instead of its protocol. */
   begin(node: NodeId, strategy: ByzantineStrategy): void {
     this.#strategies.set(node, strategy)
     this.accomplices.push(node)
@@ -78,7 +78,7 @@ export class Adversary {
   }
 
   /**
-   * When a message leaves that the copy of a node at `hostIndex` sends now; undefined if it never does.
+   * The departure time of a message that the host `hostIndex` sends now; undefined if the message is dropped.
    * @param to a node, or undefined for a client
    */
   leaves(from: NodeId, hostIndex: number, to: NodeId | undefined, now: Micros): Micros | undefined {
@@ -97,23 +97,21 @@ export class Adversary {
     }
   }
 
-  /** Whether the copy at `hostIndex` hears what reaches its node at this time. */
+  /** Whether the host `hostIndex` receives a message that reaches its node at this time. */
   hears(from: NodeId, fromIndex: number, to: NodeId, hostIndex: number, now: Micros): boolean {
     const strategy = this.#strategies.get(to)
     if (strategy?.kind !== 'twins') return true
-    // Twins of the same side hear each other.
+    // Twins on the same side receive each other's messages.
     if (this.#secondCopies.has(from)) return this.#copyAt(fromIndex) === this.#copyAt(hostIndex)
     return this.#sees(from, this.#copyAt(hostIndex), now, strategy.periodMicros)
   }
 
-  /** The place of a node's second copy, where it has one. */
+  /** The host index of a node's second copy, if it has one. */
   secondCopyOf(node: NodeId): number | undefined {
     return this.#secondCopies.get(node)
   }
 
-  /**
-   * A message as it leaves its sender, perhaps corrupted; undefined where nobody could decode it.
-   */
+  /** The message as it leaves its sender, possibly corrupted; undefined if it can no longer be decoded. */
   tampered(from: NodeId, message: unknown, type: Type<unknown>): unknown {
     const bytes = this.#corrupted(from, () => encode(type, message))
     if (!bytes) return message
@@ -125,19 +123,19 @@ export class Adversary {
     }
   }
 
-  /** An answer to a client as it leaves its sender, perhaps corrupted. */
+  /** The reply to a client as it leaves its sender, possibly corrupted. */
   tamperedOutcome(from: NodeId, outcome: Outcome): Outcome {
     if (outcome.kind !== 'done' || outcome.result.length === 0) return outcome
     const result = this.#corrupted(from, () => outcome.result.slice())
     return result ? { kind: 'done', result } : outcome
   }
 
-  /** A copy with some bits flipped, if the sender corrupts what it sends and does so now. */
+  /** A copy with some bits flipped, if the sender's strategy is to corrupt and it picks this message. */
   #corrupted(from: NodeId, copy: () => Uint8Array): Uint8Array | undefined {
     const strategy = this.#strategies.get(from)
     if (strategy?.kind !== 'corrupting' || !this.#random.bernoulli(strategy.probability)) return
     const bytes = copy()
-    // An odd number, so that they do not undo each other.
+    // An odd number of flips, so that they cannot all cancel out.
     const flips = 1 + 2 * this.#random.below(2)
     for (let flip = 0; flip < flips; flip++) {
       const hostIndex = this.#random.below(bytes.length)

@@ -1,35 +1,35 @@
 import type { Micros, NodeId } from '../model/index.ts'
 import type { MessageName } from './in-flight/message-name.ts'
 
-/** In place of an event, where nothing was received that another had sent. */
+/** The cause of an event that received nothing from another event. */
 export const noEvent = -1
 
-/** Called with what each event received, and with each fault in words. */
+/** Called with the message, command or reply that each event received, and with the text of each fault. */
 export type OnContent = (event: number, content: unknown) => void
 
-/** A message between two nodes as the network takes it. One that the network doubles is taken twice. */
+/** A message between two nodes as it enters the network. A duplicated message is reported twice. */
 export interface SentMessage {
   readonly from: NodeId
   readonly to: NodeId
   readonly message: unknown
-  /** By which faults can reach it: `formatMessageName` writes it. */
+  /** The name by which faults can target the message. See `formatMessageName`. */
   readonly name: MessageName
-  /** The event in which it was sent: an earlier one than that in which it leaves, where it waited for the disk. */
+  /** The event that sent it. If the message waited for an fsync, it leaves in a later event. */
   readonly sentIn: number
   readonly leavesMicros: Micros
-  /** When it arrives, or would have. */
+  /** Its arrival time, or the time at which it would have arrived if it was lost. */
   readonly arrivesMicros: Micros
   readonly lostBecause: 'not lost' | 'cut' | 'loss'
 }
 
 /**
- * For each event, the event that sent what it received. A trace of ids and hashes leaves this out.
- * It is kept only where somebody asks for it, as a replay does.
+ * Records, for each event, the event that sent the message it received: the happens-before relation. The
+ * trace has only ids and hashes, so causes are recorded on request, for example during a replay.
  */
 export class Causes {
-  /** By event. */
+  /** Indexed by event. */
   readonly #sentIn: number[] = []
-  /** By client, the event in which it was last answered. */
+  /** For each client, the event in which it received its latest reply. */
   readonly #answeredIn: number[] = []
   readonly #onContent: OnContent | undefined
   /** Called with every message as it leaves. */
@@ -40,7 +40,10 @@ export class Causes {
     this.onTaken = onTaken
   }
 
-  /** An event received what was sent in an earlier one: a message, a command, a reply; or it is a fault, in words. */
+  /**
+   * Records that an event received a message, a command or a reply from an earlier event, or that it is a
+   * fault.
+   */
   note(event: number, sentIn: number, content: unknown): void {
     this.#onContent?.(event, content)
     while (this.#sentIn.length < event) this.#sentIn.push(noEvent)
@@ -56,7 +59,7 @@ export class Causes {
     this.#answeredIn[client] = event
   }
 
-  /** The latest event of a client, or `noEvent`: whatever it sends comes after that. */
+  /** A client's latest event, or `noEvent`. The client's next request happens after it. */
   latestOf(client: number): number {
     return this.#answeredIn[client] ?? noEvent
   }

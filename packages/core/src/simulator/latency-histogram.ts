@@ -1,6 +1,6 @@
 import type { Micros } from '../model/index.ts'
 
-/** Each power of two is cut into this many buckets, so that a bucket is at most 1/256 of its values wide. */
+/** Each power of two is divided into this many buckets, so that a bucket's relative width is at most 1/256. */
 const bucketsPerOctave = 256
 const octaveBits = 8
 const twoTo22 = 4_194_304
@@ -16,9 +16,8 @@ export interface LatencyRange {
 }
 
 /**
- * Durations, in a fixed 96 kB however many there are: a histogram with buckets that widen with the
- * value (as in HdrHistogram), exact to the microsecond up to 511 µs and to 0.4% above, for any
- * integer up to 2^53 − 1.
+ * A histogram of durations in a fixed 96 kB, with buckets that widen with the value, as in HdrHistogram. It
+ * is exact up to 511 µs and accurate to 0.4% above, for any integer up to 2^53 − 1.
  */
 export class LatencyHistogram {
   count = 0
@@ -27,7 +26,7 @@ export class LatencyHistogram {
   #sum = 0
   readonly #counts = new Float64Array(buckets)
 
-  /** @throws RangeError for a span that is negative or no integer of microseconds */
+  /** @throws RangeError for a duration that is negative or not an integer */
   record(micros: Micros): void {
     if (!(micros >= 0 && Number.isSafeInteger(micros))) {
       throw new RangeError(`span ${micros}: must be an integer of microseconds from 0`)
@@ -40,14 +39,14 @@ export class LatencyHistogram {
     this.#sum += micros
   }
 
-  /** The arithmetic mean, or 0 of nothing. */
+  /** The arithmetic mean; 0 if the histogram is empty. */
   get meanMicros(): number {
     return this.count === 0 ? 0 : this.#sum / this.count
   }
 
   /**
-   * The smallest recorded value that `percent` percent of all do not exceed, rounded up within its
-   * bucket but never past the maximum; 0 of nothing.
+   * The smallest recorded value that `percent` percent of the values do not exceed, rounded up within its
+   * bucket but never above the maximum; 0 if the histogram is empty.
    * @param percent from 0 to 100
    */
   percentile(percent: number): Micros {
@@ -63,7 +62,7 @@ export class LatencyHistogram {
     return this.maxMicros
   }
 
-  /** Adds all that another histogram holds. */
+  /** Merges another histogram into this one. */
   add(other: LatencyHistogram): void {
     if (other.count === 0) return
     for (let bucket = 0; bucket < buckets; bucket++) {
@@ -79,8 +78,8 @@ export class LatencyHistogram {
   }
 
   /**
-   * How many values lie in each range of time, in steps of 1, 2 and 5, from the first range that has
-   * any to the last. Values within 0.4% of a border may stand on its other side.
+   * The counts in ranges that grow in steps of 1, 2 and 5, from the first non-empty range to the last. A
+   * value within 0.4% of a boundary may be counted on the wrong side.
    */
   ranges(): LatencyRange[] {
     const ranges: LatencyRange[] = []

@@ -14,8 +14,8 @@ import type { Disk } from './node/disk.ts'
 import type { Trace } from './trace.ts'
 
 /**
- * Checkers are asked for violations once in this many events. A violation names its own events, so
- * it does not matter when.
+ * Checkers are polled for violations once in this many events. A violation names its own events, so the delay
+ * does not matter.
  */
 const eventsPerPoll = 64
 
@@ -25,10 +25,7 @@ export const hostProperties = {
   fold: 'durable fields equal the fold of the records',
 } as const
 
-/**
- * The checkers of a run, each told only of what it asks for, and the first violation that any of
- * them saw.
- */
+/** Forwards events to the checkers that subscribe to them, and keeps the first violation. */
 export class Observers {
   /** The first violation: a checker's, or one that a host found in a node. */
   violation: Violation | undefined = undefined
@@ -40,7 +37,7 @@ export class Observers {
   readonly #output: readonly Checker[]
   readonly #replied: readonly Checker[]
   readonly #trace: Trace
-  /** One for all calls: see `Moment`. */
+  /** Reused for all calls: see `Moment`. */
   readonly #moment = { event: 0, timeMicros: 0 }
   readonly #clock: { readonly nowMicros: Micros }
 
@@ -68,8 +65,8 @@ export class Observers {
   }
 
   /**
-   * The loop is written out, here and in `recorded` and `output`. Each call then meets one class, and
-   * the engine can inline it. Most checkers return at once, so in a loop the calls cost more than the
+   * The loop is unrolled, here and in `recorded` and `output`. Each call site is then monomorphic, and the
+   * engine can inline it. Most checkers return at once, so in a loop the calls would cost more than the
    * checks. Only short methods are inlined, so checkers do their rare work in other methods.
    */
   stepped(id: NodeId, node: AnyNode): void {
@@ -100,7 +97,7 @@ export class Observers {
     for (let i = 4; i < length; i++) checkers[i]?.recorded?.(id, record, moment)
   }
 
-  /** The records of a node from one position to another have reached its disk. */
+  /** Reports that a node's records between two positions have reached its disk. */
   written(id: NodeId, disk: Disk, from: LogPosition, to: LogPosition): void {
     if (this.#written.length === 0) return
     const moment = this.moment()
@@ -151,13 +148,13 @@ export class Observers {
     this.look()
   }
 
-  /** Reports what the host itself found wrong with a node in the current event. */
+  /** Reports a violation that the host itself found in the current event. */
   report(what: keyof typeof hostProperties, id: NodeId, message: string): void {
     const property = hostProperties[what]
     this.violation ??= { property, message, nodes: [id], events: [this.moment().event] }
   }
 
-  /** Looks for violations now and then. */
+  /** Polls the checkers for violations, once in `eventsPerPoll` events. */
   poll(): void {
     if (this.#trace.length % eventsPerPoll === 0) this.look()
   }

@@ -11,9 +11,9 @@ const maxNodesChecked = 8
 const maxStateBytesChecked = 200_000
 
 /**
- * Checks some messages and states for parts that their schema does not declare. The simulator would
- * pass such a part on by reference, and lose it when it copies, hashes or replays. So the run would
- * not show what the protocol does elsewhere.
+ * Checks a sample of messages and states for parts that their schema does not declare. The simulator would
+ * pass such a part by reference, but lose it when it copies, hashes or replays. The run would then not show
+ * what the protocol does on other hosts.
  */
 export class SchemaSamples {
   readonly #class: AnyNodeClass

@@ -6,9 +6,8 @@ import { mix, mixBytes } from '../model/schema/hash.ts'
 const signatureBytes = 12
 
 /**
- * Ideal signatures: a keyed hash under a secret that only the world has, so that no node can make
- * one for another. That holds against protocols and adversaries, which see nothing but the bytes.
- * It is not cryptography.
+ * Ideal signatures: a keyed hash under a secret that only the world has, so that no node can forge another's.
+ * This holds against protocols and attacks, which see only the bytes. It is not real cryptography.
  */
 export class IdealSignatures {
   readonly #first: number

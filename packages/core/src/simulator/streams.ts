@@ -1,9 +1,6 @@
 import type { Random, RandomState } from '../model/random.ts'
 
-/**
- * Makes the streams of random numbers of a world, and keeps them together, so that all can begin anew
- * at once.
- */
+/** Creates the random streams of a world, and tracks them so that all can be reseeded at once. */
 export class Streams {
   readonly #name: Random
   /** Every stream that was made, in order. */
@@ -26,7 +23,7 @@ export class Streams {
     return new Streams(this.#name.split(name), this.#all)
   }
 
-  /** What each stream draws from now on comes from this seed and its name. */
+  /** Reseeds every stream from this seed and the stream's name. */
   reseed(seed: number): void {
     for (const stream of this.#all) stream.become(stream.split(seed).state())
   }
@@ -35,7 +32,7 @@ export class Streams {
     return this.#all.map((stream) => stream.state())
   }
 
-  /** Goes on like the streams of a world like this one, whose `states()` returned these. */
+  /** Restores the states that `states()` returned in an identical world. */
   become(states: readonly RandomState[]): void {
     for (const [i, stream] of this.#all.entries()) stream.become(states[i] as RandomState)
   }

@@ -1,6 +1,9 @@
 import { mix } from '../model/index.ts'
 
-/** What an event was, in a trace. The numbers are part of the trace format and of the trace hash: only ever append. */
+/**
+ * The kinds of events in a trace. Their indexes are part of the trace format and the trace hash, so only
+ * append.
+ */
 export const eventKinds = [
   'start',
   'deliver',
@@ -16,7 +19,7 @@ export const eventKinds = [
 ] as const
 export type EventKind = (typeof eventKinds)[number]
 
-/** The place of each kind in `eventKinds`. */
+/** The index of each kind in `eventKinds`. */
 export const eventCode = Object.fromEntries(eventKinds.map((kind, code) => [kind, code])) as {
   readonly [K in EventKind]: number
 }
@@ -39,13 +42,13 @@ export interface TraceEvent {
 export const traceEventBytes = 24
 const twoTo32 = 2 ** 32
 const eventsPerChunk = 1 << 14
-/** The first chunk begins with room for so many, and doubles: most runs of a shrinking are that short. */
+/** The first chunk starts with this capacity, and doubles. Most runs during shrinking are this short. */
 const minEvents = 1 << 7
 const forgotten = new DataView(new ArrayBuffer(0))
 
 /**
- * The running hash of every event, and optionally the events themselves in fixed-size records.
- * Recording is in chunks of typed arrays, so that it costs neither garbage nor copying as it grows.
+ * A running hash of all events, and optionally the events themselves as fixed-size records. They are stored
+ * in chunks of typed arrays, so that a growing trace causes neither garbage nor copying.
  */
 export class Trace {
   /** Events seen so far. */
@@ -72,7 +75,7 @@ export class Trace {
     this.addInHalves(kind, timeMicros | 0, (timeMicros / twoTo32) | 0, node, peer, detail, payload)
   }
 
-  /** The same with the low and the high 32 bits of the time: V8 allocates a larger number to pass it. */
+  /** Like `add`, with the time as two 32-bit halves. V8 would box a larger number to pass it. */
   addInHalves(
     kind: number,
     low: number,
@@ -116,10 +119,7 @@ export class Trace {
     return readTraceEvent(chunk, (event % eventsPerChunk) * traceEventBytes, event)
   }
 
-  /**
-   * Forgets the events before this one, which nobody will ask for, so that the memory of a long run
-   * does not grow.
-   */
+  /** Discards the events before this one, so that a long run uses constant memory. */
   forget(before: number): void {
     const end = Math.floor(before / eventsPerChunk)
     for (let i = end - 1; i >= 0 && this.#chunks[i] !== forgotten; i--) this.#chunks[i] = forgotten
@@ -136,7 +136,7 @@ export class Trace {
     return all
   }
 
-  /** The same piece by piece, where they lie. */
+  /** The same as a sequence of chunks, without copying. */
   *pieces(): Iterable<Uint8Array> {
     let left = this.length * traceEventBytes
     for (const chunk of this.#chunks) {

@@ -16,7 +16,7 @@ import type { Costs } from './node/costs.ts'
 import type { DiskModel } from './node/disk.ts'
 import type { Schedule } from './steps/schedule.ts'
 
-/** What a simulated world is made from. */
+/** The configuration of a simulated world. */
 export interface WorldOptions {
   readonly protocol: Protocol
   /** The class to run: the protocol's own, or one of its mutants. */
@@ -29,43 +29,43 @@ export interface WorldOptions {
   readonly synchrony: Synchrony
   readonly costs: Costs
   readonly disk: DiskModel
-  /** Every clock is off by up to this much, either way. */
+  /** The largest offset of a clock, in either direction. */
   readonly clockOffsetMicros: Micros
-  /** And runs fast or slow by up to this many parts in a million. */
+  /** The largest drift of a clock, in parts per million. */
   readonly clockDriftPpm: number
-  /** Hashes a second of each node, where the protocol mines. */
+  /** Each node's hash rate, if the protocol mines. */
   readonly hashesPerSecond: readonly number[]
   readonly passing: Passing
   readonly machine: () => StateMachine
   readonly byzantine: ReadonlyMap<NodeId, ByzantineStrategy>
   readonly checkers: readonly Checker[]
   readonly recordTrace: boolean
-  /** Keeps which event sent what each event received. */
+  /** Records which event sent the message that each event received. */
   readonly recordCauses?: boolean
-  /**
-   * Gives each message a name, by which faults can reach it while it is on its way. Where causes are
-   * recorded, messages have names in any case.
-   */
+  /** Gives each message a name by which faults can target it in flight. `recordCauses` implies this. */
   readonly namesMessages?: boolean
-  /** Called with what each event received, where causes are recorded. */
+  /** Called with what each event received, if causes are recorded. */
   readonly onContent?: OnContent | undefined
-  /** Called with every message between nodes as it leaves, where causes are recorded. */
+  /** Called with every message between nodes as it leaves, if causes are recorded. */
   readonly onTaken?: ((taken: SentMessage) => void) | undefined
-  /** Keeps what was sent, from which the list of the run's steps is made. */
+  /** Records everything that is sent, so that the run can be turned into a list of steps. */
   readonly recordSendings?: boolean
   /**
-   * The steps that the run must follow: nothing else happens then. A schedule is used up by its
-   * run, so each world needs its own.
+   * The steps that the run must follow; nothing else happens. A run consumes its schedule, so each world
+   * needs its own.
    */
   readonly schedule?: Schedule | undefined
   /** Verifies after every step that the durable fields equal the fold of the records. For tests: it doubles the cost of a record. */
   readonly verifyFold?: boolean
-  /** False: the class handles every message, even if the protocol has a `FastPath`. The run is the same. */
+  /** If false, the class handles every message even if the protocol has a `FastPath`. The run is the same. */
   readonly fastPath?: boolean
   /** @deprecated Use `fastPath`. */
   readonly standIn?: boolean
-  /** False: no message or state is checked for parts that its schema forgets. That is costly in short runs. */
+  /**
+   * If false, messages and states are not checked for parts that their schema omits. That check is costly in
+   * short runs.
+   */
   readonly checksSchema?: boolean
-  /** True: every argument that a node gives to its host is checked against its type. */
+  /** If true, every argument that a node passes to its host is checked against its type. */
   readonly checksCalls?: boolean
 }

@@ -36,18 +36,18 @@ import type { WorldOptions } from './world-options.ts'
 
 export type { WorldOptions }
 
-/** What runs a world's clients: it is told of replies, and woken when it asked to be. */
+/** Drives a world's clients. It receives their replies and their timeouts. */
 export interface Workload {
   start(world: World): void
-  /** @param from the node that answered */
+  /** @param from the node that replied */
   replied(world: World, client: number, reply: Reply, from: NodeId): void
-  /** The time has come for which this client was last set to be woken. */
+  /** Called at the time that was last set for this client with `wakeAt`. */
   woken(world: World, client: number): void
 }
 
 /**
- * The simulated world: one protocol, its nodes, clients, network, disks and clocks, all from one
- * seed. It is a host in the sense of the contract, made of parts that each model one thing.
+ * The deterministic discrete-event simulator: one protocol with its nodes, clients, network, disks and
+ * clocks, all driven by one seed. It implements the `Host` contract from parts that each model one thing.
  */
 export class World {
   readonly options: WorldOptions
@@ -59,36 +59,33 @@ export class World {
   readonly signatures: IdealSignatures
   readonly observers: Observers
   readonly trace: Trace
-  /** Undefined where they are not recorded. */
+  /** Undefined unless causes are recorded. */
   readonly causes: Causes | undefined
-  /** Undefined where what is sent is not recorded. */
+  /** Undefined unless `recordSendings` is on. */
   readonly journal: Journal | undefined
-  /** Undefined where the class handles every message. */
+  /** Undefined if the protocol's class handles every message. */
   readonly fastPathDriver: FastPathDriver | undefined
-  /** The nodes, by number. */
+  /** The nodes, by id. */
   readonly hosts: readonly SimulatedNode[]
-  /** The nodes, and after them the second copies of twins, by place. */
+  /** By host index: the nodes, followed by the second copies of twins. */
   readonly #allHosts: readonly SimulatedNode[]
   readonly #adversary: Adversary | undefined
   readonly #samples: SchemaSamples | undefined
-  /**
-   * For nodes that do not follow the protocol: nobody is told what they do, since nothing is promised
-   * of them.
-   */
+  /** Observers without checkers, for Byzantine nodes. No property constrains what they do. */
   readonly #unobserved: Observers
   readonly #streams: Streams
-  /** What faults draw from, so that adding one does not reshuffle the rest. */
+  /** The random stream of faults. It is separate, so that adding a fault does not change other draws. */
   readonly faultRandom: Random
   readonly workloadRandom: Random
   nowMicros: Micros = 0
   /** Set to end `advance` after the current event. */
   stopped = false
-  /** Set by whoever wants to see what nodes put out. */
+  /** Called with every output of a node. */
   onOutput: ((node: NodeId, output: Output) => void) | undefined = undefined
   /** Called whenever a node is about to handle a message. */
   readonly deliveryListeners: ((to: NodeId, from: NodeId, packet: Packet) => void)[] = []
   readonly #workload: Workload | undefined
-  /** Each client's alarm, in the timing wheel. */
+  /** Each client's timer in the timing wheel. */
   readonly #alarms: readonly Timer[]
 
   constructor(options: WorldOptions, workload?: Workload) {
@@ -151,7 +148,7 @@ export class World {
     return this.observers.violation
   }
 
-  /** Starts every node and the workload. Comes once, before anything else. */
+  /** Starts every node and the workload. Call it once, before anything else. */
   start(): void {
     for (const host of this.#allHosts)
       if (this.copiesOf(host.self).includes(host)) host.boot(eventCode.start)
@@ -159,7 +156,7 @@ export class World {
     this.#workload?.start(this)
   }
 
-  /** A node that has followed the protocol until now begins to lie. */
+  /** Makes a correct node Byzantine. The text of the fault is part of the trace hash. */
   #turn(byzantineNode: NodeId, strategy: ByzantineStrategy): void {
     const { node, protocol } = this.options
     const behaviour = strategy.kind === 'attack' ? strategy.name : strategy.kind
@@ -171,8 +168,8 @@ export class World {
   }
 
   /**
-   * Runs until `limitMicros` is reached, `maxEvents` more have happened, or somebody stopped the
-   * world (a workload that has all it wanted, or a violation).
+   * Runs until the time `limitMicros`, for at most `maxEvents` events, or until a finished workload or a
+   * violation stops the world.
    */
   advance(
     limitMicros: Micros,
@@ -206,7 +203,7 @@ export class World {
     }
   }
 
-  /** What follows every event. */
+  /** Runs after every event. */
   endEvent(): void {
     this.mining.settle(this.nowMicros)
     this.observers.poll()
@@ -240,7 +237,7 @@ export class World {
     }
   }
 
-  /** Notes in the trace that a node handles a message now. */
+  /** Records in the trace that a node handles a message now. */
   noteDelivery(to: NodeId, from: NodeId, packet: Packet): void {
     const { message, kind, hash, sentIn } = packet
     this.trace.add(eventCode.deliver, this.nowMicros, to, from, kind, hash)
@@ -262,7 +259,7 @@ export class World {
     this.#workload?.replied(this, client, reply, from)
   }
 
-  /** Tells the checkers that the run is over, and looks for violations once more. */
+  /** Notifies the checkers that the run is over, and polls them once more. */
   finish(): void {
     // A step that threw may have left its node half changed.
     if (this.violation?.property !== hostProperties.assertion)
@@ -270,14 +267,14 @@ export class World {
     this.observers.finished(this.correct())
   }
 
-  /** The nodes that are up, by number. */
+  /** The nodes that are up, by id. */
   alive(): Map<NodeId, AnyNode> {
     const alive = new Map<NodeId, AnyNode>()
     for (const host of this.hosts) if (host.node) alive.set(host.self, host.node)
     return alive
   }
 
-  /** The nodes that are up, run and follow the protocol, by number. */
+  /** The nodes that are up, not paused and not Byzantine, by id. */
   correct(): Map<NodeId, AnyNode> {
     const correct = this.alive()
     for (const host of this.hosts) if (host.paused) correct.delete(host.self)
@@ -285,19 +282,19 @@ export class World {
     return correct
   }
 
-  /** A node, and where it is a twin its second copy too. */
+  /** A node's host, and that of its second copy if it is a twin. */
   copiesOf(id: NodeId): readonly SimulatedNode[] {
     const second = this.#adversary?.secondCopyOf(id)
     const host = this.hostOf(id)
     return second === undefined ? [host] : [host, this.hostAt(second)]
   }
 
-  /** The messages on their way, in the order of their arrival, where messages have names. */
+  /** The messages in flight, in order of arrival. Messages must have names. */
   inFlight(): MessageInFlight[] {
     return this.flights.list()
   }
 
-  /** Loses a message on its way. False if it is not there. */
+  /** Drops a message. Returns false if it is not in flight. */
   drop(name: MessageName): boolean {
     const dropped = this.flights.drop(name)
     if (!dropped) return false
@@ -307,7 +304,7 @@ export class World {
     return true
   }
 
-  /** Lets everything that is drawn from now on come from another seed. */
+  /** Reseeds all random streams. */
   reseed(seed: number): void {
     for (const { self } of this.hosts) this.fastPathDriver?.handBack(self)
     this.#streams.reseed(seed)
@@ -318,15 +315,12 @@ export class World {
     return this.observers.moment()
   }
 
-  /**
-   * Runs an action at a time: this is how faults come and go. The action must depend on nothing but
-   * the world.
-   */
+  /** Schedules an action, such as the start or end of a fault. The action must depend only on the world. */
   at(timeMicros: Micros, action: () => void): void {
     this.wheel.schedule(timeMicros, queuedKind.action, 0, 0, 0, action)
   }
 
-  /** Notes a fault in the trace, so that two runs that differ in their faults differ in their hashes. */
+  /** Records a fault in the trace, so that runs with different faults have different hashes. */
   noteFault(description: string): void {
     this.trace.add(eventCode.fault, this.nowMicros, 0, -1, -1, mixText(0, description))
     this.causes?.note(this.trace.current, noEvent, description)
@@ -339,7 +333,7 @@ export class World {
     this.transmission.request(client, to, { command, request, sentIn }, this.nowMicros)
   }
 
-  /** The same for a run that follows a schedule, which says when the request arrives. */
+  /** Like `request`, for a run whose schedule gives the arrival time. */
   requestListed(
     client: number,
     to: NodeId,
@@ -353,12 +347,12 @@ export class World {
     this.transmission.arrive(to, { command, request, sentIn }, sentMicros + takesMicros)
   }
 
-  /** Wakes a client at a time, which replaces the one asked for before. */
+  /** Sets a client's timer, replacing the previous deadline. */
   wakeAt(timeMicros: Micros, client: number): void {
     this.wheel.setTimer(this.#alarms[client] as Timer, timeMicros)
   }
 
-  /** A node, or the second copy of a twin. */
+  /** The host of a node, or of a twin's second copy. */
   hostAt(hostIndex: number): SimulatedNode {
     const host = this.#allHosts[hostIndex]
     if (!host) throw new RangeError(`nobody is at place ${hostIndex}`)

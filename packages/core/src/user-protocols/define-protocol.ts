@@ -169,7 +169,7 @@ function worldsOf(
   shape: Protocol['shape'],
   timers: readonly string[],
 ): CheckWorld[] {
-  // Who leads a log is not known here, and others refuse to write.
+  // The leader of a log is not known here, and other nodes reject writes.
   const ask = (text: string, node: number) => (propose ? { propose: text, node } : { write: text })
   const [one, two] = propose || write ? [[ask('a', 0)], [ask('a', 0), ask('b', 1)]] : [[], []]
   const timeouts = timers.length === 0 ? 0 : 1
@@ -198,8 +198,8 @@ function worldsOf(
 }
 
 /**
- * Few nodes, near and far. A protocol that decides within a few round trips must be hit within
- * them. So in half of the runs nodes crash early, for a moment.
+ * Small clusters, on fast and slow networks. A protocol that decides within a few round trips must be hit
+ * within them, so in half of the runs nodes crash early and briefly.
  */
 function swarmSettings(draw: Random): { readonly [setting: string]: unknown } {
   const crashes = draw.bernoulli(0.5) ? 0 : 1 + draw.below(6)

@@ -1,3 +1,3 @@
-/** Protocols of one's own. */
+/** User-defined protocols. */
 export { defineProtocol, type ProtocolDeclaration } from './define-protocol.ts'
 export { protocolFile, registerProtocolFile } from './protocol-file.ts'

@@ -3,16 +3,16 @@ import { defineProtocol, type ProtocolDeclaration } from './define-protocol.ts'
 import { registerProtocol } from './registry.ts'
 
 /**
- * The file that a protocol's name stands for, without a planted bug: `./first-come.ts` of
- * `./first-come.ts+forgets`. Undefined for a protocol of the catalogue.
+ * The file that a protocol name refers to, without a planted bug: `./first-come.ts` for
+ * `./first-come.ts+forgets`. Undefined for a built-in protocol.
  */
 export function protocolFile(name: string): string | undefined {
   return /^([^{\n]*\.[cm]?[jt]s)(?:\+[\w-]*)?$/i.exec(name)?.[1]
 }
 
 /**
- * Makes the protocol that a file exports known under the name of the file.
- * @throws RangeError that names the file, if it exports none, or an incomplete one
+ * Registers the protocol that a file exports under the file's name.
+ * @throws RangeError that names the file, if it exports no protocol or an incomplete one
  */
 export function registerProtocolFile(
   file: string,

@@ -1,9 +1,9 @@
 import type { AnyNode, DefinedProtocol } from '../model/index.ts'
 
-/** A program's own protocols, by name: a scenario is data, so it can only name its protocol. */
+/** The user-defined protocols by name. A scenario is plain data, so it refers to its protocol by name. */
 const known = new Map<string, DefinedProtocol>()
 
-/** From now on, the protocol's name stands for it in scenarios and everywhere else. */
+/** Registers a protocol, so that scenarios and commands can name it. */
 export function registerProtocol<N extends AnyNode>(
   protocol: DefinedProtocol<N>,
 ): DefinedProtocol<N> {

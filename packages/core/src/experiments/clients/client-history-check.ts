@@ -4,41 +4,40 @@ import type { PropertyReport } from '../report.ts'
 import { type SearchLimits, searchHistory } from './client-history-search.ts'
 import { linearizability, undecided } from './linearizability-report.ts'
 
-/** Half a minute of work, more or less, and half a gigabyte. */
+/** About half a minute of work, and half a gigabyte. */
 const defaultLimits: SearchLimits = {
   maxStates: 2_000_000,
   maxBytes: 1 << 29,
   maxSteps: 100_000_000,
 }
 
-/** What the clients of a run asked and were told. `points` and `writes` may spare the search. */
+/** The history that the clients of a run observed. `points` and `writes` may make the search unnecessary. */
 export type ClientObservations = Pick<KeyValueWorkload, 'history' | 'answers'> &
   Partial<Pick<KeyValueWorkload, 'points' | 'writes'>>
 
 /**
- * Decides, in slices of some milliseconds, whether the answers that the clients of a run got are
- * linearizable.
+ * Checks whether the client history of a run is linearizable, in slices of a few milliseconds.
  *
- * Most runs have proved that as they went (`LinearizationPoints`). For the others, it first tries the
- * order that the writes have in the log. If that explains the answers, it is the proof, however many
- * clients there are. For keys where it does not, a search decides, within limits.
+ * Most runs have already proved it incrementally (`LinearizationPoints`). For the others, it first tries the
+ * order of the writes in the log. If that order explains every reply, it is a proof, however many clients
+ * there are. For the keys that it does not explain, a bounded search decides.
  */
 export class ClientHistoryCheck {
   /** The revision of the history that is checked. */
   readonly revision: number
   /** Undefined until it is decided. */
   report: PropertyReport | undefined = undefined
-  /** How far it is, in words. */
+  /** A description of the check's progress. */
   progress = 'what the clients were told'
   private readonly work: Generator<string, PropertyReport, void>
 
-  /** @param log knows the place of each write in the log; undefined if there is no log */
+  /** @param log gives each write's index in the log; undefined if there is no log */
   constructor(clients: ClientObservations, log: ExactlyOnce | undefined, limits = defaultLimits) {
     this.revision = clients.history.revision
     this.work = decide(clients, log, limits)
   }
 
-  /** Goes on for a slice. Returns true once it is decided. */
+  /** Works for one slice. Returns true once the check is decided. */
   advance(): boolean {
     if (this.report) return true
     const { done, value } = this.work.next()
@@ -47,7 +46,7 @@ export class ClientHistoryCheck {
     return done === true
   }
 
-  /** Leaves the question open, unless it is decided. */
+  /** Marks the check as undecided, unless it has finished. */
   abandon(): void {
     this.report ??= undecided(`interrupted: ${this.progress}`)
   }

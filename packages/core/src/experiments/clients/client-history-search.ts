@@ -18,7 +18,7 @@ import type { PropertyReport } from '../report.ts'
 import type { ClientObservations } from './client-history-check.ts'
 import { linearizability, undecided } from './linearizability-report.ts'
 
-/** What the search may take: states for each key, memory, and steps for all keys together. */
+/** The limits of the search: states and memory per key, and steps for all keys together. */
 export interface SearchLimits {
   readonly maxStates: number
   readonly maxBytes: number
@@ -26,8 +26,8 @@ export interface SearchLimits {
 }
 
 /**
- * Looks for a linearization of the clients' history: first in the order of the log, then by a search
- * for the keys that this order does not explain. Yields its progress, in words.
+ * Looks for a linearization of the client history: first in log order, then by a search over the keys that
+ * this order does not explain. Yields descriptions of its progress.
  */
 export function* searchHistory(
   clients: ClientObservations,
@@ -49,7 +49,7 @@ export function* searchHistory(
 
 type KeyValueOperation = Operation<KeyValueAction, KeyValueOutcome>
 
-/** The writes that the state machine ran, in the order of the log. */
+/** The writes that the state machine applied, in log order. */
 function inLogOrder(
   { writes }: ClientObservations,
   log: ExactlyOnce | undefined,

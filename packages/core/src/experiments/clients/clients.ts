@@ -22,20 +22,20 @@ const proposalSpreadMicros = 10_000
 /** With few keys, a read that misses a write is likely to be of the key that was written. */
 const variedKeys = 3
 
-/** How many clients there are: those of the workload, those of scripted requests, and the administrator. */
+/** The total number of clients: those of the workload, those of scripted requests, and the administrator. */
 export function clientsOf(plan: Plan): number {
   const { clients, workload, nodes, membershipChanges } = plan
   const ofWorkload = clients + (workload === 'store' ? nodes : 0)
   return ofWorkload + scriptedClientsOf(plan) + (membershipChanges ? 1 : 0)
 }
 
-/** One for each request that reads or writes keys, and after them one for all other requests. */
+/** One client for each request that reads or writes keys, followed by one for all other requests. */
 export function scriptedClientsOf({ requests = [] }: Plan): number {
   const ofKeys = requests.filter(usesKeys).length
   return ofKeys + (ofKeys < requests.length ? 1 : 0)
 }
 
-/** The clients of a run: those of its workload, and an administrator if the members change. */
+/** The clients of a run: those of its workload, and an administrator if the membership changes. */
 export class Clients {
   readonly keyValue: KeyValueWorkload | undefined
   readonly store: StoreWorkload | undefined
@@ -45,9 +45,9 @@ export class Clients {
   scripted: ScriptedCommands | undefined
   /** Turns requests into the protocol's commands. */
   readonly forms: RequestForms
-  /** Takes the place of all others if the steps of the run are listed. */
+  /** Replaces all other clients if the run's steps are listed. */
   readonly listed: ListedClients | undefined
-  /** The clients whose waits are measured. */
+  /** The clients whose latency is measured. */
   private readonly measured:
     | KeyValueWorkload
     | StoreWorkload
@@ -58,11 +58,10 @@ export class Clients {
   readonly all: Workload | undefined
 
   /**
-   * @param onLatency told how long a client waited for each operation, until it was answered or
-   * given up
-   * @param maxOperations after which the run ends
-   * @param requests turns commands into the protocol's own: its forms, or ones that also remember
+   * @param onLatency called with each operation's latency, when it completes or is given up
+   * @param requests turns requests into the protocol's commands: its own forms, or ones that also remember
    * each command
+   * @param maxOperations the run ends after this many operations
    */
   constructor(
     plan: Plan,
@@ -129,7 +128,7 @@ export class Clients {
     this.all = this.together(plan, ofWorkload, requests)
   }
 
-  /** The clients that must all be served again once the faults are over. */
+  /** The clients that must all make progress once the faults are over. */
   get served(): KeyValueWorkload | StoreWorkload | undefined {
     return this.keyValue ?? this.store
   }

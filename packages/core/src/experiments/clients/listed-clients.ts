@@ -19,25 +19,25 @@ import { commandOf, type ParsedRequest, parseRequest } from '../scenario/request
 
 type Ask = Extract<Step, { readonly kind: 'ask' }>
 
-/** One operation of a client. The client may ask for it more than once, and ask several nodes. */
+/** One client operation. The client may send it several times, and to several nodes. */
 interface Operation {
   readonly client: number
   readonly asked: ParsedRequest
   readonly request: RequestId
   readonly answers: MatchingAnswers
-  /** Its number in the history, and when it was called; undefined before it is first asked for. */
+  /** Its index in the history, and its invocation time; undefined until it is first sent. */
   called: { readonly number: number; readonly micros: number } | undefined
   answered: boolean
-  /** How often it is asked for in the whole run, and how many of these attempts were refused. */
+  /** The number of its attempts in the whole run, and how many of them were rejected. */
   attempts: number
   refusals: number
 }
 
 /**
- * Clients that ask for exactly what the steps of a run list, at the listed times. The answers do
- * not change what they ask for. An operation whose outcome they never learn stays open.
+ * Clients that send exactly the requests that a run's steps list, at the listed times, whatever the replies
+ * are. An operation whose outcome they never learn stays open in the history.
  *
- * The writes of a client form sessions. Their numbers are consecutive, whichever writes are listed.
+ * A client's writes form sessions. Their sequence numbers are consecutive, whichever writes are listed.
  */
 export class ListedClients implements Workload {
   readonly history = new HistoryRecorder<KeyValueCommand, KeyValueResult>()
@@ -48,10 +48,7 @@ export class ListedClients implements Workload {
   private readonly operations = new Map<string, Operation>()
   private readonly byRequest = new Map<string, Operation>()
 
-  /**
-   * @param endpoints how many clients there are. Their reads, and their sessions after the first,
-   * use client numbers from there on.
-   */
+  /** @param endpoints the number of clients. Their reads and later sessions use client ids from there on. */
   constructor(
     asks: readonly Ask[],
     forms: RequestForms,
@@ -135,8 +132,8 @@ export class ListedClients implements Workload {
   }
 
   /**
-   * A refusal is final for its attempt, so an operation that was refused every time did not take
-   * place. If nodes may lie, a refusal proves nothing.
+   * A rejection is final for its attempt, so an operation that was rejected every time did not take effect.
+   * If nodes may be Byzantine, a rejection proves nothing.
    */
   private refused(operation: Operation): void {
     if (this.rule.asks !== 'one' || !operation.called) return

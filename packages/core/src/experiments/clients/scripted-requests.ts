@@ -24,7 +24,7 @@ interface Sent {
   answer?: { readonly outcome: Outcome; readonly atMicros: Micros }
 }
 
-/** Sends the requests that a scenario scripts, each at its time or trigger, and keeps their answers. */
+/** Sends a scenario's scripted requests at their times or triggers, and records the replies. */
 export class ScriptedRequests {
   readonly #plan: Plan
   readonly #world: World
@@ -43,14 +43,14 @@ export class ScriptedRequests {
     }
   }
 
-  /** The requests as they were sent, and as they are written if they were not. */
+  /** The requests as they were sent. Unsent ones keep their original text. */
   explicit(): string[] {
     return [...this.#sent.map(({ explicit }) => explicit), ...this.#unsent()].map(
       formatScriptedRequest,
     )
   }
 
-  /** What became of each request, in one line each. */
+  /** The outcome of each request, one line each. */
   report(): string[] {
     return [
       ...this.#sent.map((sent) => `${formatScriptedRequest(sent.explicit)}: ${outcomeText(sent)}`),
@@ -63,7 +63,7 @@ export class ScriptedRequests {
     return this.#plan.requests?.filter((request) => !sent.has(request)) ?? []
   }
 
-  /** @param index its place among the requests that read or write keys */
+  /** @param index its index among the requests that read or write keys */
   #send(scripted: ScriptedRequest, it: NodeId | undefined, index: number): void {
     const world = this.#world
     const [to] = scripted.target ? nodesOf(world, scripted.target, it) : []

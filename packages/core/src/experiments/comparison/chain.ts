@@ -5,14 +5,14 @@ import type { Verdict } from '../report.ts'
 import type { Scenario } from '../scenario/scenario.ts'
 import type { OutageResult } from './outage.ts'
 
-/** Bitcoin's: a megabyte of payments of a quarter of a kilobyte, ten minutes apart. */
+/** Bitcoin's parameters: 1 MB blocks of 250-byte payments, ten minutes apart. */
 const blockBytes = 1_000_000
 const paymentBytes = 250
 const spacingSeconds = 600
 const blocks = 120
 /**
- * The fault strikes after `struckBlocks` block intervals, and lasts for `lastingBlocks`: as many as
- * a chain can bear.
+ * The fault starts after `struckBlocks` block intervals, and lasts for `lastingBlocks`, as many as a chain
+ * tolerates.
  */
 const struckBlocks = 40
 const lastingBlocks = 2
@@ -26,7 +26,7 @@ export interface BlockCost {
   readonly staleRate: number
   readonly spacingSeconds: number
   readonly paymentsPerSecond: number
-  /** Where that figure comes from. */
+  /** How that rate was derived. */
   readonly paymentsHow: string
   readonly verdict: Verdict
   readonly because?: string
@@ -46,7 +46,7 @@ function scenarioOf(protocol: string, { nodes, network, seed }: Deployment): Sce
     seed,
     workload: 'none',
     until: blocks,
-    // Whole blocks are sent. That takes as many bytes as passing on their payments one by one.
+    // Full blocks are sent, which takes as many bytes as relaying their payments one by one.
     parameters: { blockBytes, compactBlockUsage: 0, targetSpacingSeconds: spacingSeconds },
   }
 }
@@ -67,10 +67,7 @@ export function blockCostOf(protocol: string, deployment: Deployment): BlockCost
   }
 }
 
-/**
- * A chain has no leader to lose. When a node crashes, or some are cut off, blocks go on more
- * slowly.
- */
+/** A chain has no leader to lose. During a crash or a partition, blocks just come more slowly. */
 export function chainThrough(
   protocol: string,
   deployment: Deployment,

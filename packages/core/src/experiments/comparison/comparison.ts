@@ -9,15 +9,15 @@ import { type Finality, finalityOf } from './finality.ts'
 import { type LoadPoint, underLoad } from './load.ts'
 import { type OutageResult, throughLeaderCrash, throughPartition } from './outage.ts'
 
-/** What is compared: the same world, seed and workload for all. */
+/** The settings of a comparison. All protocols get the same network, seed and workload. */
 export interface ComparisonSettings {
   readonly protocols: readonly string[]
   readonly nodes: number
   readonly network: string
   readonly seed: number
-  /** How many clients ask at once, in the points of the curve of throughput, ascending. */
+  /** The numbers of concurrent clients for the throughput curve, in ascending order. */
   readonly clients: readonly number[]
-  /** A payment or an entry is called final when an attacker undoes it with at most this probability. */
+  /** A payment or an entry counts as final once an attacker can revert it with at most this probability. */
   readonly risk: number
   /** That attacker's share of the hash power, for protocols with proof of work. */
   readonly attackerShare: number
@@ -43,18 +43,15 @@ export interface Compared {
   readonly tolerance: { readonly bound: string; readonly maximumFaulty: number }
   /** One request at a time, on a network where every message takes the same time. */
   readonly alone: DecisionCost | BlockCost
-  /**
-   * Throughput and latency for each number of clients; with the last one the protocol is saturated,
-   * or nearly.
-   */
+  /** Throughput and latency for each number of clients. The last one saturates the protocol, or nearly. */
   readonly load: readonly LoadPoint[]
   readonly throughput: { readonly perSecond: number; readonly how: string }
-  /** With the fewest clients, in milliseconds; of a chain, until a payment is final. */
+  /** The latency with the fewest clients, in milliseconds. For a chain, the time until a payment is final. */
   readonly latencyMs: { readonly p50: number; readonly p99: number }
   readonly leaderCrash: OutageResult
   readonly partition: OutageResult
   readonly finality: Finality
-  /** The worst of all the runs that this column is made of. */
+  /** The worst verdict of all the runs behind this column. */
   readonly verdict: Verdict
   readonly because?: string
 }
@@ -72,8 +69,8 @@ export interface Comparison {
 }
 
 /**
- * Makes sure that these protocols can be compared, before anything runs.
- * @throws ScenarioError: one line that says what is wrong, and what would be right
+ * Checks that these protocols can be compared, before anything runs.
+ * @throws ScenarioError with a one-line message that says what is wrong, and how to fix it
  */
 export function checkComparison({ protocols, nodes, network, seed }: ComparisonSettings): void {
   if (protocols.length === 0)
@@ -95,7 +92,7 @@ export function checkComparison({ protocols, nodes, network, seed }: ComparisonS
   }
 }
 
-/** Runs one protocol through everything that is compared. */
+/** Runs all the measurements of a comparison for one protocol. */
 export function compared(
   name: string,
   settings: ComparisonSettings,

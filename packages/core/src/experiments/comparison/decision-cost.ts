@@ -5,28 +5,28 @@ import { planOf } from '../plan/plan.ts'
 import type { Verdict } from '../report.ts'
 
 /**
- * How long every message takes: little, compared with the time between two heartbeats. Nothing else
- * takes any time.
+ * The latency of every message. It is short compared with the heartbeat interval, and nothing else takes
+ * time.
  */
 const hopMicros: Micros = 1_000
-/** Decisions before the count begins: a leader is found, and a pipeline is filled. */
+/** Warm-up decisions, during which a leader is elected and the pipeline fills. */
 const warmUp = 5
 /** Decisions that are counted. */
 const counted = 40
 
-/** What one decision costs when it is the only one. */
+/** The cost of one decision without concurrent requests. */
 export interface DecisionCost {
   readonly messagesPerDecision: number
   readonly bytesPerDecision: number
-  /** From the moment the nodes have a request until one of them commits it, in message delays: the median. */
+  /** The median number of message delays from a request's arrival at the nodes to its first commit. */
   readonly messageDelays: number
   readonly verdict: Verdict
   readonly because?: string
 }
 
 /**
- * One client that sends one request after the other, on a network where every message takes the
- * same time and nothing else takes any. This is what the papers count.
+ * Measures one client that sends one request at a time, on a network where every message has the same latency
+ * and nothing else takes time. This is how papers count messages and delays.
  */
 export function decisionCostOf(protocol: string, nodes: number, seed: number): DecisionCost {
   const plan = planOf({
@@ -65,7 +65,7 @@ export function decisionCostOf(protocol: string, nodes: number, seed: number): D
   }
 }
 
-/** From each call's arrival at the nodes to its commit, in message delays; the first ones do not count. */
+/** The message delays from each request's arrival to its commit, without the warm-up. */
 function delaysOf(experiment: Experiment, committedAt: readonly Micros[]): number[] {
   const calls = experiment.clients.keyValue?.history.history() ?? []
   return calls

@@ -5,25 +5,20 @@ import {
   rosenfeldProbability,
 } from '../reproduction/nakamoto/double-spend-formulas.ts'
 
-/** When a decision is final: from then on it is never, or hardly ever, undone. */
+/** A protocol's finality: when a decision can no longer be reverted, or only with negligible probability. */
 export interface Finality {
   readonly kind: 'immediate' | 'probabilistic'
-  /** How many blocks deep a decision must be, its own block counted; 0 if one answer is final. */
+  /** The number of confirmations that a decision needs, including its own block; 0 for immediate finality. */
   readonly depth: number
-  /**
-   * The probability that an attacker with `attackerShare` of the hash power undoes a block that is
-   * that deep.
-   */
+  /** The probability that an attacker with `attackerShare` of the hash power reverts a block at that depth. */
   readonly risk: number
   readonly attackerShare: number
-  /** How long that takes from the decision on: the median, and the 99th percentile. */
+  /** The time from the decision to finality: the median, and the 99th percentile. */
   readonly secondsP50: number
   readonly secondsP99: number
 }
 
-/**
- * @param spacingSeconds between two blocks, for a chain
- */
+/** @param spacingSeconds the block interval of a chain */
 export function finalityOf(
   protocol: Protocol,
   { risk, attackerShare }: { readonly risk: number; readonly attackerShare: number },
@@ -43,7 +38,7 @@ export function finalityOf(
   }
 }
 
-/** How many mean intervals `blocks` blocks take with this probability: they come as a Poisson process. */
+/** A quantile of the time for `blocks` blocks, in mean intervals. Blocks arrive as a Poisson process. */
 function waitFor(blocks: number, probability: number): number {
   let low = 0
   let high = 1

@@ -4,13 +4,13 @@ import { withWaiting } from '../metrics/client-latency.ts'
 import { planOf } from '../plan/plan.ts'
 import type { Verdict } from '../report.ts'
 
-/** Measuring begins then: a leader is elected, and the queues have reached their length. */
+/** The measurement starts after this time, when a leader is elected and the queues are in a steady state. */
 const warmUpMicros = 4_000_000
 const measuredMicros = 4_000_000
-/** Enough operations to know a rate by, so that a fast protocol on a fast network ends early. */
+/** Enough operations to measure a rate, so that a fast protocol on a fast network ends early. */
 const enoughOperations = 20_000
 
-/** Throughput and latency with so many clients, each of which asks again as soon as it is answered. */
+/** Measures throughput and latency with this many closed-loop clients without think time. */
 export interface LoadPoint {
   readonly clients: number
   readonly perSecond: number
@@ -31,7 +31,7 @@ export function underLoad(
   )
   const { world } = experiment
   const { keyValue } = experiment.clients
-  // A fast protocol may warm up for less time: by then its answers come at their usual rate.
+  // A fast protocol needs a shorter warm-up to reach its steady rate.
   while (
     world.nowMicros < warmUpMicros &&
     (keyValue?.completed ?? 0) < enoughOperations / 2 &&
@@ -45,7 +45,7 @@ export function underLoad(
   const toMicros = world.nowMicros
   const completed = (keyValue?.completed ?? 0) - before
   const { latency } = withWaiting(ended, keyValue?.waits(world) ?? [])
-  // Checking so many overlapping operations for linearizability takes too long. Other runs do that.
+  // Checking this many concurrent operations for linearizability would take too long. Other runs check it.
   const { violation } = world
   return {
     clients,

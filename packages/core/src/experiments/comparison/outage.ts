@@ -10,18 +10,18 @@ const lastingMicros = 6_000_000
 const endMicros = 20_000_000
 const bucketMicros = 250_000
 
-/** How a protocol gets through a fault. */
+/** How a protocol's availability is affected by a fault. */
 export interface OutageResult {
-  /** The longest time, from the fault on, in which nobody was answered. */
+  /** The longest time without any reply, from the start of the fault. */
   readonly secondsWithoutProgress: number
   /** The same before the fault, for comparison. */
   readonly usualSeconds: number
-  /** The fault in words, and what else there is to say of it. */
+  /** A description of the fault. */
   readonly what: string
-  /** Operations answered in each quarter of a second, from the start. */
+  /** The operations completed in each quarter of a second. */
   readonly timeline: readonly number[]
   readonly bucketSeconds: number
-  /** When the fault struck, and for how long. */
+  /** The start and the duration of the fault. */
   readonly struckSeconds: number
   readonly lastingSeconds: number
   readonly verdict: Verdict
@@ -34,7 +34,7 @@ interface Deployment {
   readonly seed: number
 }
 
-/** A few clients who ask now and then: enough to see when nobody is answered. */
+/** A few clients with a think time: enough to detect an outage. */
 function quiet(protocol: string, { nodes, network, seed }: Deployment): Scenario {
   const seconds = endMicros / 1_000_000
   return {
@@ -49,7 +49,7 @@ function quiet(protocol: string, { nodes, network, seed }: Deployment): Scenario
   }
 }
 
-/** The node that leads, or whose turn it is, is down for some seconds. */
+/** Crashes the current leader or proposer for a few seconds. */
 export function throughLeaderCrash(protocol: string, deployment: Deployment): OutageResult {
   const scenario = quiet(protocol, deployment)
   const [leader] = leadersOf(scenario)
@@ -60,7 +60,7 @@ export function throughLeaderCrash(protocol: string, deployment: Deployment): Ou
   )
 }
 
-/** As many nodes as may be faulty, the leader among them, are cut off from the others for some seconds. */
+/** Partitions the leader, and as many other nodes as may be faulty, from the rest for a few seconds. */
 export function throughPartition(
   protocol: string,
   declared: Protocol,
@@ -69,8 +69,8 @@ export function throughPartition(
   const scenario = quiet(protocol, deployment)
   const most = declared.resilience.maximumFaulty(deployment.nodes)
   const all = Array.from({ length: deployment.nodes }, (_, node) => node)
-  // The nodes before the leader are cut off with it. If the nodes lead in turn, the next leader is
-  // then on the other side.
+  // The minority has the leader and the nodes before it. If leadership rotates, the next leader is then in
+  // the majority.
   const [leader = 0] = leadersOf(scenario)
   const order = all.map((i) => (leader - i + deployment.nodes) % deployment.nodes)
   const away = order.slice(0, most).sort((left, right) => left - right)
@@ -86,10 +86,7 @@ export function throughPartition(
   )
 }
 
-/**
- * Who leads at the moment when the fault will strike, found by running the scenario without the
- * fault.
- */
+/** Finds the leader at the time of the fault, by running the scenario without the fault. */
 function leadersOf(scenario: Scenario): NodeId[] {
   const experiment = new Experiment(planOf(scenario))
   const { protocol } = experiment.plan
@@ -111,7 +108,7 @@ function through(scenario: Scenario, what: string): OutageResult {
     if (bucket < timeline.length) timeline[bucket] = (timeline[bucket] as number) + 1
   }
   return {
-    // Before that some protocols are still electing a leader.
+    // Before this time some protocols are still electing a leader.
     usualSeconds: longestGap(answered, struckMicros / 2, struckMicros) / 1_000_000,
     secondsWithoutProgress: longestGap(answered, struckMicros, endMicros) / 1_000_000,
     what,

@@ -11,13 +11,13 @@ interface Mined {
   readonly height: number
   readonly miner: NodeId
   readonly timeMicros: Micros
-  /** Which nodes have adopted the block, in this life or an earlier one, and how many those are. */
+  /** The nodes that have adopted the block, in any incarnation, and their number. */
   readonly has: Uint8Array
   reached: number
   readonly delayMicros: { p50: Micros; p90: Micros; p100: Micros }
 }
 
-/** The figures of a chain: what was mined, where it went and how long it took. */
+/** The metrics of a chain: blocks mined, stale blocks, forks and propagation times. */
 export class ChainMetrics {
   /** The greatest height that any node has adopted. */
   height = 0

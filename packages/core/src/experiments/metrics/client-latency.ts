@@ -3,11 +3,11 @@ import { LatencyHistogram } from '../../simulator/latency-histogram.ts'
 import type { RunReport } from '../report.ts'
 
 /**
- * How long clients waited, including those that still do: without them an outage that lasts to the
- * end of a run would not show. A client that has just asked says nothing of that. So an open wait
- * counts once it is longer than 99% of those that ended, with its length until now.
- * @param ended the waits that ended with an answer, or were given up
- * @param waits how long others have waited until now
+ * Client latencies, including outstanding operations. Without those, an outage that lasts to the end of a run
+ * would not show. An operation that was just sent says nothing about an outage, so an outstanding one counts,
+ * with its wait so far, only once it has waited longer than 99% of the finished ones.
+ * @param ended the latencies of the operations that completed or were given up
+ * @param waits how long the outstanding operations have waited
  */
 export function withWaiting(
   ended: LatencyHistogram,
@@ -20,7 +20,7 @@ export function withWaiting(
   return { latency, stillWaiting: latency.count - ended.count }
 }
 
-/** Latency as a report states it, in milliseconds; null if nobody waited. */
+/** The latency metrics of a report, in milliseconds; null if there were no operations. */
 export function latencyMetrics(latency: LatencyHistogram): RunReport['metrics']['latencyMs'] {
   if (latency.count === 0) return null
   return {

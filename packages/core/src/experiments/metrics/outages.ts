@@ -2,9 +2,8 @@ import type { Micros } from '../../model/index.ts'
 import { LongestGap } from './longest-gap.ts'
 
 /**
- * Measures the longest outage of a run. An outage begins when a client waits for an answer, and ends
- * when any client gets one. A client that gives up does not end it, and a pause in which no client
- * asks for anything does not begin one.
+ * Measures the longest outage of a run. An outage begins when a client waits for a reply, and ends when any
+ * client gets one. A client that gives up does not end it, and idle time without requests does not begin one.
  */
 export class Outages {
   private readonly gap = new LongestGap(0, this.startOfOutage.bind(this))

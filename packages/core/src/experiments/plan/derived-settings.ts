@@ -8,21 +8,21 @@ import { formatStrategy } from '../scenario/byzantine-spec.ts'
 import { type Disruption, defaultProgressBoundMicros } from '../verdict/progress.ts'
 import type { Plan } from './plan.ts'
 
-/** The share of a chaos run in which faults strike; in the rest it heals, and progress is demanded. */
+/** The share of a chaos run in which faults are injected. The rest is healed, and must make progress. */
 export const faultyShare = 0.6
 
-/** When the faults of a run are over, and progress is demanded. */
+/** The time at which a run's faults are over, and progress is required. */
 export function faultsEndOf(plan: Plan): Micros {
   const turns = [...plan.byzantine.values()].map(({ sinceMicros = 0 }) => sinceMicros)
   return greatestOf([healingMicrosOf(plan), ...turns])
 }
 
 /**
- * When chaos heals a run. A node that begins to lie later does not change that, so that all before it
- * stays as it was.
+ * The time at which chaos heals a run. A node that turns Byzantine later does not change it, so that the run
+ * up to then stays the same.
  */
 export function healingMicrosOf(plan: Plan): Micros {
-  // When a triggered fault ends is known only once it has struck.
+  // The end of a triggered fault is known only once it is injected.
   const timed = plan.faults.filter(({ chain }) => !chain)
   const ends = timed.map((fault) => fault.atMicros + (fault.forMicros ?? 0))
   const gst = plan.synchrony.kind === 'partial' ? plan.synchrony.gstMicros : 0
@@ -30,14 +30,14 @@ export function healingMicrosOf(plan: Plan): Micros {
   return greatestOf([0, gst, chaos, ...ends])
 }
 
-/** How long after `faultsEndOf` every client must be served. */
+/** The time after `faultsEndOf` within which every client must get a reply. */
 export function progressBoundOf(plan: Plan): Micros {
   const { protocol, parameters, nodes } = plan
   const neededMicros = protocol.recoveryMicros?.(parameters, nodes, faultsEndOf(plan)) ?? 0
   return Math.max(defaultProgressBoundMicros, neededMicros)
 }
 
-/** What it is that is over at `faultsEndOf`. */
+/** What ends at `faultsEndOf`, for messages. */
 export function lastDisruptionOf(plan: Plan): Disruption {
   if (faultsEndOf(plan) === 0 && plan.faults.length === 0) return 'the start'
   const withoutFaults = faultsEndOf({ ...plan, faults: [], chaos: false })
@@ -68,37 +68,36 @@ export function chaosOf(plan: Plan, world: World): Fault[] {
 }
 
 /**
- * How long a client waits for an answer before it asks another node. With varied requests that is a
- * few round trips, or one lost request would keep a client out of most of a short run.
+ * A client's timeout before it retries at another node. With varied requests it is a few round trips, or one
+ * lost request would stall a client for most of a short run.
  */
 export function clientTimeoutOf({ variedRequests, network }: Plan, defaultMicros: Micros): Micros {
   if (!variedRequests) return defaultMicros
   return Math.min(defaultMicros, Math.max(100_000, Math.round(4 * defaultDelayBound(network))))
 }
 
-/** Each node's hash power. Together they find blocks at the target spacing at first. */
+/** Each node's hash rate. Initially, they together find blocks at the target interval. */
 export function hashesPerSecondOf(plan: Plan): number[] {
   const total = plan.protocol.initialHashesPerSecond?.(plan.parameters) ?? 0
   return plan.hashShares.map((share) => share * total)
 }
 
 /**
- * How fast clocks drift apart: as fast as quartz clocks do, but no faster than the protocol
- * tolerates. A chain's run lasts weeks, in which such clocks would differ by minutes, so there they
- * are kept right from outside.
+ * The drift of the clocks: that of quartz clocks, but at most what the protocol tolerates. A chain's run
+ * lasts weeks, in which such clocks would diverge by minutes, so there they are assumed to be synchronized.
  */
 export function clockDriftPpmOf(plan: Plan): number {
   return plan.protocol.shape === 'chain' ? 0 : Math.min(100, plan.protocol.clocks.largestDriftPpm)
 }
 
-/** The nodes that do not follow the protocol, as a scenario has them. */
+/** The Byzantine nodes, in the syntax of a scenario. */
 export function byzantineOf({ byzantine }: Plan): string[] {
   return [...byzantine]
     .sort(([left], [right]) => left - right)
     .map(([node, strategy]) => `${node}=${formatStrategy(strategy)}`)
 }
 
-/** Whether a fault of the run is aimed at single messages, which then need names. */
+/** Whether a fault of the run targets single messages, which then need names. */
 export function reachesMessages(plan: Plan): boolean {
   return actionsOf(plan).some((action) => 'message' in action)
 }

@@ -6,7 +6,7 @@ import type { Plan } from './plan.ts'
 import { triggerNamesOf } from './run-triggers.ts'
 
 /**
- * Reads the faults, requests and interventions of a scenario.
+ * Parses the faults, requests and interventions of a scenario.
  * @throws ScenarioError
  */
 export function scriptOf(

@@ -36,7 +36,7 @@ import { scriptOf } from './plan-script.ts'
 
 type WorkloadName = 'key-value' | 'store' | 'proposals' | 'payments' | 'none'
 
-/** A scenario with everything decided and checked: what an experiment is built from. */
+/** A validated scenario with all defaults filled in. `planOf` creates it, and an `Experiment` runs it. */
 export interface Plan {
   readonly scenario: Scenario
   readonly protocol: Protocol
@@ -47,20 +47,20 @@ export interface Plan {
   readonly network: NetworkProfile
   readonly synchrony: Synchrony
   readonly faults: readonly Fault[]
-  /** Absent if the scenario scripts none. */
+  /** @internal Absent if the scenario scripts no request. */
   readonly requests?: readonly ScriptedRequest[]
   readonly chaos: boolean
   readonly byzantine: ReadonlyMap<NodeId, ByzantineStrategy>
-  /** Virtual time at which the run ends at the latest. */
+  /** The latest virtual time at which the run ends. */
   readonly endMicros: Micros
   readonly until: number | undefined
   readonly workload: WorkloadName
   readonly clients: number
-  /** Between an answer and a client's next request; undefined: as usual for the workload. */
+  /** The think time between a reply and a client's next request; undefined for the workload's default. */
   readonly thinkMicros: Micros | undefined
-  /** The operations a second of an open loop; undefined for a closed one. */
+  /** The operations per second of an open loop; undefined for a closed loop. */
   readonly operationsPerSecond: number | undefined
-  /** The share of operations that only read; undefined: as usual. */
+  /** The share of operations that are reads; undefined for the default. */
   readonly readShare: number | undefined
   readonly variedRequests?: boolean
   readonly parameters: ParameterValues
@@ -69,15 +69,15 @@ export interface Plan {
   readonly costs: Costs
   readonly hashShares: readonly number[]
   readonly membershipChanges: boolean
-  /** Faults by hand that strike after so many events. */
+  /** @internal Manual faults that are injected after a number of events. */
   readonly interventions: readonly { readonly event: number; readonly fault: Fault }[]
-  /** Faults by hand that strike at their times. */
+  /** @internal Manual faults that are injected at their times. */
   readonly timedInterventions: readonly Fault[]
-  /** All that happens besides the faults; undefined if the world decides that. */
+  /** @internal Every event other than the faults, if the scenario lists them. */
   readonly steps: readonly Step[] | undefined
 }
 
-/** A scenario with the declaration of a program's own protocol in place of a name. */
+/** A scenario that has the declaration of a user's protocol instead of a name. */
 export interface UserScenario extends Omit<Scenario, 'protocol'> {
   readonly protocol: ProtocolDeclaration
 }
@@ -90,8 +90,8 @@ function named(scenario: Scenario | UserScenario): Scenario {
 }
 
 /**
- * Decides everything that a scenario leaves open, and checks everything that it says.
- * @throws ScenarioError: one line that says what is wrong, where, and what would be right
+ * Validates a scenario, and fills in its defaults.
+ * @throws ScenarioError with a one-line message that says what is wrong, where, and how to fix it
  */
 export function planOf(wanted: Scenario | UserScenario): Plan {
   const given = within('', () => named(wanted))
@@ -137,8 +137,8 @@ export function planOf(wanted: Scenario | UserScenario): Plan {
     parameters,
     passing: (scenario.passing ?? 'reference') as Passing,
     disk: within('disk: ', () => diskOf(scenario.disk ?? 'default')),
-    // A miner's work is hashing, which is simulated as a lottery. All other costs are in the
-    // network's figures.
+    // A miner's work is hashing, which is simulated as a lottery. All other costs are included in the
+    // network's latencies.
     costs: chain ? noCosts : defaultCosts,
     hashShares: within('hashPower: ', () => hashSharesOf(scenario.hashPower, nodes, protocol)),
     membershipChanges: within('membershipChanges: ', () => membershipChangesOf(scenario, protocol)),
@@ -155,7 +155,7 @@ function networkOf({ network }: Scenario, { shape }: Protocol): NetworkProfile {
     typeof network === 'object'
       ? parseNetwork(network)
       : profileNamed(network ?? (chain ? 'bitcoin' : 'lan'))
-  // Nodes that vote must reach everybody. A few links are enough only for what neighbours pass on.
+  // Voting protocols need a full mesh. A sparse graph is enough only for gossip.
   const votes = shape === 'decision' || shape === 'log'
   return votes ? { ...profile, topology: { kind: 'mesh' } } : profile
 }
@@ -192,8 +192,8 @@ function checkCommand(
 }
 
 /**
- * Why the runs of a protocol may withhold nothing: a message that is not delivered for long, or a
- * timer that does not go off, would break what the protocol assumes. Undefined if they may.
+ * Why a protocol's runs cannot be given as steps: withholding a message or a timeout would break its
+ * assumptions. Undefined if they can.
  */
 export function whyNotToWithhold({
   protocol,
@@ -205,7 +205,7 @@ export function whyNotToWithhold({
   return undefined
 }
 
-/** The blocks that a network is measured to carry, as a chain protocol's parameters. */
+/** The measured block sizes of a network, as parameters of a chain protocol. */
 function blockParameters({ blocks }: NetworkProfile): { [name: string]: number } {
   if (!blocks) return {}
   const { blockIntervalSeconds, ...sizes } = blocks
@@ -261,8 +261,7 @@ function byzantineOf(
 
 function synchronyOf(text: string | undefined, protocol: Protocol): Synchrony {
   if (text === undefined) {
-    // A chain's network is timely in another sense: its delays are short, compared with the time
-    // between blocks.
+    // A chain's timing assumption is different: delays are short compared with the block interval.
     const bounded = protocol.shape !== 'chain' && protocol.synchrony === 'synchronous'
     return bounded ? { kind: 'synchronous' } : { kind: 'measured' }
   }
@@ -284,7 +283,7 @@ function diskOf(text: string): DiskModel {
   return { ...defaultDisk, syncMicros: parseDuration(text) }
 }
 
-/** A run without an end of its own ends when it has shown enough: twenty seconds of a log, a hundred blocks of a chain. */
+/** The default length of a run: twenty seconds of a log, or a hundred blocks of a chain. */
 function endOf(scenario: Scenario, protocol: Protocol, parameters: ParameterValues): Micros {
   if (scenario.for !== undefined) {
     const micros = parseDuration(scenario.for)
@@ -294,7 +293,7 @@ function endOf(scenario: Scenario, protocol: Protocol, parameters: ParameterValu
   }
   const spacing = parameters.targetSpacingSeconds
   if (protocol.shape === 'chain' && spacing !== undefined) {
-    // With `until` the run ends by itself: this is enough time for a slow start and bad luck.
+    // With `until` the run ends by itself. This limit leaves time for a slow start and an unlucky seed.
     const blocks = scenario.until === undefined ? 100 : scenario.until * 5 + 50
     return Math.min(maxMicros, Math.round(blocks * spacing * microsPerSecond))
   }
@@ -363,7 +362,7 @@ function checkExpectedProperty(plan: Plan): void {
     )
 }
 
-/** The fields that were added to `Plan` after its first release, with the values that change nothing. */
+/** The fields that were added to `Plan` after its first release, with neutral values. */
 const laterFields = { timedInterventions: [] } as const satisfies Partial<Plan>
 
 type LaterField = keyof typeof laterFields

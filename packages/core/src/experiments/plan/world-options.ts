@@ -16,32 +16,30 @@ import {
 import type { Plan } from './plan.ts'
 
 export interface ExperimentOptions {
-  /** Keep every event, for a trace file or a picture. */
+  /** Records every event, for a trace file or a diagram. */
   readonly recordTrace?: boolean
-  /**
-   * Keep which event sent what each event received. The causal order of the run is made from this.
-   */
+  /** Records which event sent the message that each event received, for the run's causal order. */
   readonly recordCauses?: boolean
-  /** Keep what was sent and asked for. The list of the steps of the run is made from this. */
+  /** Records every message and request, so that the run can be turned into a list of steps. */
   readonly recordSendings?: boolean
   /**
-   * Called with what each event received (a message, a command, a reply) and what each fault is.
-   * Needs `recordCauses`.
+   * Called with the message, command or reply that each event received, and with each fault. Needs
+   * `recordCauses`.
    */
   readonly onContent?: OnContent
   /** Called with every message between nodes as it leaves. Needs `recordCauses`. */
   readonly onTaken?: (taken: SentMessage) => void
-  /** The run ends after this many operations of its clients; 6,000,000 if left out. */
+  /** Ends the run after this many client operations (default: 6,000,000). */
   readonly maxOperations?: number
   /** @deprecated Use `maxOperations`. */
   readonly mostOperations?: number
-  /** Verify after every step that durable fields equal the fold of the records. */
+  /** Verifies after every step that the durable fields equal the fold of the records. */
   readonly verifyFold?: boolean
-  /** False: the protocol's class handles every message. The run is the same, but slower. */
+  /** If false, the protocol's class handles every message. The run is the same, but slower. */
   readonly fastPath?: boolean
   /** @deprecated Use `fastPath`. */
   readonly standIn?: boolean
-  /** False: no message or state is checked for parts that its schema forgets. */
+  /** If false, messages and states are not checked for parts that their schema omits. */
   readonly checksSchema?: boolean
 }
 
@@ -79,7 +77,7 @@ export function worldOptionsOf(
     onContent: options.onContent,
     onTaken: options.onTaken,
     verifyFold: options.verifyFold ?? false,
-    // A stand-in keeps messages where these two faults cannot reach them.
+    // The fast path queues messages where these two faults cannot reach them.
     fastPath:
       (options.fastPath ?? options.standIn ?? true) &&
       !hasFault(plan, 'reset') &&

@@ -1,22 +1,19 @@
-/** How much is spent on a reproduction: seconds for a first look, or minutes for figures to rely on. */
+/** The effort of a reproduction: seconds for a first look, or minutes for reliable results. */
 export type Effort = 'quick' | 'full'
 
-/** One published figure beside ours. */
+/** One published value, compared with ours. */
 export interface Row {
-  /** What it is a figure of: `q = 0.1, 6 confirmations`. */
+  /** What was measured: `q = 0.1, 6 confirmations`. */
   readonly name: string
-  /** As published; of a formula, its value. */
+  /** The published value, or the value of the published formula. */
   readonly theirs: number
   readonly ours: number
   /** The standard error of ours, if it was measured in random runs. */
   readonly standardError?: number
-  /**
-   * How close the two must be to agree, in words: `3 standard errors`. It was set before the figure
-   * was known.
-   */
+  /** How close the two values must be to agree: `3 standard errors`. It was fixed before our value was known. */
   readonly tolerance: string
   readonly agrees: boolean
-  /** How many runs, or attempts, or blocks ours was measured in; 1 for what was computed. */
+  /** The sample size in runs, attempts or blocks; 1 for a computed value. */
   readonly runs: number
   /** How we got ours: what was run, and with which seeds. */
   readonly how: string
@@ -30,7 +27,7 @@ export interface Row {
 interface Series {
   readonly name: string
   readonly points: readonly (readonly [x: number, y: number])[]
-  /** `curve`: a formula; `points`: measured; left out: measured, and joined by a line. */
+  /** `curve` for a formula, `points` for measurements. By default, measurements joined by a line. */
   readonly style?: 'curve' | 'points'
 }
 
@@ -41,25 +38,25 @@ interface Axis {
   readonly scale: 'linear' | 'log'
 }
 
-/** The figures of one reproduction as a picture. */
+/** The plot of one reproduction. */
 interface Plot {
   readonly x: Axis
   readonly y: Axis
-  /** Of the rows that a run gave: the measured points, and the published curve. */
+  /** Builds the measured points and the published curve from the rows of a run. */
   series(rows: readonly Row[]): Series[]
 }
 
-/** One published result, and how to measure it anew. */
+/** One published result, and how to reproduce it. */
 export interface Reproduction {
   /** As typed on the command line: `double-spend`. */
   readonly name: string
   /** As a heading. */
   readonly title: string
-  /** The paper and the place in it. */
+  /** The paper, and the section or figure. */
   readonly source: string
   /**
-   * Measures. The same effort gives the same rows, on every machine.
-   * @param progress told now and then how much is done, of how much
+   * Runs the measurement. The same effort gives the same rows on every machine.
+   * @param progress called periodically with the work done and the total
    */
   run(effort: Effort, progress?: (done: number, total: number) => void): Row[]
   readonly plot?: Plot
@@ -68,7 +65,7 @@ export interface Reproduction {
 /** How many standard errors a measured figure may be from the published one. */
 const maxErrors = 3
 
-/** A row for what was measured: it agrees within three standard errors. */
+/** A row for a measured value. It agrees if it is within three standard errors. */
 export function measuredRow(row: {
   readonly name: string
   readonly theirs: number
@@ -81,7 +78,7 @@ export function measuredRow(row: {
   return { ...row, tolerance: `${maxErrors} standard errors`, agrees }
 }
 
-/** A row for what was computed: it agrees to so many decimal places of the published figure. */
+/** A row for a computed value. It agrees if it matches the published one to this many decimal places. */
 export function computedRow(row: {
   readonly name: string
   readonly theirs: number

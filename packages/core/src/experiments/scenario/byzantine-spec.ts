@@ -13,13 +13,14 @@ const defaultDelayMicros = 500_000
 const defaultPeriodMicros = 500_000
 const defaultProbability = 0.1
 
-/** Every strategy that any Byzantine node may follow, as it is written. */
+/** The syntax of the strategies that work with any protocol. */
 const generalStrategies = ['silent', 'delayed:500ms', 'twins:500ms', 'corrupting:10%']
 
 /**
- * Who does not follow the protocol, and how.
- * @param specs such as `3=silent`, `2=delayed:500ms`, `0=twins`, `1=corrupting:10%`, or `0=` and an attack of the protocol; with `@5s` from then on
- * @throws RangeError with one line that says what would be right
+ * Parses the Byzantine nodes of a scenario and their strategies.
+ * @param specs such as `3=silent`, `2=delayed:500ms`, `0=twins`, `1=corrupting:10%`, or `0=` and one of the
+ * protocol's attacks; `@5s` gives a start time
+ * @throws RangeError with a one-line message that says how to fix the input
  */
 export function parseByzantine(
   specs: readonly string[],
@@ -93,7 +94,7 @@ function shareOf(spec: string, text: string | undefined): number {
   return share
 }
 
-/** A strategy as it is written after the node. */
+/** Formats a strategy as it is written after `NODE=`. */
 export function formatStrategy(strategy: ByzantineStrategy): string {
   const { sinceMicros } = strategy
   const since = sinceMicros === undefined ? '' : `@${formatDuration(sinceMicros)}`
@@ -116,8 +117,8 @@ function formatBehaviour(strategy: ByzantineStrategy): string {
 }
 
 /**
- * The Byzantine nodes of a chaos run: any number that the protocol tolerates, each with a strategy
- * of its own or all with the same.
+ * Draws the Byzantine nodes of a chaos run: any number that the protocol tolerates, with the same or
+ * different strategies.
  */
 export function drawByzantine(
   seed: number,
@@ -128,7 +129,7 @@ export function drawByzantine(
   if (protocol.family !== 'byzantine') return strategies
   const draw = new Random(seed).split('byzantine')
   const most = protocol.resilience.maximumFaulty(nodes)
-  // Most runs are at the bound: there a protocol has nothing to spare.
+  // Most runs are at the bound, where the protocol has no margin.
   const count = draw.bernoulli(0.7) ? most : draw.below(most + 1)
   const order = Array.from({ length: nodes }, (_, node) => node)
   draw.shuffle(order)
@@ -143,7 +144,7 @@ export function drawByzantine(
 }
 
 function drawStrategy(draw: Random, attacks: readonly Attack[]): ByzantineStrategy {
-  // Half of the nodes attack, where there are attacks: they were written for this protocol.
+  // If the protocol has attacks, half of the nodes use one: they target its weak points.
   if (attacks.length > 0 && draw.bernoulli(0.5)) {
     return { kind: 'attack', name: draw.pick(attacks).name }
   }
@@ -160,8 +161,8 @@ function drawStrategy(draw: Random, attacks: readonly Attack[]): ByzantineStrate
 }
 
 /**
- * No run has more Byzantine nodes than its protocol tolerates, unless that is asked for.
- * @throws RangeError with one line that says what would be right
+ * Rejects more Byzantine nodes than the protocol tolerates, unless the scenario allows them.
+ * @throws RangeError with a one-line message that says how to fix the input
  */
 export function checkFaults(
   byzantine: ReadonlyMap<NodeId, ByzantineStrategy>,
@@ -169,8 +170,8 @@ export function checkFaults(
   protocol: Protocol,
   allowExcessFaults: boolean,
 ): void {
-  // Attackers of a chain count by hash power, not by number. A protocol in which nobody may lie has
-  // no number of liars that it tolerates: any is one too many.
+  // The attackers of a chain count by hash power, not by number. A crash-fault protocol has no bound to
+  // check: any Byzantine node is outside its assumptions.
   if (allowExcessFaults || protocol.family === 'proof-of-work') return
   const most = protocol.family === 'byzantine' ? protocol.resilience.maximumFaulty(nodes) : nodes
   if (byzantine.size <= most) return

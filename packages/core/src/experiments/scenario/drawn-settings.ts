@@ -17,17 +17,17 @@ import { type Scenario, ScenarioError } from './scenario.ts'
 import { toleratesTriggeredChaos, withTriggeredChaos } from './triggered-chaos.ts'
 
 /**
- * Smaller seeds draw no triggered faults. They are the seeds that people try first and share in
- * commands and lab addresses, which so keep their meaning, and their runs are easier to follow.
+ * Lower seeds draw no triggered faults. People try those seeds first and share them in commands and lab
+ * addresses, so their runs must stay the same. They are also easier to follow.
  */
 const firstTriggeredSeed = 12
 const triggeredShare = 2 / 3
 
 /**
- * The scenario of one run of a campaign: chaos, with settings that the seed draws too. A planted bug
- * brings the settings that make it reachable.
+ * The scenario of one campaign run: chaos, with swarm settings drawn from the seed. A planted bug adds the
+ * settings that make it reachable.
  * @param variant `raft`, or `raft+vote-not-persisted`
- * @param settled what is not drawn
+ * @param settled the settings that are fixed instead of drawn
  */
 export function campaignScenario(
   variant: string,
@@ -57,9 +57,9 @@ export function campaignScenario(
 }
 
 /**
- * A chaos run with all its settings. Those that are not given are drawn from the seed, as a
- * campaign draws them. To give a setting the value that would be drawn changes nothing. Nothing is
- * drawn for a scenario without chaos, or if the given settings leave no room for the rest.
+ * Completes a chaos scenario for swarm testing: draws the settings that it does not give from its seed, as a
+ * campaign does. Giving a setting the value that would be drawn changes nothing. Nothing is drawn for a
+ * scenario without chaos, or if no drawn settings are compatible with the given ones.
  */
 export function withDrawnSettings(given: Scenario): Scenario {
   if (!given.chaos) return given
@@ -71,16 +71,13 @@ export function withDrawnSettings(given: Scenario): Scenario {
     const isShortened = plan.endMicros < parseDuration(drawn.for ?? '0s')
     return isShortened ? { ...withoutLastingFaults(plan), ...given, parameters } : scenario
   } catch (error) {
-    // If the given settings are wrong by themselves, planning the run will say so.
+    // If the given settings are invalid by themselves, `planOf` reports that later.
     if (error instanceof ScenarioError || error instanceof RangeError) return given
     throw error
   }
 }
 
-/**
- * The settings without what breaks the network until the end of the run or longer: nothing could be
- * said of progress.
- */
+/** Removes the network faults that last to the end of the run, since progress could not be checked with them. */
 function withoutLastingFaults({ scenario, faults, synchrony, endMicros }: Plan): Partial<Scenario> {
   const isOver = (_: string, i: number) => {
     const { atMicros = 0, forMicros = 0 } = faults[i] ?? {}

@@ -3,8 +3,8 @@ import { visibleText } from '../../model/visible-text.ts'
 const paths = new WeakMap<object, string>()
 
 /**
- * Remembers the file that a network was read from. Commands name the file, since a large network
- * fits into none.
+ * Remembers the file that a network was read from. The replay command names the file, since a large network
+ * does not fit into a command.
  */
 export function rememberSource<Network extends object>(network: Network, path: string): Network {
   // A name with control characters in it cannot be printed as it is.

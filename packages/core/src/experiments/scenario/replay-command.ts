@@ -8,8 +8,8 @@ import { sourceOf } from './network-source.ts'
 import type { Scenario } from './scenario.ts'
 
 /**
- * The shell command that repeats a run: with flags if they can say everything, else with the
- * scenario as JSON.
+ * The shell command that reproduces a run. It uses flags if they can express the scenario, and JSON
+ * otherwise.
  */
 export function replayCommand(scenario: Scenario): string {
   const { network, ...others } = scenario
@@ -20,12 +20,12 @@ export function replayCommand(scenario: Scenario): string {
     const command = ['quorate run', shellWord(said.protocol), ...flagWords(said)].join(' ')
     if (visibleText(command) === command) return command
   }
-  // JSON can escape the characters that a terminal would obey.
+  // JSON can escape terminal control characters.
   const data = shellWord(visibleText(JSON.stringify(rest)))
   return ['quorate run', data, ...flagWords(path === undefined ? {} : { network: path })].join(' ')
 }
 
-/** Settings as the flags of a shell command. What is switched off needs no flag. */
+/** Formats settings as flags. A setting that is off needs no flag. */
 function flagWords(scenario: Partial<Scenario>): string[] {
   return settingFields.flatMap((field) => {
     const name = nameOf(field)
@@ -43,7 +43,7 @@ function fitsFlags(scenario: Scenario): boolean {
   if (typeof network === 'object' || steps) return false
   // A flag gives the time of an intervention, and no number of events.
   if (interventions?.some((one) => typeof one !== 'string')) return false
-  // An empty list says that nobody is Byzantine. No flag does, and chaos would draw some.
+  // An empty list means that no node is Byzantine. No flag can say that, and chaos would draw some.
   if (byzantine?.length === 0) return false
   // A planted bug brings settings of its own, and no flag switches one off.
   const defaults = (variantNamed(protocol).mutant?.scenario ?? {}) as Partial<Scenario>
@@ -58,14 +58,14 @@ function isGiven(value: unknown): boolean {
   return Array.isArray(value) ? value.length > 0 : value !== undefined && value !== false
 }
 
-/** A word that a POSIX shell reads as this text. */
+/** Quotes a text for a POSIX shell. */
 export function shellWord(text: string): string {
   return /^[\w.,:=@%+/-]+$/.test(text) ? text : `'${text.replaceAll(`'`, `'\\''`)}'`
 }
 
 /**
- * The fewest settings that flags must give, so that the command draws the others as they are.
- * Undefined if it would draw others, whatever the flags give.
+ * The fewest settings to give as flags so that the command draws the same values for the rest. Undefined if
+ * no choice of flags achieves that.
  */
 function settingsToGive(scenario: Scenario): Scenario | undefined {
   if (!scenario.chaos) return scenario
@@ -78,10 +78,10 @@ function settingsToGive(scenario: Scenario): Scenario | undefined {
   )
 }
 
-/** What else is drawn depends on these two. */
+/** The other drawn settings depend on these two. */
 const decisive = ['nodes', 'network'] as const
 
-/** A chaos run without what the seed draws once these settings are given. */
+/** Removes from a chaos scenario the settings that its seed would draw anyway. */
 function withoutDrawn(scenario: Scenario, given: readonly (typeof decisive)[number][]): Scenario {
   const { protocol, seed = 1 } = scenario
   const fixed = Object.fromEntries(given.map((field) => [field, scenario[field]]))
@@ -91,7 +91,7 @@ function withoutDrawn(scenario: Scenario, given: readonly (typeof decisive)[numb
   return { ...differing(scenario, drawn), ...least, parameters }
 }
 
-/** The fields that have another value in `defaults`, or are missing there. */
+/** The fields whose value differs from that in `defaults`, or that are missing there. */
 function differing<Fields extends object>(fields: Fields, defaults: object): Fields {
   const values = new Map(Object.entries(defaults))
   const isOther = ([name, value]: [string, unknown]) =>

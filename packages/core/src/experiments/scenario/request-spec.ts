@@ -9,14 +9,14 @@ import {
 } from '../../simulator/triggers/timing.ts'
 import { commandOf, type ParsedRequest, parseRequest } from './request-text.ts'
 
-/** A membership change that is drawn when it is sent, from the configuration in force. */
+/** A membership change that is drawn from the current configuration when it is sent. */
 export const randomChange = 'configure random'
 
 /** A request that a scenario scripts: `configure 0,1,2@3s`, `get k1 at 2@restarted`. */
 export interface ScriptedRequest extends Timing {
   /** The command alone: `get k1`. */
   readonly command: string
-  /** The node to ask; undefined: the client finds the leader. */
+  /** The node to send it to. If undefined, the client finds the leader. */
   readonly target: Target | undefined
 }
 
@@ -28,7 +28,7 @@ export interface RequestNames {
   readonly triggers: readonly string[]
 }
 
-/** @throws RangeError with one line that says what is wrong, where, and what would be right */
+/** @throws RangeError with a one-line message that says what is wrong, where, and how to fix it */
 export function parseScriptedRequest(spec: string, names: RequestNames): ScriptedRequest {
   try {
     const [, what, when] = /^(.+)@([^@]+)$/.exec(spec) ?? []
@@ -98,7 +98,7 @@ export function usesKeys({ command }: ScriptedRequest): boolean {
   return command !== randomChange && isKeyValue(parseRequest(command))
 }
 
-/** Writes a request as `parseScriptedRequest` reads it. */
+/** The inverse of `parseScriptedRequest`. */
 export function formatScriptedRequest(request: ScriptedRequest): string {
   const { command, target } = request
   return `${command}${target ? ` at ${formatTarget(target)}` : ''}@${formatTiming(request)}`

@@ -6,15 +6,12 @@ import {
 import type { NodeId, RequestForms, Signature } from '../../model/index.ts'
 import { readUtf8, utf8Bytes } from '../../model/utf8.ts'
 
-/** What a client asks for, before it becomes a command of a protocol. */
+/** A client request, before it is turned into a protocol's command. */
 export type ParsedRequest =
   | {
       readonly kind: 'write'
       readonly command: KeyValueCommand
-      /**
-       * Which of the client's sessions, counted from 1. A client begins another one if it lost the
-       * last.
-       */
+      /** The client's session, counted from 1. A client starts a new one if the last has expired. */
       readonly session: number
     }
   | { readonly kind: 'read'; readonly command: KeyValueCommand; readonly lease: boolean }
@@ -26,14 +23,11 @@ export type ParsedRequest =
     }
   | { readonly kind: 'transfer'; readonly to: NodeId | undefined }
 
-/** How each request is written, for errors. */
+/** The syntax of each request, for error messages. */
 const forms =
   'put k1 v1, put k1 v1 in session 2, get k1, get k1 by lease, delete k1, swap k1 v1 v2 (or absent v2), propose blue, configure 0,1 or 0,1|2, transfer, transfer 2'
 
-/**
- * A protocol's forms of requests, which also remember what each command was made from, as text that
- * `parseRequest` reads.
- */
+/** Wraps a protocol's request forms, and remembers each command's request as text that `parseRequest` accepts. */
 export class RememberedForms {
   readonly forms: RequestForms
   private readonly texts = new WeakMap<object, string>()
@@ -94,8 +88,8 @@ function keyValueText(command: KeyValueCommand): string {
 }
 
 /**
- * Reads what a client asks for.
- * @throws RangeError with one line that says what would be right
+ * Parses a client request.
+ * @throws RangeError with a one-line message that says how to fix the input
  */
 export function parseRequest(text: string): ParsedRequest {
   const asked = requestIn(text)

@@ -4,84 +4,94 @@ import { visibleText } from '../../model/visible-text.ts'
 import { type Setting, settings, shapeOf } from '../../settings/settings.ts'
 
 /**
- * A scenario: everything that decides a run, as data. The same scenario gives the same run, event
- * for event, on every machine. All but the protocol has a sensible value when it is left out.
+ * Everything that determines a run, as plain data. The same scenario gives the same run, event for event, on
+ * every machine. Only `protocol` is required.
  */
 export interface Scenario {
   /** `raft`, or a planted bug of it: `raft+vote-not-persisted`. */
   readonly protocol: string
-  /** One line for people. */
+  /** A one-line description. */
   readonly title?: string
   readonly seed?: number
   readonly nodes?: number
-  /** A profile (`lan`, `zones`, `wan`, `bitcoin`), or a network of one's own. */
+  /** A profile (`lan`, `zones`, `wan`, `bitcoin`), or the contents of a network file. */
   readonly network?: string | { readonly [key: string]: unknown }
-  /** `sync`, `partial:5s` (an adversary schedules until then) or `async`; left out, the network as measured. */
+  /** The timing model: `sync`, `partial:5s` (GST at 5 s) or `async`. By default, the measured latencies. */
   readonly synchrony?: string
-  /** `crash:leader@5s+3s`, `partition:0,1|2,3,4@10s+5s`, `loss:5%@0s`; at a trigger: `crash:it@elected+1s`. */
+  /**
+   * The faults to inject: `crash:leader@5s+3s`, `partition:0,1|2,3,4@10s+5s`, `loss:5%@0s`, or at a trigger
+   * `crash:it@elected+1s`.
+   */
   readonly faults?: readonly string[]
   /**
    * Requests at given times or triggers, in a run that otherwise goes on normally:
    * `configure 0,1,2@3s`, `transfer 2@5s`, `put k1 v1@1s`, `get k1 at it@restarted`.
    */
   readonly requests?: readonly string[]
-  /** Draw faults, and their rates, from the seed; then heal and demand progress. */
+  /** Injects random faults drawn from the seed, then heals them and checks liveness. */
   readonly chaos?: boolean
-  /** `3=silent`, `2=delayed:500ms`, `0=twins`, `1=corrupting:10%`, or an attack of the protocol's own. From a time on: `0=twins@5s`. */
+  /**
+   * The Byzantine nodes: `3=silent`, `2=delayed:500ms`, `0=twins`, `1=corrupting:10%`, or one of the
+   * protocol's attacks. `0=twins@5s` starts later.
+   */
   readonly byzantine?: readonly string[]
   /** Allows more Byzantine nodes than the protocol tolerates. */
   readonly allowExcessFaults?: boolean
   /** How long the run lasts in virtual time: `60s`. */
   readonly for?: string
-  /** Ends the run after so many decisions: commands of a log, blocks of a chain. */
+  /** Ends the run after this many decisions: log commands or blocks. */
   readonly until?: number
   /** `key-value`, `store` (or a planted bug of it, `store+read-without-quorum`), `proposals`, `payments` or `none`. */
   readonly workload?: string
   readonly clients?: number
-  /** What a client waits between an answer and its next request: `20ms`. */
+  /** Closed-loop load: the delay between a reply and the client's next request, such as `20ms`. */
   readonly thinkTime?: string
-  /** Operations a second of all clients together, due whether or not earlier ones were answered: an open loop. */
+  /**
+   * Open-loop load: the total operations per second, which are due whether or not earlier ones have
+   * completed.
+   */
   readonly rate?: number
   /** The share of a key-value workload's operations that only read. */
   readonly reads?: number
   /** Clients send each read to a random node, and the clients of `store` use its whole API. */
   readonly variedRequests?: boolean
-  /** The protocol's own numbers, by name. */
+  /** The protocol's parameters, by name. */
   readonly parameters?: { readonly [name: string]: number }
-  /** How messages pass: `reference`, `frozen` or `encoded`. */
+  /** How the simulator passes messages: `reference`, `frozen` or `encoded`. */
   readonly passing?: string
-  /** `none` (writes are durable at once), `usual`, or the time of one sync: `2ms`. */
+  /** `default`, `none` (writes are durable at once), or the duration of one fsync, such as `2ms`. */
   readonly disk?: string
-  /** The hash power of each node as shares; left out, all have the same. */
+  /** The relative hash power of each node (default: equal). */
   readonly hashPower?: readonly number[]
-  /** Let an administrator change the members, and hand over the leadership, while the run goes on. */
+  /** Adds an administrator that changes the membership and transfers leadership during the run. */
   readonly membershipChanges?: boolean
   /**
-   * Faults that somebody adds by hand. They leave everything before them as it was: chaos draws the
-   * same, and heals at the same time. One may also strike after so many events; the time in its text
-   * is then ignored.
+   * Manual faults that change nothing before them: chaos draws the same faults, and heals at the same time.
+   * An intervention may instead be injected after a number of events, and the time in its text is then
+   * ignored.
    */
   readonly interventions?: readonly (string | { readonly event: number; readonly fault: string })[]
   /**
-   * All that happens besides the faults: what clients ask, which messages and answers arrive, which
-   * timers go off. `ask:0.1>2:put k1 v1@12ms+1ms` (client 0's operation 1, of node 2),
-   * `deliver:1>0:requestVote@152ms+1ms` (sent at 152 ms, by the step of that time),
-   * `answer:2>0@14ms+1ms` (to client 0), `timeout:1:election@150ms`. Nothing else happens: what is
-   * not listed is still to come when the run ends.
+   * Every event of the run other than the faults. Anything that is not listed is still pending when the run
+   * ends.
+   * - `ask:0.1>2:put k1 v1@12ms+1ms`: client 0 sends its operation 1 to node 2.
+   * - `deliver:1>0:requestVote@152ms+1ms`: a message that the step at 152 ms sent arrives 1 ms later.
+   * - `answer:2>0@14ms+1ms`: node 2 replies to client 0.
+   * - `timeout:1:election@150ms`: a timer of node 1 fires.
    */
   readonly steps?: readonly string[]
-  /** What the run should show, and of which property; anything else makes it fail. */
+  /** The expected verdict, optionally for one property. Any other result is a failure. */
   readonly expect?: { readonly verdict: string; readonly property?: string }
   /** Where the JSON Schema of the file is, for editors. */
   readonly $schema?: string
 }
 
-/** A scenario that cannot be run. The message is one line that says what is wrong, where, and what would be right. */
+/** Thrown for an invalid scenario. The one-line message says what is wrong, where, and how to fix it. */
 export class ScenarioError extends Error {
   override readonly name = 'ScenarioError'
 
   constructor(message: string) {
-    // The message quotes what was given, so line breaks and control characters are written out.
+    // The message quotes the input, so line breaks and control characters are escaped.
     super(visibleText(message))
   }
 }
@@ -90,8 +100,8 @@ export class ScenarioError extends Error {
 const described: { readonly [name in keyof Scenario]-?: Setting } = settings
 
 /**
- * The JSON Schema of a scenario file, for editors and validators: `docs/scenario.schema.json` is a
- * copy. It checks the shape; `planOf` checks what the texts say.
+ * The JSON Schema of a scenario file, for editors and validators. `docs/scenario.schema.json` is a copy. It
+ * checks only the shape; `planOf` checks the contents of the strings.
  */
 export const scenarioSchema = {
   $schema: 'https://json-schema.org/draft/2020-12/schema',
@@ -108,8 +118,8 @@ export const scenarioSchema = {
 } as const satisfies JsonShape & { readonly $schema: string; readonly title: string }
 
 /**
- * Turns the RangeError of `decide` into a ScenarioError.
- * @param prefix put before the reason, unless that names its place itself
+ * Turns a RangeError of `decide` into a ScenarioError.
+ * @param prefix precedes the message; empty if the message already names the setting
  */
 export function within<T>(prefix: string, decide: () => T): T {
   try {
@@ -121,8 +131,8 @@ export function within<T>(prefix: string, decide: () => T): T {
 }
 
 /**
- * Checks that data from outside (a file, a page's address) has the shape of a scenario, by its JSON Schema.
- * @throws ScenarioError that names the place and says what would be right
+ * Validates untrusted data, from a file or a URL, against the JSON Schema of a scenario.
+ * @throws ScenarioError that names the field and says how to fix it
  */
 export function scenarioFrom(data: unknown): Scenario {
   checkData(data, scenarioSchema, 'the scenario')
@@ -130,9 +140,9 @@ export function scenarioFrom(data: unknown): Scenario {
 }
 
 /**
- * Checks that data from outside has a shape.
- * @param root what the data is
- * @throws ScenarioError that names the place and says what would be right
+ * Validates untrusted data against a shape.
+ * @param root the name of the data in error messages
+ * @throws ScenarioError that names the field and says how to fix it
  */
 export function checkData(data: unknown, shape: JsonShape, root: string): void {
   try {

@@ -17,9 +17,9 @@ export function toleratesTriggeredChaos(protocol: Protocol): boolean {
 }
 
 /**
- * Adds triggered faults and requests to the drawn settings of a chaos run. A run gets a few rules,
- * each of which repeats one action at one chain of triggers. Few rules that repeat reach deeper
- * states than many that strike once, for the same reason as in swarm testing.
+ * Adds triggered faults and requests to the drawn settings of a chaos run. A run gets a few rules, each of
+ * which repeats one action at one chain of triggers. A few repeating rules reach deeper states than many
+ * one-off faults, for the same reason as in swarm testing.
  */
 export function withTriggeredChaos(
   swarmSettings: Partial<Scenario>,
@@ -119,9 +119,9 @@ class Rules {
   }
 
   /**
-   * Two or three leaders in a row lose their quorum before their latest messages arrive, and each is
-   * asked for a membership change. What one leaves half done then meets what the next one begins.
-   * Between such episodes the cluster recovers.
+   * Two or three leaders in a row lose their quorum before their latest messages arrive, and each is asked
+   * for a membership change. One leader's unfinished change then meets the next one's. The cluster recovers
+   * between such episodes.
    */
   addLeaderChurn(): void {
     const draw = this.#draw
@@ -174,7 +174,7 @@ class Rules {
     ]
     const split = draw.bernoulli(0.4) ? 'partition:it,some|rest' : draw.pick(others)
     this.faults.push(`${split}${when}+${this.#time([1, 3, 3, 5])}`)
-    // A cut does not stop what the triggering step has already sent.
+    // A partition does not stop the messages that the triggering step has already sent.
     if (draw.bernoulli(0.75)) this.faults.push(`reset:it${when}`)
   }
 

@@ -10,10 +10,10 @@ import { formatStrategy } from '../scenario/byzantine-spec.ts'
 import type { Scenario } from '../scenario/scenario.ts'
 
 /**
- * The scenario of a finished run, with everything written out that was drawn or decided for it: the
- * faults that struck, the nodes that each hit, who was Byzantine, and every setting that depends on
- * another. It gives the same run, event for event, up to its end. But chaos no longer heals the
- * run, so progress is demanded once the last fault is over.
+ * The scenario of a finished run, with every drawn or derived value made explicit: the injected faults and
+ * their nodes, the Byzantine nodes, and every setting that depends on another. It gives the same run, event
+ * for event, up to its end. But chaos no longer heals the run, so progress is required once the last fault is
+ * over.
  */
 export function explicitScenario({ plan, faults, requests, world }: Experiment): Scenario {
   const { scenario } = plan
@@ -83,8 +83,8 @@ function decidedParameters(plan: Plan): { [name: string]: number } {
 }
 
 /**
- * A fault as it struck: the nodes that it hit, and how long it lasted before chaos healed it. A
- * fault that hit nobody is left out.
+ * A fault as it was injected: the nodes that it hit, and its duration until chaos healed it. A fault that hit
+ * no node is dropped.
  */
 function explicitFaults(injection: InjectedFault, plan: Plan): Fault[] {
   const action = aimed(injection)
@@ -100,10 +100,7 @@ function explicitFaults(injection: InjectedFault, plan: Plan): Fault[] {
   return [{ action, atMicros, forMicros: Number.isFinite(forMicros) ? forMicros : undefined }]
 }
 
-/**
- * The action, with its target as node numbers; undefined if it hit no node and no message, or
- * separated none.
- */
+/** The action with its target as node ids; undefined if it hit no node and no message, or separated no nodes. */
 function aimed({ action, nodes, arrivesMicros }: InjectedFault): FaultAction | undefined {
   if ('message' in action) return arrivesMicros === undefined ? undefined : action
   if (action.kind === 'cut' && (action.from.length === 0 || action.to.length === 0))

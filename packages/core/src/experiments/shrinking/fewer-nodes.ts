@@ -103,8 +103,8 @@ function stepAmong(step: Step, numbers: ReadonlyMap<NodeId, number>): Step | und
 }
 
 /**
- * The nodes of a plan, ordered by how often its faults and steps name them. The first are named
- * least, and are the likeliest to be needless.
+ * The nodes of a plan, ordered by how often its faults and steps name them. The least named come first, since
+ * they are the likeliest to be irrelevant.
  */
 export function leastNamed(plan: Plan): NodeId[] {
   const named = new Array<number>(plan.nodes).fill(0)

@@ -8,12 +8,12 @@ import { type Candidate, edited, fewest, type Reductions, type Search } from './
 import type { FailingRun } from './shrinking.ts'
 import { categoriesOf, happensMicros, inOrder } from './step-categories.ts'
 
-/** Each round divides the length of the pieces by this. */
+/** Each round divides the chunk length by this. */
 const pieceDivisor = 4
 
 /**
- * Turns a run into the list of its steps, then leaves out every step that it can. With a step go
- * those that cannot happen without it, and those that can no longer have caused the violation.
+ * Turns a run into its list of steps, then removes as many as it can. Removing a step also removes those that
+ * depend on it, and those that can no longer have caused the violation.
  */
 export class FewerSteps {
   private readonly search: Search
@@ -37,13 +37,13 @@ export class FewerSteps {
     if (!(yield { scenario: search.best().scenario, recordSendings: true })) return
     const recorded = recordedSteps(search.best().experiment)
     const past = stepsIn(recorded, pastOfViolation(search.best()))
-    // The steps say when each message arrives, so that no fault need change it.
+    // The steps give each message's arrival time, so message faults are no longer needed.
     const { plan } = search.best()
     const faults = plan.faults.filter(
       ({ action }) =>
         !('message' in action || action.kind === 'reset' || action.kind === 'redeliver'),
     )
-    // They also list what the clients of scripted requests ask.
+    // They also list the scripted requests.
     const clients = plan.requests && {
       requests: [],
       clients: plan.clients + scriptedClientsOf(plan),
@@ -56,8 +56,8 @@ export class FewerSteps {
   }
 
   /**
-   * Leaves out whole sorts of steps, then commands with their consequences, then pieces of the
-   * list, which get shorter down to single steps.
+   * Removes whole categories of steps, then commands with their consequences, then ever shorter chunks of the
+   * list, down to single steps.
    */
   *inPieces(): Reductions {
     yield* this.keepPast()
@@ -77,8 +77,8 @@ export class FewerSteps {
   }
 
   /**
-   * Leaves out single steps, from the end on: late steps have fewer consequences. Goes round until
-   * every step that is left was tried in vain.
+   * Removes single steps, starting at the end, where steps have fewer consequences. Repeats until no
+   * remaining step can be removed.
    */
   *oneByOne(): Reductions {
     let end = this.list.length
@@ -90,7 +90,7 @@ export class FewerSteps {
     }
   }
 
-  /** @returns where the piece was, as a place in the list that is left */
+  /** @returns the index of the removed chunk in the remaining list */
   private *withoutPiece(start: number, end: number): Generator<Candidate, number, boolean> {
     const { list } = this
     const sinceMicros = happensMicros(list[start] as Step)
@@ -101,8 +101,8 @@ export class FewerSteps {
   }
 
   /**
-   * Keeps only the listed steps that may have caused the violation. If that loses the violation,
-   * keeps those that did happen: a step does not if it waits for one that was left out.
+   * Keeps only the steps in the violation's causal past. If that loses the violation, keeps all steps that
+   * still happened. A step no longer happens if it depends on a removed one.
    */
   private *keepPast(): Reductions {
     const { experiment } = this.search.best()

@@ -9,7 +9,7 @@ import type { Experiment } from '../experiment.ts'
 /** A step, and its event in the trace. */
 export interface RecordedStep {
   readonly step: Step
-  /** Undefined for a draw, which is no event of its own. */
+  /** Undefined for a random draw, which is not an event. */
   readonly event: number | undefined
 }
 
@@ -38,9 +38,7 @@ export function recordedSteps(experiment: Experiment): RecordedStep[] {
   return steps
 }
 
-/**
- * Finds what was sent when it arrives. Of things with the same name, the first sent is found first.
- */
+/** Matches each arrival to its send. Among messages with the same name, the first one sent matches first. */
 type Found<T> = (name: string) => T | undefined
 
 interface Sent {
@@ -120,7 +118,7 @@ function add<T>(things: Map<string, T[]>, name: string, thing: T): void {
   else things.set(name, [thing])
 }
 
-/** Finds each thing once, but the last one of a name every time: a message may arrive twice. */
+/** Returns each item once, but repeats the last one of a name, since a message may be duplicated. */
 function taking<T>(things: Map<string, T[]>): Found<T> {
   return (name) => {
     const found = things.get(name)

@@ -24,20 +24,14 @@ export interface Candidate {
   readonly longest?: number
 }
 
-/**
- * Yields runs to try, and is told whether each shows the violation too. One that does becomes the
- * best.
- */
+/** Yields candidate runs, and receives whether each reproduces the violation. One that does becomes the best. */
 export type Reductions = Generator<Candidate, void, boolean>
 
-/** What reductions can see of the search. */
+/** The interface of the search for reductions. */
 export interface Search {
-  /** The run that is being reduced: the last one that showed the violation. */
+  /** The run that is being shrunk: the last one that reproduced the violation. */
   best(): FailingRun
-  /**
-   * Says that nothing more can be left out of the best. It is the result, unless another start
-   * leads to a smaller one.
-   */
+  /** Marks the best run as minimal. It is the result, unless a restart finds a smaller one. */
   settle(): void
   /** The events of all runs that were tried, and the cost of setting them up, counted in events. */
   spentEvents(): number
@@ -72,7 +66,7 @@ export function* untilViolation(search: Search): Reductions {
   if (endMicros < plan.endMicros) yield edited(search.best(), { for: formatDuration(endMicros) })
 }
 
-/** Reduces one list of the scenario to as few elements as still show the violation. */
+/** Shrinks one list of the scenario by delta debugging. */
 export function* fewest<T>(
   search: Search,
   list: readonly T[],

@@ -23,19 +23,18 @@ import type { FailingRun } from './shrinking.ts'
 import { TimeTable } from './time-table.ts'
 
 /**
- * While every change still redraws the whole run, the search for a smaller world ends at this share
- * of the budget.
+ * The search for a smaller world, in which every change redraws the whole run, ends at this share of the
+ * budget.
  */
 const drawnShare = 0.7
 
 /**
- * All reductions of a run, repeated until none of them shows the violation.
+ * Applies all reductions to a run, until none of them reproduces the violation.
  *
- * First everything that was drawn for the run is written into its scenario, and the run is cut off
- * where the violation is complete. That makes every later test cheaper. Then a smaller world is
- * looked for, in which everything that is not given is drawn again. Then, if the model allows it,
- * the run becomes the list of its steps, from which any step can be taken without changing the
- * others. If that list is still long, other runs are reduced as well.
+ * First, every drawn value is written into the scenario, and the run is truncated at the violation, which
+ * makes every later test cheaper. Next it looks for a smaller world, in which everything that is not explicit
+ * is redrawn. Then, if the model allows it, the run becomes a list of steps, from which any step can be
+ * removed without changing the others. If that list is still long, it restarts from other failing runs.
  */
 export function* reductions(search: Search): Reductions {
   const given = search.best()
@@ -49,7 +48,7 @@ export function* reductions(search: Search): Reductions {
   if (isDrawn) yield* restarts(search, { given, first, drawn })
 }
 
-/** Leaves out everything that it can. */
+/** Removes everything that it can. */
 function* smallest(search: Search, given: FailingRun, isWorthwhile = () => true): Reductions {
   const steps = new FewerSteps(search)
   if (!search.best().plan.steps) {
@@ -75,26 +74,26 @@ function* smallest(search: Search, given: FailingRun, isWorthwhile = () => true)
   }
 }
 
-/** A result with at most this many steps is small enough: no other starts are tried. */
+/** A result with at most this many steps is small enough, and needs no restarts. */
 const fewSteps = 40
-/** Other starts are tried until this share of the budget is spent. */
+/** Restarts continue until this share of the budget is spent. */
 const restartShare = 0.5
 /**
- * Another start is given up if its first reductions leave more than this many times the steps of
- * the smallest result.
+ * A restart is abandoned if its first reductions leave more than this many times the steps of the smallest
+ * result.
  */
 const worthwhileFactor = 1.5
 
 /**
- * A run of more than `maxRestartEvents` events is no other start. The search for one ends after
- * `restartSearchFactor` times the events of the best drawn run were tried in vain.
+ * A restart needs a failing run of at most `maxRestartEvents` events. The search for one ends after
+ * `restartSearchFactor` times the events of the best drawn run.
  */
 const maxRestartEvents = 5_000
 const restartSearchFactor = 500
 
 /**
- * If the result is still long, reduces other runs that show the same violation. Where one run needs
- * a hundred steps another may need twenty, and the length of a run does not tell which.
+ * If the result is still long, restarts from other runs with the same violation. One run may need a hundred
+ * steps and another twenty, and their original lengths do not predict which.
  */
 function* restarts(
   search: Search,
@@ -133,24 +132,24 @@ function* madeExplicit(search: Search): Reductions {
 }
 
 /**
- * A run of at most this many events is short enough. The rest is for the other reductions, which do
- * not depend on luck.
+ * A run of at most this many events is short enough. The other reductions, which do not depend on the seed,
+ * do the rest.
  */
 const shortEnough = 300
 /**
- * The search for a shorter run ends once this share of the budget was spent in vain, or
- * `fruitlessFactor` times the events of the run: a short run has less to gain.
+ * The search for a shorter run ends after this share of the budget without success, or after
+ * `fruitlessFactor` times the run's events, since a short run has less to gain.
  */
 const fruitlessShare = 0.35
 /**
- * The same share for a liveness violation. It does not depend on luck in a short run, so a few
- * tries are enough.
+ * The same share for a liveness violation. In a short run it hardly depends on the seed, so a few tries are
+ * enough.
  */
 const shareForLiveness = 0.1
 const fruitlessFactor = 60
 /** The search ends in any case once this share of the budget is spent. */
 const shareInAll = 0.5
-/** It also ends after this many tries in vain: scenarios that cannot be run cost nothing. */
+/** It also ends after this many unsuccessful tries, since invalid scenarios use up no budget. */
 const maxFruitlessTries = 2_000
 
 /** Looks for a shorter run that shows the same violation. */
@@ -174,9 +173,8 @@ function* shorterReseeded(search: Search, given: FailingRun): Reductions {
 }
 
 /**
- * Tries runs until one shows the violation, or until so many events or such a share of the budget
- * is spent.
- * @returns whether one showed it
+ * Tries runs until one reproduces the violation, or until the given events or share of the budget are spent.
+ * @returns whether one reproduced it
  */
 function* firstToShow(
   search: Search,
@@ -198,9 +196,8 @@ function textOf({ scenario }: FailingRun): string {
 }
 
 /**
- * Whether the violation still counts if some messages and timeouts are withheld. What must never
- * happen must not happen then either. But what must happen eventually may be missing only because
- * of what was withheld.
+ * Whether the violation still counts if messages and timeouts are withheld. A safety violation does. A
+ * liveness violation might be caused by the withholding itself.
  */
 function mayWithhold({ plan, property }: FailingRun): boolean {
   return property.kind === 'safety' && whyNotToWithhold(plan) === undefined
@@ -216,16 +213,13 @@ function* fewerFaults(search: Search): Reductions {
   if (requests) yield* fewest(search, requests, (part) => edited(search.best(), { requests: part }))
 }
 
-/**
- * Nodes that no longer fail do more, so a run may get longer: one fault less is worth more than a
- * shorter run.
- */
+/** Nodes that no longer fail do more work, so the run may get longer. One fault fewer is worth that. */
 function mayBeLonger(search: Search): number {
   const length = lengthOf(search.best())
   return Math.min(length * 3, length * 1.25 + 3_000)
 }
 
-/** Fewer nodes, liars and clients, the fewest first. */
+/** Tries fewer nodes, Byzantine nodes and clients, starting with the fewest. */
 function* smallerWorld(search: Search, share: number): Reductions {
   yield* fewerNodes(search, share)
   if (search.best().plan.steps) yield { scenario: withoutIdleClients(search.best().plan) }
@@ -241,7 +235,7 @@ function* smallerWorld(search: Search, share: number): Reductions {
   }
   const { clients, steps, nodes } = search.best().plan
   if (steps) return
-  // Every node must decide, so every node must be asked.
+  // Every node must decide, so every node needs a client.
   const askedAtLeast = search.best().property.name === 'termination' ? nodes : 0
   for (const fewer of smallerNumbers(clients).filter((number) => number >= askedAtLeast)) {
     if (search.spentShare() > share) return
@@ -251,7 +245,7 @@ function* smallerWorld(search: Search, share: number): Reductions {
   yield* untilViolation(search)
 }
 
-/** Clients that pause between commands: the longer the pause, the fewer commands. */
+/** Tries longer think times, which give fewer commands. */
 function* slowerClients(search: Search, share: number): Reductions {
   const { workload, scenario, thinkMicros = 0 } = search.best().plan
   if (workload !== 'key-value') return
@@ -263,8 +257,8 @@ function* slowerClients(search: Search, share: number): Reductions {
 }
 
 /**
- * Leaves out the nodes that faults and steps name least. If steps are listed, also tries to leave
- * out each single node.
+ * Removes the nodes that faults and steps name least. If steps are listed, also tries to remove each single
+ * node.
  */
 function* fewerNodes(search: Search, share: number): Reductions {
   const { plan } = search.best()
@@ -283,10 +277,7 @@ function* fewerNodes(search: Search, share: number): Reductions {
   yield* untilViolation(search)
 }
 
-/**
- * Tries a scenario with a few seeds if its runs are drawn and short: a few draws tell more than
- * one.
- */
+/** Tries a scenario with a few seeds if its runs are random and short, since one seed may miss the violation. */
 function* anySeed(search: Search, scenario: Scenario): Generator<Candidate, boolean, boolean> {
   const { plan, experiment } = search.best()
   const isShort = !plan.steps && experiment.world.trace.length <= shortEvents
@@ -297,10 +288,7 @@ function* anySeed(search: Search, scenario: Scenario): Generator<Candidate, bool
 
 const shortEvents = 500
 
-/**
- * Numbers from 1 on that are less than `number`: every one while they are small, then with growing
- * gaps.
- */
+/** Positive numbers below `number`: all the small ones, then with growing gaps. */
 function smallerNumbers(number: number): number[] {
   const numbers: number[] = []
   for (let smaller = 1; smaller < number; smaller += Math.ceil(smaller / 5)) numbers.push(smaller)
@@ -310,7 +298,7 @@ function smallerNumbers(number: number): number[] {
 /** A network on which every message takes the same time. */
 const evenNetwork = { name: 'even', regions: ['one place'], oneWayLatencyMs: [[1]], jitter: 0 }
 
-/** Leaves out what makes the world realistic, if the violation does not need it. */
+/** Removes the realistic details of the world that the violation does not need. */
 function* simplerWorld(search: Search): Reductions {
   const { plan, scenario } = search.best()
   if (plan.protocol.shape !== 'chain') yield* plainNetwork(search)
@@ -326,8 +314,8 @@ function* simplerWorld(search: Search): Reductions {
 }
 
 /**
- * Takes a plain network. With listed steps the network plays no part, so the setting is dropped,
- * unless the planted bug has a network of its own.
+ * Switches to a constant-latency network. With listed steps the network does not matter, so the setting is
+ * dropped, unless the planted bug has its own network.
  */
 function* plainNetwork(search: Search): Reductions {
   const { plan, scenario } = search.best()
@@ -342,10 +330,7 @@ function* plainNetwork(search: Search): Reductions {
   for (const network of networks) if (yield edited(search.best(), { network })) return
 }
 
-/**
- * Faults that hit fewer nodes; then each fault without an end, or else with one after a
- * millisecond.
- */
+/** Tries faults that hit fewer nodes. Then makes each fault permanent, or else one millisecond long. */
 function* shorterFaults(search: Search): Reductions {
   yield* fewerTargets(search)
   for (const [i, fault] of search.best().plan.faults.entries()) {
@@ -356,10 +341,7 @@ function* shorterFaults(search: Search): Reductions {
   }
 }
 
-/**
- * Puts everything that happens a millisecond apart, except for waits that matter, such as those
- * until a timer is due.
- */
+/** Spaces all events a millisecond apart, except for waits that matter, such as those for a timer. */
 function* shorterWaits(search: Search): Reductions {
   const { plan } = search.best()
   if (!plan.steps || plan.steps.length > maxTimed) return

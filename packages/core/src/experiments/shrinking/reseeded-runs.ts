@@ -8,25 +8,23 @@ import type { Scenario } from '../scenario/scenario.ts'
 import type { Candidate } from './reduction.ts'
 import type { FailingRun } from './shrinking.ts'
 
-/** Every run that is tried may have at least this many events. */
+/** The event limit of a trial is at least this. */
 const minTrialEvents = 100
 /**
- * How long a run that is tried may be: one of these shares of the best run, and at most `longest`
- * events. A shorter run costs less, and gains more if it shows the violation.
+ * The event limit of a trial is one of these shares of the best run, and at most `longest`. A shorter run
+ * costs less, and gains more if it reproduces the violation.
  */
 const shares = [0.1, 0.2, 0.4, 0.8]
 const longest = 4_000
 
 /**
- * Variations of the given run and of the best one known: with other seeds, and often with fewer
- * nodes, with clients that ask for less, and with faults that strike sooner. Each is run only as
- * far as is worth while.
+ * Generates variations of the given run and of the best one: other seeds, often with fewer nodes, a lighter
+ * workload and earlier faults. Each runs only as far as is worthwhile.
  *
- * What one run shows after ten thousand events another may show after three hundred, and then all
- * other reductions are thirty times as cheap. Leaving out what did not cause the violation does not
- * get that far: in a log nearly everything that happened is in its causal past.
- *
- * @param name seeds the variations: another name gives others
+ * One seed may violate a property after ten thousand events and another after three hundred, which makes all
+ * other reductions thirty times cheaper. Removing events outside the violation's causal past achieves less:
+ * in a log, nearly everything is in that past.
+ * @param name seeds the variations
  */
 export class ReseededRuns {
   private readonly given: FailingRun
@@ -53,13 +51,13 @@ function variationOf({ plan, property }: FailingRun, random: Random): Partial<Sc
   const seed = random.below(2 ** 31)
   const fewerNodes = random.bernoulli(0.4) ? 1 + random.below(nodes) : nodes
   const share = random.pick([1, 1, 0.3, 0.1])
-  // A shorter run breaks by itself what must have happened by the end of a run. Progress has a time
-  // limit of its own, so it may be asked of a shorter run.
+  // Shortening a run would by itself violate a property that is due at the end of the run. Progress has its
+  // own time bound, so it can be checked in a shorter run.
   const mayEndEarlier = property.kind === 'safety' || !isOfTheEnd(property.name)
   return {
     seed,
     ...(scenario.hashPower || fewerNodes === nodes ? {} : { nodes: fewerNodes }),
-    // Every node must decide, so every node must be asked.
+    // Every node must decide, so every node needs a client.
     ...(property.name === 'termination' ? {} : lighterWorkload(plan, random)),
     ...earlierFaults(plan, random),
     ...(mayEndEarlier && share < 1 ? { for: shorter(endMicros, share) } : {}),
@@ -74,7 +72,7 @@ function shorter(micros: Micros, share: number): string {
   return formatDuration(Math.max(1, Math.round(micros * share)))
 }
 
-/** All faults strike earlier, by the same time: what happens before the first is often needless. */
+/** Shifts all faults earlier by the same time. What happens before the first one is often irrelevant. */
 function earlierFaults({ faults }: Plan, random: Random): Partial<Scenario> {
   const share = random.pick([0, 0, 0.5, 0.9])
   if (share === 0 || faults.length === 0) return {}
@@ -83,7 +81,7 @@ function earlierFaults({ faults }: Plan, random: Random): Partial<Scenario> {
   return { faults: moved.map(formatFault) }
 }
 
-/** Fewer clients, with longer pauses. */
+/** Fewer clients, with longer think times. */
 function lighterWorkload({ scenario, workload, clients }: Plan, random: Random): Partial<Scenario> {
   const fewer = random.pick([clients, clients, Math.min(clients, 2), Math.min(clients, 1)])
   const thinkTime = random.pick([undefined, undefined, '50ms', '300ms', '3s'])

@@ -1,16 +1,16 @@
 import type { Experiment } from '../experiment.ts'
 import { pluralize } from '../quantity.ts'
 
-/** How much happens in a run. */
+/** The size of a run. */
 export interface RunSize {
   readonly nodes: number
-  /** Of the nodes, those that do not follow the protocol. */
+  /** The number of Byzantine nodes. */
   readonly byzantine: number
-  /** Faults that struck. */
+  /** The number of injected faults. */
   readonly faults: number
-  /** Commands of clients that reached a node. */
+  /** The number of client commands that reached a node. */
   readonly commands: number
-  /** Everything that happened, as the trace counts it. */
+  /** The number of events in the trace. */
   readonly events: number
 }
 

@@ -2,8 +2,8 @@ import { edited, lengthOf, type Reductions, type Search } from './reduction.ts'
 import type { FailingRun } from './shrinking.ts'
 
 /**
- * Shortens a run in which something that must happen does not. The run waits only as long as it
- * takes to show that, on a network where less happens meanwhile.
+ * Shortens a run with a liveness violation. The run lasts only as long as is needed to show it, on a network
+ * with less traffic.
  */
 export function* shorterLiveness(search: Search, given: FailingRun): Reductions {
   const { plan, property } = search.best()
@@ -22,10 +22,7 @@ export function* shorterLiveness(search: Search, given: FailingRun): Reductions 
   }
 }
 
-/**
- * These properties say themselves by when a run must show them. Finds the shortest run that is long
- * enough, by halving.
- */
+/** These properties have their own deadline. Finds the shortest sufficient run by binary search. */
 function* shorterRun(search: Search): Reductions {
   let tooShortMs = 0
   for (;;) {

@@ -18,41 +18,38 @@ import { isWithinModel } from './within-model.ts'
 const budgetFactor = 20
 const minBudget = 1_500_000
 const maxBudget = 3_000_000
-/** A run that is longer than the best by more than this factor and these events is no reduction. */
+/** A run that exceeds the best by more than this factor plus these events is not a reduction. */
 const longerFactor = 1.25
 const longerEvents = 100
 /** The cost of setting a world up, counted in events. */
 const setupEvents = 200
 
 export interface ShrinkOptions {
-  /** How many events all tests together may simulate; if left out, in proportion to the run. */
+  /** The budget: the total number of events that all trials may simulate (default: proportional to the run). */
   readonly maxEvents?: number
   /** @deprecated Use `maxEvents`. */
   readonly maximumEvents?: number
 }
 
-/** What a violated run was reduced to. */
+/** The result of shrinking a failing run. */
 export interface Shrunk {
-  /** The reduced run, as data; it expects the violation. */
+  /** The shrunk scenario. Its `expect` names the violation. */
   readonly scenario: Scenario
-  /** The property that is violated, in the given run and in the reduced one. */
+  /** The property that both the original and the shrunk run violate. */
   readonly property: string
-  /** Why it is violated, in the reduced run. */
+  /** The violation's message in the shrunk run. */
   readonly because: string
   readonly from: RunSize
   readonly to: RunSize
-  /**
-   * True if no further reduction of the result shows the violation; false if the budget was spent
-   * before that was known.
-   */
+  /** True if the result is minimal; false if the budget ran out first. */
   readonly complete: boolean
-  /** How many runs were tried. */
+  /** The number of runs that were tried. */
   readonly tests: number
-  /** How many events they had. */
+  /** The total number of their events. */
   readonly testedEvents: number
 }
 
-/** A run that was tried, and showed the violation. */
+/** A run that reproduced the violation. */
 export interface FailingRun {
   readonly scenario: Scenario
   readonly plan: Plan
@@ -61,40 +58,37 @@ export interface FailingRun {
 }
 
 /**
- * Reduces a violated run to a small one that violates the same property. It tries fewer nodes,
- * liars, faults, clients and commands, a simpler world and a shorter run. If the protocol's model
- * allows it, it also leaves out the deliveries and timeouts that do not matter. It ends when
- * nothing more can be left out, or when the budget is spent.
+ * Shrinks a failing run to a small one that violates the same property. It tries fewer nodes, Byzantine
+ * nodes, faults, clients and commands, a simpler world and a shorter run. If the protocol's model allows it,
+ * it also removes irrelevant deliveries and timeouts by delta debugging. It ends when the run is minimal, or
+ * when the budget is spent.
  *
- * Deterministic. It advances in slices, so that a caller can show progress or interrupt, and has
- * the best so far at any time.
+ * It is deterministic. It advances in slices, so that a caller can show progress, or interrupt it and take
+ * the best result so far.
  */
 export class Shrinking {
-  /** Runs tried so far, and what they simulated. */
+  /** The number of runs tried so far, and of their events. */
   tests = 0
   testedEvents = 0
   over = false
-  /**
-   * The run that is being reduced; undefined until the given run has ended, and if that is not
-   * violated.
-   */
+  /** The run that is being shrunk; undefined until the original run has ended, and if that has no violation. */
   best: FailingRun | undefined = undefined
   private from: RunSize | undefined
-  /** The smallest run from which nothing more can be left out. */
+  /** The smallest minimal run so far. */
   private settled: FailingRun | undefined
   private readonly given: Scenario
   private readonly givenBudget: number | undefined
   private budget = Number.POSITIVE_INFINITY
   private mayLeaveModel = false
-  /** What was tried in vain. */
+  /** The scenarios that did not reproduce the violation. */
   private readonly failed = new TriedScenarios()
   private search: Reductions | undefined
   private running: Experiment | undefined
   /** How many events the current run may have. */
   private longest = Number.POSITIVE_INFINITY
-  /** The current run is the last one: it verifies the result, from its data alone. */
+  /** True during the last run, which verifies the result from its scenario alone. */
   private verifying = false
-  /** A run that showed the violation, while its scenario runs again without the planted bug. */
+  /** A failing run, while its scenario is rerun without the planted bug. */
   private unconfirmed: FailingRun | undefined
   /** True if the violation needs the planted bug. Every reduced run must then need it too. */
   private needsBug = true
@@ -110,8 +104,8 @@ export class Shrinking {
   }
 
   /**
-   * Advances by about so many events.
-   * @returns true once it is over
+   * Runs about `maxEvents` events.
+   * @returns true once shrinking is over
    */
   advance(maxEvents: number): boolean {
     let left = maxEvents
@@ -136,7 +130,7 @@ export class Shrinking {
       const ended = events <= 0 || experiment.advance(events)
       if (!ended && experiment.world.trace.length < this.longest) return false
     } catch (error) {
-      // A user's checker may fail only in a smaller world. That candidate is then no reduction.
+      // A user's checker may throw only in a smaller world. That candidate is then rejected.
       if (!this.search || this.verifying || protocolErrorText(error) === undefined) throw error
       isFailed = true
     }
@@ -144,13 +138,13 @@ export class Shrinking {
     return true
   }
 
-  /** Goes on to the end. */
+  /** Runs to the end. */
   finish(): this {
     while (!this.advance(Number.POSITIVE_INFINITY));
     return this
   }
 
-  /** The best so far; undefined for a run that is not violated, or was not run yet. */
+  /** The best result so far; undefined if the original run has no violation, or has not ended yet. */
   get result(): Shrunk | undefined {
     const { from, settled } = this
     const best = settled ?? this.best
@@ -288,8 +282,8 @@ export class Shrinking {
   }
 
   /**
-   * A candidate's plan; undefined if it cannot be run, or if it leaves the model and the given run
-   * did not.
+   * A candidate's plan; undefined if it is invalid, or if it breaks the protocol's assumptions and the
+   * original did not.
    */
   private planWithin(candidate: Candidate): Plan | undefined {
     try {
@@ -303,20 +297,24 @@ export class Shrinking {
 }
 
 /**
- * Reduces a violated run, to its end: see `Shrinking`.
- * @returns undefined where the run is not violated
- * @throws ScenarioError for a scenario that cannot be run
+ * Shrinks a failing scenario to a small one that violates the same property. It removes nodes, faults,
+ * clients and steps by delta debugging, and is deterministic.
+ * @returns undefined if the run has no violation
+ * @throws ScenarioError for an invalid scenario
  */
 export function shrink(scenario: Scenario, options: ShrinkOptions = {}): Shrunk | undefined {
   return new Shrinking(scenario, options).finish().result
 }
 
-/** The given run, or the result. */
+/** The experiment for the original run or the result. */
 function experimentOf(plan: Plan): Experiment {
   return new Experiment(plan, { recordTrace: true })
 }
 
-/** One of the many runs between them. Those two check the schema, so these need not. */
+/**
+ * The experiment for an intermediate trial. The original and the result check the schema, so trials skip
+ * that.
+ */
 function trialOf(plan: Plan, recordSendings = false): Experiment {
   return new Experiment(plan, {
     recordTrace: true,
@@ -345,7 +343,7 @@ function isSmaller(one: FailingRun, other: FailingRun): boolean {
   return lengthOf(one) < lengthOf(other)
 }
 
-/** The settings in the order in which a person reads them, as the schema has them: who, where, what strikes, what happens. */
+/** Sorts the settings into the reading order of the schema: protocol, network, faults, steps. */
 function inReadingOrder(scenario: Scenario): Scenario {
   const names = Object.keys(scenarioSchema.properties) as (keyof Scenario)[]
   const said = names.filter((name) => scenario[name] !== undefined)

@@ -1,19 +1,19 @@
 import type { Micros } from '../../model/index.ts'
 import type { Step } from '../../simulator/steps/step.ts'
 
-/** Whether a step is of some sort. */
+/** Whether a step belongs to a category. */
 type StepCategory = (step: Step) => boolean
 
 /**
- * Sorts of steps that may all be needless at once: those of one kind, client, node or link,
- * messages of one kind, and timeouts of one timer.
+ * Categories of steps that may be removable at once: those of one kind, client, node or link, the messages of
+ * one kind, and the timeouts of one timer.
  */
 export function categoriesOf(steps: readonly Step[]): StepCategory[] {
   const names = new Set(steps.flatMap((step) => namesOf(step)))
   return [...names].map((name) => (step) => namesOf(step).includes(name))
 }
 
-/** The names of the sorts that a step belongs to, the most general first. */
+/** The names of a step's categories, the most general first. */
 function namesOf(step: Step): string[] {
   const { kind } = step
   switch (kind) {

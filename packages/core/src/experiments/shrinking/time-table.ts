@@ -26,8 +26,8 @@ export class TimeTable {
   }
 
   /**
-   * The same happens in the same order, a millisecond apart. Only these gaps stay as long as they
-   * were, in whole milliseconds.
+   * Keeps the order of events, but spaces them a millisecond apart. Only these gaps keep their length, in
+   * whole milliseconds.
    */
   with(keptGaps: readonly number[]): Scenario {
     const kept = new Set(keptGaps)
@@ -41,8 +41,8 @@ export class TimeTable {
   }
 
   /**
-   * The same happens in the same order. Each timer goes off at its own time, everything else a
-   * millisecond after what comes before it.
+   * Keeps the order of events. Each timer fires at its original time, and every other event a millisecond
+   * after the previous one.
    */
   withTimeoutsInTheirTime(): Scenario {
     const due = new Set<Micros>()

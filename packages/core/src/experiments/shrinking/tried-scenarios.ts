@@ -2,11 +2,10 @@ import { mix, mixText } from '../../model/schema/hash.ts'
 import type { Scenario } from '../scenario/scenario.ts'
 
 /**
- * Scenarios that were tried in vain, and how many events each had to show the violation. One that
- * did not show it within so many events does not show it within fewer.
+ * The scenarios that did not reproduce the violation, each with its event limit. They need not be tried again
+ * with a lower limit.
  *
- * Each is kept as a 64-bit hash of its text. If two have the same hash, the second is not tried; by
- * chance that happens to one in 10^19 pairs.
+ * Each is stored as a 64-bit hash of its text. A collision, in one of 10^19 pairs, only skips a trial.
  */
 export class TriedScenarios {
   private readonly events = new Map<string, number>()

@@ -2,9 +2,9 @@ import type { NodeId } from '../../model/index.ts'
 import type { Plan } from '../plan/plan.ts'
 
 /**
- * Whether the scenario has no more faulty nodes than the protocol tolerates. Faulty are liars and,
- * if the protocol assumes that crashed nodes stay down, those that crash. A run that breaks a
- * protocol within its model must not be reduced to one that would break any protocol.
+ * Whether the scenario has no more faulty nodes than the protocol tolerates. Byzantine nodes are faulty, and
+ * so are crashed nodes if the protocol assumes crash-stop. A run that breaks a protocol within its model must
+ * not be shrunk to one that would break any protocol.
  */
 export function isWithinModel({ byzantine, faults, nodes, protocol }: Plan): boolean {
   const faulty = new Set<NodeId>(byzantine.keys())

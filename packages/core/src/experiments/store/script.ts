@@ -2,22 +2,25 @@ import { type Answer, decodeAnswer } from '../../machines/etcd/answer.ts'
 import type { Micros, NodeId, Outcome, RequestId } from '../../model/index.ts'
 import type { World } from '../../simulator/world.ts'
 
-/** A script waits for some time, or for the answer to a request if that comes sooner. */
+/** A script waits for a timeout, or for the reply to a request if that comes sooner. */
 export interface Wait {
   readonly micros: Micros
   readonly request?: RequestId
-  /** Only an answer of this node counts. */
+  /** Only a reply from this node counts. */
   readonly node?: NodeId
 }
 
-/** What one client does, written from top to bottom. Each `yield` lets virtual time pass. */
+/** One client's behaviour as a generator. Each `yield` lets virtual time pass. */
 export type Script<Result = void> = Generator<Wait, Result, Outcome | undefined>
 
 const restMicros = 20_000
 
-/** Sends the requests of one script. Names are given as in `KeyValueWorkload`: stream 1 reads, the others write. */
+/**
+ * Sends the requests of one script. Request ids follow `KeyValueWorkload`: stream 1 reads, and the others
+ * write.
+ */
 export class ScriptClient {
-  /** The node that is asked next; after an answer, the one that gave it. */
+  /** The node for the next request. After a reply, the node that sent it. */
   node: NodeId
   private readonly world: World
   private readonly client: number
@@ -52,7 +55,7 @@ export class ScriptClient {
     return answer
   }
 
-  /** The name of the latest write, if it was answered. */
+  /** The request id of the latest write, if it got a reply. */
   get lastWrite(): RequestId {
     return this.name(this.session, this.writes)
   }

@@ -43,9 +43,9 @@ export interface StoreClientParts {
 const keys = ['k0', 'k1', 'k2', 'k3', 'k4']
 const attempts = 6
 
-/** A client that reads, writes, compacts and watches, and contends for one lock meanwhile. */
+/** A client that reads, writes, compacts and watches, while it contends for a lock. */
 export class StoreClient {
-  /** Since when it waits for an answer; undefined if it does not. */
+  /** The time since which it has been waiting for a reply; undefined if it is not waiting. */
   askedMicros: Micros | undefined
   private readonly client: number
   private readonly parts: StoreClientParts
@@ -98,7 +98,7 @@ export class StoreClient {
 
   private *variedWork(): Script {
     const { random, drawn, parts } = this
-    // Some revisions lie in the future, and must be refused.
+    // Some revisions are in the future, and must be rejected.
     const revision = this.recentRevision() + random.pick([0, 0, 0, 6])
     const [lapsed] = this.lapsing
     if (lapsed && lapsed.atMicros <= parts.world.nowMicros) {
@@ -116,7 +116,7 @@ export class StoreClient {
     else yield* random.bernoulli(0.35) ? this.letLeaseLapse() : this.useLease()
   }
 
-  /** Takes a new lease for ordinary keys, or renews, revokes or asks again for the one it has. */
+  /** Grants a new lease for ordinary keys, or renews, revokes or re-grants the current one. */
   private *useLease(): Script {
     const { lease, random } = this
     const action =
@@ -125,7 +125,7 @@ export class StoreClient {
       this.lease = BigInt(this.unique())
       yield* this.grant(this.lease, random.pick([1, 2]))
     } else if (action === 'regrant') {
-      // This is refused while the lease lives. If it is granted, it outlasts every earlier promise.
+      // This is rejected while the lease is alive. If it is granted, it outlasts every earlier promise.
       this.lease = 0n
       yield* this.write(calls.leaseGrant, leaseGrantRequest.encode({ ID: lease, TTL: 3 }))
     } else if (action === 'revoke')
@@ -183,7 +183,7 @@ export class StoreClient {
     yield* this.write(calls.transaction, transaction.encode({ compare, success }))
   }
 
-  /** Takes what the watch has to report. It moves to another node now and then, and whenever its own is down. */
+  /** Reads the watch's events. The watch moves to another node at random, and whenever its node is down. */
   private followWatch(): void {
     const { servers, checkers, fire } = this.parts
     this.watch ??= this.newWatch()
@@ -215,7 +215,10 @@ export class StoreClient {
     return { node: this.asker.node, cursor }
   }
 
-  /** The lock of the client library: the oldest key under its name holds it, for as long as its lease lives. */
+  /**
+   * The client library's lock recipe: the oldest key under the lock's name holds it, while its lease is
+   * alive.
+   */
   private *contend(): Script {
     const { world, checkers, fire } = this.parts
     const lease = BigInt(this.unique())
@@ -247,7 +250,7 @@ export class StoreClient {
     yield* this.write(calls.leaseRevoke, leaseRevokeRequest.encode({ ID: lease }))
   }
 
-  /** @param isChecked false spares the model a scan of every key that ever existed */
+  /** @param isChecked false saves the model a scan of every key that ever existed */
   private *read(range: Partial<RangeRequest>, isChecked = true): Script<Answer | undefined> {
     const request = rangeRequest.encode(range)
     const question = encodeCall({ call: calls.range, request })
@@ -283,7 +286,7 @@ export class StoreClient {
     return Math.max(1, this.revision - this.random.below(12))
   }
 
-  /** A number above 0 that no client has had. */
+  /** A positive number that no client has used. */
   private unique(): number {
     this.count += 1
     return this.count * this.parts.world.options.clients + this.client

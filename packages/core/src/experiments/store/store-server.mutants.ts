@@ -8,7 +8,7 @@ import type { Scenario } from '../scenario/scenario.ts'
 import type { Script, ScriptClient } from './script.ts'
 import { StoreServer } from './store-server.ts'
 
-/** The honest server, or the one with a planted bug. */
+/** The correct server, or the one with a planted bug. */
 export function storeServerOf({ workload }: Scenario): typeof StoreServer {
   const bug = storeBugs.find((name) => workload === `store+${name}`)
   return bug === undefined ? StoreServer : mutants[bug]
@@ -61,14 +61,14 @@ const mutants: { readonly [name in StoreBug]: typeof StoreServer } = {
     }
   },
 
-  /** The leader never hears of the renewal, and ends the lease while its holder counts on it. */
+  /** The leader never receives the renewal, and expires the lease while its holder relies on it. */
   'follower-renews-lease': class extends StoreServer {
     override renew(lease: bigint): number | undefined {
       return super.renew(lease) ?? this.store?.leases.get(lease)?.ttlSeconds
     }
   },
 
-  /** A new leader has seen no renewals, and takes the leases for overdue. */
+  /** A new leader has seen no renewals, and treats the leases as expired. */
   'lease-ends-with-leader': class extends StoreServer {
     protected override newClock(): LeaseClock {
       const clock = super.newClock()

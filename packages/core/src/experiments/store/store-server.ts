@@ -12,15 +12,15 @@ import type { FireStoreTrigger } from './store.triggers.ts'
 const pollMicros = 50_000
 
 /**
- * What a node does for clients beside its protocol: it serves watches from its own store, and keeps the time of
- * leases while it leads. The store, `nextEvents` and `LeaseClock` are those of real nodes.
+ * The server side of the store, outside the protocol: it serves watches from the node's own store, and times
+ * leases while the node leads. The store, `nextEvents` and `LeaseClock` are the code that real nodes run.
  */
 export class StoreServer {
   static readonly Store = EtcdStore
   private readonly world: World
   private readonly node: NodeId
   private readonly fire: FireStoreTrigger
-  /** The clock that this node has named in the log, in the life that had this store. */
+  /** The lease clock that this node has announced in the log, in the incarnation that had this store. */
   private kept:
     | { readonly id: bigint; readonly store: EtcdStore; readonly clock: LeaseClock }
     | undefined
@@ -64,7 +64,8 @@ export class StoreServer {
   }
 
   /**
-   * A new leader names its clock in the log. Then it ends leases by commands that count only with that clock.
+   * A new leader announces its lease clock in the log. It then expires leases with commands that are valid
+   * only for that clock.
    * @param expiryAttempts with more than one, such a command may reach a later leader
    */
   *keepLeases(asker: ScriptClient, expiryAttempts: number): Script {

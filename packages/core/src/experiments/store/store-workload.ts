@@ -13,15 +13,15 @@ const defaultThinkMicros = 5_000
 const defaultTimeoutMicros = 1_000_000
 
 /**
- * Clients of the store with revisions, which real clusters replicate. After them comes one more for each node:
- * it proposes what that node's lease clock decides.
+ * Clients of the MVCC store that real clusters replicate. They are followed by one extra client per node,
+ * which proposes the decisions of that node's lease clock.
  */
 export class StoreWorkload implements Workload {
   readonly checkers: StoreCheckers
-  /** Operations answered since `markProgress`, for each client. */
+  /** For each client, the operations completed since `markProgress`. */
   readonly completedSinceMark: number[]
   givenUp = 0
-  /** The limit of operations, once it has ended the run. */
+  /** The operation limit, if it ended the run. */
   reachedLimit: number | undefined
   onLatency: ((micros: Micros, isGivenUp?: boolean) => void) | undefined = undefined
   /** Set before the start if the run waits for triggers. */

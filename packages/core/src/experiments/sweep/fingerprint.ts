@@ -1,7 +1,7 @@
 import { sha256, toHex } from '../../model/index.ts'
 import { utf8Length, writeUtf8 } from '../../model/utf8.ts'
 
-/** Sixteen hexadecimal digits that name plain data: the same for equal data, in whatever order its fields were written. */
+/** A hash of plain data, as 16 hexadecimal digits. It does not depend on the order of fields. */
 export function fingerprint(data: unknown): string {
   const text = JSON.stringify(sorted(data))
   const bytes = new Uint8Array(utf8Length(text))

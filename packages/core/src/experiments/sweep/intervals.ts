@@ -1,12 +1,9 @@
 import { sqrt } from '../../model/exact-math.ts'
 
-/**
- * Intervals that hold the true value in 95 of 100 sweeps, in the long run. They are computed from the
- * numbers alone, with nothing random, so that the same runs give the same intervals.
- */
+/** The level of all confidence intervals. They use no randomness, so the same runs give the same intervals. */
 export const confidence = 0.95
 
-/** The point of the standard normal distribution that 2.5% lie above. */
+/** The 97.5% quantile of the standard normal distribution. */
 const z = 1.959963984540054
 
 /** An estimate with its interval; `null` if there are too few values for one. */
@@ -17,9 +14,10 @@ export interface Estimate {
 }
 
 /**
- * A proportion by Wilson's score interval (Wilson 1927, "Probable inference, the law of succession,
- * and statistical inference"): unlike the usual one it is right near 0 and 1, where verdicts lie.
- * @param count how many of `total`, which is at least 1
+ * A proportion with Wilson's score interval (Wilson 1927, "Probable inference, the law of succession, and
+ * statistical inference"). Unlike the Wald interval, it is accurate near 0 and 1, where the shares of
+ * verdicts are.
+ * @param count the successes out of `total`, which is at least 1
  */
 export function proportion(count: number, total: number): Estimate {
   const share = count / total
@@ -35,8 +33,8 @@ export function proportion(count: number, total: number): Estimate {
 }
 
 /**
- * A mean by Student's t interval (Student 1908, "The probable error of a mean"): exact for normal
- * values, and right for others once there are some dozens of them.
+ * A mean with Student's t interval (Student 1908, "The probable error of a mean"). It is exact for normal
+ * values, and accurate for others from a few dozen values on.
  * @param values at least one
  */
 export function mean(values: readonly number[]): Estimate {
@@ -48,10 +46,10 @@ export function mean(values: readonly number[]): Estimate {
   return { value, low: value - half, high: value + half }
 }
 
-/** The exact points for few degrees of freedom, where the expansion is too coarse. */
+/** The exact quantiles for few degrees of freedom, where the expansion is too coarse. */
 const studentPoints = [12.706204736, 4.30265273, 3.182446305, 2.776445105, 2.570581836]
 
-/** The point of Student's distribution that 2.5% lie above (Abramowitz and Stegun 1964, 26.7.5), within 1 part in 10,000. */
+/** The 97.5% quantile of Student's t distribution (Abramowitz and Stegun 1964, 26.7.5), to 1 part in 10,000. */
 function studentPoint(degrees: number): number {
   const exact = studentPoints[degrees - 1]
   if (exact !== undefined) return exact
@@ -67,9 +65,9 @@ function studentPoint(degrees: number): number {
 }
 
 /**
- * A median between two of the values themselves, by their ranks (David and Nagaraja 2003, "Order
- * Statistics", section 7.1): whatever the distribution, the interval holds the median at least as
- * often as it says. Fewer than six values allow none.
+ * A median with a distribution-free interval between two order statistics (David and Nagaraja 2003, "Order
+ * Statistics", section 7.1). Its coverage is at least the nominal level. Fewer than six values give no
+ * interval.
  * @param ascending at least one value, in ascending order
  */
 export function median(ascending: readonly number[]): Estimate {
@@ -108,7 +106,7 @@ function lowerRank(count: number): number {
   return rank
 }
 
-/** The value that a share of the values does not exceed: the one of that rank. */
+/** A quantile, by the nearest-rank method. */
 export function quantile(ascending: readonly number[], share: number): number {
   const rank = Math.max(1, Math.ceil(share * ascending.length))
   return ascending[rank - 1] as number

@@ -1,6 +1,6 @@
 import type { JsonShape } from '../../model/json-shape.ts'
 
-/** What lines of results are made of. */
+/** The shapes from which result rows are built. */
 export const count: JsonShape = { type: 'integer', minimum: 0 }
 export const text: JsonShape = { type: 'string' }
 

@@ -8,8 +8,8 @@ import { mainViolation } from '../verdict/verdict.ts'
 import { count, record, text } from './row-shape.ts'
 
 /**
- * One run of a sweep as a line of its results. It says what the run computed, and nothing of how:
- * the same run gives the same row, on every machine and at every speed.
+ * The result of one run of a sweep. It has nothing that depends on the machine or its speed, so the same run
+ * always gives the same row.
  */
 export interface RunRow {
   /** The run's number in its sweep. */
@@ -18,21 +18,21 @@ export interface RunRow {
   readonly verdict: Verdict
   /** Why the verdict is not `held`, in one sentence. */
   readonly because?: string
-  /** Whether that is what the scenario expects; absent if it expects nothing. */
+  /** Whether the verdict matches the scenario's `expect`; absent if the scenario has none. */
   readonly asExpected?: boolean
   /** The properties that were violated, beginning with the one that `because` names. */
   readonly violated?: readonly string[]
-  /** The properties that were left open. */
+  /** The properties that were inconclusive. */
   readonly undecided?: readonly string[]
   readonly virtualSeconds: number
   readonly decisions: number
   readonly messages: number
   readonly bytes: number
-  /** How long clients waited, also for what they gave up; absent if none waited. */
+  /** Client latency, including operations that were given up; absent if there were no operations. */
   readonly latencyMs?: NonNullable<RunReport['metrics']['latencyMs']>
   /** Operations that clients gave up; absent if there are none. */
   readonly givenUp?: number
-  /** The longest time without any answer; absent if no client waited, and in older rows. */
+  /** The longest outage; absent if there were no operations, and in older rows. */
   readonly longestOutageMs?: number
   readonly faults: number
   readonly events: number
@@ -47,7 +47,7 @@ export interface RunRow {
   readonly traceHash: string
 }
 
-/** Does one run of a sweep, to its end. */
+/** Runs one run of a sweep to its end, and returns its row. */
 export function sweepRun(run: number, scenario: Scenario): RunRow {
   return rowOf(run, new Experiment(planOf(scenario)).complete().report(0))
 }
@@ -123,8 +123,8 @@ const rowShape: JsonShape = record(
 )
 
 /**
- * Checks that data from outside (a file, another machine) is a row.
- * @throws ScenarioError that names the place and says what would be right
+ * Validates a row from a file or another machine.
+ * @throws ScenarioError that names the field and says how to fix it
  */
 export function rowFrom(data: unknown): RunRow {
   checkData(data, rowShape, 'the result of a run')

@@ -5,21 +5,21 @@ import type { RunSize } from '../shrinking/run-size.ts'
 import { shrink } from '../shrinking/shrinking.ts'
 import { count, record, text } from './row-shape.ts'
 
-/** A failing run of a sweep, made as small as it goes, as a line of the sweep's results. */
+/** The result of shrinking a failing run of a sweep. */
 export interface ShrunkRow {
   /** The number of the run that was shrunk. */
   readonly run: number
-  /** What both runs violate. */
+  /** The property that both runs violate. */
   readonly property: string
-  /** Why, in the smaller one. */
+  /** The violation's message in the shrunk run. */
   readonly because: string
   readonly from: RunSize
   readonly to: RunSize
-  /** True if nothing more can be left out; false if the search ended before that was known. */
+  /** True if the result is minimal; false if the budget ran out first. */
   readonly smallest: boolean
-  /** The smaller run. */
+  /** The shrunk scenario. */
   readonly scenario: Scenario
-  /** The command that shows it. */
+  /** The command that reproduces it. */
   readonly replay: string
 }
 
@@ -62,8 +62,8 @@ const rowShape = record({
 })
 
 /**
- * Checks that data from outside (a file, another machine) is a shrunk run.
- * @throws ScenarioError that names the place and says what would be right
+ * Validates a shrunk row from a file or another machine.
+ * @throws ScenarioError that names the field and says how to fix it
  */
 export function shrunkRowFrom(data: unknown): ShrunkRow {
   checkData(data, rowShape, 'the shrunk run')

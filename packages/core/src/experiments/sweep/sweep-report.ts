@@ -6,7 +6,7 @@ import type { RunRow } from './run-row.ts'
 import type { ShrunkRow } from './shrunk-row.ts'
 import type { Sweep, SweepPlan, SweepPoint } from './sweep.ts'
 
-/** One figure, over the runs of a point that have it. */
+/** One metric, over the runs of a point that report it. */
 export interface Measure {
   readonly runs: number
   readonly mean: Estimate
@@ -26,20 +26,18 @@ export interface PointReport {
   readonly runs: number
   /** Absent while no run has ended. */
   readonly verdicts?: { readonly [verdict in Verdict]: Share }
-  /** In how many runs each property was violated or left open, if in any. */
+  /** For each property, the number of runs in which it was violated or inconclusive, if any. */
   readonly properties: readonly {
     readonly name: string
     readonly violated: number
     readonly undecided: number
   }[]
   readonly measures: { readonly [name in MeasureName]?: Measure }
-  /**
-   * The median latencies of the runs: the least, then what 5%, 10% ... of the runs do not exceed.
-   */
+  /** Quantiles of the runs' median latencies: the minimum, then 5%, 10% and so on. */
   readonly latencyQuantilesMs?: readonly number[]
 }
 
-/** A run that failed, with the command that shows it and what it was shrunk to. */
+/** A failed run, with the command that reproduces it and its shrunk form. */
 export interface FailureReport {
   readonly point: number
   readonly run: number
@@ -54,11 +52,14 @@ export interface FailureReport {
 export interface CrashedRun {
   readonly run: number
   readonly message: string
-  /** True if the mistake is in a user's protocol; absent if it is Quorate's own. */
+  /** True if the error is in a user's protocol; absent if it is in Quorate. */
   readonly inProtocol?: true
 }
 
-/** What `quorate sweep --json` prints: the same for the same sweep, whoever did the runs and in what order. */
+/**
+ * The report on a sweep, as `quorate sweep --json` prints it. It does not depend on which workers did the
+ * runs, or in what order.
+ */
 export interface SweepReport {
   readonly schema: 'quorate.sweep/1'
   readonly sweep: Sweep
@@ -68,13 +69,13 @@ export interface SweepReport {
   readonly complete: boolean
   readonly confidence: number
   readonly verdicts: { readonly [verdict in Verdict]: number }
-  /** Runs that did not show what they should: a violation, or not what the scenario expects. */
+  /** The runs that failed: they have a violation, or not the verdict that the scenario expects. */
   readonly failed: number
   readonly points: readonly PointReport[]
   /** The first failures of each property at each point. */
   readonly failures: readonly FailureReport[]
   readonly crashed: readonly (CrashedRun & { readonly replay: string })[]
-  /** Covers every event of every run: equal only for equal results. */
+  /** A hash of every event of every run. */
   readonly runsHash: string
 }
 
@@ -97,8 +98,8 @@ const measureOf = {
 export type MeasureName = keyof typeof measureOf
 
 /**
- * How many failures are listed and shrunk: `listedEach` of one property at one point, and
- * `listedInAll` of them all.
+ * The most failures that are listed and shrunk: `listedEach` per property and point, and `listedInAll` in
+ * total.
  */
 const listedEach = 2
 const listedInAll = 12
@@ -127,9 +128,9 @@ export function listedFailures(plan: SweepPlan, rows: readonly (RunRow | undefin
 }
 
 /**
- * The report of a sweep, which may still be going on.
- * @param rows by number of the run; those that are not done yet are undefined
- * @param shrunk by number of the run
+ * Builds the report on a sweep, which may be unfinished.
+ * @param rows by run number; undefined for runs that are not done yet
+ * @param shrunk by run number
  */
 export function sweepReport(
   plan: SweepPlan,

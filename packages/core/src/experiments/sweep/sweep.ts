@@ -12,7 +12,7 @@ import {
 } from '../scenario/scenario.ts'
 import { fingerprint } from './fingerprint.ts'
 
-/** Many runs as data: one scenario, what is varied in it, and the seeds that every variation gets. */
+/** A parameter sweep as plain data: a base scenario, the fields to vary, and the seeds for each combination. */
 export interface Sweep {
   /** What all runs have in common; its seed is ignored. */
   readonly scenario: Scenario
@@ -23,40 +23,37 @@ export interface Sweep {
   readonly vary: { readonly [field: string]: readonly unknown[] }
   /** The first and the last seed: `1-1000`. */
   readonly seeds: string
-  /**
-   * Chaos runs draw the settings that the scenario does not give from their seeds, as a campaign
-   * does.
-   */
+  /** If true, chaos runs draw the settings that the scenario does not give from their seeds (swarm testing). */
   readonly drawSettings?: boolean
 }
 
 /** One combination of what is varied. */
 export interface SweepPoint {
   readonly settings: { readonly [field: string]: unknown }
-  /** The settings for people: `nodes 3, network wan`; empty where nothing is varied. */
+  /** The settings as text: `nodes 3, network wan`. Empty if nothing is varied. */
   readonly label: string
   /** Without a seed. */
   readonly scenario: Scenario
-  /** The name of the scenario: its fingerprint. */
+  /** The scenario's fingerprint. */
   readonly name: string
 }
 
-/** The seeds of a sweep that names none. */
+/** The default seeds of a sweep. */
 export const defaultSeeds = '1-100'
 
 /** The most points and runs that a sweep may have: its rows are held in memory. */
 const maxPoints = 1_000
 const maxRuns = 1_000_000
 /**
- * If settings are drawn, so many runs are planned before any is done. This finds given settings
- * that do not fit the drawn ones.
+ * If settings are drawn, this many runs are planned up front, to find given settings that conflict with drawn
+ * ones.
  */
 const maxRunsPlanned = 1_000
 
 /** Fields that cannot be varied: they do not change a run, or are the same for all runs. */
 const fixedFields = ['seed', 'title', 'expect', 'interventions', '$schema', 'parameters']
 
-/** A sweep with everything checked, and its runs numbered: all points with the first seed, then with the second, and so on. */
+/** A validated sweep with numbered runs: all points with the first seed, then all with the second, and so on. */
 export class SweepPlan {
   readonly sweep: Sweep
   /** Identifies the sweep: the same for the same runs, whatever the title of their scenario. */
@@ -65,7 +62,7 @@ export class SweepPlan {
   readonly firstSeed: number
   readonly seedCount: number
 
-  /** @throws ScenarioError: one line that says what is wrong, and at which point */
+  /** @throws ScenarioError with a one-line message that says what is wrong, and at which point */
   constructor(given: Sweep) {
     const { seed: _, ...scenario } = given.scenario
     const drawSettings = given.drawSettings ? { drawSettings: true } : {}
@@ -97,7 +94,7 @@ export class SweepPlan {
     return this.firstSeed + Math.floor(run / this.points.length)
   }
 
-  /** The given settings of a run, before others are drawn. */
+  /** @internal The scenario of a run, before its swarm settings are drawn. */
   givenOf(run: number): Scenario {
     const { scenario } = this.points[this.pointOf(run)] as SweepPoint
     return { ...scenario, seed: this.seedOf(run) }
@@ -109,14 +106,14 @@ export class SweepPlan {
   }
 }
 
-/** The name of a scenario, without its seed: the same for scenarios that decide the same. */
+/** A scenario's fingerprint. It ignores the seed, the title and `$schema`. */
 export function scenarioName({ seed: _, title: __, $schema: ___, ...decides }: Scenario): string {
   return fingerprint(decides)
 }
 
 /**
- * Checks that data from outside has the shape of a sweep.
- * @throws ScenarioError that names the place and says what would be right
+ * Validates untrusted data as a sweep.
+ * @throws ScenarioError that names the field and says how to fix it
  */
 export function sweepFrom(data: unknown): Sweep {
   checkData(data, sweepShape, 'the sweep')
@@ -194,27 +191,27 @@ function labelOf(settings: SweepPoint['settings']): string {
     .join(', ')
 }
 
-/** A field that is varied, as people read it. */
+/** The display name of a varied field. */
 export function fieldName(field: string): string {
   return field.replace(/^parameters\./, '')
 }
 
-/** The seeds, as people read them. */
+/** The seeds, for display. */
 export function seedsText(seeds: string): string {
   return `${seeds.includes('-') ? 'seeds' : 'seed'} ${seeds}`
 }
 
-/** A value that a field takes, as people read it. */
+/** A field's value, for display. */
 export function valueText(value: unknown): string {
   if (Array.isArray(value)) return value.length === 0 ? 'none' : value.map(String).join(' ')
   if (typeof value === 'boolean') return value ? 'on' : 'off'
   if (typeof value !== 'object' || value === null) return String(value)
-  // A network of one's own may have a name.
+  // A custom network may have a name.
   const { name } = value as { readonly name?: unknown }
   return typeof name === 'string' ? name : fingerprint(value)
 }
 
-/** @param label the point at which something is done; errors name it */
+/** @param label the point, for error messages */
 function within<T>(label: string, act: () => T): T {
   try {
     return act()

@@ -6,7 +6,7 @@ import { mix } from '../../model/index.ts'
  */
 export class Checksum {
   #hash: number
-  /** Bytes that do not fill a word of four yet. */
+  /** The bytes that do not yet fill a 32-bit word. */
   readonly #rest = new Uint8Array(4)
   #restLength = 0
 

@@ -1,7 +1,7 @@
 import type { AnyNodeClass } from '../../model/index.ts'
 import { variantNamed } from '../../protocols/catalogue.ts'
 
-/** What the numbers in the events of a trace stand for: each is a place in one of these lists. */
+/** The names for the numbers in a trace's events. Each number is an index into one of these lists. */
 export interface EventNames {
   readonly messages: readonly string[]
   readonly commands: readonly string[]
@@ -57,7 +57,7 @@ const firstNames: { readonly [protocol: string]: string } = {
 }
 
 /**
- * Reads the names that a trace file stores as JSON.
+ * Parses the names that a trace file stores as JSON.
  * @throws RangeError if they are missing
  */
 export function namesFrom(json: string): EventNames {

@@ -10,20 +10,20 @@ import { Checksum } from './checksum.ts'
 import { currentNames, type EventNames, firstFormatNames, namesFrom } from './event-names.ts'
 import { Fields, sourceOf, type TraceSource, TruncatedError } from './trace-source.ts'
 
-/** What the first line of a trace file says before its version. */
+/** The start of a trace file's first line. The version follows. */
 const magic = 'quorate trace '
 const latestVersion = 2
-/** The most bytes that a version has, with the end of its line. */
+/** The maximum length of the version, including the newline. */
 const maxVersion = 8
 const checksumBytes = 4
-/** The trace hash: how many digits, and the digits. */
+/** The size of the trace hash: its length, and its digits. */
 const hashBytes = 17
 const bytesPerCheck = 1 << 20
 
-/** A recorded run: what was run, each event in 24 bytes, and the hash of them all. */
+/** The contents of a trace file: the scenario, each event in 24 bytes, and the trace hash. */
 export interface RecordedRun {
   readonly scenario: Scenario
-  /** What the protocol's messages, commands and timers were called when it was recorded. */
+  /** The names of the protocol's messages, commands and timers at the time of recording. */
   readonly names: EventNames
   /** False for a run that was interrupted. */
   readonly complete: boolean
@@ -33,9 +33,9 @@ export interface RecordedRun {
 }
 
 /**
- * A run as a trace file, piece by piece: the first line, the scenario as JSON, the names of the
- * protocol's messages, commands and timers as JSON, whether the run is complete (1 or 0), the number of
- * events, the events, the trace hash, and four bytes of a checksum of all that.
+ * Encodes a run as a trace file, in pieces: the first line, the scenario as JSON, the names of the protocol's
+ * messages, commands and timers as JSON, whether the run is complete (1 or 0), the number of events, the
+ * events, the trace hash, and a four-byte checksum of all that.
  */
 export function* traceFilePieces(
   scenario: Scenario,
@@ -60,21 +60,24 @@ export function* traceFilePieces(
   yield end
 }
 
-/** A run as a trace file: see `traceFilePieces`. */
+/** Encodes a run as a trace file, which `decodeTraceFile` and `quorate replay` read. */
 export function encodeTraceFile(scenario: Scenario, trace: Trace, complete: boolean): Uint8Array {
   const writer = new Writer()
   for (const piece of traceFilePieces(scenario, trace, complete)) writer.raw(piece)
   return writer.finish()
 }
 
-/** @throws ScenarioError, one line, for anything but a whole trace file */
+/**
+ * Decodes a trace file.
+ * @throws ScenarioError with a one-line message, unless the bytes are a complete trace file
+ */
 export function decodeTraceFile(bytes: Uint8Array): RecordedRun {
   return readTraceFile(sourceOf(bytes))
 }
 
 /**
- * Reads a trace file of any length: events are read when they are asked for.
- * @throws ScenarioError, one line, for anything but a whole trace file
+ * Opens a trace file of any length. Events are read on demand.
+ * @throws ScenarioError with a one-line message, unless the source is a complete trace file
  */
 export function readTraceFile(source: TraceSource): RecordedRun {
   const version = versionOf(source)
@@ -140,7 +143,7 @@ function readRun(source: TraceSource, version: number): RecordedRun {
   }
 }
 
-/** Whether the checksum at the end is that of all before it. */
+/** Whether the trailing checksum matches the content. */
 function hasValidChecksum(source: TraceSource): boolean {
   const end = source.length - checksumBytes
   if (end < 0) return false

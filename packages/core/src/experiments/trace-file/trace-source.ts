@@ -5,9 +5,7 @@ import { readUtf8 } from '../../model/utf8.ts'
 export interface TraceSource {
   /** In bytes. */
   readonly length: number
-  /**
-   * The `length` bytes from a place on, all of which must exist. The next call may overwrite them.
-   */
+  /** Reads `length` bytes at an offset. They must all exist, and the next call may overwrite them. */
   read(from: number, length: number): Uint8Array
 }
 
@@ -15,7 +13,7 @@ export function sourceOf(bytes: Uint8Array): TraceSource {
   return { length: bytes.length, read: (from, length) => bytes.subarray(from, from + length) }
 }
 
-/** The source ends earlier than its content says. */
+/** Thrown if the source is truncated. */
 export class TruncatedError extends Error {
   override readonly name = 'CutOff'
 }
@@ -43,7 +41,7 @@ export class Fields {
 
   natural(): number {
     const left = this.#source.length - this.at
-    // A whole file never ends with a number: after the last one come more bytes than a number can
+    // A complete file never ends with a number: the last one is followed by more bytes than a number can
     // have.
     if (left < maxNatural) throw new TruncatedError('it ends too early')
     const reader = new Reader(this.#source.read(this.at, maxNatural))

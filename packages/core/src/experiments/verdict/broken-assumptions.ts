@@ -8,10 +8,10 @@ import { pluralize, timeSpan } from '../quantity.ts'
 import { formatStrategy } from '../scenario/byzantine-spec.ts'
 
 /**
- * What has happened in a run so far that its protocol assumes never happens, each in one sentence.
- * A property that breaks after that is still violated, but it does not show a bug in the protocol.
- * The assumptions are taken from the protocol's declaration.
- * @param injected the faults that have struck
+ * One sentence for each assumption of the protocol that the run has broken so far. A property that breaks
+ * after that is still violated, but does not show a bug in the protocol. The assumptions come from the
+ * protocol's declaration.
+ * @param injected the faults that have been injected
  */
 export function brokenAssumptionsOf(plan: Plan, injected: readonly InjectedFault[]): string[] {
   const { title } = plan.protocol
@@ -56,7 +56,7 @@ export function brokenAssumption(
     case 'crash':
       return recovers || forMicros === undefined ? undefined : staysDown
     case 'disk-corrupt':
-      // The checksum finds it, and the node stays down: a crash for good.
+      // The checksum detects it and the node stays down, which is a permanent crash.
       return undefined
     case 'disk-loss':
     case 'disk-lies':
@@ -83,8 +83,8 @@ export function brokenAssumption(
 }
 
 /**
- * The same for a fault of one message. One that was not on its way breaks nothing, and one that still
- * arrived within the bound of the network was not late.
+ * The same for a message fault. It breaks nothing if the message was not in flight, or still arrived within
+ * the delay bound.
  */
 function brokenByMessage(
   injection: InjectedFault,
@@ -123,7 +123,7 @@ function assumedOfOutages(
   return `the network is not broken for longer than ${timeSpan(maxMicros)}`
 }
 
-/** More nodes that lie, or have failed for good, than the protocol tolerates. */
+/** Checks for more Byzantine or permanently failed nodes than the protocol tolerates. */
 function nodesOutside(
   { protocol, nodes, byzantine, hashShares, parameters }: Plan,
   injected: readonly InjectedFault[],
@@ -158,7 +158,7 @@ function nodesOutside(
   return assumption === undefined ? [] : [`${among}: ${title} assumes that ${assumption}`]
 }
 
-/** A network without a bound under a protocol that counts on one. */
+/** Checks for an asynchronous network under a protocol that needs a delay bound. */
 function networkOutside({ protocol, synchrony }: Plan): string[] {
   if (protocol.synchrony !== 'synchronous' || protocol.shape === 'chain') return []
   if (synchrony.kind === 'synchronous') return []

@@ -6,16 +6,15 @@ import { brokenAssumptionsOf } from './broken-assumptions.ts'
 /** A checker of a lemma: a step of a protocol's proof. */
 export interface LemmaChecker extends Checker {
   /**
-   * How the lemma broke while the run was outside of what the protocol assumes. It is kept apart
-   * from `violation`, which would end the run.
+   * The lemma's violation, if the run was outside the protocol's assumptions. It is separate from
+   * `violation`, which would end the run.
    */
   readonly beyond: Violation | undefined
 }
 
 /**
- * The checkers of a run. A lemma that breaks outside of what the protocol assumes does not end the
- * run. Faults that chaos draws are never outside, so a run with no others keeps its checkers as
- * they are.
+ * Wraps the checkers of lemmas, so that a lemma that breaks outside the protocol's assumptions does not end
+ * the run. Chaos never draws such faults, so a run with no other faults keeps its checkers unwrapped.
  */
 export function withLemmas(
   checkers: readonly Checker[],
@@ -33,11 +32,9 @@ export function withLemmas(
 }
 
 /**
- * Does the same as `checker`, except while the run is outside of what the protocol assumes. A
- * violation is then reported as `beyond`, so the run goes on and shows whether a property that the
- * protocol promises to its users breaks as well.
- *
- * It is a class, since the getters of an object literal would keep each finished run alive until a full collection.
+ * Behaves like `checker`, except while the run is outside the protocol's assumptions. A violation is then
+ * reported as `beyond`, so the run continues and shows whether a guarantee to users breaks as well. It is a
+ * class because the getters of an object literal would keep each finished run alive until a full collection.
  */
 class Lemma implements LemmaChecker {
   readonly property: string

@@ -4,10 +4,7 @@ import type { Step } from '../../simulator/steps/step.ts'
 import type { World } from '../../simulator/world.ts'
 import type { Plan } from '../plan/plan.ts'
 
-/**
- * Why no progress can be demanded now: something that the protocol needs for it is missing.
- * Undefined if nothing is.
- */
+/** Checks the premise of liveness. Returns why progress cannot be required now, or undefined if it can. */
 export function obstacleOf(plan: Plan, world: World, faults: FaultDriver): string | undefined {
   if (plan.steps) return obstacleOfSteps(plan.steps)
   const faulty = world.hosts.filter(

@@ -8,8 +8,8 @@ import type { Plan } from '../plan/plan.ts'
 const maxOneSided = 3
 
 /**
- * The faults of a scenario that had no effect, in a sentence each. Chaos draws triggers without
- * knowing whether they will fire, so those that did not are no news there.
+ * One sentence for each fault that had no effect. Chaos draws triggers without knowing whether they will
+ * fire, so unfired triggers are not reported for chaos runs.
  */
 export function missedFaults({ chaos }: Plan, faults: FaultDriver): string[] {
   const { injected, untriggered, oneSided } = faults
@@ -28,7 +28,7 @@ export function missedFaults({ chaos }: Plan, faults: FaultDriver): string[] {
   ]
 }
 
-/** The faults that were aimed at a message which was not on its way then, in a sentence each. */
+/** One sentence for each fault whose target message was not in flight. */
 function missedMessages(injected: readonly InjectedFault[]): string[] {
   return injected.flatMap((injection) => {
     const { otherMessages } = injection

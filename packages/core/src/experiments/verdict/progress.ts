@@ -2,28 +2,25 @@ import type { Micros } from '../../model/index.ts'
 import { formatDuration } from '../../simulator/faults/units.ts'
 import type { PropertyReport } from '../report.ts'
 
-/** What a run had to get over before progress can be demanded, as it is called in a sentence. */
+/** What must be over before progress is required, as messages name it. */
 export type Disruption = 'the start' | 'the last fault' | 'the network became timely'
 
-/**
- * How long a protocol may take after that to serve every client again, unless its timeouts need
- * longer.
- */
+/** The time within which a protocol must serve every client again, unless its timeouts need longer. */
 export const defaultProgressBoundMicros = 60_000_000
 
-/** What is demanded, of whom, and of how many. */
+/** A liveness property, and who must make progress. */
 export interface Liveness {
   readonly property: 'progress' | 'termination'
   readonly all: number
-  /** As they are called in a sentence. */
+  /** Their name in messages: `clients`. */
   readonly some: string
-  /** What they lack, in a sentence: `had no answer`. */
+  /** What they lack, in messages: `had no answer`. */
   readonly lack: string
 }
 
 /**
- * The liveness that is demanded of a run: once the faults are over, every client gets an answer
- * within a bound. It is demanded only if enough nodes are up and the network is timely.
+ * The liveness check of a run: once the faults are over, every client gets a reply within a bound. It applies
+ * only if enough nodes are up and the network is timely.
  */
 export class Progress {
   /** When the faults are over; progress counts from then. */
@@ -64,9 +61,9 @@ export class Progress {
   }
 
   /**
-   * @param waiting how many have waited in vain since the mark
-   * @param who those that wait, and for what: clients for an answer, nodes for a decision
-   * @param obstacle why progress cannot be demanded, if it cannot
+   * @param waiting how many have made no progress since the mark
+   * @param who clients that wait for a reply, or nodes that wait for a decision
+   * @param obstacle why progress cannot be required, if it cannot
    */
   report(
     waiting: number,

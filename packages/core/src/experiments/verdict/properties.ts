@@ -15,9 +15,8 @@ import { StoreCheckers } from '../store/simulated-store.ts'
 const withSettledMicros = lateProperty('settledMicros')
 
 /**
- * The checkers of a run: what every protocol of its shape promises, and what its own paper adds.
- * @param settled returns when the faults of the run are over; that is certain only when the run
- * ends
+ * The checkers of a run: the properties of every protocol of its shape, and those of its own paper.
+ * @param settled returns the time at which the faults are over, which is certain only when the run ends
  * @param store the checkers to which the clients of the workload `store` report
  */
 export function propertiesOf(

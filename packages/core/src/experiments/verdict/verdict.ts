@@ -7,19 +7,19 @@ import type { LemmaChecker } from './lemma-checker.ts'
 
 /** Why a run ended sooner than its scenario asks for, if it did. */
 export interface Ending {
-  /** Set if it was not over. */
+  /** Set if the run was not over. */
   readonly interrupted: string | undefined
-  /** Set if it was over, but had not reached its goal. */
+  /** Set if the run was over, but had not reached its goal. */
   readonly shortfall: string | undefined
 }
 
-/** What there is to know of a run's end. */
+/** The facts about how a run ended. */
 interface End {
   readonly nowMicros: Micros
   readonly isOver: boolean
-  /** The limit of the machine that stopped it. */
+  /** The resource limit that stopped it. */
   readonly halted: string | undefined
-  /** The limit of operations that ended it. */
+  /** The operation limit that ended it. */
   readonly maxOperations: number | undefined
   /** How much of its goal it reached, if not all of it. */
   readonly missed: string | undefined
@@ -44,8 +44,8 @@ export function endingOf({ nowMicros, isOver, halted, maxOperations, missed }: E
 }
 
 /**
- * The violated property that the verdict names, and that is drawn and shrunk. One that ended the run
- * comes before the lemmas that the run went on after.
+ * The violation that the verdict names, and that is drawn and shrunk. One that ended the run takes precedence
+ * over broken lemmas.
  */
 export function mainViolation(properties: readonly PropertyReport[]): PropertyReport | undefined {
   const violated = properties.filter(({ witness }) => witness)
@@ -54,7 +54,7 @@ export function mainViolation(properties: readonly PropertyReport[]): PropertyRe
 
 /**
  * The verdict of a run, and why it is not `held`.
- * @param outside what happened in the run that the protocol assumes never happens
+ * @param outside the protocol's assumptions that the run broke
  */
 export function verdictOf(
   properties: readonly PropertyReport[],
@@ -99,10 +99,7 @@ export function reportOf(
   return { name, kind, held: false, witness }
 }
 
-/**
- * Whether a run showed what its scenario expects: the verdict, and if a property is named, the
- * verdict on that property.
- */
+/** Whether a run has the verdict that its scenario expects, overall and for the named property. */
 export function isAsExpected(
   expect: NonNullable<Scenario['expect']>,
   verdict: Verdict,

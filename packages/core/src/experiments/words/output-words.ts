@@ -3,7 +3,7 @@ import { toHex } from '../../model/hex.ts'
 import type { Output, Reply } from '../../model/output.ts'
 import type { ReadBytes } from './view-words.ts'
 
-/** What a node tells the world, as it stands after the node's name: `decides 02`. */
+/** Describes a node's output, as the text after the node's name: `decides 02`. */
 export function outputText(output: Output, read: ReadBytes = hexText): string {
   const bytesText = (bytes: Uint8Array) => read(toHex(bytes))
   switch (output.kind) {
@@ -41,7 +41,7 @@ export function outcomeText(outcome: Reply['outcome']): string {
   return outcome.result.length === 0 ? 'done' : `done, ${hexText(toHex(outcome.result))}`
 }
 
-/** A block by the end of its hash, since the beginnings look alike. */
+/** Abbreviates a block hash to its end, since proof of work makes the beginnings look alike. */
 function hexEnd(hash: string): string {
   return hash.slice(-8)
 }

@@ -4,7 +4,7 @@ import type { Outcome } from '../../model/output.ts'
 import { outcomeText } from './output-words.ts'
 import type { ViewWords } from './view-words.ts'
 
-/** What a client is told. */
+/** Describes a reply to a client. */
 export function answerWords(outcome: Outcome): ViewWords {
   if (outcome.kind === 'refused') return { label: 'no', detail: outcomeText(outcome) }
   try {
@@ -15,9 +15,9 @@ export function answerWords(outcome: Outcome): ViewWords {
 }
 
 /**
- * What strikes, or ends, in words: `fault: crash:1@2s+1ms`, `fault: isolate:leader@5s (node 2)`,
- * `end of crash:1`.
- * @param content as the world notes it: the fault, and after it the nodes that it hit
+ * Describes the start or end of a fault: `fault: crash:1@2s+1ms`, `fault: isolate:leader@5s (node 2)`, `end
+ * of crash:1`.
+ * @param content the text that the world records: the fault, followed by the nodes that it hit
  */
 export function faultWords(content: string): string {
   const [, end, what, time = '', nodes = ''] =

@@ -1,17 +1,17 @@
 import { hexText } from '../../checkers/value-text.ts'
 import type { View } from '../../model/schema/type.ts'
 
-/** Of a longer list, only the first elements are shown. */
+/** Longer lists are truncated. */
 const maxElements = 4
 /** Fields that are nested deeper are not shown. */
 const maxDepth = 3
-/** Of a longer description, only the beginning is shown. */
+/** Longer descriptions are truncated. */
 const maxDetail = 200
 
-/** Puts a text of a view into words. Most texts are bytes as hexadecimal digits. */
+/** Formats a string of a view. Most are bytes in hexadecimal. */
 export type ReadBytes = (text: string) => string
 
-/** What a message or a command is, and what it says, in words. */
+/** The kind and the fields of a message or a command, as text. */
 export interface ViewWords {
   readonly label: string
   readonly detail: string

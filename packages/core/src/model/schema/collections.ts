@@ -196,7 +196,7 @@ export function map<K extends number | string, V>(
       return true
     },
     freeze: freezeCollection,
-    // Not by assignment, which gives the name `__proto__` a special meaning.
+    // Assignment would treat the key `__proto__` specially.
     view: (entries) =>
       Object.fromEntries(
         sorted(entries.keys(), key.compare).map((name) => [
@@ -211,7 +211,7 @@ export function map<K extends number | string, V>(
   }
 }
 
-/** The map with its keys and contents renamed; the map itself where that changes none. */
+/** The map with its keys and values renamed; the same map if nothing changes. */
 function renameEntries<K, V>(
   entries: Map<K, V>,
   renameKey: Type<K>['rename'],
@@ -237,7 +237,7 @@ export function perNode<V>(value: Type<V>): Type<Map<number, V>> {
   return map(nodeId, value)
 }
 
-/** Object.freeze leaves the contents of a set or a map open, so messages carry lists instead. */
+/** Object.freeze does not protect the contents of a set or a map, so messages carry lists instead. */
 function freezeCollection(): never {
   throw new RangeError(
     'a message must not hold a set or a map: their order is not part of their value; send a list',

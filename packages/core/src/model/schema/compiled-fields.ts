@@ -18,10 +18,11 @@ export type FieldCode = Pick<
 >
 
 /**
- * `FieldLoops`, written out as code for one list of fields. A loop looks each field up by its
- * name, and one call in it serves all types. Written out, the engine knows both, and is several times as fast.
+ * Generates specialized code for `FieldLoops` on one list of fields. A loop looks up each field by name, and
+ * its call site is megamorphic. The generated code avoids both, and is several times as fast.
  *
- * Only plain names get into the code. Undefined for any other, and where the host forbids making code.
+ * Only plain identifiers get into the code. Returns undefined for any other name, and if the host forbids
+ * code generation.
  */
 export function compiledFields(
   names: readonly string[],

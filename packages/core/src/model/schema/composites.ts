@@ -103,10 +103,7 @@ export function list<T>(element: Type<T>): Type<T[]> {
   }
 }
 
-/**
- * Refuses element types that may take no bytes: a few hostile bytes could claim any number of such
- * elements.
- */
+/** Rejects element types that may take no bytes: a few hostile bytes could claim any number of such elements. */
 export function boundable(
   element: Pick<Type<unknown>, 'name' | 'minimumBytes'>,
   container: string,
@@ -161,7 +158,7 @@ export type UnionValue<K extends Kinds> = {
 /** A discriminated union, such as a protocol's messages. */
 export interface UnionType<K extends Kinds> extends Type<UnionValue<K>> {
   readonly kinds: readonly (keyof K & string)[]
-  /** The place of a value's kind in `kinds`: a small number for tables and traces. */
+  /** The index of a value's kind in `kinds`, for tables and traces. */
   kindOf(value: UnionValue<K>): number
   /** Gives `size(value)` and `hash(0, value)`. */
   measure(value: UnionValue<K>, into: Measured): void
@@ -178,7 +175,7 @@ export function union<const K extends Kinds>(alternatives: K): UnionType<K> {
   type Value = UnionValue<K>
   const kindOf = (value: Value): number => {
     const kind = value.kind as string
-    // Names of kinds are constants of the program, which compare by address: quicker than a map.
+    // Kind names are interned strings that compare by address, so a linear search is faster than a map.
     for (let index = 0; index < kinds.length; index += 1) if (kinds[index] === kind) return index
     throw new RangeError(`'${String(kind)}' is not one of ${kinds.join(', ')}`)
   }

@@ -1,4 +1,4 @@
-/** The one error that a decoder throws: these bytes are not a value of that type. */
+/** The only error that a decoder throws: the bytes are not a valid value of the type. */
 export class DecodeError extends Error {
   override readonly name = 'DecodeError'
 }

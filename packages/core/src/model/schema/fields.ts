@@ -6,16 +6,16 @@ import { type Renaming, unchanged } from './rename.ts'
 import type { Immutable, Type, View } from './type.ts'
 import type { Writer } from './writer.ts'
 
-/** Named fields in their declared order: the inside of a struct, a message, a record, a state. */
+/** Named fields in declaration order: the contents of a struct, a message, a record or a state. */
 // biome-ignore lint/suspicious/noExplicitAny: a type is invariant in its values, so no other argument admits every one
 export type Fields = { readonly [name: string]: Type<any> }
 
-/** The values of fields, as they may be assigned. */
+/** The values of fields, mutable. */
 export type FieldValues<F extends Fields> = {
   -readonly [K in keyof F]: F[K] extends Type<infer T> ? T : never
 }
 
-/** The values of fields, never to be changed. */
+/** The values of fields, read-only. */
 export type ImmutableFields<F extends Fields> = {
   readonly [K in keyof F]: F[K] extends Type<infer T> ? Immutable<T> : never
 }
@@ -158,7 +158,7 @@ export class FieldOperations {
     return changed
   }
 
-  /** The fields in which two objects differ: what a failed comparison tells a person. */
+  /** The fields in which two objects differ, for error messages. */
   differing(left: FieldObject, right: FieldObject): string[] {
     return this.names.filter(
       (name, i) => !(this.types[i] as Type<unknown>).equal(left[name], right[name]),

@@ -5,14 +5,13 @@ import { decode, encode, type Type } from './type.ts'
 import { Writer } from './writer.ts'
 
 /**
- * Thrown where a value holds a part that its schema does not declare. Hosts copy, hash and compare
- * by the schema alone, so such a part would be lost in one place and kept in another, and no result
- * could be trusted.
+ * Thrown if a value holds a part that its schema does not declare. Hosts copy, hash and compare by the schema
+ * alone, so such a part would be kept by some operations and lost by others, and no result could be trusted.
  */
 export class ForgottenPart extends RangeError {
   override readonly name = 'ForgottenPart'
 
-  /** @param path where it is: `state.log[2].leader` */
+  /** @param path where the part is: `state.log[2].leader` */
   constructor(path: string) {
     super(`the schema forgets ${path}: declare it there, or do not keep it`)
   }
@@ -48,7 +47,7 @@ export function checkNoFieldForgotten(fields: FieldOperations, source: FieldObje
 }
 
 function compareWithCopy(fields: FieldOperations, source: FieldObject): void {
-  // The explorer does this after every step, so all fields share one buffer.
+  // The model checker does this after every step, so all fields share one buffer.
   writer.reset()
   fields.write(writer, source)
   const reader = new Reader(writer.buffer, 0, writer.length)
@@ -69,7 +68,7 @@ function firstForgotten(value: unknown, copy: unknown): string | undefined {
     return forgottenInMap(value, copy as Map<unknown, unknown>) ?? forgottenBeside(value)
   }
   if (Array.isArray(value) && Object.values(value).length === value.length) {
-    // It has nothing beside its elements. To name these by `Object.keys` would take far longer.
+    // The array has no extra properties. Listing its elements with `Object.keys` would take far longer.
     for (let i = 0; i < value.length; i += 1) {
       const forgotten = firstForgotten(value[i], (copy as unknown[])[i])
       if (forgotten !== undefined) return `[${i}]${forgotten}`
@@ -83,9 +82,7 @@ function firstForgotten(value: unknown, copy: unknown): string | undefined {
   return undefined
 }
 
-/**
- * A property that was set on the set or map itself, beside its elements. No schema can declare one.
- */
+/** A property that was set on the set or map object itself. No schema can declare one. */
 function forgottenBeside(value: object): string | undefined {
   for (const name in value) if (Object.hasOwn(value, name)) return `.${name}`
   return undefined

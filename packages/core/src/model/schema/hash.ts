@@ -1,7 +1,7 @@
 /**
- * The 32-bit hash that schemas derive (the mixing steps of MurmurHash3). It tells values apart in
- * traces and tables; it does not protect against someone who wants a collision. Code that relies on
- * two values being the same must confirm it with the derived equality.
+ * The 32-bit hash that schemas derive, built from the mixing steps of MurmurHash3. It distinguishes values in
+ * traces and tables, but is not collision-resistant. Code that relies on two values being equal must confirm
+ * that with the derived equality.
  */
 export function mix(hash: number, word: number): number {
   let k = Math.imul(word, 0xcc9e2d51)
@@ -39,7 +39,7 @@ export function mixText(hash: number, text: string): number {
   return mixed
 }
 
-/** Spreads every bit of a hash over all others: for sums of hashes, and before a table lookup. */
+/** The finalizer, which avalanches all bits. Use it before summing hashes, and before a table lookup. */
 export function finish(hash: number): number {
   let h = hash ^ (hash >>> 16)
   h = Math.imul(h, 0x85ebca6b)

@@ -1,7 +1,7 @@
 import { readUtf8 } from '../utf8.ts'
 import { DecodeError } from './decode-error.ts'
 
-/** Bytes being read. Trusts nothing: every length is checked against what is left before anything is allocated. */
+/** Reads untrusted bytes. Every length is checked against the remaining input before anything is allocated. */
 export class Reader {
   readonly buffer: Uint8Array
   position: number
@@ -24,10 +24,7 @@ export class Reader {
     return value
   }
 
-  /**
-   * The inverse of `Writer.natural`; refuses what the writer would not have written (padding, more
-   * than 53 bits).
-   */
+  /** The inverse of `Writer.natural`. Rejects non-canonical varints, and more than 53 bits. */
   natural(): number {
     const first = this.byte()
     if (first < 0x80) return first
@@ -46,7 +43,10 @@ export class Reader {
     throw new DecodeError('a number above 2^53 - 1')
   }
 
-  /** A count of elements that take at least `minimumBytes` each, and so cannot be more than fit in what is left. */
+  /**
+   * Reads a count of elements that take at least `minimumBytes` each, and checks that they fit into the
+   * remaining input.
+   */
   count(minimumBytes: number): number {
     const count = this.natural()
     if (count * minimumBytes > this.left) {

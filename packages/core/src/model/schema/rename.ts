@@ -1,6 +1,6 @@
 /**
- * New numbers for nodes: at the place of a node's number, its new number. It is a permutation of 0
- * to n − 1; any other number stays as it is.
+ * A renaming of nodes, indexed by the old id. It is a permutation of 0 to n − 1, and any other number is
+ * unchanged.
  */
 export type Renaming = readonly number[]
 
@@ -12,7 +12,7 @@ export function unchanged<T>(value: T): T {
   return value
 }
 
-/** The list with every element renamed; the list itself where that changes none. */
+/** The list with every element renamed; the same list if nothing changes. */
 export function renameEach<T>(
   values: readonly T[],
   rename: (value: T, renaming: Renaming) => T,

@@ -37,7 +37,7 @@ export const natural: Type<number> = {
   compare: ascending,
 }
 
-/** The number of a node. */
+/** A node's id. */
 export const nodeId: Type<number> = {
   ...natural,
   name: 'nodeId',

@@ -3,15 +3,15 @@ import { Reader } from './reader.ts'
 import type { Renaming } from './rename.ts'
 import { Writer } from './writer.ts'
 
-/** Plain data for people and for JSON: what a value looks like from outside. */
+/** A value as plain data, for display and for JSON. */
 export type View = null | boolean | number | string | View[] | { [name: string]: View }
 
 /**
- * A type that exists at run time: all that a host needs to do with its values. Its functions do
- * without `this`, so that containers may take them out of it.
+ * A type that exists at run time. It has every operation that a host needs on its values: encode, decode,
+ * copy, compare and hash. Its functions do not use `this`, so containers may call them unbound.
  *
- * Immutable values (numbers, texts, messages, shared values) are never changed after they were made:
- * they are copied by reference, and only their containers are copied.
+ * Immutable values (numbers, strings, messages, shared values) never change after they are created. They are
+ * copied by reference, and only their containers are cloned.
  */
 export interface Type<T> {
   readonly name: string
@@ -21,17 +21,20 @@ export interface Type<T> {
    */
   readonly minimumBytes: number
   readonly immutable: boolean
-  /** True where `undefined` is a value. */
+  /** True if `undefined` is a value of the type. */
   readonly optional?: boolean
-  /** True where the values hold sets or maps: these are for states alone, never sent, recorded or shared. */
+  /**
+   * True if the values hold sets or maps. Such types are only for state, and are never sent, recorded or
+   * shared.
+   */
   readonly unordered?: boolean | undefined
-  /** What a field of this type holds before anything was assigned. */
+  /** The initial value of a field of this type. */
   initial(): T
   /** Throws RangeError for a value that the type does not allow. */
   write(writer: Writer, value: T): void
   /** Throws DecodeError, and nothing else. Accepts only what `write` writes, so that decoding and encoding again gives the same bytes. */
   read(reader: Reader): T
-  /** How many bytes `write` takes. */
+  /** The number of bytes that `write` produces. */
   size(value: T): number
   copy(value: T): T
   /** Mixes the value into `hash`. Equal values give equal hashes, whatever the order of insertion into sets and maps. */
@@ -41,10 +44,9 @@ export interface Type<T> {
   freeze(value: T): void
   view(value: T): View
   /**
-   * The value with new numbers for the nodes that it names. Where no number changes it is the value
-   * itself, and parts without a change are shared: so copy it before you change it. Two renamings
-   * in a row do the same as their composition. Node numbers hidden in bytes, texts or plain numbers
-   * are not seen.
+   * Applies a renaming to the node ids in a value, for symmetry reduction. Unchanged parts, or the whole
+   * value, are shared with the original, so copy the result before you modify it. Two renamings in a row
+   * equal their composition. Node ids hidden in bytes, strings or plain numbers are not renamed.
    */
   rename(value: T, renaming: Renaming): T
   /** The order in which keys are encoded. Only types that can be keys have it. */
@@ -61,7 +63,7 @@ export interface Type<T> {
   readonly durable?: true
 }
 
-/** Made immutable all the way down; what is immutable already stays as it is. */
+/** Deeply read-only. Types that are already immutable are unchanged. */
 export type Immutable<T> = T extends
   | number
   | string

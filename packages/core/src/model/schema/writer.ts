@@ -1,6 +1,6 @@
 import { utf8Length, writeUtf8 } from '../utf8.ts'
 
-/** Bytes being written: a buffer that grows, and the position in it. */
+/** Writes bytes into a growing buffer. */
 export class Writer {
   buffer: Uint8Array = new Uint8Array(256)
   length = 0
@@ -10,7 +10,7 @@ export class Writer {
     this.length = 0
   }
 
-  /** A copy of what was written, exactly as long. */
+  /** A copy of the written bytes. */
   finish(): Uint8Array {
     return this.buffer.slice(0, this.length)
   }
@@ -21,7 +21,7 @@ export class Writer {
     this.length += 1
   }
 
-  /** A natural number up to 2^53 - 1: seven bits a byte, lowest first, the high bit set on all but the last. */
+  /** Writes a natural number up to 2^53 - 1 as a varint (LEB128). */
   natural(value: number): void {
     if ((value & 0x7f) === value) return this.byte(value)
     if (!Number.isSafeInteger(value) || value < 0) {
@@ -32,20 +32,20 @@ export class Writer {
     this.byte(rest)
   }
 
-  /** Bytes after their number. */
+  /** Writes length-prefixed bytes. */
   bytes(value: Uint8Array): void {
     this.natural(value.length)
     this.raw(value)
   }
 
-  /** Bytes without their length. */
+  /** Writes bytes without a length. */
   raw(value: Uint8Array): void {
     if (this.length + value.length > this.buffer.length) this.#grow(value.length)
     this.buffer.set(value, this.length)
     this.length += value.length
   }
 
-  /** UTF-8 after the number of its bytes. */
+  /** Writes length-prefixed UTF-8. */
   text(value: string): void {
     const length = textLength(value)
     this.natural(length)
@@ -54,7 +54,7 @@ export class Writer {
     this.length += length
   }
 
-  /** A byte for each character, after their number. */
+  /** Writes a length, and one byte per character. */
   latin1(value: string): void {
     const count = value.length
     this.natural(count)
@@ -72,7 +72,7 @@ export class Writer {
 }
 
 /**
- * How many bytes a text takes, its length aside.
+ * The UTF-8 length of a string, without its length prefix.
  * @throws RangeError for a lone surrogate, which has no encoding
  */
 export function textLength(text: string): number {

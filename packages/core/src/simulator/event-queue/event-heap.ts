@@ -1,17 +1,20 @@
 import { comesBefore, notInHeap, type ScheduledEvent } from './scheduled-event.ts'
 
-/** A binary heap of events, from which any can be taken out. */
+/** A binary min-heap of events that supports deleting any event. */
 export class EventHeap {
-  /** The earliest is the first. */
+  /** The earliest event is at index 0. */
   readonly events: ScheduledEvent[] = []
-  /** Its time; Infinity while there is none. */
+  /** The time of the earliest event; Infinity if the heap is empty. */
   firstMicros = Number.POSITIVE_INFINITY
 
   add(event: ScheduledEvent): void {
     this.#rise(event, this.events.push(event) - 1)
   }
 
-  /** The gap sinks to the bottom, and the last event rises from there: that takes half the comparisons. */
+  /**
+   * Bottom-up deletion: sift the hole down to a leaf, then sift the last event up. This halves the
+   * comparisons.
+   */
   delete(event: ScheduledEvent): void {
     const { events } = this
     const last = events.pop() as ScheduledEvent
@@ -27,7 +30,7 @@ export class EventHeap {
     this.#rise(last, gap)
   }
 
-  /** Puts an event into a gap, or as far above it as it belongs. */
+  /** Sifts an event up from a hole. */
   #rise(event: ScheduledEvent, gap: number): void {
     let place = gap
     for (; place > 0; place = (place - 1) >> 1) {

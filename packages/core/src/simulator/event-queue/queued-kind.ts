@@ -1,8 +1,8 @@
 /** The kinds of events in a world's queue. */
 export const queuedKind = {
-  /** A parcel from the node `a`. */
+  /** A packet from the node `a`. */
   deliver: 0,
-  /** A node that was busy may have time now for the first arrival that waits. */
+  /** A busy node may now be free to handle the head of its inbox. */
   turn: 1,
   timeout: 2,
   sync: 3,

@@ -1,23 +1,23 @@
-/** The place of an event that is not in the heap. */
+/** The heap index of an event that is not in the heap. */
 export const notInHeap = -1
 
 /**
- * An event in the queue, with what it was scheduled with.
+ * An event in the queue.
  *
- * It is an object, since V8 checks the bounds of a typed array at every field. It is not a literal: if many of
- * those live long once, as at the start of a large run, V8 puts all later ones among its old objects. And its
- * fields are only declared, so that each is written once.
+ * It is an object because V8 checks the bounds of a typed array on every access. It is not an object literal
+ * because of pretenuring: if many literals once live long, as at the start of a large run, V8 allocates all
+ * later ones in the old generation. Its fields use `declare`, so that each is written once.
  */
 export class ScheduledEvent {
   declare readonly timeMicros: number
-  /** Of two events of the same time, the one with the lower number comes first. */
+  /** Breaks ties between events with the same time: the lower number comes first. */
   declare readonly sequence: number
   declare readonly kind: number
   declare readonly node: number
   declare readonly a: number
   declare readonly b: number
   declare readonly payload: unknown
-  // The queue's own: the next event of its slot, or its place in the heap.
+  // Used by the queue: the next event of the slot, and the index in the heap.
   declare next: ScheduledEvent | undefined
   declare heapIndex: number
 

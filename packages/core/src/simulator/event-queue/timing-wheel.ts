@@ -1,10 +1,10 @@
 import { EventHeap } from './event-heap.ts'
 import { comesBefore, notInHeap, ScheduledEvent } from './scheduled-event.ts'
 
-/** The number of a timer. They count from 0, in the order of adding. */
+/** A timer's id. Ids count from 0, in the order of creation. */
 export type Timer = number
 
-/** What an event is scheduled with. */
+/** The data of an event. */
 type EventContent = Pick<ScheduledEvent, 'kind' | 'node' | 'a' | 'b' | 'payload'>
 
 // A timer's row: its deadline, the sequence number of its latest arming, and the time of its reminder.
@@ -15,67 +15,70 @@ const rowLength = 3
 
 const never = Number.POSITIVE_INFINITY
 const disarmed = -1
-/** The kinds of the wheel's own events: a reminder of one timer, and one of all timers that are due in a period. */
+/**
+ * The kinds of the wheel's internal events: a reminder for one timer, and one for all timers that are due in
+ * a period.
+ */
 const reminderKind = -1
 const sharedReminderKind = -2
 const periodMicros = 2 ** 20
 const minSlots = 256
-/** The wheel grows until it has so many slots for each event. */
+/** The wheel grows until it has this many slots per event. */
 const slotsPerEvent = 4
 
-// About what things cost, where to pass an empty slot costs 1.
+// Approximate costs, relative to skipping an empty slot.
 const passingEventCost = 8
 const heapCost = 128
 
 /**
- * The queue of all that is going to happen, over integer microseconds from 0 to 2^53 − 1.
+ * The event queue of the discrete-event simulation, over integer microseconds from 0 to 2^53 − 1.
  *
- * The near future is a wheel of slots, each a short sorted list (Brown, "Calendar queues", 1988). Most
- * events go there, and never move. A heap takes the rest: timers, events beyond one turn of the wheel, and
- * those whose slot is crowded. The next event is the earlier of the first of each. So the width of a slot
- * decides only the speed, and the wheel adjusts it to the run.
+ * The near future is a wheel of slots, each a short sorted list (Brown, "Calendar queues", 1988). Most events
+ * go there, and never move. A heap takes the rest: timers, events beyond one turn of the wheel, and events
+ * whose slot is full. The next event is the earlier of the two heads. So the width of a slot affects only the
+ * speed, and the wheel adapts it to the run.
  *
- * Order is total: by time, then by sequence number. Every `schedule` and every `setTimer` takes the
- * next sequence number, so that events of one time come out in the order in which they were asked
- * for, and a timer that was moved counts from its latest arming.
+ * Events are totally ordered by time, then by sequence number. Every `schedule` and `setTimer` takes the next
+ * sequence number, so events with the same time run in the order of scheduling, and a timer that was reset
+ * counts from its latest arming.
  *
- * Moving a timer to a later time only writes its deadline. When its reminder then comes up early, it
- * gets a new one, and nobody sees it. Timers that are due in a later period share one reminder, at its
- * start. Most are moved or cancelled before that, and so never get into the heap.
+ * Postponing a timer only writes its deadline. The timer's entry in the queue, its reminder, then comes up
+ * early and is silently rescheduled. Timers that are due in a later period share one reminder, at the start
+ * of that period. Most are reset or cancelled before then, and never enter the heap.
  */
 export class TimingWheel {
-  /** The time of the event taken last, or the limit of a `take` that found none. */
+  /** The time of the last event taken, or the limit of a `take` that found none. */
   time = 0
-  // What the event of the latest `pop` was scheduled with. The world uses `take`, which saves these writes.
+  // The data of the event that `pop` last returned. The world uses `take`, which avoids these writes.
   kind = 0
   node = 0
   a = 0
   b = 0
   payload: unknown = undefined
   nextSequence = 0
-  /** No event comes before this time. It may be too early, until `lookAhead`. */
+  /** A lower bound on the time of the next event. `lookAhead` makes it tight. */
   idleUntil = Number.NEGATIVE_INFINITY
   readonly #heap = new EventHeap()
-  /** Rows, not objects: the timers of a thousand nodes must fit into the processor's cache. */
+  /** Rows instead of objects, so that the timers of a thousand nodes fit into the CPU cache. */
   #timers = new Float64Array(2 * rowLength)
-  /** By timer: what its event has, and its reminder while that is in the heap and its own. */
+  /** By timer: the data of its event, and its reminder while it has its own in the heap. */
   readonly #timerEvents: EventContent[] = []
   readonly #ownReminders: (ScheduledEvent | undefined)[] = []
   /** The timers that share a reminder, by the number of their period. */
   readonly #sharedReminders = new Map<number, Timer[]>()
-  /** The last event of each slot. A slot is a ring: after its last event comes its first. */
+  /** The last event of each slot. A slot is a circular list, so that event points to the first. */
   #slots = emptySlots(minSlots)
   #inSlots = 0
   /** A power of two, so that multiplying by it is exact. */
   #slotsPerMicro = 1 / 8
-  // Since the wheel was last adjusted: the cost that narrower slots would lower, and that wider ones would.
+  // The costs since the last adjustment: one that narrower slots would lower, and one that wider slots would.
   #crowdedCost = 0
   #sparseCost = 0
 
   /**
-   * Adds an event.
-   * @param time microseconds, not before `time`
-   * @throws RangeError for a time that is past or no integer
+   * Schedules an event.
+   * @param time microseconds, not before the wheel's `time`
+   * @throws RangeError for a time that is in the past or not an integer
    */
   schedule(
     time: number,
@@ -93,7 +96,7 @@ export class TimingWheel {
     return event
   }
 
-  /** Adds an event that has its sequence number already. */
+  /** Inserts an event that already has its sequence number. */
   insert(event: ScheduledEvent): void {
     if (event.timeMicros < this.idleUntil) this.idleUntil = event.timeMicros
     this.#heap.add(event)
@@ -105,7 +108,7 @@ export class TimingWheel {
     this.idleUntil = Math.min(this.#heap.firstMicros, inSlots?.timeMicros ?? never)
   }
 
-  /** Takes an event out. False if it has happened already, or was cancelled. */
+  /** Cancels an event. Returns false if it has already run or been cancelled. */
   cancel(event: ScheduledEvent): boolean {
     if (event.heapIndex !== notInHeap) this.#heap.delete(event)
     else if (event.next === undefined) return false
@@ -119,12 +122,12 @@ export class TimingWheel {
     return true
   }
 
-  /** The events of a kind that are still to come, in any order. It goes through all that there are. */
+  /** The pending events of one kind, in any order. Scans all events. */
   scheduledOf(kind: number): ScheduledEvent[] {
     return [...this.#eventsInSlots(), ...this.#heap.events].filter((event) => event.kind === kind)
   }
 
-  /** Makes a timer, disarmed. When it fires, its event has these values. */
+  /** Creates a disarmed timer. When it fires, its event has these values. */
   addTimer(kind: number, node: number, a: number, b = 0, payload?: unknown): Timer {
     const timer = this.#timerEvents.push({ kind, node, a, b, payload }) - 1
     const row = timer * rowLength
@@ -142,7 +145,7 @@ export class TimingWheel {
   /**
    * Arms a timer, or moves its deadline.
    * @param deadline microseconds, not before `time`
-   * @throws RangeError for a deadline that is past or no integer
+   * @throws RangeError for a deadline that is in the past or not an integer
    */
   setTimer(timer: Timer, deadline: number): void {
     if (!(deadline >= this.time && Number.isSafeInteger(deadline))) this.#refuse(deadline)
@@ -158,20 +161,20 @@ export class TimingWheel {
     this.#timers[timer * rowLength + armingAt] = disarmed
   }
 
-  /** When a timer is going to fire, or undefined while it is not armed. */
+  /** A timer's deadline; undefined if it is not armed. */
   deadlineOf(timer: Timer): number | undefined {
     const row = timer * rowLength
     return this.#timers[row + armingAt] === disarmed ? undefined : this.#timers[row + deadlineAt]
   }
 
-  /** How many scheduled events and armed timers are still to come. It goes through the whole heap. */
+  /** The number of pending events and armed timers. Scans the whole heap. */
   get pending(): number {
     const scheduled = this.#heap.events.filter(({ kind }) => kind >= 0)
     const armed = this.#timerEvents.filter((_, timer) => this.deadlineOf(timer) !== undefined)
     return this.#inSlots + scheduled.length + armed.length
   }
 
-  /** Like `take`, and also shows the event in `kind`, `node`, `a`, `b` and `payload`. */
+  /** Like `take`, but exposes the event in `kind`, `node`, `a`, `b` and `payload`. */
   pop(limit: number = Number.POSITIVE_INFINITY): ScheduledEvent | undefined {
     const event = this.take(limit)
     if (event === undefined) return undefined
@@ -181,8 +184,8 @@ export class TimingWheel {
   }
 
   /**
-   * Takes out the next event. Undefined if there is none up to and including `limit`; then the wheel's
-   * time is the limit, if finite.
+   * Removes and returns the next event. If there is none up to and including `limit`, returns undefined and
+   * advances the wheel's time to the limit, if that is finite.
    */
   take(limit: number): ScheduledEvent | undefined {
     if (this.#inSlots === 0) return this.#popHeap(limit, undefined)
@@ -198,7 +201,10 @@ export class TimingWheel {
     return first
   }
 
-  /** The same for the heap alone. @param firstInSlots the first event of the slots, if that is within the limit */
+  /**
+   * Like `take`, for the heap alone.
+   * @param firstInSlots the earliest event in the slots, if it is within the limit
+   */
   #popHeap(limit: number, firstInSlots: ScheduledEvent | undefined): ScheduledEvent | undefined {
     const heap = this.#heap
     while (heap.events.length > 0 && heap.firstMicros <= limit) {
@@ -224,7 +230,7 @@ export class TimingWheel {
     return slot
   }
 
-  /** Gives a timer a new reminder, which comes up at its deadline or earlier. */
+  /** Schedules a new reminder for a timer, at or before its deadline. */
   #remind(timer: Timer, periodNow: number): void {
     const timers = this.#timers
     const row = timer * rowLength
@@ -283,7 +289,7 @@ export class TimingWheel {
     return (time * this.#slotsPerMicro) & (this.#slots.length - 1)
   }
 
-  /** The event comes after those of its time that are in a slot already. */
+  /** The event goes after those with the same time that are already in a slot. */
   #put(event: ScheduledEvent): void {
     const slots = this.#slots
     const { timeMicros } = event
@@ -336,7 +342,7 @@ export class TimingWheel {
     return events
   }
 
-  /** Changes the width of the slots where one cost far outweighs the other, and their number if they are few. */
+  /** Changes the width of the slots if one cost far outweighs the other, and adds slots if there are too few. */
   #adjust(): void {
     let factor = 1
     if (this.#crowdedCost > 4 * this.#sparseCost) factor = 2

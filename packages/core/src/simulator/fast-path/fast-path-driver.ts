@@ -5,15 +5,18 @@ import type { World } from '../world.ts'
 import { FastPathQueue } from './fast-path-queue.ts'
 import { type HostParts, HostRows } from './host-rows.ts'
 
-/** A protocol's stand-in at work in one world. Nobody outside sees a node or a host that is out of date. */
+/**
+ * Runs a protocol's fast path in one world. It writes a node's state back before any other code can see it,
+ * so nothing ever sees a stale node or host.
+ */
 export class FastPathDriver {
   readonly fastPath: FastPath<AnyNode>
   readonly queue: FastPathQueue
   readonly #world: World
   readonly #rows: HostRows
-  /** By place: the parts of its host while a node is stood in for. */
+  /** By host index, the parts of each host that the fast path currently handles. */
   readonly #taken: (HostParts | undefined)[]
-  /** The nodes that somebody has looked at, and so may have kept. */
+  /** The nodes that other code has read, and may still hold a reference to. */
   readonly #observed = new Set<NodeId>()
 
   constructor(world: World, fastPath: FastPath<AnyNode>, queue: FastPathQueue, rows: HostRows) {
@@ -24,7 +27,7 @@ export class FastPathDriver {
     this.#taken = new Array<undefined>(world.options.nodes).fill(undefined)
   }
 
-  /** A message arrives now. */
+  /** Delivers a message now. */
   deliver(hostIndex: number, from: NodeId, packet: Packet): void {
     const world = this.#world
     const { message } = packet
@@ -42,26 +45,26 @@ export class FastPathDriver {
     return this.#taken[hostIndex] !== undefined
   }
 
-  /** A node that is stood in for gets news. */
+  /** Passes a message with new information to a node on the fast path. */
   receive(to: NodeId, from: NodeId, link: number, message: unknown): void {
     const handling = this.fastPath.receive(to, from, link, message)
     if (handling === 'done') return
-    // Somebody may have looked at the node in the middle of its step.
+    // An observer may have read the node during the step, which takes it off the fast path.
     if (handling === 'recorded' && this.handles(to)) this.#rows.startSync(to)
     else this.#world.hostAt(to).finishFastPathStep(handling, from, message)
   }
 
-  /** Returns whether the stand-in has handled a timer. */
+  /** Returns whether the fast path handled the timeout. */
   timeout(hostIndex: number, timer: number): boolean {
     return this.handles(hostIndex) && this.fastPath.timeout(hostIndex, timer)
   }
 
-  /** A sync has ended. */
+  /** Completes an fsync. */
   synced(hostIndex: number, life: number): void {
     if (!this.#rows.synced(hostIndex, life)) this.#world.hostAt(hostIndex).synced(life)
   }
 
-  /** Brings a node and its host up to date. Its class handles what comes next. */
+  /** Writes the fast-path state back to a node and its host. The protocol's class handles the next event. */
   handBack(hostIndex: number): void {
     const parts = this.#taken[hostIndex]
     if (parts === undefined) return
@@ -69,13 +72,13 @@ export class FastPathDriver {
     this.#rows.writeBack(hostIndex, parts, this.fastPath.handBack(hostIndex))
   }
 
-  /** Somebody is about to look at a node, its clock or its disk. */
+  /** Called before other code reads a node, its clock or its disk. */
   observe(id: NodeId): void {
     this.handBack(id)
     this.#observed.add(id)
   }
 
-  /** Code from outside is about to run, and may use what it has kept. */
+  /** Writes fast-path state back to the nodes that callers may still hold. Called before their code runs. */
   flushObservedNodes(): void {
     for (const id of this.#observed) this.handBack(id)
   }
@@ -113,8 +116,8 @@ export class FastPathDriver {
 }
 
 /**
- * Undefined where the class must handle every message: if somebody looks at every step, if steps are listed,
- * if messages are copied or frozen, or if they may have to wait for a busy node.
+ * Undefined if the protocol's class must handle every message: if a checker observes every step, steps are
+ * listed, messages are copied or frozen, or messages may have to wait for a busy node.
  */
 export function fastPathDriverOf(world: World): FastPathDriver | undefined {
   const { options } = world

@@ -17,20 +17,20 @@ const aAt = 4
 const bAt = 5
 const packetAt = 6
 
-/** In place of a parcel's number: the row is the end of a sync. */
+/** The packet number of a row that completes an fsync. */
 const noPacket = -1
-/** The wave carries at most so many different messages, until it has run empty. */
+/** The queue holds at most this many distinct messages, until it next runs empty. */
 const maxPackets = 64
 
 /**
- * The events of a stand-in on a calm network: its messages, and the syncs of its records.
+ * The event queue of the fast path on a fault-free network: its messages and its fsync completions.
  *
- * They are rows of numbers beside the timing wheel, and have a short loop of their own. Objects would push the
- * nodes out of the processor's cache. The order is the same as if the wheel had them all, and whatever does not
- * fit here goes there.
+ * The events are rows of numbers, kept apart from the timing wheel, and have their own short loop. Objects
+ * would evict the nodes from the CPU cache. Events run in the same order as if they were all in the wheel,
+ * and those that do not fit here go to the wheel.
  *
- * `send` and `run` are arrows, and the fields that they read are only declared, here and in the parts. Each field is
- * then written once, and V8 compiles it as a constant.
+ * `send` and `run` are arrow functions, and the fields that they read use `declare`, here and in the parts.
+ * Each field is then written once, and V8 compiles it as a constant.
  */
 export class FastPathQueue {
   declare private readonly world: World
@@ -39,7 +39,7 @@ export class FastPathQueue {
   declare private readonly connections: Network['connections']
   declare private readonly arrivalMicros: Float64Array
   #packets: Packet[] = []
-  /** The times of rows count from here, so that they fit into 32 bits. */
+  /** The times in rows are relative to this, so that they fit into 32 bits. */
   #originMicros: Micros = Number.NaN
 
   constructor(world: World) {
@@ -50,7 +50,7 @@ export class FastPathQueue {
     this.arrivalMicros = world.network.arrivalMicros
   }
 
-  /** The time of its first event; Infinity if it has none. */
+  /** The time of the first event; Infinity if the queue is empty. */
   get firstMicros(): Micros {
     const rows = this.rows
     if (rows.size === 0) return Number.POSITIVE_INFINITY
@@ -79,7 +79,7 @@ export class FastPathQueue {
     }
   }
 
-  /** Lets a sync of a node end so much later. */
+  /** Schedules the completion of a node's fsync after this delay. */
   addSync(takesMicros: Micros, place: number, life: number): void {
     const { wheel, nowMicros } = this.world
     const rows = this.rows
@@ -90,7 +90,7 @@ export class FastPathQueue {
     else wheel.schedule(nowMicros + takesMicros, queuedKind.sync, place, life, 0, undefined)
   }
 
-  /** Lets its events happen until the wheel has an earlier one, the world stops, or a limit is reached. */
+  /** Runs events until the wheel has an earlier one, the world stops, or a limit is reached. */
   readonly run = (fastPathDriver: FastPathDriver, limitMicros: Micros, lastEvent: number): void => {
     const world = this.world
     const { wheel, trace } = world
@@ -164,7 +164,7 @@ export class FastPathQueue {
     }
   }
 
-  /** The wheel may have events of the same time as this row. It puts them in order. */
+  /** The wheel may have events at the same time as this row, so let the wheel order them. */
   #giveToWheel(row: number): void {
     const { wheel } = this.world
     const cell = (at: number) => this.rows.cells[row + at] as number
@@ -178,7 +178,7 @@ export class FastPathQueue {
   }
 }
 
-/** A queue with a few slots for each link, which reaches some dozens of latencies ahead. */
+/** A queue with a few slots per link, whose horizon is a few dozen latencies. */
 function queueFor({ profile, connections }: Network): RowQueue {
   const bitsOf = (number: number) => 32 - Math.clz32(Math.min(2 ** 29, number))
   const models = profile.latency.flat()

@@ -8,7 +8,7 @@ import { eventCode } from '../trace.ts'
 import type { World } from '../world.ts'
 import type { FastPathQueue } from './fast-path-queue.ts'
 
-/** What a row takes the place of. */
+/** The objects that a row replaces. */
 export interface HostParts {
   readonly clock: Clock
   readonly disk: Disk
@@ -26,14 +26,14 @@ const positionAt = 14
 const diskAt = 15
 const rowLength = 16
 
-// What a disk is doing with its last record.
+// The state of the disk's last record.
 const idle = 0
 const appended = 1
 const syncing = 2
 
 /**
- * The hosts of the nodes that are stood in for, as one row of numbers each. A `SimulatedNode` with its parts is
- * some twenty objects. In a large network none of them is in the processor's cache when the next block comes.
+ * The hosts of the nodes on the fast path, as one row of numbers each. A `SimulatedNode` with its parts is
+ * about twenty objects, and in a large network none of them is in the CPU cache when the next block arrives.
  */
 export class HostRows implements FastPathHost {
   readonly connections: FastPathHost['connections']
@@ -53,7 +53,7 @@ export class HostRows implements FastPathHost {
     this.#clockOffsetsMicros = new Float64Array(world.options.nodes)
   }
 
-  /** A row has no room for faults, or for work that is not finished. */
+  /** A row cannot represent faults or unfinished work. */
   static canHold({ clock, disk }: HostParts): boolean {
     return disk.isSynced && clock.driftPpm === 0 && disk.slowness === 1 && !disk.lying
   }
@@ -71,7 +71,7 @@ export class HostRows implements FastPathHost {
     const doing = this.#cells[row + diskAt]
     disk.appendSynced(doing === idle ? records : records.slice(0, -1))
     if (doing !== idle) disk.append(records.at(-1), this.#recordBytes)
-    // The end of that sync is in a queue already, and its draw is undone below.
+    // The completion of that fsync is already queued, and its random draw is undone below.
     if (doing === syncing) disk.startSync(0)
     random.become(this.#streamAt(row + randomAt))
     disk.random.become(this.#streamAt(row + diskRandomAt))
@@ -127,7 +127,7 @@ export class HostRows implements FastPathHost {
     this.#world.mining.mine(id, nBits)
   }
 
-  /** A step has ended: its record goes to the disk. */
+  /** Starts the fsync of the record that a step has written. */
   startSync(id: NodeId): void {
     const cells = this.#cells
     const row = id * rowLength
@@ -137,7 +137,7 @@ export class HostRows implements FastPathHost {
     this.#queue.addSync(Math.round(takesMicros), id, cells[row + lifeAt] as number)
   }
 
-  /** A sync has ended. False if it is not that of the node's row. */
+  /** Completes an fsync. Returns false if it does not belong to the node's row. */
   synced(id: NodeId, life: number): boolean {
     const cells = this.#cells
     const row = id * rowLength

@@ -1,18 +1,17 @@
-/** No row has this place. */
+/** An invalid row offset. */
 export const noRow = 0
 
-/** A row is so many numbers. The first two are the queue's own, and the others its user's. */
+/** The number of cells in a row. The queue uses the first two, and its caller the rest. */
 const rowLength = 8
 const timeAt = 0
 const nextAt = 1
-/** A new row passes at most so many others of its slot. */
+/** An insertion skips at most this many rows of its slot. */
 const maxPassed = 16
 const latestTime = 2 ** 30
 
 /**
- * A queue of rows of integers, by time and then by the order of adding. It makes no garbage.
- *
- * It is a ring of slots, each a short sorted list. It refuses a row that would take long to place.
+ * A priority queue of integer rows, ordered by time and then by insertion. It allocates nothing. It is a
+ * calendar queue: a ring of slots, each a short sorted list. It rejects a row that would be slow to insert.
  */
 export class RowQueue {
   /** The rows, one after another. */
@@ -23,7 +22,7 @@ export class RowQueue {
   declare private readonly filled: Int32Array
   declare private readonly widthBits: number
   declare private readonly mask: number
-  /** The list of the rows that can be used again, and the end of those that were ever used. */
+  /** The head of the free list, and the end of the rows that have ever been used. */
   #free = noRow
   #end = rowLength
   /** No row is earlier than this. */
@@ -31,7 +30,7 @@ export class RowQueue {
 
   /** It has 2^slotBits slots, at least 32, of 2^widthBits units of time each, and room for a quarter as many rows. */
   constructor(slotBits: number, widthBits: number) {
-    // Memory that is never written costs nothing.
+    // Untouched pages cost no memory.
     this.cells = new Int32Array((rowLength << slotBits) / 4)
     this.firstRows = new Int32Array(1 << slotBits)
     this.filled = new Int32Array(1 << (slotBits - 5))
@@ -39,19 +38,19 @@ export class RowQueue {
     this.mask = (1 << slotBits) - 1
   }
 
-  /** Lets time begin at 0 again. The queue must be empty. */
+  /** Resets the time to 0. The queue must be empty. */
   rewind(): void {
     this.#time = 0
   }
 
-  /** The first time that is too far ahead. */
+  /** The first time that is too far ahead to be queued. */
   get horizon(): number {
     return Math.min(latestTime, this.#time + this.mask * (1 << this.widthBits))
   }
 
   /**
-   * @param time not before that of the row removed last, and before `horizon`
-   * @returns the place of the new row in `cells`, or `noRow` if its slot is crowded or the queue full
+   * @param time not before the time of the last removed row, and before `horizon`
+   * @returns the offset of the new row in `cells`, or `noRow` if its slot or the queue is full
    */
   add(time: number): number {
     if (this.#free === noRow && !this.#makeRow()) return noRow
@@ -75,7 +74,7 @@ export class RowQueue {
     return row
   }
 
-  /** The place of the earliest row. The queue must not be empty. */
+  /** The offset of the earliest row. The queue must not be empty. */
   first(): number {
     const slot = (this.#time >> this.widthBits) & this.mask
     let word = slot >> 5
@@ -91,7 +90,7 @@ export class RowQueue {
     return this.cells[row + timeAt] as number
   }
 
-  /** Takes the earliest row out. Its cells can be read until the next `add`. */
+  /** Removes the earliest row. Its cells stay readable until the next `add`. */
   remove(first: number): void {
     const { cells } = this
     const time = cells[first + timeAt] as number

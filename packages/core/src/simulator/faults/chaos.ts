@@ -2,36 +2,36 @@ import type { Micros, NodeId, Protocol } from '../../model/index.ts'
 import type { Random } from '../../model/random.ts'
 import type { Fault, FaultAction, Target } from './fault.ts'
 
-/** What a chaos run may do, within what the protocol declares. */
+/** The limits of a chaos run, derived from the protocol's declaration. */
 export interface ChaosLimits {
   readonly nodes: number
-  /** Faults strike from the start until then. */
+  /** Faults are injected from the start until this time. */
   readonly untilMicros: Micros
-  /** The usual time between two faults. A run draws its own pace around it. */
+  /** The typical time between two faults. Each run draws its own pace around it. */
   readonly paceMicros: Micros
-  /** The role that coordinates, which is worth aiming at; undefined where there is none. */
+  /** The coordinating role, which is worth targeting; undefined if the protocol has none. */
   readonly leader: string | undefined
   /**
-   * No fault lasts longer, and the world gets as long again to recover; undefined: faults may
-   * overlap, and last any time.
+   * The longest duration of a fault, and the recovery time after each. If undefined, faults may overlap and
+   * last any time.
    */
   readonly longestOutageMicros: Micros | undefined
   /** What the protocol assumes of its network and its nodes. */
   readonly assumes: Pick<Protocol, 'channels' | 'crashes' | 'synchrony' | 'shape'>
-  /** How many nodes may crash, where crashes are for good. */
+  /** The number of nodes that may crash, if the protocol assumes crash-stop. */
   readonly maxCrashes: number
   /** The largest jump of a clock that the protocol assumes; 0: clocks do not jump. */
   readonly maxClockJumpMicros: Micros
 }
 
-/** The limits of a run, with the share of its faults that are aimed at the leader. */
+/** The limits of a run, with the share of its faults that target the leader. */
 interface ChaosContext extends ChaosLimits {
   readonly leaderShare: number
 }
 
 type FaultGenerator = (draw: Random, limits: ChaosContext) => FaultAction
 
-/** Every kind of fault that chaos knows, and how one is drawn. */
+/** The generator for each kind of fault that chaos injects. */
 const generators: { readonly [kind: string]: FaultGenerator } = {
   crash: (draw, limits) => ({ kind: 'crash', target: drawTarget(draw, limits) }),
   'crash-all': () => ({ kind: 'crash', target: { kind: 'all' } }),
@@ -65,9 +65,9 @@ const generators: { readonly [kind: string]: FaultGenerator } = {
 }
 
 /**
- * Draws the faults of one chaos run, by swarm: not every kind every time, but a subset of the kinds,
- * each with a weight of its own, and a pace. A fixed mix averages every run into the same run;
- * a drawn one reaches corners where one kind of fault reigns (Groce et al., "Swarm testing", 2012).
+ * Generates the random faults of one chaos run, by swarm testing (Groce et al., "Swarm testing", 2012). Each
+ * run uses a random subset of the fault kinds, with random weights and a random pace. A fixed mix would make
+ * all runs alike, while a random one reaches the corner cases in which one kind dominates.
  */
 export function drawChaos(draw: Random, limits: ChaosLimits): Fault[] {
   const last = limits.assumes.crashes === 'stop' ? crashesForGood(draw, limits) : []
@@ -93,7 +93,7 @@ export function drawChaos(draw: Random, limits: ChaosLimits): Fault[] {
   return [...last, ...faults]
 }
 
-/** The kinds of faults that leave a run within what its protocol assumes. */
+/** The fault kinds that keep a run within the protocol's assumptions. */
 function kindsWithin({ assumes, maxClockJumpMicros }: ChaosLimits): string[] {
   return Object.keys(generators).filter((kind) => {
     switch (kind) {
@@ -111,8 +111,8 @@ function kindsWithin({ assumes, maxClockJumpMicros }: ChaosLimits): string[] {
       case 'pause':
       case 'slow':
       case 'disk-slow':
-        // In a synchronous protocol, a node that is late counts as failed. (A chain's network is
-        // timely by another measure.)
+        // In a synchronous protocol, a late node counts as failed. (A chain makes a different timing
+        // assumption.)
         return assumes.synchrony !== 'synchronous' || assumes.shape === 'chain'
       case 'clock':
         return maxClockJumpMicros > 0
@@ -122,12 +122,12 @@ function kindsWithin({ assumes, maxClockJumpMicros }: ChaosLimits): string[] {
   })
 }
 
-/** Some nodes die at some time, and do not come back. */
+/** Crash-stop failures: some nodes crash at random times, and never restart. */
 function crashesForGood(draw: Random, limits: ChaosLimits): Fault[] {
   const nodes = Array.from({ length: limits.nodes }, (_, node) => node)
   draw.shuffle(nodes)
   return nodes.slice(0, draw.below(limits.maxCrashes + 1)).map((node) => {
-    // Most of them early, while there is something left to decide.
+    // Most of them crash early, while there is still something to decide.
     const early = draw.next() * draw.next()
     return {
       action: { kind: 'crash', target: { kind: 'nodes', nodes: [node] } },
@@ -137,18 +137,18 @@ function crashesForGood(draw: Random, limits: ChaosLimits): Fault[] {
   })
 }
 
-/** How one run is made hard. */
+/** The fault mix of one run. */
 interface Style {
   readonly kinds: readonly string[]
   readonly weights: readonly number[]
   readonly leaderShare: number
-  /** The time between two faults, relative to the usual. */
+  /** The time between two faults, as a multiple of `paceMicros`. */
   readonly pace: number
-  /** How long a fault lasts, relative to the time between two: one of these is drawn for each. */
+  /** The possible durations of a fault, as multiples of the time between two faults. */
   readonly lasting: readonly number[]
 }
 
-/** Many kinds of faults at once in some runs, one or two in others. */
+/** Some runs mix many fault kinds, and others only one or two. */
 function swarm(draw: Random, kinds: readonly string[]): Style {
   const share = draw.pick([0.1, 0.4, 0.4])
   const chosen = kinds.filter(() => draw.bernoulli(share))
@@ -162,7 +162,10 @@ function swarm(draw: Random, kinds: readonly string[]): Style {
   }
 }
 
-/** Leaders fall as soon as they rise: what is half done in one term meets the next (Raft's figure 8). */
+/**
+ * Every leader fails right after its election, so that one term's unfinished work meets the next (Raft's
+ * figure 8).
+ */
 function leaderChurn(draw: Random): Style {
   const kinds = draw.pick([['crash'], ['isolate'], ['crash', 'isolate', 'pause']])
   return {
@@ -181,7 +184,7 @@ function drawTarget(draw: Random, limits: ChaosContext): Target {
   return { kind: draw.bernoulli(0.8) ? 'random' : 'minority' }
 }
 
-/** Two groups, neither empty where there are two nodes; sometimes three, sometimes with a node in none. */
+/** Two groups, both non-empty if there are two nodes or more. Sometimes three, or a node that is in none. */
 function drawGroups(draw: Random, nodes: number): NodeId[][] {
   const order = Array.from({ length: nodes }, (_, node) => node)
   draw.shuffle(order)

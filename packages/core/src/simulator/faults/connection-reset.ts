@@ -4,7 +4,7 @@ import type { Packet } from '../network/packets.ts'
 import { eventCode } from '../trace.ts'
 import type { World } from '../world.ts'
 
-/** Loses every message that is in flight between one of these nodes and another node. */
+/** Drops every message in flight between one of these nodes and another node. */
 export function resetConnections(world: World, nodes: readonly NodeId[]): void {
   const { wheel, trace } = world
   const inFlight = wheel

@@ -10,59 +10,59 @@ import { formatFault } from './fault-spec.ts'
 import { OldMessages } from './old-messages.ts'
 import { nodesOf, sidesOf } from './target-nodes.ts'
 
-/** A fault that has struck, with the nodes that its target stood for then. */
+/** A fault that was injected, with the nodes that its target resolved to. */
 export interface InjectedFault extends Fault {
   readonly nodes: readonly NodeId[]
   /**
-   * For a fault of one message: when it now arrives, or was taken out; undefined if it was not on its
-   * way.
+   * For a message fault: the message's new arrival time, or when it was dropped. Undefined if it was not in
+   * flight.
    */
   readonly arrivesMicros?: Micros | undefined
-  /** If it was not, some that were: those most like it first. */
+  /** If the message was not in flight, some that were, the most similar first. */
   readonly otherMessages?: readonly MessageName[]
 }
 
 /** What a driver needs for triggered faults and for `redeliver`. */
 export interface FaultDriverOptions {
   readonly triggers?: TriggerWatcher | undefined
-  /** Called when a triggered fault has struck, with the time at which it ends. */
+  /** Called when a triggered fault is injected, with the time at which it ends. */
   readonly onTriggered?: (endMicros: Micros) => void
   readonly keepsOldMessages?: boolean
 }
 
-/** As many as one line can show. */
+/** As many as fit on one line. */
 const maxOthers = 3
 
-/** A fault that is in force. */
+/** A fault that has been injected and has not ended. */
 interface ActiveFault {
   readonly action: FaultAction
-  /** The nodes that the target stood for when the fault struck. */
+  /** The nodes that the target resolved to when the fault was injected. */
   nodes: readonly NodeId[]
-  /** The cut, if the fault cuts links. */
+  /** The partition, if the fault cuts links. */
   cut?: CutId | undefined
 }
 
 /**
- * Lets the faults of a scenario strike a world, each at its time, and end.
+ * Fault injection: starts each fault of a scenario at its time, and ends it.
  *
- * Faults may overlap. The network, clocks and disks are set anew from all that are in force whenever
- * one comes or goes, and where two say different things the worse counts (of two drifts the later).
- * A node is down, or stopped, until every fault that keeps it so has ended.
+ * Faults may overlap. Whenever one starts or ends, the network, clocks and disks are recomputed from all
+ * active faults. If two conflict, the worse one applies (of two drifts, the later). A node stays down or
+ * paused until every fault that keeps it so has ended.
  */
 export class FaultDriver {
-  /** The faults that have struck so far. */
+  /** The faults that have been injected so far. */
   readonly injected: InjectedFault[] = []
-  /** The faults whose chain of triggers has not reached its end yet. */
+  /** The faults that are still waiting for their triggers. */
   readonly untriggered = new Set<Fault>()
-  /** The partitions and cuts that had nodes on one side only, as they were about to strike. */
+  /** The partitions and cuts that were skipped because one side was empty. */
   readonly oneSided: Fault[] = []
   private readonly world: World
   private readonly options: FaultDriverOptions
   private readonly oldMessages: OldMessages | undefined
   private active: ActiveFault[] = []
-  /** How each clock runs by itself. */
+  /** Each clock's drift without faults. */
   private readonly ownDriftPpm: readonly number[]
-  /** Set once everything was healed for good: what was still to come does not strike any more. */
+  /** Set by `healForGood`. No scheduled fault is injected after that. */
   private over = false
 
   constructor(world: World, faults: readonly Fault[], options: FaultDriverOptions = {}) {
@@ -91,7 +91,7 @@ export class FaultDriver {
     })
   }
 
-  /** Calls `act` at the end of a chain of triggers, until everything is healed for good. */
+  /** Calls `act` when a chain of triggers completes, until `healForGood` is called. */
   follow(chain: TriggerChain, act: (it: NodeId | undefined) => void): void {
     const { triggers } = this.options
     if (!triggers) throw new Error('a chain of triggers needs a driver with a TriggerWatcher')
@@ -101,13 +101,13 @@ export class FaultDriver {
     })
   }
 
-  /** Whether a fault of the network is in force. */
+  /** Whether a network fault is active. */
   get networkBroken(): boolean {
     return this.active.some(({ action }) => isOfNetwork(action))
   }
 
   /**
-   * Strikes now.
+   * Injects a fault now.
    * @param it the node that fired the fault's trigger
    */
   inject(given: Fault, it?: NodeId): void {
@@ -131,7 +131,7 @@ export class FaultDriver {
     })
   }
 
-  /** A partition or a cut with node numbers for its sides; undefined if it would separate nobody. */
+  /** A partition or a cut with its sides resolved to node ids; undefined if it would separate no nodes. */
   private withSidesDecided(action: FaultAction, it: NodeId | undefined): FaultAction | undefined {
     if (!('sides' in action && action.sides)) return action
     const groups = sidesOf(this.world, action.sides, it).filter((side) => side.length > 0)
@@ -140,7 +140,7 @@ export class FaultDriver {
     return action.kind === 'cut' ? { kind: 'cut', from, to } : { kind: 'partition', groups }
   }
 
-  /** Does something to one message, if it is on its way. */
+  /** Applies a fault to one message, if that message is in flight. */
   private injectIntoMessage(fault: Fault, action: MessageAction): void {
     const { world } = this
     const { nowMicros } = world
@@ -169,7 +169,10 @@ export class FaultDriver {
     }
   }
 
-  /** Ends every fault for good: the network heals, every node that may come back does, clocks and disks behave. */
+  /**
+   * Ends all faults permanently: heals the network, restarts every node that may restart, and repairs clocks
+   * and disks.
+   */
   healForGood(): void {
     this.over = true
     this.world.noteFault('heal for good')
@@ -252,15 +255,12 @@ export class FaultDriver {
     }
   }
 
-  /** Whether a fault of some kind that is in force is aimed at a node. */
+  /** Whether an active fault of some kind targets the node. */
   private isHeld(node: NodeId, by: (action: FaultAction) => boolean): boolean {
     return this.active.some(({ action, nodes }) => by(action) && nodes.includes(node))
   }
 
-  /**
-   * A fault has come or gone: sets the conditions that it affects anew, from all faults that are in
-   * force.
-   */
+  /** After a fault starts or ends, recomputes the conditions that it affects from all active faults. */
   private setConditions({ action, nodes }: ActiveFault): void {
     if (isOfNetwork(action)) this.setNetwork()
     else for (const node of nodes) this.setNode(node)

@@ -1,8 +1,8 @@
 import type { FaultAction } from './fault.ts'
 
 /**
- * How each kind of fault is written. The parser needs only this, so the help texts are in
- * `fault-kinds.ts`, which the lab does not download to run a scenario.
+ * The syntax of each kind of fault. The parser needs only this, so the help texts are in `fault-kinds.ts`,
+ * which the lab does not have to download to run a scenario.
  */
 export const faultForms: { readonly [kind: string]: string } = {
   crash: 'crash:TARGET@5s+3s',

@@ -1,13 +1,13 @@
 import type { FaultAction } from './fault.ts'
 import { faultForms } from './fault-forms.ts'
 
-/** A kind of fault, for help and for errors. */
+/** A kind of fault, as help and error messages describe it. */
 export interface FaultKind {
-  /** How it is written. */
+  /** Its syntax. */
   readonly form: string
   /** What it does, and what ends it. */
   readonly what: string
-  /** One that a run of five nodes of Raft can have. */
+  /** An example that is valid for Raft with five nodes. */
   readonly example: string
 }
 
@@ -114,7 +114,7 @@ const descriptions: { readonly [kind in FaultAction['kind']]: Omit<FaultKind, 'f
   },
 }
 
-/** Every kind of fault there is. */
+/** All kinds of faults. */
 export const faultKinds: { readonly [kind: string]: FaultKind } = Object.fromEntries(
   Object.entries(faultForms).map(([kind, form]) => [
     kind,

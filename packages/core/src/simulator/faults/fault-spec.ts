@@ -22,18 +22,19 @@ import {
   parseSignedDuration,
 } from './units.ts'
 
-/** Whether a fault of this kind happens once, and does not last. */
+/** Whether a fault of this kind is instantaneous, and so has no duration. */
 export function isMomentary({ kind }: FaultAction): boolean {
   return ['restart', 'heal', 'drop', 'deliver', 'reseed', 'reset', 'redeliver'].includes(kind)
 }
 
 /**
- * Reads one fault as it is written on the command line and in scenarios: a kind, what it needs, `@` when, `+` for how long.
- * @param nodes how many nodes there are
- * @param roles the roles of the protocol, which may be targets
- * @param messages the kinds of the protocol's messages; any, if left out
+ * Parses a fault as written on the command line and in scenarios: a kind, its arguments, `@` and a time, `+`
+ * and a duration.
+ * @param nodes the number of nodes
+ * @param roles the protocol's roles, which may be targets
+ * @param messages the protocol's message kinds (default: any)
  * @param run the triggers that the fault may wait for, and whether the protocol has configurations
- * @throws RangeError with one line that says what is wrong, where, and what would be right
+ * @throws RangeError with a one-line message that says what is wrong, where, and how to fix it
  */
 export function parseFault(
   spec: string,
@@ -100,7 +101,7 @@ function parseMessage(
   }
   for (const node of [name.from, name.to]) parseNodes(String(node), nodes)
   if (!known) return name
-  // Settings are written in small letters; kinds of messages need not be.
+  // Settings arrive in lower case, but message kinds may have capitals.
   const plain = name.message.toLowerCase()
   const message =
     known.find((kind) => kind === name.message) ??
@@ -170,7 +171,7 @@ function parseAction(kind: string, what: string, names: TargetNames, form: strin
   }
 }
 
-/** Whether the sides of a partition or a cut have other targets than node numbers. */
+/** Whether the sides of a partition or a cut have targets other than node ids. */
 function hasNames(text: string): boolean {
   return /[a-z]/i.test(text)
 }
@@ -203,7 +204,7 @@ function checkGroups(groups: NodeId[][]): NodeId[][] {
   return groups
 }
 
-/** Writes a fault as `parseFault` reads it. */
+/** The inverse of `parseFault`. */
 export function formatFault(fault: Fault): string {
   const when = `@${formatTiming(fault)}`
   const duration = fault.forMicros === undefined ? '' : `+${formatDuration(fault.forMicros)}`

@@ -2,7 +2,7 @@ import type { Micros, NodeId } from '../../model/index.ts'
 import type { MessageName } from '../in-flight/message-name.ts'
 import type { Timing } from '../triggers/timing.ts'
 
-/** Whom a fault is aimed at: nodes by number, or by what they are when it strikes. */
+/** The target of a fault: nodes by id, or by their role at the time of injection. */
 export type Target =
   | { readonly kind: 'nodes'; readonly nodes: readonly NodeId[] }
   /** Whoever plays this role, such as `leader`. */
@@ -27,12 +27,12 @@ export type Target =
 /** Outside a joint configuration, the old voters and the new voters are both the current voters. */
 export type MemberGroup = 'old-voters' | 'new-voters' | 'learners'
 
-/** One side of a partition or a cut, whose nodes are decided when the fault strikes. */
+/** One side of a partition or a cut. Its nodes are resolved when the fault is injected. */
 export type Side = readonly Target[]
 
-/** What is broken. */
+/** What a fault does. */
 export type FaultAction =
-  /** The node dies, and loses what its disk had not written. */
+  /** The node crashes, and loses its unsynced writes. */
   | { readonly kind: 'crash'; readonly target: Target }
   | { readonly kind: 'restart'; readonly target: Target }
   /** The node stops for a while without noticing, like a process in a long garbage collection. */
@@ -75,17 +75,14 @@ export type FaultAction =
   | { readonly kind: 'reseed'; readonly seed: number }
   | MessageAction
 
-/** What a hand does to one message while it is on its way. */
+/** A fault that targets one message in flight. */
 export type MessageAction = {
-  /**
-   * It is lost; arrives now; arrives later than it would have; or arrives once more. How much later
-   * is how long the fault lasts.
-   */
+  /** The message is dropped, delivered now, delayed or duplicated. The fault's duration is the delay. */
   readonly kind: 'drop' | 'deliver' | 'hold' | 'repeat'
   readonly message: MessageName
 }
 
-/** One fault of a scenario: what, when, and for how long (undefined: for good). */
+/** One fault of a scenario: its action, its time, and its duration (undefined: permanent). */
 export interface Fault extends Timing {
   readonly action: FaultAction
   readonly forMicros: Micros | undefined

@@ -3,7 +3,7 @@ import { queuedKind } from '../event-queue/queued-kind.ts'
 import type { Packet } from '../network/packets.ts'
 import type { World } from '../world.ts'
 
-/** So many of the first messages of a kind are kept, and as many of the latest. */
+/** For each message kind, this many of the first messages are kept, and as many of the latest. */
 const sampleSize = 3
 
 interface Received {
@@ -19,9 +19,9 @@ interface Sample {
 }
 
 /**
- * Keeps a few of the messages that each node has received, for the fault `redeliver`. The first
- * ones after a start are kept because counters that are not durable start again after a crash: it
- * is their answers that a restarted node may take for new ones.
+ * Keeps a few of the messages that each node has received, for the fault `redeliver`. The first ones after a
+ * start matter because volatile counters restart after a crash: a restarted node may mistake old replies to
+ * those numbers for new ones.
  */
 export class OldMessages {
   readonly #world: World
@@ -34,7 +34,7 @@ export class OldMessages {
     world.deliveryListeners.push((to, from, packet) => this.#keep(to, { from, packet }))
   }
 
-  /** Delivers the kept messages to a node once more, now. */
+  /** Redelivers the kept messages to a node now. */
   redeliver(to: NodeId): void {
     const { wheel, nowMicros } = this.#world
     for (const { from, packet } of [...(this.#samples[to]?.values() ?? [])].flatMap(messagesOf))

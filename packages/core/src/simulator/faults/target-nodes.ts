@@ -3,9 +3,9 @@ import type { World } from '../world.ts'
 import type { MemberGroup, Side, Target } from './fault.ts'
 
 /**
- * The nodes that a target stands for now.
+ * Resolves a target to nodes.
  * @param it the node that fired the fault's trigger, if it has one
- * @param free the nodes to choose among
+ * @param free the nodes to choose from
  */
 export function nodesOf(
   world: World,
@@ -70,7 +70,7 @@ export function sidesOf(world: World, sides: readonly Side[], it: NodeId | undef
   )
 }
 
-/** A node that leads now, if there is one. */
+/** A current leader, if there is one. */
 export function leaderOf(world: World): NodeId | undefined {
   const { leader } = world.options.protocol
   if (leader === undefined) return undefined
@@ -78,8 +78,8 @@ export function leaderOf(world: World): NodeId | undefined {
 }
 
 /**
- * The configuration in force. Nodes may disagree about it, so this is the one of `it` if that node
- * is up, else of the leader, else of the first node that is up.
+ * The current configuration. Nodes may disagree about it, so this asks `it` if that node is up, else the
+ * leader, else the first node that is up.
  */
 export function membershipOf(world: World, it: NodeId | undefined): Membership | undefined {
   const alive = world.alive()

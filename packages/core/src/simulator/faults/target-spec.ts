@@ -15,15 +15,15 @@ export interface TargetNames {
 const memberGroups: readonly MemberGroup[] = ['old-voters', 'new-voters', 'learners']
 const drawnTargets = ['majority', 'minority', 'all', 'random', 'some', 'non-leader'] as const
 
-/** What a fault can be aimed at, for errors. */
+/** The possible targets, for error messages. */
 const targetForms =
   'node numbers such as 0,2, a role such as leader, quorum, minority, all or random'
 
-/** @throws RangeError with one line that says what would be right */
+/** @throws RangeError with a one-line message that says how to fix the input */
 export function parseTarget(text: string, names: TargetNames): Target {
   const { nodes, roles, hasMembership, hasTrigger } = names
   if (/^[\d,]+$/.test(text)) return { kind: 'nodes', nodes: parseNodes(text, nodes) }
-  // A majority is a quorum of every protocol whose quorums are counted.
+  // A majority is a quorum in every protocol that counts votes.
   if (text === 'quorum') return { kind: 'majority' }
   if (roles.includes(text)) return { kind: 'role', role: text }
   const drawn = drawnTargets.find((kind) => kind === text)

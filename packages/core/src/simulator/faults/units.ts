@@ -10,12 +10,12 @@ const microsPerUnit: { readonly [unit: string]: number } = {
 }
 
 const maxFactor = 1_000_000
-/** Far beyond any run, and so far within 2^53 that times can be added. */
+/** Far longer than any run, and far enough below 2^53 that times can be added. */
 export const maxMicros = 36_525 * 86_400 * microsPerSecond
 
 /**
- * A span of time as people write it: `250ms`, `5s`, `1.5min`, `10min`, `2h`, `1d`. Units are always written.
- * @throws RangeError with one line that says what would be right
+ * Parses a duration: `250ms`, `5s`, `1.5min`, `10min`, `2h`, `1d`. The unit is required.
+ * @throws RangeError with a one-line message that says how to fix the input
  */
 export function parseDuration(text: string): Micros {
   const match = /^(\d+(?:\.\d+)?)(us|ms|s|min|h|d)$/.exec(text)
@@ -30,13 +30,13 @@ export function parseDuration(text: string): Micros {
   return micros
 }
 
-/** A span of time that may go backwards: `-500ms`, `+2h`. */
+/** Parses a duration that may be negative: `-500ms`, `+2h`. */
 export function parseSignedDuration(text: string): Micros {
   const sign = text.startsWith('-') ? -1 : 1
   return sign * parseDuration(/^[+-]/.test(text) ? text.slice(1) : text)
 }
 
-/** Writes a span of time in the largest unit that is exact. */
+/** Formats a duration in the largest unit that is exact. */
 export function formatDuration(micros: Micros): string {
   if (micros < 0) return `-${formatDuration(-micros)}`
   for (const unit of ['d', 'h', 'min', 's', 'ms']) {
@@ -46,16 +46,14 @@ export function formatDuration(micros: Micros): string {
   return `${micros}us`
 }
 
-/**
- * A share as people write it: `5%`, `0.5%`. Returns 0 to 1; undefined if the text is not a share.
- */
+/** Parses a percentage, such as `5%` or `0.5%`, into 0 to 1. Returns undefined for any other text. */
 export function shareIn(text: string): number | undefined {
   const percent = /^(\d+(?:\.\d+)?)%$/.exec(text)?.[1]
   const share = Number(percent) / 100
   return share <= 1 ? share : undefined
 }
 
-/** @throws RangeError with one line that says what would be right */
+/** @throws RangeError with a one-line message that says how to fix the input */
 export function parseShare(text: string): number {
   const share = shareIn(text)
   if (share === undefined)
@@ -63,13 +61,13 @@ export function parseShare(text: string): number {
   return share
 }
 
-/** The same: `5%`. */
+/** Formats a share as a percentage: `5%`. */
 export function formatShare(share: number): string {
-  // Rounds off the error that comes of a binary fraction times a hundred.
+  // Removes the rounding error of multiplying a binary fraction by 100.
   return `${Number((share * 100).toPrecision(12))}%`
 }
 
-/** How many times slower, as people write it: `10x`. */
+/** Parses a slowdown factor: `10x`. */
 export function parseFactor(text: string): number {
   const match = /^(\d+(?:\.\d+)?)x$/.exec(text)
   const factor = match ? Number(match[1]) : Number.NaN

@@ -5,7 +5,7 @@ import type { TimingWheel } from '../event-queue/timing-wheel.ts'
 import type { Packet } from '../network/packets.ts'
 import { isSameMessage, type MessageName } from './message-name.ts'
 
-/** A message on its way to a node, where messages have names. */
+/** A packet in a run whose messages have names. */
 interface NamedPacket extends Packet {
   readonly name: MessageName
 }
@@ -18,8 +18,8 @@ export interface MessageInFlight {
 }
 
 /**
- * The messages on their way, for a hand to reach into. One that the network doubled, or that goes to
- * both copies of a twin, counts as one: whatever is done to it is done to all its copies.
+ * The messages in flight, which faults can target by name. A message that was duplicated, or that goes to
+ * both copies of a twin, counts as one: an operation on it applies to all its copies.
  */
 export class InFlight {
   readonly #wheel: TimingWheel
@@ -28,7 +28,7 @@ export class InFlight {
     this.#wheel = wheel
   }
 
-  /** All of them, in the order of their arrival. */
+  /** All messages in flight, in order of arrival. */
   list(): MessageInFlight[] {
     return this.#packets().map(({ timeMicros, payload }) => {
       const { name, message } = payload as NamedPacket
@@ -36,7 +36,7 @@ export class InFlight {
     })
   }
 
-  /** The names of all of them, those first that are most like this one. */
+  /** The names of all messages in flight, the most similar to this one first. */
   similarTo(name: MessageName): MessageName[] {
     const likeness = ({ from, to, message }: MessageName) =>
       Number(message === name.message) + Number(from === name.from) + Number(to === name.to)
@@ -44,7 +44,7 @@ export class InFlight {
     return names.sort((left, right) => likeness(right) - likeness(left))
   }
 
-  /** Takes a message out. Returns what it was; undefined if it is not on its way. */
+  /** Removes a message and returns its event; undefined if it is not in flight. */
   drop(name: MessageName): ScheduledEvent | undefined {
     const copies = this.#copiesOf(name)
     for (const copy of copies) this.#wheel.cancel(copy)
@@ -52,9 +52,9 @@ export class InFlight {
   }
 
   /**
-   * Lets a message arrive at another time.
-   * @param arrival the new time, given the old one
-   * @returns the new time; undefined if the message is not on its way
+   * Changes a message's arrival time.
+   * @param arrival maps the old time to the new one
+   * @returns the new time; undefined if the message is not in flight
    */
   move(name: MessageName, arrival: (planned: Micros) => Micros): Micros | undefined {
     let latest: Micros | undefined
@@ -65,7 +65,7 @@ export class InFlight {
     return latest
   }
 
-  /** Lets a message arrive once more, so much later. Returns when; undefined if it is not on its way. */
+  /** Duplicates a message, with this delay. Returns the copy's arrival time; undefined if it is not in flight. */
   repeat(name: MessageName, laterMicros: Micros): Micros | undefined {
     let latest: Micros | undefined
     for (const copy of this.#copiesOf(name))

@@ -2,8 +2,8 @@ import type { Micros, NodeId } from '../../model/index.ts'
 import { formatDuration, parseDuration } from '../faults/units.ts'
 
 /**
- * What tells a message from all others of its run: the `nth` of its kind, from 1 on, that was sent on
- * this link by the step of that time.
+ * Identifies a message within its run: the `nth` of its kind, counted from 1, that the step at that time sent
+ * on this link.
  */
 export interface MessageName {
   readonly from: NodeId
@@ -16,9 +16,9 @@ export interface MessageName {
 const pattern = /^(\d+)>(\d+):(\w+)(?:#(\d+))?@([^@+]+)$/
 
 /**
- * Reads a name such as `1>0:requestVote#2@152ms`; without `#`, it is the first.
- * @returns undefined if the text is not written like one
- * @throws RangeError for a time that is none
+ * Parses a name such as `1>0:requestVote#2@152ms`. Without `#`, it names the first message.
+ * @returns undefined if the text is not a message name
+ * @throws RangeError for an invalid time
  */
 export function parseMessageName(text: string): MessageName | undefined {
   const [match, from, to, message = '', nth = '1', at = ''] = pattern.exec(text) ?? []
@@ -27,7 +27,7 @@ export function parseMessageName(text: string): MessageName | undefined {
   return { ...link, message, nth: Number(nth), sentMicros: parseDuration(at) }
 }
 
-/** Writes a name as `parseMessageName` reads it. */
+/** The inverse of `parseMessageName`. */
 export function formatMessageName({ from, to, message, nth, sentMicros }: MessageName): string {
   const which = nth > 1 ? `#${nth}` : ''
   return `${from}>${to}:${message}${which}@${formatDuration(sentMicros)}`

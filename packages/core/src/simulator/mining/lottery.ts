@@ -2,24 +2,24 @@ import { toHex } from '../../model/hex.ts'
 import type { Random } from '../../model/random.ts'
 import { doubleSha256 } from '../../model/sha256.ts'
 
-/** Where the nonce is in a block header of 80 bytes. */
+/** The offset of the nonce in an 80-byte block header. */
 const nonceOffset = 76
 
 /**
- * Proof of work as an oracle. Finding a nonce is a memoryless search, so a node with hash power `h`
- * at difficulty `D` (expected hashes a block) finds blocks as a Poisson process of rate h/D; the
- * merged process of all miners has the sum of the rates, and each success is a miner's own with
- * probability proportional to its rate. One draw for all is therefore the same as one draw for each.
+ * Simulates proof of work as a lottery. The search for a nonce is memoryless, so a node with hash power `h`
+ * at difficulty `D` (expected hashes per block) finds blocks as a Poisson process of rate h/D. The merged
+ * process of all miners has the sum of the rates, and each block goes to a miner with a probability
+ * proportional to its rate. One draw for all miners is therefore equivalent to one draw for each.
  */
 export class Lottery {
   readonly #random: Random
   readonly #hashesPerSecond: readonly number[]
-  /** Successes a second, for each node that mines; 0 for those that do not. */
+  /** Blocks per second for each node; 0 for a node that does not mine. */
   readonly #rates: Float64Array
   /** Undefined after a rate has changed. */
   #sumOfRates: number | undefined = undefined
   readonly #difficulties: Float64Array
-  /** The blocks that work was done for: nobody can make a valid id otherwise. */
+  /** The ids of the blocks that were mined. No other id has valid work. */
   readonly #minted = new Map<string, number>()
   readonly #expectedHashes: (nBits: number) => number
 
@@ -35,7 +35,10 @@ export class Lottery {
     this.#expectedHashes = expectedHashes
   }
 
-  /** Starts a node, or changes its difficulty. Returns whether the rates changed, so that the next success must be drawn anew. */
+  /**
+   * Starts a miner, or changes its difficulty. Returns whether the rates changed, so that the next block must
+   * be redrawn.
+   */
   mine(node: number, nBits: number): boolean {
     if (this.#difficulties[node] === nBits) return false
     this.#difficulties[node] = nBits
@@ -54,21 +57,21 @@ export class Lottery {
 
   #sum(): number {
     if (this.#sumOfRates !== undefined) return this.#sumOfRates
-    // Not by `reduce`, which is several times slower. When the difficulty changes, this runs for each node.
+    // `reduce` is several times slower, and this runs once per node when the difficulty changes.
     let sum = 0
     for (let node = 0; node < this.#rates.length; node += 1) sum += this.#rates[node] as number
     this.#sumOfRates = sum
     return sum
   }
 
-  /** Microseconds until anybody's next success; undefined where nobody mines. */
+  /** The time until the next block is found; undefined if no node mines. */
   drawDelayMicros(): number | undefined {
     const sum = this.#sum()
     if (sum <= 0) return undefined
     return Math.max(1, Math.round(this.#random.exponential(1_000_000 / sum)))
   }
 
-  /** Whose success it is. */
+  /** Draws the miner that found the block. */
   drawWinner(): number {
     const sum = this.#sum()
     let remaining = this.#random.next() * sum
@@ -83,7 +86,7 @@ export class Lottery {
     return winner
   }
 
-  /** Sets the winning nonce in a header and remembers its id as worked for. */
+  /** Sets the winning nonce in a header, and records its id as having valid work. */
   mint(header: Uint8Array, nBits: number): Uint8Array {
     const worked = header.slice()
     new DataView(worked.buffer, worked.byteOffset).setUint32(

@@ -4,7 +4,10 @@ import type { ScheduledEvent } from '../event-queue/scheduled-event.ts'
 import type { TimingWheel } from '../event-queue/timing-wheel.ts'
 import type { Lottery } from './lottery.ts'
 
-/** Draws the next block of a world from its lottery, and draws again whenever the miners or their difficulties change. */
+/**
+ * Schedules a world's next block from the lottery, and redraws it whenever the miners or their difficulties
+ * change.
+ */
 export class Mining {
   readonly #lottery: Lottery
   readonly #wheel: TimingWheel
@@ -28,7 +31,7 @@ export class Mining {
     return this.#lottery.verify(id, nBits)
   }
 
-  /** After every step: the search has no memory, so drawing again is as good as going on. */
+  /** Called after every step. Mining is memoryless, so redrawing does not bias it. */
   settle(nowMicros: Micros): void {
     if (this.#stale) this.#drawAgain(nowMicros)
   }
@@ -49,14 +52,14 @@ export class Mining {
     )
   }
 
-  /** The drawn time has come. Returns who found a block. */
+  /** Called at the drawn time. Returns the miner that found the block. */
   drawWinner(): NodeId {
     this.#nextBlock = undefined
     this.#stale = true
     return this.#lottery.drawWinner()
   }
 
-  /** The winner's header, with work done for it. */
+  /** The winner's header, with valid work. */
   mint(node: NodeId, header: Uint8Array): Uint8Array {
     return this.#lottery.mint(header, this.#lottery.difficultyOf(node))
   }

@@ -4,7 +4,10 @@ import type { Connections } from './connections.ts'
 import type { LatencyTable } from './latency.ts'
 import type { Links } from './link.ts'
 
-/** Writes to `arrivalMicros` when a message arrives that is sent now, on each of the first `count` of a node's `links`. */
+/**
+ * Writes to `arrivalMicros` the arrival time of a message sent now on each of the first `count` of a node's
+ * `links`.
+ */
 export type PlanOnLinks = (from: NodeId, links: Int32Array, count: number, bytes: number) => void
 
 /** The parts of a `Network`. */
@@ -22,8 +25,8 @@ interface Parts {
 }
 
 /**
- * `Network.calmArrival` for many links at once, which a chain needs millions of times. It is a closure, since V8
- * compiles what that has captured as constants.
+ * `Network.calmArrival` for many links at once, which a chain needs millions of times. It is a closure
+ * because V8 compiles captured variables as constants.
  */
 export function planOnCalmLinks(parts: Parts, clock: { readonly nowMicros: Micros }): PlanOnLinks {
   const { connections, regions, latency, random, order, boundMicros, arrivalMicros } = parts

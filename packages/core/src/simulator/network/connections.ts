@@ -1,24 +1,21 @@
 import type { NodeId } from '../../model/index.ts'
 
-/** Stands for the number of a link where two endpoints are not neighbours. */
+/** The link number of two endpoints that are not neighbours. */
 export const noLink = -1
 
-/**
- * Who has a link to whom. Each link has a number, so that facts about links can be kept in a
- * column.
- */
+/** The network's topology. Each link has a number, so that per-link data can be kept in arrays. */
 export interface Connections {
   readonly nodes: number
   /** The numbers of all links are below this. */
   readonly linkNumbers: number
-  /** Whom a node has a link to, in ascending order. */
+  /** A node's neighbours, in ascending order. */
   neighboursOf(node: NodeId): readonly NodeId[]
   /** The number of the link from one endpoint to another, or `noLink`. */
   linkOf(from: number, to: number): number
   /** A node's links have consecutive numbers, in the order of `neighboursOf`, from this one on. */
   firstLinkOf(node: NodeId): number
-  /** The link that goes the other way. */
+  /** The link in the opposite direction. */
   reverseOf(link: number): number
-  /** Whom a link leads to. */
+  /** The receiver of a link. */
   receiverOf(link: number): NodeId
 }

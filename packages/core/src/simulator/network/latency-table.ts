@@ -21,17 +21,16 @@ const msPerUnit: ReadonlyMap<string, number> = new Map([
 const withDecimalPoint = /^(?:\d*|[1-9]\d{0,2}(?:[,\s]\d{3})+)(?:\.\d+)?$/
 const withDecimalComma = /^(?:\d*|[1-9]\d{0,2}(?:[.\s]\d{3})+)(?:,\d+)?$/
 const numberCell = /^[\d.,\s]*\d\s*(?:[mµμu]?s)?$/i
-/** Words that name another unit than milliseconds. */
+/** Words that name a unit other than milliseconds. */
 const otherUnit = /\b(?:micro|nano)?sec(?:ond)?s?\b|[([]\s*[uµμn]?s\s*[)\]]|[µμ]s\b/i
 const oneWay = /\bone[ -]?way\b/i
 const missing = /^(|-+|–|—|n\/?a|nan|null|none|\?)$/i
 
 /**
- * Reads a table of round trips, as spreadsheets save and measuring sites give it: the first row
- * names the regions, and so does the first column. Between cells is a comma, a semicolon or a tab.
- * A cell is a number of milliseconds, or has its unit. An empty cell takes the value of the way
- * back, or 0 from a region to itself.
- * @throws RangeError with one line that names the line and says what would be right
+ * Parses a table of round-trip times, as spreadsheets and measurement sites export it. The first row and the
+ * first column name the regions. Cells are separated by commas, semicolons or tabs. A cell is a number of
+ * milliseconds, or has a unit. An empty cell takes the value of the opposite direction, or 0 on the diagonal.
+ * @throws RangeError with a one-line message that names the line and says how to fix it
  */
 export function latencyTable(text: string): MeasuredNetwork {
   const {
@@ -42,7 +41,7 @@ export function latencyTable(text: string): MeasuredNetwork {
     throw new RangeError(
       'a table of latencies names its regions in the first row and the first column',
     )
-  // The corner above the first column may be left out: then a region stands there.
+  // The corner cell may be missing, so that the first row starts with a region.
   const [start = ''] = header.cells
   const isRegion = rows.some(
     ({ cells }) => start !== '' && plainName(cells[0] as string) === plainName(start),
@@ -81,7 +80,7 @@ export function latencyTable(text: string): MeasuredNetwork {
   return { regions, roundTripMs: completed(regions, (from, to) => table[from]?.[to]) }
 }
 
-/** A title or the corner cell may say that the numbers are not what the table is read as. */
+/** Rejects a title or corner cell that says that the numbers are not round trips in milliseconds. */
 function checkHeading({ line, cells: [text = ''] }: Row, rows: readonly Row[]): void {
   if (oneWay.test(text))
     throw new RangeError(
@@ -99,9 +98,9 @@ function checkHeading({ line, cells: [text = ''] }: Row, rows: readonly Row[]): 
 }
 
 /**
- * Reads round trips by pairs of regions, `{"data": {"eu-west-1": {"us-east-1": 67.5}}}`, as
- * cloudping.co answers; undefined for anything else.
- * @throws RangeError for a pair that nobody has measured, another unit, or a key that would be dropped
+ * Parses round-trip times by pair of regions, in the format of cloudping.co: `{"data": {"eu-west-1":
+ * {"us-east-1": 67.5}}}`. Returns undefined for any other format.
+ * @throws RangeError for an unmeasured pair, another unit, or a key that would be ignored
  */
 export function latencyPairs(content: object): MeasuredNetwork | undefined {
   const { data, metadata, ...others } = content as { readonly [key: string]: unknown }
@@ -130,7 +129,7 @@ function isRecord(value: unknown): boolean {
   return typeof value === 'object' && value !== null && !Array.isArray(value)
 }
 
-/** A matrix without gaps: what was measured one way only is as long on the way back. */
+/** Fills the gaps of a matrix: a pair that was measured in one direction gets the same value in the other. */
 function completed(
   regions: readonly string[],
   measured: (from: number, to: number) => number | undefined,
@@ -183,7 +182,7 @@ function noLatency(cell: string, line: number): RangeError {
   return new RangeError(`line ${line}: '${cell}' is no latency: write milliseconds, such as 12.5`)
 }
 
-/** The table's decimal sign; undefined where nothing in it tells. */
+/** The table's decimal separator; undefined if no cell shows it. */
 function decimalSign(rows: readonly Row[]): '.' | ',' | undefined {
   const cells = rows.flatMap((row) => row.cells.slice(1))
   // Three digits after a comma may be a group of thousands; any other number of digits is not.
@@ -226,7 +225,7 @@ function cellsOf(text: string, separator: string): Row[] {
   let cells: string[] = []
   let line = 1
   let startLine = 1
-  // Any sign may be the separator, and some have a meaning in expressions.
+  // The separator may be a special character in regular expressions.
   const sign = `\\u${separator.charCodeAt(0).toString(16).padStart(4, '0')}`
   const cell = new RegExp(
     `(?: *"((?:[^"]|"")*)"([^${sign}\\r\\n]*)|([^${sign}\\r\\n]*))(${sign}|\\r\\n|\\r|\\n|$)`,

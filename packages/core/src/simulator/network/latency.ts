@@ -4,15 +4,13 @@ import type { Random } from '../../model/random.ts'
 import { roundedExp } from './rounded-exp.ts'
 
 /**
- * How long the first bit of a message takes from one place to another.
+ * The distribution of a link's one-way latency.
  * - `constant`: always the same.
- * - `uniform`: anything from `lowMicros` to `highMicros`, with equal probability.
- * - `logNormal`: half of the messages take less than the median; `sigma` is the deviation of the
- *   logarithm.
- * - `measured`: an average; a share `jitter` of it is an exponentially distributed wait, the rest
- *   is fixed.
- * - `pareto`: at least `scaleMicros`, with the heavy tail of `shape` (above 1), and `addedMicros`
- *   always.
+ * - `uniform`: between `lowMicros` and `highMicros`.
+ * - `logNormal`: given by its median; `sigma` is the standard deviation of the logarithm.
+ * - `measured`: given by its mean. A share `jitter` of it is exponentially distributed, and the rest is
+ *   fixed.
+ * - `pareto`: at least `scaleMicros`, with a heavy tail of `shape` (above 1), plus a fixed `addedMicros`.
  */
 export type LatencyModel =
   | { readonly kind: 'constant'; readonly micros: Micros }
@@ -32,7 +30,7 @@ const logNormal = 2
 const exponential = 3
 const pareto = 4
 
-// A model as a row of numbers. A latency has a fixed part, and a drawn part of some size and shape.
+// A model as a row of numbers. A latency has a fixed part, and a random part with a scale and a shape.
 type Row = readonly [kind: number, floor: number, scale: number, shape: number]
 const rowLength = 4
 
@@ -49,7 +47,7 @@ export class LatencyTable {
     for (const [pair, model] of pairs.entries()) this.rows.set(rowOf(model), pair * rowLength)
   }
 
-  /** For one message from a region to another, to the nearest microsecond. */
+  /** Draws the latency of one message between two regions, rounded to microseconds. */
   draw(from: number, to: number, random: Random): Micros {
     const rows = this.rows
     const row = (from * this.regions + to) * rowLength
@@ -89,7 +87,7 @@ function rowOf(model: LatencyModel): Row {
   }
 }
 
-/** What a message takes on average, in microseconds, not rounded. */
+/** The mean latency in microseconds, not rounded. */
 export function meanLatency(model: LatencyModel): number {
   switch (model.kind) {
     case 'constant':
@@ -105,7 +103,10 @@ export function meanLatency(model: LatencyModel): number {
   }
 }
 
-/** Between two machines of one zone (IBM Cloud 2024, see data/network): for tables with no figure within a region. */
+/**
+ * The latency within one zone (IBM Cloud 2024, see data/network), for tables that have no value within a
+ * region.
+ */
 const sameZoneMs = 0.045
 
 /**

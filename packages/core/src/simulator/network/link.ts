@@ -1,10 +1,10 @@
 import type { Micros } from '../../model/index.ts'
 import { type Connections, noLink } from './connections.ts'
 
-/** Names one cut of the network, to heal it alone. */
+/** Identifies one partition or cut, so that it can be healed alone. */
 export type CutId = number
 
-/** Whether a cut lets nothing pass from one endpoint to another. */
+/** Whether a partition blocks messages from one endpoint to another. */
 export type Crosses = (from: number, to: number) => boolean
 
 /** How many links share a page of arrivals. */
@@ -12,11 +12,11 @@ const pageBits = 8
 const linksPerPage = 1 << pageBits
 
 /**
- * The faults of single links: cuts, and loss and delay beyond the network's own. Also the latest
- * arrival on each link, which keeps messages in order. A link is an ordered pair of endpoints.
+ * Per-link state: partitions, and loss and delay in addition to the network's. It also keeps the latest
+ * arrival on each link, for FIFO ordering. A link is an ordered pair of endpoints.
  */
 export class Links {
-  /** No link has a fault. It is kept up to date, since it is read for every message. */
+  /** True if no link has a fault. Cached, since it is read for every message. */
   areHealthy = true
   readonly #endpoints: number
   #cuts: readonly { readonly id: CutId; readonly crosses: Crosses }[] = []
@@ -24,7 +24,7 @@ export class Links {
   readonly #loss = new Map<number, number>()
   readonly #delay = new Map<number, Micros>()
   readonly #connections: Connections
-  /** The latest arrival so far on each link that has a number. A page is made when one of its links is used. */
+  /** The latest arrival on each numbered link. A page is allocated when one of its links is first used. */
   declare private readonly latest: (Float64Array | undefined)[]
   /** The same for links without a number. */
   readonly #latestOfOthers = new Map<number, number>()
@@ -55,13 +55,13 @@ export class Links {
     return id
   }
 
-  /** Heals one cut, or all. */
+  /** Heals one partition, or all. */
   heal(id?: CutId): void {
     this.#cuts = id === undefined ? [] : this.#cuts.filter((cut) => cut.id !== id)
     this.#faultsChanged()
   }
 
-  /** The probability with which a link loses a message, beyond the network's own. */
+  /** The loss probability of a link, in addition to the network's. */
   loss(from: number, to: number): number {
     return this.#loss.size === 0 ? 0 : (this.#loss.get(from * this.#endpoints + to) ?? 0)
   }
@@ -83,14 +83,14 @@ export class Links {
     this.#faultsChanged()
   }
 
-  /** Ends all loss and delay of single links; cuts remain. */
+  /** Clears the loss and delay of all links. Partitions remain. */
   clear(): void {
     this.#loss.clear()
     this.#delay.clear()
     this.#faultsChanged()
   }
 
-  /** The arrival of a message that may not overtake an earlier one of its link: the same or later. */
+  /** Delays an arrival, if necessary, so that the message does not overtake an earlier one on its link. */
   inOrder(from: number, to: number, arrival: number): number {
     const link = this.#connections.linkOf(from, to)
     if (link === noLink) return this.#inOrderOfOthers(from * this.#endpoints + to, arrival)

@@ -1,7 +1,7 @@
 import type { NodeId } from '../../model/index.ts'
 import { type Connections, noLink } from './connections.ts'
 
-/** Everybody has a link to everybody. Nothing is stored: 10,000 nodes have 100 million links. */
+/** A full mesh. Links are computed, not stored: 10,000 nodes have 100 million of them. */
 export class Mesh implements Connections {
   readonly nodes: number
   readonly linkNumbers: number

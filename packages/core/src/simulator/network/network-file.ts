@@ -2,7 +2,7 @@ import { didYouMean } from '../../model/nearest-name.ts'
 import { halved, measuredLatencies } from './latency.ts'
 import type { NetworkProfile, Placement, Topology } from './profile.ts'
 
-/** The share of an average latency that varies, where a file does not say. */
+/** The default share of a mean latency that varies. */
 const defaultJitter = 0.05
 
 /** What a network file may contain. docs/files.md says what each key means. */
@@ -28,15 +28,14 @@ const keys = [
  */
 const maxRegions = 1_000
 
-/** The keys whose values are texts, and stay so. */
+/** The keys whose values are strings, and are never converted to numbers. */
 const texts: readonly string[] = ['name', 'what', 'source', 'unit', 'regions']
 
 type NetworkFile = { readonly [key in (typeof keys)[number]]?: unknown }
 
 /**
- * A network described by a JSON document: `regions` and `roundTripMs` or `oneWayLatencyMs`, and
- * whatever else of `keys`.
- * @throws RangeError: one line that says what is wrong, where, and what would be right
+ * Parses a network file: `regions`, either `roundTripMs` or `oneWayLatencyMs`, and any other of `keys`.
+ * @throws RangeError with a one-line message that says what is wrong, where, and how to fix it
  */
 export function parseNetwork(json: unknown): NetworkProfile {
   if (typeof json !== 'object' || json === null || Array.isArray(json)) {
@@ -70,9 +69,9 @@ export function parseNetwork(json: unknown): NetworkProfile {
 }
 
 /**
- * The unit of a file is only a description, and converts nothing.
+ * A file's `unit` is only a description, and converts nothing.
  * @param matrix the key that holds the latencies
- * @throws RangeError if the unit says that the latencies are something else than they are read as
+ * @throws RangeError if the unit contradicts the way in which the latencies are read
  */
 export function checkUnit(unit: unknown, matrix: 'roundTripMs' | 'oneWayLatencyMs' | 'data'): void {
   if (unit === undefined) return
@@ -96,9 +95,9 @@ function normalizeKey(typed: string): string {
 }
 
 /**
- * Corrects the slips of a network that a person has typed: `Regions` for `regions`, numbers in
- * quotes. Keys without a value are left out.
- * @throws RangeError for a key that is there in two spellings
+ * Normalizes a hand-written network: `Regions` becomes `regions`, and quoted numbers become numbers. Keys
+ * without a value are dropped.
+ * @throws RangeError for a key that appears in two spellings
  */
 export function normalizeNetwork(data: object): { readonly [key: string]: unknown } {
   const meant = new Map<string, unknown>()

@@ -21,29 +21,32 @@ export interface NetworkOptions {
   readonly synchrony: Synchrony
 }
 
-/** A message that is picked to be overtaken arrives later by up to this many times its latency. */
+/** A reordered message is delayed by up to this many times its latency. */
 const overtakenLatencies = 4
 
 /**
- * The network of the simulated world. It is asked, message by message, whether and when a message
- * arrives (`plan`), and moves nothing itself.
+ * The simulated network. For each message, `plan` decides whether and when it arrives. The network delivers
+ * nothing itself.
  *
- * A message leaves when the sender's uplink is free, and occupies it for `bytes` at the sender's
- * rate. It passes at the slower of the sender's and the receiver's rate. The latency between the
- * two regions is added. The receiver's downlink limits the rate but keeps no queue: its order would
- * have to be known when the message is sent.
+ * A message leaves when the sender's uplink is free, and occupies it for `bytes` at the sender's bandwidth.
+ * It travels at the lower of the sender's and the receiver's bandwidth, plus the latency between the two
+ * regions. The receiver's downlink limits the rate but has no queue, since the order in that queue is not
+ * known when the message is sent.
  *
- * Latencies, faults and the adversary draw from streams of their own, so that a fault leaves the
- * latencies of other messages as they were.
+ * Latencies, faults and the adversary use separate random streams, so that a fault does not change the
+ * latencies of other messages.
  */
 export class Network {
   readonly profile: NetworkProfile
   readonly connections: Connections
-  /** When the copies arrive that `plan` announced, or when the one that is lost would have: integers. */
+  /**
+   * The integer arrival times of the copies that `plan` returned, or the time at which a lost message would
+   * have arrived.
+   */
   readonly arrivalMicros: Float64Array
-  /** Why `plan` announced no copy. */
+  /** Why `plan` returned no copies. */
   lostBecause: 'not lost' | 'cut' | 'loss' = 'not lost'
-  /** Δ of the synchrony; Infinity where it promises none. */
+  /** The delay bound Δ; Infinity if the timing model has none. */
   readonly boundMicros: number
 
   /** Made on first use: a mesh of n nodes has n² entries. */
@@ -53,7 +56,7 @@ export class Network {
   readonly #latency: LatencyTable
   readonly #uploadMicrosPerByte: Float64Array
   readonly #downloadMicrosPerByte: Float64Array
-  /** When each endpoint's uplink has sent all that it was given. */
+  /** The time at which each endpoint's uplink becomes free. */
   readonly #uplinkFree: Float64Array
   readonly #scheduler: MessageScheduler
   readonly #links: Links
@@ -64,7 +67,7 @@ export class Network {
   #lossProbability = 0
   #duplication = 0
   #reordering = 0
-  /** Added to each message of an endpoint, whichever way it goes; undefined while there is none. */
+  /** The extra delay of each endpoint's messages, in both directions; undefined if there is none. */
   #extraDelays: Float64Array | undefined = undefined
 
   constructor(profile: NetworkProfile, options: NetworkOptions) {
@@ -92,8 +95,9 @@ export class Network {
   }
 
   /**
-   * Decides the fate of one message of `bytes` that an endpoint sends at `nowMicros`.
-   * @returns how many copies arrive: 0 (see `lostBecause`), 1 or 2; `arrivalMicros` has their times
+   * Decides whether and when a message of `bytes` arrives that an endpoint sends at `nowMicros`.
+   * @returns the number of copies that arrive: 0 (see `lostBecause`), 1 or 2. Their times are in
+   * `arrivalMicros`.
    */
   plan(from: Endpoint, to: Endpoint, bytes: number, nowMicros: Micros): number {
     this.lostBecause = 'not lost'
@@ -126,7 +130,7 @@ export class Network {
     return 2
   }
 
-  /** No fault is in force, and no adversary decides when messages arrive. */
+  /** True if no fault is active and no adversary schedules messages. */
   get isCalm(): boolean {
     return (
       this.#lossProbability + this.#duplication + this.#reordering === 0 &&
@@ -137,7 +141,7 @@ export class Network {
     )
   }
 
-  /** The same as `plan` while the network is calm: one copy arrives, at this time. */
+  /** A faster `plan` for when `isCalm` holds. Returns the arrival time of the only copy. */
   calmArrival(from: Endpoint, to: Endpoint, bytes: number, now: Micros): Micros {
     if (from === to) return now
     const latency = this.#drawLatency(from, to, this.#latencyRandom)
@@ -168,8 +172,8 @@ export class Network {
   }
 
   /**
-   * Lets endpoints of different groups no longer reach each other. An endpoint may be in several
-   * groups, and bridges them; one that is in none (a client, usually) keeps all its links.
+   * Partitions the network into groups. An endpoint that is in several groups bridges them. One that is in
+   * none, typically a client, keeps all its links.
    */
   partition(groups: readonly (readonly Endpoint[])[]): CutId {
     const groupsOf = new Map<Endpoint, Set<number>>()
@@ -187,14 +191,17 @@ export class Network {
     })
   }
 
-  /** Lets nothing pass from some endpoints to others; the way back stays open. */
+  /**
+   * An asymmetric partition: blocks messages from some endpoints to others, but not in the opposite
+   * direction.
+   */
   cutOneWay(from: readonly Endpoint[], to: readonly Endpoint[]): CutId {
     const senders = this.#setOf(from)
     const receivers = this.#setOf(to)
     return this.#links.cut((one, other) => senders.has(one) && receivers.has(other))
   }
 
-  /** Whom each node has a link to, in ascending order. For one node, `connections` is cheaper. */
+  /** Each node's neighbours, in ascending order. For a single node, `connections` is cheaper. */
   get neighbours(): readonly (readonly Endpoint[])[] {
     const { connections } = this
     this.#neighbours ??= Array.from({ length: connections.nodes }, (_, node) =>
@@ -203,13 +210,13 @@ export class Network {
     return this.#neighbours
   }
 
-  /** Cuts one endpoint, or each of several, off from all others, both ways. */
+  /** Isolates one endpoint, or each of several, from all others in both directions. */
   isolate(endpoints: Endpoint | readonly Endpoint[]): CutId {
     const cutOff = this.#setOf(typeof endpoints === 'number' ? [endpoints] : endpoints)
     return this.#links.cut((from, to) => cutOff.has(from) || cutOff.has(to))
   }
 
-  /** Ends one cut, or all of them. */
+  /** Heals one partition, or all of them. */
   heal(cut?: CutId): void {
     this.#links.heal(cut)
   }
@@ -224,14 +231,14 @@ export class Network {
     this.#duplication = checkedProbability('duplication', probability)
   }
 
-  /** Every message is, with this probability, so late that later ones of its link may overtake it. */
+  /** With this probability, a message is delayed so that later ones on its link may overtake it. */
   setReordering(probability: number): void {
     this.#reordering = checkedProbability('reordering', probability)
   }
 
   /**
-   * Messages to and from these endpoints (all, if none are given) take this much longer; where both
-   * ends have a delay, the longer counts.
+   * Delays the messages to and from these endpoints (default: all). If both ends have a delay, the longer one
+   * applies.
    */
   setExtraDelay(micros: Micros, endpoints?: readonly Endpoint[]): void {
     const delay = checkedMicros('extra delay', micros)
@@ -253,7 +260,7 @@ export class Network {
     this.#links.setDelay(from, to, checkedMicros('extra delay', micros))
   }
 
-  /** Ends every fault: cuts, loss, duplication, reordering and extra delays. */
+  /** Ends every fault: partitions, loss, duplication, reordering and extra delays. */
   clearFaults(): void {
     this.#links.heal()
     this.#links.clear()
@@ -289,7 +296,7 @@ export class Network {
     return link + Math.max(extra[from] as number, extra[to] as number)
   }
 
-  /** Before the network is stable no message is lost: it waits until then. */
+  /** No message is lost before GST: it is held until then. */
   #hold(latency: number): number {
     this.arrivalMicros[0] = Math.ceil(this.#scheduler.heldArrival(latency))
     return 1
@@ -339,7 +346,7 @@ function placed(
   }
 }
 
-/** Who has a link to whom. */
+/** Builds the topology. */
 function connected(profile: NetworkProfile, nodes: number, random: Random): Connections {
   const { topology } = profile
   switch (topology.kind) {

@@ -3,18 +3,18 @@ import { noEvent } from '../causes.ts'
 import type { MessageName } from '../in-flight/message-name.ts'
 import type { SchemaSamples } from '../schema-samples.ts'
 
-/** A message on its way, with its kind, size and hash. */
+/** A message in flight, with its kind, size and hash. */
 export interface Packet extends Readonly<Measured> {
   readonly message: unknown
   readonly kind: number
-  /** Where messages have names: its name, and the event in which it was sent. */
+  /** If messages have names: its name, and the event that sent it. */
   readonly name: MessageName | undefined
   readonly sentIn: number
 }
 
 /**
- * Makes parcels without names. Many nodes get the very same message, from a broadcast or as a block spreads,
- * so the last parcel of each kind is used again.
+ * Creates unnamed packets. Many nodes receive the same message object, from a broadcast or as a block
+ * spreads, so the last packet of each kind is reused.
  */
 export class PacketCache {
   readonly #type: AnyNodeClass['schema']['message']

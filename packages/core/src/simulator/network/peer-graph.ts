@@ -1,11 +1,11 @@
 import type { Random } from '../../model/random.ts'
 
 /**
- * A peer-to-peer graph as SimBlock builds it: one after another, each node opens its outbound links
- * to others drawn at random that it is not linked with yet, whichever side opened the link. If the
- * graph then has several parts, as small ones may, one more link joins each part to the first.
- * @param outboundDegrees how many links each node opens, where enough others are left
- * @returns for each node its neighbours, in ascending order; links go both ways
+ * Builds a peer-to-peer graph as SimBlock does. Each node in turn opens its outbound links to random nodes
+ * that it is not linked with yet, in either direction. If the graph is then disconnected, as small ones may
+ * be, an extra link joins each component to the first.
+ * @param outboundDegrees the number of links that each node opens, if enough other nodes are left
+ * @returns each node's neighbours, in ascending order; links are bidirectional
  */
 export function peerGraph(outboundDegrees: readonly number[], random: Random): number[][] {
   const nodes = outboundDegrees.length
@@ -27,7 +27,7 @@ export function peerGraph(outboundDegrees: readonly number[], random: Random): n
   return neighbours.map((linked) => [...linked].sort((x, y) => x - y))
 }
 
-/** The connected parts, the one of node 0 first. */
+/** The connected components, starting with that of node 0. */
 function parts(neighbours: readonly ReadonlySet<number>[]): number[][] {
   const reached = new Set<number>()
   const found: number[][] = []
@@ -35,7 +35,7 @@ function parts(neighbours: readonly ReadonlySet<number>[]): number[][] {
     if (reached.has(start)) return
     const part = [start]
     reached.add(start)
-    // The list grows while it is walked: what is added is walked too.
+    // Breadth-first search: the loop also visits the nodes that it appends.
     for (const node of part) {
       for (const other of neighbours[node] as ReadonlySet<number>) {
         if (reached.has(other)) continue
@@ -49,9 +49,8 @@ function parts(neighbours: readonly ReadonlySet<number>[]): number[][] {
 }
 
 /**
- * Gives each of `count` things a class, in random order. Apart from rounding, the shares are
- * exactly those asked for: the k-th of them, before shuffling, gets the first class whose
- * cumulative share exceeds (k + ½) / count.
+ * Assigns each of `count` items a class, in random order. Apart from rounding, the shares are exact: before
+ * shuffling, item k gets the first class whose cumulative share exceeds (k + ½) / count.
  */
 export function drawnByShare(
   cumulativeShares: readonly number[],

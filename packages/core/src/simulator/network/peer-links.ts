@@ -2,19 +2,19 @@ import type { NodeId } from '../../model/index.ts'
 import { type Connections, noLink } from './connections.ts'
 
 /**
- * Each node has links to some others. The links are numbered from 0 on without a gap: of 1,000 nodes
- * with 17 links each a table of all pairs would not fit the processor's cache.
+ * A sparse topology, in compressed sparse row form. Links are numbered consecutively from 0. For 1,000 nodes
+ * with 17 links each, a table of all pairs would not fit into the CPU cache.
  */
 export class PeerLinks implements Connections {
   readonly nodes: number
   readonly linkNumbers: number
   readonly #neighbours: readonly (readonly NodeId[])[]
-  /** Where each sender's links begin, and after the last of them where they end. */
+  /** The number of each sender's first link, followed by the total number of links. */
   declare private readonly begins: Int32Array
   /** The receiver of each link: ascending for each sender. */
   declare private readonly receivers: Int32Array
   declare private readonly reverses: Int32Array
-  /** The link asked for last. A node that sends to all its neighbours asks for the one after it. */
+  /** The link that was last looked up. A node that broadcasts looks up the following one next. */
   #last = 0
 
   /** @param neighbours of each node, in ascending order */

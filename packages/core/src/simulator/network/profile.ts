@@ -1,6 +1,6 @@
 import type { LatencyModel } from './latency.ts'
 
-/** A network as measured or described: where nodes are, how far apart, how fast, and who knows whom. */
+/** A network model: the nodes' regions, the latencies between them, their bandwidth, and the topology. */
 export interface NetworkProfile {
   /** As typed on the command line: `wan`. */
   readonly name: string
@@ -9,25 +9,25 @@ export interface NetworkProfile {
   readonly regions: readonly string[]
   /** From each region (row) to each (column). */
   readonly latency: readonly (readonly LatencyModel[])[]
-  /** What one node in each region sends and receives at most; infinite where nothing limits it. */
+  /** The bandwidth of one node in each region; Infinity if it is unlimited. */
   readonly uploadBitsPerSecond: readonly number[]
   readonly downloadBitsPerSecond: readonly number[]
   readonly placement: Placement
   readonly topology: Topology
   /** Whether messages on one link arrive in the order in which they were sent, as over TCP. */
   readonly ordered: boolean
-  /** What the blocks of a chain weigh here, where that was measured. */
+  /** The measured sizes of a chain's blocks on this network, if there are any. */
   readonly blocks?: BlockTraffic
 }
 
-/** Node 0 in the first region, node 1 in the second and so on; or each region's share of the nodes, drawn. */
+/** Nodes are assigned to regions round-robin, or at random according to each region's share. */
 export type Placement =
   | { readonly kind: 'roundRobin' }
   | { readonly kind: 'shares'; readonly shares: readonly number[] }
 
 /**
- * Everybody has a link to everybody; or each node opens links to others drawn at random, as many as
- * the distribution says: entry i is the share of nodes that open at most i + 1.
+ * A full mesh, or a random graph in which each node's outbound degree follows a distribution: entry i is the
+ * share of nodes that open at most i + 1 links.
  */
 export type Topology =
   | { readonly kind: 'mesh' }

@@ -8,11 +8,11 @@ import type { NetworkProfile } from './profile.ts'
 export { normalizeNetwork, parseNetwork } from './network-file.ts'
 export type { NetworkProfile } from './profile.ts'
 
-// The figures and their sources are in data/network, with what is assumed here beyond them.
+// The measurements and their sources are in data/network, together with the assumptions that are added here.
 
 /**
- * The share of an average latency that is spent in queues, and so varies. It is assumed, since the
- * tables have only averages.
+ * The share of a mean latency that is queueing delay, and so varies. This is an assumption: the tables have
+ * only means.
  */
 const jitterWithinRegion = 0.1
 const jitterBetweenCities = 0.05
@@ -31,7 +31,7 @@ export const lan: NetworkProfile = {
   ordered: true,
 }
 
-/** The three zones of one cloud region, nodes in turn. */
+/** The three zones of one cloud region, with nodes assigned round-robin. */
 export const zones: NetworkProfile = {
   name: 'zones',
   summary: 'three zones of one cloud region, 2 ms a round trip (IBM Cloud 2024)',
@@ -44,7 +44,7 @@ export const zones: NetworkProfile = {
   ordered: true,
 }
 
-/** Ten cities on five continents, nodes in turn. */
+/** Ten cities on five continents, with nodes assigned round-robin. */
 export const wan: NetworkProfile = {
   name: 'wan',
   summary: 'cloud regions in ten cities of the world, 9 to 329 ms a round trip (IBM Cloud 2024)',
@@ -79,13 +79,13 @@ export const bitcoin: NetworkProfile = {
   blocks: {
     blockBytes: bitcoinData.blockBytes,
     compactBlockBytes: bitcoinData.compactBlockBytes,
-    // A node asks for the rest of a block if it knows no compact blocks, or lacks transactions.
+    // A node requests the rest of a block if it does not support compact blocks, or lacks transactions.
     compactBlockUsage: bitcoinData.compactBlockUsage * (1 - bitcoinData.compactBlockFailure),
     blockIntervalSeconds: bitcoinData.blockIntervalSeconds,
   },
 }
 
-/** What `--network` takes by name. */
+/** The profiles that `--network` accepts by name. */
 export const networkProfiles: readonly NetworkProfile[] = [lan, zones, wan, bitcoin]
 
 /** @throws RangeError for a name that no profile has */

@@ -9,8 +9,8 @@ const powers = Float64Array.from({ length: tableEnd * stepsPerUnit }, (_, step) 
 const maxError = 4e-9
 
 /**
- * The integer nearest to `added + scale * exp(x)`, for arguments that are not negative. A chain draws millions of
- * such latencies. An estimate from a table nearly always decides the integer, and `exp` decides the rest.
+ * The integer nearest to `added + scale * exp(x)`, for non-negative arguments. A chain draws millions of such
+ * latencies. A table lookup nearly always determines the integer, and `exp` is the fallback.
  */
 export function roundedExp(added: number, scale: number, x: number): number {
   if (x < tableEnd) {

@@ -5,16 +5,16 @@ import { meanLatency } from './latency.ts'
 import type { NetworkProfile } from './profile.ts'
 
 /**
- * What the network promises about time. Faults that are asked for by name (loss, cuts, added delay)
- * are not bound by it: to cut a link of a synchronous network is to leave the model on purpose.
- * - `measured`: delays are those of the profile, and nothing is promised.
- * - `synchronous`: every message arrives within the bound Δ of its sending.
- * - `partial`: there is a global stabilisation time, unknown to the nodes (Dwork, Lynch and
- *   Stockmeyer 1988). A message sent at time t arrives by max(t, GST) + Δ. Before GST an adversary
- *   delays messages at will, and what a fault would lose is delayed until after GST instead.
- * - `asynchronous`: every message arrives, but there is no bound: delays have a heavy tail,
- *   messages overtake each other, and what a fault would lose is sent again until it arrives. (What
- *   a cut link swallows is lost all the same: nobody can send it again before the cut heals.)
+ * The network's timing model. Explicit faults (loss, partitions, added delay) are not bound by it:
+ * partitioning a synchronous network leaves the model on purpose.
+ * - `measured`: delays follow the profile, and there is no guarantee.
+ * - `synchronous`: every message arrives within Δ of being sent.
+ * - `partial`: partial synchrony (Dwork, Lynch and Stockmeyer 1988). There is a global stabilisation time
+ *   (GST) that the nodes do not know, and a message sent at t arrives by max(t, GST) + Δ. Before GST an
+ *   adversary delays messages at will, and a message that a fault would drop is held until after GST instead.
+ * - `asynchronous`: every message arrives, but there is no bound. Delays have a heavy tail, messages are
+ *   reordered, and a message that a fault would drop is retransmitted until it arrives. (A partition still
+ *   drops messages, since no retransmission can cross it before it heals.)
  */
 export type Synchrony =
   | { readonly kind: 'measured' }
@@ -24,12 +24,12 @@ export type Synchrony =
 
 /** Asynchronous latencies are multiplied by a Pareto variable of this shape: mean 6, infinite variance. */
 const asynchronousTail = 1.2
-/** How long a sender waits on average before it sends again. */
+/** The mean time until a retransmission. */
 const retransmissionMicros = 200_000
-/** A message that is lost this often in a row never arrives: the loss was meant to be certain. */
+/** A message that is lost this many times in a row never arrives: the loss was meant to be certain. */
 const maxRetransmissions = 64
 
-/** Δ where none is given: four times the average latency between the two regions farthest apart. */
+/** The default Δ: four times the mean latency between the two most distant regions. */
 export function defaultDelayBound(profile: NetworkProfile): Micros {
   let slowest = 0
   for (const row of profile.latency) {
@@ -38,18 +38,18 @@ export function defaultDelayBound(profile: NetworkProfile): Micros {
   return Math.ceil(4 * slowest)
 }
 
-/** Decides when messages arrive, within what the synchrony allows. */
+/** Decides when messages arrive, within the timing model. */
 export class MessageScheduler {
   /** No message sent at t arrives later than max(t, `stabilisationMicros`) + this, faults aside. */
   readonly boundMicros: number
-  /** GST; 0 in all models but the partial one. */
+  /** GST; 0 in every model but partial synchrony. */
   readonly stabilisationMicros: Micros
   /** Whether messages of one link arrive in order, where the profile's links keep order. */
   readonly keepsOrder: boolean
-  /** Whether a message that a fault loses is sent again. */
+  /** Whether a message that a fault drops is retransmitted. */
   readonly retransmits: boolean
   readonly #random: Random
-  /** The adversary's habits before GST, drawn from the seed, so that each seed meets another. */
+  /** The adversary's behaviour before GST. It is drawn from the seed, so each seed has a different adversary. */
   readonly #holdProbability: number
   readonly #stretchProbability: number
 
@@ -67,22 +67,22 @@ export class MessageScheduler {
       synchrony.kind === 'partial' ? checkedMicros('stabilisation time', synchrony.gstMicros) : 0
   }
 
-  /** When a message arrives that was sent at `now`, is on the wire at `departed` and takes `latency` by itself. */
+  /**
+   * The arrival time of a message that was sent at `now`, is on the wire at `departed`, and has this
+   * `latency`.
+   */
   arrival(now: Micros, departed: number, latency: number): number {
     if (this.retransmits) return departed + this.#random.pareto(latency, asynchronousTail)
     if (now < this.stabilisationMicros) return this.#adversary(departed, latency)
     return Math.min(departed + latency, now + this.boundMicros)
   }
 
-  /** When a message arrives that is kept from its destination until the network is stable. */
+  /** The arrival time of a message that is held until GST. */
   heldArrival(latency: number): number {
     return this.stabilisationMicros + Math.min(latency, this.boundMicros)
   }
 
-  /**
-   * How much longer a message takes if each attempt is lost with this probability; −1 if all are
-   * lost.
-   */
+  /** The delay that retransmissions add if each attempt is lost with this probability; −1 if all are lost. */
   retransmissionDelay(lossProbability: number): number {
     let delay = 0
     for (let lost = 0; lost < maxRetransmissions; lost++) {
@@ -93,8 +93,8 @@ export class MessageScheduler {
   }
 
   /**
-   * Before GST: holds some messages until then, stretches the latency of some by any factor with
-   * which they still arrive before GST, and lets some pass.
+   * Before GST, the adversary holds some messages until GST, multiplies the latency of some by a factor with
+   * which they still arrive before GST, and leaves the rest alone.
    */
   #adversary(departed: number, latency: number): number {
     const choice = this.#random.next()

@@ -22,26 +22,29 @@ import { eventCode, type Trace } from '../trace.ts'
 import type { Network } from './network.ts'
 import { type Packet, PacketCache } from './packets.ts'
 
-/** How messages pass between nodes, and records to disks. All three give the same trace: a protocol that changes what it has handed over is found by the others. */
+/**
+ * How messages are passed between nodes, and records to disks. All three modes give the same trace. `frozen`
+ * and `encoded` detect a protocol that modifies a value after handing it over.
+ */
 export type Passing = 'reference' | 'frozen' | 'encoded'
 
-/** A request on its way to a node. */
+/** A request in flight to a node. */
 export interface Request {
   readonly command: unknown
   readonly request: RequestId
-  /** The latest event of the client before it, where causes are recorded. */
+  /** The client's previous event, if causes are recorded. */
   readonly sentIn: number
 }
 
-/** An answer on its way to a client. */
+/** A reply in flight to a client. */
 export interface SentReply extends Reply {
   /** The event in which it was sent. */
   readonly sentIn: number
 }
 
-/** The kind that the journal notes for an answer, which is not a message between nodes. */
+/** The kind that the journal records for a reply. */
 const noMessage = -1
-/** Bytes that a request or a reply takes besides its content: who asks, and which request it is. */
+/** The header size of a request or a reply, for the client and the request id. */
 const envelopeBytes = 16
 
 /** Puts messages, requests and replies on the network, and counts them. */
@@ -54,24 +57,24 @@ export class Transmission {
   readonly #network: Network
   readonly #wheel: TimingWheel
   readonly #trace: Trace
-  /** Undefined where every node follows the protocol. */
+  /** Undefined if no node is Byzantine. */
   readonly #adversary: Adversary | undefined
   readonly #nodes: number
   readonly #clients: number
-  /** Undefined where causes are not recorded. */
+  /** Undefined unless causes are recorded. */
   readonly #causes: Causes | undefined
-  /** Undefined where what is sent is not recorded. */
+  /** Undefined unless `recordSendings` is on. */
   readonly #journal: Journal | undefined
-  /** The steps that the run must follow, if any: this then takes the network's place. */
+  /** The steps that the run must follow, if any. They replace the network model. */
   readonly #steps: Schedule | undefined
-  /** Undefined where messages have no names. */
+  /** Undefined unless messages have names. */
   readonly #count: MessageCount | undefined
   /** The event in which the current message was sent, and its time. */
   #sentIn = 0
   #sentMicros: Micros = 0
-  /** The name of the current message, where messages have names. */
+  /** The name of the current message, if messages have names. */
   #name: MessageName | undefined = undefined
-  /** Nobody copies, changes, names or lists messages. */
+  /** True if messages are not copied, corrupted, named or scheduled. */
   readonly #isPlain: boolean
 
   constructor(parts: {
@@ -87,7 +90,7 @@ export class Transmission {
     readonly causes: Causes | undefined
     readonly journal: Journal | undefined
     readonly schedule: Schedule | undefined
-    /** Whether each message is to have a name, by which faults can reach it. */
+    /** Whether each message gets a name by which faults can target it. */
     readonly namesMessages: boolean
   }) {
     this.#schema = parts.schema
@@ -108,7 +111,7 @@ export class Transmission {
     this.#isPlain = parts.passing === 'reference' && watcher === undefined
   }
 
-  /** Nothing can happen to a message that is sent now, and nobody watches it. */
+  /** True if nothing can affect or observe a message that is sent now. */
   get isUndisturbed(): boolean {
     return this.#isPlain && this.#network.isCalm
   }
@@ -117,7 +120,7 @@ export class Transmission {
     return this.#packets.of(message)
   }
 
-  /** Counts a message that is sent to so many nodes. */
+  /** Counts a message that is sent to this many receivers. */
   count({ bytes }: Packet, receivers: number): void {
     this.messages += receivers
     this.bytes += receivers * bytes
@@ -148,7 +151,7 @@ export class Transmission {
     else this.#carry(from, hostIndex, to, message, departure, departure)
   }
 
-  /** What is left of `#carry` for an undisturbed message. */
+  /** The short form of `#carry`, for an undisturbed message. */
   #carryPlainly(from: NodeId, to: NodeId, message: unknown, departure: Micros): void {
     const packet = this.#packets.of(message)
     this.count(packet, 1)
@@ -210,7 +213,7 @@ export class Transmission {
     }
   }
 
-  /** Tells whoever watches that the network has taken a message. */
+  /** Notifies the observer, if any, that a message has entered the network. */
   #taken(from: NodeId, to: NodeId, message: unknown, leaves: Micros, arrival: Micros): void {
     this.#causes?.onTaken?.({
       from,
@@ -234,7 +237,7 @@ export class Transmission {
     this.#journal?.sendings.push({ sentIn: this.#sentIn, kind, from, to, hash })
   }
 
-  /** When the copies of what is sent arrive, according to the schedule. */
+  /** The arrival times of a message's copies, according to the schedule. */
   #arrivals(
     schedule: Schedule,
     kind: string,
@@ -245,7 +248,7 @@ export class Transmission {
     return schedule.arrivals(kind, from, to, this.#trace.at(this.#sentIn).timeMicros, leaves)
   }
 
-  /** Delivers to the node, or to those of its twins that hear the sender. */
+  /** Delivers to the node, or to those of its twins that can see the sender. */
   #deliver(
     from: NodeId,
     fromIndex: number,
@@ -276,11 +279,12 @@ export class Transmission {
     const bytes = this.#schema.command.size(request.command as never) + envelopeBytes
     const copies = this.#network.plan(this.#nodes + client, to, bytes, departure)
     if (copies === 0) return
-    // Clients have connections: what arrives, arrives once. So a refusal is final for its attempt.
+    // Clients use connections, so a request is never duplicated. A rejection is therefore final for that
+    // attempt.
     this.arrive(to, request, this.#network.arrivalMicros[0] as number)
   }
 
-  /** Lets a request arrive at a time: at both copies of a twin. */
+  /** Schedules the arrival of a request, at both copies if the node is a twin. */
   arrive(to: NodeId, request: Request, arrival: Micros): void {
     this.#wheel.schedule(arrival, queuedKind.request, to, 0, 0, request)
     const second = this.#adversary?.secondCopyOf(to)
@@ -289,8 +293,8 @@ export class Transmission {
   }
 
   /**
-   * Answers a client. Its number is that of the request's client, modulo the number of clients (see
-   * the workloads).
+   * Sends a reply. The client's endpoint is the request's client id modulo the number of clients (see the
+   * workloads).
    */
   reply(
     from: NodeId,
@@ -322,7 +326,7 @@ export class Transmission {
     this.#wheel.schedule(arrival, queuedKind.reply, client, from, 0, reply)
   }
 
-  /** The message as it was when it was sent, even if it has to wait before it leaves. */
+  /** Captures a message as it is now, in case it has to wait before it leaves. */
   handOver(message: unknown): unknown {
     return handOver(this.#passing, this.#schema.message as Type<unknown>, message)
   }
@@ -334,8 +338,8 @@ export class Transmission {
 }
 
 /**
- * A message or a record as its node hands it over. The node must not change it afterwards: `frozen`
- * and `encoded` show it if the node does.
+ * Captures a message or a record as its node hands it over. The node must not modify it afterwards, and
+ * `frozen` and `encoded` detect it if the node does.
  */
 export function handOver(passing: Passing, type: Type<unknown>, value: unknown): unknown {
   switch (passing) {

@@ -7,21 +7,20 @@ export const largestDriftPpm = 500_000
 export interface ClockError {
   /** What the clock reads at virtual time 0; may be negative. */
   readonly offsetMicros: Micros
-  /** Parts in a million by which it runs fast (slow if negative); an integer from −500,000 to 500,000. */
+  /** The drift in parts per million, negative for a slow clock; an integer from −500,000 to 500,000. */
   readonly driftPpm: number
 }
 
 /**
- * One node's clock: a line through virtual time with an offset and a rate of its own. All arithmetic
- * is on integers and exact, at any virtual time. The clock never runs backwards, unless a fault
- * makes it jump.
+ * A node's clock: a linear function of virtual time, with its own offset and drift.
  *
- * A jump changes what the clock reads and nothing else: timers measure spans on the clock's rate, as
- * the monotonic clock of an operating system does.
+ * All arithmetic is exact integer arithmetic. The clock never runs backwards, unless a fault makes it jump. A
+ * jump changes only the reading: timers measure durations at the clock's rate, like the monotonic clock of an
+ * operating system.
  */
 export class Clock {
   #driftPpm = 0
-  /** The line's last bend: the clock read `#localStart` at the virtual time `#globalStart`. */
+  /** The anchor of the linear function: the clock read `#localStart` at the virtual time `#globalStart`. */
   #globalStart: Micros = 0
   #localStart: Micros = 0
 
@@ -34,31 +33,34 @@ export class Clock {
     return this.#driftPpm
   }
 
-  /** What the clock reads at a virtual time, which must not be before its last bend. */
+  /** The clock's reading at a virtual time, which must not be before the last jump or change of drift. */
   localNow(globalMicros: Micros): Micros {
     const elapsed = globalMicros - this.#globalStart
     if (this.#driftPpm === 0) return this.#localStart + elapsed
     return this.#localStart + mulDiv(elapsed, million + this.#driftPpm, million)
   }
 
-  /** The shortest span of virtual time in which the clock is sure to advance by `localMicros`, at its present rate. */
+  /** The shortest virtual duration in which the clock advances by at least `localMicros`, at its current rate. */
   globalDelay(localMicros: Micros): Micros {
     if (this.#driftPpm === 0) return localMicros
     return 0 - mulDiv(0 - localMicros, million, million + this.#driftPpm)
   }
 
-  /** The first virtual time at which the clock reads `localMicros` or more, at its present rate; not before its last bend. */
+  /**
+   * The first virtual time at which the clock reads `localMicros` or more, at its current rate. Never before
+   * the last jump or change of drift.
+   */
   globalAt(localMicros: Micros): Micros {
     return this.#globalStart + Math.max(0, this.globalDelay(localMicros - this.#localStart))
   }
 
-  /** A fault: the clock reads `byMicros` more (less if negative) from now on. */
+  /** Injects a clock jump, backwards if `byMicros` is negative. */
   jump(globalMicros: Micros, byMicros: Micros): void {
     this.#reanchor(globalMicros)
     this.#localStart += checkedInteger('clock jump', byMicros)
   }
 
-  /** From now on the clock runs at another rate; what it reads now does not change. */
+  /** Changes the clock's rate. The current reading does not change. */
   setDrift(globalMicros: Micros, driftPpm: number): void {
     this.#reanchor(globalMicros)
     this.#driftPpm = checkedDrift(driftPpm)
@@ -70,7 +72,10 @@ export class Clock {
   }
 }
 
-/** ⌊x × numerator / denominator⌋ without a product beyond 2^53, where both are at most 1.5 million. */
+/**
+ * ⌊x × numerator / denominator⌋ with no product above 2^53, for a numerator and denominator of at most 1.5
+ * million.
+ */
 function mulDiv(x: number, numerator: number, denominator: number): number {
   const whole = Math.floor(x / denominator)
   const rest = x - whole * denominator

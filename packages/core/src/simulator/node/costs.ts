@@ -1,4 +1,4 @@
-/** The time that things take a simulated node, so that throughput and saturation mean something. */
+/** The CPU time that operations cost a simulated node. Without it, throughput would never saturate. */
 export interface Costs {
   /** Handling one message, request or reply. */
   readonly messageMicros: number
@@ -7,7 +7,7 @@ export interface Costs {
   readonly hashMicros: number
 }
 
-/** A server of today: Ed25519 and SHA-256 in native code, a message handled in a few microseconds. */
+/** A current server: Ed25519 and SHA-256 in native code, and a few microseconds per message. */
 export const defaultCosts: Costs = {
   messageMicros: 5,
   signMicros: 30,
@@ -15,5 +15,5 @@ export const defaultCosts: Costs = {
   hashMicros: 1,
 }
 
-/** Nothing takes time but the network and the disk. */
+/** Only the network and the disk take time. */
 export const noCosts: Costs = { messageMicros: 0, signMicros: 0, verifyMicros: 0, hashMicros: 0 }

@@ -5,24 +5,27 @@ import type { Request } from '../network/transmission.ts'
 import type { World } from '../world.ts'
 import { Fifo } from './fifo.ts'
 
-/** What a node was sent: it is handled at once, or waits while the node is busy or paused. */
+/** A message or request that has reached a node. It waits while the node is busy or paused. */
 export type Arrival =
   | { readonly kind: 'message'; readonly from: NodeId; readonly packet: Packet }
   | { readonly kind: 'request'; readonly request: Request }
 
-/** What keeps a node busy: it handles one thing after another, and what comes meanwhile waits for its turn. */
+/**
+ * The CPU model of a node. It handles one message at a time, and messages that arrive while it is busy are
+ * queued.
+ */
 export class CpuModel {
-  /** How many times longer than usual everything takes. */
+  /** A fault: the factor by which all computation is slowed down. */
   slowness = 1
-  /** When what the current step sends leaves the node. */
+  /** The time at which the current step's messages leave the node. */
   departureMicros: Micros = 0
   readonly #world: World
   readonly #hostIndex: number
-  /** The node is occupied until then by what it has begun. */
+  /** The node is busy until this time. */
   #busyUntilMicros: Micros = 0
-  /** What waits while the node is busy or paused, in order of arrival. */
+  /** The messages and requests that wait while the node is busy or paused, in order of arrival. */
   readonly #inbox = new Fifo<Arrival>()
-  /** Whether the turn of the first in the inbox is in the world's queue. */
+  /** Whether an event to handle the head of the inbox is scheduled. */
   #turnIsSet = false
 
   constructor(world: World, hostIndex: number) {
@@ -34,17 +37,17 @@ export class CpuModel {
     return this.#busyUntilMicros > this.#world.nowMicros
   }
 
-  /** Whether the node may handle what arrives now, unless it is paused. */
+  /** Whether the node can handle an arrival at once, unless it is paused. */
   get free(): boolean {
     return !this.busy && this.#inbox.size === 0
   }
 
-  /** A step begins, which interrupts what the node is busy with. */
+  /** Starts a step, which preempts whatever the node is busy with. */
   beginStep(): void {
     this.departureMicros = this.#world.nowMicros
   }
 
-  /** Lets the current step take longer. */
+  /** Charges CPU time to the current step. */
   spend(micros: Micros): void {
     this.departureMicros += Math.round(micros * this.slowness)
     this.#busyUntilMicros = Math.max(this.#busyUntilMicros, this.departureMicros)
@@ -54,13 +57,13 @@ export class CpuModel {
     this.#inbox.push(arrival)
   }
 
-  /** The turn of the first that waits has come: takes it out, if the node has time. */
+  /** Removes the head of the inbox, unless the node is busy or paused. */
   takeTurn(paused: boolean): Arrival | undefined {
     this.#turnIsSet = false
     return this.busy || paused ? undefined : this.#inbox.shift()
   }
 
-  /** Schedules the turn of the first that waits, in this life of the node. */
+  /** Schedules an event to handle the head of the inbox, in this incarnation of the node. */
   setTurn(life: number): void {
     if (this.#turnIsSet || this.#inbox.size === 0) return
     const turn = Math.max(this.#world.nowMicros, this.#busyUntilMicros)
@@ -68,7 +71,7 @@ export class CpuModel {
     this.#turnIsSet = true
   }
 
-  /** The node died, and what waited for it is lost. */
+  /** Drops the inbox when the node crashes. */
   end(): void {
     this.#inbox.clear()
     this.#turnIsSet = false

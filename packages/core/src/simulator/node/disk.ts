@@ -1,18 +1,18 @@
 import type { LogPosition, Micros } from '../../model/index.ts'
 import type { Random } from '../../model/random.ts'
 
-/** What a disk costs, and what a power cut does to it. */
+/** The speed of a disk, and its behaviour on power failure. */
 export interface DiskModel {
-  /** How long a sync takes on average, apart from its bytes. */
+  /** The mean duration of an fsync, without the time to write its bytes. */
   readonly syncMicros: Micros
-  /** The share of `syncMicros` by which one sync may take less or more, from 0 to 1. */
+  /** The jitter of an fsync as a fraction of `syncMicros`, from 0 to 1. */
   readonly syncJitter: number
   readonly bytesPerSecond: number
-  /** How likely a crash leaves half a record behind, where a record was being written. */
+  /** The probability that a crash during a write leaves a torn record. */
   readonly tornProbability: number
 }
 
-/** A data-centre NVMe drive: a sync of a short append takes 100 to 300 µs, and a gigabyte a second. */
+/** A data-centre NVMe drive: 100 to 300 µs to fsync a short append, and a gigabyte per second. */
 export const defaultDisk: DiskModel = {
   syncMicros: 200,
   syncJitter: 0.5,
@@ -20,7 +20,7 @@ export const defaultDisk: DiskModel = {
   tornProbability: 0.5,
 }
 
-/** A disk that takes no time, for questions in which it plays no part. Crashes are still crashes. */
+/** A disk that takes no time, for experiments in which storage does not matter. Crashes still lose memory. */
 export const instantDisk: DiskModel = {
   syncMicros: 0,
   syncJitter: 0,
@@ -29,51 +29,54 @@ export const instantDisk: DiskModel = {
 }
 
 /**
- * What a node finds on its disk when it starts.
- * - `intact`: all that was durable, and perhaps more.
- * - `torn`: the same, but a last record, which was never acknowledged, was written only in part.
- *   Its checksum shows that, and it is dropped.
- * - `corrupt`: the checksum of a durable record does not match, so that what the node once promised
- *   cannot be known. A node that started all the same might break its promises.
- * - `lost`: the disk is empty though it was not.
+ * The state in which a starting node finds its disk.
+ * - `intact`: it has every durable record, and possibly later ones.
+ * - `torn`: the same, but the last record, which was never acknowledged, was only partly written. Its
+ *   checksum shows that, and it is dropped.
+ * - `corrupt`: the checksum of a durable record does not match, so the node cannot know what it has promised.
+ *   If it started anyway, it might break those promises.
+ * - `lost`: the disk has been wiped.
  */
 export type DiskCondition = 'intact' | 'torn' | 'corrupt' | 'lost'
 
 /**
- * The disk of one node: an append-only list of records, each with a checksum.
+ * A node's simulated disk: a write-ahead log (WAL) of checksummed records.
  *
- * Records are appended to a cache and become durable by a sync. One sync is in flight at a time; it
- * covers what was appended before it began, and what comes meanwhile waits for the next (group
- * commit). A crash keeps what is durable and a drawn prefix of the rest, since a drive writes its
- * cache at any time; a record that was reached in part is torn.
+ * Records are appended to a cache, and an fsync makes them durable. Only one fsync is in flight at a time. It
+ * covers the records appended before it began, and later ones wait for the next (group commit). A crash keeps
+ * the durable records and a random prefix of the rest, since a drive may flush its cache at any time. A
+ * partly written record is torn.
  *
- * Faults: `lose`, `corrupt`, `lying` and `slowness`. A log that keeps its synced length apart can
- * tell a damaged last record from a torn one, and this one does.
+ * The injectable faults are `lose`, `corrupt`, `lying` and `slowness`. The disk can tell a corrupt last
+ * record from a torn one, like a log that stores its synced length separately.
  *
- * Positions count the records ever persisted, as in the contract. The disk knows neither the
- * records nor the protocol; the world asks `startSync` when a step has ended, and calls
- * `completeSync` at the time it was given.
+ * Positions count all records ever persisted, as in the `Host` contract. The disk knows nothing about the
+ * records or the protocol. The world calls `startSync` after a step, and `completeSync` at the time that this
+ * returned.
  */
 export class Disk {
-  /** A fault: how many times longer than usual a sync takes. */
+  /** A fault: the factor by which each fsync is slowed down. */
   slowness = 1
-  /** A fault: syncs are acknowledged, but what they cover is only cached. */
+  /** A fault: the disk acknowledges an fsync, but keeps the records only in its cache. */
   lying = false
-  /** Found by the last crash, or made by a fault since. */
+  /** Set by the last crash, or by a fault since then. */
   condition: DiskCondition = 'intact'
-  /** How much the node may rely on: everything up to here was acknowledged by a sync. */
+  /** Every record up to this position was acknowledged by an fsync, so the node may rely on it. */
   durablePosition: LogPosition = 0
 
   readonly #model: DiskModel
   readonly random: Random
-  /** The records from `#firstPosition` on: what came before is folded into `#checkpoint`. */
+  /** The records from `#firstPosition` on. Earlier ones are folded into `#checkpoint`. */
   #records: unknown[] = []
   #firstPosition: LogPosition = 0
   #checkpoint: unknown = undefined
-  /** What really survives any crash; behind `durablePosition` where the disk lied. */
+  /**
+   * The position up to which records really survive a crash. It lags `durablePosition` if the disk ignores
+   * fsync.
+   */
   #stablePosition: LogPosition = 0
   #unsyncedBytes = 0
-  /** What the sync in flight covers, or −1. */
+  /** The position that the fsync in flight covers, or −1. */
   #syncingTo: LogPosition = -1
 
   constructor(model: DiskModel, random: Random) {
@@ -101,7 +104,7 @@ export class Disk {
     return this.position
   }
 
-  /** Adds records whose syncs have ended, to a disk that is synced and does not lie. */
+  /** Appends records that are already durable. The disk must be synced, and must honour fsync. */
   appendSynced(records: readonly unknown[]): void {
     if (records.length === 0) return
     for (const record of records) this.#records.push(record)
@@ -110,8 +113,8 @@ export class Disk {
   }
 
   /**
-   * Begins a sync of all that was appended. Returns when it is going to end, or undefined if one is
-   * in flight already or nothing is left to sync.
+   * Starts an fsync of all appended records. Returns its completion time, or undefined if one is already in
+   * flight or there is nothing to sync.
    */
   startSync(nowMicros: Micros): Micros | undefined {
     if (this.#syncingTo >= 0 || this.isSynced) return undefined
@@ -121,7 +124,7 @@ export class Disk {
     return nowMicros + Math.round(duration * this.slowness)
   }
 
-  /** Ends the sync in flight. Returns the position up to which records are durable now. */
+  /** Completes the fsync in flight, and returns the new durable position. */
   completeSync(): LogPosition {
     if (this.#syncingTo < 0) throw new Error('completeSync: no sync is in flight')
     this.durablePosition = this.#syncingTo
@@ -131,8 +134,8 @@ export class Disk {
   }
 
   /**
-   * Power fails, and a sync in flight dies. Of the records that are not on the medium yet, the
-   * first ones survive, a drawn number of them. They are durable from now on.
+   * Simulates a power failure, which aborts the fsync in flight. A random prefix of the unsynced records
+   * survives, and is durable from now on.
    */
   crash(): void {
     const atRisk = this.position - this.#stablePosition
@@ -149,8 +152,8 @@ export class Disk {
   }
 
   /**
-   * The surviving records after the checkpoint, oldest first, for a node that starts again.
-   * @throws Error if the disk is corrupt: look at `condition` first
+   * The surviving records after the checkpoint, oldest first, for a restarting node.
+   * @throws Error if the disk is corrupt: check `condition` first
    */
   recover(): unknown[] {
     if (this.condition === 'corrupt') {
@@ -161,12 +164,12 @@ export class Disk {
     return this.#records.slice()
   }
 
-  /** The record that begins at a position, which is not before the checkpoint. */
+  /** The record at a position, which must not be before the checkpoint. */
   recordAt(position: LogPosition): unknown {
     return this.#records[position - this.#firstPosition]
   }
 
-  /** The state that stands for all records up to `checkpointPosition`, or undefined. */
+  /** The state that replaces all records up to `checkpointPosition`, or undefined. */
   get checkpointState(): unknown {
     return this.#checkpoint
   }
@@ -176,10 +179,10 @@ export class Disk {
   }
 
   /**
-   * Replaces records by the state that they lead to, so that long runs need not keep them. Costs
-   * nothing: it changes what the simulator stores, not what the simulated node wrote.
-   * @param position up to which records are folded, at most `durablePosition`
-   * @returns false, and nothing changes, where a lying disk could still lose one of them
+   * Replaces records with the state that they produce, so that long runs need not keep them. It takes no
+   * virtual time: it changes what the simulator stores, not what the simulated node wrote.
+   * @param position the end of the records to fold, at most `durablePosition`
+   * @returns false, and changes nothing, if a disk that ignores fsync could still lose one of them
    */
   checkpoint(state: unknown, position: LogPosition): boolean {
     if (!(position >= this.#firstPosition && position <= this.durablePosition)) {
@@ -193,7 +196,7 @@ export class Disk {
     return true
   }
 
-  /** Takes over all that is on another disk, and what that is doing. */
+  /** Copies the contents and the state of another disk. */
   become(other: Disk): void {
     this.slowness = other.slowness
     this.lying = other.lying
@@ -207,7 +210,7 @@ export class Disk {
     this.#syncingTo = other.#syncingTo
   }
 
-  /** A fault of a node that is down: everything is gone. */
+  /** Wipes the disk. The node must be down. */
   lose(): void {
     const wasEmpty = this.position === 0
     this.#records = []
@@ -220,7 +223,7 @@ export class Disk {
     this.condition = wasEmpty ? 'intact' : 'lost'
   }
 
-  /** A fault of a node that is down: a durable record is damaged, and its checksum shows it. False if there is none. */
+  /** Corrupts a durable record, detectably. The node must be down. Returns false if there is no such record. */
   corrupt(): boolean {
     if (this.#stablePosition === 0) return false
     this.condition = 'corrupt'
@@ -228,7 +231,10 @@ export class Disk {
   }
 }
 
-/** How long a sync of so many bytes takes, not rounded. @param drawn a random number from 0 to 1 */
+/**
+ * The duration of an fsync of this many bytes, not rounded.
+ * @param drawn a random number from 0 to 1
+ */
 export function syncMicrosOf(model: DiskModel, bytes: number, drawn: number): number {
   const { syncMicros, syncJitter, bytesPerSecond } = model
   return syncMicros * (1 + syncJitter * (2 * drawn - 1)) + (bytes * 1_000_000) / bytesPerSecond

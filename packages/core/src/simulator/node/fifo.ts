@@ -1,16 +1,16 @@
 const minCapacity = 16
 
 /**
- * First in, first out: a ring of places, so that taking and adding move nothing and leave no garbage.
- * (To shorten an array by its `length` is a call into the engine, as costly as an event.)
+ * A FIFO queue on a ring buffer, so that `push` and `shift` neither move elements nor allocate. (Shortening
+ * an array through its `length` calls into the engine, and costs as much as an event.)
  */
 export class Fifo<T> {
   size = 0
-  /** A power of two of places, or none before the first is needed; those not in use are undefined. */
+  /** Its length is a power of two, or 0 before the first `push`. Unused slots are undefined. */
   #slots: (T | undefined)[] = []
   #first = 0
 
-  /** The next to be taken, if any. */
+  /** The element that `shift` would return. */
   get first(): T | undefined {
     return this.size === 0 ? undefined : this.#slots[this.#first]
   }

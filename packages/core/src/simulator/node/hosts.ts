@@ -9,8 +9,8 @@ import { Disk } from './disk.ts'
 import { SimulatedNode } from './simulated-node.ts'
 
 /**
- * The nodes of a world, by number, and after them the second copies of twins.
- * @param unobserved for nodes that do not follow the protocol
+ * Builds the hosts of a world: the nodes by id, followed by the second copies of twins.
+ * @param unobserved the observers for Byzantine nodes
  */
 export function hostsOf(
   world: World,
@@ -19,8 +19,8 @@ export function hostsOf(
   unobserved: Observers,
 ): SimulatedNode[] {
   const { options, observers } = world
-  // Filled afterwards, so that V8 keeps it as a list of any values. It would otherwise convert it in the middle
-  // of the run, when a schema first measures it, and throw away all code that has seen it.
+  // Filled afterwards, so that V8 keeps it as a generic array. Otherwise V8 would convert it during the run,
+  // when a schema first measures it, and deoptimize all code that has seen it.
   const nodes = Array.from<NodeId>({ length: options.nodes })
   for (let node = 0; node < nodes.length; node++) nodes[node] = node
   const arena = new Map<string, unknown>()

@@ -10,15 +10,15 @@ import { CpuModel } from './cpu-model.ts'
 import type { Disk } from './disk.ts'
 import { NodeTimers } from './node-timers.ts'
 
-/** What a simulated node is made of. */
+/** The constructor arguments of a simulated node. */
 export interface SimulatedNodeParts {
-  /** Its place among the nodes of the world: its number, except for the second copy of a twin. */
+  /** Becomes the node's `hostIndex`. */
   readonly place: number
   /** The class that it runs: the protocol's own, or an attack's. */
   readonly nodeClass: AnyNodeClass
   /** All Byzantine nodes. */
   readonly accomplices: readonly NodeId[]
-  /** Who is told what the node does: nobody, if it does not follow the protocol. */
+  /** The observers of the node. A Byzantine node has none. */
   readonly observers: Observers
   readonly nodes: readonly NodeId[]
   readonly arena: Map<string, unknown>
@@ -27,10 +27,10 @@ export interface SimulatedNodeParts {
   readonly random: Random
 }
 
-/** The longest delay of a timer, 142 years: a longer one counts as this, and never goes off. */
+/** The longest timer delay, 142 years. A longer one is clamped to this, and never fires. */
 const maxDelayMicros = 2 ** 52
 
-/** When a timer goes off. Its delay is measured by the clock, if one is given. */
+/** The virtual time at which a timer fires. If a clock is given, the delay is measured on it. */
 export function deadlineAfter(nowMicros: Micros, delay: Micros, clock?: Clock): Micros {
   const localDelay = Math.min(Math.max(0, Math.round(delay)), maxDelayMicros)
   const deadline = nowMicros + (clock ? clock.globalDelay(localDelay) : localDelay)
@@ -38,8 +38,8 @@ export function deadlineAfter(nowMicros: Micros, delay: Micros, clock?: Clock): 
 }
 
 /**
- * What a simulated node has besides messages and a disk: what it knows of the others, a clock, timers,
- * random numbers, and signatures, hashes and proof of work, which cost it time.
+ * The parts of a simulated node's host other than messages and the disk: the list of nodes, the clock,
+ * timers, random numbers, and the signatures, hashes and proof of work, which cost CPU time.
  */
 export abstract class NodeServices {
   readonly self: NodeId
@@ -54,7 +54,7 @@ export abstract class NodeServices {
   readonly timers: NodeTimers
   protected readonly world: World
 
-  /** Made when they are asked for: most nodes of a large mesh speak to few. */
+  /** Computed on demand: most nodes of a large mesh talk to few others. */
   #peers: readonly NodeId[] | undefined = undefined
 
   constructor(world: World, self: NodeId, parts: SimulatedNodeParts) {
@@ -75,7 +75,7 @@ export abstract class NodeServices {
     return this.ownClock
   }
 
-  /** Use this to read the drift. Reading `clock` would hand the node back from its stand-in after every slice. */
+  /** Use this to read the drift. Reading `clock` would take the node off the fast path after every slice. */
   get driftPpm(): number {
     return this.ownClock.driftPpm
   }
@@ -85,7 +85,7 @@ export abstract class NodeServices {
     return this.#peers
   }
 
-  /** A message has reached the node: it is handled now, or when the node has time. */
+  /** Delivers a message. The node handles it now, or when it is no longer busy. */
   abstract arrivePacket(from: NodeId, packet: Packet): void
   abstract finishFastPathStep(
     handling: 'recorded' | 'not routine',
@@ -94,7 +94,7 @@ export abstract class NodeServices {
   ): void
   abstract turnByzantine(nodeClass: AnyNodeClass, observers: Observers): void
 
-  /** The same as `arrivePacket`, for a parcel or for its parts. */
+  /** Like `arrivePacket`, but also accepts the parts of a packet. */
   arriveMessage(from: NodeId, packet: Packet): void
   arriveMessage(from: NodeId, message: unknown, hash: number, sentIn: number): void
   arriveMessage(from: NodeId, content: unknown, hash?: number, sentIn?: number): void {

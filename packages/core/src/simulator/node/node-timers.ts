@@ -3,20 +3,18 @@ import { queuedKind } from '../event-queue/queued-kind.ts'
 import type { Timer, TimingWheel } from '../event-queue/timing-wheel.ts'
 import type { World } from '../world.ts'
 
-/** The timers of one node, by the names that its protocol declares: places in the world's timing wheel. */
+/** Maps the timers that a node's protocol declares to timers in the world's timing wheel. */
 export class NodeTimers {
   readonly #wheel: TimingWheel
   readonly #names: readonly string[]
-  /** Its first timer in the wheel. The others follow, in the order of their names. */
+  /** The node's first timer in the wheel. The others follow in the order of their names. */
   readonly first: Timer
-  /** The numbers of those that went off while the node was paused, in order; it may still cancel or move them. */
+  /** The timers that fired while the node was paused, in order. The node may still cancel or reset them. */
   #firedWhilePaused: Set<number> | undefined = undefined
-  /**
-   * Where the run follows a schedule: the times at which each timer is still to go off, in order.
-   */
+  /** If the run follows a schedule, the remaining times at which each timer fires, in order. */
   readonly #listed: readonly Micros[][] | undefined
 
-  /** @param hostIndex the node's place in the world, to which its timeouts are addressed */
+  /** @param hostIndex the host to which the timeouts are delivered */
   constructor(
     { wheel, options }: Pick<World, 'wheel' | 'options'>,
     node: NodeId,
@@ -45,12 +43,12 @@ export class NodeTimers {
     else this.#wheel.setTimer(slot, goesOff)
   }
 
-  /** When a timer goes off; undefined while it is not set. */
+  /** A timer's deadline; undefined if it is not set. */
   dueMicros(name: string): Micros | undefined {
     return this.#wheel.deadlineOf(this.first + this.#numberOf(name))
   }
 
-  /** A timer goes off. Where the run follows a schedule, that entry is used up. */
+  /** Called when a timer fires. If the run follows a schedule, this consumes the entry. */
   wentOff(timer: number, nowMicros: Micros): void {
     const times = this.#listed?.[timer] ?? []
     const later = times.findIndex((micros) => micros >= nowMicros)
@@ -64,21 +62,18 @@ export class NodeTimers {
     this.#wheel.cancelTimer(this.first + timer)
   }
 
-  /** The node died, and its timers with it. */
+  /** Cancels all timers when the node crashes. */
   cancelAll(): void {
     for (const name of this.#names) this.cancel(name)
   }
 
-  /** A timer went off, and its node is paused. */
+  /** Holds a timer that fired while the node is paused. */
   hold(timer: number): void {
     this.#firedWhilePaused ??= new Set()
     this.#firedWhilePaused.add(timer)
   }
 
-  /**
-   * The pause is over: handles the timers that went off during it, except those that the node
-   * cancels in the meantime.
-   */
+  /** After a pause, fires the held timers, except those that the node cancels in the meantime. */
   release(goOff: (timer: number) => void): void {
     for (const timer of this.#firedWhilePaused ?? []) {
       this.#firedWhilePaused?.delete(timer)

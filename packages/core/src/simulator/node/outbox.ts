@@ -1,7 +1,7 @@
 import type { LogPosition, Micros, NodeId, Outcome, RequestId } from '../../model/index.ts'
 import { Fifo } from './fifo.ts'
 
-/** A message or a reply that waits for the records persisted ahead of it. */
+/** A message or a reply that waits until the records persisted before it are durable. */
 export type Held =
   | {
       readonly kind: 'message'
@@ -21,7 +21,7 @@ export type Held =
     }
 
 /**
- * What a node has sent but may not leave yet, in the order of sending. That is also the order of
+ * The messages and replies that wait for an fsync, in the order of sending, which is also the order of
  * positions.
  */
 export class Outbox {
@@ -31,7 +31,7 @@ export class Outbox {
     this.#held.push(held)
   }
 
-  /** Takes out the next that waited for records up to a position, if there is one. */
+  /** Removes and returns the next entry whose records are durable, if there is one. */
   release(durable: LogPosition): Held | undefined {
     const { first } = this.#held
     return first === undefined || first.position > durable ? undefined : this.#held.shift()

@@ -9,25 +9,22 @@ import type { WorldOptions } from '../world-options.ts'
 import type { Disk } from './disk.ts'
 
 /**
- * After this many records a disk replaces them by the state that they lead to, since a long run has millions.
- * Soon, so that they are still in the processor's cache, and young for the garbage collector. But the nodes of a
- * chain share their records, and the state takes more memory than these.
+ * After this many records, a disk replaces them with the state that they produce, since a long run has
+ * millions. The number is small so that the records are still in the CPU cache and in the young generation.
+ * The nodes of a chain share their records, however, so there the state takes more memory than the records.
  */
 const recordsPerCheckpoint = { chain: 16_384, other: 32 }
 
-/**
- * Makes a node from what its disk has, and keeps the list of records short. That saves memory and
- * has no other effect.
- */
+/** Rebuilds a node from its disk, and compacts the disk's records. Compaction only saves memory. */
 export class RecordFolding {
-  /** An independent fold of the node's records, where the world verifies it. */
+  /** An independent fold of the node's records, if `verifyFold` is on. */
   shadow: AnyNode | undefined = undefined
   readonly #class: AnyNodeClass
   readonly #host: Host<unknown, unknown, string>
   readonly #parameters: ParameterValues
   readonly #disk: Disk
   readonly #recordsApart: number
-  /** The checkpoint, as long as no other disk has it too. */
+  /** The checkpoint, unless it is shared with another disk. */
   #own: AnyNode | undefined = undefined
 
   constructor(
@@ -43,11 +40,11 @@ export class RecordFolding {
     this.#recordsApart = recordsPerCheckpoint[protocol.shape === 'chain' ? 'chain' : 'other']
   }
 
-  /** A new node with what the disk's checkpoint and these records, which follow it, lead to. */
+  /** A new node, rebuilt from the disk's checkpoint and these later records. */
   revived(records: readonly unknown[]): AnyNode {
     const node = new this.#class(this.#host, this.#parameters as never)
     const { checkpointState } = this.#disk
-    // A node that runs an attack by now may have written it while it was honest.
+    // A node that now runs an attack may have written the checkpoint while it was honest.
     const { state } = (checkpointState?.constructor ?? this.#class) as AnyNodeClass
     if (checkpointState) state.copyInto(checkpointState as never, node as never)
     for (const record of records) node.apply(record)
@@ -61,14 +58,14 @@ export class RecordFolding {
     return durable.differing(node as never, this.shadow as never).join(', ')
   }
 
-  /** The records up to `position` are durable: folds them, if they are many. */
+  /** Called when the records up to `position` are durable. Folds them if there are many. */
   synced(position: LogPosition): void {
     const disk = this.#disk
     if (position - disk.checkpointPosition >= this.#recordsApart && !disk.lying)
       this.#fold(position)
   }
 
-  /** Another disk is about to get the checkpoint, which must then stay as it is. */
+  /** Marks the checkpoint as shared with another disk, so that it is no longer modified. */
   share(): void {
     this.#own = undefined
   }

@@ -29,8 +29,8 @@ import { Outbox } from './outbox.ts'
 import { RecordFolding } from './record-folding.ts'
 
 /**
- * The host of one simulated node: what stays when the node crashes (disk, clock, identity) and what
- * dies with it (the protocol's state, the machine, timers, messages not yet sent).
+ * The host of one simulated node. The disk, the clock and the identity survive a crash. The protocol's state,
+ * the state machine, the timers and unsent messages do not.
  */
 export class SimulatedNode extends NodeServices implements AttackerHost<unknown, unknown, string> {
   readonly #disk: Disk
@@ -39,11 +39,11 @@ export class SimulatedNode extends NodeServices implements AttackerHost<unknown,
   paused = false
   #class: AnyNodeClass
   #observers: Observers
-  /** Counts the node's lives: what was meant for an earlier one is dropped. */
+  /** The node's incarnation number. Events for an earlier incarnation are dropped. */
   #life = 0
-  /** Whether a sync ended while the node was paused: there is one at a time. */
+  /** Whether an fsync completed while the node was paused. There is at most one. */
   #syncedWhilePaused = false
-  /** Later records may have survived the last crash. The observers hear of those at the next start. */
+  /** Later records may have survived the last crash. The observers are notified of those at the next start. */
   #durableAtCrash: LogPosition = 0
   readonly #outbox = new Outbox()
   #folding: RecordFolding
@@ -68,13 +68,13 @@ export class SimulatedNode extends NodeServices implements AttackerHost<unknown,
     return this.#disk
   }
 
-  /** The class is about to take a step. */
+  /** Called before the protocol's class takes a step. */
   #beginStep(): void {
     this.world.fastPathDriver?.handBack(this.hostIndex)
     this.cpu.beginStep()
   }
 
-  // What the protocol asks for.
+  // Calls from the protocol.
 
   send(to: NodeId, message: unknown): void {
     if (this.#disk.isSynced) return this.sendEagerly(to, message)
@@ -127,9 +127,9 @@ export class SimulatedNode extends NodeServices implements AttackerHost<unknown,
     this.world.transmission.reply(this.self, this.hostIndex, request, outcome, leaves, sentIn)
   }
 
-  // What happens to the node.
+  // Calls from the world.
 
-  /** A message has reached the node: it is handled now, or when the node has time. */
+  /** Delivers a message. The node handles it now, or when it is no longer busy. */
   arrivePacket(from: NodeId, packet: Packet): void {
     const node = this.#node
     if (!node) return
@@ -150,7 +150,7 @@ export class SimulatedNode extends NodeServices implements AttackerHost<unknown,
     if (!this.paused) this.cpu.setTurn(this.#life)
   }
 
-  /** The turn of the first that waits, in one life of the node. */
+  /** Handles the head of the inbox, if the node is still in this incarnation. */
   begin(life: number): void {
     const node = this.#node
     if (!node || life !== this.#life) return
@@ -160,7 +160,7 @@ export class SimulatedNode extends NodeServices implements AttackerHost<unknown,
     if (!this.paused) this.cpu.setTurn(this.#life)
   }
 
-  /** What a stand-in needs to take the node over. Undefined while the node cannot take a message at once. */
+  /** What the fast path needs to take over the node. Undefined if the node cannot handle a message at once. */
   partsIfFree(): (HostParts & { readonly node: AnyNode }) | undefined {
     const node = this.cpu.free && !this.paused ? this.#node : undefined
     const { ownClock: clock, stream: random, timers } = this
@@ -169,7 +169,7 @@ export class SimulatedNode extends NodeServices implements AttackerHost<unknown,
     )
   }
 
-  /** Does what the stand-in has left of a step. */
+  /** Finishes a step that the fast path has begun. */
   finishFastPathStep(handling: 'recorded' | 'not routine', from: NodeId, message: unknown): void {
     this.cpu.beginStep()
     if (handling === 'recorded') return this.#stepped()
@@ -211,7 +211,7 @@ export class SimulatedNode extends NodeServices implements AttackerHost<unknown,
     this.#stepped()
   }
 
-  /** A timer has gone off. Timers and syncs interrupt what the node is busy with. */
+  /** Fires a timer. Timeouts and fsync completions preempt a busy node. */
   timeout(timer: number): void {
     const node = this.#node
     if (!node) return
@@ -233,7 +233,7 @@ export class SimulatedNode extends NodeServices implements AttackerHost<unknown,
     this.#stepped()
   }
 
-  /** A sync of one life has ended: what waited for it leaves, and the node is told. */
+  /** Completes an fsync of this incarnation: sends the held messages, and notifies the node. */
   synced(life: number): void {
     const node = this.#node
     if (!node || life !== this.#life) return
@@ -257,7 +257,7 @@ export class SimulatedNode extends NodeServices implements AttackerHost<unknown,
     this.#stepped()
   }
 
-  /** Lets what waited for these records leave. */
+  /** Sends the messages and replies that waited for these records. */
   #release(durable: LogPosition): void {
     let held = this.#outbox.release(durable)
     while (held) {
@@ -267,7 +267,7 @@ export class SimulatedNode extends NodeServices implements AttackerHost<unknown,
     }
   }
 
-  /** The lottery was won. */
+  /** Called when the node finds a block. */
   mined(): void {
     const node = this.#node
     if (!node || this.paused) return
@@ -283,9 +283,9 @@ export class SimulatedNode extends NodeServices implements AttackerHost<unknown,
   }
 
   /**
-   * A step ended in an error. A protocol that throws has broken an assertion of its own: a
-   * violation, not a failure of the simulator. But where the schema lacks something that the class
-   * uses, or a checker has failed, no run can be trusted, so that error is thrown on.
+   * Handles an exception in a step. A protocol that throws has failed its own assertion, which is a
+   * violation. But if the schema is incomplete or a checker has failed, no run can be trusted, so that error
+   * is rethrown.
    */
   #failed(error: unknown): void {
     if (error instanceof ForgottenPart || error instanceof ProtocolError) throw error
@@ -293,7 +293,7 @@ export class SimulatedNode extends NodeServices implements AttackerHost<unknown,
     this.#observers.report('assertion', this.self, `node ${this.self} stopped itself: ${what}`)
   }
 
-  /** A step has been taken: its records go to the disk, and the observers look at the node. */
+  /** After a step, starts the fsync of its records and notifies the observers. */
   #stepped(): void {
     if (!this.#disk.isSynced) {
       const syncedAt = this.#disk.startSync(this.cpu.departureMicros)
@@ -311,9 +311,12 @@ export class SimulatedNode extends NodeServices implements AttackerHost<unknown,
     if (this.#node) this.#observers.stepped(this.self, this.#node)
   }
 
-  // Life and death.
+  // Crashes, restarts and pauses.
 
-  /** Starts the node from what its disk has. A node whose disk is corrupt stays down: what it once promised cannot be known. */
+  /**
+   * Starts the node from its disk. With a corrupt disk it stays down, since it cannot know what it has
+   * promised.
+   */
   boot(code: number): void {
     if (this.#node || this.#disk.condition === 'corrupt') return
     const { options, trace, nowMicros } = this.world
@@ -360,8 +363,8 @@ export class SimulatedNode extends NodeServices implements AttackerHost<unknown,
   }
 
   /**
-   * From now on nothing is promised of the node.
-   * @param nodeClass the class that it now runs. An attack starts from what the disk holds.
+   * Makes the node Byzantine.
+   * @param nodeClass the class that it runs from now on. An attack starts from the node's disk.
    */
   turnByzantine(nodeClass: AnyNodeClass, observers: Observers): void {
     const wasUp = this.#node !== undefined
@@ -374,17 +377,14 @@ export class SimulatedNode extends NodeServices implements AttackerHost<unknown,
     if (wasUp) this.restart()
   }
 
-  /** A second copy starts from what the disk of the first holds. */
+  /** Starts a twin's second copy from the disk of the first. */
   startFrom(disk: Disk): void {
     this.#disk.become(disk)
     this.#disk.crash()
     this.boot(eventCode.start)
   }
 
-  /**
-   * The node stops without noticing. What reaches it waits until the pause is over: then timers
-   * come first, then its disk, then messages.
-   */
+  /** Suspends the node. Events wait until it resumes: then timers run first, then the disk, then messages. */
   pause(): void {
     this.world.fastPathDriver?.handBack(this.hostIndex)
     if (this.#node) this.paused = true

@@ -1,15 +1,15 @@
 import type { NodeId, RequestId } from '../../model/index.ts'
 
-/** A message, or an answer to a client, as it left its sender. */
+/** A message, or a reply to a client, as it left its sender. */
 export interface JournalMessage {
   /** The event in which it was sent. */
   readonly sentIn: number
-  /** The kind of message, or −1 for an answer. */
+  /** The kind of message, or −1 for a reply. */
   readonly kind: number
   readonly from: NodeId
   /** A node, or a client. */
   readonly to: number
-  /** The hash of its content; 0 for an answer. */
+  /** The hash of its content; 0 for a reply. */
   readonly hash: number
 }
 
@@ -22,7 +22,7 @@ export interface JournalRequest {
   readonly request: RequestId
 }
 
-/** What a node drew. */
+/** A random number that a node drew. */
 export interface JournalDraw {
   readonly node: NodeId
   readonly timeMicros: number
@@ -30,8 +30,8 @@ export interface JournalDraw {
 }
 
 /**
- * What was sent and drawn in a run, in order. Together with the trace and its causes it gives the
- * list of the run's steps.
+ * Everything that was sent and drawn in a run, in order. Together with the trace and its causes, it yields
+ * the run's list of steps.
  */
 export class Journal {
   readonly sendings: JournalMessage[] = []

@@ -2,29 +2,23 @@ import type { Micros, NodeId } from '../../model/index.ts'
 import type { Step } from './step.ts'
 
 /**
- * The list of the steps that a run follows: these messages and answers arrive, these timers go off,
- * and nothing else. What is not listed is withheld:
- * - a message or an answer is still on its way when the run ends. Where nothing bounds the time
- *   that a message may take, that is a run of the model like any other. Safety must hold in it;
- *   liveness cannot be demanded.
- * - a timer has not gone off yet, as if its process had not been scheduled for so long. No timer
- *   goes off before it is due.
+ * The list of steps that a run follows: these messages and replies arrive, these timers fire, and nothing
+ * else happens. Anything that is not listed is withheld:
+ * - A message or a reply is still in flight when the run ends. If message delays are unbounded, that is a
+ *   valid run of the model. Safety must hold in it, but liveness cannot be required.
+ * - A timer has not fired yet, as if its process had not been scheduled. No timer fires before it is due.
  *
- * The random numbers that nodes draw are listed too. One that is not listed is 0. Any value would
- * be valid; but with the least one, a timer with a random delay is due by the time at which it is
- * listed to go off, whatever was drawn originally.
+ * The random numbers that nodes draw are listed too, and an unlisted one is 0. Any value would be valid. But
+ * with the smallest, a timer with a random delay is due by its listed time, whatever was drawn originally.
  *
- * So taking a step off the list removes that step and what it alone caused, and leaves the rest as
- * it was: no latency is drawn, and no other message changes its name.
+ * So removing a step from the list removes only that step and its consequences: no latency is redrawn, and no
+ * other message changes its name.
  */
 export class Schedule {
-  /**
-   * What arrives, by the time at which it was sent. Most messages are not listed, which their time
-   * alone tells.
-   */
+  /** The listed arrivals, by send time. Most messages are not listed, and their time alone shows that. */
   private readonly sendings = new Map<Micros, JournalMessage[]>()
   private readonly timeouts = new Map<string, Micros[]>()
-  /** The numbers that each step is still to draw. */
+  /** The random numbers that each step has yet to draw. */
   private readonly draws = new Map<string, number[]>()
 
   constructor(steps: readonly Step[]) {
@@ -67,9 +61,9 @@ export class Schedule {
   }
 
   /**
-   * When the copies of one message, or of one answer, arrive: none where it is withheld.
+   * The arrival times of the copies of a message or reply; empty if it is withheld.
    * @param sentMicros the time of the step that sent it
-   * @param leavesMicros when it leaves its sender: it does not arrive before
+   * @param leavesMicros the time at which it leaves its sender, and the earliest possible arrival
    */
   arrivals(
     kind: string,
@@ -88,19 +82,19 @@ export class Schedule {
     return nothing
   }
 
-  /** What a node draws next in its step at this time. */
+  /** The next random number of a node's step at this time. */
   draw(node: NodeId, atMicros: Micros): number {
     if (this.draws.size === 0) return 0
     return this.draws.get(drawName(node, atMicros))?.shift() ?? 0
   }
 
-  /** When a node's timer is to go off, in order. */
+  /** The times at which a node's timer fires, in order. */
   timeoutsOf(node: NodeId, timer: string): readonly Micros[] {
     return this.timeouts.get(timerName(node, timer)) ?? nothing
   }
 }
 
-/** The kind of what goes to a client. */
+/** The kind of a reply to a client. */
 const answerKind = 'answer'
 const nothing: readonly never[] = []
 

@@ -1,7 +1,7 @@
 import { formatDuration, parseDuration } from '../faults/units.ts'
 import type { Step } from './step.ts'
 
-/** What each kind of step looks like, for help and for errors. */
+/** The syntax of each kind of step, for help and error messages. */
 const stepForms: { readonly [kind: string]: string } = {
   ask: 'ask:0.1>2:put k1 v1@12ms+1ms',
   deliver: 'deliver:1>0:requestVote@152ms+1ms',
@@ -20,9 +20,9 @@ export interface StepNames {
 }
 
 /**
- * Reads one step as it is written in scenarios: what, `@` when it is sent, `+` how long it takes.
- * For a timer, `@` is when it goes off.
- * @throws RangeError with one line that says what is wrong, where, and what would be right
+ * Parses a step as written in scenarios: the event, `@` and the send time, `+` and the latency. For a timer,
+ * `@` gives the time at which it fires.
+ * @throws RangeError with a one-line message that says what is wrong, where, and how to fix it
  */
 export function parseStep(spec: string, names: StepNames): Step {
   try {
@@ -134,7 +134,7 @@ function upTo(what: string, count: number): string {
   return count === 0 ? `there are no ${what}s` : `the ${what}s are 0 to ${count - 1}`
 }
 
-/** Writes a step as `parseStep` reads it. */
+/** The inverse of `parseStep`. */
 export function formatStep(step: Step): string {
   if (step.kind === 'timeout')
     return `timeout:${step.node}:${step.timer}@${formatDuration(step.atMicros)}`

@@ -1,20 +1,20 @@
 import type { Micros, NodeId } from '../../model/index.ts'
 
-/** Something that travels: when it was sent, and how long it takes. */
+/** The send time and the latency of a message, request or reply. */
 interface Travels {
   readonly sentMicros: Micros
   readonly takesMicros: Micros
 }
 
 /**
- * One thing that happens in a run that follows a `Schedule`. A message or an answer is named by its
- * sender, its receiver, and the time of the step that sent it. None of these depends on the other
- * steps of the list, or on the content.
+ * One event of a run that follows a `Schedule`. A message or a reply is identified by its sender, its
+ * receiver, and the time of the step that sent it. None of these depends on the other steps or on the
+ * content.
  */
 export type Step =
   /**
-   * A client asks a node. The workload interprets `command`, and `operation`: the client's
-   * operation that the request is part of.
+   * A client sends a request to a node. The workload interprets `command`, and `operation`, the client
+   * operation that the request belongs to.
    */
   | (Travels & {
       readonly kind: 'ask'

@@ -6,9 +6,9 @@ const repeatPrefix = 'every:'
 const sameNodePrefix = 'it:'
 
 /**
- * Reads a chain of triggers and times: `elected`, `2s,restarted,5ms` or `every:elected`.
- * @param triggers the names that the run knows
- * @throws RangeError with one line that says what would be right
+ * Parses a chain of triggers and delays: `elected`, `2s,restarted,5ms` or `every:elected`.
+ * @param triggers the names of the run's triggers
+ * @throws RangeError with a one-line message that says how to fix the input
  */
 export function parseChain(text: string, triggers: readonly string[]): TriggerChain {
   const repeats = text.startsWith(repeatPrefix)
@@ -46,7 +46,7 @@ function triggerNamed(text: string, triggers: readonly string[]): string {
   )
 }
 
-/** Writes a chain as `parseChain` reads it. */
+/** The inverse of `parseChain`. */
 export function formatChain(chain: TriggerChain): string {
   const links = chain.waits.map((wait) =>
     typeof wait === 'number'

@@ -2,7 +2,7 @@ import type { Micros } from '../../model/index.ts'
 import { formatDuration, parseDuration } from '../faults/units.ts'
 import { formatChain, parseChain } from './chain-spec.ts'
 
-/** One link of a chain: a trigger to wait for, or a time to let pass. */
+/** One element of a chain: a trigger to wait for, or a delay. */
 export type Wait = TriggerWait | Micros
 
 export interface TriggerWait {
@@ -18,7 +18,7 @@ export interface TriggerChain {
   readonly repeats: boolean
 }
 
-/** When a fault strikes or a request is sent: at a time, or at the end of a chain. */
+/** When a fault is injected or a request is sent: at a fixed time, or at the end of a chain. */
 export interface Timing {
   /** 0 if there is a chain: it starts with the run. */
   readonly atMicros: Micros
@@ -26,9 +26,9 @@ export interface Timing {
 }
 
 /**
- * Reads what follows `@`: `5s`, `elected`, `2s,restarted,5ms` or `every:elected`.
- * @param triggers the names that the run knows
- * @throws RangeError with one line that says what would be right
+ * Parses what follows `@`: `5s`, `elected`, `2s,restarted,5ms` or `every:elected`.
+ * @param triggers the names of the run's triggers
+ * @throws RangeError with a one-line message that says how to fix the input
  */
 export function parseTiming(text: string, triggers: readonly string[]): Timing {
   if (triggers.length > 0 && isChain(text))
@@ -45,7 +45,7 @@ function isChain(text: string): boolean {
   return /^[a-z]|,/i.test(text)
 }
 
-/** Writes a timing as `parseTiming` reads it. */
+/** The inverse of `parseTiming`. */
 export function formatTiming({ atMicros, chain }: Timing): string {
   return chain ? formatChain(chain) : formatDuration(atMicros)
 }

@@ -3,7 +3,10 @@ import type { World } from '../world.ts'
 import type { TriggerChain } from './timing.ts'
 import { receivedTrigger, stateTriggersOf, wroteTrigger } from './trigger-list.ts'
 
-/** A repeating chain that begins with a trigger rests this long, so that it cannot feed itself at once. */
+/**
+ * A repeating chain that begins with a trigger waits this long between rounds, so that it cannot loop at one
+ * instant.
+ */
 const restMicros = 1_000
 
 interface Waiter {
@@ -31,7 +34,7 @@ export class TriggerWatcher implements Checker {
     this.#watched = stateTriggersOf(protocol).filter(({ name }) => used.includes(name))
   }
 
-  /** Connects the triggers that checkers are not told about. Call it before the world starts. */
+  /** Connects the triggers for events that checkers do not see. Call it before the world starts. */
   attach(world: World): void {
     const names = world.options.node.schema.message.kinds.map(receivedTrigger)
     world.deliveryListeners.push((to, _from, { kind }) => {
@@ -39,7 +42,7 @@ export class TriggerWatcher implements Checker {
     })
   }
 
-  /** Ends the wait of every chain that waits for this trigger now. */
+  /** Advances every chain that is waiting for this trigger. */
   fire(name: string, node: NodeId): void {
     const waiting = this.#waiting.get(name)
     if (!waiting?.length) return

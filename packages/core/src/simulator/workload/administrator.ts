@@ -1,20 +1,17 @@
 import type { Micros, NodeId, Reply, RequestForms } from '../../model/index.ts'
 import type { Workload, World } from '../world.ts'
 
-/** How often an administrator asks a node for a change before giving it up. */
+/** The number of attempts before the administrator gives up on a change. */
 const attempts = 6
 
-/**
- * An administrator who changes the members and hands over the leadership now and then while the run
- * goes on.
- */
+/** A client that changes the membership and transfers leadership at random times during the run. */
 export class Administrator implements Workload {
-  /** Changes that were made. */
+  /** The number of changes that succeeded. */
   granted = 0
   private readonly forms: RequestForms
   private readonly client: number
   private readonly paceMicros: Micros
-  /** Nothing new is asked for after that. */
+  /** No change is requested after this time. */
   private readonly untilMicros: Micros
   private sequence = 0
   private change: { readonly command: unknown; attempt: number } | undefined

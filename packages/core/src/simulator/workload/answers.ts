@@ -1,7 +1,7 @@
 import { NumberRows } from '../../checkers/number-rows.ts'
 import type { Micros, NodeId } from '../../model/index.ts'
 
-/** The answer to the operation that this client called at this time: a client has one at a time. */
+/** The reply to the operation that this client invoked at this time. A client has one operation at a time. */
 export interface Answer {
   readonly client: number
   readonly callMicros: Micros
@@ -14,7 +14,7 @@ const callAt = 1
 const nodeAt = 2
 const eventAt = 3
 
-/** Where and when each answer came from, to name it in a violation. */
+/** The node and event of each reply, so that a violation can name them. */
 export class Answers implements Iterable<Answer> {
   private readonly rows = new NumberRows(4)
   private count = 0
@@ -27,7 +27,7 @@ export class Answers implements Iterable<Answer> {
     this.rows.set(row, eventAt, event)
   }
 
-  /** The answer to an operation, if it had one. */
+  /** The reply to an operation, if it had one. */
   to(client: number, callMicros: Micros): Answer | undefined {
     for (const answer of this) {
       if (answer.client === client && answer.callMicros === callMicros) return answer
@@ -35,7 +35,7 @@ export class Answers implements Iterable<Answer> {
     return undefined
   }
 
-  /** In the order in which they came. */
+  /** In order of arrival. */
   *[Symbol.iterator](): Generator<Answer, void> {
     for (let row = 0; row < this.count; row++) {
       yield {

@@ -1,7 +1,7 @@
 import type { NodeId, Reply } from '../../model/index.ts'
 import type { Workload, World } from '../world.ts'
 
-/** Several workloads in one world: each has a run of consecutive clients. */
+/** Combines several workloads in one world. Each has a range of consecutive clients. */
 export class ClientGroups implements Workload {
   private readonly groups: readonly { readonly workload: Workload; readonly firstClient: number }[]
 

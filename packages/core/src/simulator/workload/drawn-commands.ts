@@ -9,7 +9,7 @@ interface Encoded {
   readonly body: Uint8Array
 }
 
-/** What the clients of a key-value store ask for. */
+/** Generates the commands of key-value clients. */
 export class DrawnCommands {
   private readonly readShare: number
   private readonly zipf: Zipf
@@ -34,7 +34,7 @@ export class DrawnCommands {
   }
 
   private drawWrite(key: string, random: Random): KeyValueCommand {
-    // Every value is written once, so that a read tells exactly which write it saw.
+    // Every written value is unique, so that a read identifies the write that it saw.
     this.values++
     const value = `v${this.values}`
     const kind = random.next()

@@ -3,34 +3,30 @@ import type { Micros } from '../../model/index.ts'
 export interface KeyValueSettings {
   readonly clients: number
   readonly keys: number
-  /** The exponent of the keys' Zipf distribution; 0 asks for all alike. */
+  /** The exponent of the keys' Zipf distribution; 0 is uniform. */
   readonly zipf: number
   /** The share of operations that only read. */
   readonly readShare: number
-  /** The share of reads by lease, where the protocol has leases. */
+  /** The share of reads that are lease reads, if the protocol has leases. */
   readonly leaseShare: number
-  /** Between an answer and the next request: a closed loop. */
+  /** Closed loop: the think time between a reply and the next request. */
   readonly thinkMicros: Micros
   /**
-   * An open loop instead: operations a second of all clients together, which become due whether or
-   * not earlier ones were answered. Each waits for its client, and its latency counts from then.
+   * Open loop: the total operations per second, which become due whether or not earlier ones have completed.
+   * An operation queues at its client, and its latency counts from when it was due.
    */
   readonly operationsPerSecond: number | undefined
-  /** After this time without an answer, a client asks another node. */
+  /** After this time without a reply, a client retries at another node. */
   readonly timeoutMicros: Micros
-  /**
-   * After this many attempts a client gives up; whether its operation took place is then unknown.
-   */
+  /** After this many attempts a client gives up, and the outcome of its operation is unknown. */
   readonly attempts: number
-  /**
-   * After this many operations the run ends, since its whole history is kept until it is checked.
-   */
+  /** The run ends after this many operations, since the whole history is kept in memory until it is checked. */
   readonly maxOperations?: number
   /** @deprecated Use `maxOperations`. */
   readonly mostOperations?: number
-  /** Further clients, after the others, that send only what is submitted to them. */
+  /** Additional clients, numbered after the others, that send only submitted operations. */
   readonly scriptedClients?: number
-  /** Each read goes to a random node, instead of the one that the client takes for the leader. */
+  /** Each read goes to a random node, instead of the presumed leader. */
   readonly spreadsReads?: boolean
 }
 

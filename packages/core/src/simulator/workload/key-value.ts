@@ -32,32 +32,32 @@ import { MatchingAnswers } from './matching-answers.ts'
 export interface Submission {
   readonly command: KeyValueCommand
   readonly lease: boolean
-  /** The one node to ask, once; undefined: the client finds the leader, and retries. */
+  /** The node to send it to, without retries. If undefined, the client finds the leader and retries. */
   readonly to: NodeId | undefined
-  /** Told of every answer that the client believes. */
+  /** Called with every reply that the client accepts. */
   onOutcome(outcome: Outcome): void
 }
 
 /** What one client is doing. */
 interface ClientState {
   readonly client: number
-  /** The session its writes belong to; a new one after a session was lost. */
+  /** The session of its writes. It starts a new one if the session expires. */
   session: number
   writes: number
   reads: number
-  /** The operation it waits for: undefined while it thinks. */
+  /** The outstanding operation; undefined during the think time. */
   pending: Pending | undefined
   /** In an open loop, when its next operation is due. */
   dueMicros: Micros
-  /** Whom it asks: the leader, as far as it knows. */
+  /** The node that it sends requests to: the presumed leader. */
   node: NodeId
-  /** It was refused, and waits before it asks again. */
+  /** True while it backs off after a rejection. */
   resting: boolean
   /** For a scripted client, the operations that wait for their turn. */
   readonly submitted: Submission[] | undefined
 }
 
-/** The rule for clients whose nodes do not lie. */
+/** The client rule for protocols without Byzantine faults. */
 export const crashFaultClients: ClientRule = { asks: 'one', matchingReplies: () => 1, signs: false }
 
 interface Pending {
@@ -68,42 +68,39 @@ interface Pending {
   readonly request: RequestId
   readonly answers: MatchingAnswers
   readonly calledMicros: Micros
-  /** Since when its latency counts. */
+  /** The time from which its latency counts. */
   readonly dueMicros: Micros
   attempt: number
-  /** An attempt got no answer: the operation may have taken place. */
+  /** An attempt timed out, so the operation may have taken effect. */
   uncertain: boolean
 }
 
 /**
- * Clients of a replicated key-value store, in a closed or an open loop, as real ones are: they ask
- * whom they believe to lead, follow hints, time out and retry elsewhere under the same request name,
- * and give up at last. Where nodes may lie, clients ask all, and believe what enough of them say.
+ * Closed-loop or open-loop clients of a replicated key-value store. Like real clients, they send to the
+ * presumed leader, follow leader hints, time out and retry elsewhere with the same request id, and eventually
+ * give up. If nodes may be Byzantine, clients send to all nodes and wait for enough matching replies.
  *
- * A client has two streams of requests. Writes form a session, with consecutive sequence numbers;
- * reads need none. Stream s of client c is known to the nodes as client c + endpoints × s: stream 0
- * is the first session, stream 1 the reads, 2 and up the later sessions.
+ * A client has two streams of requests. Writes form a session with consecutive sequence numbers, and reads
+ * need no session. The nodes see stream s of client c as client c + endpoints × s. Stream 0 is the first
+ * session, stream 1 has the reads, and streams 2 and up are later sessions.
  */
 export class KeyValueWorkload implements Workload {
   readonly history = new HistoryRecorder<KeyValueCommand, KeyValueResult>()
-  /**
-   * By session, the numbers that its writes have in the history, in their order. The first write
-   * has sequence number 1.
-   */
+  /** For each session, the history indexes of its writes, in order. The first write has sequence number 1. */
   readonly writes = new Map<number, number[]>()
-  /** Proves the history linearizable as it grows, if it is told when writes run: see `ran`. */
+  /** Proves the history linearizable incrementally, from the times at which writes are applied. See `ran`. */
   readonly points = new LinearizationPoints()
-  /** Operations answered with a result. */
+  /** The number of operations that completed with a result. */
   completed = 0
-  /** The limit of operations, once it has ended the run. */
+  /** The operation limit, if it ended the run. */
   reachedLimit: number | undefined
-  /** Operations that were never answered, and are waited for no more. */
+  /** The number of operations that clients gave up on. */
   givenUp = 0
-  /** Operations answered since `markProgress`, for each client. */
+  /** For each client, the operations completed since `markProgress`. */
   readonly completedSinceMark: number[]
-  /** Where and when each answer came from, to name it in a violation. */
+  /** The node and event of each reply, so that a violation can name them. */
   readonly answers = new Answers()
-  /** Told how long a client waited for each operation, until it was answered or given up. */
+  /** Called with each operation's latency, when it completes or is given up. */
   onLatency: ((micros: Micros, isGivenUp?: boolean) => void) | undefined = undefined
   private readonly settings: KeyValueSettings
   private readonly maxOperations: number
@@ -111,7 +108,7 @@ export class KeyValueWorkload implements Workload {
   private readonly rule: ClientRule
   private readonly clients: ClientState[]
   private readonly commands: DrawnCommands
-  /** By their numbers: the writes that were given up, and may still take place. */
+  /** The history indexes of the writes that were given up, and may still take effect. */
   private readonly abandoned = new Map<number, OpenOperation>()
 
   constructor(
@@ -143,7 +140,7 @@ export class KeyValueWorkload implements Workload {
   start(world: World): void {
     for (const state of this.clients.slice(0, this.settings.clients)) {
       state.node = world.workloadRandom.below(world.options.nodes)
-      // Clients do not start all at once, which would be a pattern of its own.
+      // Stagger the clients: starting them all at once would be an artificial pattern.
       if (this.settings.operationsPerSecond === undefined) {
         this.wait(world, state, world.workloadRandom.below(10_000))
       } else this.rest(world, state, 0)
@@ -157,7 +154,7 @@ export class KeyValueWorkload implements Workload {
     if (!state.pending) this.begin(world, state)
   }
 
-  /** How long each operation that is due has waited for its answer until now. */
+  /** How long each outstanding or queued operation has waited so far. */
   *waits({ nowMicros }: World): Generator<Micros, void> {
     const { operationsPerSecond } = this.settings
     for (const { pending, dueMicros, submitted } of this.clients) {
@@ -165,8 +162,8 @@ export class KeyValueWorkload implements Workload {
         if (pending) yield nowMicros - pending.dueMicros
         continue
       }
-      // While a client is busy, further operations become due. Their times are not drawn yet, so
-      // the average pace is assumed.
+      // More operations become due while a client is busy. Their times are not drawn yet, so assume the mean
+      // rate.
       const paceMicros = this.meanMicros(operationsPerSecond)
       const firstMicros = pending?.dueMicros ?? dueMicros
       for (let i = 0; firstMicros + i * paceMicros < nowMicros; i++)
@@ -178,7 +175,7 @@ export class KeyValueWorkload implements Workload {
     this.completedSinceMark.fill(0)
   }
 
-  /** A node has run this request. */
+  /** Called when a node has applied this request. */
   ran(world: World, { client, sequence }: RequestId): void {
     const operation = this.writes.get(client)?.[sequence - 1]
     if (operation === undefined) return
@@ -306,7 +303,7 @@ export class KeyValueWorkload implements Workload {
     from: NodeId,
   ): void {
     const decoded = resultOf(pending.open.command, result)
-    // An answer that makes no sense is ignored.
+    // A malformed reply is ignored.
     if (decoded === undefined) return
     this.history.return(pending.operation, world.nowMicros, decoded)
     this.points.return(pending.open, decoded)
@@ -319,7 +316,7 @@ export class KeyValueWorkload implements Workload {
     this.rest(world, state, 0)
   }
 
-  /** Waits until the next operation: for the time to think, or in an open loop until it is due; and longer after a failure. */
+  /** Waits for the think time, or in an open loop until the next operation is due. Backs off after a failure. */
   private rest(world: World, state: ClientState, backoffMicros: Micros): void {
     const { operationsPerSecond, thinkMicros } = this.settings
     if (operationsPerSecond === undefined || state.submitted) {
@@ -336,7 +333,10 @@ export class KeyValueWorkload implements Workload {
     return (1_000_000 * this.settings.clients) / operationsPerSecond
   }
 
-  /** Gives up. A read changes nothing, and what was refused every time did not take place; anything else stays open. */
+  /**
+   * Gives up on an operation. A read changes nothing, and a write that was rejected every time did not take
+   * effect. Any other write stays open in the history.
+   */
   private abandon(world: World, state: ClientState, pending: Pending): void {
     const reading = pending.open.command.kind === 'get'
     if (reading || !pending.uncertain) {
@@ -356,7 +356,7 @@ export class KeyValueWorkload implements Workload {
     state.writes = 0
   }
 
-  /** Lets a client wait. This replaces what it waited for before. */
+  /** Sets a client's timer, replacing the previous deadline. */
   private wait(world: World, state: ClientState, micros: Micros): void {
     state.resting = false
     world.wakeAt(world.nowMicros + Math.max(1, micros), state.client)
@@ -378,7 +378,7 @@ function signatureOf(world: World, request: RequestId, body: Uint8Array): Signat
   return world.signatures.sign(clientSigner(request.client), signedRequest(request, body))
 }
 
-/** The answer to a command; undefined for bytes that are not one. */
+/** Decodes the result of a command; undefined for malformed bytes. */
 export function resultOf(command: KeyValueCommand, bytes: Uint8Array): KeyValueResult | undefined {
   try {
     const result = decodeResult(bytes)

@@ -2,21 +2,21 @@ import type { NodeId, Outcome } from '../../model/index.ts'
 import { toHex } from '../../model/index.ts'
 
 /**
- * The answers to one request of a client that believes only what enough nodes say alike: with more
- * than f of them, one at least is correct.
+ * Collects the replies to one request until enough of them match. Among f + 1 matching replies, at least one
+ * comes from a correct node.
  */
 export class MatchingAnswers {
   private readonly needed: number
-  /** Who gave each answer, by the answer as text. */
+  /** The senders of each distinct reply. */
   private readonly given: Map<string, Set<NodeId>> | undefined
 
-  /** @param needed how many nodes must say the same */
+  /** @param needed the number of matching replies */
   constructor(needed: number) {
     this.needed = needed
     this.given = needed <= 1 ? undefined : new Map()
   }
 
-  /** Notes what a node says. Returns whether it is now to be believed. */
+  /** Records a node's reply. Returns whether enough nodes have now sent it. */
   note(from: NodeId, outcome: Outcome): boolean {
     if (this.given === undefined) return true
     const answer = keyOf(outcome)

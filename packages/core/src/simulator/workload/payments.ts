@@ -15,7 +15,7 @@ export interface PaymentSettings {
   readonly timeoutMicros: Micros
 }
 
-/** A payment that its node called final. */
+/** A payment that its node reported as final. */
 export interface FinalPayment {
   readonly request: RequestId
   readonly from: NodeId
@@ -25,7 +25,7 @@ export interface FinalPayment {
 
 interface ClientState {
   sequence: number
-  /** The payment under way; undefined while the client thinks. */
+  /** The outstanding payment; undefined during the think time. */
   pending:
     | {
         readonly from: NodeId
@@ -91,7 +91,7 @@ export class PaymentWorkload implements Workload {
     this.wait(world, client, this.settings.thinkMicros)
   }
 
-  /** How long each payment has waited until now to be final. */
+  /** How long each outstanding payment has waited so far. */
   *waits({ nowMicros }: World): Generator<Micros, void> {
     for (const { pending } of this.clients) if (pending) yield nowMicros - pending.calledMicros
   }

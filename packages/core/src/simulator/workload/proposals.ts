@@ -6,30 +6,30 @@ import type { Workload, World } from '../world.ts'
 export interface ProposalSettings {
   /** Client i proposes to node i, counted modulo the nodes. */
   readonly clients: number
-  /** What may be proposed; undefined: each client proposes a value of its own. */
+  /** The values that may be proposed. If undefined, each client proposes a different one. */
   readonly values: readonly string[] | undefined
   /** The proposals are made within this time from the start; 0: all at once. */
   readonly spreadMicros: Micros
-  /** After this time without an answer, a client asks its node again. */
+  /** After this time without a reply, a client retries at its node. */
   readonly timeoutMicros: Micros
 }
 
-/** How often all clients propose the same value: then it is certain beforehand what is decided. */
+/** The share of runs in which all clients propose the same value, so that the decision is known in advance. */
 const unanimousShare = 0.3
 
 interface ClientState {
   readonly value: Uint8Array
   readonly firstMicros: Micros
   node: NodeId
-  /** Its node has decided, or takes no proposals. */
+  /** True once its node has decided, or if the node accepts no proposals. */
   answered: boolean
 }
 
 /** Clients that each propose one value to a node, for a protocol that decides once. */
 export class ProposalWorkload implements Workload {
-  /** Told how long each client waited for the decision. */
+  /** Called with the time that each client waited for the decision. */
   onLatency: ((micros: Micros) => void) | undefined = undefined
-  /** Told that one more client has its final answer. */
+  /** Called when a client gets its final reply. */
   onAnswer: (() => void) | undefined = undefined
   private readonly settings: ProposalSettings
   private readonly propose: NonNullable<RequestForms['propose']>
@@ -68,7 +68,7 @@ export class ProposalWorkload implements Workload {
     this.onAnswer?.()
   }
 
-  /** How long each client has waited until now for a node that could answer. */
+  /** How long each client has waited so far for a node that could reply. */
   *waits(world: World): Generator<Micros, void> {
     const nodes = world.correct()
     for (const { answered, node, firstMicros } of this.clients) {
@@ -77,7 +77,7 @@ export class ProposalWorkload implements Workload {
     }
   }
 
-  /** Whether a client is still to be answered by one of these nodes. */
+  /** Whether a client still waits for a reply from one of these nodes. */
   waitsFor(nodes: ReadonlyMap<NodeId, unknown>): boolean {
     return this.clients.some(({ answered, node }) => !answered && nodes.has(node))
   }

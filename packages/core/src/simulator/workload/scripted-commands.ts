@@ -3,7 +3,7 @@ import { leaderOf } from '../faults/target-nodes.ts'
 import type { Workload, World } from '../world.ts'
 
 const retryMicros = 500_000
-/** After a refusal that names no other node, such as during an election. */
+/** The backoff after a rejection without a leader hint, such as during an election. */
 const backoffMicros = 100_000
 const maxAttempts = 20
 
@@ -13,18 +13,18 @@ interface Pending {
   readonly onOutcome: (outcome: Outcome) => void
   node: NodeId
   attempts: number
-  /** That of its latest attempt. */
+  /** The sequence number of its latest attempt. */
   sequence: number
   isDone: boolean
 }
 
 /**
- * One client that sends the commands which a scenario scripts and no history records: membership
- * changes, leadership transfers and proposals. Any number of them may be outstanding.
+ * A client that sends the scripted commands that no history records: membership changes, leadership transfers
+ * and proposals. Any number of them may be outstanding.
  */
 export class ScriptedCommands implements Workload {
   readonly #client: number
-  /** By sequence number. Each attempt has its own, so that a late refusal does not start another. */
+  /** By sequence number. Each attempt has its own, so that a late rejection does not cause another retry. */
   readonly #pending = new Map<number, Pending>()
   #sequence = 0
 
@@ -33,8 +33,8 @@ export class ScriptedCommands implements Workload {
   }
 
   /**
-   * @param to the one node to ask, once; undefined: the client finds the leader, and retries
-   * @param onOutcome is told of every answer
+   * @param to the node to send it to, without retries. If undefined, the client finds the leader and retries.
+   * @param onOutcome called with every reply
    */
   send(world: World, command: unknown, to: NodeId | undefined, onOutcome: Pending['onOutcome']) {
     const node = to ?? leaderOf(world) ?? 0

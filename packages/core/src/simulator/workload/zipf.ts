@@ -1,7 +1,7 @@
 import { pow } from '../../model/exact-math.ts'
 import type { Random } from '../../model/random.ts'
 
-/** Draws 0 to n − 1, place i with a weight of 1 / (i + 1)^exponent: few keys are asked for often, most seldom. */
+/** The Zipf distribution over 0 to n − 1: index i has the weight 1 / (i + 1)^exponent, so a few keys are hot. */
 export class Zipf {
   private readonly cumulative: Float64Array
 

@@ -1,7 +1,7 @@
 import { ln } from '../../../model/exact-math.ts'
 
 /**
- * The exponent k of y ≈ c·nᵏ: the slope of the straight line through the logarithms, by least squares.
+ * The exponent k of y ≈ c·nᵏ, by a least-squares fit on a log-log scale.
  * @param points at least two, all positive
  */
 export function exponentOf(points: readonly { readonly n: number; readonly y: number }[]): number {

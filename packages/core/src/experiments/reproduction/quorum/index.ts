@@ -3,7 +3,7 @@ import { messageComplexity } from './message-complexity.ts'
 import { messageDelays } from './message-delays.ts'
 import { raftElections } from './raft-elections.ts'
 
-/** What the papers on quorum protocols state in figures. */
+/** The published results on quorum protocols. */
 export const quorumReproductions: readonly Reproduction[] = [
   messageComplexity,
   messageDelays,

@@ -6,8 +6,8 @@ import type { Effort, Reproduction, Row } from '../reproduction.ts'
 import { exponentOf } from './exponent.ts'
 
 /**
- * By the papers, the messages of a decision in the normal case grow with this power of the number
- * of nodes.
+ * According to the papers, the messages per decision in the normal case grow with this power of the number of
+ * nodes.
  */
 const logProtocols: readonly { readonly protocol: string; readonly power: number }[] = [
   { protocol: 'multi-paxos', power: 1 },

@@ -2,8 +2,8 @@ import { decisionCostOf } from '../../comparison/decision-cost.ts'
 import type { Reproduction } from '../reproduction.ts'
 
 /**
- * The message delays by each protocol's paper. Ours must be the same: in these runs nothing but
- * messages takes time.
+ * The message delays in each protocol's paper. Ours must be equal, since only messages take time in these
+ * runs.
  */
 const published: readonly {
   readonly protocol: string

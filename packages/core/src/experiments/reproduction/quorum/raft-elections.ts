@@ -24,9 +24,9 @@ const published: readonly {
 const minimumMs = 150
 const heartbeatMs = 75
 /**
- * One way. A question and its answer, with the sync of a vote between them, take 15 ms. The paper
- * does not say how its 15 ms are made up, and the median of the narrowest range depends on it: with
- * 2.5 ms one way it is 338 ms, with 1 ms 158 ms.
+ * The one-way latency. A request and its reply, with the fsync of a vote between them, take 15 ms. The paper
+ * does not break down its 15 ms, and the median of the narrowest range depends on that: it is 338 ms with 2.5
+ * ms one way, and 158 ms with 1 ms.
  */
 const hopMs = 2
 const syncMs = 11
@@ -35,7 +35,7 @@ const crashedFromMicros: Micros = 2_000_000
 /** How far a measured time may be from the published one. */
 const maxOff = 0.25
 
-/** For each of so many crashes of the leader, the milliseconds until another one leads. */
+/** The milliseconds until a new leader is elected, for each of a number of leader crashes. */
 function downtimesMs(spreadMs: number, trials: number): number[] {
   const draw = new Random(spreadMs).split('crashes')
   return Array.from({ length: trials }, (_, trial) => {
