@@ -1,6 +1,6 @@
 /**
- * One simulated run with its times. Rates are given for a second of processor time as well as of wall
- * time, since machines are shared. The first run lets the compiler warm up, and is not counted.
+ * Times one simulated run. Rates are given per second of processor time as well as of wall time, since
+ * machines are shared. The first run warms up the compiler, and is not counted.
  */
 import { Experiment, formatInteger, planOf, type Scenario } from '@quorate/core/experiments'
 

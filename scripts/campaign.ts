@@ -1,6 +1,6 @@
 /**
  * The campaign: every protocol must survive many runs in chaos, and every planted bug must be found: by
- * chaos or, if the bug's declaration says so, by the explorer. It prints a line for each, with the
+ * chaos or, if the bug's declaration says so, by the model checker. It prints a line for each, with the
  * commands that replay the failures, and at the end a table of what found each planted bug, and how
  * soon.
  *

@@ -65,6 +65,7 @@ export const rows: readonly Row[] = [
     what: '10 M states, 2 threads, wall time',
     ...twoThreads(
       'pbft',
+      // oxlint-disable-next-line vocabulary/no-retired-words -- the name of a world
       'four replicas, a backup with two faces: one for the primary, one for the others',
     ),
   },

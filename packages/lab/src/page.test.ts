@@ -263,7 +263,7 @@ describe.skipIf(!chromiumFound)(`the page in a browser${unlessFound}`, { timeout
     const { bytes, hash } = traceFile({ protocol: 'ben-or', chaos: true, seed: 3 })
     await user.openFile('run.trace', bytes)
     await user.openFile('cut.trace', bytes.subarray(0, -9))
-    expect(await user.read('[role=alert]')).toContain('cut.trace: the trace is cut off')
+    expect(await user.read('[role=alert]')).toContain('cut.trace: the trace is truncated')
     await user.openFile('twice.json', '{"protocol": "raft", "seed": 1, "seed": 2}')
     expect(await user.read('[role=alert]')).toContain('the scenario has the key "seed" twice')
     expect(await user.traceHash()).toBe(hash)

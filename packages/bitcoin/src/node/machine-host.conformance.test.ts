@@ -3,7 +3,7 @@
  * joins several hosts, and supplies what lies outside the class: node ids, the network and the log.
  */
 import {
-  type Audience,
+  type HostListener,
   type HostUnderTest,
   hostConformance,
   type Setting,
@@ -25,9 +25,9 @@ class MachineHosts implements SystemUnderTest {
   readonly #disks: NakamotoRecord[][]
   readonly #nodeClass: AnyNodeClass
   readonly #setting: Setting
-  readonly #audience: Audience
+  readonly #audience: HostListener
 
-  constructor(nodeClass: AnyNodeClass, setting: Setting, audience: Audience) {
+  constructor(nodeClass: AnyNodeClass, setting: Setting, audience: HostListener) {
     this.#nodeClass = nodeClass
     this.#setting = setting
     this.#audience = audience

@@ -1,7 +1,7 @@
 import { type Identifier, type Transaction, transactionSize } from '@quorate/core/bitcoin-rules'
 
 /** When a transaction was first seen outside of the active chain. */
-export interface Sighting {
+export interface Observation {
   readonly transaction: Transaction
   readonly timeSeconds: number
   /** The height of the tip at that time. */
@@ -15,22 +15,22 @@ const maxBytes = 50_000_000
  * what happened to them. The oldest are evicted first.
  */
 export class Sightings {
-  readonly #byId = new Map<Identifier, Sighting>()
+  readonly #byId = new Map<Identifier, Observation>()
   #bytes = 0
 
-  constructor(earlier: readonly Sighting[] = []) {
+  constructor(earlier: readonly Observation[] = []) {
     for (const sighting of earlier) this.note(sighting)
   }
 
-  get all(): Sighting[] {
+  get all(): Observation[] {
     return [...this.#byId.values()]
   }
 
-  get(id: Identifier): Sighting | undefined {
+  get(id: Identifier): Observation | undefined {
     return this.#byId.get(id)
   }
 
-  note(sighting: Sighting): void {
+  note(sighting: Observation): void {
     if (this.#byId.has(sighting.transaction.id)) return
     this.#byId.set(sighting.transaction.id, sighting)
     this.#bytes += transactionSize(sighting.transaction)

@@ -228,7 +228,7 @@ describe('quorate replay', () => {
       const { exitCode, stdout, stderr } = await quorate('replay', path)
       expect([exitCode, stdout]).toEqual([2, ''])
       expect(stderr).toMatch(
-        /^quorate: .*run\.trace: (the trace is (cut off|damaged)|not a trace file|the file is empty)[^\n]*\n$/,
+        /^quorate: .*run\.trace: (the trace is (truncated|damaged)|not a trace file|the file is empty)[^\n]*\n$/,
       )
     }
   })

@@ -83,7 +83,7 @@ test('a network file names its faults, and has at most 1,000 regions', () => {
     /'roundTripMs\[1\]\[0\]' .* \(line 4\)$/,
   )
   expect(() => readNetworkFile(written('wrong.csv', ',a,b\na,0,1\nb,x,0\n'))).toThrow(
-    /wrong\.csv: line 3: 'x' is no latency/,
+    /wrong\.csv: line 3: 'x' is not a latency/,
   )
 })
 

@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises'
 import {
-  type Audience,
+  type HostListener,
   type HostUnderTest,
   probeProtocol,
   type Setting,
@@ -55,7 +55,7 @@ interface Life {
 class ClusterUnderTest implements SystemUnderTest {
   readonly #nodeClass: AnyNodeClass
   readonly #setting: Setting
-  readonly #audience: Audience
+  readonly #audience: HostListener
   readonly #directories: readonly string[]
   readonly #keys: readonly NodeKeys[]
   readonly #lives: Life[] = []
@@ -64,7 +64,7 @@ class ClusterUnderTest implements SystemUnderTest {
   #waiting: { readonly life: Life; readonly untilMicros: Micros; go(): void }[] = []
   #failure: Error | undefined
 
-  constructor(nodeClass: AnyNodeClass, setting: Setting, audience: Audience) {
+  constructor(nodeClass: AnyNodeClass, setting: Setting, audience: HostListener) {
     const { nodes } = setting
     this.#nodeClass = nodeClass
     this.#setting = setting

@@ -2,7 +2,7 @@ import { describe, it } from 'vitest'
 import { hostConformance } from './testing/host-conformance.ts'
 import { modelCheckerHost } from './testing/model-checker-host.ts'
 
-describe('the explorer as a host', () => {
+describe('the model checker as a host', () => {
   for (const { name, skipped, run } of hostConformance(modelCheckerHost)) {
     it.skipIf(skipped !== undefined)(skipped === undefined ? name : `${name} (${skipped})`, run)
   }

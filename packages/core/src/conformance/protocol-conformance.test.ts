@@ -205,7 +205,7 @@ describe('the suite sees a protocol that', () => {
     expect(failuresOf(censusUnderTest({}, Echo))['sends only to others']).toMatch(/messages to the/)
   })
 
-  it('never writes anything down', () => {
+  it('never persists anything', () => {
     class Careless extends Census {
       override count(): void {
         this.broadcast({ kind: 'count', counted: [1], remark: '' })

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest'
 import { Experiment } from './experiment.ts'
 import { planOf } from './plan/plan.ts'
 
-// Calls that programs made to the first release, and that must keep working.
+// The API of earlier releases, which must keep working.
 
 const plan = planOf({ protocol: 'raft', nodes: 3, for: '2s', thinkTime: '100ms' })
 
@@ -40,7 +40,7 @@ test('the wheel counts what is pending, and shows the event that it popped', () 
   expect(wheel.pending).toBe(0)
 })
 
-test('a node takes a message in parts as it takes a parcel', () => {
+test('a node accepts a message in parts or as a packet', () => {
   const message = { kind: 'requestVoteReply', term: 7, granted: false }
   const [inParts, asPacket] = [new Experiment(plan).world, new Experiment(plan).world]
   const packet = asPacket.transmission.packetOf(message)

@@ -93,7 +93,7 @@ describe('a run', () => {
 })
 
 describe('a report', () => {
-  test('has the figures of the run', () => {
+  test('has the metrics of the run', () => {
     const experiment = new Experiment(planOf(quiet))
     while (!experiment.advance(1e9));
     const report = experiment.report(0.5)
@@ -156,11 +156,11 @@ describe('a report', () => {
     })
     expect(properties.find(({ name }) => name === 'agreement')?.held).toBe(false)
     expect(decided?.length).toBeGreaterThan(1)
-    // What the liars say they have decided is not counted.
+    // The decisions of Byzantine nodes are not counted.
     for (const { nodes } of decided ?? []) for (const node of nodes) expect(node).toBeLessThan(4)
   })
 
-  test('of a chain has its figures, and those of its forks', () => {
+  test('of a chain has its metrics and its forks', () => {
     const { chain: figures, metrics } = run({
       ...chain,
       parameters: { ...chain.parameters, targetSpacingSeconds: 1 },
@@ -195,7 +195,7 @@ describe('the latency of a run', () => {
   const outage = (changes: Partial<Scenario>) =>
     run({ protocol: 'raft', nodes: 3, clients: 2, ...changes }).metrics
 
-  test('includes the time that clients waited in vain, and the report says how many gave up', () => {
+  test('includes operations that timed out, and the report says how many gave up', () => {
     const { latencyMs, givenUp } = outage({
       thinkTime: '50ms',
       for: '60s',
@@ -233,19 +233,19 @@ describe('a verdict is inconclusive', () => {
 
   test('while more nodes are down than the protocol tolerates', () => {
     expect(because({ faults: ['crash:majority@1s'] })).toBe(
-      'progress: 3 of 5 nodes are down or faulty, and Raft promises progress with at most 2',
+      'progress: 3 of 5 nodes are down or faulty, and Raft guarantees progress with at most 2',
     )
     expect(because({ byzantine: ['0=silent', '1=silent', '2=silent'] })).toContain('3 of 5 nodes')
     expect(because({ faults: ['pause:0,1,2@1s'] })).toContain('3 of 5 nodes')
   })
 
-  test('while the network is still broken', () => {
+  test('while the network still has a fault', () => {
     expect(because({ faults: ['partition:0,1|2,3|4@1s'] })).toBe(
-      'progress: the network is still broken at the end',
+      'progress: the network still has a fault at the end',
     )
   })
 
-  test('if the run ended before its last trouble, or too soon after it', () => {
+  test('if the run ended before its last disruption, or too soon after it', () => {
     expect(because({ faults: ['crash:majority@1s+1990ms'] })).toBe(
       'progress: the run ended too soon after the last fault: 2 of 2 clients had no answer',
     )
@@ -276,7 +276,7 @@ describe('a verdict is inconclusive', () => {
     expect(run(quiet, 1e9, { maxOperations: 5_000 }).verdict).toBe('held')
   })
 
-  test('if a limit of the machine ended the run, which the report names', () => {
+  test('if a resource limit ended the run, which the report names', () => {
     const experiment = new Experiment(planOf(quiet))
     experiment.advance(500)
     experiment.halt('there is no more room')
@@ -326,7 +326,7 @@ describe('progress', () => {
     expect(Math.max(...ends)).toBeGreaterThan(0.8)
   })
 
-  test('is demanded again after an intervention', () => {
+  test('is required again after an intervention', () => {
     const broken = run({ ...quiet, interventions: [{ event: 600, fault: 'crash:majority@0s' }] })
     expect(broken.because).toContain('2 of 3 nodes are down')
     const passing = { event: 600, fault: 'crash:majority@0s+300ms' }

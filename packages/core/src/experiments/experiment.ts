@@ -48,8 +48,11 @@ const withReplay = lateProperty('replay')
  */
 export class Experiment {
   readonly plan: Plan
+  /** The simulator. `world.alive()` returns the running nodes. */
   readonly world: World
+  /** @internal */
   readonly clients: Clients
+  /** @internal */
   readonly chain: ChainMetrics | undefined
   /**
    * The number of committed and applied commands, the height of the chain, or the number of nodes that have
@@ -59,6 +62,7 @@ export class Experiment {
   /** @internal The text of each client command; undefined unless `recordSendings` is on. */
   readonly asked: RememberedForms | undefined
   private readonly checkers: readonly Checker[]
+  /** @internal */
   readonly faults: FaultDriver
   /** @internal Undefined if the scenario scripts no request. */
   readonly requests: ScriptedRequests | undefined

@@ -42,7 +42,7 @@ function differences(one: Experiment, other: Experiment): string[] {
   })
 }
 
-/** Runs a scenario with and without the stand-in, and compares the two at drawn events and at the end. */
+/** Runs a scenario with and without the fast path, and compares the two at random events and at the end. */
 function compare(scenario: Scenario): void {
   const quick = new Experiment(planOf(scenario))
   const plain = new Experiment(planOf(scenario), { fastPath: false })
@@ -74,7 +74,7 @@ const settings: { readonly [name: string]: Partial<Scenario> } = {
     disk: 'none',
   },
   'disks that are slower than blocks': { disk: '8s', faults: ['crash:1,2,3@60s+1ms'] },
-  'faults of disks, and other luck': {
+  'disk faults, and a reseed': {
     faults: ['disk-slow:1,2:50x@30s+60s', 'disk-lies:3@40s+60s', 'crash:3@95s+1s', 'reseed:7@120s'],
   },
   'requests that time out': { parameters: { requestTimeoutMs: 400, compactBlockUsage: 0.5 } },
@@ -148,7 +148,7 @@ describe('a run is the same as if the class handled every message', () => {
     expect(quick).toEqual(shrunk())
   })
 
-  test('for somebody who looks at a node in the middle of its step', () => {
+  test('for a caller that reads a node in the middle of its step', () => {
     const seen = (fastPath: boolean) => {
       const experiment = new Experiment(planOf(base), { fastPath })
       const { world } = experiment
@@ -160,7 +160,7 @@ describe('a run is the same as if the class handled every message', () => {
     expect(seen(true)).toEqual(seen(false))
   })
 
-  test('for somebody who keeps a node while the run goes on', () => {
+  test('for a caller that holds a node while the run continues', () => {
     const chain = (fastPath: boolean) => {
       const { world } = new Experiment(planOf(scenarioWith({ parameters: { miners: 15 } })), {
         fastPath,

@@ -30,7 +30,7 @@ function heard(...interventions: string[]): number[] {
     .map((one) => one.timeMicros)
 }
 
-describe('a message on its way', () => {
+describe('a message in flight', () => {
   test('arrives by itself, once', () => {
     expect(heard()).toEqual([1_326_375])
   })
@@ -52,7 +52,7 @@ describe('a message on its way', () => {
     expect(heard(`repeat:${request}@1300ms+7ms`)).toEqual([1_326_375, 1_333_375])
   })
 
-  test('is reached by several hands, one after the other', () => {
+  test('can be the target of several faults in a row', () => {
     expect(heard(`hold:${request}@1300ms+50ms`, `deliver:${request}@1350ms`)).toEqual([1_350_000])
   })
 
@@ -64,12 +64,12 @@ describe('a message on its way', () => {
   })
 })
 
-test('a message that is not on its way: the run goes on, and the report names some that are', () => {
+test('if the message is not in flight, the run continues, and the report names some that are', () => {
   const missed = `drop:${request}@1400ms`
   const { missed: said, verdict } = run({ ...election, interventions: [missed] }).report(0)
   expect(said).toHaveLength(1)
   expect(said?.[0]).toMatch(
-    /^drop:2>3:requestVote@1277\.108ms@1\.4s: that message was not on its way; on their way were \d>\d:\w+@/,
+    /^drop:2>3:requestVote@1277\.108ms@1\.4s: that message was not in flight; in flight were \d>\d:\w+@/,
   )
   expect(verdict).toBe(run(election).report(0).verdict)
   expect(run(election).report(0).missed).toBeUndefined()
@@ -119,7 +119,7 @@ describe('an intervention leaves everything before it as it was', () => {
   })
 })
 
-describe('other luck from a moment on', () => {
+describe('a reseeded run', () => {
   /** What happens after 700 ms, apart from what the fault itself says. */
   const after = (seed: number) =>
     eventsOf(
@@ -128,13 +128,13 @@ describe('other luck from a moment on', () => {
       .filter(({ timeMicros, kind }) => timeMicros > 700_000 && kind !== 'fault')
       .map(({ timeMicros }) => timeMicros)
 
-  test('is another for each seed, and always the same for one', () => {
+  test('differs between seeds, and is the same for the same seed', () => {
     expect(after(1)).not.toEqual(after(2))
     expect(after(2)).toEqual(after(2))
   })
 })
 
-describe('a node that lies from a moment on', () => {
+describe('a node that turns Byzantine', () => {
   const honest: Scenario = { protocol: 'pbft', for: '200ms', clients: 2, thinkTime: '5ms' }
   const original = run(honest)
 
@@ -148,22 +148,22 @@ describe('a node that lies from a moment on', () => {
     },
   )
 
-  test('leaves chaos as it was, and those who lie already', () => {
+  test('does not change chaos, or the nodes that are already Byzantine', () => {
     const chaos = { ...honest, nodes: 7, for: '1s', chaos: true, seed: 3 }
     const early = run({ ...chaos, byzantine: ['5=twins'] })
     const late = run({ ...chaos, byzantine: ['5=twins', '1=twins@900001us'] })
     expect(before(900_001, late)).toEqual(before(900_001, early))
   })
 
-  test('counts as a liar: what it does in Raft is outside of what Raft assumes', () => {
+  test('counts as Byzantine, which is outside the assumptions of Raft', () => {
     const report = run({ protocol: 'raft', for: '1s', clients: 1, byzantine: ['0=twins@500ms'] })
     expect(report.report(0)).toMatchObject({
       byzantine: ['0=twins:500ms@500ms'],
-      outside: ['0=twins:500ms@500ms: Raft assumes that no node lies'],
+      outside: ['0=twins:500ms@500ms: Raft assumes that no node is Byzantine'],
     })
   })
 
-  test('is refused where it would be one too many', () => {
+  test('is rejected if it would exceed the bound', () => {
     const byzantine = ['0=silent', '1=silent@5s']
     expect(() => planOf({ protocol: 'pbft', byzantine })).toThrow('2 of 4 nodes')
     expect(() => planOf({ protocol: 'pbft', byzantine: ['0=silent@soon'] })).toThrow(
@@ -172,7 +172,7 @@ describe('a node that lies from a moment on', () => {
   })
 })
 
-test('a violation made by hand shrinks to the messages that matter', () => {
+test('a violation caused by interventions shrinks to the messages that matter', () => {
   const interventions = [
     'drop:0>3:oral@10.283ms@10.3ms',
     'drop:1>3:oral@20.564ms@20.6ms',

@@ -1,12 +1,15 @@
 import type { NodeId, Violation } from '../model/index.ts'
 import type { Scenario } from './scenario/scenario.ts'
 
+/** A run's result: every property held, one was violated, or one could not be decided. */
 export type Verdict = 'held' | 'violated' | 'inconclusive'
 
 /** The result of checking one property in a run. */
 export interface PropertyReport {
+  /** The name of the property, such as `election safety`. */
   readonly name: string
   readonly kind: 'safety' | 'liveness'
+  /** False if the property was violated or is inconclusive. */
   readonly held: boolean
   /** The violation, if there is one: a message, and the nodes and events involved. */
   readonly witness?: Pick<Violation, 'message' | 'nodes' | 'events'>
@@ -65,6 +68,7 @@ export interface RunReport {
   readonly scenario: Scenario
   /** The Byzantine nodes and their strategies, such as `3=twins:500ms`; absent if there are none. */
   readonly byzantine?: readonly string[]
+  /** The duration of the run in virtual time. */
   readonly virtualSeconds: number
   readonly verdict: Verdict
   /** Why the verdict is not `held`, in one sentence. */
@@ -107,7 +111,9 @@ export interface RunReport {
   }
   /** The decision of a single-decree protocol. It has one value if agreement holds. */
   readonly decided?: readonly DecidedReport[]
+  /** The metrics of a chain protocol. */
   readonly chain?: ChainReport
+  /** A hash of all events. The same scenario gives the same hash on every machine. */
   readonly traceHash: string
   /** The command that reproduces this run, event for event. */
   readonly replay: string

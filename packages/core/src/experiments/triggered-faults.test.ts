@@ -30,7 +30,7 @@ function eventsOf({ world: { trace } }: Experiment) {
 }
 
 describe('a triggered fault', () => {
-  test('strikes the node that fired the trigger, a microsecond after its step', () => {
+  test('hits the node that fired the trigger, a microsecond after its step', () => {
     const calm = new Experiment(planOf(raft))
     const leader = () =>
       [...calm.world.alive()].find(([, node]) => calm.plan.protocol.roleOf(node) === 'leader')
@@ -68,7 +68,7 @@ describe('a triggered fault', () => {
     expect(resets.map(({ atMicros }) => atMicros)).toEqual([500_000, 1_000_000, 1_500_000])
   })
 
-  test('postpones the demand for progress until it is over', () => {
+  test('postpones the progress check until it is over', () => {
     const report = run({ ...raft, faults: ['crash:all@1s,committed+10s'] }).report(0)
     expect(report.verdict).toBe('inconclusive')
   })
@@ -84,7 +84,7 @@ describe('a triggered fault', () => {
   test.each([
     ['crash:it@5s', "'it' is the node that fired a trigger"],
     ['crash:it@lease-granted', 'is neither a time nor a trigger'],
-    ['crash:rest@5s', "'rest' is no target"],
+    ['crash:rest@5s', "'rest' is not a target"],
     ['partition:leader@5s', 'a partition has two groups or more'],
     ['partition:rest|rest@5s', "'rest' is named twice"],
     ['partition:0,leader|0@5s', 'node 0 is in two groups'],

@@ -53,7 +53,7 @@ function checkObject(value: object, schema: JsonShape, path: string, root: strin
   const inside = (name: string) => (path === root ? name : `${path}.${name}`)
   for (const name of schema.required ?? []) {
     if (!Object.hasOwn(value, name))
-      throw new RangeError(`${path} has no '${name}', which it must have`)
+      throw new RangeError(`${path} has no '${name}', which is required`)
   }
   const properties = schema.properties ?? {}
   for (const [name, content] of Object.entries(value)) {

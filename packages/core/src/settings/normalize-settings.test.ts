@@ -3,7 +3,7 @@ import { describe, expect, test } from 'vitest'
 import { normalizeSettings } from './normalize-settings.ts'
 import { settingFields } from './settings.ts'
 
-describe('a scenario as people type it', () => {
+describe('a hand-written scenario', () => {
   test.each<[unknown, unknown]>([
     [
       { Protocol: 'RAFT', Network: ' LAN ' },
@@ -68,9 +68,9 @@ describe('a scenario as people type it', () => {
       expect(normalizeSettings(data)).toEqual(data)
   })
 
-  test('is refused where a setting is there twice, or a switch says nothing', () => {
+  test('is refused where a setting appears twice, or a boolean is empty', () => {
     expect(() => normalizeSettings({ nodes: 3, Nodes: 5 })).toThrow(
-      "'Nodes' is there twice, as 'nodes': give it once",
+      "'Nodes' appears twice, also as 'nodes': give it once",
     )
     expect(() => normalizeSettings({ chaos: null })).toThrow(
       "'chaos' is empty: write true or false",

@@ -15,7 +15,8 @@ export function normalizeSettings(data: unknown): unknown {
   for (const [key, value] of Object.entries(data)) {
     const field = normalizeField(key)
     const name = field ?? key
-    if (meant.has(name)) throw new RangeError(`'${key}' is there twice, as '${name}': give it once`)
+    if (meant.has(name))
+      throw new RangeError(`'${key}' appears twice, also as '${name}': give it once`)
     const content = field === undefined ? value : normalizeValue(field, value)
     // An empty setting is dropped.
     if (content !== null) meant.set(name, content)

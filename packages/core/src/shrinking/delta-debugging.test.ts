@@ -53,7 +53,7 @@ test('a limit gives the best so far, and says that it may not be minimal', () =>
   expect(paid).toEqual(limited)
 })
 
-test('one question at a time gives the same, and there is none after the end', () => {
+test('one test at a time gives the same result, and there is none after the end', () => {
   const fails = (part: readonly number[]) => part.includes(5)
   const search = new DeltaDebugger(upTo(30))
   while (!search.over) search.answer(fails(search.candidate))

@@ -17,7 +17,7 @@ const copies = (world: ScriptWorld, id: NodeId): Script[] =>
 const twins = { kind: 'twins', periodMicros: 10_000 } as const
 
 describe('twins', () => {
-  test('are two copies under one identity, each of which hears part of the network', () => {
+  test('are two copies under one identity, each of which sees part of the network', () => {
     const nodes = 40
     const world = new ScriptWorld({ nodes, ...byzantine([0, twins]) })
     for (let node = 1; node < nodes; node++) world.tell(node, 5_000, send(0, `from ${node}`))
@@ -34,7 +34,7 @@ describe('twins', () => {
     expect([...first].filter((one) => second.has(one)).length).toBeLessThan(12)
   })
 
-  test('send to those whom they hear, each its own', () => {
+  test('each send only to the nodes that they see', () => {
     const nodes = 40
     const world = new ScriptWorld({ nodes, ...byzantine([0, twins]) })
     const actions = Array.from({ length: nodes - 1 }, (_, i) => send(i + 1, 'hello'))
@@ -58,7 +58,7 @@ describe('twins', () => {
     expect(sees(15_000)).not.toBe(first)
   })
 
-  test('of one side hear each other, and crash and restart together', () => {
+  test('of one side see each other, and crash and restart together', () => {
     const world = new ScriptWorld({ nodes: 4, ...byzantine([0, twins], [1, twins]) })
     world.tell(0, 5_000, send(1, 'psst')).until(8_000)
     expect(
@@ -121,7 +121,7 @@ describe('an attack', () => {
   })
 })
 
-test('nobody is told what a Byzantine node does, and its failures are no violations', () => {
+test('checkers do not see a Byzantine node, and its failures are not violations', () => {
   const seen: string[] = []
   const checker: Checker = {
     property: 'none',

@@ -29,7 +29,7 @@ export class LatencyHistogram {
   /** @throws RangeError for a duration that is negative or not an integer */
   record(micros: Micros): void {
     if (!(micros >= 0 && Number.isSafeInteger(micros))) {
-      throw new RangeError(`span ${micros}: must be an integer of microseconds from 0`)
+      throw new RangeError(`duration ${micros}: must be an integer of microseconds from 0`)
     }
     const bucket = bucketOf(micros)
     this.#counts[bucket] = (this.#counts[bucket] as number) + 1

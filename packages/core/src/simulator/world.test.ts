@@ -121,7 +121,7 @@ describe('a message', () => {
     }
     expect(heard('reference').heard).toEqual(['6000 a+changed from 0'])
     expect(heard('encoded').heard).toEqual(['6000 a from 0'])
-    expect(heard('frozen').violation).toContain('node 0 stopped itself: Cannot add property')
+    expect(heard('frozen').violation).toContain('node 0 threw an exception: Cannot add property')
   })
 
   test('is counted with its bytes, also where it is lost', () => {
@@ -179,7 +179,7 @@ describe('a client', () => {
 })
 
 describe('checkers', () => {
-  test('are told what happens, with the event and the time, and stop the world when one objects', () => {
+  test('receive each event with its time, and stop the world on a violation', () => {
     const told: string[] = []
     const watcher: Checker & { violation: Checker['violation'] } = {
       property: 'nothing happens twice',
@@ -213,7 +213,7 @@ describe('checkers', () => {
     expect(world.violation).toBe(violation)
   })
 
-  test('are looked at often enough that a violation ends a run soon', () => {
+  test('are polled often enough that a violation ends a run soon', () => {
     const objector: Checker & { violation: Checker['violation'] } = {
       property: 'p',
       kind: 'safety',

@@ -355,7 +355,7 @@ export class World {
   /** The host of a node, or of a twin's second copy. */
   hostAt(hostIndex: number): SimulatedNode {
     const host = this.#allHosts[hostIndex]
-    if (!host) throw new RangeError(`nobody is at place ${hostIndex}`)
+    if (!host) throw new RangeError(`no host has the index ${hostIndex}`)
     return host
   }
 

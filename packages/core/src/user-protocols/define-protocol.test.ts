@@ -25,7 +25,7 @@ const declaration = {
 
 const firstCome = defineProtocol(declaration)
 
-describe('a program’s own protocol that declares no more than it must', () => {
+describe('a user protocol with only the required members', () => {
   test('runs under chaos, given as an object or by its name, and its planted bug is found and shrunk', () => {
     const run = { chaos: true, seed: 3, for: '5s' } as const
     const report = new Experiment(planOf({ ...run, protocol: firstCome })).complete().report(0)
@@ -109,11 +109,11 @@ describe('what is missing or wrong is said in one line', () => {
     [{ name: 'a b' }, 'a protocol needs a name without spaces or +, such as my-protocol'],
     [
       { family: 'Crash' },
-      "first-come: family says what may be wrong with its nodes: one of 'crash', 'byzantine', 'proof-of-work', 'model'",
+      "first-come: family is its fault model, and must be one of 'crash', 'byzantine', 'proof-of-work', 'model'",
     ],
     [
       { shape: undefined },
-      "first-come: shape says what it answers: one of 'decision', 'log', 'chain', 'none'",
+      "first-come: shape is the kind of result, and must be one of 'decision', 'log', 'chain', 'none'",
     ],
     [{ node: undefined }, 'first-come: node is its class, which extends machine({ ... })'],
     [{ node: class {} }, 'first-come: node is its class, which extends machine({ ... })'],

@@ -78,9 +78,9 @@ function check(declaration: Partial<ProtocolDeclaration>): void {
     throw new RangeError('a protocol needs a name without spaces or +, such as my-protocol')
   const wrong = (what: string) => new RangeError(`${name}: ${what}`)
   if (!families.some((known) => known === family))
-    throw wrong(`family says what may be wrong with its nodes: one of ${oneOf(families)}`)
+    throw wrong(`family is its fault model, and must be one of ${oneOf(families)}`)
   if (!shapes.some((known) => known === shape))
-    throw wrong(`shape says what it answers: one of ${oneOf(shapes)}`)
+    throw wrong(`shape is the kind of result, and must be one of ${oneOf(shapes)}`)
   if (typeof node !== 'function' || node.schema === undefined || node.state === undefined)
     throw wrong('node is its class, which extends machine({ ... })')
   const methods = ['start', 'receive', 'timeout', 'propose', 'apply', 'durable'] as const

@@ -41,8 +41,7 @@ export const censusSchema = {
 } as const
 
 /**
- * Not a protocol of the literature: each node counts, writes down how far it has come, and tells the
- * others. Enough of everything for the protocol suite to be tried on.
+ * A test protocol in which each node counts, persists its count, and sends it to the others. It has enough features to test the protocol conformance suite.
  */
 export class Census extends machine(censusSchema) {
   start(): void {

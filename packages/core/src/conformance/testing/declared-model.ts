@@ -9,8 +9,7 @@ import { mustHold } from './trial.ts'
 
 /**
  * Tests of what a protocol's declaration promises. With as many faults as it tolerates every
- * property holds, whatever the Byzantine nodes do. One step beyond its model, what it says is lost
- * is seen to be lost.
+ * property holds, whatever the Byzantine nodes do. Just outside its model, the declared property is violated.
  */
 export function declaredModelTests(
   protocol: DefinedProtocol,

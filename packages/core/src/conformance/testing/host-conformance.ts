@@ -9,10 +9,10 @@ import type { Ability, HostUnderTest } from './host-under-test.ts'
 /** A test of one duty of `Host`, numbered as in its documentation. */
 export interface DutyTest {
   readonly duty: 1 | 2 | 3 | 4 | 5 | 6
-  /** What a host does that passes. */
+  /** The behaviour of a host that passes. */
   readonly name: string
   readonly needs: readonly Ability[]
-  /** @throws Error where the host does not */
+  /** @throws Error if the host fails the test */
   run(host: HostUnderTest): Promise<void>
 }
 
@@ -34,8 +34,7 @@ export const dutyTests: readonly DutyTest[] = [
 ]
 
 /**
- * What every host must pass, as tests for any test runner: it keeps the six duties that `Host`
- * states. The suite runs probes on the host. It knows only what they report, and nothing of how the
+ * The host conformance suite, for any test runner. It checks the six duties that `Host` states. The suite runs probes on the host. It knows only what they report, and nothing of how the
  * host works.
  */
 export function hostConformance(host: HostUnderTest): HostTest[] {

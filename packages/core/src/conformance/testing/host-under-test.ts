@@ -8,39 +8,39 @@ import type {
   RequestId,
 } from '../../model/index.ts'
 
-/** What a test of the suite needs a host to be able to do; a host says which it cannot, and why. */
+/** A capability that a test of the suite needs. A host declares which ones it lacks, and why. */
 export type Ability =
   /** Nodes crash and restart. */
   | 'crash'
-  /** Time passes, and timers go off when they are due. */
+  /** Time passes, and timers fire when they are due. */
   | 'clock'
-  /** Random numbers are drawn, each as likely as another. */
+  /** Random numbers are uniformly distributed. */
   | 'chance'
   /** The same seed gives the same run. */
   | 'seed'
   /** A sync can be made to take as long as a test wants. */
   | 'slow disk'
-  /** Nodes stop without knowing, and go on. */
+  /** Nodes can be suspended and resumed. */
   | 'pause'
   /** Messages pass by reference, frozen, and through their codec. */
   | 'passing'
   | 'signatures'
   | 'work'
-  /** The state of a node can be looked at. */
+  /** The state of a node can be inspected. */
   | 'state'
 
 export interface Setting {
   readonly nodes: number
   readonly seed: number
   readonly passing: 'reference' | 'frozen' | 'encoded'
-  /** What a message, a request or a reply takes, as near as the host can make it. */
+  /** The latency of a message, a request or a reply, as closely as the host can match it. */
   readonly linkMicros: Micros
-  /** What a sync takes, as near as the host can make it. */
+  /** The duration of an fsync, as closely as the host can match it. */
   readonly syncMicros: Micros
 }
 
-/** Hears what nodes put out and what clients are answered, in the order in which it happens. */
-export interface Audience {
+/** Receives the outputs of nodes and the replies to clients, in order. */
+export interface HostListener {
   output(node: NodeId, output: Output): void
   replied(request: RequestId, outcome: Outcome): void
 }
@@ -48,23 +48,23 @@ export interface Audience {
 /** A host on which the suite can build systems. */
 export interface HostUnderTest {
   readonly name: string
-  /** Why it cannot do what some tests need: they are skipped, saying so. */
+  /** The capabilities that it lacks, each with the reason. Tests that need them are skipped. */
   readonly cannot: { readonly [A in Ability]?: string }
-  /** A system of started nodes of this class. */
+  /** Starts a system of nodes of this class. */
   start(
     nodeClass: AnyNodeClass,
     setting: Setting,
-    audience: Audience,
+    listener: HostListener,
   ): SystemUnderTest | Promise<SystemUnderTest>
 }
 
 /** A running system. */
 export interface SystemUnderTest {
-  /** A client asks a node. */
+  /** Sends a client request to a node. */
   propose(node: NodeId, command: unknown, request: RequestId): void | Promise<void>
   /**
-   * Lets so much time pass. A host without time lets everything happen that can.
-   * @throws Error if a node stopped itself
+   * Advances time. A host without a clock runs until no event is enabled.
+   * @throws Error if a step of a node threw
    */
   pass(micros: Micros): void | Promise<void>
   crash(node: NodeId): void | Promise<void>

@@ -27,7 +27,7 @@ interface Group {
 }
 
 /**
- * Hostile bytes: real ones, changed as a broken or malicious sender would, and some at random.
+ * A mutation fuzzer for decoders: real encodings, mutated as by a faulty sender, and some random bytes.
  * Every kind has an equal share. Bytes that were accepted are changed further, so that the search
  * goes ever deeper.
  */

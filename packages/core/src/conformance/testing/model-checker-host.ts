@@ -14,32 +14,32 @@ import {
 import { SharedWorld } from '../../model-checker/node/shared-world.ts'
 import type { StepOutcome } from '../../model-checker/node/step-outcome.ts'
 import { CommandList } from '../../model-checker/world/command-list.ts'
-import type { Audience, HostUnderTest, Setting, SystemUnderTest } from './host-under-test.ts'
+import type { HostListener, HostUnderTest, Setting, SystemUnderTest } from './host-under-test.ts'
 
-/** Something that the walk will do, if it is still possible then. */
+/** A scheduled action, which is taken if it is still enabled then. */
 interface Due {
   readonly atMicros: Micros
   act(): void
 }
 
 /**
- * One walk through the explorer's tables. Of all that could happen next, it takes what would happen
+ * One execution in the model checker's tables. Of all enabled events, it takes the one that would come next
  * with a network and disks of the given speeds.
  */
-class Walk implements SystemUnderTest {
+class Execution implements SystemUnderTest {
   readonly #world: SharedWorld
   readonly #nodes: readonly ExploredNode<AnyNode>[]
-  /** Each node's state, as a place in its table. */
+  /** Each node's state, as an index into its table. */
   readonly #states: number[] = []
   readonly #setting: Setting
-  readonly #audience: Audience
+  readonly #listener: HostListener
   readonly #random: Random
   #due: Due[] = []
   #nowMicros: Micros = 0
 
-  constructor(nodeClass: AnyNodeClass, setting: Setting, audience: Audience) {
+  constructor(nodeClass: AnyNodeClass, setting: Setting, listener: HostListener) {
     this.#setting = setting
-    this.#audience = audience
+    this.#listener = listener
     this.#random = new Random(setting.seed)
     this.#world = new SharedWorld(nodeClass, {
       nodes: setting.nodes,
@@ -61,7 +61,7 @@ class Walk implements SystemUnderTest {
   }
 
   propose(node: NodeId, command: unknown, request: RequestId): void {
-    // The explorer is told of all commands before it begins; a walk is told of them one by one.
+    // The model checker gets all commands up front, but an execution gets them one by one.
     const commands = this.#world.commands as { command: unknown; request: RequestId }[]
     const index = commands.push({ command, request }) - 1
     this.#later(this.#setting.linkMicros, () => this.#step(node, localEvent(propose, index)))
@@ -123,8 +123,8 @@ class Walk implements SystemUnderTest {
   #take(id: NodeId, { next, sent, outputs, replies, thrown }: StepOutcome): void {
     if (thrown !== undefined) throw new Error(`node ${id}: ${thrown}`)
     this.#states[id] = next
-    for (const output of outputs) this.#audience.output(id, output)
-    for (const { request, outcome } of replies) this.#audience.replied(request, outcome)
+    for (const output of outputs) this.#listener.output(id, output)
+    for (const { request, outcome } of replies) this.#listener.replied(request, outcome)
     const { linkMicros, syncMicros } = this.#setting
     for (const envelope of sent) {
       const to = this.#world.envelopes.to(envelope)
@@ -148,7 +148,7 @@ class Walk implements SystemUnderTest {
   }
 }
 
-/** The explorer's nodes, as the conformance suite sees them on one walk. */
+/** The model checker as a host under test, on one execution. */
 export const modelCheckerHost: HostUnderTest = {
   name: 'the explorer',
   cannot: {
@@ -158,5 +158,5 @@ export const modelCheckerHost: HostUnderTest = {
     passing: 'its messages are always frozen',
     pause: 'a paused node is one that takes no step for a while',
   },
-  start: (nodeClass, setting, audience) => new Walk(nodeClass, setting, audience),
+  start: (nodeClass, setting, listener) => new Execution(nodeClass, setting, listener),
 }

@@ -51,7 +51,7 @@ export const ProbeAction = union({
   setTimer: { timer: timerName, delayMicros: natural, cancels: bool },
   cancelTimer: { timer: timerName },
   setUndeclaredTimer: {},
-  /** Tells what the host says of time, chance and identity. */
+  /** Reports the host's time, random numbers and identity. */
   look: {},
   apply: { command: bytes },
   sign: { content: bytes },
@@ -94,9 +94,9 @@ type ProbeMessage = Infer<typeof ProbeMessage>
 const ProbeRecord = union({ note: { note: text }, list: { notes: list(text) } })
 const ProbeCommand = union({ run: { actions: list(ProbeAction) } })
 
-/** What a probe has seen, which it puts out for the test to read. */
-const Sighting = union({
-  /** A life begins: with these notes from the disk, so much else in memory, and this application. */
+/** An observation of a probe, which it outputs for the test to read. */
+const Observation = union({
+  /** The node has started, with these notes from the disk, this memory and this application. */
   started: { notes: list(text), memory: natural, application: bytes },
   asked: {},
   received: { from: nodeId, note: text },
@@ -132,23 +132,23 @@ const Sighting = union({
   templateUnasked: {},
   reentered: {},
 })
-export type Sighting = Infer<typeof Sighting>
+export type Observation = Infer<typeof Observation>
 
-/** A sighting, the number of the node's steps in this life until then, and the time of the node's clock. */
-export const Report = struct({ step: natural, now: int, seen: Sighting })
+/** An observation, with the node's step count in this incarnation and the reading of its clock. */
+export const Report = struct({ step: natural, now: int, seen: Observation })
 export type Report = Infer<typeof Report>
 
 const nonceBytes = 4
 const headerBytes = 80
 
 /**
- * Not a protocol of the literature: it does what it is told, and tells what happens to it. So a
+ * A test protocol that performs the actions it is sent, and reports what happens to it. So a
  * test can call the methods of a host in any order, and see what the host does.
  */
 export class Probe extends machine({
   state: {
     notes: durable(list(text)),
-    /** How often the node was entered in this life. */
+    /** The number of steps in this incarnation. */
     steps: natural,
     inside: bool,
     cancelling: list(timerName),
@@ -226,7 +226,7 @@ export class Probe extends machine({
     this.leave()
   }
 
-  /** Every step begins here. A probe that is entered inside a step says so. */
+  /** Every step begins here. A probe reports it if a step is re-entered. */
   enter(): void {
     if (this.inside) this.tell({ kind: 'reentered' })
     this.inside = true
@@ -237,7 +237,7 @@ export class Probe extends machine({
     this.inside = false
   }
 
-  tell(seen: Sighting): void {
+  tell(seen: Observation): void {
     const report = encode(Report, { step: this.steps, now: this.host.now(), seen })
     this.host.output({ kind: 'decided', value: report })
   }

@@ -5,7 +5,7 @@ import type { ProtocolUnderTest } from './protocol-under-test.ts'
 export interface ProtocolTest {
   /** A sentence about a protocol. */
   readonly name: string
-  /** @throws Error where the protocol does not */
+  /** @throws Error if the protocol fails the test */
   run(): void
 }
 
@@ -21,9 +21,7 @@ export interface Effort {
 }
 
 /**
- * What every protocol of the catalogue must pass, as tests for any test runner: that it declares what
- * it promises, and keeps the duties that a protocol has towards its host. Whether it keeps its
- * promises is for the checkers to say.
+ * The protocol conformance suite, for any test runner. It checks a protocol's declaration and its duties towards its host. The checkers verify its safety and liveness properties.
  */
 export function protocolConformance(under: ProtocolUnderTest, effort: Effort): ProtocolTest[] {
   return [...declarationTests(under), ...runTests(under, effort)]

@@ -44,8 +44,8 @@ function saysWhatItTolerates({ protocol }: ProtocolUnderTest): void {
     mustHold(possible, `of ${nodes} nodes, ${faulty} may be faulty, of ${nodes - 1} it was ${last}`)
     last = faulty
   }
-  const usually = resilience.maximumFaulty(defaultNodes)
-  mustHold(usually > 0, `with the usual ${defaultNodes} nodes it tolerates no fault`)
+  const tolerated = resilience.maximumFaulty(defaultNodes)
+  mustHold(tolerated > 0, `with the default ${defaultNodes} nodes it tolerates no fault`)
 }
 
 function namesRoles({ protocol }: ProtocolUnderTest): void {
@@ -167,7 +167,7 @@ function namesAttacks({ protocol }: ProtocolUnderTest): void {
   }
 }
 
-function saysWhatIsBeyond({ protocol }: ProtocolUnderTest): void {
+function declaresBrokenAssumptions({ protocol }: ProtocolUnderTest): void {
   const { brokenAssumptions } = protocol
   mustBeDistinct(
     'steps beyond',
@@ -182,7 +182,7 @@ function saysWhatIsBeyond({ protocol }: ProtocolUnderTest): void {
   }
 }
 
-/** What a protocol declares of itself drives the command line, the lab and the checkers: it must be whole. */
+/** A protocol's declaration drives the command line, the lab and the checkers, so it must be complete. */
 export function declarationTests(under: ProtocolUnderTest): ProtocolTest[] {
   return [
     { name: 'describes itself', run: () => describesItself(under) },
@@ -203,8 +203,8 @@ export function declarationTests(under: ProtocolUnderTest): ProtocolTest[] {
       run: () => namesAttacks(under),
     },
     {
-      name: 'says what is lost one step beyond its model',
-      run: () => saysWhatIsBeyond(under),
+      name: 'declares what breaks just outside its model',
+      run: () => declaresBrokenAssumptions(under),
     },
     {
       name: 'has planted bugs, each of which breaks a property that is checked',

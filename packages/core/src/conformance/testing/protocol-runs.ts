@@ -79,7 +79,7 @@ function recordsAndCrashes(under: ProtocolUnderTest, { seeds }: Effort): void {
   if (protocol.crashes === 'recover') {
     mustHold(restarted > 0, 'no node ever crashed and came back')
   } else if (protocol.family !== 'byzantine') {
-    // If nodes may lie, all faults of a few runs may be lies.
+    // In a BFT protocol, a few runs may have Byzantine nodes and no crashes.
     mustHold(crashed > 0, 'no node ever crashed')
   }
 }
@@ -94,7 +94,7 @@ function repeatsBySeed(under: ProtocolUnderTest, { seeds }: Effort): void {
 const sentence = /^[\p{Lu}\d][^\n]*\.$/u
 const sentenceEnd = /[.!?]\s+\p{Lu}/u
 
-function tellsWhatHappens(under: ProtocolUnderTest, { seeds, watchedEvents }: Effort): void {
+function hasCaptions(under: ProtocolUnderTest, { seeds, watchedEvents }: Effort): void {
   const { protocol } = under
   const { state } = protocol.node
   let looks = 0
@@ -113,7 +113,7 @@ function tellsWhatHappens(under: ProtocolUnderTest, { seeds, watchedEvents }: Ef
       const told = protocol.narrate(nodes)
       const isOne = sentence.test(told) && !sentenceEnd.test(told) && told.length <= 300
       mustHold(isOne, `event ${event}: not one sentence: ${JSON.stringify(told)}`)
-      // Nothing is demanded of liars.
+      // Nothing is required of Byzantine nodes.
       const correct = new Map([...nodes].filter(([id]) => !byzantine.has(id)))
       for (const { property, broken } of protocol.invariants) {
         mustHold(broken(correct) === undefined, `event ${event}: ${property} is broken`)
@@ -220,7 +220,7 @@ function survivesHostileBytes(under: ProtocolUnderTest, effort: Effort): void {
   }
 }
 
-/** What a protocol owes to its host, seen in chaos runs. */
+/** Tests of a protocol's duties towards its host, in chaos runs. */
 export function runTests(under: ProtocolUnderTest, effort: Effort): ProtocolTest[] {
   const test = (
     name: string,
@@ -233,7 +233,7 @@ export function runTests(under: ProtocolUnderTest, effort: Effort): ProtocolTest
     ),
     test('records, crashes and comes back in these runs', recordsAndCrashes),
     test('gives the same run for a seed, and another for another', repeatsBySeed),
-    test('has a role and one sentence for every moment', tellsWhatHappens),
+    test('has a role and one sentence for every moment', hasCaptions),
     test(
       'has a state of plain data, which can be copied, written, hashed and shown',
       hasPlainState,

@@ -34,7 +34,7 @@ export class Traffic {
   /** Messages to the sender itself, or to nobody. */
   misdirected = 0
 
-  /** Keeps short encodings rather than long ones: they are as telling, and cost less. */
+  /** Keeps short encodings rather than long ones: they test as much, and cost less. */
   note(into: Map<string, Uint8Array>, type: Type<unknown>, value: unknown): void {
     const { kind } = value as { readonly kind: string }
     const key = `${kind} ${finish(type.hash(0, value)) & (keptOfAKind - 1)}`
@@ -45,7 +45,7 @@ export class Traffic {
 
 type AnyHost = Host<unknown, unknown, string>
 
-/** The class with its traffic noted. */
+/** Wraps the class to record its traffic. */
 function noting(nodeClass: AnyNodeClass, traffic: Traffic): AnyNodeClass {
   const message = nodeClass.schema.message as Type<unknown>
   const record = nodeClass.schema.record as Type<unknown>
@@ -107,7 +107,7 @@ export function trafficOf(under: ProtocolUnderTest, seed: number): Traffic {
   return traffic
 }
 
-/** Shows the living nodes after every event at the beginning, and then now and then, to the end of the run. */
+/** Inspects the live nodes after each of the first events, and then periodically until the run ends. */
 export function watchRun(
   under: ProtocolUnderTest,
   seed: number,

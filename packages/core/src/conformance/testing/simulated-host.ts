@@ -4,7 +4,7 @@ import type { NetworkProfile } from '../../simulator/network/profiles.ts'
 import { noCosts } from '../../simulator/node/costs.ts'
 import { defaultDisk } from '../../simulator/node/disk.ts'
 import { World } from '../../simulator/world.ts'
-import type { Audience, HostUnderTest, Setting, SystemUnderTest } from './host-under-test.ts'
+import type { HostListener, HostUnderTest, Setting, SystemUnderTest } from './host-under-test.ts'
 import { probeProtocol } from './probe.protocol.ts'
 
 /**
@@ -27,7 +27,7 @@ function networkOf(linkMicros: Micros): NetworkProfile {
   }
 }
 
-function worldOf(nodeClass: AnyNodeClass, setting: Setting, audience: Audience): World {
+function worldOf(nodeClass: AnyNodeClass, setting: Setting, listener: HostListener): World {
   const { nodes, seed, passing, linkMicros, syncMicros } = setting
   const world = new World(
     {
@@ -53,11 +53,11 @@ function worldOf(nodeClass: AnyNodeClass, setting: Setting, audience: Audience):
     },
     {
       start: () => {},
-      replied: (_world, _client, { request, outcome }) => audience.replied(request, outcome),
+      replied: (_world, _client, { request, outcome }) => listener.replied(request, outcome),
       woken: () => {},
     },
   )
-  world.onOutput = (node, output) => audience.output(node, output)
+  world.onOutput = (node, output) => listener.output(node, output)
   return world
 }
 
@@ -65,8 +65,8 @@ function worldOf(nodeClass: AnyNodeClass, setting: Setting, audience: Audience):
 export const simulatedHost: HostUnderTest = {
   name: 'the simulator',
   cannot: {},
-  start(nodeClass, setting, audience): SystemUnderTest {
-    const world = worldOf(nodeClass, setting, audience)
+  start(nodeClass, setting, listener): SystemUnderTest {
+    const world = worldOf(nodeClass, setting, listener)
     world.start()
     return {
       propose: (node, command, request) => world.request(0, node, command, request),

@@ -8,17 +8,20 @@ import {
   type RequestId,
 } from '../../model/index.ts'
 import type { HostUnderTest, Setting, SystemUnderTest } from './host-under-test.ts'
-import { Probe, type ProbeAction, Report, type Sighting } from './probe.protocol.ts'
+import { type Observation, Probe, type ProbeAction, Report } from './probe.protocol.ts'
 
-/** What a trial heard from its system, and what it did itself, in order. */
+/** An entry in a trial's log of observations and actions. */
 export type Entry =
   | { readonly kind: 'said'; readonly node: NodeId; readonly report: Report }
   | { readonly kind: 'replied'; readonly request: RequestId; readonly outcome: Outcome }
   | { readonly kind: 'crashed' | 'restarted'; readonly node: NodeId }
 
-export type SightingOf<K extends Sighting['kind']> = Extract<Sighting, { readonly kind: K }>
+export type ObservationOf<K extends Observation['kind']> = Extract<
+  Observation,
+  { readonly kind: K }
+>
 
-/** The system did not do what its host owes. */
+/** Thrown if a host breaks one of its duties. */
 class ConformanceError extends Error {
   override readonly name = 'ConformanceError'
 }
@@ -47,17 +50,17 @@ export const defaultSetting: Setting = {
   linkMicros: 1_000,
   syncMicros: 200,
 }
-/** Long enough for messages to come and go while a sync is on its way. */
+/** Long enough for messages to come and go while an fsync is in flight. */
 const slowSyncMicros = 150_000
 export const slowDisk: Setting = { ...defaultSetting, syncMicros: slowSyncMicros }
 /** Well within a slow sync, and well beyond a few messages. */
 export const shortMicros = 20_000
 /** Long enough for everything that was begun to end, even a slow sync. */
 export const longMicros = 4 * slowSyncMicros
-/** How often `until` looks whether it has come. */
+/** The polling interval of `until`. */
 const sliceMicros = 5_000
 
-/** A system of probes, and all that was heard of it. */
+/** A system of probes, and everything that they have reported. */
 export class Trial {
   readonly log: Entry[] = []
   readonly #system: SystemUnderTest
@@ -84,7 +87,7 @@ export class Trial {
     return new Trial(system, log)
   }
 
-  /** Runs the test, and stops the system whatever comes of it. */
+  /** Runs the test, and stops the system whatever the result. */
   static async run(
     host: HostUnderTest,
     setting: Setting,
@@ -98,7 +101,7 @@ export class Trial {
     }
   }
 
-  /** Tells a node to do these things, in one step. */
+  /** Makes a node perform these actions in one step. */
   async tell(node: NodeId, ...actions: ProbeAction[]): Promise<RequestId> {
     this.#sequence += 1
     const request = { client: 0, sequence: this.#sequence }
@@ -110,7 +113,7 @@ export class Trial {
     await this.#system.pass(micros)
   }
 
-  /** Lets time pass until it is so. @throws ConformanceError if it takes longer than anything should */
+  /** Advances time until the condition holds. @throws ConformanceError if it takes longer than anything should */
   async until(what: string, isSo: () => boolean): Promise<void> {
     for (let waited = 0; !isSo(); waited += sliceMicros) {
       mustHold(waited < 10 * longMicros, `never seen: ${what}`)
@@ -150,12 +153,12 @@ export class Trial {
   }
 
   /** Its reports of one kind. */
-  sightings<K extends Sighting['kind']>(
+  sightings<K extends Observation['kind']>(
     node: NodeId,
     kind: K,
-  ): (Report & { readonly seen: SightingOf<K> })[] {
+  ): (Report & { readonly seen: ObservationOf<K> })[] {
     return this.reports(node).filter(
-      (report): report is Report & { readonly seen: SightingOf<K> } => report.seen.kind === kind,
+      (report): report is Report & { readonly seen: ObservationOf<K> } => report.seen.kind === kind,
     )
   }
 
@@ -178,7 +181,7 @@ export class Trial {
     return this.sightings(node, 'recorded').map(({ seen }) => seen.note)
   }
 
-  /** What a node found on its disk when its latest life began. */
+  /** What a node found on its disk at its latest start. */
   recovered(node: NodeId): readonly string[] {
     const started = this.sightings(node, 'started').at(-1)
     mustHold(started !== undefined, `node ${node} never started`)

@@ -29,7 +29,7 @@ function confusedClients(operations: number) {
 
 const limits = { maxStates: 1_000_000, maxBytes: 1 << 26, maxSteps: 100_000_000 }
 
-describe('the check of what clients were told', () => {
+describe('the check of the client history', () => {
   const run = (scenario: Scenario) => new Experiment(planOf(scenario)).complete()
 
   test.each(['raft', 'multi-paxos', 'pbft', 'tendermint', 'hotstuff'])(
@@ -59,7 +59,7 @@ describe('the check of what clients were told', () => {
     expect(experiment.decide()).toBe(true)
   })
 
-  test('is done once, and again only when clients were told more', () => {
+  test('runs once, and again only if the history has grown', () => {
     const experiment = new Experiment(
       planOf({ protocol: 'raft', clients: 3, thinkTime: '5ms', for: '3s' }),
     )
@@ -72,7 +72,7 @@ describe('the check of what clients were told', () => {
     expect(linearizability()).not.toBe(first)
   })
 
-  test('that is interrupted leaves the verdict open, and says so', () => {
+  test('that is interrupted is inconclusive, and says so', () => {
     const experiment = run({ protocol: 'raft', clients: 30, thinkTime: '50ms', for: '3s' })
     ;(experiment.clients.keyValue as KeyValueWorkload).points.holds = false
     experiment.decide()

@@ -28,7 +28,7 @@ export class ClientHistoryCheck {
   /** Undefined until it is decided. */
   report: PropertyReport | undefined = undefined
   /** A description of the check's progress. */
-  progress = 'what the clients were told'
+  progress = 'the client history'
   private readonly work: Generator<string, PropertyReport, void>
 
   /** @param log gives each write's index in the log; undefined if there is no log */

@@ -77,13 +77,11 @@ function* search(
     const { part, isViolated } = value
     if (steps >= limits.maxSteps) {
       const within = `within the ${formatInteger(limits.maxSteps)} steps allowed`
-      if (!isViolated) return undecided(`${part}: no order of its operations was found ${within}`)
-      const message = `${part}: no order of its operations explains what the clients were told; where it fails was not found ${within}`
+      if (!isViolated) return undecided(`${part}: no linearization was found ${within}`)
+      const message = `${part}: the history is not linearizable, but the first wrong reply was not found ${within}`
       return { ...linearizability, held: false, witness: { message, nodes: [], events: [] } }
     }
-    const what = isViolated
-      ? 'looking for the first answer that fits no order'
-      : 'looking for an order'
+    const what = isViolated ? 'looking for the first wrong reply' : 'looking for a linearization'
     yield `${part}: ${what}, ${formatInteger(value.states)} states`
   }
 }
@@ -100,7 +98,7 @@ function reportOf(
     case 'violated': {
       const { client, call, command, result: answer } = result.unplaced
       const from = clients.answers.to(client, call)
-      const message = `${result.part}: client ${client} asked at ${formatDuration(call)} to ${commandText(command)} and was told ${answerText(answer)}, which no order of the ${result.longestOrder.length + 1} operations allows`
+      const message = `${result.part}: client ${client} asked at ${formatDuration(call)} to ${commandText(command)} and got ${answerText(answer)}, which no order of the ${result.longestOrder.length + 1} operations allows`
       return {
         ...linearizability,
         held: false,

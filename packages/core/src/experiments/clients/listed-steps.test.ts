@@ -93,7 +93,7 @@ test.each(asynchronousEnough)(
   },
 )
 
-test('what steps do not list does not happen', () => {
+test('only the listed steps happen', () => {
   const scenario: Scenario = {
     protocol: 'raft',
     nodes: 3,
@@ -114,7 +114,7 @@ test('what steps do not list does not happen', () => {
   expect(experiment.report(0).verdict).toBe('held')
 })
 
-test('what was refused every time did not take place, and what has no answer may have', () => {
+test('an operation that was always rejected had no effect, and an unanswered one may have', () => {
   const steps = [
     'ask:0.1>0:put k1 v1@1s+1ms',
     'answer:0>0@1001ms+1ms',
@@ -145,10 +145,10 @@ test('a timer goes off when it is listed, unless it is not due by then', () => {
 })
 
 test.each([
-  [{ chaos: true }, 'steps: chaos draws what steps list: give one of the two'],
-  [{ protocol: 'nakamoto' }, 'steps: Nakamoto consensus needs every message in time'],
+  [{ chaos: true }, 'steps: listed steps cannot be combined with chaos: give one of the two'],
+  [{ protocol: 'nakamoto' }, 'steps: Nakamoto consensus needs every message to arrive in time'],
   [{ steps: ['timeout:9:election@1s'] }, "step 'timeout:9:election@1s': there is no node 9"],
-  [{ steps: ['ask:0.1>0:jump@1s'] }, "step 'ask:0.1>0:jump@1s': 'jump' is nothing to ask for"],
+  [{ steps: ['ask:0.1>0:jump@1s'] }, "step 'ask:0.1>0:jump@1s': 'jump' is not a request"],
   [
     { steps: ['ask:0.1>0:propose x@1s'] },
     "step 'ask:0.1>0:propose x@1s': Raft has no such command",

@@ -29,7 +29,7 @@ test('a scripted membership change is made, and the run goes on', () => {
   expect(metrics.decisions).toBeGreaterThan(100)
 })
 
-test('steps that list only a request are answered with the form that was meant', () => {
+test('steps that list only a request get a hint to use requests', () => {
   const { because } = run({ ...withLearner, steps: ['ask:0.1>0:configure 0,1,2@3s+1ms'] })
   expect(because).toContain("requests: ['configure 0,1,2@3s']")
 })
@@ -79,14 +79,14 @@ test('a request at one node is not sent to another', () => {
 })
 
 test.each([
-  ['configure 0,1', 'say when to send it'],
+  ['configure 0,1', 'the time is missing'],
   ['configure 0,3@1s', 'there is no node 3'],
   ['configure 0,1|1@1s', 'node 1 is named twice'],
   ['configure 0,,1@1s', "'' is not a node"],
-  ['configure 0|1|2@1s', 'is nothing to ask for'],
+  ['configure 0|1|2@1s', 'is not a request'],
   ['transfer 7@1s', 'there is no node 7'],
   ['propose blue@1s', 'Raft has no such command'],
-  ['get k by lease now@1s', 'is nothing to ask for'],
+  ['get k by lease now@1s', 'is not a request'],
   ['get k at all@1s', "'all' is not one node"],
   ['get k at it@1s', "'it' is the node that fired a trigger"],
   ['put k v@1s+1s', "'1s+1s' is not a time"],

@@ -102,7 +102,7 @@ export function chainThrough(
     if (bucket < timeline.length) timeline[bucket] = (timeline[bucket] as number) + 1
   }
   const undone = chain?.maxReorgDepth ?? 0
-  const undoing = undone === 1 ? '1 block is undone' : `${undone} blocks are undone`
+  const undoing = undone === 1 ? '1 block is reverted' : `${undone} blocks are reverted`
   return {
     usualSeconds: longestGap(foundSeconds, 0, struckSeconds),
     secondsWithoutProgress: longestGap(
@@ -113,7 +113,7 @@ export function chainThrough(
     what:
       what === 'crash'
         ? 'one node crashes'
-        : `${most} of ${deployment.nodes} nodes are cut off: both sides go on, and ${undoing} afterwards`,
+        : `${most} of ${deployment.nodes} nodes are partitioned off: both sides keep mining, and ${undoing} afterwards`,
     timeline,
     bucketSeconds: spacingSeconds,
     struckSeconds,

@@ -60,11 +60,11 @@ describe('a comparison', () => {
     expect(many?.perSecond).toBeGreaterThan(2 * (few?.perSecond ?? 0))
     expect(column.leaderCrash.secondsWithoutProgress).toBeGreaterThan(0.5)
     expect(column.leaderCrash.usualSeconds).toBeLessThan(0.2)
-    expect(column.partition.what).toBe('1 of 4 nodes are cut off, the leader among them')
+    expect(column.partition.what).toBe('1 of 4 nodes are partitioned off, the leader among them')
     expect(compared('raft', settings)).toEqual(column)
   })
 
-  test('of a chain has blocks, and goes on through both', () => {
+  test('of a chain has blocks, and survives a crash and a partition', () => {
     const column = compared('nakamoto', { ...settings, nodes: 5 })
     expect(column.verdict).toBe('held')
     expect(column.finality.depth).toBe(6)

@@ -81,7 +81,7 @@ export function checkComparison({ protocols, nodes, network, seed }: ComparisonS
     const { protocol } = planOf({ protocol: name, nodes, network, seed })
     if (protocol.shape !== 'log' && protocol.shape !== 'chain') {
       throw new ScenarioError(
-        `${protocol.title} cannot be compared: it has no log of requests; quorate list says which have`,
+        `${protocol.title} cannot be compared: it does not replicate a log; quorate list shows the protocols that do`,
       )
     }
     if (protocol.resilience.maximumFaulty(nodes) < 1) {

@@ -82,7 +82,7 @@ export function throughPartition(
       ...scenario,
       faults: [`partition:${groups}@${seconds(struckMicros)}+${seconds(lastingMicros)}`],
     },
-    `${away.length} of ${deployment.nodes} nodes are cut off${leads}`,
+    `${away.length} of ${deployment.nodes} nodes are partitioned off${leads}`,
   )
 }
 

@@ -11,7 +11,7 @@ const adopted = (height: number, disconnected: number, ...connected: string[]): 
   connected,
 })
 
-/** Three nodes that mine a, then b and its rival c, then d on c, at times in seconds. */
+/** Three nodes that mine a, then b and the competing c, then d on c, at times in seconds. */
 function figures(): ChainMetrics {
   const chain = new ChainMetrics(3)
   const at = (seconds: number, node: number, ...outputs: Output[]) => {
@@ -29,8 +29,8 @@ function figures(): ChainMetrics {
   return chain
 }
 
-describe('the figures of a chain', () => {
-  test('say what was mined, what of it stayed, and how deep it was rolled back', () => {
+describe('the metrics of a chain', () => {
+  test('count mined and stale blocks, and the deepest reorg', () => {
     const report = figures().report(['a', 'c', 'd'])
     expect(report).toMatchObject({ height: 3, blocks: 4, maxReorgDepth: 1 })
     expect(report.staleRate).toBeCloseTo(1 / 4)

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest'
 import { LatencyHistogram } from '../../simulator/latency-histogram.ts'
 import { withWaiting } from './client-latency.ts'
 
-test('an open wait counts once it is longer than usual, and ended ones stay as they are', () => {
+test('an outstanding operation counts once it exceeds p99, and finished ones are unchanged', () => {
   const ended = new LatencyHistogram()
   for (let i = 0; i < 1_000; i++) ended.record(100)
   const { latency, stillWaiting } = withWaiting(ended, [5, 99, 100, 7_000, 9_000])

@@ -22,7 +22,7 @@ test('an outage that lasts to the end of the run counts until then', () => {
   expect(longestOutageMs).toBeLessThan(40_100)
 })
 
-test('a pause in which no client asks is no outage', () => {
+test('idle time without requests is not an outage', () => {
   const metrics = metricsOf({ ...pbft, clients: 1, thinkTime: '5s', for: '30s' })
   expect(metrics.longestOutageMs).toBe(metrics.latencyMs?.max)
   expect(metrics.longestOutageMs).toBeLessThan(100)

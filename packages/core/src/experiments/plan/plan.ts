@@ -38,21 +38,29 @@ type WorkloadName = 'key-value' | 'store' | 'proposals' | 'payments' | 'none'
 
 /** A validated scenario with all defaults filled in. `planOf` creates it, and an `Experiment` runs it. */
 export interface Plan {
+  /** The scenario that the plan was made from. */
   readonly scenario: Scenario
   readonly protocol: Protocol
+  /** The planted bug, if there is one. */
   readonly mutant: Mutant | undefined
+  /** @internal */
   readonly node: AnyNodeClass
   readonly seed: number
   readonly nodes: number
+  /** @internal */
   readonly network: NetworkProfile
+  /** @internal */
   readonly synchrony: Synchrony
+  /** @internal */
   readonly faults: readonly Fault[]
   /** @internal Absent if the scenario scripts no request. */
   readonly requests?: readonly ScriptedRequest[]
   readonly chaos: boolean
+  /** @internal */
   readonly byzantine: ReadonlyMap<NodeId, ByzantineStrategy>
   /** The latest virtual time at which the run ends. */
   readonly endMicros: Micros
+  /** The number of decisions after which the run ends, if any. */
   readonly until: number | undefined
   readonly workload: WorkloadName
   readonly clients: number
@@ -63,10 +71,15 @@ export interface Plan {
   /** The share of operations that are reads; undefined for the default. */
   readonly readShare: number | undefined
   readonly variedRequests?: boolean
+  /** All of the protocol's parameters, including the defaults. */
   readonly parameters: ParameterValues
+  /** @internal */
   readonly passing: Passing
+  /** @internal */
   readonly disk: DiskModel
+  /** @internal */
   readonly costs: Costs
+  /** @internal */
   readonly hashShares: readonly number[]
   readonly membershipChanges: boolean
   /** @internal Manual faults that are injected after a number of events. */
@@ -161,7 +174,10 @@ function networkOf({ network }: Scenario, { shape }: Protocol): NetworkProfile {
 }
 
 function planWithSteps(plan: Plan, specs: readonly string[]): Plan {
-  if (plan.chaos) throw new ScenarioError('steps: chaos draws what steps list: give one of the two')
+  if (plan.chaos)
+    throw new ScenarioError(
+      'steps: listed steps cannot be combined with chaos: give one of the two',
+    )
   if (plan.requests)
     throw new ScenarioError('requests: steps list every request of a run: give one of the two')
   const why = whyNotToWithhold(plan)
@@ -201,7 +217,7 @@ export function whyNotToWithhold({
 }: Pick<Plan, 'protocol'> & Partial<Plan>): string | undefined {
   if (workload === 'store') return 'steps cannot list the watches and leases of the workload store'
   if (protocol.synchrony === 'synchronous' || protocol.longestOutageMicros)
-    return `${protocol.title} needs every message in time, and what steps do not list comes late`
+    return `${protocol.title} needs every message to arrive in time, but steps withhold those that they do not list`
   return undefined
 }
 
@@ -288,7 +304,7 @@ function endOf(scenario: Scenario, protocol: Protocol, parameters: ParameterValu
   if (scenario.for !== undefined) {
     const micros = parseDuration(scenario.for)
     if (micros === 0)
-      throw new RangeError(`'${scenario.for}' is no time to run: write one such as 60s`)
+      throw new RangeError(`'${scenario.for}' is not a valid duration: write one such as 60s`)
     return micros
   }
   const spacing = parameters.targetSpacingSeconds
@@ -322,7 +338,7 @@ function rateOf({ rate, thinkTime }: Scenario, workload: WorkloadName): number |
   if (rate === undefined) return undefined
   if (workload !== 'key-value') throw new RangeError(`'${workload}' has no rate: leave it out`)
   if (thinkTime !== undefined)
-    throw new RangeError('who acts at a rate does not wait a thinkTime: give one of the two')
+    throw new RangeError('an open-loop rate has no thinkTime: give one of the two')
   return rate
 }
 

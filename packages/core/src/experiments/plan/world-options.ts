@@ -15,6 +15,7 @@ import {
 } from './derived-settings.ts'
 import type { Plan } from './plan.ts'
 
+/** What an `Experiment` records and verifies, and its limit on operations. */
 export interface ExperimentOptions {
   /** Records every event, for a trace file or a diagram. */
   readonly recordTrace?: boolean
@@ -79,6 +80,7 @@ export function worldOptionsOf(
     verifyFold: options.verifyFold ?? false,
     // The fast path queues messages where these two faults cannot reach them.
     fastPath:
+      // `standIn` is @deprecated, but still accepted.
       (options.fastPath ?? options.standIn ?? true) &&
       !hasFault(plan, 'reset') &&
       !hasFault(plan, 'redeliver'),

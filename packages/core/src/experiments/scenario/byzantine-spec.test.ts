@@ -18,7 +18,7 @@ test('a strategy that is written as text is read back as the same strategy', () 
   )
 })
 
-test('a setting that is left out has its usual value', () => {
+test('an omitted setting has its default value', () => {
   const strategies = parseByzantine(['0=delayed', '1=twins', '2=corrupting'], 3, raft as never)
   expect([...strategies.values()].map(formatStrategy)).toEqual([
     'delayed:500ms',

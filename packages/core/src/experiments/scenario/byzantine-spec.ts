@@ -40,7 +40,7 @@ export function parseByzantine(
       throw new RangeError(`byzantine '${spec}': there is no node ${name}: ${known}`)
     }
     if (strategies.has(node))
-      throw new RangeError(`byzantine '${spec}': node ${node} has a strategy already: give it one`)
+      throw new RangeError(`byzantine '${spec}': node ${node} already has a strategy: give it one`)
     const strategy = parseStrategy(spec, text, protocol)
     const sinceMicros = since === undefined ? 0 : durationOf(spec, since, 0)
     strategies.set(node, sinceMicros === 0 ? strategy : { ...strategy, sinceMicros })
@@ -90,7 +90,7 @@ function shareOf(spec: string, text: string | undefined): number {
   if (text === undefined) return defaultProbability
   const share = shareIn(text)
   if (share === undefined)
-    throw new RangeError(`byzantine '${spec}': '${text}' is no share: write one such as 10%`)
+    throw new RangeError(`byzantine '${spec}': '${text}' is not a share: write one such as 10%`)
   return share
 }
 

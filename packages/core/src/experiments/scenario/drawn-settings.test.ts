@@ -110,7 +110,7 @@ describe('what is given', () => {
   })
 })
 
-test('a scenario that is planned as it is has the usual settings, with chaos or without', () => {
+test('a scenario that is planned as it is has the default settings, with chaos or without', () => {
   const scenario = { protocol: 'raft', seed: 7 }
   const plan = { ...planOf(scenario), scenario: undefined, chaos: true }
   expect({ ...planOf({ ...scenario, chaos: true }), scenario: undefined }).toEqual(plan)

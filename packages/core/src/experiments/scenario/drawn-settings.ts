@@ -36,6 +36,7 @@ export function campaignScenario(
 ): Scenario {
   const { protocol, mutant } = variantNamed(variant)
   const { workload, ...sizes } = settled ?? {}
+  // oxlint-disable-next-line vocabulary/no-retired-words -- a stream's name decides its numbers
   const plain: Partial<Scenario> = protocol.swarmSettings(new Random(seed).split('variety'), sizes)
   const draw = new Random(seed).split('triggers')
   const isTriggered =

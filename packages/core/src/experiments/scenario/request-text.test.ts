@@ -15,7 +15,7 @@ const commands: readonly KeyValueCommand[] = [
   { kind: 'compareAndSwap', key: 'k1', expected: undefined, value: 'v2' },
 ]
 
-test('what was asked for is remembered as text, and the text asks for the same', () => {
+test('a request is remembered as text, which parses to the same request', () => {
   const { forms, textOf } = remembered(raft.requests)
   const asked = commands.flatMap((command) => {
     const body = encodeCommand(command)
@@ -58,9 +58,9 @@ test('a command that these forms did not make has no text', () => {
 })
 
 test.each(['put k1', 'get', 'jump', 'put k1 v1 v2', 'get k1 by chance', 'configure a,b', ''])(
-  "'%s' is nothing to ask for",
+  "'%s' is not a request",
   (text) => {
-    expect(() => parseRequest(text)).toThrow('is nothing to ask for: write it like put k1 v1')
+    expect(() => parseRequest(text)).toThrow('is not a request: write it like put k1 v1')
   },
 )
 

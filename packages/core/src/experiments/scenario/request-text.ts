@@ -93,7 +93,7 @@ function keyValueText(command: KeyValueCommand): string {
  */
 export function parseRequest(text: string): ParsedRequest {
   const asked = requestIn(text)
-  if (!asked) throw new RangeError(`'${text}' is nothing to ask for: write it like ${forms}`)
+  if (!asked) throw new RangeError(`'${text}' is not a request: write it like ${forms}`)
   return asked
 }
 

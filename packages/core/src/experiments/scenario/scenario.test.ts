@@ -72,7 +72,7 @@ const isScenario = (data: unknown): boolean => {
   }
 }
 
-test('every right scenario passes, by our own rules and by the JSON Schema', () => {
+test('every valid scenario passes, by our own rules and by the JSON Schema', () => {
   fc.assert(
     fc.property(scenario, (data) => {
       expect(isScenario(data)).toBe(true)

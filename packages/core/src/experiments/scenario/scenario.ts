@@ -12,7 +12,9 @@ export interface Scenario {
   readonly protocol: string
   /** A one-line description. */
   readonly title?: string
+  /** The random seed (default: 1). */
   readonly seed?: number
+  /** The number of nodes (default: depends on the protocol). */
   readonly nodes?: number
   /** A profile (`lan`, `zones`, `wan`, `bitcoin`), or the contents of a network file. */
   readonly network?: string | { readonly [key: string]: unknown }
@@ -43,6 +45,7 @@ export interface Scenario {
   readonly until?: number
   /** `key-value`, `store` (or a planted bug of it, `store+read-without-quorum`), `proposals`, `payments` or `none`. */
   readonly workload?: string
+  /** The number of clients. */
   readonly clients?: number
   /** Closed-loop load: the delay between a reply and the client's next request, such as `20ms`. */
   readonly thinkTime?: string

@@ -22,9 +22,9 @@ export interface RecordedStep {
  */
 export function recordedSteps(experiment: Experiment): RecordedStep[] {
   const { trace } = experiment.world
-  const sent = messageFinder(experiment)
-  const asked = requestFinder(experiment)
-  const steps: RecordedStep[] = drawFinder(experiment).map((step) => ({ step, event: undefined }))
+  const sent = messageLookup(experiment)
+  const asked = requestLookup(experiment)
+  const steps: RecordedStep[] = drawSteps(experiment).map((step) => ({ step, event: undefined }))
   const seen = new Set<string>()
   for (let number = 0; number < trace.length; number++) {
     const step = stepOf(experiment, trace.at(number), sent, asked)
@@ -46,7 +46,7 @@ interface Sent {
   readonly nth: number
 }
 
-function messageFinder({ world, plan }: Experiment): Found<Sent> {
+function messageLookup({ world, plan }: Experiment): Found<Sent> {
   const { trace, journal } = world
   const counts = new Map<string, number>()
   const things = new Map<string, Sent[]>()
@@ -65,7 +65,7 @@ function messageFinder({ world, plan }: Experiment): Found<Sent> {
  * For each step, the values that were drawn in it. Steps that drew only zeros are left out: an
  * unlisted draw gives zero.
  */
-function drawFinder({ world }: Experiment): Step[] {
+function drawSteps({ world }: Experiment): Step[] {
   const values = new Map<string, number[]>()
   const drawn: Extract<Step, { readonly kind: 'draw' }>[] = []
   for (const { node, timeMicros, value } of world.journal?.drawings ?? []) {
@@ -87,7 +87,7 @@ type Asked = JournalRequest & { readonly operation: number; readonly command: st
  * Finds the latest request of a name that a node may have received by some time. A client may
  * repeat a request, and both copies of a twin may receive it.
  */
-function requestFinder({
+function requestLookup({
   world,
   plan,
   asked,
@@ -130,7 +130,7 @@ function stepOf(
   { world, plan }: Experiment,
   { event, kind, node, peer, detail, payload, timeMicros }: TraceEvent,
   sent: Found<Sent>,
-  asked: ReturnType<typeof requestFinder>,
+  asked: ReturnType<typeof requestLookup>,
 ): Step | undefined {
   const sentIn = world.causes?.of(event)
   switch (kind) {

@@ -51,7 +51,7 @@ describe.each(bugs)('a run of %s', (variant, maxEvents) => {
     expect(report.metrics.events).toBe(to.events)
   })
 
-  test('has no fault, step, liar or node left that it could do without', () => {
+  test('has no removable fault, step, Byzantine node or node left', () => {
     const { faults = [], steps = [], byzantine = [] } = scenario
     for (const fault of faults)
       expect(
@@ -159,7 +159,7 @@ test.each(['ben-or+stops-at-once', 'paxos+ballots-shared'])(
   },
 )
 
-test('if every message must come in time none is withheld, and no more nodes lie than are tolerated', () => {
+test('if every message must come in time none is withheld, and no more nodes are Byzantine than are tolerated', () => {
   const { given, shrunk } = shrunkRunOf('byzantine-generals+commander-believed')
   const { from, to, scenario } = shrunk
   expect(scenario.steps).toBeUndefined()

@@ -24,6 +24,7 @@ const longerEvents = 100
 /** The cost of setting a world up, counted in events. */
 const setupEvents = 200
 
+/** The options of `shrink`. */
 export interface ShrinkOptions {
   /** The budget: the total number of events that all trials may simulate (default: proportional to the run). */
   readonly maxEvents?: number
@@ -39,7 +40,9 @@ export interface Shrunk {
   readonly property: string
   /** The violation's message in the shrunk run. */
   readonly because: string
+  /** The size of the original run. */
   readonly from: RunSize
+  /** The size of the shrunk run. */
   readonly to: RunSize
   /** True if the result is minimal; false if the budget ran out first. */
   readonly complete: boolean

@@ -43,7 +43,7 @@ test.each(storeBugs)('the planted bug %s is found', (bug) => {
   expect(seeds.some(shows)).toBe(true)
 })
 
-test('it is refused where nodes may lie, and with listed steps', () => {
+test('it is rejected for BFT protocols, and with listed steps', () => {
   expect(() => planOf({ protocol: 'pbft', workload: 'store' })).toThrow("has no 'store'")
   expect(() => planOf({ protocol: 'raft', workload: 'store', steps: [] })).toThrow('cannot list')
 })

@@ -45,7 +45,7 @@ describe('a row', () => {
     expect(rows[0]).not.toHaveProperty('givenUp')
   })
 
-  test('says how many blocks of a chain those who lie have mined', () => {
+  test('says how many blocks of a chain the Byzantine nodes have mined', () => {
     const chain = { protocol: 'nakamoto', nodes: 3, until: 40, hashPower: [1, 2, 1] }
     const scenario = { ...chain, byzantine: ['1=selfish-mining'], seed: 1 }
     const row = sweepRun(0, scenario)
@@ -67,7 +67,7 @@ describe('a row', () => {
 })
 
 describe('a report', () => {
-  test('counts verdicts, and gives shares and figures with their intervals', () => {
+  test('counts verdicts, and gives shares and metrics with their intervals', () => {
     const { verdicts, points, doneRuns, complete } = sweepReport(plan, rows)
     expect([doneRuns, complete]).toEqual([40, true])
     expect(verdicts.held + verdicts.violated + verdicts.inconclusive).toBe(40)
@@ -159,7 +159,7 @@ describe('a report', () => {
 describe('a failing run', () => {
   const scenario = { protocol: 'paxos+ballots-shared', chaos: true }
 
-  test('is made smaller, always to the same one, which shows the same violation', () => {
+  test('is shrunk, always to the same one, which shows the same violation', () => {
     const seed = Array.from({ length: 200 }, (_, i) => i + 1).find(
       (each) => sweepRun(0, { ...scenario, seed: each }).verdict === 'violated',
     ) as number
@@ -174,7 +174,7 @@ describe('a failing run', () => {
     expect(() => shrunkRowFrom({ ...shrunk, scenario: { protocol: 1 } })).toThrow('protocol')
   })
 
-  test('that is not violated cannot be made smaller', () => {
+  test('without a violation cannot be shrunk', () => {
     expect(shrunkRun(0, { protocol: 'paxos', seed: 1 })).toBeUndefined()
   })
 })

@@ -115,7 +115,7 @@ describe('a wrong sweep is refused in one line that says where', () => {
   })
 })
 
-test('a sweep as data may leave out what is usual', () => {
+test('a sweep as data may omit the defaults', () => {
   expect(sweepFrom({ scenario: { protocol: 'raft' } })).toEqual({
     scenario: { protocol: 'raft' },
     vary: {},

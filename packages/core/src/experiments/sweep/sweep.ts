@@ -58,8 +58,11 @@ export class SweepPlan {
   readonly sweep: Sweep
   /** Identifies the sweep: the same for the same runs, whatever the title of their scenario. */
   readonly hash: string
+  /** Every combination of the varied values. */
   readonly points: readonly SweepPoint[]
+  /** @internal */
   readonly firstSeed: number
+  /** @internal */
   readonly seedCount: number
 
   /** @throws ScenarioError with a one-line message that says what is wrong, and at which point */
@@ -82,14 +85,17 @@ export class SweepPlan {
     this.hash = fingerprint({ points, first, last, ...drawSettings })
   }
 
+  /** The total number of runs. */
   get runs(): number {
     return this.points.length * this.seedCount
   }
 
+  /** The index in `points` of a run. */
   pointOf(run: number): number {
     return run % this.points.length
   }
 
+  /** The seed of a run. */
   seedOf(run: number): number {
     return this.firstSeed + Math.floor(run / this.points.length)
   }
@@ -100,6 +106,7 @@ export class SweepPlan {
     return { ...scenario, seed: this.seedOf(run) }
   }
 
+  /** The complete scenario of a run. */
   scenarioOf(run: number): Scenario {
     const given = this.givenOf(run)
     return this.sweep.drawSettings ? withDrawnSettings(given) : given
@@ -156,7 +163,7 @@ function pointsOf({ scenario, vary }: Sweep): SweepPoint[] {
       throw new ScenarioError(`vary.${field} has a value twice`)
     all = all.flatMap((settings) => values.map((value) => ({ ...settings, [field]: value })))
     if (all.length > maxPoints)
-      throw new ScenarioError(`what is varied makes more than ${maxPoints} points`)
+      throw new ScenarioError(`the varied fields give more than ${maxPoints} points`)
   }
   return all.map((settings) => {
     const label = labelOf(settings)

@@ -65,7 +65,7 @@ describe('a trace file', () => {
   test('that was cut anywhere is refused in one line', () => {
     for (let length = 0; length < file.length; length += length < 400 ? 1 : 37) {
       expect(refusal(file.subarray(0, length)), `cut at ${length}`).toMatch(
-        length === 0 ? /^the file is empty/ : /^the trace is cut off/,
+        length === 0 ? /^the file is empty/ : /^the trace is truncated/,
       )
     }
   })
@@ -78,7 +78,7 @@ describe('a trace file', () => {
         expect(refusal(damaged)).toMatch(
           place < 16
             ? /^(not a trace file|the trace has format)/
-            : /^the trace is (cut off|damaged)/,
+            : /^the trace is (truncated|damaged)/,
         )
       }),
       { numRuns: 1_000 },
@@ -104,7 +104,7 @@ describe('a trace file', () => {
     expect(refusal(Uint8Array.of(...file, 0))).toContain('the trace is damaged')
   })
 
-  test('that somebody made up is refused in one line, and its claims allocate nothing', () => {
+  test('that is forged is rejected in one line, and its claims allocate nothing', () => {
     const made = (json: string, events: number, rest: Uint8Array, names?: string): Uint8Array => {
       const writer = new Writer()
       writer.raw(encode(text, `quorate trace ${names === undefined ? 1 : 2}\n`).subarray(1))

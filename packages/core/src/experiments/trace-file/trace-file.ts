@@ -96,7 +96,7 @@ export function readTraceFile(source: TraceSource): RecordedRun {
 }
 
 const recordAgain = 'record it again with run --trace'
-const cutOff = `the trace is cut off, its end is missing: ${recordAgain}`
+const cutOff = `the trace is truncated: ${recordAgain}`
 const damaged = `the trace is damaged, its checksum is wrong: ${recordAgain}`
 
 function versionOf(source: TraceSource): number {

@@ -54,7 +54,7 @@ function run(scenario: Scenario): RunReport {
   return new Experiment(planOf(scenario)).complete().report(0)
 }
 
-describe('what a protocol does not assume', () => {
+describe('a broken assumption', () => {
   test('is decided for every kind of fault', () => {
     const kinds = faults.map(([fault]) => fault.split(/[:@]/)[0])
     const ofMessages = Object.keys(faultForms).filter((kind) =>
@@ -137,7 +137,7 @@ describe('what a protocol does not assume', () => {
       expect(run(campaignScenario(protocol, seed))).not.toHaveProperty('outside')
   })
 
-  test('includes more liars than it tolerates, and any liar if nobody may lie', () => {
+  test('includes more Byzantine nodes than it tolerates, and any under a crash-fault protocol', () => {
     const outside = (protocol: string, byzantine: string[], changes: Partial<Scenario> = {}) =>
       run({ protocol, byzantine, allowExcessFaults: true, for: '300ms', ...changes }).outside
     expect(outside('pbft', ['3=silent'], { nodes: 4 })).toBeUndefined()
@@ -145,7 +145,9 @@ describe('what a protocol does not assume', () => {
       '2 faulty nodes (1, 3) among 4: PBFT (n > 3f) tolerates 1',
     ])
     expect(outside('raft', ['0=silent'])).toBeUndefined()
-    expect(outside('raft', ['0=twins'])).toEqual(['0=twins:500ms: Raft assumes that no node lies'])
+    expect(outside('raft', ['0=twins'])).toEqual([
+      '0=twins:500ms: Raft assumes that no node is Byzantine',
+    ])
     expect(outside('byzantine-generals', [], { synchrony: 'async' })).toHaveLength(1)
   })
 
@@ -161,7 +163,7 @@ describe('what a protocol does not assume', () => {
   })
 })
 
-describe('a run outside of what its protocol assumes', () => {
+describe('a run outside the assumptions of its protocol', () => {
   test.each(['tendermint', 'hotstuff', 'raft'])(
     'of %s goes on after a lost disk, and shows that what is promised holds',
     (protocol) => {
@@ -193,7 +195,9 @@ describe('a run outside of what its protocol assumes', () => {
       seed: 1,
     })
     expect(report.verdict).toBe('violated')
-    expect(report.because).toMatch(/^agreement: .*; outside of what Tendermint assumes \(1 faulty/)
+    expect(report.because).toMatch(
+      /^agreement: .*; outside the assumptions of Tendermint \(1 faulty/,
+    )
   })
 
   const twoEquivocate: Scenario = {
@@ -214,7 +218,7 @@ describe('a run outside of what its protocol assumes', () => {
       const report = run({ ...twoEquivocate, seed })
       expect(report.verdict).toBe('violated')
       expect(report.because).toMatch(
-        /^state-machine safety: nodes [12] and [12] executed different batches.*; outside of what PBFT assumes \(2 faulty/,
+        /^state-machine safety: nodes [12] and [12] executed different batches.*; outside the assumptions of PBFT \(2 faulty/,
       )
       expect(report.properties.filter(({ witness }) => witness).map(({ name }) => name)).toEqual([
         'prepared certificates agree',
@@ -241,14 +245,14 @@ describe('a run outside of what its protocol assumes', () => {
     const lossy = (fault: string) => run({ protocol: 'ben-or', faults: [fault], for: '70s' })
     const healed = lossy('partition:0,1|2,3|4@0s+1s')
     expect(healed.verdict).toBe('violated')
-    expect(healed.because).toMatch(/^termination: .*; outside of what Ben-Or assumes/)
+    expect(healed.because).toMatch(/^termination: .*; outside the assumptions of Ben-Or/)
     expect(lossy('partition:0,1|2,3|4@0s')).toMatchObject({
       verdict: 'inconclusive',
-      because: 'termination: the network is still broken at the end',
+      because: 'termination: the network still has a fault at the end',
     })
   })
 
-  test('counts as inside until its fault strikes: a planted bug is still found before', () => {
+  test('counts as inside until its fault is injected: a planted bug is still found before', () => {
     const faults = ['crash:all@1s+100ms', 'disk-loss:1@1h']
     const found = Array.from({ length: 20 }, (_, seed) =>
       run({

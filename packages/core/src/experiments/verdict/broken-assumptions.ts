@@ -36,7 +36,7 @@ export function brokenAssumption(
   { protocol, parameters }: Pick<Plan, 'protocol' | 'parameters'>,
 ): string | undefined {
   const recovers = protocol.crashes === 'recover'
-  const staysDown = 'who crashes does not come back'
+  const staysDown = 'crashed nodes do not restart'
   switch (action.kind) {
     case 'heal':
     case 'duplicate':
@@ -105,13 +105,13 @@ function assumedOfClocks(
   { largestJumpMicros, largestDriftPpm }: Plan['protocol']['clocks'],
 ): string | undefined {
   if (action.kind === 'drift') {
-    const bound = `clocks drift by ${largestDriftPpm} ppm at the most`
+    const bound = `clocks drift by ${largestDriftPpm} ppm at most`
     return Math.abs(action.ppm) > largestDriftPpm ? bound : undefined
   }
   if (Math.abs(action.jumpMicros) <= largestJumpMicros) return undefined
   return largestJumpMicros === 0
     ? 'clocks do not jump'
-    : `clocks jump by ${timeSpan(largestJumpMicros)} at the most`
+    : `clocks jump by ${timeSpan(largestJumpMicros)} at most`
 }
 
 function assumedOfOutages(
@@ -120,7 +120,7 @@ function assumedOfOutages(
 ): string | undefined {
   if (maxMicros === undefined || (forMicros ?? Number.POSITIVE_INFINITY) <= maxMicros)
     return undefined
-  return `the network is not broken for longer than ${timeSpan(maxMicros)}`
+  return `no network fault lasts longer than ${timeSpan(maxMicros)}`
 }
 
 /** Checks for more Byzantine or permanently failed nodes than the protocol tolerates. */
@@ -132,7 +132,9 @@ function nodesOutside(
   if (family === 'proof-of-work') {
     const power = [...byzantine.keys()].reduce((sum, node) => sum + (hashShares[node] ?? 0), 0)
     const share = `${Math.round(power * 100)}% of the hash power`
-    return power >= 0.5 ? [`liars have ${share}: ${title} assumes ${resilience.bound}`] : []
+    return power >= 0.5
+      ? [`Byzantine nodes have ${share}: ${title} assumes ${resilience.bound}`]
+      : []
   }
   if (family !== 'byzantine') {
     // A silent or late node does nothing that a crashed or slow one does not do.
@@ -141,7 +143,7 @@ function nodesOutside(
     )
     return byzantineNodes.map(
       ([node, strategy]) =>
-        `${node}=${formatStrategy(strategy)}: ${title} assumes that no node lies`,
+        `${node}=${formatStrategy(strategy)}: ${title} assumes that no node is Byzantine`,
     )
   }
   const faulty = new Set<NodeId>(byzantine.keys())

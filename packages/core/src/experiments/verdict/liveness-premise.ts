@@ -12,12 +12,12 @@ export function obstacleOf(plan: Plan, world: World, faults: FaultDriver): strin
   )
   const maximum = plan.protocol.resilience.maximumFaulty(plan.nodes)
   if (faulty.length > maximum) {
-    return `${faulty.length} of ${plan.nodes} nodes are down or faulty, and ${plan.protocol.title} promises progress with at most ${maximum}`
+    return `${faulty.length} of ${plan.nodes} nodes are down or faulty, and ${plan.protocol.title} guarantees progress with at most ${maximum}`
   }
   if (plan.synchrony.kind === 'asynchronous' && plan.protocol.synchrony !== 'asynchronous') {
-    return `${plan.protocol.title} promises progress only once the network is timely`
+    return `${plan.protocol.title} guarantees progress only once the network is timely`
   }
-  if (faults.networkBroken) return 'the network is still broken at the end'
+  if (faults.networkBroken) return 'the network still has a fault at the end'
   return undefined
 }
 
@@ -25,7 +25,7 @@ export function obstacleOf(plan: Plan, world: World, faults: FaultDriver): strin
 function obstacleOfSteps(steps: readonly Step[]): string {
   const asks = steps.filter((step) => step.kind === 'ask')
   if (asks.length === 0 || asks.length < steps.length)
-    return 'what the steps of the run do not list is still to come'
+    return 'the run lists its steps, so other messages and timeouts are still pending'
   const requests = asks.map(
     ({ command, sentMicros }) => `'${command}@${formatDuration(sentMicros)}'`,
   )

@@ -20,7 +20,7 @@ export function missedFaults({ chaos }: Plan, faults: FaultDriver): string[] {
       .slice(0, maxOneSided)
       .map(
         ({ action, atMicros }) =>
-          `${action.kind} at ${formatDuration(atMicros)}: its targets left a side empty, so it separated nobody`,
+          `${action.kind} at ${formatDuration(atMicros)}: its targets left a side empty, so it separated no nodes`,
       ),
     ...[...untriggered].map(
       (fault) => `${formatFault(fault)}: the run ended while it waited for its trigger`,
@@ -34,7 +34,7 @@ function missedMessages(injected: readonly InjectedFault[]): string[] {
     const { otherMessages } = injection
     if (!otherMessages) return []
     const others = otherMessages.map(formatMessageName).join(', ')
-    const there = others === '' ? 'no message was' : `on their way were ${others}`
-    return [`${formatFault(injection)}: that message was not on its way; ${there}`]
+    const there = others === '' ? 'no message was' : `in flight were ${others}`
+    return [`${formatFault(injection)}: that message was not in flight; ${there}`]
   })
 }

@@ -10,7 +10,7 @@ describe('progress', () => {
     expect(progress.report(0, clients, second, 'an obstacle').held).toBe(true)
   })
 
-  test('is undecided while something stands in the way, or the time is too short', () => {
+  test('is inconclusive while its premise is not met, or the time is too short', () => {
     const progress = new Progress(5 * second, 'the last fault')
     expect(progress.report(2, clients, second, 'an obstacle').undecided).toBe('an obstacle')
     expect(progress.report(2, clients, second, undefined).undecided).toBe(

@@ -69,7 +69,7 @@ export function verdictOf(
     if (first === undefined) return { verdict: 'violated', because }
     return {
       verdict: 'violated',
-      because: `${because}; outside of what ${title} assumes (${first})`,
+      because: `${because}; outside the assumptions of ${title} (${first})`,
     }
   }
   const open = properties.find((property) => property.undecided)

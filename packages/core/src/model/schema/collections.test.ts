@@ -138,7 +138,7 @@ describe('map', () => {
     expect(copy).toEqual(new Map([[1, { next: 5, inFlight: [7] }]]))
   })
 
-  it('tells maps apart whose keys or values changed places', () => {
+  it('tells maps apart whose keys or values are swapped', () => {
     const type = perNode(natural)
     const hash = (...entries: [number, number][]): number => type.hash(0, new Map(entries))
     expect(hash([1, 2], [2, 1])).not.toBe(hash([1, 1], [2, 2]))

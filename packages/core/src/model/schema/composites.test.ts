@@ -125,7 +125,7 @@ describe('struct', () => {
 })
 
 describe('union', () => {
-  it('is the place of its kind and the fields of that kind', () => {
+  it('is the index of its kind and the fields of that kind', () => {
     expect([...encode(Vote, { kind: 'nothing' })]).toEqual([2])
     const ask: Vote = { kind: 'ask', term: 4, last: { index: 9, term: 3 } }
     expect([...encode(Vote, ask)]).toEqual([0, 4, 9, 3])

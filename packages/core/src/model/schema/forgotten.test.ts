@@ -18,7 +18,7 @@ describe('a part that the schema does not declare', () => {
     log: [Entry({ term: 1, body: Uint8Array.of(1) })],
   })
 
-  test('is named by its place, deep inside a state', () => {
+  test('is named by its path, deep inside a state', () => {
     checkNoFieldForgotten(fields, state({ value: 1 }))
     expect(() => checkNoFieldForgotten(fields, state({ value: 1, leader: 0 }))).toThrow(
       'the schema forgets state.slots[7].leader: declare it there, or do not keep it',

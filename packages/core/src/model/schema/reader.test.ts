@@ -6,7 +6,7 @@ import { byteStrings, naturals, texts } from './testing/any-type.ts'
 const readerOf = (...bytes: number[]): Reader => new Reader(Uint8Array.from(bytes))
 
 describe('a natural number', () => {
-  it('is written seven bits a byte, lowest first, and read back', () => {
+  it('is written as a varint, and read back', () => {
     const written = (value: number): number[] => {
       const writer = new Writer()
       writer.natural(value)

@@ -163,14 +163,14 @@ describe('bigNatural', () => {
 describe('oneOf', () => {
   const role = oneOf('follower', 'candidate', 'leader')
 
-  it('is the place of a name in the list', () => {
+  it('is the index of a name in the list', () => {
     expect(bytesOf(role, 'follower')).toEqual([0])
     expect(bytesOf(role, 'leader')).toEqual([2])
     expect(decode(role, Uint8Array.of(1))).toBe('candidate')
     expect(role.initial()).toBe('follower')
   })
 
-  it('refuses a place and a name that are not in the list', () => {
+  it('rejects an index and a name that are not in the list', () => {
     for (let byte = 3; byte < 256; byte += 1) refuses(role, byte)
     expect(() => encode(role, 'king' as 'leader')).toThrow(RangeError)
     expect(() => encode(role, 'constructor' as 'leader')).toThrow(RangeError)

@@ -182,27 +182,27 @@ function bigToBytes(value: bigint): Uint8Array {
 export function oneOf<const N extends readonly [string, ...string[]]>(
   ...names: N
 ): Type<N[number]> {
-  const places = new Map<string, number>(names.map((name, place) => [name, place]))
-  if (places.size < names.length) throw new RangeError(`a name comes twice: ${names.join(', ')}`)
+  const indexes = new Map<string, number>(names.map((name, index) => [name, index]))
+  if (indexes.size < names.length) throw new RangeError(`a name comes twice: ${names.join(', ')}`)
   if (names.length > 256) throw new RangeError(`one of ${names.length} names: 256 at most`)
-  const placeOf = (value: string): number => {
-    const place = places.get(value)
-    if (place === undefined) throw new RangeError(`'${value}' is not one of ${names.join(', ')}`)
-    return place
+  const indexOf = (value: string): number => {
+    const index = indexes.get(value)
+    if (index === undefined) throw new RangeError(`'${value}' is not one of ${names.join(', ')}`)
+    return index
   }
   return {
     ...primitive,
     name: names.join(' | '),
     minimumBytes: 1,
     initial: () => names[0],
-    write: (writer, value) => writer.byte(placeOf(value)),
+    write: (writer, value) => writer.byte(indexOf(value)),
     read: (reader) => {
       const name = names[reader.byte()]
       if (name === undefined) throw new DecodeError(`none of ${names.join(', ')}`)
       return name
     },
     size: () => 1,
-    hash: (hash, value) => mix(hash, placeOf(value)),
+    hash: (hash, value) => mix(hash, indexOf(value)),
     compare: ascending,
   }
 }

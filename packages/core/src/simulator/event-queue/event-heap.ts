@@ -32,22 +32,22 @@ export class EventHeap {
 
   /** Sifts an event up from a hole. */
   #rise(event: ScheduledEvent, gap: number): void {
-    let place = gap
-    for (; place > 0; place = (place - 1) >> 1) {
-      const parent = this.#at((place - 1) >> 1)
+    let index = gap
+    for (; index > 0; index = (index - 1) >> 1) {
+      const parent = this.#at((index - 1) >> 1)
       if (comesBefore(parent, event)) break
-      this.#put(parent, place)
+      this.#put(parent, index)
     }
-    this.#put(event, place)
+    this.#put(event, index)
     this.firstMicros = this.#at(0).timeMicros
   }
 
-  #at(place: number): ScheduledEvent {
-    return this.events[place] as ScheduledEvent
+  #at(index: number): ScheduledEvent {
+    return this.events[index] as ScheduledEvent
   }
 
-  #put(event: ScheduledEvent, place: number): void {
-    this.events[place] = event
-    event.heapIndex = place
+  #put(event: ScheduledEvent, index: number): void {
+    this.events[index] = event
+    event.heapIndex = index
   }
 }

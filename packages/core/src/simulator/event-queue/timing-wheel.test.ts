@@ -221,7 +221,7 @@ describe('a timing wheel', () => {
     expect(popped(wheel)).toEqual(['new@61000000', 'late@70000000', 'later@70000001'])
   })
 
-  test('does not let a handle cancel another event that came to lie in the same place', () => {
+  test('does not let a handle cancel another event that reuses its slot', () => {
     const wheel = new TimingWheel()
     const first = wheel.schedule(1, eventKind, 0, 0, 0, 'first')
     expect(wheel.cancel(first)).toBe(true)

@@ -122,6 +122,7 @@ export class FastPathDriver {
 export function fastPathDriverOf(world: World): FastPathDriver | undefined {
   const { options } = world
   const { protocol, checkers, costs } = options
+  // `standIn` is @deprecated, but still accepted.
   if ((options.fastPath ?? options.standIn) === false || options.schedule || options.recordSendings)
     return undefined
   if (options.verifyFold || checkers.some(({ stepped, written }) => stepped ?? written))

@@ -27,7 +27,7 @@ test('the same seed draws the same faults, another seed others', () => {
   expect(draw(2)).not.toEqual(draw(1))
 })
 
-test('every fault strikes in time, ends, and can be written and read back', () => {
+test('every fault starts in time, ends, and can be written and read back', () => {
   for (let seed = 0; seed < 200; seed++) {
     for (const fault of draw(seed)) {
       expect(fault.atMicros).toBeLessThan(limits.untilMicros)

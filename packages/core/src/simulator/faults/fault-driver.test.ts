@@ -55,7 +55,7 @@ const every5 = (from: number, to: number): number[] =>
   Array.from({ length: (to - from) / 5 + 1 }, (_, i) => from + i * 5)
 
 describe('a fault of the network', () => {
-  test('partition: the groups do not hear each other; those in none hear all', () => {
+  test('partition: the groups cannot reach each other; nodes in none reach all', () => {
     const { one, two } = heard(['partition:0,2|1,3@25ms+40ms'])
     expect(one).toEqual(['10', '20', '70', '80', '90'])
     expect(two).toEqual(every10(10, 90))
@@ -67,7 +67,7 @@ describe('a fault of the network', () => {
     expect(heard(['cut:1>0@25ms+40ms']).one).toEqual(every10(10, 90))
   })
 
-  test('isolate: the node hears nothing and is not heard, by clients neither', () => {
+  test('isolate: the node can neither send nor receive, even with clients', () => {
     expect(heard(['isolate:1@25ms+40ms'])).toEqual({
       one: ['10', '20', '70', '80', '90'],
       two: every10(10, 90),
@@ -105,7 +105,7 @@ describe('a fault of the network', () => {
     expect(world.log(1)).toEqual(['35000 a from 0', '71000 b from 0'])
   })
 
-  test('ends alone: another that overlaps it stays in force', () => {
+  test('ends alone: another that overlaps it stays active', () => {
     const { one, two } = heard(['partition:0|1@15ms+50ms', 'partition:0|2@35ms+50ms'])
     expect(one).toEqual(['10', '70', '80', '90'])
     expect(two).toEqual(['10', '20', '30', '90'])
@@ -227,7 +227,7 @@ describe('a fault of a node', () => {
 })
 
 describe('a target', () => {
-  test('of a role is whoever plays it when the fault strikes', () => {
+  test('of a role is the node that has it when the fault is injected', () => {
     const { world } = underFaults(['crash:king@20ms', 'crash:king@40ms'])
     const crown: Action = record('crown')
     world.tell(2, 10_000, crown)
@@ -258,7 +258,7 @@ describe('a target', () => {
 })
 
 describe('healing for good', () => {
-  test('ends everything that is in force, and lets nothing more strike', () => {
+  test('ends all active faults, and injects no more faults', () => {
     const { world, driver } = underFaults([
       'crash:0@10ms',
       'pause:1@10ms+80ms',
@@ -296,7 +296,7 @@ describe('healing for good', () => {
     expect(world.world.trace.length).toBe(events)
   })
 
-  test('leaves what strikes by hand afterwards its whole length', () => {
+  test('lets a later intervention last its full duration', () => {
     const { world, driver } = underFaults([])
     driver.healForGood()
     driver.inject(parseFault('crash:1@0s+20ms', 5, []))

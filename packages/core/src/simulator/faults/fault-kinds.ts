@@ -13,27 +13,27 @@ export interface FaultKind {
 
 const descriptions: { readonly [kind in FaultAction['kind']]: Omit<FaultKind, 'form'> } = {
   crash: {
-    what: 'Nodes stop, and lose what was not yet on disk. They start again after the time, or never.',
+    what: 'Nodes crash and lose their unsynced writes. They restart after the duration, if one is given.',
     example: 'crash:leader@5s+3s',
   },
   restart: {
-    what: 'Nodes that have crashed start again, with what their disks hold.',
+    what: 'Crashed nodes restart and recover from their disks.',
     example: 'restart:all@9s',
   },
   pause: {
-    what: 'Nodes stand still, as during a long garbage collection: messages and timers wait for them.',
+    what: 'Nodes are suspended, as in a long GC pause. Their messages and timers wait.',
     example: 'pause:2@5s+1s',
   },
   partition: {
-    what: 'Groups of nodes cannot reach each other. A node in no group reaches all.',
+    what: 'The network splits into groups that cannot reach each other. A node in no group reaches all.',
     example: 'partition:0,1|2,3,4@10s+5s',
   },
   cut: {
-    what: 'Messages from some nodes to others are lost; the way back is open.',
+    what: 'An asymmetric partition: messages from some nodes to others are lost, but not in reverse.',
     example: 'cut:0,1>2@10s+5s',
   },
   isolate: {
-    what: 'Nodes are cut off from all others, in both directions.',
+    what: 'Nodes are partitioned from all others, in both directions.',
     example: 'isolate:leader@5s+3s',
   },
   reset: {
@@ -41,7 +41,7 @@ const descriptions: { readonly [kind in FaultAction['kind']]: Omit<FaultKind, 'f
     example: 'reset:leader@5s',
   },
   redeliver: {
-    what: 'Some messages that nodes received long ago, also before a restart, arrive again.',
+    what: 'Some old messages arrive again, including ones from before a restart.',
     example: 'redeliver:all@5s',
   },
   loss: {
@@ -49,7 +49,7 @@ const descriptions: { readonly [kind in FaultAction['kind']]: Omit<FaultKind, 'f
     example: 'loss:5%@0s',
   },
   duplicate: {
-    what: 'A share of all messages arrives twice.',
+    what: 'A share of all messages is duplicated.',
     example: 'duplicate:5%@0s',
   },
   reorder: {
@@ -57,59 +57,59 @@ const descriptions: { readonly [kind in FaultAction['kind']]: Omit<FaultKind, 'f
     example: 'reorder:5%@0s',
   },
   delay: {
-    what: 'Every message takes this much longer.',
+    what: 'The latency of every message increases by this much.',
     example: 'delay:50ms@5s+5s',
   },
   slow: {
-    what: 'Everything that nodes compute takes this many times as long.',
+    what: 'The CPUs of nodes are slowed down by this factor.',
     example: 'slow:leader:10x@5s+5s',
   },
   clock: {
-    what: 'The clocks of nodes jump, forwards or backwards; after the time, if one is given, back again.',
+    what: 'The clocks of nodes jump forwards or backwards. They jump back after the duration, if one is given.',
     example: 'clock:1:-2s@5s',
   },
   drift: {
-    what: 'The clocks of nodes run too fast, or too slowly, by this many parts in a million.',
+    what: 'The clocks of nodes run fast or slow by this many parts per million.',
     example: 'drift:0:200ppm@5s',
   },
   'disk-slow': {
-    what: 'The disks of nodes take this many times as long.',
+    what: 'The disks of nodes are slowed down by this factor.',
     example: 'disk-slow:all:10x@5s+5s',
   },
   'disk-lies': {
-    what: 'Disks say that a write is durable before it is: a crash loses it.',
+    what: 'Disks ignore fsync: they acknowledge writes that a crash can still lose.',
     example: 'disk-lies:all@0s',
   },
   'disk-loss': {
-    what: 'Nodes crash and lose all that is on their disks. They start again, empty, after the time.',
+    what: 'Nodes crash and their disks are wiped. They restart empty after the duration.',
     example: 'disk-loss:3@5s+1s',
   },
   'disk-corrupt': {
-    what: 'Nodes crash, and a record on their disks is damaged: its checksum shows it, and they stay down.',
+    what: 'Nodes crash, and a record on their disks is corrupted. They detect that by its checksum, and stay down.',
     example: 'disk-corrupt:1@5s',
   },
   heal: {
-    what: 'Every fault of the network ends. Nodes, clocks and disks stay as they are.',
+    what: 'All network faults end. Nodes, clocks and disks stay as they are.',
     example: 'heal@20s',
   },
   drop: {
-    what: 'One message is lost on its way.',
+    what: 'One message in flight is dropped.',
     example: 'drop:1>0:requestVote@152ms@160ms',
   },
   deliver: {
-    what: 'One message on its way arrives now.',
+    what: 'One message in flight is delivered now.',
     example: 'deliver:1>0:requestVote@152ms@160ms',
   },
   hold: {
-    what: 'One message arrives this much later than it would have.',
+    what: 'One message in flight is delayed by the duration.',
     example: 'hold:1>0:requestVote@152ms@160ms+50ms',
   },
   repeat: {
-    what: 'One message arrives twice, the second time this much after the first.',
+    what: 'One message in flight is duplicated. The copy arrives later by the duration.',
     example: 'repeat:1>0:requestVote@152ms@160ms+5ms',
   },
   reseed: {
-    what: 'Other luck: what is drawn from then on comes from this seed.',
+    what: 'The run is reseeded: all later random numbers come from this seed.',
     example: 'reseed:9@5s',
   },
 }

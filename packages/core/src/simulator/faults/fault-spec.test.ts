@@ -58,7 +58,7 @@ test('a fault is data: what, when, and for how long', () => {
 
 test.each([
   ['crash:9@5s', "fault 'crash:9@5s': there is no node 9: the nodes are 0 to 4"],
-  ['crash:king@5s', "'king' is no target"],
+  ['crash:king@5s', "'king' is not a target"],
   ['crash:leader', 'write it like crash:TARGET@5s+3s'],
   ['explode:1@5s', "unknown kind 'explode'"],
   ['crash:1@-5s', "'-5s' is not a time"],
@@ -71,26 +71,29 @@ test.each([
   ['cut:0,1@5s', 'write it like cut:0,1>2@10s+5s'],
   ['crash:1,1@5s', 'node 1 is named twice'],
   ['drift:1:fast@5s', "'fast' is not a drift"],
-  ['drift:1:600000ppm@5s', "'600000ppm' is too much: a clock drifts by 500000ppm at most"],
+  ['drift:1:600000ppm@5s', "'600000ppm' is too large: a clock drifts by 500000ppm at most"],
   ['slow:1:10x:20x@5s', 'write it like slow:TARGET:10x@5s+5s'],
   ['slow:1:0.5x@5s', "'0.5x' is not a factor"],
   ['slow:1:1000001x@5s', "'1000001x' is not a factor"],
   ['heal:1@5s', 'write it like heal@20s'],
-  ['heal@5s+1s', 'a heal does not last'],
-  ['restart:1@5s+1s', 'a restart does not last'],
-  ['crash:@5s', "'' is no target"],
+  ['heal@5s+1s', 'a heal has no duration'],
+  ['restart:1@5s+1s', 'a restart has no duration'],
+  ['crash:@5s', "'' is not a target"],
   ['crash:1@5s+', 'write it like crash:TARGET@5s+3s'],
   ['crash:1@5s+3s+4s', "'3s+4s' is not a time"],
-  ['crash:1@40000d', "'40000d' is too long a time"],
+  ['crash:1@40000d', "'40000d' is too long"],
   ['partition:0,1||2@5s', "'' is not a node"],
   ['crash:1@5s@6s', 'write it like crash:TARGET@5s+3s'],
   ['drop:1@5s', 'with a MESSAGE like 1>0:requestVote@152ms'],
   ['drop:1>0:requestVote@152ms', 'with a MESSAGE like 1>0:requestVote@152ms'],
   ['drop:1>9:requestVote@152ms@160ms', 'there is no node 9: the nodes are 0 to 4'],
-  ['drop:1>0:requestVote@152ms@160ms+5ms', 'a drop does not last'],
-  ['reseed:luck@5s', "'luck' is no seed: write a whole number, like reseed:SEED@5s"],
-  ['reseed:9@5s+1s', 'a reseed does not last'],
-  ['hold:1>0:requestVote@152ms@160ms', 'say for how long: write it like hold:MESSAGE@160ms+50ms'],
+  ['drop:1>0:requestVote@152ms@160ms+5ms', 'a drop has no duration'],
+  ['reseed:lucky@5s', "'lucky' is not a seed: write an integer, like reseed:SEED@5s"],
+  ['reseed:9@5s+1s', 'a reseed has no duration'],
+  [
+    'hold:1>0:requestVote@152ms@160ms',
+    'the duration is missing: write it like hold:MESSAGE@160ms+50ms',
+  ],
   ['constructor:1@5s', "unknown kind 'constructor'"],
   ['', 'write it like crash:TARGET@5s+3s or partition:'],
 ])('%s is refused with one line: %s', (spec, reason) => {
@@ -108,7 +111,7 @@ test('the kind of a message is one of the protocol, in capitals or not', () => {
     formatFault(parseFault(`drop:1>0:${kind}@1s@2s`, 5, roles, ['requestVote', 'heartbeat']))
   expect(read('requestvote')).toBe('drop:1>0:requestVote@1s@2s')
   expect(() => read('requestVot')).toThrow(
-    "'requestVot' is no kind of message: there are requestVote, heartbeat (Did you mean requestVote?)",
+    "'requestVot' is not a message kind: there are requestVote, heartbeat (Did you mean requestVote?)",
   )
 })
 

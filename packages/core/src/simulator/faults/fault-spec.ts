@@ -67,9 +67,9 @@ export function parseFault(
       ? { kind: named, message: parseMessage(what ?? '', nodes, messages, form) }
       : parseAction(named, what ?? '', names, form)
     if (duration !== undefined && isMomentary(action))
-      throw new RangeError(`a ${action.kind} does not last: write it like ${form}`)
+      throw new RangeError(`a ${action.kind} has no duration: write it like ${form}`)
     if (duration === undefined && action.kind === 'hold')
-      throw new RangeError(`say for how long: write it like ${form}`)
+      throw new RangeError(`the duration is missing: write it like ${form}`)
     return {
       action,
       ...timing,
@@ -109,7 +109,7 @@ function parseMessage(
   if (message !== undefined) return { ...name, message }
   const near = didYouMean(name.message, known)
   throw new RangeError(
-    `'${name.message}' is no kind of message: there are ${known.join(', ') || 'none'}${near}`,
+    `'${name.message}' is not a message kind: there are ${known.join(', ') || 'none'}${near}`,
   )
 }
 
@@ -156,7 +156,7 @@ function parseAction(kind: string, what: string, names: TargetNames, form: strin
       if (!ppm) throw new RangeError(`'${second}' is not a drift: write it like 200ppm`)
       if (Math.abs(Number(ppm[1])) > largestDriftPpm)
         throw new RangeError(
-          `'${second}' is too much: a clock drifts by ${largestDriftPpm}ppm at most`,
+          `'${second}' is too large: a clock drifts by ${largestDriftPpm}ppm at most`,
         )
       return { kind, target: target(first), ppm: Number(ppm[1]) }
     }
@@ -164,7 +164,7 @@ function parseAction(kind: string, what: string, names: TargetNames, form: strin
       return { kind }
     case 'reseed':
       if (!/^\d+$/.test(what) || !Number.isSafeInteger(Number(what)))
-        throw new RangeError(`'${what}' is no seed: write a whole number, like ${form}`)
+        throw new RangeError(`'${what}' is not a seed: write an integer, like ${form}`)
       return { kind, seed: Number(what) }
     default:
       throw new RangeError(`unknown kind '${kind}'`)

@@ -36,7 +36,7 @@ export function parseTarget(text: string, names: TargetNames): Target {
   if (group) return { kind: 'members', group }
   const known = [...roles, ...groups, 'quorum', ...drawnTargets]
   throw new RangeError(
-    `'${text}' is no target: name ${targetForms}${roles.length > 0 ? ` (the roles are ${roles.join(', ')})` : ''}${didYouMean(text, known)}`,
+    `'${text}' is not a target: name ${targetForms}${roles.length > 0 ? ` (the roles are ${roles.join(', ')})` : ''}${didYouMean(text, known)}`,
   )
 }
 

@@ -26,7 +26,7 @@ export function parseDuration(text: string): Micros {
   }
   const micros = Math.round(Number(match[1]) * (microsPerUnit[match[2] as string] as number))
   if (micros > maxMicros)
-    throw new RangeError(`'${text}' is too long a time: write at most 36525d, a hundred years`)
+    throw new RangeError(`'${text}' is too long: write at most 36525d, a hundred years`)
   return micros
 }
 

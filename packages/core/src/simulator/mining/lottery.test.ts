@@ -62,7 +62,7 @@ describe('the lottery', () => {
     expect(lottery.drawDelayMicros()).toBeUndefined()
   })
 
-  test('vouches for the ids that it minted, at their difficulty, and for no others', () => {
+  test('accepts the ids that it minted, at their difficulty, and for no others', () => {
     const lottery = lotteryOf([1])
     const header = Uint8Array.from({ length: 80 }, (_, i) => i)
     const blocks = Array.from({ length: 20 }, (_, i) => lottery.mint(header, 100 + (i % 2)))

@@ -108,10 +108,10 @@ describe('a table of latencies', () => {
 
   test.each([
     ['', /^a table of latencies names its regions in the first row/],
-    [',a,b\na,0,x\nb,1,0', /^line 2: 'x' is no latency: write milliseconds, such as 12.5$/],
-    [',a,b\na,0,-5\nb,1,0', /^line 2: '-5' is no latency/],
-    [',a,b\na,0,1\n\nc,1,0', /^line 4: 'c' is none of the regions in line 1$/],
-    [',a,b\na,0,1\na,1,0', /^line 3: 'a' has a row already, in line 2$/],
+    [',a,b\na,0,x\nb,1,0', /^line 2: 'x' is not a latency: write milliseconds, such as 12.5$/],
+    [',a,b\na,0,-5\nb,1,0', /^line 2: '-5' is not a latency/],
+    [',a,b\na,0,1\n\nc,1,0', /^line 4: 'c' is not one of the regions in line 1$/],
+    [',a,b\na,0,1\na,1,0', /^line 3: 'a' already has a row, in line 2$/],
     [',a,a\na,0,1', /^line 1: the region 'a' is named twice$/],
     [',a,b\na,0,1,2\nb,1,0', /^line 2 has 3 latencies for 2 regions$/],
     [';a;b\na;0;1,234\nb;1;0', /^line 2: '1,234' may have a decimal comma or thousands/],
@@ -121,10 +121,10 @@ describe('a table of latencies', () => {
       '0,5,7\n5,0,9\n7,9,0',
       /^line 1 has only numbers: the first row of a table names its regions$/,
     ],
-    [';a;b\na;0;12.5\nb;1,5;0', /^line 2: '12.5' is no number with a decimal comma/],
-    [',a,b\na,0,1 2\nb,1,0', /^line 2: '1 2' is no number with a decimal point/],
-    [',a,b\na,0,"1"x\nb,1,0', /^line 2: '1x' is no latency/],
-    [',a,b\na,0,1constructor\nb,1,0', /^line 2: '1constructor' is no latency/],
+    [';a;b\na;0;12.5\nb;1,5;0', /^line 2: '12.5' is not a number with a decimal comma/],
+    [',a,b\na,0,1 2\nb,1,0', /^line 2: '1 2' is not a number with a decimal point/],
+    [',a,b\na,0,"1"x\nb,1,0', /^line 2: '1x' is not a latency/],
+    [',a,b\na,0,1constructor\nb,1,0', /^line 2: '1constructor' is not a latency/],
     ['RTT (µs),a,b\na,0,1\nb,1,0', /^line 1 says 'RTT \(µs\)', but a number without a unit/],
     ['In seconds\n,a,b\na,0,1\nb,1,0', /^line 1 says 'In seconds', but a number without a unit/],
     ['One-way delay\n,a,b\na,0,1\nb,1,0', /^line 1 says 'One-way delay', but a table holds round/],
@@ -133,7 +133,7 @@ describe('a table of latencies', () => {
   })
 })
 
-test('what cloudping.co answers is a network', () => {
+test('a response of cloudping.co is a network', () => {
   const data = { Paris: { Paris: 0, Berlin: 20.5 }, Berlin: { Paris: 22, Berlin: 0.25 } }
   expect(latencyPairs({ metadata: { unit: 'milliseconds' }, data })).toEqual(two)
   expect(latencyPairs({ regions: ['a'], roundTripMs: [[0]] })).toBeUndefined()

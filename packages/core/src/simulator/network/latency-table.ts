@@ -67,9 +67,11 @@ export function latencyTable(text: string): MeasuredNetwork {
         `line ${line} does not begin with the name of its region: add a first column with the names of line ${header.line}`,
       )
     if (column === undefined)
-      throw new RangeError(`line ${line}: '${name}' is none of the regions in line ${header.line}`)
+      throw new RangeError(
+        `line ${line}: '${name}' is not one of the regions in line ${header.line}`,
+      )
     if (lines[column] !== undefined)
-      throw new RangeError(`line ${line}: '${name}' has a row already, in line ${lines[column]}`)
+      throw new RangeError(`line ${line}: '${name}' already has a row, in line ${lines[column]}`)
     if (values.length > regions.length)
       throw new RangeError(
         `line ${line} has ${values.length} latencies for ${regions.length} regions`,
@@ -172,14 +174,16 @@ function msIn(cell: string, line: number, sign: '.' | ',' | undefined): number |
     )
   if (!(sign === ',' ? withDecimalComma : withDecimalPoint).test(number))
     throw new RangeError(
-      `line ${line}: '${cell}' is no number with a decimal ${sign === ',' ? 'comma, as other cells have' : 'point'}: write all numbers in the same way`,
+      `line ${line}: '${cell}' is not a number with a decimal ${sign === ',' ? 'comma, as other cells have' : 'point'}: write all numbers in the same way`,
     )
   const thousands = sign === ',' ? /[.\s]/g : /[,\s]/g
   return Number(number.replace(thousands, '').replace(',', '.') + power) * scale
 }
 
 function noLatency(cell: string, line: number): RangeError {
-  return new RangeError(`line ${line}: '${cell}' is no latency: write milliseconds, such as 12.5`)
+  return new RangeError(
+    `line ${line}: '${cell}' is not a latency: write milliseconds, such as 12.5`,
+  )
 }
 
 /** The table's decimal separator; undefined if no cell shows it. */

@@ -136,11 +136,11 @@ describe('a network file', () => {
 test('a network file is refused if its name is empty, its unit is another, or a key is repeated', () => {
   const file = { regions: ['a'], roundTripMs: [[1]] }
   expect(parseNetwork({ ...file, unit: 'millisecond, round trip' }).name).toBe('file')
-  expect(() => parseNetwork({ ...file, name: ' ' })).toThrow('a text that is not empty')
+  expect(() => parseNetwork({ ...file, name: ' ' })).toThrow('a non-empty string')
   for (const unit of ['seconds', 'µs', 'ms, one way', 1]) {
     expect(() => parseNetwork({ ...file, unit })).toThrow('it must be milliseconds, round trip')
   }
   expect(() => normalizeNetwork({ ...file, jitter: 0, Jitter: 1 })).toThrow(
-    "'Jitter' is there twice",
+    "'Jitter' appears twice",
   )
 })

@@ -53,7 +53,7 @@ export function parseNetwork(json: unknown): NetworkProfile {
   const { jitter = defaultJitter, ordered = true, name = 'file' } = file
   check(isNumber(jitter, 0, 1), 'jitter', jitter, 'a number from 0 to 1')
   check(typeof ordered === 'boolean', 'ordered', ordered, 'true or false')
-  check(typeof name === 'string' && name.trim() !== '', 'name', name, 'a text that is not empty')
+  check(typeof name === 'string' && name.trim() !== '', 'name', name, 'a non-empty string')
   checkUnit(file.unit, file.oneWayLatencyMs === undefined ? 'roundTripMs' : 'oneWayLatencyMs')
   return {
     name,
@@ -104,7 +104,8 @@ export function normalizeNetwork(data: object): { readonly [key: string]: unknow
   for (const [typed, value] of Object.entries(data)) {
     if (value === null) continue
     const key = normalizeKey(typed)
-    if (meant.has(key)) throw new RangeError(`'${typed}' is there twice, as '${key}': give it once`)
+    if (meant.has(key))
+      throw new RangeError(`'${typed}' appears twice, also as '${key}': give it once`)
     meant.set(key, texts.includes(key) ? value : normalizeNumbers(value))
   }
   return Object.fromEntries(meant)

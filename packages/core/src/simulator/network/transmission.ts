@@ -127,10 +127,9 @@ export class Transmission {
   }
 
   /**
-   * @param hostIndex the sender's place among the nodes of the world: its number, except for second
-   * copies
-   * @param departure when the message leaves the sender, in microseconds of the world
-   * @param sentIn the event in which it was sent: an earlier one, where it had to wait for the disk
+   * @param hostIndex the sender's host: its node id, except for the second copy of a twin
+   * @param departure the virtual time at which the message leaves the sender
+   * @param sentIn the event that sent it; an earlier one if it waited for an fsync
    * @param sentMicros the time of that event
    */
   message(

@@ -1,7 +1,10 @@
 import type { Micros } from '../../model/index.ts'
 
 const million = 1_000_000
-/** Half or one and a half times the true rate: far beyond any quartz, and where the arithmetic stays exact. */
+/**
+ * Half or one and a half times the true rate. That is far beyond any quartz clock, and keeps the arithmetic
+ * exact.
+ */
 export const largestDriftPpm = 500_000
 
 export interface ClockError {
@@ -90,5 +93,5 @@ function checkedInteger(what: string, micros: number): number {
 function checkedDrift(ppm: number): number {
   if (Number.isInteger(ppm) && Math.abs(ppm) <= largestDriftPpm) return ppm
   const range = `from ${-largestDriftPpm} to ${largestDriftPpm}`
-  throw new RangeError(`clock drift ${ppm}: must be an integer of parts in a million ${range}`)
+  throw new RangeError(`clock drift ${ppm}: must be an integer of parts per million ${range}`)
 }

@@ -105,7 +105,7 @@ describe('a disk', () => {
     expect(instant.startSync(7)).toBe(7)
   })
 
-  test('a disk that lies can lose what it acknowledged, and an honest sync makes it all safe', () => {
+  test('a disk that ignores fsync can lose acknowledged records, until a real fsync', () => {
     const survivors = (honestAtLast: boolean): Set<number> => {
       const lengths = new Set<number>()
       for (let seed = 0; seed < 100; seed++) {

@@ -95,7 +95,7 @@ describe('a crash', () => {
     expect(kept).toEqual(new Set([2, 3, 4]))
   })
 
-  test('ends timers; those of the next life are its own', () => {
+  test('ends timers; the next incarnation has its own', () => {
     const world = new ScriptWorld()
     world.tell(0, 5_000, setTimer('alarm', 3_000), setTimer('bell', 8_000))
     world.world.at(6_000, () => world.world.hostOf(0).crash())
@@ -104,7 +104,7 @@ describe('a crash', () => {
     expect(world.log(0)).toEqual(['11500 alarm'])
   })
 
-  test('lets a sync of the earlier life count for nothing in the next', () => {
+  test('discards an fsync of the previous incarnation', () => {
     const world = new ScriptWorld()
     world.tell(0, 5_000, record('a'))
     world.world.at(5_050, () => world.world.hostOf(0).crash())
@@ -127,7 +127,7 @@ describe('a crash', () => {
     expect(world.world.trace.length).toBe(4)
   })
 
-  test('of a disk whose records rot keeps the node down, whatever is tried', () => {
+  test('of a disk with a corrupt record keeps the node down, whatever is tried', () => {
     const world = new ScriptWorld()
     const host = world.world.hostOf(0)
     world.tell(0, 5_000, record('a')).until(10_000)
@@ -140,7 +140,7 @@ describe('a crash', () => {
     expect(world.node(0).notes).toEqual([])
   })
 
-  test('after a disk that lied shows it', () => {
+  test('loses acknowledged records if the disk ignored fsync', () => {
     const notes = new Set<string>()
     for (let seed = 0; seed < 20; seed++) {
       const world = new ScriptWorld({ seed })
@@ -341,7 +341,7 @@ describe('a protocol that breaks the rules', () => {
     const { violation, trace, nowMicros } = world.world
     expect(violation).toMatchObject({
       property: 'assertion',
-      message: 'node 0 stopped itself: an invariant does not hold',
+      message: 'node 0 threw an exception: an invariant does not hold',
       nodes: [0],
     })
     expect(trace.at(violation?.events[0] as number)).toMatchObject({ kind: 'propose', node: 0 })
@@ -351,7 +351,9 @@ describe('a protocol that breaks the rules', () => {
   test('by throwing while its records are replayed is a violation too', () => {
     const world = new ScriptWorld()
     world.tell(0, 5_000, record('poison')).until(10_000)
-    expect(world.world.violation?.message).toBe('node 0 stopped itself: a record that cannot be')
+    expect(world.world.violation?.message).toBe(
+      'node 0 threw an exception: a record that cannot be',
+    )
     const other = new ScriptWorld()
     const host = other.world.hostOf(0)
     host.crash()
@@ -359,7 +361,9 @@ describe('a protocol that breaks the rules', () => {
     host.disk.startSync(0)
     host.disk.completeSync()
     host.restart()
-    expect(other.world.violation?.message).toBe('node 0 stopped itself: a record that cannot be')
+    expect(other.world.violation?.message).toBe(
+      'node 0 threw an exception: a record that cannot be',
+    )
     expect(host.node).toBeUndefined()
   })
 

@@ -290,7 +290,7 @@ export class SimulatedNode extends NodeServices implements AttackerHost<unknown,
   #failed(error: unknown): void {
     if (error instanceof ForgottenPart || error instanceof ProtocolError) throw error
     const what = thrownText(error)
-    this.#observers.report('assertion', this.self, `node ${this.self} stopped itself: ${what}`)
+    this.#observers.report('assertion', this.self, `node ${this.self} threw an exception: ${what}`)
   }
 
   /** After a step, starts the fsync of its records and notifies the observers. */

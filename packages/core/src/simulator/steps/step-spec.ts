@@ -105,7 +105,7 @@ function checkNames(step: Step, { nodes, clients, messages, timers }: StepNames)
   }
   const isOneOf = (name: string, what: string, known: readonly string[]) => {
     if (!known.includes(name))
-      throw new RangeError(`'${name}' is no ${what}: there are ${known.join(', ') || 'none'}`)
+      throw new RangeError(`'${name}' is not a ${what}: there are ${known.join(', ') || 'none'}`)
   }
   switch (step.kind) {
     case 'ask':
@@ -115,7 +115,7 @@ function checkNames(step: Step, { nodes, clients, messages, timers }: StepNames)
     case 'deliver':
       isNode(step.from)
       isNode(step.to)
-      isOneOf(step.message, 'kind of message', messages)
+      isOneOf(step.message, 'message kind', messages)
       return
     case 'answer':
       isNode(step.from)

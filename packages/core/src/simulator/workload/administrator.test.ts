@@ -69,7 +69,7 @@ describe('an administrator', () => {
   })
 })
 
-test('groups of clients are each told of their own', () => {
+test('each group of clients receives only its own replies', () => {
   const settings = { ...defaultKeyValueSettings, clients: 2 }
   const keyValue = new KeyValueWorkload(settings, deskForms)
   const administrator = new Administrator(deskForms, 2, paceMicros, untilMicros)

@@ -109,7 +109,7 @@ describe('clients that are served', () => {
 })
 
 describe('clients that are not answered', () => {
-  test('count the time until they gave up, and say how many operations they gave up', () => {
+  test('count the latency until they gave up, and say how many operations they gave up', () => {
     const { world, workload } = start({ clients: 1, attempts: 4, timeoutMicros: 50_000 })
     allDesks(world, 'drop')
     const latencies: number[] = []
@@ -178,7 +178,7 @@ describe('clients in an open loop', () => {
 })
 
 describe('a client that is refused', () => {
-  test('asks whom it is referred to, at once, and stays there', () => {
+  test('follows the leader hint at once, and stays there', () => {
     const { world, workload } = start({ clients: 5 })
     for (const id of [1, 2]) deskOf(world, id).mode = 'refer'
     world.advance(500_000)
@@ -195,7 +195,7 @@ describe('a client that is refused', () => {
     expect(workload.completed).toBeGreaterThan(1_000)
   })
 
-  test('asks others, each time after a rest, and at last gives up an operation that did not take place', () => {
+  test('retries elsewhere with backoff, and finally gives up an operation that had no effect', () => {
     const { world, workload } = start({ ...writesOnly, attempts: 5 })
     allDesks(world, 'refuse')
     world.advance(6_000_000)
@@ -223,7 +223,7 @@ describe('a client that is refused', () => {
 describe('a client without an answer', () => {
   const timeoutMicros = 20_000
 
-  test('asks another node for the same, under the same name, and is answered once', () => {
+  test('retries at another node with the same request id, and gets one reply', () => {
     const { world, workload } = start({ ...writesOnly, timeoutMicros })
     allDesks(world, 'swallow')
     world.advance(20_000)
@@ -305,7 +305,7 @@ describe('a client without an answer', () => {
 })
 
 describe('a client whose session is lost', () => {
-  test('begins another, under a name that nobody had, and counts from one', () => {
+  test('starts a new one with an unused id, and counts from one', () => {
     const { world, workload } = start({ clients: 2, ...writesOnly })
     world.advance(20_000)
     allDesks(world, 'expire')
@@ -335,7 +335,7 @@ describe('a client whose session is lost', () => {
   })
 })
 
-test('a store that loses a write is found out by its clients alone', () => {
+test('a store that loses a write is detected by its clients alone', () => {
   const { world, workload } = start({ clients: 3, keys: 2 })
   world.advance(50_000)
   for (const host of world.hosts) host.application.restore(deskWorldStart)

@@ -4,7 +4,7 @@ import { MatchingAnswers } from './matching-answers.ts'
 
 const done = (...result: number[]): Outcome => ({ kind: 'done', result: Uint8Array.from(result) })
 
-test('an answer is believed once enough different nodes have given it', () => {
+test('a reply is accepted once enough different nodes have sent it', () => {
   const answers = new MatchingAnswers(2)
   expect(answers.note(0, done(1))).toBe(false)
   expect(answers.note(0, done(1))).toBe(false)
@@ -13,6 +13,6 @@ test('an answer is believed once enough different nodes have given it', () => {
   expect(answers.note(3, done(1))).toBe(true)
 })
 
-test('where nobody lies the first answer is believed', () => {
+test('without Byzantine faults the first reply is accepted', () => {
   expect(new MatchingAnswers(1).note(0, done(1))).toBe(true)
 })

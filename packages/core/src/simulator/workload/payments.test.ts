@@ -41,7 +41,7 @@ describe('clients that pay', () => {
     }
   })
 
-  test('ask the same node again under the same name while they have no answer', () => {
+  test('retry at the same node with the same request id until they get a reply', () => {
     const { workload, world } = start({ clients: 1 })
     allDesks(world, 'drop')
     world.advance(200_000)

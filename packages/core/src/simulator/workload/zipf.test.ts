@@ -14,7 +14,7 @@ function counts(n: number, exponent: number, draws: number): number[] {
 }
 
 describe("Zipf's law", () => {
-  test.each([0, 0.9, 1, 2])('with exponent %d gives each place its weight', (exponent) => {
+  test.each([0, 0.9, 1, 2])('with exponent %d gives each index its weight', (exponent) => {
     const draws = 40_000
     const weights = Array.from({ length: 10 }, (_, index) => (index + 1) ** -exponent)
     const sum = weights.reduce((total, weight) => total + weight, 0)
@@ -26,7 +26,7 @@ describe("Zipf's law", () => {
     expect(chiSquare).toBeLessThan(27.88) // 9 degrees of freedom, p = 0.001
   })
 
-  test('of one place always draws it', () => {
+  test('with one index always draws it', () => {
     expect(counts(1, 0.9, 100)).toEqual([100])
   })
 })

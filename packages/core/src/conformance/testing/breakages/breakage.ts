@@ -4,24 +4,24 @@ import { simulatedHost } from '../simulated-host.ts'
 
 export type AnyHost = Host<unknown, unknown, string>
 
-/** A host broken on purpose, to show that the suite notices. */
+/** A deliberately broken host, for mutation testing of the suite. */
 export interface Breakage {
   /** What is wrong. */
   readonly name: string
-  /** The tests that must see it, by their names. */
+  /** The names of the tests that must detect it. */
   readonly seenBy: readonly string[]
   readonly host: HostUnderTest
 }
 
-/** The simulator, running another class than it was given, or with another setting. */
+/** The simulator, running a different class or setting from the one that it was given. */
 export function simulatorWith(
   classOf: (nodeClass: AnyNodeClass) => AnyNodeClass,
   settingOf: (setting: Setting) => Setting = (setting) => setting,
 ): HostUnderTest {
   return {
     ...simulatedHost,
-    start: (nodeClass, setting, audience) =>
-      simulatedHost.start(classOf(nodeClass), settingOf(setting), audience),
+    start: (nodeClass, setting, listener) =>
+      simulatedHost.start(classOf(nodeClass), settingOf(setting), listener),
   }
 }
 
@@ -36,8 +36,7 @@ export function altered(host: AnyHost, changes: Partial<AnyHost>): AnyHost {
 }
 
 /**
- * The simulator, with a host altered for each node. `changesOf` is called once in each life of a
- * node, and may look at the running node.
+ * The simulator, with a host altered for each node. `changesOf` is called once per incarnation of a node, and may look at the running node.
  */
 export function alteredHost(
   changesOf: (host: AnyHost, running: () => AnyNode) => Partial<AnyHost>,

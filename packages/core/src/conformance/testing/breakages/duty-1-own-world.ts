@@ -81,7 +81,7 @@ export const breakagesOfDuty1: readonly Breakage[] = [
     host: alteredHost(() => ({ random: () => Math.random() })),
   },
   {
-    name: 'takes any signature for good',
+    name: 'accepts any signature',
     seenBy: ['hashes with SHA-256, and lets nobody sign for another'],
     host: alteredHost(() => ({ verify: () => true })),
   },

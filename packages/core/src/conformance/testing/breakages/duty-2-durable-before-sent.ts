@@ -1,14 +1,14 @@
 import type { NodeId } from '../../../model/index.ts'
 import { type AnyHost, altered, alteredHost, type Breakage, simulatorWith } from './breakage.ts'
 
-/** Hosts that break duty 2: messages that leave before what they rest on is durable. */
+/** Hosts that break duty 2: messages that leave before the records that they depend on are durable. */
 export const breakagesOfDuty2: readonly Breakage[] = [
   {
     name: 'sends before what was recorded is durable',
     seenBy: [
       'holds messages and replies until what was recorded before them is durable',
-      'holds what a later step sends while a sync is on its way',
-      'never lets a crash undo what somebody was told',
+      'holds what a later step sends while an fsync is in flight',
+      'never lets a crash undo what was already sent',
     ],
     host: alteredHost((host) => ({
       send: (to, message) => host.sendEagerly(to, message),
@@ -18,7 +18,7 @@ export const breakagesOfDuty2: readonly Breakage[] = [
     name: 'answers before what was recorded is durable',
     seenBy: [
       'holds messages and replies until what was recorded before them is durable',
-      'never lets a crash undo what somebody was told',
+      'never lets a crash undo what was already sent',
     ],
     host: alteredHost((host) => ({
       reply: (request, outcome) => host.replyEagerly(request, outcome),
@@ -26,7 +26,7 @@ export const breakagesOfDuty2: readonly Breakage[] = [
   },
   {
     name: 'holds back only what the same step recorded',
-    seenBy: ['holds what a later step sends while a sync is on its way'],
+    seenBy: ['holds what a later step sends while an fsync is in flight'],
     host: simulatorWith((nodeClass) => {
       const recording = new Set<NodeId>()
       return class extends nodeClass {
@@ -56,12 +56,12 @@ export const breakagesOfDuty2: readonly Breakage[] = [
   },
   {
     name: 'counts records from 0',
-    seenBy: ['counts records from 1, and tells what is durable in order and never too early'],
+    seenBy: ['counts records from 1, and reports durability in order and never too early'],
     host: alteredHost((host) => ({ persist: (record) => host.persist(record) - 1 })),
   },
   {
-    name: 'never tells what is durable',
-    seenBy: ['counts records from 1, and tells what is durable in order and never too early'],
+    name: 'never reports durability',
+    seenBy: ['counts records from 1, and reports durability in order and never too early'],
     host: simulatorWith(
       (nodeClass) =>
         class extends nodeClass {
@@ -70,8 +70,8 @@ export const breakagesOfDuty2: readonly Breakage[] = [
     ),
   },
   {
-    name: 'tells of one record more than is durable',
-    seenBy: ['counts records from 1, and tells what is durable in order and never too early'],
+    name: 'reports one record more than is durable',
+    seenBy: ['counts records from 1, and reports durability in order and never too early'],
     host: simulatorWith(
       (nodeClass) =>
         class extends nodeClass {
@@ -82,8 +82,8 @@ export const breakagesOfDuty2: readonly Breakage[] = [
     ),
   },
   {
-    name: 'sends in a new life what an earlier one held back',
-    seenBy: ['sends nothing in a new life that an earlier one held back'],
+    name: 'sends in a new incarnation what an earlier one held back',
+    seenBy: ['sends nothing in a new incarnation that an earlier one held back'],
     host: simulatorWith((nodeClass) => {
       const sent: { readonly from: NodeId; readonly to: NodeId; readonly message: unknown }[] = []
       return class extends nodeClass {

@@ -2,7 +2,7 @@ import type { AnyNode, AnyNodeClass, NodeId } from '../../../model/index.ts'
 import { simulatedHost } from '../simulated-host.ts'
 import { type AnyHost, altered, alteredHost, type Breakage, simulatorWith } from './breakage.ts'
 
-/** A class whose nodes are told, when they start, what was persisted in all their lives. */
+/** A class whose nodes receive, when they start, all records that any incarnation persisted. */
 function remembering(
   revive: (node: AnyNode, persisted: readonly unknown[], life: number) => void,
 ): (nodeClass: AnyNodeClass) => AnyNodeClass {
@@ -43,7 +43,7 @@ export const breakagesOfDuty3: readonly Breakage[] = [
     name: 'forgets the last durable record',
     seenBy: [
       'gives a node back all that was durable, in order, crash after crash',
-      'never lets a crash undo what somebody was told',
+      'never lets a crash undo what was already sent',
     ],
     host: simulatorWith(remembering((node) => notesOf(node).notes.pop())),
   },
@@ -124,8 +124,8 @@ export const breakagesOfDuty3: readonly Breakage[] = [
     }),
   },
   {
-    name: 'starts a node twice in its second life',
-    seenBy: ['starts a node once in each life, before anything else'],
+    name: 'starts a node twice in its second incarnation',
+    seenBy: ['starts a node once in each incarnation, before anything else'],
     host: simulatorWith((nodeClass) => {
       const lives = new Map<NodeId, number>()
       return class extends nodeClass {
@@ -139,8 +139,8 @@ export const breakagesOfDuty3: readonly Breakage[] = [
     }),
   },
   {
-    name: 'tells a new life of the positions of the last',
-    seenBy: ['ends no sync that an earlier life began'],
+    name: 'reports the positions of the last incarnation to the next',
+    seenBy: ['ends no sync that an earlier incarnation began'],
     host: simulatorWith((nodeClass) => {
       const latest = new Map<NodeId, number>()
       return class extends nodeClass {
@@ -162,12 +162,12 @@ export const breakagesOfDuty3: readonly Breakage[] = [
     }),
   },
   {
-    name: 'hands what came for a node that was down to its next life',
+    name: 'hands what came for a node that was down to its next incarnation',
     seenBy: ['lets a node that is down do nothing, and keeps nothing for it'],
     host: {
       ...simulatedHost,
-      async start(nodeClass, setting, audience) {
-        const system = await simulatedHost.start(nodeClass, setting, audience)
+      async start(nodeClass, setting, listener) {
+        const system = await simulatedHost.start(nodeClass, setting, listener)
         const waiting: (() => void | Promise<void>)[] = []
         return {
           ...system,

@@ -24,7 +24,7 @@ export const breakagesOfDuty4: readonly Breakage[] = [
         class extends nodeClass {
           constructor(host: AnyHost, parameters: never) {
             super(host, parameters)
-            // A node cannot be extended, but something that stands in front of it can.
+            // A node cannot be extended, but a proxy of it can.
             // biome-ignore lint/correctness/noConstructorReturn: it is the mistake
             return Object.assign(Object.create(this), { cachedHash: 1 })
           }

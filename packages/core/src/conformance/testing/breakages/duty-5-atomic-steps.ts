@@ -4,7 +4,7 @@ import { alteredHost, type Breakage } from './breakage.ts'
 /** Hosts that break duty 5: steps that are entered while another one is being taken. */
 export const breakagesOfDuty5: readonly Breakage[] = [
   {
-    name: 'tells that a record is durable while it is being persisted',
+    name: 'reports a record as durable while it is being persisted',
     seenBy: ['tells nothing of the disk inside a step'],
     host: alteredHost((host, running) => ({
       persist: (record) => {

@@ -103,8 +103,8 @@ async function positionsInOrder(host: HostUnderTest): Promise<void> {
   })
 }
 
-/** Records, messages, answers and crashes at random moments: what others were told survives. */
-async function toldIsKept(host: HostUnderTest, seed: number): Promise<void> {
+/** Random records, messages, replies and crashes: whatever was sent must survive. */
+async function acknowledgedSurvives(host: HostUnderTest, seed: number): Promise<void> {
   const random = new Random(seed)
   await Trial.run(host, { ...defaultSetting, seed, syncMicros: 4_000 }, async (trial) => {
     const requests: RequestId[] = []
@@ -156,7 +156,7 @@ async function diesWithItsSender(host: HostUnderTest): Promise<void> {
     await trial.tell(0, { kind: 'record', note: 'y' }, { kind: 'send', to: 1, note: 'after y' })
     await trial.until('the next life sends', () => trial.received(1).includes('after y'))
     mustEqual('what node 1 received', trial.received(1), ['after y'])
-    mustEqual('answers of an earlier life', trial.replies(request), [])
+    mustEqual('answers of an earlier incarnation', trial.replies(request), [])
   })
 }
 
@@ -172,7 +172,7 @@ export const duty2: readonly DutyTest[] = [
   },
   {
     duty: 2,
-    name: 'holds what a later step sends while a sync is on its way',
+    name: 'holds what a later step sends while an fsync is in flight',
     needs: ['slow disk'],
     run: heldByALaterStep,
   },
@@ -184,22 +184,22 @@ export const duty2: readonly DutyTest[] = [
   },
   {
     duty: 2,
-    name: 'counts records from 1, and tells what is durable in order and never too early',
+    name: 'counts records from 1, and reports durability in order and never too early',
     needs: [],
     run: positionsInOrder,
   },
   {
     duty: 2,
-    name: 'never lets a crash undo what somebody was told',
+    name: 'never lets a crash undo what was already sent',
     needs: ['crash'],
     async run(host) {
       const tried = host.cannot.seed === undefined ? seeds : seeds.slice(0, 2)
-      for (const seed of tried) await toldIsKept(host, seed)
+      for (const seed of tried) await acknowledgedSurvives(host, seed)
     },
   },
   {
     duty: 2,
-    name: 'sends nothing in a new life that an earlier one held back',
+    name: 'sends nothing in a new incarnation that an earlier one held back',
     needs: ['crash', 'slow disk'],
     run: diesWithItsSender,
   },

@@ -95,7 +95,7 @@ async function timersDie(host: HostUnderTest): Promise<void> {
     const fired = (): number => trial.sightings(0, 'fired').length - before
     await trial.restart(0)
     await trial.pass(500_000)
-    mustEqual('timers of an earlier life that went off', fired(), 0)
+    mustEqual('timers of an earlier incarnation that went off', fired(), 0)
     await trial.tell(0, { kind: 'setTimer', timer: 'first', delayMicros, cancels: false })
     await trial.until('a timer of this life goes off', () => fired() > 0)
   })
@@ -149,7 +149,7 @@ async function startsOnceAndFirst(host: HostUnderTest): Promise<void> {
   })
 }
 
-/** A sync that a crash interrupted must not end in the next life. */
+/** A sync that a crash interrupted must not complete in the next incarnation. */
 async function oldPositions(host: HostUnderTest): Promise<void> {
   await Trial.run(host, slowDisk, async (trial) => {
     await trial.tell(0, { kind: 'record', note: 'x' }, { kind: 'record', note: 'y' })
@@ -198,13 +198,13 @@ export const duty3: readonly DutyTest[] = [
   },
   {
     duty: 3,
-    name: 'starts a node once in each life, before anything else',
+    name: 'starts a node once in each incarnation, before anything else',
     needs: ['crash'],
     run: startsOnceAndFirst,
   },
   {
     duty: 3,
-    name: 'ends no sync that an earlier life began',
+    name: 'ends no sync that an earlier incarnation began',
     needs: ['crash', 'slow disk'],
     run: oldPositions,
   },

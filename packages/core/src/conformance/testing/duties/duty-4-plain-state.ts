@@ -28,7 +28,7 @@ async function busyTrial(
 }
 
 /**
- * Every step increments a counter. It gives away a host that runs a step on another copy, or puts
+ * Every step increments a counter. It exposes a host that runs a step on another copy, or puts
  * an older state back.
  */
 async function nobodyElseWrites(host: HostUnderTest): Promise<void> {

@@ -76,7 +76,7 @@ function exponentRow(name: string, power: number, points: readonly Point[]): Row
     tolerance: `${maxOff}`,
     agrees: Math.abs(ours - power) <= maxOff,
     runs: points.length,
-    how: `messages a decision with ${sizes[0]} to ${sizes.at(-1)} nodes, one write at a time (${counts})`,
+    how: `messages per decision with ${sizes[0]} to ${sizes.at(-1)} nodes, one write at a time (${counts})`,
     points: points.map(({ n, y }) => [n, y] as const),
   }
 }
@@ -107,7 +107,7 @@ function generalsRows(traitors: number, effort: Effort): Row[] {
 
 export const messageComplexity: Reproduction = {
   name: 'message-complexity',
-  title: 'Messages a decision, by the number of nodes',
+  title: 'Messages per decision, by the number of nodes',
   source:
     'Lamport 1998; Ongaro and Ousterhout 2014; Castro and Liskov 1999; Buchman et al. 2018; Yin et al. 2019; Lamport, Shostak and Pease 1982',
   run(effort, progress) {
@@ -126,7 +126,7 @@ export const messageComplexity: Reproduction = {
   },
   plot: {
     x: { label: 'nodes', scale: 'log' },
-    y: { label: 'messages a decision', scale: 'log' },
+    y: { label: 'messages per decision', scale: 'log' },
     series: (rows) =>
       rows.flatMap(({ name, points }) =>
         points === undefined ? [] : [{ name: name.replace(', exponent', ''), points }],

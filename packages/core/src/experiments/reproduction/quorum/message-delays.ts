@@ -38,7 +38,7 @@ export const messageDelays: Reproduction = {
         tolerance: '0.1 of a delay',
         agrees: Math.abs(ours - delays) < 0.1,
         runs: 1,
-        how: `${nodes} nodes, 40 writes one at a time, every message as long: ${why}`,
+        how: `${nodes} nodes, 40 writes one at a time, constant latency: ${why}`,
       }
     })
   },

@@ -99,7 +99,7 @@ export const raftElections: Reproduction = {
         name: rowName(spreadMs, which),
         theirs: theirs ?? Number.NaN,
         ours,
-        tolerance: theirs === undefined ? 'none: read off no figure' : `${maxOff * 100}%`,
+        tolerance: theirs === undefined ? 'none: the paper gives no value' : `${maxOff * 100}%`,
         agrees: theirs === undefined || Math.abs(ours / theirs - 1) <= maxOff,
         runs: trials,
         how,
