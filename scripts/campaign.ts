@@ -139,7 +139,7 @@ function noteCheck({ variant, found }: Extract<TaskResult, { kind: 'checked' }>)
   findings.push({ variant, by: 'check', after: found?.steps ?? 0, property: found?.property })
   if (!found) failed++
   const outcome = found
-    ? `found by the explorer, in ${pluralize(found.steps, 'step')}\n    ${found.property}\n    quorate check ${variant}`
+    ? `found by the model checker, in ${pluralize(found.steps, 'step')}\n    ${found.property}\n    quorate check ${variant}`
     : 'not found in any of its small worlds'
   process.stdout.write(`${found ? '✓' : '×'} ${variant.padEnd(44)} ${outcome}\n`)
 }

@@ -24,7 +24,7 @@ import { NodeClock } from './node-clock.ts'
 import { RegtestMachine } from './regtest-machine.ts'
 import { scriptHashOf } from './script-hash.ts'
 import { SeededRandom } from './seeded-random.ts'
-import { type Observation, Sightings } from './sightings.ts'
+import { type Sighting, Sightings } from './sightings.ts'
 
 /** A change in the node: a new tip, a new mempool transaction, or a restored snapshot. */
 export type NodeEvent =
@@ -367,7 +367,7 @@ export interface NodeSnapshot {
   readonly drawn: number
   readonly time: number | undefined
   readonly feeRate: number
-  readonly sightings: readonly Observation[]
+  readonly sightings: readonly Sighting[]
 }
 
 function copyOfState(machine: RegtestMachine): FieldObject {

@@ -1,7 +1,7 @@
 import { type Identifier, type Transaction, transactionSize } from '@quorate/core/bitcoin-rules'
 
 /** When a transaction was first seen outside of the active chain. */
-export interface Observation {
+export interface Sighting {
   readonly transaction: Transaction
   readonly timeSeconds: number
   /** The height of the tip at that time. */
@@ -15,22 +15,22 @@ const maxBytes = 50_000_000
  * what happened to them. The oldest are evicted first.
  */
 export class Sightings {
-  readonly #byId = new Map<Identifier, Observation>()
+  readonly #byId = new Map<Identifier, Sighting>()
   #bytes = 0
 
-  constructor(earlier: readonly Observation[] = []) {
+  constructor(earlier: readonly Sighting[] = []) {
     for (const sighting of earlier) this.note(sighting)
   }
 
-  get all(): Observation[] {
+  get all(): Sighting[] {
     return [...this.#byId.values()]
   }
 
-  get(id: Identifier): Observation | undefined {
+  get(id: Identifier): Sighting | undefined {
     return this.#byId.get(id)
   }
 
-  note(sighting: Observation): void {
+  note(sighting: Sighting): void {
     if (this.#byId.has(sighting.transaction.id)) return
     this.#byId.set(sighting.transaction.id, sighting)
     this.#bytes += transactionSize(sighting.transaction)

@@ -32,6 +32,6 @@ test.each(firstOfEach(planted))(
 function firstOfEach(variants: readonly string[]): string[] {
   const protocolOf = (variant: string) => variant.split('+')[0]
   return variants.filter(
-    (variant, place) => protocolOf(variant) !== protocolOf(variants[place - 1] ?? ''),
+    (variant, index) => protocolOf(variant) !== protocolOf(variants[index - 1] ?? ''),
   )
 }

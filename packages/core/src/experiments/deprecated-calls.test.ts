@@ -1,6 +1,8 @@
 import { expect, test } from 'vitest'
 import { Experiment } from './experiment.ts'
 import { planOf } from './plan/plan.ts'
+import { withDrawnSettings } from './scenario/drawn-settings.ts'
+import { shrink } from './shrinking/shrinking.ts'
 
 // The API of earlier releases, which must keep working.
 
@@ -55,4 +57,13 @@ test('a plan without the fields that were added later gives the same run', () =>
   expect(new Experiment(earlier).complete().world.trace.hash).toBe(
     new Experiment(plan).complete().world.trace.hash,
   )
+})
+
+test('limits keep their earlier names', () => {
+  // The @deprecated name of `maxOperations`.
+  const experiment = new Experiment(plan, { mostOperations: 5 }).complete()
+  expect(experiment.report(0).because).toContain('limit of 5 operations')
+  const failing = withDrawnSettings({ protocol: 'raft+vote-not-persisted', chaos: true, seed: 2 })
+  // The @deprecated name of `maxEvents`.
+  expect(shrink(failing, { maximumEvents: 1 })?.complete).toBe(false)
 })

@@ -117,7 +117,7 @@ export class Experiment {
     this.requests =
       plan.requests && new ScriptedRequests(plan, this.world, this.clients, this.faults)
     if (plan.chaos) this.world.at(healingMicrosOf(plan), () => this.faults.healForGood())
-    this.demandProgressLater()
+    this.scheduleProgressCheck()
     // Scheduled last, so that other events at the same time run as they would without them.
     for (const fault of plan.timedInterventions) this.interveneAt(fault)
     this.world.start()
@@ -134,7 +134,7 @@ export class Experiment {
   }
 
   /** Once the faults are over, starts to track which clients make progress. */
-  private demandProgressLater(): void {
+  private scheduleProgressCheck(): void {
     const { progress, world } = this
     const { sinceMicros } = progress
     world.at(sinceMicros, () => {
@@ -160,7 +160,7 @@ export class Experiment {
   }
 
   private postponeProgress(overMicros: Micros): void {
-    if (this.progress.postpone(overMicros)) this.demandProgressLater()
+    if (this.progress.postpone(overMicros)) this.scheduleProgressCheck()
   }
 
   private output(node: NodeId, output: Output): void {
@@ -273,21 +273,21 @@ export class Experiment {
    * @returns true once the check is decided
    */
   decide(): boolean {
-    return this.checkOfClients()?.advance() ?? true
+    return this.historyCheck()?.advance() ?? true
   }
 
   /** A description of the progress of `decide`. */
   get deciding(): string {
-    return this.checkOfClients()?.progress ?? ''
+    return this.historyCheck()?.progress ?? ''
   }
 
   /** Abandons the linearizability check, so that `report` returns at once. */
   leaveUndecided(): void {
-    this.checkOfClients()?.abandon()
+    this.historyCheck()?.abandon()
   }
 
   /** The check of the client history so far. It is reused until the history grows. */
-  private checkOfClients(): ClientHistoryCheck | undefined {
+  private historyCheck(): ClientHistoryCheck | undefined {
     const { keyValue, listed } = this.clients
     const clients = keyValue ?? (this.plan.workload === 'key-value' ? listed : undefined)
     if (!clients) return undefined
@@ -399,9 +399,9 @@ export class Experiment {
             property: 'termination',
             all: world.correct().size,
             some: 'correct nodes',
-            lack: 'had not decided',
+            symptom: 'had not decided',
           }
-        : { property: 'progress', all: plan.clients, some: 'clients', lack: 'had no answer' }
+        : { property: 'progress', all: plan.clients, some: 'clients', symptom: 'had no answer' }
     return this.progress.report(waiting, who, world.nowMicros, obstacle)
   }
 }

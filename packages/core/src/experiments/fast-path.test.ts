@@ -55,7 +55,7 @@ function compare(scenario: Scenario): void {
     expect(differences(quick, plain)).toEqual([])
   }
   expect(quick.report(0)).toEqual(plain.report(0))
-  // Looking at nodes hands them back, so one more run goes without.
+  // Reading nodes takes them off the fast path, so one more run does not read them.
   const unseen = new Experiment(planOf(scenario)).complete()
   expect(unseen.report(0)).toEqual(plain.report(0))
   expect(differences(unseen, plain)).toEqual([])

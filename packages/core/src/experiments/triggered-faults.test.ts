@@ -94,7 +94,9 @@ describe('a triggered fault', () => {
   })
 
   test('cannot be aimed at the voters of a protocol with fixed members', () => {
-    expect(() => planOf({ protocol: 'pbft', faults: ['crash:old-voters@1s'] })).toThrow('no target')
+    expect(() => planOf({ protocol: 'pbft', faults: ['crash:old-voters@1s'] })).toThrow(
+      'not a target',
+    )
   })
 })
 

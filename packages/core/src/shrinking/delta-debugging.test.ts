@@ -1,22 +1,22 @@
 import { array, assert, integer, property, uniqueArray } from 'fast-check'
 import { expect, test } from 'vitest'
-import { DeltaDebugger, minimise } from './delta-debugging.ts'
+import { DeltaDebugger, minimize } from './delta-debugging.ts'
 
 const upTo = (length: number) => Array.from({ length }, (_, i) => i)
 
 test('elements that must come together are found, and nothing else is kept', () => {
-  const found = minimise(upTo(1000), (part) => part.includes(17) && part.includes(903))
+  const found = minimize(upTo(1000), (part) => part.includes(17) && part.includes(903))
   expect(found).toMatchObject({ kept: [17, 903], minimal: true })
   expect(found.tests).toBeLessThan(60)
 })
 
 test('if nothing is needed, one test shows it', () => {
-  expect(minimise(upTo(50), () => true)).toEqual({ kept: [], minimal: true, tests: 1 })
-  expect(minimise([], () => true)).toEqual({ kept: [], minimal: true, tests: 0 })
+  expect(minimize(upTo(50), () => true)).toEqual({ kept: [], minimal: true, tests: 1 })
+  expect(minimize([], () => true)).toEqual({ kept: [], minimal: true, tests: 0 })
 })
 
 test('if everything is needed, all is kept', () => {
-  const found = minimise(upTo(9), (part) => part.length === 9)
+  const found = minimize(upTo(9), (part) => part.length === 9)
   expect(found).toMatchObject({ kept: upTo(9), minimal: true })
 })
 
@@ -30,7 +30,7 @@ test('what is kept still fails, in its order, and no element of it can be left o
     property(lists, array(integer({ min: 0, max: 60 })), (list, wanted) => {
       const fails = needs(wanted)
       if (!fails(list)) return
-      const { kept, minimal } = minimise(list, fails)
+      const { kept, minimal } = minimize(list, fails)
       expect(minimal).toBe(true)
       expect(fails(kept)).toBe(true)
       expect(list.filter((element) => kept.includes(element))).toEqual(kept)
@@ -41,13 +41,13 @@ test('what is kept still fails, in its order, and no element of it can be left o
 
 test('a limit gives the best so far, and says that it may not be minimal', () => {
   const fails = (part: readonly number[]) => part.includes(3) && part.includes(4)
-  const whole = minimise(upTo(100), fails)
-  const limited = minimise(upTo(100), fails, { maxTests: 8 })
+  const whole = minimize(upTo(100), fails)
+  const limited = minimize(upTo(100), fails, { maxTests: 8 })
   expect(limited).toMatchObject({ minimal: false, tests: 8 })
   expect(fails(limited.kept)).toBe(true)
   expect(limited.kept.length).toBeGreaterThan(whole.kept.length)
   let cost = 0
-  const paid = minimise(upTo(100), (part) => ++cost > 0 && fails(part), {
+  const paid = minimize(upTo(100), (part) => ++cost > 0 && fails(part), {
     exhausted: () => cost >= 8,
   })
   expect(paid).toEqual(limited)
@@ -57,6 +57,6 @@ test('one test at a time gives the same result, and there is none after the end'
   const fails = (part: readonly number[]) => part.includes(5)
   const search = new DeltaDebugger(upTo(30))
   while (!search.over) search.answer(fails(search.candidate))
-  expect(search.result).toEqual(minimise(upTo(30), fails))
+  expect(search.result).toEqual(minimize(upTo(30), fails))
   expect(() => search.answer(true)).toThrow('nothing to be answered')
 })

@@ -1,5 +1,5 @@
 /** The result of delta debugging. */
-export interface Minimised<T> {
+export interface Minimized<T> {
   /** In their original order. */
   readonly kept: readonly T[]
   /** True if every single element is known to be needed; false if the tests ran out first. */
@@ -8,7 +8,7 @@ export interface Minimised<T> {
   readonly tests: number
 }
 
-export interface MinimiseOptions {
+export interface MinimizeOptions {
   /** The most lists to try (default: no limit, which is at most quadratic in the length of the list). */
   readonly maxTests?: number
   /** Called before each test. Returns true once the caller's own budget is spent. */
@@ -23,11 +23,11 @@ export interface MinimiseOptions {
  * called with the empty one.
  * @param stillFails whether a sublist, in its original order, reproduces the failure
  */
-export function minimise<T>(
+export function minimize<T>(
   list: readonly T[],
   stillFails: (part: readonly T[]) => boolean,
-  options: MinimiseOptions = {},
-): Minimised<T> {
+  options: MinimizeOptions = {},
+): Minimized<T> {
   const { maxTests = Number.POSITIVE_INFINITY } = options
   const search = new DeltaDebugger(list)
   while (!search.over && search.tests < maxTests && !options.exhausted?.()) {
@@ -67,7 +67,7 @@ export class DeltaDebugger<T> {
     this.over = list.length === 0
   }
 
-  get result(): Minimised<T> {
+  get result(): Minimized<T> {
     const minimal = this.over && (this.smallest <= 1 || this.kept.length === 0)
     return { kept: this.kept, minimal, tests: this.tests }
   }

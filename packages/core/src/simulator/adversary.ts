@@ -1,9 +1,9 @@
-import type { Micros } from '../model/index.ts'
 import {
   type AnyNodeClass,
   DecodeError,
   decode,
   encode,
+  type Micros,
   mix,
   type NodeId,
   type Outcome,
@@ -24,11 +24,10 @@ type ByzantineBehaviour =
   | { readonly kind: 'delayed'; readonly delayMicros: Micros }
   /**
    * Two honest copies under one identity, each seen by part of the network: equivocation without a
-   * line of attack code (Bano et al., "Twins: BFT Systems Made Robust", 2020). Who sees which copy is
-   * drawn anew every period.
+   * line of attack code (Bano et al., "Twins: BFT Systems Made Robust", 2020). The nodes that see each copy are redrawn every period.
    */
   | { readonly kind: 'twins'; readonly periodMicros: Micros }
-  /** Runs the protocol, but some bits are wrong in this share of what it sends. */
+  /** Runs the protocol, but flips some bits in this share of its messages. */
   | { readonly kind: 'corrupting'; readonly probability: number }
   /** Runs an attack that was written for the protocol: one of its `attacks`. */
   | { readonly kind: 'attack'; readonly name: string }
@@ -138,8 +137,8 @@ export class Adversary {
     // An odd number of flips, so that they cannot all cancel out.
     const flips = 1 + 2 * this.#random.below(2)
     for (let flip = 0; flip < flips; flip++) {
-      const hostIndex = this.#random.below(bytes.length)
-      bytes[hostIndex] = (bytes[hostIndex] as number) ^ (1 << this.#random.below(8))
+      const offset = this.#random.below(bytes.length)
+      bytes[offset] = (bytes[offset] as number) ^ (1 << this.#random.below(8))
     }
     return bytes
   }

@@ -30,9 +30,9 @@ export interface TraceEvent {
   readonly timeMicros: number
   readonly kind: EventKind
   readonly node: number
-  /** The sender of a message, the client of a request; -1 where there is none. */
+  /** The sender of a message, the client of a request; -1 if there is none. */
   readonly peer: number
-  /** The kind of message, or the number of the timer; -1 where there is none. */
+  /** The kind of message, or the number of the timer; -1 if there is none. */
   readonly detail: number
   /** The hash of the payload. */
   readonly payload: number

@@ -242,7 +242,7 @@ describe('mining', () => {
       number,
       number,
     ]
-    // A hundred blocks each are due.
+    // Each is expected to find a hundred blocks.
     expect(Math.abs(first - 100)).toBeLessThan(40)
     expect(Math.abs(second - 100)).toBeLessThan(40)
     expect(third).toBe(0)

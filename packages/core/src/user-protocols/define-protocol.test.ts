@@ -124,7 +124,7 @@ describe('what is missing or wrong is said in one line', () => {
     ],
     [
       { node: OtherCommand },
-      'first-come: its command propose has other fields than value: say in requests how it is made',
+      'first-come: its command propose has fields other than value: declare in requests how to build it',
     ],
   ])('%o', ([changes, message]) => {
     const wrong = { ...declaration, ...(changes as object) } as ProtocolDeclaration

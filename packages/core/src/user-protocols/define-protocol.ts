@@ -129,7 +129,7 @@ function requestsOf({ name, node }: ProtocolDeclaration): RequestForms {
       encode(type, command(new Uint8Array(1)))
     } catch {
       throw new RangeError(
-        `${name}: its command ${kind} has other fields than ${field}: say in requests how it is made`,
+        `${name}: its command ${kind} has fields other than ${field}: declare in requests how to build it`,
       )
     }
     return command

@@ -148,10 +148,10 @@ export function decodeHostile(type: Type<unknown>, bytes: Uint8Array): boolean {
  * The simplest encoding of a kind of a union, for a kind that no run has shown: nothing but zeros
  * after the kind. Undefined if that is never accepted.
  */
-export function simplestOf(type: Type<unknown>, place: number): Uint8Array | undefined {
+export function simplestOf(type: Type<unknown>, index: number): Uint8Array | undefined {
   for (let length = 1; length <= 100; length += 1) {
     const bytes = new Uint8Array(length)
-    bytes[0] = place
+    bytes[0] = index
     if (decodeHostile(type, bytes)) return bytes
   }
   return undefined

@@ -92,7 +92,7 @@ class Execution implements SystemUnderTest {
   }
 
   pause(): void {
-    throw new Error('the explorer does not pause nodes')
+    throw new Error('the model checker does not pause nodes')
   }
 
   resume(): void {}
@@ -150,7 +150,7 @@ class Execution implements SystemUnderTest {
 
 /** The model checker as a host under test, on one execution. */
 export const modelCheckerHost: HostUnderTest = {
-  name: 'the explorer',
+  name: 'the model checker',
   cannot: {
     clock: 'time is abstract, and a timer may go off at any moment',
     chance: 'it tries every number of a list',

@@ -69,7 +69,7 @@ test.each(['paxos', 'multi-paxos', 'raft', 'dls', 'ben-or', 'failure-detector'])
       const again = new Experiment(planOf(withSteps(run, scenario, stepsOf(run)))).complete()
       expect(Object.keys(livesOf(again)).length).toBeGreaterThan(1)
       for (const [who, life] of Object.entries(livesOf(run))) {
-        // Two things of one microsecond may change places.
+        // Two events in the same microsecond may be swapped.
         expect(livesOf(again)[who]?.sort(), `${who}, seed ${seed}`).toEqual(life.sort())
       }
     }

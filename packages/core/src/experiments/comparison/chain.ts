@@ -11,11 +11,11 @@ const paymentBytes = 250
 const spacingSeconds = 600
 const blocks = 120
 /**
- * The fault starts after `struckBlocks` block intervals, and lasts for `lastingBlocks`, as many as a chain
+ * The fault starts after `faultStartBlocks` block intervals, and lasts for `faultDurationBlocks`, as many as a chain
  * tolerates.
  */
-const struckBlocks = 40
-const lastingBlocks = 2
+const faultStartBlocks = 40
+const faultDurationBlocks = 2
 
 /** What one block costs. */
 export interface BlockCost {
@@ -68,22 +68,22 @@ export function blockCostOf(protocol: string, deployment: Deployment): BlockCost
 }
 
 /** A chain has no leader to lose. During a crash or a partition, blocks just come more slowly. */
-export function chainThrough(
+export function chainOutage(
   protocol: string,
   deployment: Deployment,
   what: 'crash' | 'partition',
 ): OutageResult {
   const scenario = scenarioOf(protocol, deployment)
   const { maximumFaulty } = planOf(scenario).protocol.resilience
-  const struckSeconds = struckBlocks * spacingSeconds
-  const lastingSeconds = lastingBlocks * spacingSeconds
+  const struckSeconds = faultStartBlocks * spacingSeconds
+  const lastingSeconds = faultDurationBlocks * spacingSeconds
   const when = `@${struckSeconds}s+${lastingSeconds}s`
   const all = Array.from({ length: deployment.nodes }, (_, node) => node)
-  const most = maximumFaulty(deployment.nodes)
+  const maxFaulty = maximumFaulty(deployment.nodes)
   const fault =
     what === 'crash'
       ? `crash:0${when}`
-      : `partition:${all.slice(0, most).join(',')}|${all.slice(most).join(',')}${when}`
+      : `partition:${all.slice(0, maxFaulty).join(',')}|${all.slice(maxFaulty).join(',')}${when}`
   const experiment = new Experiment(planOf({ ...scenario, faults: [fault] }))
   const { world } = experiment
   const { onOutput } = world
@@ -113,7 +113,7 @@ export function chainThrough(
     what:
       what === 'crash'
         ? 'one node crashes'
-        : `${most} of ${deployment.nodes} nodes are partitioned off: both sides keep mining, and ${undoing} afterwards`,
+        : `${maxFaulty} of ${deployment.nodes} nodes are partitioned off: both sides keep mining, and ${undoing} afterwards`,
     timeline,
     bucketSeconds: spacingSeconds,
     struckSeconds,

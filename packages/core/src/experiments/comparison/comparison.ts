@@ -3,11 +3,11 @@ import { variantNamed } from '../../protocols/catalogue.ts'
 import { planOf } from '../plan/plan.ts'
 import type { Verdict } from '../report.ts'
 import { ScenarioError } from '../scenario/scenario.ts'
-import { type BlockCost, blockCostOf, chainThrough } from './chain.ts'
+import { type BlockCost, blockCostOf, chainOutage } from './chain.ts'
 import { type DecisionCost, decisionCostOf } from './decision-cost.ts'
 import { type Finality, finalityOf } from './finality.ts'
-import { type LoadPoint, underLoad } from './load.ts'
-import { type OutageResult, throughLeaderCrash, throughPartition } from './outage.ts'
+import { type LoadPoint, measureLoad } from './load.ts'
+import { leaderCrashOutage, type OutageResult, partitionOutage } from './outage.ts'
 
 /** The settings of a comparison. All protocols get the same network, seed and workload. */
 export interface ComparisonSettings {
@@ -121,19 +121,19 @@ function comparedLog(
   const alone = decisionCostOf(name, settings.nodes, settings.seed)
   const load = settings.clients.map((clients) => {
     progress(clients === 1 ? '1 client' : `${clients} clients`)
-    return underLoad(name, clients, settings)
+    return measureLoad(name, clients, settings)
   })
   progress('a leader crash')
-  const leaderCrash = throughLeaderCrash(name, settings)
+  const leaderCrash = leaderCrashOutage(name, settings)
   progress('a partition')
-  const partition = throughPartition(name, protocol, settings)
-  const most = load.reduce((best, point) => (point.perSecond > best.perSecond ? point : best))
+  const partition = partitionOutage(name, protocol, settings)
+  const peak = load.reduce((best, point) => (point.perSecond > best.perSecond ? point : best))
   const first = load[0] as LoadPoint
   return {
     ...promises(name, protocol, settings.nodes),
     alone,
     load,
-    throughput: { perSecond: most.perSecond, how: `${most.clients} clients` },
+    throughput: { perSecond: peak.perSecond, how: `${peak.clients} clients` },
     latencyMs: { p50: first.p50Ms, p99: first.p99Ms },
     leaderCrash,
     partition,
@@ -151,9 +151,9 @@ function comparedChain(
   progress('blocks')
   const alone = blockCostOf(name, settings)
   progress('a crash')
-  const leaderCrash = chainThrough(name, settings, 'crash')
+  const leaderCrash = chainOutage(name, settings, 'crash')
   progress('a partition')
-  const partition = chainThrough(name, settings, 'partition')
+  const partition = chainOutage(name, settings, 'partition')
   const finality = finalityOf(protocol, settings, alone.spacingSeconds)
   return {
     ...promises(name, protocol, settings.nodes),

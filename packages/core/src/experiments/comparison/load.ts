@@ -20,7 +20,7 @@ export interface LoadPoint {
   readonly because?: string
 }
 
-export function underLoad(
+export function measureLoad(
   protocol: string,
   clients: number,
   { nodes, network, seed }: { nodes: number; network: string; seed: number },

@@ -5,8 +5,8 @@ import { planOf } from '../plan/plan.ts'
 import type { Verdict } from '../report.ts'
 import type { Scenario } from '../scenario/scenario.ts'
 
-const struckMicros = 6_000_000
-const lastingMicros = 6_000_000
+const faultStartMicros = 6_000_000
+const faultDurationMicros = 6_000_000
 const endMicros = 20_000_000
 const bucketMicros = 250_000
 
@@ -50,37 +50,40 @@ function quiet(protocol: string, { nodes, network, seed }: Deployment): Scenario
 }
 
 /** Crashes the current leader or proposer for a few seconds. */
-export function throughLeaderCrash(protocol: string, deployment: Deployment): OutageResult {
+export function leaderCrashOutage(protocol: string, deployment: Deployment): OutageResult {
   const scenario = quiet(protocol, deployment)
   const [leader] = leadersOf(scenario)
   const who = leader === undefined ? 0 : leader
   return through(
-    { ...scenario, faults: [`crash:${who}@${seconds(struckMicros)}+${seconds(lastingMicros)}`] },
+    {
+      ...scenario,
+      faults: [`crash:${who}@${seconds(faultStartMicros)}+${seconds(faultDurationMicros)}`],
+    },
     leader === undefined ? 'one node crashes' : 'the leader crashes',
   )
 }
 
 /** Partitions the leader, and as many other nodes as may be faulty, from the rest for a few seconds. */
-export function throughPartition(
+export function partitionOutage(
   protocol: string,
   declared: Protocol,
   deployment: Deployment,
 ): OutageResult {
   const scenario = quiet(protocol, deployment)
-  const most = declared.resilience.maximumFaulty(deployment.nodes)
+  const maxFaulty = declared.resilience.maximumFaulty(deployment.nodes)
   const all = Array.from({ length: deployment.nodes }, (_, node) => node)
   // The minority has the leader and the nodes before it. If leadership rotates, the next leader is then in
   // the majority.
   const [leader = 0] = leadersOf(scenario)
   const order = all.map((i) => (leader - i + deployment.nodes) % deployment.nodes)
-  const away = order.slice(0, most).sort((left, right) => left - right)
+  const away = order.slice(0, maxFaulty).sort((left, right) => left - right)
   const rest = all.filter((node) => !away.includes(node))
   const groups = `${away.join(',')}|${rest.join(',')}`
   const leads = declared.leader === undefined ? '' : ', the leader among them'
   return through(
     {
       ...scenario,
-      faults: [`partition:${groups}@${seconds(struckMicros)}+${seconds(lastingMicros)}`],
+      faults: [`partition:${groups}@${seconds(faultStartMicros)}+${seconds(faultDurationMicros)}`],
     },
     `${away.length} of ${deployment.nodes} nodes are partitioned off${leads}`,
   )
@@ -90,7 +93,7 @@ export function throughPartition(
 function leadersOf(scenario: Scenario): NodeId[] {
   const experiment = new Experiment(planOf(scenario))
   const { protocol } = experiment.plan
-  while (experiment.world.nowMicros < struckMicros && !experiment.advance(1_000));
+  while (experiment.world.nowMicros < faultStartMicros && !experiment.advance(1_000));
   return [...experiment.world.alive()]
     .filter(([, node]) => protocol.roleOf(node) === protocol.leader)
     .map(([id]) => id)
@@ -109,13 +112,13 @@ function through(scenario: Scenario, what: string): OutageResult {
   }
   return {
     // Before this time some protocols are still electing a leader.
-    usualSeconds: longestGap(answered, struckMicros / 2, struckMicros) / 1_000_000,
-    secondsWithoutProgress: longestGap(answered, struckMicros, endMicros) / 1_000_000,
+    usualSeconds: longestGap(answered, faultStartMicros / 2, faultStartMicros) / 1_000_000,
+    secondsWithoutProgress: longestGap(answered, faultStartMicros, endMicros) / 1_000_000,
     what,
     timeline,
     bucketSeconds: bucketMicros / 1_000_000,
-    struckSeconds: struckMicros / 1_000_000,
-    lastingSeconds: lastingMicros / 1_000_000,
+    struckSeconds: faultStartMicros / 1_000_000,
+    lastingSeconds: faultDurationMicros / 1_000_000,
     verdict,
     ...(because === undefined ? {} : { because }),
   }

@@ -128,9 +128,9 @@ export function drawByzantine(
   const strategies = new Map<NodeId, ByzantineStrategy>()
   if (protocol.family !== 'byzantine') return strategies
   const draw = new Random(seed).split('byzantine')
-  const most = protocol.resilience.maximumFaulty(nodes)
+  const maxFaulty = protocol.resilience.maximumFaulty(nodes)
   // Most runs are at the bound, where the protocol has no margin.
-  const count = draw.bernoulli(0.7) ? most : draw.below(most + 1)
+  const count = draw.bernoulli(0.7) ? maxFaulty : draw.below(maxFaulty + 1)
   const order = Array.from({ length: nodes }, (_, node) => node)
   draw.shuffle(order)
   const attacks = protocol.attacks.filter(
@@ -173,11 +173,12 @@ export function checkFaults(
   // The attackers of a chain count by hash power, not by number. A crash-fault protocol has no bound to
   // check: any Byzantine node is outside its assumptions.
   if (allowExcessFaults || protocol.family === 'proof-of-work') return
-  const most = protocol.family === 'byzantine' ? protocol.resilience.maximumFaulty(nodes) : nodes
-  if (byzantine.size <= most) return
+  const maxFaulty =
+    protocol.family === 'byzantine' ? protocol.resilience.maximumFaulty(nodes) : nodes
+  if (byzantine.size <= maxFaulty) return
   const { title, resilience } = protocol
   const among = nodes === 1 ? '1 node' : `${nodes} nodes`
   throw new RangeError(
-    `byzantine: ${byzantine.size} of ${among}, and ${title} (${resilience.bound}) tolerates ${most}: name fewer, or allow it with --allow-excess-faults`,
+    `byzantine: ${byzantine.size} of ${among}, and ${title} (${resilience.bound}) tolerates ${maxFaulty}: name fewer, or allow it with --allow-excess-faults`,
   )
 }

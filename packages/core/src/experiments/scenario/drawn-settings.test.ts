@@ -79,7 +79,7 @@ describe('what is given', () => {
       const near = withDrawnSettings({ ...given, network: 'lan' })
       const far = withDrawnSettings({ ...given, network: 'wan' })
       expect([near.for, far.for]).toEqual(['6s', '16s'])
-      // Slower than what campaigns use: the protocol knows best.
+      // Slower than the networks of campaigns, so the protocol's defaults apply.
       const slowest = withDrawnSettings({ ...given, network: 'bitcoin' })
       expect(slowest.parameters).toEqual({})
     }

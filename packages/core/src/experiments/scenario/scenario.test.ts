@@ -50,7 +50,7 @@ const right: { readonly [name in keyof Scenario]-?: fc.Arbitrary<unknown> } = {
 }
 const scenario = fc.record(right, { requiredKeys: ['protocol'] })
 
-/** Puts something else in a place of a value: at the end of a path, whose steps are taken modulo what there is. */
+/** Replaces the part of a value at a path. Each step of the path is taken modulo the number of children. */
 function changed(value: unknown, path: readonly number[], into: unknown): unknown {
   const [step, ...rest] = path
   if (step === undefined || typeof value !== 'object' || value === null) return into

@@ -95,8 +95,8 @@ function explicitFaults(injection: InjectedFault, plan: Plan): Fault[] {
   const leftMicros = Math.max(0, healedMicros - atMicros)
   const isForGood = plan.protocol.crashes === 'stop' && action.kind === 'crash'
   const outlivesHealing = isForGood || 'message' in action
-  const longest = outlivesHealing ? Number.POSITIVE_INFINITY : leftMicros
-  const forMicros = Math.min(injection.forMicros ?? Number.POSITIVE_INFINITY, longest)
+  const maxMicros = outlivesHealing ? Number.POSITIVE_INFINITY : leftMicros
+  const forMicros = Math.min(injection.forMicros ?? Number.POSITIVE_INFINITY, maxMicros)
   return [{ action, atMicros, forMicros: Number.isFinite(forMicros) ? forMicros : undefined }]
 }
 

@@ -21,7 +21,7 @@ export interface Candidate {
    * The run must show the violation within this many events. If left out, it may be a little longer
    * than the best.
    */
-  readonly longest?: number
+  readonly eventLimit?: number
 }
 
 /** Yields candidate runs, and receives whether each reproduces the violation. One that does becomes the best. */
@@ -48,7 +48,7 @@ export function edited({ scenario, plan }: FailingRun, changes: Partial<Scenario
   return { scenario: withoutEmptySettings({ ...scenario, ...changes }, plan) }
 }
 
-/** Ends the run where the violation is complete. */
+/** Truncates the run at the violation. */
 export function* untilViolation(search: Search): Reductions {
   const { experiment, property, plan } = search.best()
   const { trace, nowMicros } = experiment.world

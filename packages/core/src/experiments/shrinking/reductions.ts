@@ -108,8 +108,8 @@ function* restarts(
   for (let least = stepsOf(search); least > fewSteps && search.spentShare() < restartShare; ) {
     const share = restartShare - search.spentShare()
     const events = restartSearchFactor * lengthOf(drawn)
-    if (isFirst) yield { scenario: first.scenario, longest: lengthOf(first) }
-    else if (yield* firstToShow(search, () => tries.next(drawn), events, share))
+    if (isFirst) yield { scenario: first.scenario, eventLimit: lengthOf(first) }
+    else if (yield* firstFailing(search, () => tries.next(drawn), events, share))
       yield* madeExplicit(search)
     else return
     isFirst = false
@@ -160,7 +160,7 @@ function* shorterReseeded(search: Search, given: FailingRun): Reductions {
     const { length } = search.best().experiment.world.trace
     if (length <= shortEnough) return
     if (
-      !(yield* firstToShow(
+      !(yield* firstFailing(
         search,
         () => tries.next(search.best()),
         fruitlessFactor * length,
@@ -176,7 +176,7 @@ function* shorterReseeded(search: Search, given: FailingRun): Reductions {
  * Tries runs until one reproduces the violation, or until the given events or share of the budget are spent.
  * @returns whether one reproduced it
  */
-function* firstToShow(
+function* firstFailing(
   search: Search,
   next: () => Candidate,
   events: number,
@@ -207,7 +207,7 @@ function* fewerFaults(search: Search): Reductions {
   const { faults = [] } = search.best().scenario
   yield* fewest(search, faults, (part) => ({
     ...edited(search.best(), { faults: part }),
-    longest: mayBeLonger(search),
+    eventLimit: mayBeLonger(search),
   }))
   const { requests } = search.best().scenario
   if (requests) yield* fewest(search, requests, (part) => edited(search.best(), { requests: part }))
@@ -226,7 +226,7 @@ function* smallerWorld(search: Search, share: number): Reductions {
   const byzantine = byzantineSpecs(search.best().plan)
   yield* fewest(search, byzantine, (part) => ({
     ...edited(search.best(), { byzantine: part }),
-    longest: mayBeLonger(search),
+    eventLimit: mayBeLonger(search),
   }))
   for (const [i, spec] of byzantineSpecs(search.best().plan).entries()) {
     const silent = spec.replace(/=.*/, '=silent')
@@ -296,7 +296,7 @@ function smallerNumbers(number: number): number[] {
 }
 
 /** A network on which every message takes the same time. */
-const evenNetwork = { name: 'even', regions: ['one place'], oneWayLatencyMs: [[1]], jitter: 0 }
+const constantNetwork = { name: 'even', regions: ['one place'], oneWayLatencyMs: [[1]], jitter: 0 }
 
 /** Removes the realistic details of the world that the violation does not need. */
 function* simplerWorld(search: Search): Reductions {
@@ -326,7 +326,7 @@ function* plainNetwork(search: Search): Reductions {
     return
   }
   if (scenario.network === 'lan' || (!plan.steps && typeof scenario.network === 'object')) return
-  const networks = plan.steps ? ['lan'] : [evenNetwork, 'lan']
+  const networks = plan.steps ? ['lan'] : [constantNetwork, 'lan']
   for (const network of networks) if (yield edited(search.best(), { network })) return
 }
 
@@ -356,7 +356,7 @@ function* shorterWaits(search: Search): Reductions {
   while (!waits.over) waits.answer(yield { scenario: gaps.with(waits.candidate) })
 }
 
-/** Nobody reads the times of a longer list. */
+/** Tidying the times of a longer list would not make it readable. */
 const maxTimed = 300
 
 function* fewerTargets(search: Search): Reductions {
@@ -374,7 +374,7 @@ function* fewerTargets(search: Search): Reductions {
   }
 }
 
-function withFault(search: Search, place: number, fault: Fault): Candidate {
-  const faults = search.best().plan.faults.with(place, fault).map(formatFault)
+function withFault(search: Search, index: number, fault: Fault): Candidate {
+  const faults = search.best().plan.faults.with(index, fault).map(formatFault)
   return edited(search.best(), { faults })
 }

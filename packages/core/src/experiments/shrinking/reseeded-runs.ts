@@ -11,11 +11,11 @@ import type { FailingRun } from './shrinking.ts'
 /** The event limit of a trial is at least this. */
 const minTrialEvents = 100
 /**
- * The event limit of a trial is one of these shares of the best run, and at most `longest`. A shorter run
+ * The event limit of a trial is one of these shares of the best run, and at most `maxTrialEvents`. A shorter run
  * costs less, and gains more if it reproduces the violation.
  */
 const shares = [0.1, 0.2, 0.4, 0.8]
-const longest = 4_000
+const maxTrialEvents = 4_000
 
 /**
  * Generates variations of the given run and of the best one: other seeds, often with fewer nodes, a lighter
@@ -41,8 +41,8 @@ export class ReseededRuns {
     const { length } = best.experiment.world.trace
     const like = random.pick([this.given, best])
     const scenario = { ...like.scenario, ...variationOf(like, random) }
-    const events = Math.min(longest, Math.floor(length * random.pick(shares)))
-    return { scenario, longest: Math.max(minTrialEvents, events) }
+    const events = Math.min(maxTrialEvents, Math.floor(length * random.pick(shares)))
+    return { scenario, eventLimit: Math.max(minTrialEvents, events) }
   }
 }
 
@@ -53,7 +53,7 @@ function variationOf({ plan, property }: FailingRun, random: Random): Partial<Sc
   const share = random.pick([1, 1, 0.3, 0.1])
   // Shortening a run would by itself violate a property that is due at the end of the run. Progress has its
   // own time bound, so it can be checked in a shorter run.
-  const mayEndEarlier = property.kind === 'safety' || !isOfTheEnd(property.name)
+  const mayEndEarlier = property.kind === 'safety' || !isDueAtEnd(property.name)
   return {
     seed,
     ...(scenario.hashPower || fewerNodes === nodes ? {} : { nodes: fewerNodes }),
@@ -64,7 +64,7 @@ function variationOf({ plan, property }: FailingRun, random: Random): Partial<Sc
   }
 }
 
-function isOfTheEnd(property: string): boolean {
+function isDueAtEnd(property: string): boolean {
   return property !== 'progress' && property !== 'termination'
 }
 

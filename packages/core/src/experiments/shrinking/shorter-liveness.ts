@@ -18,7 +18,7 @@ export function* shorterLiveness(search: Search, given: FailingRun): Reductions 
   const { parameters } = given.scenario
   yield {
     scenario: { ...rest, network: 'wan', ...(parameters && { parameters }) },
-    longest: lengthOf(search.best()) * 0.8,
+    eventLimit: lengthOf(search.best()) * 0.8,
   }
 }
 

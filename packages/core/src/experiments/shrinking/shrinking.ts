@@ -88,7 +88,7 @@ export class Shrinking {
   private search: Reductions | undefined
   private running: Experiment | undefined
   /** How many events the current run may have. */
-  private longest = Number.POSITIVE_INFINITY
+  private eventLimit = Number.POSITIVE_INFINITY
   /** True during the last run, which verifies the result from its scenario alone. */
   private verifying = false
   /** A failing run, while its scenario is rerun without the planted bug. */
@@ -96,7 +96,7 @@ export class Shrinking {
   /** True if the violation needs the planted bug. Every reduced run must then need it too. */
   private needsBug = true
   /** The current run only drops steps, so it cannot violate anything new. */
-  private isOfSteps = false
+  private onlyDropsSteps = false
 
   /** @throws ScenarioError for a scenario that cannot be run */
   constructor(scenario: Scenario, options: ShrinkOptions = {}) {
@@ -119,7 +119,7 @@ export class Shrinking {
       }
       const { trace } = this.running.world
       const before = trace.length
-      const room = this.longest - before
+      const room = this.eventLimit - before
       if (this.advanceRun(this.running, Math.min(left, room))) left -= setupEvents
       left -= trace.length - before
     }
@@ -131,7 +131,7 @@ export class Shrinking {
     let isFailed = false
     try {
       const ended = events <= 0 || experiment.advance(events)
-      if (!ended && experiment.world.trace.length < this.longest) return false
+      if (!ended && experiment.world.trace.length < this.eventLimit) return false
     } catch (error) {
       // A user's checker may throw only in a smaller world. That candidate is then rejected.
       if (!this.search || this.verifying || protocolErrorText(error) === undefined) throw error
@@ -180,7 +180,7 @@ export class Shrinking {
     else if (!property) this.tried(undefined, plan.scenario)
     else {
       const shown = { scenario: plan.scenario, plan, experiment, property }
-      if (plan.mutant && this.needsBug && !this.isOfSteps) this.checkWithoutBug(shown)
+      if (plan.mutant && this.needsBug && !this.onlyDropsSteps) this.checkWithoutBug(shown)
       else this.tried(shown, plan.scenario)
     }
   }
@@ -189,7 +189,7 @@ export class Shrinking {
   private checkWithoutBug(shown: FailingRun): void {
     const { plan } = shown
     this.unconfirmed = shown
-    if (this.best) this.longest = notMuchLonger(lengthOf(shown))
+    if (this.best) this.eventLimit = notMuchLonger(lengthOf(shown))
     this.running = trialOf({ ...plan, node: plan.protocol.node, mutant: undefined })
   }
 
@@ -199,14 +199,14 @@ export class Shrinking {
     if (isGiven) this.needsBug = !isShownWithout
     // The violation does not need the planted bug here, so the scenario is not tried again for more
     // events either.
-    if (isShownWithout && !isGiven) this.longest = Number.POSITIVE_INFINITY
+    if (isShownWithout && !isGiven) this.eventLimit = Number.POSITIVE_INFINITY
     this.tried(isShownWithout && !isGiven ? undefined : unconfirmed, unconfirmed.plan.scenario)
   }
 
   private verified(experiment: Experiment, property: PropertyReport | undefined): void {
     const { plan } = experiment
     if (!property) {
-      const what = `the reduced run does not show the violation of ${this.best?.property.name}`
+      const what = `the shrunk run does not show the violation of ${this.best?.property.name}`
       if (userProtocolNamed(plan.protocol.name) === undefined) throw new Error(what)
       throw new ProtocolError(
         `${what} when it is repeated, so the protocol is not deterministic: take time and randomness from the host, and keep all state in the node`,
@@ -221,7 +221,7 @@ export class Shrinking {
   private tried(shown: FailingRun | undefined, scenario: Scenario): void {
     const isGiven = !this.search
     if (shown) this.best = shown
-    else this.failed.add(scenario, this.longest)
+    else this.failed.add(scenario, this.eventLimit)
     if (shown && isGiven) this.begin(shown)
     this.running = this.next(shown !== undefined)
   }
@@ -263,12 +263,13 @@ export class Shrinking {
       const step = search.next(answer)
       if (step.done) break
       const { value: candidate } = step
-      const { scenario, longest = notMuchLonger(this.best ? lengthOf(this.best) : 0) } = candidate
-      const plan = this.failed.has(scenario, longest) ? undefined : this.planWithin(candidate)
+      const { scenario, eventLimit = notMuchLonger(this.best ? lengthOf(this.best) : 0) } =
+        candidate
+      const plan = this.failed.has(scenario, eventLimit) ? undefined : this.planWithin(candidate)
       const trial = plan && startedTrial(plan, candidate.recordSendings)
       if (trial) {
-        this.longest = longest
-        this.isOfSteps = candidate.plan !== undefined
+        this.eventLimit = eventLimit
+        this.onlyDropsSteps = candidate.plan !== undefined
         return trial
       }
       answer = false
@@ -280,7 +281,7 @@ export class Shrinking {
   private lastRun(): Experiment | undefined {
     const { result } = this
     this.verifying = true
-    this.longest = notMuchLonger(result?.to.events ?? 0)
+    this.eventLimit = notMuchLonger(result?.to.events ?? 0)
     return result && experimentOf(planOf(JSON.parse(JSON.stringify(result.scenario)) as Scenario))
   }
 

@@ -22,7 +22,7 @@ export class TimeTable {
   constructor(plan: Plan) {
     this.plan = plan
     this.times = timesOf(plan)
-    this.longGaps = this.times.flatMap((_, place) => (this.gap(place) > millisecond ? [place] : []))
+    this.longGaps = this.times.flatMap((_, index) => (this.gap(index) > millisecond ? [index] : []))
   }
 
   /**
@@ -33,8 +33,8 @@ export class TimeTable {
     const kept = new Set(keptGaps)
     const moved = new Map<Micros, Micros>([[0, 0]])
     let now = 0
-    for (const [place, micros] of this.times.entries()) {
-      now += kept.has(place) ? Math.ceil(this.gap(place) / millisecond) * millisecond : millisecond
+    for (const [index, micros] of this.times.entries()) {
+      now += kept.has(index) ? Math.ceil(this.gap(index) / millisecond) * millisecond : millisecond
       moved.set(micros, now)
     }
     return this.movedTo((micros) => moved.get(micros) as Micros)
@@ -57,8 +57,8 @@ export class TimeTable {
     return this.movedTo((micros) => moved.get(micros) as Micros)
   }
 
-  private gap(place: number): Micros {
-    return (this.times[place] as Micros) - (this.times[place - 1] ?? 0)
+  private gap(index: number): Micros {
+    return (this.times[index] as Micros) - (this.times[index - 1] ?? 0)
   }
 
   private movedTo(to: (micros: Micros) => Micros): Scenario {

@@ -234,7 +234,7 @@ export class StoreClient {
       if (this.renew(lease, askedMicros)) untilMicros = askedMicros + seconds * 1_000_000
       const line = rangeResponse.decode(answer.body).kvs
       const own = line.find((pair) => pair.key === key)
-      // It gives no notice: a real holder would not have looked, and would still count on its lease.
+      // It does not release the lock: a real holder would not know, and would still rely on its lease.
       if (own === undefined) return
       if (line.every(({ createRevision }) => createRevision >= own.createRevision)) {
         const { holders } = checkers.lock

@@ -35,7 +35,7 @@ const breaks: { readonly [bug in StoreBug]: readonly [property: string, seed: nu
 
 test.each(storeBugs)('the planted bug %s is found', (bug) => {
   const [property, first] = breaks[bug]
-  const seeds = Array.from({ length: 200 }, (_, place) => first + place)
+  const seeds = Array.from({ length: 200 }, (_, index) => first + index)
   const shows = (seed: number) =>
     campaignRun('raft', seed, `store+${bug}`).properties.some(
       ({ name, witness }) => witness && name === property,

@@ -41,7 +41,7 @@ export interface RunRow {
     readonly blocks: number
     readonly staleRate: number
     readonly maxReorgDepth: number
-    /** The share of the chain's blocks that Byzantine nodes mined; absent where all are honest, and in older rows. */
+    /** The share of the chain's blocks that Byzantine nodes mined; absent if all are honest, and in older rows. */
     readonly byzantineShare?: number
   }
   readonly traceHash: string

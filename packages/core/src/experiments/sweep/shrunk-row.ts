@@ -25,7 +25,7 @@ export interface ShrunkRow {
 
 /**
  * Shrinks a failing run of a sweep. The same run always gives the same result.
- * @returns undefined where the run is not violated
+ * @returns undefined if the run has no violation
  */
 export function shrunkRun(run: number, scenario: Scenario): ShrunkRow | undefined {
   const shrunk = shrink(scenario)

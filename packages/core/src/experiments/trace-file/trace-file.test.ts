@@ -72,11 +72,11 @@ describe('a trace file', () => {
 
   test('of which any byte was changed is refused in one line', () => {
     fc.assert(
-      fc.property(fc.nat(file.length - 1), fc.integer({ min: 1, max: 255 }), (place, change) => {
+      fc.property(fc.nat(file.length - 1), fc.integer({ min: 1, max: 255 }), (index, change) => {
         const damaged = file.slice()
-        damaged[place] = (damaged[place] as number) ^ change
+        damaged[index] = (damaged[index] as number) ^ change
         expect(refusal(damaged)).toMatch(
-          place < 16
+          index < 16
             ? /^(not a trace file|the trace has format)/
             : /^the trace is (truncated|damaged)/,
         )

@@ -24,7 +24,9 @@ export function brokenAssumptionsOf(plan: Plan, injected: readonly InjectedFault
       ? []
       : [`${formatFault(injection)}: ${title} assumes that ${assumption}`]
   })
-  return [...new Set([...nodesOutside(plan, injected), ...networkOutside(plan), ...sentences])]
+  return [
+    ...new Set([...excessFaultyNodes(plan, injected), ...missingDelayBound(plan), ...sentences]),
+  ]
 }
 
 /**
@@ -63,13 +65,13 @@ export function brokenAssumption(
       return recovers ? 'a disk keeps what it has acknowledged' : undefined
     case 'clock':
     case 'drift':
-      return assumedOfClocks(action, protocol.clocks)
+      return brokenClockAssumption(action, protocol.clocks)
     case 'partition':
     case 'cut':
     case 'isolate':
     case 'loss':
       if (protocol.channels === 'reliable') return 'every message arrives'
-      return assumedOfOutages(forMicros, protocol.longestOutageMicros?.(parameters))
+      return brokenOutageAssumption(forMicros, protocol.longestOutageMicros?.(parameters))
     case 'pause':
     case 'slow':
     case 'disk-slow':
@@ -78,7 +80,7 @@ export function brokenAssumption(
     case 'reorder':
       if (protocol.synchrony === 'synchronous' && protocol.shape !== 'chain')
         return 'nodes and messages are never late'
-      return assumedOfOutages(forMicros, protocol.longestOutageMicros?.(parameters))
+      return brokenOutageAssumption(forMicros, protocol.longestOutageMicros?.(parameters))
   }
 }
 
@@ -100,7 +102,7 @@ function brokenByMessage(
   return brokenAssumption(injection, plan)
 }
 
-function assumedOfClocks(
+function brokenClockAssumption(
   action: Extract<FaultAction, { readonly kind: 'clock' | 'drift' }>,
   { largestJumpMicros, largestDriftPpm }: Plan['protocol']['clocks'],
 ): string | undefined {
@@ -114,7 +116,7 @@ function assumedOfClocks(
     : `clocks jump by ${timeSpan(largestJumpMicros)} at most`
 }
 
-function assumedOfOutages(
+function brokenOutageAssumption(
   forMicros: Micros | undefined,
   maxMicros: Micros | undefined,
 ): string | undefined {
@@ -124,7 +126,7 @@ function assumedOfOutages(
 }
 
 /** Checks for more Byzantine or permanently failed nodes than the protocol tolerates. */
-function nodesOutside(
+function excessFaultyNodes(
   { protocol, nodes, byzantine, hashShares, parameters }: Plan,
   injected: readonly InjectedFault[],
 ): string[] {
@@ -148,20 +150,21 @@ function nodesOutside(
   }
   const faulty = new Set<NodeId>(byzantine.keys())
   if (protocol.crashes === 'stop') {
-    for (const { action, nodes: struck } of injected)
-      if (action.kind === 'crash') for (const node of struck) faulty.add(node)
+    for (const { action, nodes: crashed } of injected)
+      if (action.kind === 'crash') for (const node of crashed) faulty.add(node)
   }
-  const most = resilience.maximumFaulty(nodes)
+  const maxFaulty = resilience.maximumFaulty(nodes)
   if (faulty.size === 0) return []
   const which = [...faulty].sort((left, right) => left - right)
   const among = `${pluralize(faulty.size, 'faulty node')} (${which.join(', ')}) among ${nodes}`
-  if (faulty.size > most) return [`${among}: ${title} (${resilience.bound}) tolerates ${most}`]
+  if (faulty.size > maxFaulty)
+    return [`${among}: ${title} (${resilience.bound}) tolerates ${maxFaulty}`]
   const assumption = protocol.brokenByFaulty?.(which, nodes, parameters)
   return assumption === undefined ? [] : [`${among}: ${title} assumes that ${assumption}`]
 }
 
 /** Checks for an asynchronous network under a protocol that needs a delay bound. */
-function networkOutside({ protocol, synchrony }: Plan): string[] {
+function missingDelayBound({ protocol, synchrony }: Plan): string[] {
   if (protocol.synchrony !== 'synchronous' || protocol.shape === 'chain') return []
   if (synchrony.kind === 'synchronous') return []
   return [`a network without a bound on delays: ${protocol.title} assumes one`]

@@ -2,7 +2,7 @@ import { describe, expect, test } from 'vitest'
 import { Progress } from './progress.ts'
 
 const second = 1_000_000
-const clients = { property: 'progress', all: 3, some: 'clients', lack: 'had no answer' } as const
+const clients = { property: 'progress', all: 3, some: 'clients', symptom: 'had no answer' } as const
 
 describe('progress', () => {
   test('holds once nobody waits, whatever else is wrong', () => {

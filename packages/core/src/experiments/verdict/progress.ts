@@ -15,7 +15,7 @@ export interface Liveness {
   /** Their name in messages: `clients`. */
   readonly some: string
   /** What they lack, in messages: `had no answer`. */
-  readonly lack: string
+  readonly symptom: string
 }
 
 /**
@@ -71,17 +71,17 @@ export class Progress {
     nowMicros: Micros,
     obstacle: string | undefined,
   ): PropertyReport {
-    const { all, some, lack } = who
+    const { all, some, symptom } = who
     const property = { name: who.property, kind: 'liveness' } as const
     if (waiting === 0) return { ...property, held: true }
     if (obstacle !== undefined) return { ...property, held: false, undecided: obstacle }
     if (!this.marked || nowMicros < this.deadlineMicros) {
       const undecided = this.marked
-        ? `the run ended too soon after ${this.disruption}: ${waiting} of ${all} ${some} ${lack}`
+        ? `the run ended too soon after ${this.disruption}: ${waiting} of ${all} ${some} ${symptom}`
         : `the run ended before ${this.disruption}`
       return { ...property, held: false, undecided }
     }
-    const message = `${waiting} of ${all} ${some} ${lack} within ${formatDuration(this.boundMicros)} after ${this.disruption}`
+    const message = `${waiting} of ${all} ${some} ${symptom} within ${formatDuration(this.boundMicros)} after ${this.disruption}`
     return { ...property, held: false, witness: { message, nodes: [], events: [] } }
   }
 }

@@ -1,6 +1,6 @@
 import type { NodeId } from '../../model/identity.ts'
 import type { AnyNode } from '../../model/machine.ts'
-import { minimise } from '../../shrinking/delta-debugging.ts'
+import { minimize } from '../../shrinking/delta-debugging.ts'
 import type { ExploredNode } from '../node/explored-node.ts'
 import type { ExploreOptions } from '../setup/options.ts'
 import { type Setting, settingOf } from '../setup/setting.ts'
@@ -28,7 +28,7 @@ export function shortened<N extends AnyNode>(
   if (trials.conflictOn(path) === undefined) {
     throw new Error(`the path to a violation of '${property}' does not lead there again`)
   }
-  const { kept } = minimise(path, (part) => trials.conflictOn(part) !== undefined, {
+  const { kept } = minimize(path, (part) => trials.conflictOn(part) !== undefined, {
     exhausted: () => trials.steps > maxSteps || trials.states > maxStates,
   })
   return { property, ...(trials.conflictOn(kept) as Conflict), path: kept, foundAfter: path.length }

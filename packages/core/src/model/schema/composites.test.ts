@@ -159,7 +159,7 @@ describe('union', () => {
 
   it('is declared with at most 256 kinds, and no field called kind', () => {
     const kinds = (count: number) =>
-      Object.fromEntries(Array.from({ length: count }, (_, place) => [`kind${place}`, {}]))
+      Object.fromEntries(Array.from({ length: count }, (_, index) => [`kind${index}`, {}]))
     expect(() => union(kinds(257))).toThrow('a union of 257 kinds: 256 at most')
     expect(encode(union(kinds(256)), { kind: 'kind255' })).toEqual(Uint8Array.of(255))
     expect(() => union({ ask: { kind: natural } })).toThrow(RangeError)

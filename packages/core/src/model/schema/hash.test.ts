@@ -51,9 +51,9 @@ describe('the hash', () => {
       fewCollisions,
     )
     fc.assert(
-      fc.property(fc.uint8Array({ minLength: 1, maxLength: 40 }), fc.nat(), (bytes, place) => {
+      fc.property(fc.uint8Array({ minLength: 1, maxLength: 40 }), fc.nat(), (bytes, index) => {
         const changed = bytes.slice()
-        const at = place % bytes.length
+        const at = index % bytes.length
         changed[at] = (changed[at] as number) ^ 1
         expect(mixBytes(0, changed)).not.toBe(mixBytes(0, bytes))
         expect(mixBytes(0, Uint8Array.of(...bytes, 0))).not.toBe(mixBytes(0, bytes))

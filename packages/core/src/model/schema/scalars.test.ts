@@ -178,7 +178,7 @@ describe('oneOf', () => {
 
   it('is declared with different names that one byte can tell apart', () => {
     expect(() => oneOf('a', 'b', 'a')).toThrow('a name comes twice: a, b, a')
-    const names = Array.from({ length: 257 }, (_, place) => `name ${place}`)
+    const names = Array.from({ length: 257 }, (_, index) => `name ${index}`)
     expect(() => oneOf('first', ...names.slice(1))).toThrow('one of 257 names: 256 at most')
     const most = oneOf('first', ...names.slice(2))
     expect(decode(most, encode(most, 'name 256'))).toBe('name 256')

@@ -89,10 +89,10 @@ describe('the verdict is inconclusive if the run cannot show a property', () => 
     ])
   })
 
-  test('where the network is still broken at the end', () => {
+  test('where the network still has a fault at the end', () => {
     expect(because({ faults: ['isolate:2@5s'] })).toEqual([
       'inconclusive',
-      'eventual strong accuracy: the network is still broken at the end',
+      'eventual strong accuracy: the network still has a fault at the end',
     ])
   })
 

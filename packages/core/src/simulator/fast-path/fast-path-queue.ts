@@ -80,14 +80,14 @@ export class FastPathQueue {
   }
 
   /** Schedules the completion of a node's fsync after this delay. */
-  addSync(takesMicros: Micros, place: number, life: number): void {
+  addSync(takesMicros: Micros, index: number, life: number): void {
     const { wheel, nowMicros } = this.world
     const rows = this.rows
     if (rows.size === 0) this.#begin()
     const time = nowMicros + takesMicros - this.#originMicros
     const row = time < rows.horizon ? rows.add(time | 0) : noRow
-    if (row !== noRow) this.#fill(row, place, life, 0, noPacket)
-    else wheel.schedule(nowMicros + takesMicros, queuedKind.sync, place, life, 0, undefined)
+    if (row !== noRow) this.#fill(row, index, life, 0, noPacket)
+    else wheel.schedule(nowMicros + takesMicros, queuedKind.sync, index, life, 0, undefined)
   }
 
   /** Runs events until the wheel has an earlier one, the world stops, or a limit is reached. */

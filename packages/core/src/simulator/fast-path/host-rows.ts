@@ -79,7 +79,7 @@ export class HostRows implements FastPathHost {
   }
 
   #streamAt(at: number): RandomState {
-    const word = (place: number) => this.#cells[at + place] as number
+    const word = (index: number) => this.#cells[at + index] as number
     return [word(0), word(1), word(2), word(3), word(4), word(5)]
   }
 

@@ -70,7 +70,7 @@ const generators: { readonly [kind: string]: FaultGenerator } = {
  * all runs alike, while a random one reaches the corner cases in which one kind dominates.
  */
 export function drawChaos(draw: Random, limits: ChaosLimits): Fault[] {
-  const last = limits.assumes.crashes === 'stop' ? crashesForGood(draw, limits) : []
+  const last = limits.assumes.crashes === 'stop' ? permanentCrashes(draw, limits) : []
   const kinds = kindsWithin(limits)
   if (kinds.length === 0) return last
   const mayChurn =
@@ -84,8 +84,8 @@ export function drawChaos(draw: Random, limits: ChaosLimits): Fault[] {
     const kind = style.kinds[draw.weighted(style.weights)] as string
     const make = generators[kind] as FaultGenerator
     const lasting = draw.exponential(paceMicros * draw.pick(style.lasting))
-    const longest = limits.longestOutageMicros ?? Number.POSITIVE_INFINITY
-    const forMicros = Math.max(1_000, Math.round(Math.min(lasting, longest)))
+    const maxMicros = limits.longestOutageMicros ?? Number.POSITIVE_INFINITY
+    const forMicros = Math.max(1_000, Math.round(Math.min(lasting, maxMicros)))
     faults.push({ action: make(draw, aim), atMicros, forMicros })
     const recovery = limits.longestOutageMicros === undefined ? 0 : 2 * forMicros
     atMicros += Math.max(1_000, recovery + Math.round(draw.exponential(paceMicros)))
@@ -123,7 +123,7 @@ function kindsWithin({ assumes, maxClockJumpMicros }: ChaosLimits): string[] {
 }
 
 /** Crash-stop failures: some nodes crash at random times, and never restart. */
-function crashesForGood(draw: Random, limits: ChaosLimits): Fault[] {
+function permanentCrashes(draw: Random, limits: ChaosLimits): Fault[] {
   const nodes = Array.from({ length: limits.nodes }, (_, node) => node)
   draw.shuffle(nodes)
   return nodes.slice(0, draw.below(limits.maxCrashes + 1)).map((node) => {

@@ -103,7 +103,7 @@ export class FaultDriver {
 
   /** Whether a network fault is active. */
   get networkBroken(): boolean {
-    return this.active.some(({ action }) => isOfNetwork(action))
+    return this.active.some(({ action }) => isNetworkFault(action))
   }
 
   /**
@@ -111,7 +111,7 @@ export class FaultDriver {
    * @param it the node that fired the fault's trigger
    */
   inject(given: Fault, it?: NodeId): void {
-    const action = this.withSidesDecided(given.action, it)
+    const action = this.withResolvedSides(given.action, it)
     if (!action) {
       this.oneSided.push(given)
       return
@@ -132,7 +132,7 @@ export class FaultDriver {
   }
 
   /** A partition or a cut with its sides resolved to node ids; undefined if it would separate no nodes. */
-  private withSidesDecided(action: FaultAction, it: NodeId | undefined): FaultAction | undefined {
+  private withResolvedSides(action: FaultAction, it: NodeId | undefined): FaultAction | undefined {
     if (!('sides' in action && action.sides)) return action
     const groups = sidesOf(this.world, action.sides, it).filter((side) => side.length > 0)
     const [from, to] = groups
@@ -194,7 +194,7 @@ export class FaultDriver {
         for (const host of hosts) host.restart()
         return
       case 'heal':
-        this.active = this.active.filter((other) => !isOfNetwork(other.action))
+        this.active = this.active.filter((other) => !isNetworkFault(other.action))
         world.network.heal()
         this.setNetwork()
         return
@@ -262,7 +262,7 @@ export class FaultDriver {
 
   /** After a fault starts or ends, recomputes the conditions that it affects from all active faults. */
   private setConditions({ action, nodes }: ActiveFault): void {
-    if (isOfNetwork(action)) this.setNetwork()
+    if (isNetworkFault(action)) this.setNetwork()
     else for (const node of nodes) this.setNode(node)
   }
 
@@ -323,7 +323,7 @@ export class FaultDriver {
   }
 }
 
-function isOfNetwork({ kind }: FaultAction): boolean {
+function isNetworkFault({ kind }: FaultAction): boolean {
   switch (kind) {
     case 'partition':
     case 'cut':

@@ -60,10 +60,10 @@ export function parseFault(
       throw new RangeError(
         `unknown kind '${named}': the kinds are ${kinds.join(', ')}${didYouMean(named, kinds)}`,
       )
-    const timing = parseTiming(at as string, isOfMessage(named) ? [] : (run.triggers ?? []))
+    const timing = parseTiming(at as string, isMessageFault(named) ? [] : (run.triggers ?? []))
     const hasTrigger = triggersIn(timing).length > 0
     const names = { nodes, roles, hasMembership: run.hasMembership ?? false, hasTrigger }
-    const action = isOfMessage(named)
+    const action = isMessageFault(named)
       ? { kind: named, message: parseMessage(what ?? '', nodes, messages, form) }
       : parseAction(named, what ?? '', names, form)
     if (duration !== undefined && isMomentary(action))
@@ -84,7 +84,7 @@ export function parseFault(
 
 const messageKinds = ['drop', 'deliver', 'hold', 'repeat'] as const
 
-function isOfMessage(kind: string): kind is MessageAction['kind'] {
+function isMessageFault(kind: string): kind is MessageAction['kind'] {
   return (messageKinds as readonly string[]).includes(kind)
 }
 

@@ -56,7 +56,7 @@ export function parseNodes(text: string, nodes: number): NodeId[] {
       throw new RangeError(`there is no node ${node}: the nodes are 0 to ${nodes - 1}`)
     return node
   })
-  const twice = numbers.find((node, place) => numbers.indexOf(node) !== place)
+  const twice = numbers.find((node, index) => numbers.indexOf(node) !== index)
   if (twice !== undefined) throw new RangeError(`node ${twice} is named twice`)
   return numbers
 }

@@ -10,7 +10,7 @@ interface NamedPacket extends Packet {
   readonly name: MessageName
 }
 
-/** A message that was sent and has not arrived. */
+/** A message that was sent and has not arrived yet. */
 export interface MessageInFlight {
   readonly name: MessageName
   readonly arrivesMicros: Micros

@@ -115,7 +115,7 @@ describe('a network file', () => {
       { ...two, ordered: 'yes' },
       `'ordered' of the network file is "yes": it must be true or false`,
     ],
-    [{ ...two, name: 7 }, "'name' of the network file is 7: it must be a text"],
+    [{ ...two, name: 7 }, "'name' of the network file is 7: it must be a non-empty string"],
     [
       { ...two, uploadBitsPerSecond: [1e6, 0] },
       "'uploadBitsPerSecond[1]' of the network file is 0: it must be a number of at least 1",

@@ -21,7 +21,7 @@ const longDistanceBitsPerSecond = 1_000_000_000
 /** Everything in one zone of one data centre. */
 export const lan: NetworkProfile = {
   name: 'lan',
-  summary: 'one zone of one cloud region, 0.09 ms a round trip (IBM Cloud 2024)',
+  summary: 'one zone of one cloud region, 0.09 ms per round trip (IBM Cloud 2024)',
   regions: ['Dallas 1'],
   latency: measuredLatencies([[0]], jitterWithinRegion),
   uploadBitsPerSecond: [localBitsPerSecond],
@@ -34,7 +34,7 @@ export const lan: NetworkProfile = {
 /** The three zones of one cloud region, with nodes assigned round-robin. */
 export const zones: NetworkProfile = {
   name: 'zones',
-  summary: 'three zones of one cloud region, 2 ms a round trip (IBM Cloud 2024)',
+  summary: 'three zones of one cloud region, 2 ms per round trip (IBM Cloud 2024)',
   regions: zonesData.regions,
   latency: measuredLatencies(halved(zonesData.roundTripMs), jitterWithinRegion),
   uploadBitsPerSecond: zonesData.regions.map(() => localBitsPerSecond),
@@ -47,7 +47,7 @@ export const zones: NetworkProfile = {
 /** Ten cities on five continents, with nodes assigned round-robin. */
 export const wan: NetworkProfile = {
   name: 'wan',
-  summary: 'cloud regions in ten cities of the world, 9 to 329 ms a round trip (IBM Cloud 2024)',
+  summary: 'cloud regions in ten cities of the world, 9 to 329 ms per round trip (IBM Cloud 2024)',
   regions: wanData.regions,
   latency: measuredLatencies(halved(wanData.roundTripMs), jitterBetweenCities),
   uploadBitsPerSecond: wanData.regions.map(() => longDistanceBitsPerSecond),

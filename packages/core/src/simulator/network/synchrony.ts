@@ -44,7 +44,7 @@ export class MessageScheduler {
   readonly boundMicros: number
   /** GST; 0 in every model but partial synchrony. */
   readonly stabilisationMicros: Micros
-  /** Whether messages of one link arrive in order, where the profile's links keep order. */
+  /** Whether messages of one link arrive in order, given that the profile's links are ordered. */
   readonly keepsOrder: boolean
   /** Whether a message that a fault drops is retransmitted. */
   readonly retransmits: boolean

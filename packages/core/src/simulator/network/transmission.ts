@@ -141,7 +141,7 @@ export class Transmission {
     sentIn: number,
     sentMicros: Micros = departure,
   ): void {
-    if (this.isUndisturbed) return this.#carryPlainly(from, to, sent, departure)
+    if (this.isUndisturbed) return this.#carryUndisturbed(from, to, sent, departure)
     this.#sentIn = sentIn
     this.#sentMicros = sentMicros
     const message = this.#passing === 'reference' ? sent : this.handOver(sent)
@@ -151,7 +151,7 @@ export class Transmission {
   }
 
   /** The short form of `#carry`, for an undisturbed message. */
-  #carryPlainly(from: NodeId, to: NodeId, message: unknown, departure: Micros): void {
+  #carryUndisturbed(from: NodeId, to: NodeId, message: unknown, departure: Micros): void {
     const packet = this.#packets.of(message)
     this.count(packet, 1)
     const arrival = this.#network.calmArrival(from, to, packet.bytes, departure)

@@ -72,7 +72,7 @@ export class CheckedNode extends SimulatedNode {
     super.setTimer(timer, delay)
     if (this.#timeoutsAtInstant < maxTimeoutsPerInstant || Math.round(delay) > 0) return
     throw new RangeError(
-      `setTimer('${timer}', ${delay}) is called again and again, so time never advances: the delay must be at least 1 microsecond`,
+      `setTimer('${timer}', ${delay}) is called repeatedly, so time never advances: the delay must be at least 1 microsecond`,
     )
   }
 }

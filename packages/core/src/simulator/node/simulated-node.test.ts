@@ -85,7 +85,7 @@ describe('a crash', () => {
       expect(log).toEqual(['8000 start'])
       expect(world.log(1)).toEqual([])
       expect(world.answers.got).toEqual([])
-      // Nor does a sync of the next life release what was held in the last one.
+      // Nor does an fsync of the next incarnation release what was held in the last one.
       for (const at of [21_000, 22_000, 23_000]) world.tell(0, at, record('e'))
       world.until(30_000)
       expect(world.log(0)).toHaveLength(3)

@@ -20,8 +20,8 @@ const DeskCommand = union({
 })
 
 /**
- * Not a protocol: each node treats requests as a test tells it to. With one node that serves they
- * are a store without replicas, and a client can meet with everything that may happen to it.
+ * A test double: each node handles requests in the mode that a test sets. With one node that serves they
+ * are a store without replicas, and a client can be exposed to every kind of failure.
  * - `serve`: runs a request, once, and answers.
  * - `swallow`: runs it, and does not answer.
  * - `drop`: neither.

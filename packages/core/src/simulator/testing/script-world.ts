@@ -10,7 +10,7 @@ export const latencyMicros = 1_000
 /** What every sync takes there. */
 const syncMicros = 200
 
-/** One place, one latency, no limit. */
+/** One region with one latency model and unlimited bandwidth. */
 export function networkWith(latency: LatencyModel): NetworkProfile {
   return {
     name: 'place',

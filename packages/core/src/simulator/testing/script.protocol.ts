@@ -43,7 +43,7 @@ type Message = Infer<typeof ScriptMessage>
 const nothing = new Uint8Array(0)
 
 /**
- * Not a protocol of the literature: a node that does what it is told and logs what happens to it,
+ * A test protocol: a node that performs the actions it is sent and logs what happens to it,
  * with its clock, so that tests can put everything that a host does in any order.
  */
 export class Script extends machine({

@@ -61,11 +61,11 @@ export class TriggerWatcher implements Checker {
    */
   follow(world: World, chain: TriggerChain, act: (it: NodeId | undefined) => boolean): void {
     const { waits, repeats } = chain
-    const proceed = (place: number, it: NodeId | undefined): void => {
-      const wait = waits[place]
-      if (typeof wait === 'number') after(wait, () => proceed(place + 1, it))
+    const proceed = (index: number, it: NodeId | undefined): void => {
+      const wait = waits[index]
+      if (typeof wait === 'number') after(wait, () => proceed(index + 1, it))
       else if (wait) {
-        const resume = (node: NodeId) => proceed(place + 1, node)
+        const resume = (node: NodeId) => proceed(index + 1, node)
         const others = this.#waiting.get(wait.trigger) ?? []
         this.#waiting.set(wait.trigger, [
           ...others,

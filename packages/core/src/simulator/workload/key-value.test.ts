@@ -147,7 +147,7 @@ describe('clients in an open loop', () => {
     const calls = workload.history.history().map(({ call }) => call)
     const gaps = calls.slice(1).map((call, i) => call - (calls[i] as number))
     const long = gaps.filter((gap) => gap > 5_000).length / gaps.length
-    // Of waits without memory a share of 1/e is longer than their mean.
+    // A share of 1/e of exponential waits is longer than their mean.
     expect(long).toBeCloseTo(Math.exp(-1), 1)
   })
 

@@ -52,7 +52,7 @@ interface ClientState {
   /** The node that it sends requests to: the presumed leader. */
   node: NodeId
   /** True while it backs off after a rejection. */
-  resting: boolean
+  isBackingOff: boolean
   /** For a scripted client, the operations that wait for their turn. */
   readonly submitted: Submission[] | undefined
 }
@@ -132,7 +132,7 @@ export class KeyValueWorkload implements Workload {
       pending: undefined,
       dueMicros: 0,
       node: 0,
-      resting: false,
+      isBackingOff: false,
       submitted: client < settings.clients ? undefined : [],
     }))
   }
@@ -191,7 +191,7 @@ export class KeyValueWorkload implements Workload {
       this.begin(world, state)
       return
     }
-    if (!state.resting) {
+    if (!state.isBackingOff) {
       pending.uncertain = true
       state.node = this.anotherNode(world, state.node)
     }
@@ -220,7 +220,7 @@ export class KeyValueWorkload implements Workload {
     state.node = unknownLeader ? this.anotherNode(world, state.node) : (outcome.leader as NodeId)
     if (unknownLeader) {
       this.wait(world, state, this.backoff(world, pending))
-      state.resting = true
+      state.isBackingOff = true
     } else this.again(world, state, pending)
   }
 
@@ -358,13 +358,13 @@ export class KeyValueWorkload implements Workload {
 
   /** Sets a client's timer, replacing the previous deadline. */
   private wait(world: World, state: ClientState, micros: Micros): void {
-    state.resting = false
+    state.isBackingOff = false
     world.wakeAt(world.nowMicros + Math.max(1, micros), state.client)
   }
 
   private backoff(world: World, pending: Pending): Micros {
-    const longest = Math.min(1_000_000, 20_000 * 2 ** Math.min(pending.attempt, 6))
-    return 1 + world.workloadRandom.below(longest)
+    const maxMicros = Math.min(1_000_000, 20_000 * 2 ** Math.min(pending.attempt, 6))
+    return 1 + world.workloadRandom.below(maxMicros)
   }
 
   private anotherNode(world: World, node: NodeId): NodeId {

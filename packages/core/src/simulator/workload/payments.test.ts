@@ -24,7 +24,7 @@ describe('clients that pay', () => {
     workload.onLatency = (micros) => latencies.push(micros)
     world.advance(3_000_000)
     const payments = workload.finalPayments
-    // A payment and the thought after it take 12 ms.
+    // A payment and the think time after it take 12 ms.
     expect(payments.length).toBeGreaterThan(4 * 240)
     expect(new Set(latencies)).toEqual(new Set([2_000]))
     expect(new Set(payments.map(({ from }) => from))).toEqual(new Set([0, 1, 2]))

@@ -107,7 +107,11 @@ function raceRow({ attackers, delay }: (typeof races)[number], blocks: number): 
 function measured(hashShares: readonly number[], delay: number, blocks: number) {
   const hopMicros = Math.round((delay * spacingSeconds * microsPerSecond) / messagesPerBlock)
   const parameters = { targetSpacingSeconds: spacingSeconds, requestTimeoutMs: 3_600_000 }
-  return measurePropagation({ hashShares, network: evenNetwork(hopMicros), parameters }, blocks, 1)
+  return measurePropagation(
+    { hashShares, network: constantNetwork(hopMicros), parameters },
+    blocks,
+    1,
+  )
 }
 
 /** A bound, not a prediction: how near selfish mining comes to it depends on γ. So a quick look is enough. */
@@ -128,7 +132,7 @@ function qualityRow({ hashShare, gamma }: (typeof qualities)[number]): Row {
 }
 
 /** A network in which all nodes are equally far from each other. */
-function evenNetwork(hopMicros: number): NetworkProfile {
+function constantNetwork(hopMicros: number): NetworkProfile {
   return {
     name: 'even',
     summary: 'a mesh of links that all take the same time',

@@ -214,7 +214,7 @@ function sharedOf(fields: Samples): Sample {
 }
 
 const bySimpleName = (samples: readonly Sample[]): Samples =>
-  Object.fromEntries(samples.map((sample, place) => [`field${place}`, sample]))
+  Object.fromEntries(samples.map((sample, index) => [`field${index}`, sample]))
 
 const [aNatural, anInteger, aNode, aText] = keys as [Sample, Sample, Sample, Sample, Sample]
 const aBytes = scalar(bytes, byteStrings)

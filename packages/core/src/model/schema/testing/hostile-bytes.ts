@@ -4,26 +4,26 @@ import fc from 'fast-check'
 const mutation: fc.Arbitrary<(bytes: Uint8Array) => Uint8Array> = fc.oneof(
   fc
     .tuple(fc.nat(), fc.integer({ min: 1, max: 255 }))
-    .map(([place, flip]) => (bytes: Uint8Array) => {
+    .map(([index, flip]) => (bytes: Uint8Array) => {
       if (bytes.length === 0) return bytes
       const changed = bytes.slice()
-      const at = place % bytes.length
+      const at = index % bytes.length
       changed[at] = (changed[at] as number) ^ flip
       return changed
     }),
   fc
     .tuple(fc.nat(), fc.constantFrom(0x00, 0x01, 0x02, 0x7f, 0x80, 0x81, 0xff))
-    .map(([place, value]) => (bytes: Uint8Array) => {
+    .map(([index, value]) => (bytes: Uint8Array) => {
       if (bytes.length === 0) return Uint8Array.of(value)
       const changed = bytes.slice()
-      changed[place % bytes.length] = value
+      changed[index % bytes.length] = value
       return changed
     }),
-  fc.nat().map((place) => (bytes: Uint8Array) => bytes.slice(0, place % (bytes.length + 1))),
+  fc.nat().map((index) => (bytes: Uint8Array) => bytes.slice(0, index % (bytes.length + 1))),
   fc
     .tuple(fc.nat(), fc.uint8Array({ minLength: 1, maxLength: 9 }))
-    .map(([place, more]) => (bytes: Uint8Array) => {
-      const at = place % (bytes.length + 1)
+    .map(([index, more]) => (bytes: Uint8Array) => {
+      const at = index % (bytes.length + 1)
       return Uint8Array.from([...bytes.slice(0, at), ...more, ...bytes.slice(at)])
     }),
   fc.tuple(fc.nat(), fc.nat()).map(([from, to]) => (bytes: Uint8Array) => {
