@@ -62,7 +62,7 @@ test('a plan without the fields that were added later gives the same run', () =>
 test('limits keep their earlier names', () => {
   // The @deprecated name of `maxOperations`.
   const experiment = new Experiment(plan, { mostOperations: 5 }).complete()
-  expect(experiment.report(0).because).toContain('limit of 5 operations')
+  expect(experiment.clients.served?.reachedLimit).toBe(5)
   const failing = withDrawnSettings({ protocol: 'raft+vote-not-persisted', chaos: true, seed: 2 })
   // The @deprecated name of `maxEvents`.
   expect(shrink(failing, { maximumEvents: 1 })?.complete).toBe(false)
