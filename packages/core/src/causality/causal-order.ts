@@ -1,28 +1,25 @@
 import { noEvent } from '../simulator/causes.ts'
 
-/** The process of events that are steps of no process: faults, and losses of messages. */
+/** The process of events that belong to no process: faults and message losses. */
 export const noProcess = -1
 
-/** How one event stands to another. */
+/** How two events are ordered by happened-before. */
 export type EventOrder = 'before' | 'after' | 'concurrent' | 'same'
 
-/** The events of a run that may have caused one of them. */
+/** The causal past of an event: the events that happened before it. */
 export interface CausalPast {
   /** Their numbers, in ascending order, without the event itself. */
   readonly events: readonly number[]
-  /**
-   * The longest chain of events that ends with the event itself, each of which happened before the
-   * next. Its length is the causal depth.
-   */
+  /** The longest causal chain that ends with the event. Its length is the causal depth. */
   readonly chain: readonly number[]
   /**
-   * The messages, in order, of the chain to the event that has the most. So many message delays lie
-   * behind the event.
+   * The messages, in order, of the causal chain with the most messages. Their number is the event's latency
+   * in message delays.
    */
   readonly messages: readonly SentMessage[]
 }
 
-/** A message, by the event that sent it and the event that received it. */
+/** A message, identified by the events that sent and received it. */
 export interface SentMessage {
   readonly sentIn: number
   readonly receivedIn: number
@@ -36,13 +33,12 @@ export interface PairCount {
 }
 
 /**
- * The order of the events of a run, as it is without a common clock. Event a happened before b if
- * both are steps of one process and a came first, or if a sent what b received, or by a chain of
- * these (Lamport, "Time, Clocks, and the Ordering of Events in a Distributed System", 1978). Two
- * events that are not ordered are concurrent: neither can have caused the other, whatever their
- * times say.
+ * The happened-before relation over the events of a run. Event a happened before b if both are steps of one
+ * process and a came first, if a sent what b received, or by transitivity (Lamport, "Time, Clocks, and the
+ * Ordering of Events in a Distributed System", 1978). Two events that are not ordered are concurrent: neither
+ * can have caused the other, whatever their timestamps.
  *
- * Events are numbered as in the trace, so that causes come before effects.
+ * Events are numbered as in the trace, so causes come before effects.
  */
 export class CausalOrder {
   readonly events: number
@@ -56,7 +52,7 @@ export class CausalOrder {
   readonly #sentIn: Int32Array
 
   /**
-   * @param processOf the process of each event, from 0; `noProcess` for an event that is no step
+   * @param processOf the process of each event, from 0, or `noProcess`
    * @param sentIn for each event, the earlier one that sent what it received, or `noEvent`
    */
   constructor(processOf: ArrayLike<number>, sentIn: ArrayLike<number>) {
@@ -90,9 +86,7 @@ export class CausalOrder {
     return this.#sentIn[event] as number
   }
 
-  /**
-   * How a is ordered with b. The time this takes grows with the number of events between the two.
-   */
+  /** Compares two events. Takes time proportional to the number of events between them. */
   order(a: number, b: number): EventOrder {
     this.#mustExist(a)
     this.#mustExist(b)
@@ -152,14 +146,14 @@ export class CausalOrder {
   }
 
   /**
-   * How a may have caused b: the messages of the chain from a to b that has the fewest. There are
-   * none if both are steps of one process.
+   * How a may have caused b: the messages of the causal chain from a to b with the fewest messages. Empty if
+   * both are steps of one process.
    * @returns undefined unless a happened before b
    */
   messagesBetween(a: number, b: number): readonly SentMessage[] | undefined {
     if (this.order(a, b) !== 'before') return undefined
-    // For each event, how many messages lead from it to b. What an event leads to comes after it,
-    // so, going backwards, its number is known when its turn comes.
+    // For each event, the number of messages on a chain from it to b. Effects come after causes,
+    // so a backward pass knows each number by the time it needs it.
     const messages = new Int32Array(b - a + 1).fill(-1)
     const next = new Int32Array(b - a + 1).fill(noEvent)
     messages[b - a] = 0
@@ -182,9 +176,8 @@ export class CausalOrder {
   }
 
   /**
-   * Counts the pairs of steps that are ordered and those that are concurrent, by vector clocks: for
-   * each step, how many steps of every process are in its past. The time grows with steps ×
-   * processes, the memory with the messages that are in flight at once.
+   * Counts the ordered and the concurrent pairs of steps, using vector clocks. Time is proportional to steps
+   * × processes, and memory to the number of messages in flight at once.
    */
   pairs(): PairCount {
     const lastReceipt = this.#lastReceipts()
@@ -224,7 +217,7 @@ export class CausalOrder {
   }
 }
 
-/** The heaviest chain to each event. An event is added after all that lead to it. */
+/** The heaviest chain to each event. Events are added in causal order. */
 class LongestChains {
   readonly #weights: Int32Array
   readonly #before: Int32Array

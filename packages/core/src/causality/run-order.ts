@@ -3,13 +3,13 @@ import type { World } from '../simulator/world.ts'
 import { CausalOrder, noProcess } from './causal-order.ts'
 
 /**
- * The causal order of a run so far. Its processes are the nodes, and after them the clients.
+ * The causal order of a run so far. Its processes are the nodes, followed by the clients.
  *
- * A message is sent in the step in which its node handed it over. It may have left later, once the
- * disk had what it waited for. A crash and a restart are steps of their node, so what comes after
- * them happened after what came before. Faults come from outside and are steps of no process. The
- * loss of a message is no step either: only the sending of that message happened before it.
- * @throws RangeError for a world that records no trace, or no causes
+ * A message counts as sent in the step in which its node called `send`, even if it left later, after a disk
+ * sync. A crash and a restart are steps of their node, so they keep its earlier and later steps ordered.
+ * Faults are external and belong to no process. Neither does the loss of a message: only the sending of that
+ * message happened before it.
+ * @throws RangeError if the world does not record a trace with causes
  */
 export function causalOrderOf({ trace, causes, options }: World): CausalOrder {
   if (!causes || !trace.recorded)

@@ -12,7 +12,7 @@ const entriesFact = 0
  */
 export class BatchedStateMachineSafety<N extends AnyNode> extends StateMachineSafety {
   private readonly executedBy: (node: N) => ExecutedBatches
-  /** By number of batches: the first node that was seen there, and how many entries it had. */
+  /** By number of batches: the first node that reached it, and how many entries it had. */
   private readonly lengths = new FirstSeen(1)
 
   constructor(executedBy: (node: N) => ExecutedBatches) {

@@ -8,9 +8,8 @@ export interface Acceptances {
 }
 
 /**
- * A value that is decided was chosen: a majority had accepted one in the same ballot, and had that
- * on disk (Lamport 2001, §2.2, §2.5). The checker counts the disks itself, whatever the nodes take
- * for a majority.
+ * A decided value must have been chosen: a majority accepted a value in the same ballot, and had it on disk
+ * (Lamport 2001, §2.2, §2.5). The checker counts the disks itself, whatever the nodes consider a majority.
  */
 export class ChosenOnDisk implements Checker {
   readonly property = 'quorum on disk'
@@ -20,7 +19,7 @@ export class ChosenOnDisk implements Checker {
   private readonly context: Pick<CheckerContext, 'nodes' | 'byzantine'>
   private readonly acceptancesIn: (record: unknown) => Acceptances | undefined
 
-  /** @param acceptancesIn the acceptances that a record of the protocol stands for, if any */
+  /** @param acceptancesIn returns the acceptances in a record of the protocol, if any */
   constructor(
     context: Pick<CheckerContext, 'nodes' | 'byzantine'>,
     acceptancesIn: (record: unknown) => Acceptances | undefined,
@@ -39,7 +38,7 @@ export class ChosenOnDisk implements Checker {
   }
 
   output(id: NodeId, output: Output, moment: Moment): void {
-    // A protocol that decides once has one slot.
+    // A single-decree protocol has one slot.
     const slot = output.kind === 'decided' ? 1 : output.kind === 'committed' ? output.index : 0
     if (slot <= this.holders.forgottenThrough) return
     this.judge(id, slot, moment)
@@ -50,7 +49,7 @@ export class ChosenOnDisk implements Checker {
     const { nodes, byzantine } = this.context
     let most: readonly NodeId[] = []
     for (const ballot of this.holders.versionsOf(slot)) {
-      // Byzantine nodes count: nobody knows what their disks hold.
+      // Byzantine nodes count, because their disks could hold anything.
       const have = nodes.filter(
         (node) => this.holders.has(slot, ballot, node) || byzantine.has(node),
       )

@@ -1,8 +1,8 @@
 import type { Violation } from '../model/index.ts'
 
 /**
- * A safety checker that sees a mistake before it does harm. It reports the mistake only when the run
- * ends, so that a run in which the harm does follow goes on to show it.
+ * A safety checker that detects a violation before it causes visible harm. It reports the violation only at
+ * the end of the run, so that a run in which harm does follow continues and shows it.
  */
 export abstract class DeferredChecker {
   abstract readonly property: string
@@ -14,7 +14,7 @@ export abstract class DeferredChecker {
     this.violation = this.found
   }
 
-  /** Keeps the first mistake. */
+  /** Keeps the first violation. */
   protected report(message: string, nodes: Violation['nodes'], event: number): void {
     this.found ??= { property: this.property, message, nodes, events: [event] }
   }

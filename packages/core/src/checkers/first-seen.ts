@@ -6,13 +6,13 @@ const eventAt = 1
 const factsAt = 2
 
 /**
- * Which node did something first, and in which event, by an index that counts up. A checker can keep further
- * numbers for each index, such as a term. These are called facts.
+ * Records which node did something first, and in which event, by an increasing index. A checker can store
+ * extra numbers for each index, such as a term. These are called facts.
  */
 export class FirstSeen {
   private readonly rows: NumberRows
 
-  /** @param facts how many there are for each index */
+  /** @param facts the number of facts per index */
   constructor(facts: number) {
     this.rows = new NumberRows(factsAt + facts)
   }
@@ -30,7 +30,7 @@ export class FirstSeen {
     this.rows.set(index, factsAt + fact, value)
   }
 
-  /** The node that was first. The index must have been noted. */
+  /** The node that was first. The index must have been recorded. */
   nodeAt(index: number): NodeId {
     return this.rows.get(index, nodeAt)
   }

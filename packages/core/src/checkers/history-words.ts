@@ -4,12 +4,12 @@ import {
   type ShortestViolation,
 } from './linearizability/index.ts'
 
-/** An operation in words: `read → 3`, `cas [1 2] failed`, `put "a" "x" ?`. */
+/** Formats an operation: `read → 3`, `cas [1 2] failed`, `put "a" "x" ?`. */
 export function operationText(operation: RecordedOperation): string {
   return `${callText(operation)}${answerText(operation)}`
 }
 
-/** How it was called: `put "a" "x"`. */
+/** Formats its invocation: `put "a" "x"`. */
 function callText({ f, key, value, version }: RecordedOperation): string {
   const parts = [f]
   if (key !== undefined) parts.push(datumText(key))
@@ -28,19 +28,19 @@ function answerText({ f, outcome, value, result, version }: RecordedOperation): 
   return result === null || datumText(result) === datumText(value) ? '' : ` → ${datumText(result)}`
 }
 
-/** Whether the function reads. The value of such a call is only a placeholder for the answer. */
+/** Whether the function is a read. The value in its invocation is only a placeholder for the result. */
 export function isRead(f: string): boolean {
   return /^(?:r|read|get)$/i.test(f)
 }
 
-/** A part in a sentence: `the register`, `key "a"`. */
+/** Names a partition in a sentence: `the register`, `key "a"`. */
 export function partName(part: string): string {
   return part === 'register' || part === 'history' ? `the ${part}` : part
 }
 
 /**
- * Why an operation fits into no order, in one sentence.
- * @param held the words that come before a state
+ * Explains in one sentence why an operation cannot be linearized.
+ * @param held the words that introduce a state
  */
 export function unplacedText(
   operation: RecordedOperation,

@@ -1,31 +1,31 @@
 import { NumberRows } from './number-rows.ts'
 
 /**
- * The history of a run as its clients saw it: what each asked, when, and what it was answered.
+ * One operation of a history: a client's invocation and, unless the operation is open, its response.
  *
- * Times are numbers of any clock common to all clients: virtual microseconds, nanoseconds of one
- * machine, positions in a log. Operations overlap unless one returned strictly before the other was
- * called; so equal times count as overlapping, which never accuses a correct system. Where a client
- * has one operation at a time, the order of its operations counts even at equal times: those that
- * it called at the same time must be listed in that order.
+ * Times come from any clock that all clients share: virtual microseconds, one machine's nanoseconds, or
+ * positions in a log. Two operations are concurrent unless one returned strictly before the other was called.
+ * So equal times count as concurrent, which never blames a correct system. If a client has one operation at a
+ * time, its program order counts even at equal times: operations that it called at the same time must be
+ * listed in that order.
  *
- * Errors are definite or indefinite. An operation that certainly did not take place does not belong
- * to a history. One whose outcome is unknown (timed out, connection lost) may have taken place, may
- * still do so at any later time, or never: it stays open.
+ * Errors are definite or indefinite. An operation that definitely failed is left out of the history. One
+ * whose outcome is unknown (a timeout, a lost connection) stays open: it may have taken effect, may do so at
+ * any later time, or never.
  */
 export interface Operation<Command, Result> {
   readonly client: number
   readonly call: number
-  /** When the answer came; undefined: the outcome is unknown and the operation stays open. */
+  /** The time of the response. Undefined if the outcome is unknown, so that the operation is open. */
   readonly return: number | undefined
   readonly command: Command
-  /** Undefined exactly if `return` is. */
+  /** Undefined if and only if `return` is. */
   readonly result: Result | undefined
 }
 
 export type History<Command, Result> = readonly Operation<Command, Result>[]
 
-/** A history that contradicts itself. */
+/** Thrown for a malformed history. */
 export class HistoryError extends Error {
   constructor(message: string) {
     super(message)
@@ -33,14 +33,14 @@ export class HistoryError extends Error {
   }
 }
 
-/** @throws HistoryError at the first operation that contradicts itself. */
+/** @throws HistoryError at the first malformed operation */
 export function checkHistory(history: History<unknown, unknown>): void {
   for (let index = 0; index < history.length; index++) {
     const operation = history[index] as Operation<unknown, unknown>
     if ((operation.return === undefined) !== (operation.result === undefined)) {
       throw new HistoryError(`operation ${index} has only one of return time and result`)
     }
-    // Not `>`: a time that is not a number must not pass.
+    // Not `>`, so that NaN fails the check.
     if (!(operation.call <= (operation.return ?? Number.POSITIVE_INFINITY))) {
       throw new HistoryError(
         `operation ${index} returns at ${operation.return}, before its call at ${operation.call}`,
@@ -54,11 +54,11 @@ const callAt = 1
 const returnAt = 2
 
 /**
- * Collects a history while a run goes on. Calls are numbered in the order they are reported, and kept
- * in columns, since a long run has millions of them.
+ * Records a history during a run. Operations are numbered in the order of their calls, and stored in columns
+ * because a long run has millions of them.
  */
 export class HistoryRecorder<Command, Result> {
-  /** Goes up with every report: as long as it is the same, so is the history. */
+  /** Increases with every change to the history. */
   revision = 0
   private readonly numbers = new NumberRows(3)
   private readonly commands: Command[] = []
@@ -66,12 +66,12 @@ export class HistoryRecorder<Command, Result> {
   private readonly results: (Result | undefined)[] = []
   private readonly refused = new Set<number>()
 
-  /** How many operations were called. */
+  /** The number of operations called. */
   get length(): number {
     return this.commands.length
   }
 
-  /** Returns the number of the operation, by which its end is reported. */
+  /** Records an invocation. Returns the operation's number, for reporting its end. */
   call(client: number, time: number, command: Command): number {
     this.revision++
     const operation = this.commands.push(command) - 1
@@ -81,7 +81,7 @@ export class HistoryRecorder<Command, Result> {
     return operation
   }
 
-  /** The operation was answered. One that never is stays open: its outcome is unknown. */
+  /** Records a response. An operation that never gets one stays open, with an unknown outcome. */
   return(operation: number, time: number, result: Result): void {
     this.checkOpen(operation)
     this.revision++
@@ -89,7 +89,7 @@ export class HistoryRecorder<Command, Result> {
     this.results[operation] = result
   }
 
-  /** The operation certainly did not take place, and leaves the history. */
+  /** Records a definite failure, which removes the operation from the history. */
   refuse(operation: number): void {
     this.checkOpen(operation)
     this.revision++
@@ -101,7 +101,7 @@ export class HistoryRecorder<Command, Result> {
     return this.byNumber().filter((operation) => operation !== undefined)
   }
 
-  /** The same by number; undefined where an operation has left the history. */
+  /** The history by operation number; undefined for operations that were removed. */
   byNumber(): (Operation<Command, Result> | undefined)[] {
     return this.commands.map((command, number) =>
       this.refused.has(number)

@@ -1,13 +1,14 @@
 import type { NodeId } from '../model/index.ts'
 
-/** The places of forgotten entries are freed once there are this many. */
+/** Storage for forgotten entries is freed once there are this many. */
 const forgottenAtOnce = 4_096
 
 /**
- * Which nodes have had an entry on disk, by its index and its version, which is its term or ballot.
- * With it a checker counts for itself whether a quorum has an entry, and need not believe the
- * nodes. Committed entries are forgotten, for nobody asks again. Each node has a column of numbers,
- * since every entry of a run passes here.
+ * Tracks which nodes have had an entry on disk, by its index and version (its term or ballot). A checker uses
+ * it to count quorums itself instead of trusting the nodes.
+ *
+ * Committed entries are forgotten, because they are never queried again. Each node has a column of numbers,
+ * because every entry of a run is recorded.
  */
 export class Holders {
   /** The entries up to this index are forgotten. */
@@ -56,7 +57,7 @@ export class Holders {
     return versions
   }
 
-  /** Nobody will ask again for the entries up to this one. */
+  /** Forgets the entries up to this index, which will not be queried again. */
   forgetThrough(index: number): void {
     if (this.earlier.size > 0) {
       for (const known of this.earlier.keys()) if (known <= index) this.earlier.delete(known)

@@ -2,7 +2,7 @@ import type { Checker, Moment, NodeId, Output, Violation } from '../model/index.
 import { equalBytes } from '../model/index.ts'
 import { valueText } from './value-text.ts'
 
-/** Integrity: a node decides once. After a crash it may say the same again, and nothing else. */
+/** Integrity: a node decides once. After a crash it may repeat that decision, but not change it. */
 export class Integrity implements Checker {
   readonly property = 'integrity'
   readonly kind = 'safety'

@@ -10,22 +10,19 @@ import {
 } from '../model/index.ts'
 
 /**
- * How many longest waits may pass without a candidate. One is the wait itself, the rest is for
- * messages under way.
+ * How many maximum election timeouts may pass without a candidate. One is the timeout itself, and the rest
+ * allows for messages in flight.
  */
 const waitsUntilOneStands = 2
 /**
- * How many longest waits may pass without a leader. A split vote costs about one, and so many in a
- * row are not just bad luck.
+ * How many maximum election timeouts may pass without a leader. A split vote costs about one, and this many
+ * in a row do not happen by chance.
  */
 const waitsUntilOneLeads = 20
 
 type Role = 'leads' | 'stands' | 'follows'
 
-/**
- * Something that a group of nodes may lack for a while, and the periods when it lacked it for
- * longer.
- */
+/** Something that a group of nodes may lack for a limited time, and the periods that exceeded the limit. */
 class Absence {
   readonly what: string
   readonly allowedMicros: Micros
@@ -49,9 +46,9 @@ class Absence {
 }
 
 /**
- * A leader in time: once the faults are over, a node that hears no leader stands for election
- * within its timeout, and after a few attempts somebody leads. The timeouts say how soon that is:
- * an election that comes much later is a bug, even though it comes.
+ * Bounded liveness of leader election. Once the faults are over, a node that hears from no leader starts an
+ * election within its timeout, and a leader emerges after a few attempts. The timeouts determine how soon: an
+ * election that comes much later is a bug, even if it does come.
  */
 export class LeaderInTime<N extends AnyNode> implements Checker<N> {
   readonly property = 'a leader in time'
@@ -66,7 +63,7 @@ export class LeaderInTime<N extends AnyNode> implements Checker<N> {
 
   /**
    * @param timeoutMs how long a leader may be silent
-   * @param spreadMs the random part of the wait, after which a node stands
+   * @param spreadMs the random part of the election timeout
    */
   constructor(
     context: Pick<CheckerContext, 'settledMicros' | 'boundMicros'>,
@@ -77,7 +74,7 @@ export class LeaderInTime<N extends AnyNode> implements Checker<N> {
     this.context = context
     this.roleOf = roleOf
     this.maxWaitMicros = (timeoutMs + spreadMs) * microsPerMillisecond
-    // Where messages are slow compared with the timeout, elections may fail for ever.
+    // If messages are slow compared with the timeout, elections may fail forever.
     const isTimely = (context.boundMicros ?? 0) <= 2 * timeoutMs * microsPerMillisecond
     const waits = isTimely ? waitsUntilOneLeads : Number.POSITIVE_INFINITY
     this.standing = new Absence('stood for election', waitsUntilOneStands * this.maxWaitMicros)

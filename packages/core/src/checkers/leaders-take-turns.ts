@@ -2,11 +2,11 @@ import type { AnyNode, Checker, Invariant, Moment, NodeId, Violation } from '../
 
 const property = 'leaders take turns'
 
-/** Whom a node takes for the leader, from now on. */
+/** The leader schedule, as one node sees it. */
 export interface Turns {
-  /** @param turn counted from the present view or round, which is 0 */
+  /** @param turn counted from the current view or round, which is 0 */
   leaderAt(turn: number): NodeId
-  /** How many turns each node leads, out of as many in a row as the sum of these numbers. */
+  /** Each node's share of the turns, in any window as long as the sum of the shares. */
   readonly shares: readonly number[]
 }
 
@@ -23,7 +23,7 @@ function lackIn({ leaderAt, shares }: Turns): string | undefined {
   return undefined
 }
 
-/** Nodes lead in turn. So a Byzantine leader is soon replaced, and no correct node is left out. */
+/** Leader rotation is fair, so a Byzantine leader is soon replaced, and no correct node is left out. */
 export class LeadersTakeTurns<N extends AnyNode> implements Checker<N> {
   readonly property = property
   readonly kind = 'safety'
@@ -40,12 +40,12 @@ export class LeadersTakeTurns<N extends AnyNode> implements Checker<N> {
   }
 }
 
-/** The same as a predicate over one moment. */
+/** The same property as an invariant. */
 export function leadersTakeTurns<N extends AnyNode>(turnsOf: (node: N) => Turns): Invariant<N> {
   return {
     property,
     broken(nodes) {
-      // All run the same code: one of them is enough.
+      // All nodes run the same code, so checking one is enough.
       for (const [id, node] of nodes) {
         const lack = lackIn(turnsOf(node))
         return lack === undefined ? undefined : { nodes: [id], message: `node ${id} ${lack}` }

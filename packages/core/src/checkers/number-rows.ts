@@ -1,5 +1,5 @@
 const rowsPerChunk = 1 << 12
-/** The first chunk begins with room for so many rows, and doubles: most runs of a sweep are short. */
+/** The first chunk starts with this many rows and doubles, because most runs of a sweep are short. */
 const minRows = 8
 
 /**

@@ -16,7 +16,7 @@ export function commandText(command: KeyValueAction): string {
   }
 }
 
-/** What a client was told, in words. */
+/** Describes a response in words. */
 export function answerText(answer: KeyValueOutcome | undefined): string {
   switch (answer?.kind) {
     case undefined:

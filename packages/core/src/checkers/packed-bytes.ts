@@ -2,22 +2,22 @@ import { NumberRows } from './number-rows.ts'
 
 const bytesPerChunk = 1 << 16
 
-// Where a string is.
+// The location of a string.
 const chunkAt = 0
 const startAt = 1
 const lengthAt = 2
 
 /**
- * Many short byte strings, packed into a few large arrays. An array for each would take ten times
- * as much memory as the bytes of a usual command.
+ * Many short byte strings, packed into a few large arrays. A separate array for each would take ten times as
+ * much memory as the bytes of a typical command.
  */
 export class PackedBytes {
   private readonly chunks: Uint8Array[] = []
   private readonly places = new NumberRows(3)
-  /** How much of the last chunk is used. At first there is no chunk, so no room. */
+  /** The bytes used in the last chunk. Initially there is no chunk, so it counts as full. */
   private used = Number.POSITIVE_INFINITY
 
-  /** Keeps a copy under this number. */
+  /** Stores a copy under this number. */
   set(number: number, bytes: Uint8Array): void {
     if (this.used + bytes.length > bytesPerChunk) {
       this.chunks.push(new Uint8Array(Math.max(bytesPerChunk, bytes.length)))
@@ -30,12 +30,12 @@ export class PackedBytes {
     this.used += bytes.length
   }
 
-  /** Whether these are the bytes that were kept under this number. */
+  /** Whether these are the bytes stored under this number. */
   isSame(number: number, bytes: Uint8Array): boolean {
     if (this.places.get(number, lengthAt) !== bytes.length) return false
     const start = this.places.get(number, startAt)
     const chunk = this.chunks[this.places.get(number, chunkAt)] as Uint8Array
-    // In place: to make a view of the chunk takes longer than to compare a usual command.
+    // Compares in place, because creating a view of the chunk takes longer than comparing a typical command.
     for (let i = 0; i < bytes.length; i++) if (chunk[start + i] !== bytes[i]) return false
     return true
   }

@@ -1,14 +1,14 @@
 import type { Checker, Moment, NodeId, Output, Violation } from '../model/index.ts'
 
 /**
- * Prefix order: every node commits its log in order and without a gap. Within one life the next
- * index is the previous plus one, or what follows a snapshot.
+ * Prefix order: every node commits its log in order and without gaps. Between restarts, the next index is the
+ * previous one plus one, or follows a snapshot.
  */
 export class PrefixOrder implements Checker {
   readonly property = 'prefix order'
   readonly kind = 'safety'
   violation: Violation | undefined
-  /** The index committed last in a node's current life. */
+  /** The last index that a node committed since it last started. */
   private readonly latest: ({ index: number; event: number } | undefined)[] = []
 
   output(node: NodeId, output: Output, moment: Moment): void {

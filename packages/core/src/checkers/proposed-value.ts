@@ -3,8 +3,8 @@ import { toHex } from '../model/index.ts'
 import { valueText } from './value-text.ts'
 
 /**
- * Validity where nobody lies: what is decided was proposed.
- * @param proposalOf the value that a command proposes; undefined for one that proposes nothing
+ * Validity under crash faults: a decided value was proposed.
+ * @param proposalOf returns the value that a command proposes, or undefined if it proposes nothing
  */
 export class ProposedValue implements Checker {
   readonly property = 'validity'

@@ -42,7 +42,7 @@ export class ReplicasCatchUp<N extends AnyNode> implements Checker<N> {
   private readonly catchUp: CatchUp<N>
   /** The replicas that are up. */
   private readonly replicas: (Replica | undefined)[] = []
-  /** The furthest position that one of them has executed. */
+  /** The furthest position that any of them has executed. */
   private furthest = 0
   private readonly longStalls: Replica[] = []
 

@@ -1,9 +1,9 @@
 import type { Checker, Moment, NodeId, Violation } from '../model/index.ts'
 import { mixBytes } from '../model/schema/hash.ts'
 
-/** A state that a node keeps in place of the entries that led to it. */
+/** A state that a node stores instead of the entries that led to it. */
 export interface Snapshot {
-  /** After which entry, block or sequence number. */
+  /** The entry, block or sequence number that it follows. */
   readonly after: number
   readonly content: Uint8Array
 }
@@ -15,8 +15,8 @@ interface First {
 }
 
 /**
- * Correct nodes have equal snapshots after the same entries, whether they made or received them.
- * The answers to clients may show a wrong state only late, or never.
+ * Correct nodes have equal snapshots after the same entries, whether they made or received them. Responses to
+ * clients may reveal a wrong state only late, or never.
  */
 export class SnapshotsAgree implements Checker {
   readonly property = 'snapshots agree'

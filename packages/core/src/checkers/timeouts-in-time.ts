@@ -10,18 +10,18 @@ import {
 } from '../model/index.ts'
 
 /**
- * A wait may take this many times the node's patience: clocks drift, and a busy node comes to its
- * timers late.
+ * A wait may take this many times the node's timeout, because clocks drift and a busy node handles timers
+ * late.
  */
 const allowance = 3
-/** And this much longer, for where patience is a matter of milliseconds. */
+/** Extra slack, for timeouts of only a few milliseconds. */
 const allowanceMicros = 250_000
 
-/** What a node waits for now, with a timer. */
+/** What a node is currently waiting for with a timer. */
 export interface Wait<N extends AnyNode> {
-  /** A value that is another object for each wait; undefined while no timer runs. */
+  /** An object that is different for each wait; undefined while no timer is running. */
   waitingFor(node: N): unknown
-  /** How long the node may wait for this, by the parameters; asked once, when the wait begins. */
+  /** The timeout that the parameters give this wait. It is read once, when the wait begins. */
   patienceMs(node: N): number
 }
 
@@ -32,8 +32,8 @@ interface Waiting {
 }
 
 /**
- * A node that waits for others gives up when its patience ends. If that happens much too late,
- * clients hardly notice. So this checker measures the waits themselves, once the faults are over.
+ * A node that waits for others gives up when its timeout expires. Clients hardly notice if that happens much
+ * too late, so this checker measures the waits themselves, once the faults are over.
  */
 export class TimeoutsInTime<N extends AnyNode> implements Checker<N> {
   readonly property = 'timeouts in time'

@@ -9,9 +9,9 @@ interface Noted {
 }
 
 /**
- * Validity where some lie: if all correct nodes propose the same value, nothing else is decided. (What
- * Byzantine nodes are asked to propose is not shown to a checker, and does not count.)
- * @param proposalOf the value that a command proposes; undefined for one that proposes nothing
+ * Validity under Byzantine faults: if all correct nodes propose the same value, nothing else is decided.
+ * (Proposals to Byzantine nodes are hidden from checkers, and do not count.)
+ * @param proposalOf returns the value that a command proposes, or undefined if it proposes nothing
  */
 export class Unanimity implements Checker {
   readonly property = 'validity'

@@ -7,17 +7,17 @@ import type { Effort, LookAhead, Schedule, Witnesses } from './look-ahead.ts'
 /** A part of the schedule that ends with a step of the process whose turn it is. */
 export interface Stage {
   readonly process: NodeId
-  /** What the adversary lets happen first, so that the outcome stays open. */
+  /** The events that the adversary schedules first, to keep the configuration bivalent. */
   readonly before: Schedule
-  /** What had waited longest for the process, a message or a timer; undefined where nothing had. */
+  /** The process's oldest waiting message or timer; undefined if there was none. */
   readonly event: ScheduleEvent | undefined
-  /** How many steps that had been waiting. */
+  /** How many steps it had been waiting. */
   readonly waitedSteps: number
   /** What can still be decided after the stage. */
   readonly witnesses: Witnesses
 }
 
-/** What the adversary lets happen, and where that leads. */
+/** The events that the adversary schedules, and their result. */
 interface Plan {
   readonly before: Schedule
   readonly event: ScheduleEvent | undefined
@@ -25,16 +25,15 @@ interface Plan {
 }
 
 /**
- * The adversary of the theorem: a scheduler that keeps the outcome open, and yet is fair. It goes
- * stage by stage (Fischer, Lynch and Paterson 1985, theorem 1). The processes have their turns in
- * order, and each stage ends with what has waited longest for the process whose turn it is, a
- * message or a timer. So in an infinite schedule every process takes infinitely many steps and
- * every message is received.
+ * The adversary of the theorem: a fair scheduler that keeps the configuration bivalent.
  *
- * Lemma 3 says which events must come before that receipt. From a bivalent configuration there is a
- * schedule that decides 0 and one that decides 1. Follow the one whose value the receipt would rule
- * out. Somewhere on the way, before the receipt, there is a configuration in which it rules out
- * neither value.
+ * It works in stages (Fischer, Lynch and Paterson 1985, theorem 1). The processes take turns, and each stage
+ * ends with the oldest waiting message or timer of the process whose turn it is. So in an infinite schedule
+ * every process takes infinitely many steps, and every message is received.
+ *
+ * Lemma 3 says which events must come before that last one. A bivalent configuration has a schedule that
+ * decides 0 and one that decides 1. Follow the one whose value the event would rule out. Somewhere along it
+ * there is a configuration in which the event rules out neither value.
  */
 export class Adversary {
   readonly configuration: Configuration
@@ -44,13 +43,13 @@ export class Adversary {
   /** The longest that any message had waited when it was received, and any timer when it fired. */
   longestWaitSteps = 0
   longestTimerSteps = 0
-  /** All that has happened so far. */
+  /** The schedule so far. */
   readonly history: ScheduleEvent[] = []
   readonly #system: AsynchronousSystem
   readonly #lookAhead: LookAhead
-  /** How coins really fall. */
+  /** The actual coin flips. */
   readonly #coin: Coin
-  /** How the adversary assumes that they will fall. */
+  /** The coin flips that the adversary assumes. */
   readonly #supposedCoin: Coin
 
   constructor(
@@ -68,9 +67,9 @@ export class Adversary {
   }
 
   /**
-   * Goes through one more stage. The outcome is still open if `isBivalent(stage.witnesses)`.
-   * @param effort how hard it looks for a way to keep the outcome open
-   * @returns undefined if it found none; then nothing has happened
+   * Runs one more stage. The configuration is still bivalent if `isBivalent(stage.witnesses)`.
+   * @param effort how hard to search for a bivalent successor
+   * @returns undefined if none was found, in which case nothing has happened
    */
   extend(effort: Effort): Stage | undefined {
     const process = this.stages % this.#system.nodes.length
@@ -78,14 +77,14 @@ export class Adversary {
     return plan && this.#execute(process, plan)
   }
 
-  /** Goes through one stage without any regard to the outcome. */
+  /** Runs one stage without trying to stay bivalent. */
   extendFairly(): Stage {
     const process = this.stages % this.#system.nodes.length
     const [event] = this.#due(process)
     return this.#execute(process, { before: [], event, witnesses: this.witnesses })
   }
 
-  /** What has waited longest for a process, its oldest message and its oldest timer. */
+  /** A process's oldest waiting message and oldest armed timer. */
   #due(process: NodeId): ScheduleEvent[] {
     const { configuration } = this
     const message = this.#system.oldestMessage(configuration, process)
@@ -106,7 +105,7 @@ export class Adversary {
     return { process, before, event, waitedSteps, witnesses: this.witnesses }
   }
 
-  /** @returns false if the event cannot happen, because a coin fell otherwise than assumed */
+  /** @returns false if the event is not applicable, because a coin flip differed from the assumed one */
   #take(event: ScheduleEvent): boolean {
     const { configuration } = this
     if (!this.#system.isApplicable(configuration, event)) return false
@@ -141,7 +140,7 @@ export class Adversary {
     for (const [value, witness] of this.witnesses.entries()) {
       const ahead = this.configuration.copy()
       for (let length = 0; ; length += 1) {
-        // Both ways begin with the same configuration, which is tried once.
+        // Both witnesses start at the same configuration, which is tried once.
         if (length > 0 || value === 0) {
           const witnesses = this.#witnessesAfter(ahead, event, length, effort)
           if (isBivalent(witnesses)) {
@@ -150,7 +149,7 @@ export class Adversary {
         }
         const next = witness?.[length]
         if (!next || this.#isSame(next, event)) break
-        // A coin may now be assumed to fall otherwise than when the witness was found.
+        // The assumed coin flips may have changed since the witness was found.
         if (!this.#system.isApplicable(ahead, next)) break
         this.#system.take(ahead, next, this.#supposedCoin)
         if (!this.#system.isApplicable(ahead, event)) break

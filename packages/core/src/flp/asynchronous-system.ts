@@ -22,15 +22,15 @@ import type { Step } from '../model-checker/world/step.ts'
 import { Configuration, unarmed } from './configuration.ts'
 
 /**
- * An event of Fischer, Lynch and Paterson: a process receives a message, or takes a step without
- * one (their null message), which here is a timer that fires. Equal messages are not told apart.
+ * An event in the sense of Fischer, Lynch and Paterson: a process receives a message, or takes a step without
+ * one (their null message), which here is a timeout. Equal messages are indistinguishable.
  */
 export interface ScheduleEvent {
   readonly node: NodeId
   readonly local: LocalEvent
 }
 
-/** Chooses among the outcomes of a step that tosses coins. */
+/** Chooses among the outcomes of a randomized step. */
 export type Coin = (outcomes: number) => number
 
 /** A protocol that should be deterministic has a step with several outcomes. */
@@ -38,20 +38,18 @@ export class RandomisedProtocol extends Error {
   override readonly name = 'RandomisedProtocol'
 }
 
-/** For protocols that toss no coins. */
+/** For deterministic protocols. */
 export const noCoin: Coin = (outcomes) => {
   throw new RandomisedProtocol(`a step has ${outcomes} outcomes`)
 }
 
-/** A protocol did what no consensus protocol may. */
+/** Thrown if a protocol violates a safety property of consensus. */
 export class BrokenPromise extends Error {
   override readonly name = 'BrokenPromise'
   readonly property: 'agreement' | 'validity' | 'assertion'
-  /** What each process had proposed: the place of its value. */
+  /** Each process's proposal, as an index into the values. */
   readonly proposals: readonly number[]
-  /**
-   * The events that led to it. Whoever passes the error on puts the events before these in front.
-   */
+  /** The events that led to it. Callers that rethrow the error prepend their own. */
   schedule: readonly ScheduleEvent[] = []
 
   constructor(property: BrokenPromise['property'], message: string, { proposals }: Configuration) {
@@ -70,13 +68,12 @@ export interface SystemOptions {
   readonly values: readonly [string, string]
 }
 
-/** What a draw may give: a value for each side of a coin. */
+/** The possible results of a draw, one for each side of a coin. */
 const draws = [0.25, 0.75]
 
 /**
- * Processes that run a protocol, and all that can happen to them in a world without time: any
- * message may be delivered next, any armed timer may fire next, and nothing else ever happens. It
- * is built on the explorer's nodes, which compute every step only once.
+ * The asynchronous system model: any message may be delivered next, any armed timer may fire next, and
+ * nothing else ever happens. It is built on the model checker's nodes, which cache every step.
  */
 export class AsynchronousSystem {
   readonly nodes: readonly NodeId[]
@@ -84,7 +81,7 @@ export class AsynchronousSystem {
   readonly #setting: Setting<AnyNode>
   readonly #valueBytes: readonly Uint8Array[]
   readonly #message: Type<unknown>
-  /** @throws RangeError for a protocol to which nobody can propose */
+  /** @throws RangeError for a protocol that takes no proposals */
   constructor({ protocol, nodeClass, nodes, values }: SystemOptions) {
     const { propose: form } = protocol.requests
     if (!form) throw new RangeError(`${protocol.title} does not decide on proposals`)
@@ -135,7 +132,7 @@ export class AsynchronousSystem {
     return configuration
   }
 
-  /** The process that a message goes to, and the one that it comes from. */
+  /** The recipient and the sender of a message. */
   to(message: number): NodeId {
     return this.#setting.world.envelopes.to(message)
   }
@@ -184,8 +181,8 @@ export class AsynchronousSystem {
   }
 
   /**
-   * Takes a step. If it tosses a coin, `coin` says how that falls.
-   * @throws BrokenPromise if the protocol contradicts itself
+   * Takes a step. If it is randomized, `coin` chooses the outcome.
+   * @throws SafetyViolation if the protocol violates safety
    */
   take(configuration: Configuration, event: ScheduleEvent, coin: Coin): void {
     configuration.steps += 1
@@ -196,7 +193,7 @@ export class AsynchronousSystem {
     this.#step(configuration, event, coin)
   }
 
-  /** An event as data, fit for printing and for replaying. */
+  /** An event as data that can be printed and replayed. */
   view({ node, local }: ScheduleEvent): Step {
     const { world } = this.#setting
     const argument = argumentOf(local)
@@ -207,7 +204,7 @@ export class AsynchronousSystem {
     return { kind: 'deliver', from: this.from(argument), to: node, message }
   }
 
-  /** The state of each process, to be looked at. */
+  /** The state of each process, read-only. */
   processes(configuration: Configuration): Map<NodeId, AnyNode> {
     return new Map(
       this.#setting.nodes.map((node) => [
@@ -229,7 +226,7 @@ export class AsynchronousSystem {
     this.#enter(configuration, node, outcome)
   }
 
-  /** Enters into a configuration what a step has sent, armed and decided. */
+  /** Records in a configuration what a step has sent, armed and decided. */
   #enter(configuration: Configuration, node: NodeId, outcome: StepOutcome): void {
     const { steps } = configuration
     for (let i = 0; i < outcome.sent.length; i += 1) {

@@ -8,7 +8,7 @@ import { isBivalent } from './initial-configurations.ts'
 import { LookAhead } from './look-ahead.ts'
 import type { CoinReport } from './report.ts'
 
-/** As few processes as tolerate a crash. One of them proposes another value. */
+/** The fewest processes that tolerate a crash. One of them proposes a different value. */
 const proposals = [0, 1, 1]
 
 /** No run is known to take so many steps. One that did would count as undecided. */
@@ -22,9 +22,9 @@ interface CoinRun {
 }
 
 /**
- * Ben-Or's protocol in the world of the theorem, with the adversary of the theorem as its
- * scheduler. The adversary sees all that has happened, and chooses what happens next. But it can
- * only guess how a coin will fall. So it keeps the outcome open for a while, but not for ever.
+ * Runs Ben-Or's randomized protocol in the asynchronous model, with the FLP adversary as its scheduler. The
+ * adversary sees the whole past and chooses the next event, but can only guess future coin flips. So it keeps
+ * the configuration bivalent for a while, but not forever.
  */
 export class CoinRuns {
   readonly #system = new AsynchronousSystem({

@@ -4,14 +4,14 @@ import type { NodeId } from '../model/identity.ts'
 export const unarmed = -1
 
 /**
- * A configuration in the sense of Fischer, Lynch and Paterson (1985, section 2): the state of every
- * process, and the message buffer. It also knows how long each message has been waiting.
+ * A configuration in the sense of Fischer, Lynch and Paterson (1985, section 2): the state of every process,
+ * and the message buffer. It also records how long each message has been waiting.
  *
- * States and messages are places in the tables of their system. Steps change a configuration in
- * place: to be able to go back, take a copy first.
+ * States and messages are ids in their system's tables. Steps mutate a configuration, so copy it first in
+ * order to backtrack.
  */
 export class Configuration {
-  /** What each process proposes: the place of its value. */
+  /** Each process's proposal, as an index into the values. */
   readonly proposals: readonly number[]
   /** The state of each process. */
   readonly locals: number[]
@@ -20,7 +20,7 @@ export class Configuration {
   readonly sentAt: number[]
   /** For each timer of each process, the step since which it has been armed, or `unarmed`. */
   readonly armedAt: number[][]
-  /** What each process has decided: the place of the value; undefined before. */
+  /** Each process's decision, as an index into the values; undefined until it decides. */
   readonly decisions: (number | undefined)[]
   /** How many steps have led here. */
   steps: number
@@ -60,7 +60,7 @@ export class Configuration {
     return this.decisions.find((decision) => decision !== undefined)
   }
 
-  /** Two processes that have decided differently, if there are. */
+  /** Two processes that have decided differently, if any. */
   get disagreement(): readonly [NodeId, NodeId] | undefined {
     const { decision, decisions } = this
     const first = decisions.indexOf(decision)

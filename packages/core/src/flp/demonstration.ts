@@ -34,12 +34,12 @@ interface Ending {
 }
 
 /**
- * The impossibility of Michael J. Fischer, Nancy A. Lynch and Michael S. Paterson, "Impossibility of
- * Distributed Consensus with One Faulty Process" (Journal of the ACM, 1985), shown on a protocol: a
- * schedule in which every message is received, nobody crashes, and nobody ever decides. Then the two
- * ways around it: a bound on delays, and coins.
+ * Demonstrates the FLP result on a protocol (Michael J. Fischer, Nancy A. Lynch and Michael S. Paterson,
+ * "Impossibility of Distributed Consensus with One Faulty Process", Journal of the ACM, 1985). It builds a
+ * schedule in which every message is received, no process crashes, and none ever decides. Then it shows the
+ * two ways around the result: a bound on delays, and randomization.
  *
- * It advances piece by piece, so that a caller can show how far it is, or end it.
+ * It runs incrementally, so that a caller can show progress or stop it.
  */
 export class FlpDemonstration {
   readonly settings: FlpSettings
@@ -64,9 +64,9 @@ export class FlpDemonstration {
   }
 
   /**
-   * Goes on for a piece.
-   * @returns true once it is over
-   * @throws ScenarioError for a protocol that tosses coins
+   * Does a slice of the work.
+   * @returns true once it is finished
+   * @throws ScenarioError for a randomized protocol
    */
   advance(): boolean {
     if (this.#ending) return true
@@ -85,7 +85,7 @@ export class FlpDemonstration {
     return this.#ending !== undefined
   }
 
-  /** How far it is, in a few words. */
+  /** A short description of the progress. */
   get progress(): string {
     const { nodes, steps } = this.settings
     if (this.#coins) return `${this.#coins.count} of ${coinRuns} runs with coins`
@@ -148,7 +148,7 @@ export class FlpDemonstration {
     const { property, message, proposals, schedule } = error
     const path = this.#viewAll([...(this.#adversary?.history ?? []), ...schedule])
     const { title, synchrony } = this.settings.protocol
-    // A protocol that assumes a bound on delays promises nothing without it.
+    // A protocol that assumes a bound on delays guarantees nothing without it.
     const outside =
       synchrony === 'synchronous' ? `${title} needs a bound on delays, and here is none: ` : ''
     return {
@@ -158,7 +158,7 @@ export class FlpDemonstration {
     }
   }
 
-  /** The same protocol on a network that keeps its bound. */
+  /** The same protocol on a network with bounded delays. */
   #runBounded(): BoundedReport {
     const { name: protocol, nodes, seed } = this.settings
     const experiment = new Experiment(
@@ -174,7 +174,7 @@ export class FlpDemonstration {
     }
   }
 
-  /** What is known now; inconclusive until `advance` has returned true. */
+  /** The result so far; inconclusive until `advance` has returned true. */
   report(wallSeconds: number): FlpReport {
     const { name, nodes, seed, steps, values } = this.settings
     const ending = this.#ending ?? { verdict: 'inconclusive', because: 'interrupted' }

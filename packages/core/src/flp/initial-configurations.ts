@@ -13,10 +13,9 @@ export function isBivalent([zero, one]: Witnesses): boolean {
 }
 
 /**
- * Every initial configuration, in an order in which each differs from the one before in a single
- * process (a Gray code). The proof of lemma 2 goes the same way, from a configuration in which only
- * the first value can be decided to one in which only the second can. Between them it finds one
- * that is bivalent.
+ * Every initial configuration, ordered so that neighbours differ in a single process (a Gray code). The proof
+ * of lemma 2 follows the same path from a 0-valent configuration to a 1-valent one, and finds a bivalent one
+ * between them.
  */
 export function* initialConfigurations(
   system: AsynchronousSystem,

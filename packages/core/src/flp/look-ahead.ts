@@ -11,15 +11,15 @@ import type { Configuration } from './configuration.ts'
 export type Schedule = readonly ScheduleEvent[]
 
 /**
- * For each of the two values, a schedule after which some process has decided it; undefined if none
- * was found. If there are both, the configuration is bivalent for certain. One alone proves nothing
- * about the other value.
+ * For each of the two values, a schedule after which some process has decided it; undefined if none was
+ * found. If both exist, the configuration is certainly bivalent. One alone proves nothing about the other
+ * value.
  */
 export type Witnesses = readonly [Schedule | undefined, Schedule | undefined]
 
-/** One way of going on. */
+/** A scheduling policy for continuing a run. */
 interface Policy {
-  /** Who takes part; the others are as silent as if they had crashed. */
+  /** The processes that take steps. The others are silent, as if they had crashed. */
   readonly participants: readonly NodeId[]
   /** Whose timers fire first, once no message is left. */
   readonly favoured: NodeId
@@ -31,13 +31,13 @@ interface Policy {
 
 const stepsPerNode = 60
 
-/** How many runs in random order are tried after those by policies. */
+/** The number of random schedules to try after the policies. */
 const randomRuns = { quick: 12, thorough: 150 } as const
 export type Effort = keyof typeof randomRuns
 
 /**
- * Looks ahead from a configuration: continues the run in one way after another, until some process
- * decides. What it finds is a witness, which anybody can replay. What it does not find may still
+ * Estimates the valency of a configuration by continuing the run in different ways until some process
+ * decides. A schedule that it finds is a witness, which can be replayed. One that it does not find may still
  * exist.
  */
 export class LookAhead {
@@ -46,10 +46,10 @@ export class LookAhead {
   readonly #random: Random
   readonly #limit: number
   #policies: readonly Policy[]
-  /** Everybody takes part, and what has waited longest comes first. */
+  /** All processes take steps, and the oldest event goes first. */
   readonly #fair: Policy
 
-  /** @param coin how coins are assumed to fall */
+  /** @param coin the assumed coin flips */
   constructor(system: AsynchronousSystem, coin: Coin, random: Random) {
     this.#system = system
     this.#coin = coin
@@ -84,7 +84,7 @@ export class LookAhead {
       const known = found[0] ?? found[1]
       const run = this.#run(configuration, (ahead) => this.#next(ahead, policy))
       const complete = isComplete(run)
-      // The next configuration will be much the same, so what has worked is tried first.
+      // The next configuration will be similar, so the policy that worked is tried first.
       if (complete && known) this.#policies = [policy, ...this.#policies.toSpliced(place, 1)]
       if (complete) return found
     }
@@ -94,7 +94,7 @@ export class LookAhead {
     return found
   }
 
-  /** Takes the events of a schedule that can still happen, in its order. */
+  /** Applies those events of a schedule that are still applicable, in order. */
   #follow(configuration: Configuration, hint: Schedule): Run | undefined {
     let at = 0
     return this.#run(configuration, (ahead) => {
@@ -135,9 +135,9 @@ export class LookAhead {
   }
 
   /**
-   * Takes the steps of a witness and goes on fairly, until every process has decided, nothing more
-   * can happen, or a limit is reached.
-   * @throws BrokenPromise if two processes decide differently
+   * Applies a witness and continues fairly, until every process has decided, no event is applicable, or a
+   * limit is reached.
+   * @throws SafetyViolation if two processes decide differently
    */
   toTheEnd(configuration: Configuration, witness: Schedule): void {
     const ahead = configuration.copy()
@@ -193,8 +193,8 @@ interface Run {
 }
 
 /**
- * Policies for all processes together, and for all but one, as if it had crashed: messages by age,
- * or with each process in favour.
+ * Policies for all processes, and for all but one as if it had crashed. Each delivers messages by age, or
+ * favours one process.
  */
 function policiesFor({ nodes, hasTimers }: AsynchronousSystem): Policy[] {
   const groups = [nodes, ...nodes.map((silent) => nodes.filter((node) => node !== silent))]

@@ -22,24 +22,24 @@ export interface InitialReport {
 
 export interface StageReport {
   readonly process: NodeId
-  /** What the adversary lets happen first, so that the outcome stays open. */
+  /** The events that the adversary schedules first, to keep the configuration bivalent. */
   readonly before: readonly Step[]
-  /** What had waited longest for the process, a message or a timer; null where nothing had. */
+  /** The process's oldest waiting message or timer; null if there was none. */
   readonly event: Step | null
   readonly waitedSteps: number
   readonly stepsToDecide: StepsToDecide
 }
 
-/** The schedule that decides nothing. */
+/** The non-deciding schedule. */
 export interface ScheduleReport {
   readonly steps: number
   readonly received: number
   readonly timeouts: number
   /** How many steps of the schedule each process has taken. */
   readonly stepsOfProcess: readonly number[]
-  /** The most steps that any message waited, those still waiting among them. */
+  /** The longest wait of any message in steps, including messages that are still waiting. */
   readonly longestWaitSteps: number
-  /** The most steps that any timer was armed before it fired, or has been armed now. */
+  /** The longest wait of any timer in steps, including timers that are still armed. */
   readonly longestTimerSteps: number
   readonly pending: number
   readonly oldestPendingSteps: number
@@ -47,7 +47,7 @@ export interface ScheduleReport {
   readonly witnesses: { readonly [value: string]: readonly Step[] }
 }
 
-/** The same protocol where delays are bounded: one run in the simulator. */
+/** The same protocol with bounded delays: one run in the simulator. */
 export interface BoundedReport {
   readonly verdict: Verdict
   readonly because?: string
@@ -56,7 +56,7 @@ export interface BoundedReport {
   readonly replay: string
 }
 
-/** A protocol with coins, in the same asynchronous world, against the same adversary. */
+/** A randomized protocol, in the same asynchronous model and against the same adversary. */
 export interface CoinReport {
   readonly protocol: string
   readonly nodes: number
@@ -65,9 +65,7 @@ export interface CoinReport {
   readonly decided: number
   /** How many steps it took until the last process had decided. */
   readonly steps: { readonly mean: number; readonly most: number }
-  /**
-   * For how many of these steps the adversary kept the outcome open, as far as it could see ahead.
-   */
+  /** For how many of these steps the adversary kept the configuration bivalent, according to its look-ahead. */
   readonly openSteps: { readonly mean: number; readonly most: number }
   readonly rounds: { readonly mean: number; readonly most: number }
 }
@@ -80,21 +78,22 @@ export interface FlpReport {
   readonly seed: number
   readonly stepsAsked: number
   /**
-   * `held`: the outcome stayed open for as long as asked, and was decided where delays are bounded, and
-   * by coins. `violated`: the protocol broke a promise. `inconclusive`: a limit of the search was reached.
+   * `held`: the configuration stayed bivalent for the requested steps, and both bounded delays and
+   * randomization led to a decision. `violated`: the protocol violated a property. `inconclusive`: a search
+   * limit was reached.
    */
   readonly verdict: Verdict
   readonly because?: string
   readonly violation?: {
     readonly property: string
     readonly message: string
-    /** What each process proposes where the path begins. */
+    /** Each process's proposal at the start of the path. */
     readonly proposals: readonly string[]
     readonly path: readonly Step[]
   }
   readonly values: readonly [string, string]
   readonly initial: readonly InitialReport[]
-  /** The place in `initial` where the schedule begins; null where none is bivalent. */
+  /** The index in `initial` at which the schedule starts; null if no configuration is bivalent. */
   readonly start: number | null
   readonly stages: readonly StageReport[]
   readonly schedule: ScheduleReport | null

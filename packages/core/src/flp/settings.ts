@@ -2,19 +2,19 @@ import { ScenarioError } from '../experiments/scenario/scenario.ts'
 import type { Protocol } from '../model/index.ts'
 import { type Variant, variantNamed } from '../protocols/catalogue.ts'
 
-/** What is shown, as a person asks for it. */
+/** The options of a demonstration, as the user gives them. */
 export interface FlpOptions {
-  /** A protocol of the catalogue that decides once: `paxos`; or a planted bug of it. */
+  /** A single-decision protocol of the catalogue, such as `paxos`, or one of its planted bugs. */
   readonly protocol: string
-  /** If left out, the fewest that tolerate one crash. */
+  /** Default: the fewest that tolerate one crash. */
   readonly nodes?: number
-  /** The least length of the schedule; 200 if left out. */
+  /** The minimum length of the schedule. Default: 200. */
   readonly steps?: number
-  /** What everything random comes from; 1 if left out. */
+  /** The random seed. Default: 1. */
   readonly seed?: number
 }
 
-/** The same, with everything decided. */
+/** The options with all defaults filled in. */
 export interface FlpSettings extends Variant {
   readonly name: string
   readonly nodes: number
@@ -23,12 +23,12 @@ export interface FlpSettings extends Variant {
   readonly values: readonly [string, string]
 }
 
-/** Each initial configuration is looked at, and there are 2 to the power of the nodes. */
+/** All 2^nodes initial configurations are examined. */
 const maxNodes = 7
 const maxSteps = 50_000
 const defaultSteps = 200
 
-/** @throws ScenarioError: one line that says what is wrong and what would be right */
+/** @throws ScenarioError for invalid options */
 export function flpSettings(options: FlpOptions): FlpSettings {
   const variant = variantOf(options.protocol)
   const { protocol } = variant

@@ -2,16 +2,15 @@ import type { History } from '../history.ts'
 import { noValue, type ValueUses } from './value-uses.ts'
 
 /**
- * Tells a search that appends have led it into a dead end. Until something replaces a value, it
- * only grows. So if no pending operation that replaces it was called before a pending read
- * returned, what the read found must begin with the current value. Otherwise the search is in a
- * dead end.
+ * Detects dead ends caused by appends. Until a value is overwritten, it only grows. So if no remaining
+ * overwrite was called before a remaining read returned, the current value must be a prefix of what that read
+ * returned. Otherwise the search is in a dead end.
  */
 export class AppendFlow {
   private readonly uses: ValueUses
   private readonly operations: History<unknown, unknown>
   private readonly isTaken: Uint8Array
-  /** Reads that returned, by return, and operations that replace the value, by call. */
+  /** Completed reads sorted by return, and overwrites sorted by call. */
   private readonly reads: Queue
   private readonly replacing: Queue
 
@@ -31,8 +30,8 @@ export class AppendFlow {
   }
 
   /**
-   * The value that the first pending read found, apart from `operation`, if the value can only grow
-   * until then once `operation` is taken. Otherwise `noValue`.
+   * The result of the first remaining read other than `operation`, if the value can only grow until then once
+   * `operation` is linearized. Otherwise `noValue`.
    */
   grownInto(operation: number): number {
     const read = this.reads.first(this.isTaken, operation)
@@ -55,12 +54,12 @@ export class AppendFlow {
   }
 }
 
-/** Operations in a fixed order, which finds the first pending one. */
+/** A fixed sequence of operations that can find the first remaining one. */
 class Queue {
   private readonly numbers: readonly number[]
-  /** The place of each operation, or -1. */
+  /** The index of each operation, or -1. */
   private readonly placeOf: Int32Array
-  /** No operation before this place is pending. */
+  /** No operation before this index remains. */
   private from = 0
 
   constructor(numbers: readonly number[], count: number) {

@@ -9,29 +9,29 @@ import {
 } from './visited-configurations.ts'
 
 export type SearchOutcome =
-  /** `order`: operations one after the other, all that returned and some that are open. */
+  /** `order` is a linearization: all completed operations and some open ones, in sequence. */
   | { readonly kind: 'found'; readonly configurations: number; readonly order: readonly number[] }
   /** `contradictedBy`: about when the last order was lost. */
   | { readonly kind: 'none'; readonly configurations: number; readonly contradictedBy: number }
   /** The search needs more than it is allowed. */
   | { readonly kind: 'limit'; readonly configurations: number; readonly limit: 'states' | 'bytes' }
 
-/** How much a search may use. */
+/** The resource limits of a search. */
 export interface SearchLimits {
   readonly maxStates: number
-  /** Bytes for the configurations visited and for the states. */
+  /** Bytes for the visited configurations and the states. */
   readonly maxBytes: number
-  /** Bits of a configuration's hash that are kept, 64 if left out. The fewer, the more orders are missed. */
+  /** The number of hash bits kept per configuration. Default: 64. With fewer, more linearizations are missed. */
   readonly hashBits?: number | undefined
 }
 
-/** Steps between two counts of the bytes that the states take. */
+/** Steps between two measurements of the states' memory. */
 const stepsPerCount = 256
 
-/** No state: what `stateWithout` is where there is nothing to compare with. */
+/** The value of `stateWithout` when there is no state to compare with. */
 const none = -1
 
-/** One search for an order. `searchOrder` explains its rules. */
+/** One backtracking search for a linearization. `searchOrder` explains its rules. */
 export class Backtracking {
   private readonly operations: History<unknown, unknown>
   private readonly specification: Specification
@@ -41,32 +41,31 @@ export class Backtracking {
   private readonly pure: Uint8Array
   private state: number
   /**
-   * The state as it would be without the operation taken last, if that one is open and has made no
-   * difference yet. Then only an operation to which it makes a difference may come next. This is no
-   * part of a configuration: the operations passed over here are tried where the open one was left
-   * out.
+   * The state as it would be without the last linearized operation, if that one is open and has had no
+   * visible effect yet. Then only an operation that it affects may come next. This is not part of a
+   * configuration: the operations skipped here are tried in the branch that omits the open one.
    */
   private stateWithout = none
 
-  /** The operations taken, the states before them, and whether they were taken for good. */
+  /**
+   * The linearized operations, the states before them, and whether each was forced (has no alternative to
+   * try).
+   */
   private readonly order: Int32Array
   private readonly stateBefore: Int32Array
   private readonly forGood: Uint8Array
-  /** How many unseen writes were taken just before an operation, by the number of operations taken. */
+  /** By stack depth: how many unobserved writes were linearized just before the operation. */
   private readonly unseenBefore: Int32Array
-  /** `stateWithout`, by the number of operations taken. */
+  /** `stateWithout` by stack depth. */
   private readonly withoutAt: Int32Array
   private taken = 0
-  /**
-   * How far the search has come: of all operations that were ever the first pending one to return,
-   * the one that returned last.
-   */
+  /** The search's high-water mark: the latest return that was ever the earliest remaining one. */
   private lastReturn: number
 
-  /** Configurations: the first return ahead, the state, the bits. */
+  /** A configuration is the earliest remaining return, the state, and one bit per lane. */
   private readonly visited: VisitedConfigurations
   private readonly bits: Int32Array
-  /** By operation: the same number if they do the same; -1 for one that is alone. */
+  /** By operation: its equivalence class, or -1 if it is equivalent to no other. */
   private readonly likeness: Int32Array
   /** Whether an operation is the predecessor of another. */
   private readonly hasSuccessor: Uint8Array
@@ -120,15 +119,15 @@ export class Backtracking {
   }
 
   /**
-   * Searches for up to `steps` more steps. A search that goes straight on ends where there is no
-   * way on. Returns the outcome, or undefined if there is none yet.
+   * Searches for up to `steps` more steps. A greedy search ends at its first dead end. Returns the outcome,
+   * or undefined if there is none yet.
    */
   advance(steps: number): SearchOutcome | undefined {
     const { pending, visited, limits, specification } = this
     let { candidate } = this
     let bytesLeft = 0
     for (let step = 0; pending.firstReturn !== pending.end; step++) {
-      // A step adds one state at most, so a count now and then is enough.
+      // A step adds at most one state, so an occasional measurement is enough.
       if (step % stepsPerCount === 0) bytesLeft = limits.maxBytes - specification.bytes
       if (step === steps) {
         this.candidate = candidate
@@ -146,7 +145,7 @@ export class Backtracking {
         continue
       }
       if (visited.bytesForNext > bytesLeft) return this.limit('bytes')
-      // Where there is nothing new to find, no candidate is left, and the search goes back.
+      // An already visited configuration has no candidates, so the search backtracks.
       candidate = this.advanceTo(candidate, next) ? pending.firstCall : pending.end
       if (visited.size > limits.maxStates) return this.limit('states')
     }
@@ -154,7 +153,7 @@ export class Backtracking {
     return { kind: 'found', configurations: visited.size, order }
   }
 
-  /** No order got beyond this return. */
+  /** No linearization got past this return. */
   private noOrder(): SearchOutcome {
     const contradictedBy = this.operations[this.lastReturn]?.return ?? Number.POSITIVE_INFINITY
     return { kind: 'none', configurations: this.configurations, contradictedBy }
@@ -169,7 +168,7 @@ export class Backtracking {
     const { specification, state, stateWithout } = this
     const next = specification.step(state, candidate)
     if (next === impossible) return impossible
-    // An open operation that leaves the state as it is makes no difference to any other.
+    // An open operation that does not change the state affects no other.
     const isOpen = this.timeline.returnAt[candidate] === never
     if (isOpen && next === state && !specification.overwrites(candidate)) return impossible
     const mayWait = candidate !== this.pending.firstReturn && this.isUnseen(candidate)
@@ -185,7 +184,7 @@ export class Backtracking {
     return this.hasSuccessor[operation] === 0 && this.specification.isUnseen(operation)
   }
 
-  /** Whether another operation that does the same may be next, and is to be taken first. */
+  /** Whether an equivalent operation may be next, and should be linearized first. */
   private hasLikeBefore(candidate: number): boolean {
     const { pending, likeness } = this
     const own = likeness[candidate] as number
@@ -207,7 +206,7 @@ export class Backtracking {
     return false
   }
 
-  /** Takes `operation`, and what is pure and possible then. Returns whether to search on. */
+  /** Linearizes `operation`, and then every read-only operation that is legal. Returns whether to continue. */
   private advanceTo(operation: number, next: number): boolean {
     const unseen = this.specification.overwrites(operation) ? this.takeUnseen(operation) : 0
     const before = this.state
@@ -215,13 +214,13 @@ export class Backtracking {
     this.unseenBefore[this.taken] = unseen
     this.take(operation, next, false)
     const anyPure = this.takePure()
-    // A pure operation that is possible only now is difference enough.
+    // Enabling a read-only operation counts as a visible effect.
     this.stateWithout = isOpen && !anyPure ? before : none
     this.withoutAt[this.taken] = this.stateWithout
     return (this.stateWithout === none || this.makesDifference()) && this.isNew()
   }
 
-  /** Takes all unseen writes that may be next, except `operation`. Returns how many there were. */
+  /** Linearizes all unobserved writes that may be next, except `operation`. Returns how many there were. */
   private takeUnseen(operation: number): number {
     const { pending, taken, specification } = this
     for (
@@ -235,10 +234,10 @@ export class Backtracking {
     return this.taken - taken
   }
 
-  /** Takes for good all operations that are possible and change nothing; whether there were any. */
+  /** Linearizes all legal read-only operations, as forced moves. Returns whether there were any. */
   private takePure(): boolean {
     const { pending, taken } = this
-    // Taking one may let others be next. These were called later, so the loop still comes to them.
+    // Linearizing one may enable others. They were called later, so the loop still reaches them.
     for (
       let operation = pending.firstCall;
       pending.mayBeNext(operation);
@@ -251,7 +250,7 @@ export class Backtracking {
     return this.taken > taken
   }
 
-  /** Whether the operation taken last, which is open, makes a difference to any that may be next. */
+  /** Whether the last linearized operation, which is open, affects any that may be next. */
   private makesDifference(): boolean {
     const { pending, specification, state, stateWithout } = this
     for (
@@ -277,8 +276,8 @@ export class Backtracking {
   }
 
   /**
-   * Puts back the last operation that was not taken for good, with all after it and the unseen writes
-   * just before it, and returns it; `none` if there is none.
+   * Backtracks: undoes the last unforced operation, with everything after it and the unobserved writes just
+   * before it. Returns that operation, or `none`.
    */
   private goBack(): number {
     while (this.taken > 0) {
@@ -300,7 +299,7 @@ export class Backtracking {
     return operation
   }
 
-  /** Whether the configuration reached was not visited before; from now on it was. */
+  /** Marks the current configuration as visited, and returns whether it was new. */
   private isNew(): boolean {
     const { next } = this.visited
     const { firstReturn } = this.pending
@@ -314,9 +313,9 @@ export class Backtracking {
   }
 
   /**
-   * Operations use a lane one after the other, and each flips its bit when taken. Of those called
-   * before the first return ahead, all but the latest have returned, so they have been taken. Hence
-   * the bit still tells whether the latest was.
+   * Operations use a lane one after another, and each flips the lane's bit when it is linearized. Of those
+   * called before the earliest remaining return, all but the last have returned, and so are linearized. The
+   * bit therefore tells whether the last one is.
    */
   private turnBit(operation: number): void {
     const lane = this.timeline.lane[operation] as number
@@ -325,7 +324,7 @@ export class Backtracking {
   }
 }
 
-/** The likeness of each operation, -1 if no other of the timeline shares it. */
+/** The equivalence class of each operation, or -1 if no other in the timeline shares it. */
 function likenesses({ byCall, lane }: Timeline, specification: Specification): Int32Array {
   const likeness = new Int32Array(lane.length).fill(-1)
   const firsts = new Map<number, number>()

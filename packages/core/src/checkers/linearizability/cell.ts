@@ -6,12 +6,12 @@ import { ValueFlow } from './value-flow.ts'
 import { noValue } from './value-uses.ts'
 import { orderByZones } from './zones.ts'
 
-/** The number of no value: the key is absent, the register was never written. */
+/** The id of the absent value: the key does not exist, or the register was never written. */
 export const absent = 0
 
-/** What an operation did, as its command and its result together tell. */
+/** What an operation did, judging by its command and result. */
 const actions = {
-  /** Nothing in any state: a read that was not answered, a command refused as malformed. */
+  /** No effect in any state: a read without a response, or a malformed command. */
   nothing: 0,
   read: 1,
   write: 2,
@@ -22,18 +22,18 @@ const actions = {
   removal: 7,
 } as const
 
-/** A value for people; undefined is none. */
+/** Formats a value for display; undefined means absent. */
 export type ValueText = (value: string | undefined) => string
 
 const plainValueText: ValueText = (value) => value ?? 'nothing'
 
-/** About how many bytes a value takes in tables, apart from its text. */
+/** The approximate table overhead of a value in bytes, excluding its text. */
 const bytesPerValue = 120
 
 /**
- * The operations on one cell: a value that is read, written, compared and swapped, removed, appended
- * to. A register is a cell, and so is every key of a key-value store. The state is the number of the
- * value, equal values having equal numbers.
+ * The operations on one cell: a value that can be read, written, compared-and-swapped, removed and appended
+ * to. A register is a cell, and so is each key of a key-value store. The state is the id of the interned
+ * value.
  */
 export class Cell implements Specification, TextUses {
   readonly initial: number
@@ -46,23 +46,23 @@ export class Cell implements Specification, TextUses {
 
   private readonly values: (string | undefined)[] = []
   private readonly numbers = new Map<string | undefined, number>()
-  /** By value, then by what is appended to it: the number of the resulting value. */
+  /** By value and suffix: the id of their concatenation. */
   private readonly appended = new Map<number, Map<number, number>>()
 
-  /** How many appends are pending. They may turn any value into any other. */
+  /** The number of remaining appends, which may turn any value into any other. */
   private appends = 0
-  /** Which operations may have found which writes, while a search goes on. */
+  /** Which operations may have observed which writes. Set during a search. */
   private flow: ValueFlow | undefined
   private appendFlow: AppendFlow | undefined
-  /** All values that some operation expects, sorted, while a search for an order goes on. */
+  /** All values that some operation expects, sorted. Set during a search for a linearization. */
   private sought: readonly string[] | undefined
-  /** A value that none of these begins with. It stands for all such values. */
+  /** One value that represents all values that are not a prefix of an expected one. */
   private unsought = noValue
 
   private readonly valueText: ValueText
   private readonly likenesses = new Map<string, number>()
 
-  /** For `count` operations, which do nothing until `read`, `write` and so on say otherwise. */
+  /** Creates `count` operations, which have no effect until `read`, `write` and so on define them. */
   constructor(count: number, initialValue: string | undefined, valueText = plainValueText) {
     this.valueText = valueText
     this.actions = new Uint8Array(count)
@@ -102,7 +102,7 @@ export class Cell implements Specification, TextUses {
     this.set(operation, existed === undefined ? actions.write : known, undefined, undefined)
   }
 
-  /** Appends `value` to the one that is there; absence counts as the empty text. */
+  /** Appends `value` to the current one. An absent value counts as the empty string. */
   append(operation: number, value: string): void {
     this.set(operation, actions.append, undefined, value)
   }
@@ -258,7 +258,7 @@ export class Cell implements Specification, TextUses {
       : noValue
   }
 
-  /** The number of `value`, the same for equal ones. */
+  /** Interns `value` and returns its id. */
   numberOf(value: string | undefined): number {
     const known = this.numbers.get(value)
     if (known !== undefined) return known
@@ -268,15 +268,14 @@ export class Cell implements Specification, TextUses {
     return number
   }
 
-  /** The value of a number; undefined for `absent`. */
+  /** The value with this id; undefined for `absent`. */
   valueOf(number: number): string | undefined {
     return this.values[number]
   }
 
   /**
-   * Values that no expected value begins with are one and the same to a search. They stay so when
-   * something is appended, until they are replaced. Until then no operation that needs a value is
-   * possible, and all others are.
+   * Values that are not a prefix of any expected value are equivalent for the search, and stay so under
+   * appends. Until they are overwritten, no operation that needs a value is legal, and all others are.
    */
   private merged(value: string): number {
     if (this.sought === undefined || isBeginning(value, this.sought)) return this.numberOf(value)
@@ -299,7 +298,7 @@ export class Cell implements Specification, TextUses {
   }
 }
 
-/** Whether `text` is the beginning of one of `texts`, which are sorted. */
+/** Whether `text` is a prefix of one of the sorted `texts`. */
 function isBeginning(text: string, texts: readonly string[]): boolean {
   let low = 0
   let high = texts.length

@@ -4,19 +4,19 @@ import type { History, Operation } from '../history.ts'
 const none = -1
 
 /**
- * For each operation, the one that returned to the same client at the very time of this call; -1 if
- * there is none. By time alone the two overlap, but a client that has one operation at a time calls
- * the next after the answer. With a clock of milliseconds this is common.
+ * For each operation, the one that returned to the same client at exactly the time of this call, or -1. By
+ * time alone the two are concurrent, but a sequential client calls the next operation only after the
+ * response. This is common with millisecond clocks.
  */
 export type Predecessors = Int32Array
 
 /**
- * The clients that have one operation at a time. For others, such as a connection with many
- * requests under way, equal times say nothing about the order.
+ * The clients that have one operation at a time. For others, such as a pipelined connection, equal times
+ * imply no order.
  */
 export type SequentialClients = Pick<ReadonlySet<number>, 'has'>
 
-/** `history` is sorted by call. It is read at the first question: many histories have no equal times. */
+/** `history` is sorted by call. It is read lazily, because many histories have no equal times. */
 export function sequentialClients(history: History<unknown, unknown>): SequentialClients {
   let clients: ReadonlySet<number> | undefined
   return {
@@ -33,7 +33,7 @@ function withoutOverlaps(history: History<unknown, unknown>): ReadonlySet<number
   for (const { client, call, return: returned } of history) {
     const latest = latestReturns.get(client) ?? Number.NEGATIVE_INFINITY
     if (call < latest) concurrent.add(client)
-    // A client gives up an operation that was never answered before it calls the next.
+    // A client abandons an operation without a response before it calls the next.
     latestReturns.set(client, Math.max(latest, returned ?? latest))
   }
   for (const client of concurrent) latestReturns.delete(client)
@@ -41,8 +41,8 @@ function withoutOverlaps(history: History<unknown, unknown>): ReadonlySet<number
 }
 
 /**
- * The predecessors in a part of a history, or undefined if nothing has one. `operations` are sorted by
- * call; those that a client called at the same time are in the order in which it did.
+ * The predecessors in a partition, or undefined if no operation has one. `operations` are sorted by call,
+ * with ties in program order.
  */
 export function predecessorsOf(
   operations: History<unknown, unknown>,

@@ -4,17 +4,14 @@ import { predecessorsOf, type SequentialClients } from './client-order.ts'
 const none = -1
 
 /**
- * The parts of a history that have an order each, but none together, as places in `orders`.
+ * Finds partitions that are each linearizable but not jointly, and returns their indexes in `orders`.
  *
- * If times alone count, there is always one for all together (Herlihy and Wing 1990, theorem 1).
- * But at equal times the order in which a client called its operations counts too, and these may be
- * on different parts. Say two clients write one key each, and then find nothing under the other's
- * key: each key by itself can be explained, but not both together.
+ * If only real time counts, this cannot happen (locality: Herlihy and Wing 1990, theorem 1). But at equal
+ * times a client's program order counts too, and it spans partitions. Suppose two clients each write one key,
+ * and then each reads the other's key as absent. Each key is linearizable alone, but not both together.
  *
- * An operation can take place in the instant of the latest call up to it in its order. Whatever
- * must come before it has no later instant. So a conflict is a cycle among operations of one
- * instant.
- *
+ * An operation can take effect at the latest call time up to it in its linearization. Whatever must precede
+ * it then has no later time. So a conflict is a cycle among operations with the same time.
  * @param history sorted by call
  */
 export function conflictingOrders(
@@ -46,15 +43,12 @@ export function conflictingOrders(
   return [...new Set(graph.circular().map((number) => orderOf[number] as number))]
 }
 
-/**
- * Which operation must come before which. The lists are kept in arrays, since a long history has as
- * many of them as operations.
- */
+/** The precedence graph. Its adjacency lists are stored in arrays, because there is one per operation. */
 class Graph {
   private readonly first: Int32Array
   private readonly after: number[] = []
   private readonly next: number[] = []
-  /** How many have to come before each. */
+  /** The in-degree of each operation. */
   private readonly before: Int32Array
 
   constructor(count: number) {

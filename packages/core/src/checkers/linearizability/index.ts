@@ -1,4 +1,4 @@
-/** Whether a history is linearizable: models, the check, and readers of recorded histories. */
+/** The linearizability checker: models, the search, and readers for recorded histories. */
 export * from './key-value-model.ts'
 export * from './linearizability.ts'
 export * from './model.ts'

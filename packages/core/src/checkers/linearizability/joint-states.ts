@@ -8,7 +8,7 @@ import {
 } from './model.ts'
 import { TupleNumbers } from './tuple-numbers.ts'
 
-/** The model without its division, so that operations on different parts are put into one order. */
+/** The model without its partitioning, so that all operations are linearized together. */
 export function withoutDivision<Command, Result>(
   model: SequentialModel<Command, Result>,
 ): SequentialModel<Command, Result> {
@@ -18,18 +18,18 @@ export function withoutDivision<Command, Result>(
   }
 }
 
-/** A part of the history, with its own model, and where its operations stand among all. */
+/** A partition with its own model, and the indexes of its operations in the whole history. */
 interface JointPart {
   readonly name: string
   readonly specification: Specification
   readonly operations: History<unknown, unknown>
 }
 
-/** The joint states of several parts: a state is the number of the tuple of their states. */
+/** The product of several partitions: a state is the id of the tuple of their states. */
 class JointStates implements Specification {
   readonly initial: number
   private readonly parts: readonly JointPart[]
-  /** By operation: its part, and its number there. */
+  /** By operation: its partition, and its index there. */
   private readonly partOf: Int32Array
   private readonly numberInPart: Int32Array
   private readonly states: TupleNumbers
@@ -86,7 +86,7 @@ class JointStates implements Specification {
     return own * this.parts.length + (this.partOf[operation] as number)
   }
 
-  /** Never decides: parts are joined only if each has an order by itself. */
+  /** Never decides: partitions are joined only if each is linearizable alone. */
   decide(): Contradiction | undefined {
     return undefined
   }
@@ -110,7 +110,7 @@ class JointStates implements Specification {
     return this.of(operation).isDeadEnd(own, this.numberInPart[operation] as number)
   }
 
-  /** Never: an operation leaves the states of the other parts as they are. */
+  /** Never: an operation does not change the other partitions. */
   overwrites(): boolean {
     return false
   }

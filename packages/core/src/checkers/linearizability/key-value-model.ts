@@ -21,13 +21,12 @@ export type KeyValueModel = SequentialModel<KeyValueAction, KeyValueOutcome>
 
 type KeyValueOperation = Operation<KeyValueAction, KeyValueOutcome>
 
-/** The key-value store, at first empty. */
+/** The model of a key-value store that is initially empty. */
 export const keyValueModel: KeyValueModel = keyValueModelFrom(undefined)
 
 /**
- * A key-value store where every key has `initialValue` at first; undefined: it is absent.
- *
- * A history is divided by key. But a range joins all the keys that begin with its prefix.
+ * A key-value store in which every key starts with `initialValue`, or absent if that is undefined. Histories
+ * are partitioned by key, except that a range joins all keys with its prefix.
  */
 export function keyValueModelFrom(
   initialValue: string | undefined,
@@ -99,9 +98,9 @@ function keyOperations(
   return { key, cell, places }
 }
 
-/** Tells `cell` what an operation did to its key. */
+/** Records in `cell` what an operation did to its key. */
 function prepare(cell: Cell, number: number, { command, result }: KeyValueOperation): void {
-  // Refused as malformed: it did nothing.
+  // Rejected as malformed, so it had no effect.
   if (result?.kind === 'error') return
   switch (command.kind) {
     case 'get':

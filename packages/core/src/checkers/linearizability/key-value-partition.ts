@@ -6,10 +6,9 @@ type KeyValueOperation = Operation<KeyValueAction, KeyValueOutcome>
 type KeyValueHistory = History<KeyValueAction, KeyValueOutcome>
 
 /**
- * Divides a history by key, since operations on different keys say nothing about each other's
- * order. A range does: all keys that begin with its prefix go into one part. Of two prefixes one
- * begins with the other, or they have no key in common; so a part is a shortest prefix, or a key
- * that no prefix covers.
+ * Partitions a history by key (P-compositionality), because operations on different keys do not constrain
+ * each other. A range does, so all keys with its prefix go into one partition. Two prefixes are either nested
+ * or disjoint. So a partition is a shortest prefix, or a key that no prefix covers.
  */
 export function partitionByKey(
   history: KeyValueHistory,
@@ -40,12 +39,12 @@ function partitionWithRanges(
   return [...named('prefix', byPrefix), ...named('key', byKey)]
 }
 
-/** The prefixes of all ranges, without those that begin with another one. */
+/** The prefixes of all ranges, without those that extend another one. */
 function shortestPrefixes(history: KeyValueHistory): readonly string[] {
   const prefixes = new Set<string>()
   for (const { command } of history) if (command.kind === 'range') prefixes.add(command.prefix)
   const shortest: string[] = []
-  // In this order a prefix comes before all that begin with it.
+  // In sorted order, a prefix comes before all its extensions.
   for (const prefix of [...prefixes].sort((a, b) => a.length - b.length)) {
     if (!shortest.some((shorter) => prefix.startsWith(shorter))) shortest.push(prefix)
   }

@@ -7,57 +7,54 @@ import type { HistoryPart, SequentialModel } from './model.ts'
 import { searchOrder } from './search.ts'
 import { type ShortestViolation, shortestViolation } from './shortest-violation.ts'
 
-/** The verdict on a history. `states` is the number of configurations that were searched. */
+/** The verdict on a history. `states` is the number of configurations searched. */
 export type LinearizabilityVerdict<Command, Result> = VerdictWith<
   Command,
   Result,
   ShortestViolation<Command, Result>
 >
 
-/** A verdict that names the part which is violated, but no place in it. */
+/** A verdict that names the violated partition, but not the operation at which it fails. */
 export type LinearizabilityDecision<Command, Result> = VerdictWith<Command, Result, object>
 
 type VerdictWith<Command, Result, Evidence> =
   | {
       readonly verdict: 'linearizable'
       readonly states: number
-      /** For each part an order that explains it: the witness, which was checked. */
+      /** The witness: a linearization of each partition, which has been verified. */
       readonly orders: readonly PartOrder<Command, Result>[]
     }
   | ({
       readonly verdict: 'violated'
       readonly states: number
-      /** The part of the history where it fails, for people: `key "a"`. */
+      /** The partition that is not linearizable, for display: `key "a"`. */
       readonly part: string
     } & Evidence)
   | { readonly verdict: 'inconclusive'; readonly states: number; readonly reason: string }
 
-/** An order of a part's operations: all that returned, and some that are open. */
+/** A linearization of a partition: all completed operations and some open ones. */
 export interface PartOrder<Command, Result> {
   readonly name: string
   readonly order: readonly Operation<Command, Result>[]
 }
 
 export interface LinearizabilityLimits {
-  /** Configurations to be searched for each part of the history. */
+  /** The maximum number of configurations to search per partition. */
   readonly maxStates: number
-  /** Bytes that a search may take, beside the history itself. */
+  /** The memory limit of a search in bytes, excluding the history itself. */
   readonly maxBytes?: number
-  /** Bits of a configuration's hash that are kept, 64 if left out: with few, tests make hashes collide. */
+  /** The number of hash bits kept per configuration. Default: 64. Tests use fewer to force collisions. */
   readonly hashBits?: number
 }
 
-/** How far a check is. */
+/** The progress of a check. */
 export interface LinearizabilityProgress {
   readonly states: number
-  /** The part that is searched. */
+  /** The partition being searched. */
   readonly part: string
   readonly partsDone: number
   readonly parts: number
-  /**
-   * True once the part is known to have no order, while the check looks for the place where it
-   * fails.
-   */
+  /** True once the partition is known not to be linearizable, while the check looks for the first violation. */
   readonly isViolated: boolean
 }
 
@@ -65,25 +62,24 @@ const defaultLimits: LinearizabilityLimits = { maxStates: 5_000_000 }
 const defaultMaxBytes = 1 << 30
 
 /**
- * Every part is searched up to this many states before any is searched further: so an easy
- * violation is found at once.
+ * Every partition is searched up to this many states before any is searched further, so that an easy
+ * violation is found early.
  */
 const firstStates = 100_000
 
 /**
- * Whether a history is linearizable (Herlihy and Wing, Linearizability: A Correctness Condition for
- * Concurrent Objects, 1990): as if every operation took place in one instant between its call and
- * its return. An open operation may take place at any time after its call, or never.
+ * Checks whether a history is linearizable: whether every operation appears to take effect atomically at some
+ * linearization point between its invocation and its response (Herlihy and Wing, Linearizability: A
+ * Correctness Condition for Concurrent Objects, 1990). An open operation may take effect at any time after
+ * its invocation, or never.
  *
- * The problem is NP-complete. It is divided into independent parts (`SequentialModel.partition`),
- * and each is searched within limits. A part that exceeds them leaves the verdict inconclusive,
- * unless another part is violated.
+ * The problem is NP-complete. The history is split into independent partitions (P-compositionality, see
+ * `SequentialModel.partition`), and each is searched within the limits. A partition that exceeds them makes
+ * the verdict inconclusive, unless another one is violated.
  *
- * A search remembers configurations by their hashes. An order that it finds is valid, and is
- * checked. If it finds none, a search that remembers whole configurations confirms that, as far as
- * the limits allow.
- *
- * @throws HistoryError if the history contradicts itself or the model.
+ * The search remembers configurations by their hashes. A linearization that it finds is verified. If it finds
+ * none, an exact search confirms that, as far as the limits allow.
+ * @throws HistoryError if the history is malformed or does not fit the model
  */
 export function checkLinearizability<Command, Result>(
   history: History<NoInfer<Command>, NoInfer<Result>>,
@@ -94,8 +90,8 @@ export function checkLinearizability<Command, Result>(
 }
 
 /**
- * The same in slices of some milliseconds. Between them it yields its progress, so that the caller
- * can keep a time limit or be interrupted.
+ * An incremental `checkLinearizability`. It yields its progress every few milliseconds, so that the caller
+ * can enforce a time limit or be interrupted.
  */
 export function linearizabilityCheck<Command, Result>(
   history: History<Command, Result>,
@@ -106,10 +102,9 @@ export function linearizabilityCheck<Command, Result>(
 }
 
 /**
- * Like `checkLinearizability`, but it does not look for the place where a history fails, which is most
- * of the work on a bad one. It remembers whole configurations, so `violated` is always certain.
- *
- * @throws HistoryError if the history contradicts itself or the model.
+ * Like `checkLinearizability`, but does not look for the first violating operation, which is most of the work
+ * on a bad history. It stores whole configurations, so `violated` is always certain.
+ * @throws HistoryError if the history is malformed or does not fit the model
  */
 export function decideLinearizability<Command, Result>(
   history: History<NoInfer<Command>, NoInfer<Result>>,
@@ -175,7 +170,7 @@ function* checkParts<Command, Result, Evidence>(
   return { ...together, states: states + together.states }
 }
 
-/** A history whose parts have an order each. */
+/** A history whose partitions are each linearizable. */
 interface Ordered<Command, Result> {
   readonly history: History<Command, Result>
   readonly parts: readonly HistoryPart<Command, Result>[]
@@ -183,13 +178,12 @@ interface Ordered<Command, Result> {
   readonly sequential: SequentialClients
 }
 
-/** The most states for a search of several parts together. */
+/** The state limit for a joint search of several partitions. */
 const statesTogether = 50_000
 
 /**
- * Parts that have an order each, but none together, are searched as one. Where that takes too long,
- * the history counts as linearizable, with the orders of its parts: each explains its part, as far
- * as times tell.
+ * Partitions whose linearizations conflict are searched jointly. If that takes too long, the history counts
+ * as linearizable, with the separate linearizations as its witness: each is valid by real time alone.
  */
 function* decideTogether<Command, Result, Evidence>(
   { history, parts, orders, sequential }: Ordered<Command, Result>,
@@ -234,16 +228,13 @@ type PartOutcome<Command, Result, Evidence> = { readonly states: number } & (
   | { readonly kind: 'limit'; readonly limit: 'states' | 'bytes' }
 )
 
-/** How far the work on a part is. */
+/** The progress on one partition. */
 interface Searched {
   readonly states: number
   readonly isViolated: boolean
 }
 
-/**
- * Decides one part within the limits of the round. To collect the evidence of a violation it may
- * use all that `limits` allow.
- */
+/** Decides one partition within the limits of this round. It may use all of `limits` to explain a violation. */
 type PartCheck<Command, Result, Evidence> = (
   part: HistoryPart<Command, Result>,
   model: SequentialModel<Command, Result>,
@@ -321,7 +312,7 @@ function finished<T>(work: Generator<unknown, T, void>): T {
   }
 }
 
-/** Runs a generator to its end, and yields `map` of what it yields. */
+/** Runs a generator to completion, applying `map` to what it yields. */
 function* mapped<From, To, T>(
   work: Generator<From, T, void>,
   map: (from: From) => To,

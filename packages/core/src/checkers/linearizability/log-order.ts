@@ -3,23 +3,20 @@ import { keepsClientOrder, predecessorsOf, sequentialClients } from './client-or
 import { impossible, type SequentialModel, type Specification } from './model.ts'
 import { checkWitness } from './witness.ts'
 
-/** How far the explanation by the log is, in parts of the history. */
+/** The progress of `unexplainedByLog`, in partitions. */
 export interface LogOrderProgress {
   readonly partsDone: number
   readonly parts: number
 }
 
 /**
- * The operations of a history that the order of a log does not explain: those of every part for
- * which it is not a valid order. All other parts are proved linearizable: the order was replayed
- * against the model and real time. Of the parts returned nothing is known yet; a search must decide
- * them.
+ * Tries the order of a replicated log as the linearization, and returns the operations of the partitions for
+ * which that fails. All other partitions are proved linearizable, because the order was replayed against the
+ * model and real time. The returned partitions still need a search.
  *
- * This takes little more than a sort, however many clients there are. It pauses after each part.
- *
+ * This costs little more than a sort, however many clients there are. It yields after each partition.
  * @param history sorted by call
- * @param log operations of `history` that change something, the same objects, in the order in which
- * a log has them
+ * @param log the mutating operations of `history` (the same objects), in log order
  */
 export function* unexplainedByLog<Command, Result>(
   history: History<Command, Result>,
@@ -42,7 +39,7 @@ export function* unexplainedByLog<Command, Result>(
   return unexplained
 }
 
-/** The places in `operations` of those of `logged` that are there. */
+/** The indexes in `operations` of those members of `logged` that it contains. */
 function numbersOf(
   logged: History<unknown, unknown>,
   operations: History<unknown, unknown>,
@@ -62,16 +59,14 @@ function numbersOf(
 }
 
 /**
- * An order of the operations in which those that change something stand as in the log. Undefined if
- * there is none: then the log may be wrong, or the history.
+ * A linearization in which the mutating operations are in log order. Undefined if there is none; then either
+ * the log or the history is wrong.
  *
- * Operations that change nothing, such as reads, need not be in the log. Each gets the first place
- * where it is possible and that is not before any operation that returned before its call. Where
- * this fails, no other way to place them succeeds, since an earlier place never leaves later
- * operations fewer places.
- *
- * @param operations those of one part, sorted by call
- * @param logged the numbers of those that the log has, in its order
+ * Read-only operations need not be in the log. Each gets the first position at which it is legal and that is
+ * not before any operation that returned before its call. If this greedy choice fails, so does every other,
+ * because an earlier position never leaves later operations fewer choices.
+ * @param operations one partition, sorted by call
+ * @param logged the indexes of those in the log, in log order
  */
 function orderByLog(
   operations: History<unknown, unknown>,
@@ -88,7 +83,7 @@ function orderByLog(
   for (let number = 0; number < operations.length; number++) {
     const { call, return: returned } = operations[number] as Operation<unknown, unknown>
     if (returned === undefined || isLogged[number] === 1) continue
-    // Answered, but not in the log.
+    // Completed, but not in the log.
     if (!specification.isPure(number)) return undefined
     let version = Math.max(versions.firstAt(call), earlier.latestBefore(call))
     while (specification.step(versions.states[version] as number, number) === impossible) {
@@ -102,7 +97,7 @@ function orderByLog(
   return merged(changes, pure, earlier.places)
 }
 
-/** Puts each operation that changes nothing after the change that made its version: a counting sort. */
+/** Puts each read-only operation after the write that created its version, by counting sort. */
 function merged(
   changes: readonly number[],
   pure: readonly number[],
@@ -125,11 +120,11 @@ interface Versions {
   readonly states: readonly number[]
   /** By version: the latest call of a change up to it. */
   readonly latestCalls: readonly number[]
-  /** The first version that an operation called then may find. Must be asked in the order of calls. */
+  /** The first version that an operation called at this time may observe. Must be queried in call order. */
   firstAt(call: number): number
 }
 
-/** Undefined if the changes are not possible in this order. */
+/** Undefined if the changes are not legal in this order. */
 function versionsAfter(
   changes: readonly number[],
   operations: History<unknown, unknown>,
@@ -167,10 +162,7 @@ function versionsAfter(
   return { states, latestCalls, firstAt }
 }
 
-/**
- * The places of operations that change nothing. Those called after they returned must not come
- * before them.
- */
+/** The positions of read-only operations. An operation called after one of them returned must not precede it. */
 class EarlierPlaces {
   private readonly operations: History<unknown, unknown>
   private readonly byReturn: readonly number[]
@@ -192,7 +184,7 @@ class EarlierPlaces {
     this.places[number] = place
   }
 
-  /** The latest place of any that returned before `call`. Must be asked in the order of calls. */
+  /** The latest position of any that returned before `call`. Must be queried in call order. */
   latestBefore(call: number): number {
     for (; this.passed < this.byReturn.length; this.passed++) {
       const number = this.byReturn[this.passed] as number

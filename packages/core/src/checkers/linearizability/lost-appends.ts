@@ -8,18 +8,18 @@ export interface TextUses extends ValueUses {
   valueOf(number: number): string | undefined
 }
 
-/** So that the work is linear, a read is compared with at most this many operations, and lengths of bases. */
+/** To keep the work linear, a read is compared with at most this many operations and base lengths. */
 const looksPerRead = 16
 
 /**
- * Finds, without a search, a read that lacks what it must have found: a stale read, or a lost append.
- * Undefined proves nothing. `operations` are sorted by call.
+ * Detects a stale read or a lost append without a search. A result of undefined proves nothing. `operations`
+ * are sorted by call.
  *
- * The text that a read finds begins with its *base*: what the last write before it wrote, or the initial
- * value. So only some writes can be its base. Take an operation that was called after all of those had
- * returned, and that returned before the read was called. In every order it lies between the base and the
- * read, where the text only grows. So it is no write; if it appended something, the text contains that;
- * and if it read something, the text begins with that.
+ * The string that a read returns starts with its *base*: the value of the last write before it, or the
+ * initial value. So only some writes can be its base. Take an operation that was called after all of those
+ * returned, and that returned before the read was called. In every linearization it lies between the base and
+ * the read, where the string only grows. So it is not a write; if it is an append, the string contains its
+ * suffix; and if it is a read, its result is a prefix of the string.
  */
 export function lostAppend(
   uses: TextUses,
@@ -43,7 +43,7 @@ export function lostAppend(
   return undefined
 }
 
-/** Whether `operation` may lie between the base of `text` and the read that found it. */
+/** Whether `operation` may lie between the base of `text` and the read that returned it. */
 function mayGrowInto(uses: TextUses, operation: number, text: string): boolean {
   if (uses.writtenBy(operation) !== noValue) return false
   const appended = uses.appendedBy(operation)
@@ -52,12 +52,12 @@ function mayGrowInto(uses: TextUses, operation: number, text: string): boolean {
   return found === noValue || text.startsWith(textOf(uses, found))
 }
 
-/** To an append, absence is the empty text. */
+/** An append treats an absent value as the empty string. */
 function textOf(uses: TextUses, value: number): string {
   return uses.valueOf(value) ?? ''
 }
 
-/** The texts that were written, each with the latest return of a write of it. */
+/** The written strings, each with the latest return of a write of it. */
 class Bases {
   private readonly latestReturns = new Map<string, number>()
   private readonly lengths = new Set<number>()

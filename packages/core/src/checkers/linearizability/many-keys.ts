@@ -9,14 +9,14 @@ import { TupleNumbers } from './tuple-numbers.ts'
 type RangeCommand = Extract<KeyValueAction, { kind: 'range' }>
 type RangeResult = Extract<KeyValueOutcome, { kind: 'range' }>
 
-/** The operations on one key, and where they stand among all. */
+/** The operations on one key, and their indexes in the whole partition. */
 export interface KeyOperations {
   readonly key: string
   readonly cell: Cell
   readonly places: readonly number[]
 }
 
-/** The answer to a range, with keys and values as numbers. */
+/** The result of a range, with keys and values as ids. */
 interface RangeAnswer {
   /** The keys that begin with the prefix: from `first` up to, not including, `end`. */
   readonly first: number
@@ -24,8 +24,8 @@ interface RangeAnswer {
   readonly keys: readonly number[]
   readonly values: readonly number[]
   /**
-   * Whether entries were left out. That is right if there are as many as allowed (`full`), or if
-   * the next does not fit.
+   * Whether entries were left out. That is legal if the limit was reached (`full`), or if the next entry does
+   * not fit.
    */
   readonly more: boolean
   readonly full: boolean
@@ -36,22 +36,22 @@ interface RangeAnswer {
 const none = -1
 
 /**
- * Operations on several keys, ranges among them. Keys are numbered in ascending order, and the state
- * is the number of the tuple of all their values.
+ * Operations on several keys, including ranges. Keys are numbered in ascending order, and the state is the id
+ * of the tuple of their values.
  */
 export class ManyKeys implements Specification {
   readonly initial: number
   private readonly keys: readonly string[]
   private readonly cells: readonly Cell[]
   private readonly perKey: readonly KeyOperations[]
-  /** The key of an operation, and the number that the cell of this key knows it by. */
+  /** The key of an operation, and the operation's index in that key's cell. */
   private readonly keyOf: Int32Array
   private readonly numberInCell: Int32Array
-  /** Ranges that were answered. */
+  /** Completed ranges. */
   private readonly answers = new Map<number, RangeAnswer>()
   private readonly states: TupleNumbers
 
-  /** `perKey` has all keys that operations are about or that ranges returned, ascending. */
+  /** `perKey` has all keys that operations name or that ranges returned, in ascending order. */
   constructor(
     operations: History<KeyValueAction, KeyValueOutcome>,
     perKey: readonly KeyOperations[],
@@ -110,7 +110,7 @@ export class ManyKeys implements Specification {
     return key === none || this.cellOf(key).isPure(this.numberInCell[operation] as number)
   }
 
-  /** A range has a likeness of its own. */
+  /** Each range is in an equivalence class of its own. */
   likeness(operation: number): number {
     const key = this.keyOf[operation] as number
     const own =
@@ -119,8 +119,8 @@ export class ManyKeys implements Specification {
   }
 
   /**
-   * A contradiction on one key is one of the whole; an order of one key is not enough. Ranges are
-   * not considered.
+   * A contradiction on one key is a contradiction overall, but a linearization of one key is not enough.
+   * Ranges are ignored.
    */
   decide(operations: History<unknown, unknown>): Contradiction | undefined {
     for (const { cell, places } of this.perKey) {
@@ -130,7 +130,7 @@ export class ManyKeys implements Specification {
     return undefined
   }
 
-  /** Always for 'the states': ranges look for values too, and cells know nothing of ranges. */
+  /** Always for 'the states', because ranges observe values too, and cells do not know about ranges. */
   follow(operations: History<unknown, unknown>): void {
     for (const { cell, places } of this.perKey) {
       cell.follow(ofKey(operations, places), 'the states')
@@ -155,7 +155,7 @@ export class ManyKeys implements Specification {
     return this.cellOf(key).isDeadEnd(value, this.numberInCell[operation] as number)
   }
 
-  /** Never: an operation leaves the values of the other keys as they are. */
+  /** Never: an operation does not change the other keys. */
   overwrites(): boolean {
     return false
   }
@@ -189,10 +189,7 @@ export class ManyKeys implements Specification {
     }
   }
 
-  /**
-   * Whether a range in `state` gets the answer that was recorded. One that was not answered may get
-   * any.
-   */
+  /** Whether a range in `state` returns the recorded result. An open range may return anything. */
   private isAnswered(state: number, operation: number): boolean {
     const answer = this.answers.get(operation)
     if (answer === undefined) return true

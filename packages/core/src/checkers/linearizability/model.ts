@@ -1,103 +1,103 @@
 import type { History } from '../history.ts'
 
 /**
- * What an object does when it is used by one client at a time: the specification that a concurrent
- * history is checked against.
+ * A sequential specification: how an object behaves when it is used by one client at a time. A concurrent
+ * history is checked against it.
  */
 export interface SequentialModel<Command, Result> {
   /**
-   * Divides a history into parts that cannot influence each other. By the locality of
-   * linearizability (Herlihy and Wing 1990, theorem 1) the history is linearizable exactly if every
-   * part is, and many short searches replace a long one. Keeps the order of operations.
+   * Splits a history into independent partitions, keeping the order of operations. By locality (Herlihy and
+   * Wing 1990, theorem 1; also called P-compositionality), the history is linearizable if and only if every
+   * partition is, so many short searches replace one long one.
    */
   partition(history: History<Command, Result>): readonly HistoryPart<Command, Result>[]
 
-  /** @throws HistoryError if a result cannot belong to its command. */
+  /**
+   * Compiles the operations of one partition for the search.
+   * @throws HistoryError if a result does not fit its command
+   */
   specify(operations: History<Command, Result>): Specification
 }
 
 export interface HistoryPart<Command, Result> {
-  /** What the part is about, for people: `key "a"`. */
+  /** The partition's name, for display: `key "a"`. */
   readonly name: string
   readonly operations: History<Command, Result>
 }
 
 /**
- * The model of one part, made ready for the search. Operations are numbered by their place in the
- * part, and states are numbers too. Equal states have equal numbers, so the search need not know
- * what they are.
+ * The model of one partition, compiled for the search. Operations are identified by their index in the
+ * partition, and states by id. Equal states have equal ids, so the search need not know what they contain.
  */
 export interface Specification {
   readonly initial: number
 
-  /** The bytes that the states met so far take, more or less. */
+  /** The approximate memory used by the states seen so far, in bytes. */
   readonly bytes: number
 
-  /** A state for people: `3`, `"x" at key "a"`. */
+  /** Formats a state for display: `3`, `"x" at key "a"`. */
   describe(state: number): string
 
   /**
-   * The state after `operation` in `state`, or `impossible` if it could not have had its result
-   * there. An open operation may have had any result, and is possible in every state.
+   * The state after `operation` in `state`, or `impossible` if its result is not legal there. An open
+   * operation may have had any result, so it is legal in every state.
    */
   step(state: number, operation: number): number
 
-  /** Whether `operation` changes no state in which it is possible: a read, a failed swap. */
+  /** Whether `operation` is read-only in every state in which it is legal, such as a read or a failed CAS. */
   isPure(operation: number): boolean
 
   /**
-   * Decides without a search whether `operations`, those of the part, have an order: returns one,
-   * or the contradiction. Undefined where that takes a search. Of the open operations, the order
-   * has only those that it needs.
+   * Tries to decide the partition's `operations` without a search. Returns a linearization, a contradiction,
+   * or undefined if a search is needed. The linearization includes only the open operations that it needs.
    */
   decide(
     operations: History<unknown, unknown>,
   ): readonly number[] | Contradiction | 'contradicted' | undefined
 
   /**
-   * A search begins, in which all `operations`, those of the part, are pending. If it looks for an
-   * order, states that none of them can tell apart may share a number from now on.
+   * Called when a search begins, with all of the partition's `operations` remaining. If the search looks for
+   * a linearization, states that no operation can distinguish may share an id from now on.
    */
   follow(operations: History<unknown, unknown>, purpose: 'an order' | 'the states'): void
 
   /**
-   * A number shared by operations that do the same: in every state they are equally possible, and
-   * lead to the same state.
+   * The equivalence class of an operation. Equivalent operations are legal in the same states, and lead to
+   * the same state.
    */
   likeness(operation: number): number
 
-  /** The search puts `operation`, so far pending, next in its order. */
+  /** Called when the search linearizes `operation`. */
   take(operation: number): void
 
-  /** The search takes that back. */
+  /** Called when the search backtracks over `operation`. */
   putBack(operation: number): void
 
   /**
-   * Whether the search is stuck if `operation`, which is possible in `state` and changes it, comes
-   * next: some pending operation is possible in none of the states that can still be reached. False
-   * where that is not easily told.
+   * Whether linearizing `operation`, which is legal in `state` and changes it, is a dead end: some remaining
+   * operation is then legal in no reachable state. May be false if that is hard to tell.
    */
   isDeadEnd(state: number, operation: number): boolean
 
-  /** Whether `operation` leads to the same state from every state, and is possible in all: a write. */
+  /** Whether `operation` is a blind write: legal in every state, and always leading to the same state. */
   overwrites(operation: number): boolean
 
   /**
-   * For an `operation` that is pending, overwrites, and returned: whether no other pending
-   * operation that may find its state, by their times, can tell that state from the one before.
-   * False where that is not easily told.
+   * For a remaining, completed `operation` that overwrites: whether no other remaining operation that may
+   * observe it, judging by real time, can distinguish its state from the previous one. May be false if that
+   * is hard to tell.
    */
   isUnseen(operation: number): boolean
 }
 
-/** The operations have no order. */
+/** Evidence that the operations are not linearizable. */
 export interface Contradiction {
   /**
-   * About when that was so: the operations that returned until then have no order either, as far as
-   * is easily told.
+   * A hint for the time of the violation: the operations that returned by then are probably not linearizable
+   * either.
    */
   readonly contradictedBy: number
 }
 
-/** What `step` returns for an operation that could not have had its result. */
+/** What `step` returns for an operation whose result is not legal in the state. */
 export const impossible = -1

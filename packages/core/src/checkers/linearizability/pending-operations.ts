@@ -2,12 +2,12 @@ import type { Predecessors } from './client-order.ts'
 import { never, type Timeline } from './timeline.ts'
 
 /**
- * The operations that the search has not taken yet: two doubly linked lists, one by call, one by
- * return, the second without the open ones. An operation is taken out and put back in constant time,
- * provided that the last one taken out is the first put back (Knuth's dancing links).
+ * The operations that the search has not linearized yet, in two doubly linked lists: one by call, and one by
+ * return that omits open operations. Removing and restoring an operation take constant time, provided that
+ * they happen in LIFO order (Knuth's dancing links).
  *
- * The lists are circular; `end` stands for the beginning and the end of both. An operation whose
- * predecessor is still pending is passed over as if it was not called yet.
+ * The lists are circular, with `end` as the sentinel of both. An operation whose predecessor still remains is
+ * skipped as if it had not been called yet.
  */
 export class PendingOperations {
   readonly end: number
@@ -48,25 +48,25 @@ export class PendingOperations {
     return this.callAfter(this.end)
   }
 
-  /** The one called after `operation`, or `end`. Also works for the operation last put back. */
+  /** The operation called after `operation`, or `end`. Also works for the operation last restored. */
   callAfter(operation: number): number {
     let next = this.nextCall[operation] as number
     if (this.predecessors !== undefined) {
-      // Ends at the first that may not be next: all after it may be blocked.
+      // Stops at the first that may not be next, because all later ones may be blocked.
       while (this.isBlocked(next) && this.mayBeNext(next)) next = this.nextCall[next] as number
     }
     return next
   }
 
-  /** Whether the predecessor of `operation` is still pending. */
+  /** Whether the predecessor of `operation` still remains. */
   isBlocked(operation: number): boolean {
     const before = this.predecessors?.[operation] ?? -1
     return before !== -1 && this.isTaken[before] === 0
   }
 
   /**
-   * Whether `operation` may be the next of an order: it was called before any other returned. False
-   * for `end`, and for any operation called after one for which it is false.
+   * Whether `operation` may be linearized next: it was called before any other returned. False for `end`, and
+   * for any operation called after one for which it is false.
    */
   mayBeNext(operation: number): boolean {
     return (this.callAt[operation] as number) < (this.returnAt[this.firstReturn] as number)

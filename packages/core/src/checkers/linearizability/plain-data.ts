@@ -1,7 +1,6 @@
 /**
- * Thrown for data that are not plain. Plain data are null, undefined, booleans, numbers, bigints,
- * texts, and arrays and objects of these. Nothing in them is hidden: two with the same `plainText`
- * are equal.
+ * Thrown for data that is not plain. Plain data is null, undefined, booleans, numbers, bigints, strings, and
+ * arrays and objects of these. It has no hidden state, so two values with the same `plainText` are equal.
  */
 export class PlainDataError extends Error {
   override readonly name = 'PlainDataError'
@@ -10,8 +9,9 @@ export class PlainDataError extends Error {
 const maxDepth = 100
 
 /**
- * A text that equal data share and others do not; the order of an object's fields does not matter.
- * @throws PlainDataError that says where something is no plain data: a Map, a class, a function
+ * A canonical string for plain data. The order of an object's fields does not matter.
+ * @throws PlainDataError with the location of anything that is not plain data: a Map, a class instance, a
+ *   function
  */
 export function plainText(data: unknown, path: string, depth = 0): string {
   switch (typeof data) {
@@ -64,7 +64,7 @@ function objectText(data: object, path: string, depth: number): string {
   return `{${texts.join()}}`
 }
 
-/** A copy of plain data, in which the fields of objects have the order of their names. */
+/** Copies plain data, with the fields of objects sorted by name. */
 export function plainCopy<T>(data: T): T {
   if (typeof data !== 'object' || data === null) return data
   if (Array.isArray(data)) return data.map(plainCopy) as T
@@ -72,7 +72,7 @@ export function plainCopy<T>(data: T): T {
   return Object.fromEntries(entries.map(([field, value]) => [field, plainCopy(value)])) as T
 }
 
-/** Makes plain data unchangeable, all of it. */
+/** Deep-freezes plain data. */
 export function frozen<T>(data: T): T {
   if (typeof data !== 'object' || data === null || Object.isFrozen(data)) return data
   for (const value of Object.values(data)) frozen(value)

@@ -5,28 +5,23 @@ import { PendingOperations } from './pending-operations.ts'
 import { never, type Timeline, timelineOf } from './timeline.ts'
 import { TupleNumbers } from './tuple-numbers.ts'
 
-/**
- * The most configurations visited for an explanation: this many, and some more for each operation.
- */
+/** The limit on configurations visited for an explanation: this many, plus some for each operation. */
 const fewConfigurations = 20_000
 const configurationsPerOperation = 2
 
-/** Whether the operations that a configuration has not taken yet can be put into an order. */
+/** Whether the remaining operations of a configuration can be linearized. */
 const completions = { none: 0, some: 1 } as const
 
 export interface PossibleStates {
-  /** The states, for people, in which the object may have been. */
+  /** The states in which the object may have been, formatted for display. */
   readonly states: readonly string[]
-  /**
-   * Those of them in which the operation itself is possible, though some other one then has no
-   * explanation.
-   */
+  /** Those in which the operation itself is legal, but some other operation then is not. */
   readonly deadEnds: readonly string[]
 }
 
 /**
- * The states in which an object may have been at the time of one operation, according to every
- * order that explains all others. `operations` are sorted by call. Undefined if there are too many.
+ * The states that an object may have had during one operation, over every linearization of all the others.
+ * `operations` are sorted by call. Undefined if there are too many.
  */
 export function possibleStates(
   operations: History<unknown, unknown>,
@@ -43,12 +38,12 @@ export function possibleStates(
 }
 
 /**
- * Walks through every order, depth first, and visits each configuration once. Operations that
- * change no state are taken as soon as they are possible, which hides no state.
+ * Enumerates every linearization depth-first, visiting each configuration once. Read-only operations are
+ * linearized as soon as they are legal, which hides no state.
  *
- * As in the search, an open operation must make a difference to the next one. Otherwise the order
- * without it goes through the same states but one. That one is lost only if the question may be asked
- * in it and the order is not complete yet, so there the rule is not used.
+ * As in the search, an open operation must affect the next one. Otherwise the linearization without it passes
+ * through the same states but one. That state is lost only if the queried operation may take effect in it and
+ * the linearization is not complete yet, so the rule is not applied there.
  */
 class Walk {
   private readonly specification: Specification
@@ -57,21 +52,21 @@ class Walk {
   private readonly timeline: Timeline
   private readonly question: number
   private readonly predecessors: Predecessors | undefined
-  /** How many operations are taken that can only come after the one in question. */
+  /** The number of linearized operations that must come after the queried one. */
   private successorsTaken = 0
   private readonly askedFrom: number
   private readonly maxConfigurations: number
-  /** The first return ahead, the state, the state to differ from, a bit for each operation under way. */
+  /**
+   * The earliest remaining return, the state, the state to differ from, and a bit for each operation in
+   * progress.
+   */
   private readonly visited: TupleNumbers
   private readonly completion: number[] = []
-  /** By configuration: its state, or -1 if the operation in question may not come next in it. */
+  /** By configuration: its state, or -1 if the queried operation may not come next in it. */
   private readonly stateAtQuestion: number[] = []
   private state: number
   private current = -1
-  /**
-   * The operations taken, each with the state and the configuration before it; -1 for one that was
-   * taken for good.
-   */
+  /** The linearized operations, each with the state and configuration before it; -1 for a forced one. */
   private readonly taken: { operation: number; before: number; configuration: number }[] = []
 
   constructor(
@@ -88,7 +83,7 @@ class Walk {
     this.operations = operations
     this.specification = specification
     this.question = question
-    // The operation in question is left out, so its successor gets its predecessor.
+    // The queried operation is left out, so its successor inherits its predecessor.
     const before = this.predecessors?.[question] ?? -1
     const others = this.predecessors?.map((other) => (other === question ? before : other))
     this.timeline = timelineOf(operations, included, others)
@@ -97,14 +92,14 @@ class Walk {
     this.maxConfigurations = fewConfigurations + configurationsPerOperation * operations.length
     this.visited = new TupleNumbers(3 + Math.ceil(this.timeline.lanes / 32))
     this.state = specification.initial
-    // `follow` takes all operations into account. Without the question that is right only if the
-    // question changes nothing.
+    // `follow` takes all operations into account. Without the queried one, that is right only if it
+    // is read-only.
     if (specification.isPure(question)) specification.follow(operations, 'the states')
-    // What the question needs must not rule out any state here.
+    // What the queried operation needs must not rule out any state here.
     specification.take(question)
   }
 
-  /** The states at the question; undefined if there are too many configurations. */
+  /** The states during the queried operation; undefined if there are too many configurations. */
   run(): ReadonlySet<number> | undefined {
     let candidate = this.enter(impossible)
     for (;;) {
@@ -180,7 +175,7 @@ class Walk {
     this.turnBit(operation)
   }
 
-  /** Goes back to the configuration before. Returns what was taken in it, -1 if there was none. */
+  /** Backtracks to the previous configuration. Returns the operation that was linearized in it, or -1. */
   private goBack(): number {
     for (let last = this.taken.pop(); last !== undefined; last = this.taken.pop()) {
       const { operation, before, configuration } = last
@@ -206,8 +201,8 @@ class Walk {
 }
 
 /**
- * The states, for people, that an object goes through in one order of its operations, from the call
- * of the operation in question on.
+ * The states, formatted for display, that an object passes through in one linearization, from the call of the
+ * queried operation on.
  */
 export function statesInOrder(
   operations: History<unknown, unknown>,

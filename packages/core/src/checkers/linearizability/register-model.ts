@@ -2,7 +2,7 @@ import { type History, HistoryError, type Operation } from '../history.ts'
 import { Cell, type ValueText } from './cell.ts'
 import type { HistoryPart, SequentialModel } from './model.ts'
 
-/** A command to the only register or, with a key, to one of several. */
+/** A command for the single register or, with a key, for one of several. */
 export type RegisterCommand = { readonly key?: string } & (
   | { readonly kind: 'read' }
   /** Undefined: as if it was never written. */
@@ -16,17 +16,17 @@ export type RegisterCommand = { readonly key?: string } & (
 )
 
 export type RegisterResult =
-  /** Undefined: the register was never written. */
+  /** Undefined if the register was never written. */
   | { readonly kind: 'read'; readonly value: string | undefined }
   | { readonly kind: 'write' }
   | { readonly kind: 'compareAndSwap'; readonly swapped: boolean }
 
 export type RegisterModel = SequentialModel<RegisterCommand, RegisterResult>
 
-/** Registers, at first never written. */
+/** The model of registers that are initially unwritten. */
 export const registerModel: RegisterModel = registerModelFrom(undefined)
 
-/** Registers that hold `initialValue` at first; undefined: they were never written. */
+/** The model of registers that start with `initialValue`, or unwritten if that is undefined. */
 export function registerModelFrom(
   initialValue: string | undefined,
   valueText?: ValueText,

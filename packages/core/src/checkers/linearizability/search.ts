@@ -15,47 +15,45 @@ import { checkWitness } from './witness.ts'
 export const stepsPerSlice = 1 << 15
 
 /**
- * Searches for an order of the operations, one at a time, that explains every result. It must keep
- * the order of operations that did not overlap, and that of each client that is `sequential`.
- * `operations` are sorted by call.
+ * Searches for a linearization: a sequential order of the operations in which every result is legal. It must
+ * respect real time, and the program order of each client that is `sequential`. `operations` are sorted by
+ * call.
  *
- * This is the search of Wing and Gong (Testing and Verifying Concurrent Objects, 1993): of the
- * pending operations, any that was called before the first of them returned may be next; try each,
- * and go back when none is possible. With the memory of Lowe (Testing for Linearizability, 2017): a
- * configuration, that is the set of operations taken and the state they led to, is not searched
- * twice. The set has a short form. Look at the first return of a pending operation: all that
- * returned before it are in the set, and none that were called after it. So this return, and a bit
- * for each operation then under way, suffice.
+ * This is the algorithm of Wing and Gong (Testing and Verifying Concurrent Objects, 1993), as in Knossos and
+ * porcupine. Any remaining operation that was called before the earliest remaining return may be next; try
+ * each, and backtrack when none is legal. It uses the memoization of Lowe (Testing for Linearizability,
+ * 2017): a configuration, which is the set of linearized operations and the resulting state, is never
+ * searched twice.
  *
- * These rules shorten it further. If there is an order, each rule leaves one to be found:
+ * The set has a compact form. Take the earliest remaining return: every operation that returned before it is
+ * in the set, and none that was called after it. So this return, and a bit for each operation in progress at
+ * that time, are enough.
  *
- * - An operation that changes no state (`isPure`) and is possible now is taken at once and for
- *   good. If a later place is possible, so is this one.
- * - An open operation need not be taken at all. So the search ends when all others are taken. An
- *   open one is taken only where it makes a difference to the next operation; otherwise it could be
- *   left out.
- * - A write that no pending operation may find (`isUnseen`) is not tried by itself. It is taken,
- *   for good, just before another write, or when it is the first to return. This is why: in an
- *   order, the operation right after it is a write, or there is none. Any other that can tell its
- *   state from the one before (by needing it, by needing another, by changing it) may find it; and
- *   an open operation that can tell makes no difference there, so it is left out. So the unseen
- *   write may as well take place later, just before the next write that is seen, or when it has to.
- *   There all unseen writes that may be next can be taken. The seen write hides them, and nothing
- *   misses them where they stood, which was also just before a write or at the end.
- * - Of several operations that do the same (`likeness`), the first to return is taken first; of
- *   open ones, the first called. An order that has two of them the other way round stays valid if
- *   they change places.
- * - A value that a pending operation needs is not replaced if nothing can bring it back
- *   (`isDeadEnd`); nor is one appended to if a pending read found it continued differently.
+ * These rules prune the search. If a linearization exists, each rule leaves one to be found:
+ * - A read-only operation (`isPure`) that is legal now is linearized at once, with no alternative tried. If a
+ *   later position works, so does this one.
+ * - An open operation need not be linearized at all, so the search ends when all others are. It is linearized
+ *   only where it affects the next operation; otherwise it could be left out.
+ * - A write that no remaining operation can observe (`isUnseen`) is not tried on its own. It is linearized,
+ *   with no alternative tried, just before another write or when it is the first to return. The reason: in
+ *   any linearization, the operation right after it is a write, or there is none. Any other operation that
+ *   can distinguish its state from the previous one (by needing it, needing another, or changing it) may
+ *   observe it; and an open operation that can distinguish them has no effect there, so it is left out. So
+ *   the unobserved write can move later, to just before the next observed write or to its own return. At that
+ *   point all unobserved writes that may be next can be linearized. The observed write hides them, and
+ *   nothing misses them at their old positions, which were also just before a write or at the end.
+ * - Among equivalent operations (`likeness`), the first to return is linearized first, and among open ones
+ *   the first called. Swapping two of them keeps a linearization valid.
+ * - A value that a remaining operation needs is not overwritten if nothing can restore it (`isDeadEnd`). Nor
+ *   is a value appended to if a remaining read saw a different continuation.
  *
- * Many histories need none of this. Where an order is expected, a first search only goes straight
- * on, as far as it gets, and never back. And where it is known which operation found which write,
- * `decide` answers without a search.
+ * Many histories need none of this. If a linearization is expected, a greedy search without backtracking runs
+ * first. And if it is known which write each operation observed, `decide` answers without a search.
  *
- * An operation cannot be next while its predecessor is pending. So an operation that has a
- * successor is never put off, neither as unseen nor in favour of another that does the same.
+ * An operation cannot be next while its predecessor remains. So an operation that has a successor is never
+ * postponed, either as unobserved or in favour of an equivalent one.
  *
- * It pauses now and then, and yields the number of configurations so far.
+ * The search periodically yields the number of configurations so far.
  */
 export function* searchOrder(
   operations: History<unknown, unknown>,
@@ -66,10 +64,10 @@ export function* searchOrder(
   sequential?: SequentialClients,
 ): Generator<number, SearchOutcome, void> {
   const predecessors = predecessorsOf(operations, sequential)
-  // Made only if there is a search.
+  // Created only if a search is needed.
   let timeline: Timeline | undefined
   const begin = (way: 'straight on' | 'back and forth') => {
-    // An open operation that changes nothing never makes a difference.
+    // An open read-only operation never affects another.
     timeline ??= timelineOf(
       operations,
       operations.map((one, index) => one.return !== undefined || !specification.isPure(index)),
@@ -107,7 +105,7 @@ function decidedOutcome(
       decided === 'contradicted' ? Number.POSITIVE_INFINITY : decided.contradictedBy
     return { kind: 'none', configurations: 0, contradictedBy }
   }
-  // `decide` considers times alone. If its order breaks that of a client, there may still be
+  // `decide` considers only real time. If its order violates a client's program order, there may still be
   // another.
   return keepsClientOrder(decided, predecessors)
     ? { kind: 'found', configurations: 0, order: decided }

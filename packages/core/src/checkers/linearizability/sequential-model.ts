@@ -2,21 +2,21 @@ import type { History, Operation } from '../history.ts'
 import { impossible, type SequentialModel, type Specification } from './model.ts'
 import { frozen, PlainDataError, plainCopy, plainText } from './plain-data.ts'
 
-/** `step` returns this for a result that is impossible in a state. */
+/** `step` returns this for a result that is not legal in a state. */
 export const impossibleResult: unique symbol = Symbol.for('quorate impossible result')
 
 /**
- * What an object does when it is used by one client at a time. States are plain data, and compared by
- * value.
+ * A user-defined sequential specification: how an object behaves when it is used by one client at a time.
+ * States are plain data, compared by value.
  */
 export interface ModelDefinition<State, Command, Result> {
   readonly initial: State
   /**
-   * The state after `command` in `state`; `impossible` if the command cannot have had this result
-   * there. `result` is undefined where the outcome is unknown: then any result is possible. A step
-   * that takes a fifth parameter is given the process too, so that it can know who holds a lock.
+   * Returns the state after `command` in `state`, or `impossible` if the command cannot have had this result
+   * there. `result` is undefined if the outcome is unknown, and any result is then legal. A function that
+   * declares a fifth parameter also receives the process, for example to track who holds a lock.
    *
-   * A pure function: it changes nothing that it is given, and returns the same every time.
+   * It must be pure: deterministic, and without mutating its arguments.
    */
   step(
     state: State,
@@ -26,27 +26,24 @@ export interface ModelDefinition<State, Command, Result> {
     process?: unknown,
   ): State | typeof impossibleResult
   /**
-   * The part of the object that a command is about, as plain data: a key. Operations on different
-   * parts cannot influence each other, and each part begins in the initial state. One part if left
-   * out.
+   * The partition that a command belongs to, as plain data, such as its key. Operations in different
+   * partitions must be independent, and each partition starts in the initial state. Default: one partition.
    */
   partition?(command: Command): unknown
-  /** A state for people. */
+  /** Formats a state for display. */
   describe?(state: State): string
 }
 
-/** Thrown for a model that breaks its promises, so that no verdict could be trusted. */
+/** Thrown for a model that violates its contract, so that no verdict could be trusted. */
 export class ModelError extends Error {
   override readonly name = 'ModelError'
 }
 
 /**
- * The model that a definition describes. What the definition promises is checked as it is used: a
- * check throws ModelError if `step` changes the state or the command that it is given, or returns
- * something else the second time, or if a state is not plain data but a Map, an object of a class,
- * a function.
- *
- * @param processOf what a step is given as the process of a client; by default its number
+ * Builds a model from a definition. The contract is enforced during a check, which throws ModelError if
+ * `step` mutates its state or command, is not deterministic, or returns a state that is not plain data (a
+ * Map, a class instance, a function).
+ * @param processOf maps a client to the process that `step` receives. Default: the client's number
  */
 export function sequentialModel<State, Command, Result>(
   definition: ModelDefinition<State, Command, Result>,
@@ -81,13 +78,13 @@ function partOf<Command>(
   return asPlain(() => plainText(part, 'what partition returns'))
 }
 
-/** States numbered by their text, and steps that are run once for each state and operation. */
+/** Interns states by their canonical text, and runs each step once per state and operation. */
 class DataStates<State, Command, Result> implements Specification {
   readonly initial: number
   bytes = 0
   private readonly definition: ModelDefinition<State, Command, Result>
   private readonly operations: History<Command, Result>
-  /** By operation what a step is told of its process; undefined if it does not ask. */
+  /** By operation: the process that `step` receives; undefined if it does not take one. */
   private readonly processes: readonly unknown[] | undefined
   private readonly states: State[] = []
   private readonly texts: string[] = []
@@ -133,7 +130,7 @@ class DataStates<State, Command, Result> implements Specification {
     return next
   }
 
-  /** Nothing is known of a defined model but its steps. */
+  /** A user-defined model offers nothing but its steps. */
   isPure(): boolean {
     return false
   }
@@ -241,10 +238,10 @@ class DataStates<State, Command, Result> implements Specification {
   }
 }
 
-/** The number of parameters of a step that does not ask for the process. */
+/** The arity of a `step` that does not take the process. */
 const stepWithoutProcess = 4
 
-/** About how many bytes a state and a step take. States are kept as text and as data. */
+/** The approximate size of a state and of a step in bytes. States are stored both as text and as data. */
 const bytesPerState = 300
 const bytesPerCharacter = 8
 const bytesPerStep = 50
@@ -253,7 +250,7 @@ function asPlain<T>(read: () => T): T {
   try {
     return read()
   } catch (error) {
-    // Anything else comes of the data themselves, such as a proxy.
+    // Any other error comes from the data itself, such as a proxy.
     throw new ModelError(
       error instanceof PlainDataError ? error.message : `no plain data: ${String(error)}`,
     )

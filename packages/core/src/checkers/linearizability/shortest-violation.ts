@@ -7,30 +7,26 @@ import { searchOrder } from './search.ts'
 import { defaultHashBits, type Memory } from './visited-configurations.ts'
 
 export interface ShortestViolation<Command, Result> {
-  /** With the return of this operation the history stops being linearizable. */
+  /** The operation whose response makes the history non-linearizable. */
   readonly unplaced: Operation<Command, Result>
-  /**
-   * Whether it certainly is the first such operation. Otherwise it may be a later one: the limits
-   * ended the search.
-   */
+  /** Whether it is certainly the first such operation. If the limits ended the search, it may be a later one. */
   readonly isFirst: boolean
   /**
-   * An order of operations that explains all returns before that one. Those that returned later, and
-   * `unplaced` itself, are open in it.
+   * A linearization of the longest linearizable prefix. Operations that returned later, and `unplaced`
+   * itself, count as open in it.
    */
   readonly longestOrder: readonly Operation<Command, Result>[]
   /**
-   * The states in which the object may have been while `unplaced` was under way, if all that returned
-   * before are to be explained. Undefined: there are too many orders to go through, or `unplaced` may
-   * not be the first.
+   * The states that the object may have had while `unplaced` was in progress, over all linearizations of the
+   * prefix. Undefined if there are too many linearizations, or if `unplaced` may not be the first violation.
    */
   readonly possible: PossibleStates | undefined
-  /** The same in `longestOrder` alone. */
+  /** The same for `longestOrder` alone. */
   readonly statesInOrder: readonly string[]
   readonly certainty: Certainty
 }
 
-/** How certain it is that there is no order. */
+/** How certain it is that no linearization exists. */
 export type Certainty =
   | { readonly kind: 'exact' }
   /**
@@ -39,34 +35,32 @@ export type Certainty =
    */
   | { readonly kind: 'by hash'; readonly oddsOfCollision: number }
 
-/** An upper bound of the odds that two of this many different states have the same hash. */
+/** An upper bound on the probability of a hash collision among this many states. */
 export function oddsOfCollision(states: number, hashBits = defaultHashBits): number {
   return Math.min(1, (states * states) / 2 / 2 ** hashBits)
 }
 
-/** What is known of a history without an order. */
+/** What is known about a non-linearizable history. */
 interface Known {
-  /** About when the last order was lost. */
+  /** A hint for the time of the violation. */
   readonly contradictedBy?: number
-  /** The clients whose order counts at equal times. */
+  /** The clients whose program order counts at equal times. */
   readonly sequential?: SequentialClients
 }
 
 /**
- * Finds the first return with which a history stops being linearizable. Operations that had been
- * called by then but had not returned count as open. Bisection finds the place, since nothing that
- * follows repairs a violation. It begins where the last search failed, which is usually the place.
+ * Finds the shortest non-linearizable prefix of a history. Operations that were called but had not returned
+ * by its end count as open.
  *
- * Finding an order is usually quick; finding that there is none may take all the effort allowed. So
- * the bisection gives each search little effort, and takes one without a result for a violation.
- * Only the place found in this way is checked with full effort. If that is still not enough, the
- * place is returned unchecked.
+ * Linearizability is prefix-closed, so bisection works. It starts where the last search failed, which is
+ * usually right. Finding a linearization is usually quick, but proving that there is none may use the whole
+ * budget. So each probe gets a small budget, and an inconclusive probe counts as a violation. Only the final
+ * prefix is checked with the full budget. If that is still not enough, it is returned unconfirmed.
  *
- * A search with an exact memory then confirms that the history up to this place has no order, and
- * so that the whole has none. Returns undefined if that search finds one.
+ * An exact search then confirms that the prefix, and so the whole history, is not linearizable. Returns
+ * undefined if that search finds a linearization.
  *
- * `operations` are sorted by call and not linearizable, as a search with `memory` found after
- * `states` states.
+ * `operations` are sorted by call. A search with `memory` found them non-linearizable after `states` states.
  */
 export function* shortestViolation<Command, Result>(
   operations: History<Command, Result>,
@@ -98,7 +92,7 @@ export function* shortestViolation<Command, Result>(
     unplaced,
     isFirst,
     longestOrder: place.order.map((index) => before[index] as Operation<Command, Result>),
-    // If some order may contain the operation after all, nothing can be said about every order.
+    // If some linearization may contain the operation after all, nothing can be said about all of them.
     possible: isFirst
       ? possibleStates(prefix, model.specify(prefix), number, sequential)
       : undefined,
@@ -108,13 +102,13 @@ export function* shortestViolation<Command, Result>(
 }
 
 interface Place {
-  /** How many returns there are when the history stops being linearizable. */
+  /** The number of returns in the shortest non-linearizable prefix. */
   readonly returns: number
   /** False if that is only suspected. */
   readonly isCertain: boolean
   /** Whether it is certain without relying on hashes. */
   readonly isExact: boolean
-  /** An order of what returned before, and of some open operations. */
+  /** A linearization of the earlier returns, with some open operations. */
   readonly order: readonly number[]
 }
 
@@ -133,15 +127,15 @@ function* firstViolation<Command, Result>(
     const after = byReturn.findIndex((operation) => (operation.return as number) > time)
     return after === -1 ? byReturn.length : after
   }
-  // The likely place: with this many returns there should be no order, and with one less there
-  // should be one.
+  // The best guess: the prefix with this many returns should not be linearizable, and the one with one
+  // fewer should be.
   let guess = returnsBy(contradictedBy)
   let guessesLeft = maxGuesses
   function* search(
     returns: number,
     effort: number,
   ): Generator<number, SearchOutcome['kind'], void> {
-    // A pause, in which the memory of the search before can be freed.
+    // Yield, so that the previous search's memory can be freed.
     yield 0
     const prefix = prefixOf(operations, byReturn.slice(0, returns))
     const limits = { ...allLimits, maxStates: effort }
@@ -185,7 +179,7 @@ function* firstViolation<Command, Result>(
   return { returns: suspected, isCertain, isExact: exactly === suspected, order }
 }
 
-/** After this many guesses that did not find the place, the range is halved instead. */
+/** After this many wrong guesses, fall back to bisection. */
 const maxGuesses = 6
 
 /**
@@ -199,7 +193,7 @@ function prefixOf<Command, Result>(
 ): History<Command, Result> {
   const kept = new Set(returned)
   const now = last?.return as number
-  // `operations` are sorted by call, so these are the first of them and keep their numbers.
+  // `operations` are sorted by call, so these are a prefix of them and keep their indexes.
   const called = operations.filter((operation) => operation.call <= now)
   return called.map((operation) =>
     kept.has(operation) ? operation : { ...operation, return: undefined, result: undefined },

@@ -1,33 +1,29 @@
 import type { History } from '../history.ts'
 import type { Predecessors } from './client-order.ts'
 
-/** The place of what does not happen: after all others. */
+/** The position of an event that never happens: after all others. */
 export const never = 0x7fffffff
 
 /**
- * When operations were called and returned, relative to each other: places in the common order of
- * all calls and returns. At equal times calls come before returns, so that operations that may have
- * overlapped do.
+ * The relative order of calls and returns, as positions in one sequence. At equal times calls come before
+ * returns, so that operations that may have overlapped count as concurrent.
  */
 export interface Timeline {
   /** The operations of interest, by call. */
   readonly byCall: readonly number[]
   /** Those of them that returned, by return. */
   readonly byReturn: readonly number[]
-  /** The place of the call of each operation. One entry more, `never`, stands for no operation. */
+  /** The position of each operation's call. An extra last entry, `never`, stands for no operation. */
   readonly callAt: Int32Array
-  /** The place of the return of each operation, `never` if it is open; again with one entry more. */
+  /** The position of each operation's return, or `never` if it is open. Also has an extra last entry. */
   readonly returnAt: Int32Array
   /**
-   * A number that no other operation has while this one is under way, as low as possible: it is used
-   * again by the next after it returned. Open operations keep theirs.
+   * The lowest number that no concurrent operation has. It is reused once the operation returns. Open
+   * operations keep theirs.
    */
   readonly lane: Int32Array
   readonly lanes: number
-  /**
-   * For operations that come after another although their times may overlap; undefined if there are
-   * none.
-   */
+  /** For operations that must follow another although their times may overlap; undefined if there are none. */
   readonly predecessors: Predecessors | undefined
 }
 

@@ -1,21 +1,18 @@
 import { finish, mix } from './tuple-hash.ts'
 
 /**
- * Gives tuples of 32-bit words numbers from 0 on. Equal tuples get the same number. A hash table
- * with open addressing in typed arrays. Tuples are compared word by word: a collision of hashes
- * costs time, never a wrong answer.
+ * Interns tuples of 32-bit words, with ids from 0. It is an open-addressing hash table in typed arrays.
+ * Tuples are compared word by word, so a hash collision costs time but never gives a wrong answer.
  */
 export class TupleNumbers {
-  /** The tuple to be numbered next; the caller fills it in. */
+  /** The next tuple to intern; the caller fills it in. */
   readonly next: Int32Array
-  /** How many tuples have a number. */
+  /** The number of interned tuples. */
   size = 0
   private readonly width: number
   /** The tuples, one after the other. */
   private tuples: Int32Array
-  /**
-   * Two words a slot: the number of a tuple plus one, or 0 for an empty slot, and the tuple's hash.
-   */
+  /** Two words per slot: a tuple's id plus one (0 if the slot is empty), and its hash. */
   private table = new Int32Array(2 * 64)
 
   /** For tuples of `width` words. */
@@ -25,9 +22,7 @@ export class TupleNumbers {
     this.tuples = new Int32Array(width * 32)
   }
 
-  /**
-   * The number of the tuple in `next`. A new tuple gets the old `size`, which then grows by one.
-   */
+  /** The id of the tuple in `next`. A new tuple gets the old `size`, which then grows by one. */
   numberOfNext(): number {
     const { next, width } = this
     let hash = 0
@@ -44,10 +39,7 @@ export class TupleNumbers {
     return this.add()
   }
 
-  /**
-   * The most bytes that one more tuple may need: while an array grows, the old one and the new one
-   * both exist.
-   */
+  /** The peak bytes needed to add one more tuple: while an array grows, the old and the new one both exist. */
   get bytesForNext(): number {
     const tuples = this.tuples.byteLength
     const table = this.table.byteLength
@@ -55,12 +47,12 @@ export class TupleNumbers {
     return moreTuples + ((this.size + 1) * 3 > this.table.length ? 3 * table : table)
   }
 
-  /** One word of a tuple that has a number. */
+  /** One word of an interned tuple. */
   word(number: number, position: number): number {
     return this.tuples[number * this.width + position] as number
   }
 
-  /** Fills `next` with a tuple that has a number. */
+  /** Fills `next` with an interned tuple. */
   copyToNext(number: number): void {
     const at = number * this.width
     for (let word = 0; word < this.width; word++) {

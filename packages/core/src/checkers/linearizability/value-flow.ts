@@ -2,8 +2,8 @@ import type { History, Operation } from '../history.ts'
 import { CertainWrites, noValue, type ValueUses } from './value-uses.ts'
 
 /**
- * The most pairs that are kept: this many, and some more for each operation. Where there are more,
- * times exclude too little to be worth it.
+ * The limit on stored pairs: this many, plus some for each operation. With more, real time excludes too
+ * little to be worth it.
  */
 const fewPairs = 100_000
 const pairsPerOperation = 64
@@ -11,34 +11,32 @@ const pairsPerOperation = 64
 const bytesPerPair = 16
 const bytesPerOperation = 40
 
-/** Operations in pairs with others, by the first of a pair: those of `n` are from `first[n]` up to `first[n + 1]`. */
+/** Adjacency lists: the partners of operation `n` are from `first[n]` up to `first[n + 1]`. */
 interface Partners {
   readonly first: Int32Array
   readonly partners: Int32Array
 }
 
 /**
- * Which operations may have found which writes, by time alone. (`CertainWrites` explains how.)
- *
- * While a search takes operations out of what is pending, two things are counted:
- *
- * - An operation is *stranded* if it needs a value, and no pending write is left that it may find.
- *   While a stranded operation needs the current value, that value must stay: `mustStay`.
- * - A write is *unseen* if no pending operation is left that may find it: neither one that needs
- *   the written value, nor one that only excludes some other value. See `isUnseen`.
+ * The possible reads-from relation: which operations may have observed which writes, by real time alone (see
+ * `CertainWrites`). As the search linearizes operations, this tracks two things:
+ * - An operation is *stranded* if it needs a value and no remaining write can supply it. While a stranded
+ *   operation needs the current value, that value must not be overwritten: `mustStay`.
+ * - A write is *unseen* if no remaining operation may observe it: neither one that needs the written value,
+ *   nor one that only excludes some other value. See `isUnseen`.
  */
 export class ValueFlow {
   readonly bytes: number
   private readonly uses: ValueUses
   /**
-   * `finders`: for a write, the operations that may find it. `found`: for the others, the writes
-   * that they may find.
+   * `observers`: for a write, the operations that may observe it. `found`: for the others, the writes that
+   * they may observe.
    */
   private readonly finders: Partners
   private readonly found: Partners
-  /** By operation that needs a value: how many pending writes it may find. */
+  /** By operation that needs a value: the number of remaining writes that it may observe. */
   private readonly writesLeft: Int32Array
-  /** By write: how many pending operations may find it. */
+  /** By write: the number of remaining operations that may observe it. */
   private readonly findersLeft: Int32Array
   private readonly isTaken: Uint8Array
   /**
@@ -46,15 +44,15 @@ export class ValueFlow {
    * in `timeless`.
    */
   private readonly stranded: Int32Array
-  /** By value: how many pending writes of it may be found at any time, for they are open. */
+  /** By value: the number of remaining open writes of it, which may be observed at any time. */
   private readonly timeless: Int32Array
-  /** By value: how many pending swaps of unknown outcome compare with it. */
+  /** By value: the number of remaining CAS operations with an unknown outcome that compare with it. */
   private readonly compared: Int32Array
-  /** Whether the pairs were few enough to keep. Otherwise all writes count as open ones do. */
+  /** Whether the pairs were few enough to store. Otherwise all writes are treated like open ones. */
   private readonly isSparse: boolean
   private readonly isOpen: readonly boolean[]
 
-  /** `operations` are sorted by call; the numbers of values are below `values`. */
+  /** `operations` are sorted by call; value ids are below `values`. */
   constructor(uses: ValueUses, operations: History<unknown, unknown>, values: number) {
     const count = operations.length
     const pairs = pairsOf(uses, operations)
@@ -80,8 +78,8 @@ export class ValueFlow {
   }
 
   /**
-   * Whether a pending operation other than `operation` needs `value`, and no pending write may
-   * bring it back.
+   * Whether a remaining operation other than `operation` needs `value`, and no remaining write can restore
+   * it.
    */
   mustStay(value: number, operation: number): boolean {
     if ((this.timeless[value] as number) > 0) return false
@@ -89,7 +87,7 @@ export class ValueFlow {
     return (this.stranded[value] as number) > (isOwn ? 1 : 0)
   }
 
-  /** Whether `operation` is a pending write that returned, and nobody pending may find it. */
+  /** Whether `operation` is a remaining, completed write that no remaining operation may observe. */
   isUnseen(operation: number): boolean {
     return (
       this.isSparse &&
@@ -111,7 +109,7 @@ export class ValueFlow {
     this.countAlone(operation, 1)
   }
 
-  /** Adds or takes away what an operation counts for while it is pending itself. */
+  /** Adds or subtracts an operation's contribution to the counters. */
   private countAlone(operation: number, change: 1 | -1): void {
     const { uses } = this
     const needed = uses.neededBy(operation)
@@ -170,7 +168,10 @@ function partnersOf(count: number, from: readonly number[], to: readonly number[
   return { first, partners }
 }
 
-/** The writes that returned, each with every operation that may find it. Undefined if there are too many. */
+/**
+ * The completed writes, each paired with every operation that may observe it. Undefined if there are too
+ * many.
+ */
 function pairsOf(
   uses: ValueUses,
   operations: History<unknown, unknown>,
@@ -229,7 +230,7 @@ class InTime {
     this.latestReturns.push(Math.max(this.latestReturns.at(-1) ?? returned, returned))
   }
 
-  /** Those that returned at `from` or later, and were called until `until`. */
+  /** Those that returned at or after `from`, and were called by `until`. */
   forEach(from: number, until: number, visit: (operation: number) => void): void {
     let low = 0
     let high = this.numbers.length

@@ -1,18 +1,15 @@
 import type { History, Operation } from '../history.ts'
 
-/** No number of a value. */
+/** Not a value id. */
 export const noValue = -1
 
-/**
- * How the operations on one cell use values, which are given by number. Each method may return
- * `noValue`.
- */
+/** How the operations on one cell use values, which are given by id. Each method may return `noValue`. */
 export interface ValueUses {
-  /** The value that is there at first. */
+  /** The initial value. */
   readonly initial: number
-  /** The only value with which an operation is possible. */
+  /** The only value with which an operation is legal. */
   neededBy(operation: number): number
-  /** The only value with which it is impossible. */
+  /** The only value with which it is illegal. */
   avoidedBy(operation: number): number
   /** The value that an operation of unknown outcome compares with. */
   comparedBy(operation: number): number
@@ -21,12 +18,12 @@ export interface ValueUses {
 }
 
 /**
- * The writes that certainly took place, for they returned.
+ * The writes that certainly took effect, because they returned.
  *
- * An operation R can have found a write W only if W was called before R returned, and if no other
- * write U stands between the two in every order. Such a U was called after W returned, and returned
- * before R was called. So look at all writes that were called after W returned: R was called no
- * later than the first return among them. That time is the *horizon* of W. An open write has none.
+ * An operation R can have observed a write W only if W was called before R returned, and no other write U
+ * lies between them in every linearization. Such a U was called after W returned, and returned before R was
+ * called. So among all writes that were called after W returned, R was called no later than the earliest
+ * return. That time is the *horizon* of W. An open write has none.
  */
 export class CertainWrites {
   private readonly calls: number[] = []

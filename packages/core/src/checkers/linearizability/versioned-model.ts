@@ -107,8 +107,8 @@ class VersionedKey implements Specification {
   }
 
   /**
-   * Values of one version that no get returns cannot be told apart, so they share a state. Otherwise
-   * the search would try every combination of the open puts that may have written them.
+   * Values of one version that no get returns are indistinguishable, so they share a state. Otherwise the
+   * search would try every combination of the open puts that may have written them.
    */
   follow(_: unknown, purpose: 'an order' | 'the states'): void {
     if (purpose !== 'an order') return
@@ -147,6 +147,6 @@ class VersionedKey implements Specification {
 function explainsGet({ value, version }: State, result: VersionedResult | undefined): boolean {
   if (result === undefined) return true
   if (result.kind !== 'found') return version === 0
-  // The course's own model starts every key with the empty text.
+  // The course's own model starts every key with the empty string.
   return result.value === (value ?? '""') && (result.version ?? version) === version
 }

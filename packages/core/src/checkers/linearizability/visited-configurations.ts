@@ -2,12 +2,10 @@ import { finish, mix, mixOther } from './tuple-hash.ts'
 import { TupleNumbers } from './tuple-numbers.ts'
 
 /**
- * The configurations that a search has visited, each a tuple of 32-bit words.
- *
- * - `exact` keeps the words, so it never takes a new tuple for a visited one.
- * - `hashed` keeps 64 bits of each tuple, in 11 to 21 bytes however long the tuple is. Two tuples
- *   with the same hash are taken for one. So a search may miss an order, but it never finds a wrong
- *   one.
+ * The visited set of a search. Each configuration is a tuple of 32-bit words.
+ * - `exact` stores the words, so it never mistakes a new tuple for a visited one.
+ * - `hashed` stores a 64-bit hash of each tuple, in 11 to 21 bytes whatever its length. Tuples with the same
+ *   hash are merged, so a search may miss a linearization, but never finds a wrong one.
  */
 export type Memory = 'exact' | 'hashed'
 
@@ -18,13 +16,13 @@ export interface VisitedConfigurations {
   readonly next: Int32Array
   /** How many were visited. */
   readonly size: number
-  /** The bytes that it needs, at the most, to take in another one. */
+  /** The peak bytes needed to add one more. */
   readonly bytesForNext: number
   /** Visits the tuple in `next`. Returns whether it was new. */
   visitNext(): boolean
 }
 
-/** For tuples of `width` words; `hashBits`: how much of a hash is kept, up to 64. */
+/** For tuples of `width` words. `hashBits` is the number of hash bits kept, up to 64. */
 export function visitedConfigurations(
   memory: Memory,
   width: number,
@@ -42,7 +40,7 @@ class ExactConfigurations extends TupleNumbers implements VisitedConfigurations 
   }
 }
 
-/** Hashes in a table with open addressing, two words each. Both are 0 where there is none. */
+/** An open-addressing table of hashes, two words each. Both are 0 in an empty slot. */
 class HashedConfigurations implements VisitedConfigurations {
   readonly next: Int32Array
   size = 0

@@ -3,9 +3,8 @@ import { keepsClientOrder, type Predecessors } from './client-order.ts'
 import { impossible, type Specification } from './model.ts'
 
 /**
- * Asserts that `order` is a valid witness: it has every operation that returned, none twice, keeps
- * the order of those that did not overlap and of each client, and every one of them is possible
- * where it is.
+ * Asserts that `order` is a linearization: it has every completed operation, has none twice, respects real
+ * time and program order, and every operation is legal at its position.
  */
 export function checkWitness(
   operations: History<unknown, unknown>,

@@ -2,39 +2,38 @@ import type { History, Operation } from '../history.ts'
 import type { Contradiction } from './model.ts'
 import { CertainWrites, noValue, type ValueUses } from './value-uses.ts'
 
-/** Stands for the write of the value that is there at first. */
+/** Stands for the write of the initial value. */
 const atFirst = -1
-/** In place of a write: there is none, or there are several. */
+/** Instead of a write: there is none, or there are several. */
 const none = -2
 const several = -3
 
 /**
- * Finds an order of the operations, or a contradiction, by sorting them, where a search may have to
- * go through all orders. For an order it must be known which write each operation found. Where that
- * is not known, the result is undefined, unless there is a contradiction among the others.
- * `operations` are sorted by call. No appends are among them.
+ * Finds a linearization or a contradiction by sorting, where a search may have to try every order. A
+ * linearization requires knowing which write each operation read from. If that is not known, the result is
+ * undefined, unless the other operations already contradict each other. `operations` are sorted by call, and
+ * include no appends.
  *
- * This is the algorithm of Gibbons and Korach (Testing Shared Memories, SIAM Journal on Computing
- * 1997), extended to swaps, to open operations and to repeated values: these do no harm if time
- * leaves only one write that an operation can have found (`CertainWrites`).
+ * This is the zone algorithm of Gibbons and Korach (Testing Shared Memories, SIAM Journal on Computing 1997),
+ * extended to CAS, open operations and repeated values. These do no harm if real time leaves only one write
+ * that an operation can have read from (`CertainWrites`).
  *
- * A *block* is a write, the operations that found it, the swap that found and replaced it, the
- * operations that found that, and so on. Open operations are left out, unless something found what
- * they wrote: then they took place.
+ * A *block* is a write, the operations that read from it, the CAS that replaced it, the operations that read
+ * from that CAS, and so on. Open operations are left out, unless something read their value, which shows that
+ * they took effect.
  *
- * - In every order, all of a block stands together: a write between two of its operations would
- *   have replaced what the second found. So two swaps cannot have found the same write, and it is a
- *   contradiction if an operation returned before one that stands earlier in its block was called.
- * - Let f be the earliest return in a block and s the latest call. If f < s, the block is under way
- *   at least from f to s: it is *forward*. Otherwise all of it may take place in one instant, any
- *   from s to f.
- * - Two forward blocks that overlap are a contradiction. So is another block whose instants, from s
- *   to f, are all inside of a forward one: it can be neither before that nor after. Both also hold
- *   if only a part of each block is known, provided that they are two blocks.
- * - There is no other contradiction. The operations of a forward block can be placed between f and
- *   s, each at the latest call up to it, but not before f. That is neither before its own call nor,
- *   by the first point, after its return. The operations of any other block can be placed in one
- *   instant that is inside of no forward block.
+ * - A block is contiguous in every linearization, because a write between two of its operations would have
+ *   replaced what the second one read. So two CAS operations cannot have read from the same write, and it is
+ *   a contradiction if an operation returned before an earlier one of its block was called.
+ * - Let f be the earliest return in a block, and s the latest call. If f < s, the block spans at least the
+ *   zone from f to s, and is *forward*. Otherwise all of it can take effect at any one instant from s to f.
+ * - Two overlapping forward zones are a contradiction. So is another block whose zone, from s to f, lies
+ *   inside a forward one: it can come neither before nor after it. Both also hold if only part of each block
+ *   is known, provided that they are different blocks.
+ * - There is no other contradiction. The operations of a forward block can be placed between f and s, each at
+ *   the latest call up to it, but not before f. That is neither before its own call nor, by the first point,
+ *   after its return. The operations of any other block can be placed at one instant outside all forward
+ *   zones.
  */
 export function orderByZones(
   uses: ValueUses,
@@ -50,7 +49,7 @@ export function orderByZones(
     if (zone.size > 0) zones.push(zone)
     placed += zone.size
   }
-  // Swaps that found each other, in a cycle.
+  // CAS operations that read from each other in a cycle.
   if (blocks.areComplete && placed < blocks.size)
     return { contradictedBy: Number.POSITIVE_INFINITY }
   const ordered = inOrder(zones)
@@ -62,21 +61,20 @@ export function orderByZones(
 }
 
 /**
- * The blocks, as far as it is known which operation found which write. A swap for which that is not
- * known begins a block of its own. Lists in arrays of numbers, since a long history has as many
- * blocks as writes.
+ * The blocks, as far as the reads-from relation is known. A CAS whose source is unknown starts a new block.
+ * The lists are stored in typed arrays, because a long history has as many blocks as writes.
  */
 class Blocks {
-  /** The writes that blocks begin with; `atFirst` for the value that is there at first. */
+  /** The writes that start blocks; `atFirst` for the initial value. */
   readonly heads: number[] = [atFirst]
   areComplete = true
-  /** How many operations there are: those that returned, and open ones whose writes were found. */
+  /** The number of operations: the completed ones, and open ones whose values were read. */
   size = 0
-  /** By write, `atFirst` at 0: the first and the last that found it, and the swap that replaced it. */
+  /** By write, with `atFirst` at 0: its first and last reader, and the CAS that replaced it. */
   private readonly firstReader: Int32Array
   private readonly lastReader: Int32Array
   private readonly swap: Int32Array
-  /** By reader: the next of the same write. */
+  /** By reader: the next reader of the same write. */
   private readonly nextReader: Int32Array
 
   constructor(count: number) {
@@ -86,7 +84,7 @@ class Blocks {
     this.nextReader = new Int32Array(count).fill(none)
   }
 
-  /** `reader` found what `writer` wrote. Readers come in the order of their calls. */
+  /** Records that `reader` read from `writer`. Readers come in call order. */
   addReader(writer: number, reader: number): void {
     const last = this.lastReader[writer + 1] as number
     if (last === none) this.firstReader[writer + 1] = reader
@@ -94,7 +92,7 @@ class Blocks {
     this.lastReader[writer + 1] = reader
   }
 
-  /** `swap` replaced what `writer` wrote. Returns the other one that did, or `none`. */
+  /** Records that `swap` replaced the value of `writer`. Returns another CAS that did, or `none`. */
   addSwap(writer: number, swap: number): number {
     const other = this.swap[writer + 1] as number
     this.swap[writer + 1] = swap
@@ -114,7 +112,7 @@ class Blocks {
 function blocksOf(uses: ValueUses, operations: History<unknown, unknown>): Blocks | Contradiction {
   const writers = new Writers(uses, operations)
   const blocks = new Blocks(operations.length)
-  // Those that returned, and those open ones whose writes were found.
+  // The completed operations, and the open ones whose values were read.
   const isIncluded = operations.map((operation) => operation.return !== undefined)
   const included = operations.map((_, number) => number).filter((number) => isIncluded[number])
   for (const number of included) {
@@ -123,7 +121,7 @@ function blocksOf(uses: ValueUses, operations: History<unknown, unknown>): Block
     const needed = compared === noValue ? uses.neededBy(number) : compared
     const avoids = uses.avoidedBy(number) !== noValue
     if (avoids || needed === noValue) {
-      // An operation that found any value but one, or none in particular, has no place in a block.
+      // An operation that only excludes a value, or needs none, belongs to no block.
       if (avoids || !isWrite) blocks.areComplete = false
       if (isWrite) blocks.heads.push(number)
       continue
@@ -157,10 +155,10 @@ function returnOf(operations: History<unknown, unknown>, number: number): number
   return operations[number]?.return ?? Number.POSITIVE_INFINITY
 }
 
-/** Writes that are looked at for an operation, on average, before it is given up. */
+/** The average number of writes examined per operation before giving up. */
 const looksPerOperation = 64
 
-/** Which writes an operation can have found. */
+/** Which writes an operation can have read from. */
 class Writers {
   private readonly uses: ValueUses
   private readonly operations: History<unknown, unknown>
@@ -173,7 +171,7 @@ class Writers {
    */
   private readonly first: Int32Array
   private readonly writers: Int32Array
-  /** The latest horizon of each and all before it that wrote the same. */
+  /** The latest horizon among each write and the earlier ones of the same value. */
   private readonly latest: Float64Array
 
   constructor(uses: ValueUses, operations: History<unknown, unknown>) {
@@ -206,12 +204,12 @@ class Writers {
     }
   }
 
-  /** The write of `value` that `operation` found; or `atFirst`, `none`, `several`. */
+  /** The write of `value` that `operation` read from; or `atFirst`, `none`, `several`. */
   foundBy(operation: number, value: number): number {
     const { call, return: returned = Number.POSITIVE_INFINITY } = this.at(operation)
     let found = value === this.uses.initial && call <= this.initialHorizon ? atFirst : none
     const { first, writers, latest } = this
-    // Undefined: nobody writes it.
+    // Undefined if nothing writes it.
     const from = first[value] ?? 0
     // The last that was called before the operation returned.
     let low = from
@@ -246,13 +244,13 @@ interface Zone {
   readonly size: number
   /** The earliest return. */
   readonly from: number
-  /** The latest call: after `from`, the block is forward. */
+  /** The latest call. If it is after `from`, the block is forward. */
   readonly to: number
   /** When the operations that determine `from` and `to` had returned. */
   readonly knownBy: number
 }
 
-/** A contradiction if an operation of the block returned before one of an earlier place was called. */
+/** A contradiction if an operation of the block returned before an earlier one of the block was called. */
 function zoneOf(
   blocks: Blocks,
   head: number,
@@ -280,7 +278,7 @@ function zoneOf(
   return { head, size, from, to, knownBy: Math.max(from, lastReturn) }
 }
 
-/** Puts the zones in an order in which they can take place, or returns a contradiction. */
+/** Sorts the zones into a valid order, or returns a contradiction. */
 function inOrder(zones: readonly Zone[]): readonly Zone[] | Contradiction {
   const forward = zones.filter(({ from, to }) => from < to).sort((a, b) => a.from - b.from)
   for (const [place, zone] of forward.entries()) {

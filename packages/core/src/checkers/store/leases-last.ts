@@ -4,7 +4,7 @@ import { type Hearing, StoreChecker } from './store-checker.ts'
 type Promised = Hearing & { readonly untilMicros: Micros }
 type Expiry = Moment & { readonly node: NodeId }
 
-/** A lease does not expire within its time to live after the request that granted or renewed it. */
+/** A lease does not expire within its TTL after the request that granted or renewed it. */
 export class LeasesLast extends StoreChecker {
   readonly property = 'leases last their time'
   private readonly promises = new Map<bigint, Promised>()

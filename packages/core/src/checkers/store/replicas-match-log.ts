@@ -5,7 +5,7 @@ import { StoreChecker } from './store-checker.ts'
 import type { StoreModel } from './store-model.ts'
 import { pairText } from './store-text.ts'
 
-/** A replica that was not restored from a snapshot is compared once in so many entries. */
+/** A replica that was not restored from a snapshot is compared once per this many entries. */
 const auditInterval = 32
 
 /**

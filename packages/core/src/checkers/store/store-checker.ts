@@ -1,6 +1,6 @@
 import type { Checker, Moment, NodeId, Violation } from '../../model/index.ts'
 
-/** Which client heard something, from which node, and when. */
+/** Which client received a response, from which node, and when. */
 export interface Hearing extends Moment {
   readonly client: number
   readonly node: NodeId

@@ -14,7 +14,7 @@ import { changeOf, type KeyChange, type PairChange, StoreModel } from './store-m
 import { pairText, rangeText, refusedText } from './store-text.ts'
 import { WritesMatchLog } from './writes-match-log.ts'
 
-/** The promises of the store with revisions. Its clients tell these checkers what they hear. */
+/** The guarantees of the MVCC store. Its clients report every response to these checkers. */
 export class StoreCheckers {
   readonly reads: ReadsMatchLog
   readonly watches: WatchesComplete
@@ -38,7 +38,7 @@ export class StoreCheckers {
   }
 }
 
-/** A read at a revision finds what the committed log had made of its keys by then. */
+/** A read at a revision returns the values that the committed log gives its keys at that revision. */
 class ReadsMatchLog extends StoreChecker {
   readonly property = 'reads match the log'
   readonly model: StoreModel
@@ -78,7 +78,7 @@ class ReadsMatchLog extends StoreChecker {
     const { model } = this
     const revision = request.revision || answer.revision
     const isFuture = revision > answer.revision
-    // A compaction makes no revision, so the answer does not say whether it came before the latest one.
+    // A compaction creates no revision, so the response does not say whether it came before the latest one.
     if (answer.code !== 0 && (isFuture || revision < model.compacted)) return
     const isGone = isFuture || revision < model.compactedBefore(answer.revision)
     const got = answer.code === 0 ? rangeText(rangeResponse.decode(answer.body)) : refusedText
@@ -106,7 +106,7 @@ class ReadsMatchLog extends StoreChecker {
 class WatchesComplete extends StoreChecker {
   readonly property = 'watches are complete, in order and once'
   private readonly model: StoreModel
-  /** By client: what its watch asked for, and how far it has come. */
+  /** By client: what it watches, and its progress. */
   private readonly watches = new Map<number, WatchCursor>()
 
   constructor(model: StoreModel) {
@@ -118,7 +118,7 @@ class WatchesComplete extends StoreChecker {
     this.watches.set(client, { ...cursor })
   }
 
-  /** @param next the node says that the watch has now had every change before this revision */
+  /** @param next the node reports that the watch has received every change before this revision */
   received(hearing: Hearing, events: readonly Event[], next: number): void {
     const due = this.advance(hearing, next)
     for (let place = 0; place < Math.max(due.length, events.length); place += 1) {
@@ -146,7 +146,7 @@ class WatchesComplete extends StoreChecker {
     }
   }
 
-  /** The node says that the watch cannot go on, because its next revision is compacted. */
+  /** The node reports that the watch is cancelled, because its next revision is compacted. */
   cancelled(hearing: Hearing): void {
     const { next } = this.watchOf(hearing)
     if (next >= this.model.compacted)
@@ -199,7 +199,7 @@ function changeText(change: KeyChange | undefined): string {
 
 type Seen = Hearing & { readonly revision: number }
 
-/** No answer has a lower revision than one that any client had before the request was made. */
+/** A response never has a lower revision than one that any client had seen before the request was sent. */
 class RevisionsNeverGoBack extends StoreChecker {
   readonly property = 'revisions never go back'
   private highest: Seen | undefined
@@ -221,7 +221,7 @@ class RevisionsNeverGoBack extends StoreChecker {
   }
 }
 
-/** No two clients count on the lock at the same time, and each holder's fencing token is greater than the last. */
+/** Mutual exclusion: no two clients hold the lock at once, and fencing tokens increase. */
 class OneLockHolder extends StoreChecker {
   readonly property = 'a lock has one holder'
   /** How often the lock was taken. */

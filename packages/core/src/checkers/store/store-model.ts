@@ -33,17 +33,17 @@ export function changeOf({ key, value, version, modRevision }: KeyValue): KeyCha
   return { revision: modRevision, key, value: version === 0 ? undefined : value }
 }
 
-/** A change with all that a watch can report of it. */
+/** A change, with everything that a watch can report about it. */
 export interface PairChange extends KeyChange {
   /** A deletion has version 0. */
   readonly pair: KeyValue
-  /** What the key was before, if it existed. */
+  /** The key's previous state, if it existed. */
   readonly previous: KeyValue | undefined
 }
 
 type Keys = Pick<RangeRequest, 'key' | 'rangeEnd'>
 
-/** An operation of the branch that a transaction takes, with the comparisons within it decided. */
+/** An operation of the branch that a transaction takes, with nested comparisons resolved. */
 interface Decided extends Partial<Operation> {
   readonly branch?: Branch
 }
@@ -67,7 +67,7 @@ export class StoreModel {
   /** The keys that exist now. */
   readonly live = new Map<string, KeyValue>()
   clock = 0n
-  /** Called when a lease ends because its time is over. */
+  /** Called when a lease expires. */
   onExpiry: ((lease: bigint) => void) | undefined = undefined
   /** The changes of each revision. An empty store has revision 1. */
   private readonly revisions: PairChange[][] = [[], []]
@@ -119,7 +119,7 @@ export class StoreModel {
     return { header: undefined, kvs, more: kept.length < wanted.length, count: found.length }
   }
 
-  /** Applies a committed command. Returns a function that gives the answer that is due, as text. */
+  /** Applies a committed command. Returns a function that gives the expected response as text. */
   apply(command: Uint8Array): () => string {
     const answer = this.execute(command[0], command.subarray(1))
     this.finishRevision()
@@ -184,7 +184,7 @@ export class StoreModel {
     })
   }
 
-  /** One put that cannot be done refuses the whole command. */
+  /** One invalid put fails the whole command. */
   private mayRun({ requestPut, branch }: Decided): boolean {
     if (!requestPut) return branch?.operations.every((inner) => this.mayRun(inner)) ?? true
     const { key, lease, ignoreValue, ignoreLease } = requestPut

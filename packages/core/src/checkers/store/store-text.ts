@@ -12,8 +12,8 @@ import {
 } from '../../machines/etcd/messages.ts'
 
 /**
- * The store's answers as text. The checkers compare the text of an answer with that of the model's,
- * and show both if they differ, so it must hold every field that the model predicts.
+ * The store's responses as text. The checkers compare a response's text with the model's and show both if
+ * they differ, so it must hold every field that the model predicts.
  */
 export const refusedText = 'refused'
 
@@ -41,7 +41,7 @@ export function transactionText(succeeded: boolean, answers: readonly string[]):
   return `${succeeded ? 'succeeded' : 'failed'} [${answers.join('; ')}]`
 }
 
-/** The answer to a command that went through the log. */
+/** The response to a command that went through the log. */
 export function writeAnswerText(call: number, { code, body }: Answer): string {
   if (code !== 0) return refusedText
   if (call === calls.put) return putText(putResponse.decode(body))

@@ -3,7 +3,7 @@ import type { RequestId } from '../../model/index.ts'
 import { type Hearing, StoreChecker } from './store-checker.ts'
 import { writeAnswerText } from './store-text.ts'
 
-/** A write is answered as the model answers it at its place in the committed log. */
+/** The response to a write matches the model's at the write's index in the committed log. */
 export class WritesMatchLog extends StoreChecker {
   readonly property = 'writes match the log'
   /** By session: its latest write. A session has one write outstanding at a time. */

@@ -19,22 +19,25 @@ interface Conflict {
   readonly message: string
 }
 
-/** What came of taking the steps of a counterexample again. */
+/** The result of replaying a counterexample. */
 export interface CounterexampleReplay {
   readonly options: ExploreOptions
   /** The nodes that are up before the first step. */
   readonly opening: ReadonlyMap<NodeId, AnyNode>
   readonly steps: readonly ReplayedStep<AnyNode>[]
-  /** The nodes in conflict at the end, and one sentence. Undefined if the property holds there. */
+  /**
+   * The nodes involved in the violation and a one-sentence message. Undefined if the property holds at the
+   * end.
+   */
   readonly broken: Conflict | undefined
 }
 
-/** What is explored, as plain data. */
+/** What to model-check, as plain data. */
 export type ExploredSubject = Pick<Counterexample, 'protocol' | 'world'>
 
 /**
- * The options for exploring a protocol, a planted bug or a model in a world.
- * @throws RangeError, in one line, for an unknown protocol, or a world that does not suit it
+ * Builds the options for checking a protocol, a planted bug or a reference model in a world.
+ * @throws RangeError for an unknown protocol, or a world that does not fit the protocol
  */
 export function optionsOfSubject({ protocol: name, world }: ExploredSubject): ExploreOptions {
   const model = referenceModels.find((known) => known.name === name)
@@ -44,8 +47,8 @@ export function optionsOfSubject({ protocol: name, world }: ExploredSubject): Ex
 }
 
 /**
- * Takes the steps of a counterexample again, and checks whether its property is broken at the end.
- * @throws RangeError, in one line, for steps that cannot be taken, and for worlds that do not exist
+ * Replays the steps of a counterexample, and checks whether its property is violated at the end.
+ * @throws RangeError if a step is not enabled, or the world does not exist
  */
 export function replayCounterexample(found: Counterexample): CounterexampleReplay {
   const options = optionsOfSubject(found)
@@ -80,7 +83,7 @@ function brokenBy(
   return goal?.property === property ? unreached(goal, options, found, taken) : undefined
 }
 
-/** A conflict if the goal is reached neither at the end, nor on the cycle, nor by a fair run that goes on from there. */
+/** Reports a violation if the goal holds neither at the end, nor on the cycle, nor in a fair continuation. */
 function unreached(
   goal: Goal,
   options: ExploreOptions,
@@ -112,7 +115,7 @@ function thrownBy({ step, thrown }: ReplayedStep<AnyNode>): Conflict {
   return { nodes: [node], message: `node ${node}: ${thrown}` }
 }
 
-/** The nodes without the Byzantine ones, of which nothing is demanded. */
+/** The correct nodes. Properties do not apply to Byzantine ones. */
 function withoutByzantineNodes(
   { twins = [], attackers = [] }: ExploreOptions,
   nodes: ReadonlyMap<NodeId, AnyNode>,
@@ -122,7 +125,7 @@ function withoutByzantineNodes(
   return honest
 }
 
-/** Whether the steps from number `lasso` on lead back to the state before them. */
+/** Whether the steps from index `lasso` on form a cycle. */
 function goesRound(steps: readonly ReplayedStep<AnyNode>[], lasso: number): boolean {
   const before = lasso === 0 ? 0 : steps[lasso - 1]?.state
   return steps.at(-1)?.state === before

@@ -4,33 +4,36 @@ import type { Step } from '../world/step.ts'
 import { stepFrom } from './step-shape.ts'
 
 const schema = 'quorate.counterexample/1'
-/** A longer file is no counterexample of ours: no search would find so long a path. */
+/** A sanity limit: no search finds a path this long. */
 const maxCharacters = 1 << 26
 const maxSteps = 1_000_000
 const maxNodes = 1_000
-/** Messages have a few levels of fields. No counterexample of ours is nested deeper than this. */
+/** A sanity limit: messages have only a few levels of fields. */
 const maxDepth = 64
 
-/** How an explored world came to break a property. It is plain data, and enough to take the same steps again. */
+/** A path from the initial state to a violation. It is plain data, and holds everything needed to replay it. */
 export interface Counterexample {
   readonly schema: typeof schema
   /** The version of Quorate that found it. */
   readonly quorate: string
-  /** What was explored, as one types it: a protocol (`raft`), a planted bug (`raft+vote-not-persisted`) or a model. */
+  /**
+   * What was checked, as typed on the command line: a protocol (`raft`), a planted bug
+   * (`raft+vote-not-persisted`) or a reference model.
+   */
   readonly protocol: string
   /** The small world and its bounds, as plain data. */
   readonly world: { readonly [name: string]: View }
   readonly property: string
-  /** One sentence: what conflicts with what. */
+  /** Describes the violation in one sentence. */
   readonly message: string
   readonly nodes: readonly NodeId[]
-  /** From the first state to where the property is broken. */
+  /** The path from the initial state to the violation. */
   readonly steps: readonly Step[]
-  /** Given if a goal is never reached: the step from which on the path repeats itself for ever. */
+  /** For a liveness violation: the index of the step at which the cycle begins. */
   readonly lasso?: number
 }
 
-/** The text of a counterexample file: JSON, with one line for each step. */
+/** Serializes a counterexample as JSON, with one line per step. */
 export function encodeCounterexample(found: Omit<Counterexample, 'schema'>): string {
   const { quorate, protocol, world, property, message, nodes, steps, lasso } = found
   const head = { schema, quorate, protocol, world, property, message, nodes }
@@ -43,14 +46,14 @@ export function encodeCounterexample(found: Omit<Counterexample, 'schema'>): str
   return `{\n${fields.join(',\n')}\n}\n`
 }
 
-/** Whether a text looks like a counterexample file, and not like another file. It may be damaged. */
+/** Whether a text looks like a counterexample file. It may still be damaged. */
 export function looksLikeCounterexample(text: string): boolean {
   return /^\s*\{/.test(text) && text.slice(0, 4_096).includes('quorate.counterexample/')
 }
 
 /**
- * Reads the text of a counterexample file. Whether its `world` suits the protocol is not checked here.
- * @throws RangeError, one line, for anything but a whole counterexample file
+ * Parses a counterexample file. Does not check that its `world` fits the protocol.
+ * @throws RangeError if the text is not a complete counterexample file
  */
 export function decodeCounterexample(text: string): Counterexample {
   if (text.length > maxCharacters) {

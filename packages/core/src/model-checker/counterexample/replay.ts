@@ -6,14 +6,14 @@ import { type Setting, settingOf } from '../setup/setting.ts'
 import { StateSpace } from '../states/state-space.ts'
 import { describeStep, type Step, type StepEffects } from '../world/step.ts'
 
-/** A step of a path, what it did, and the world after it. */
+/** A replayed step, its effects, and the state after it. */
 export interface ReplayedStep<N extends AnyNode> extends StepEffects {
   readonly step: Step
-  /** What the protocol threw, if it did. Then `nodes` are those before the step. */
+  /** The error that the protocol threw, if any. `nodes` then shows the state before the step. */
   readonly thrown: string | undefined
-  /** The nodes that are up, by number. They can only be read. */
+  /** The nodes that are up, by id. They are read-only. */
   readonly nodes: ReadonlyMap<NodeId, N>
-  /** A number for the state of the world. The same state has the same number. The first is 0. */
+  /** The id of the global state. Equal states have equal ids, and the initial state is 0. */
   readonly state: number
 }
 
@@ -23,9 +23,9 @@ export interface Replay<N extends AnyNode> {
   readonly steps: readonly ReplayedStep<N>[]
   /** The nodes that are up at the end. */
   readonly nodes: ReadonlyMap<NodeId, N>
-  /** The snapshots of their state machines at the end. */
+  /** Snapshots of their state machines at the end. */
   readonly applications: ReadonlyMap<NodeId, Uint8Array>
-  /** The value of the history variable at the end; undefined where there is none. */
+  /** The final value of the history variable, or undefined if there is none. */
   readonly history: unknown
 }
 
@@ -35,11 +35,10 @@ interface Transition extends StepEffects {
 }
 
 /**
- * Takes the steps of a path again, in a world made from the same options. The bounds must allow them.
- * Invariants are not checked.
- *
- * @throws RangeError for a step that cannot happen at its place, or that fits two different messages in
- * flight which look the same
+ * Replays a path in a world built from the same options. The bounds must allow its steps. Invariants are not
+ * checked.
+ * @throws RangeError if a step is not enabled, or matches two different messages in flight that print the
+ *   same
  */
 export function replay<N extends AnyNode>(
   options: ExploreOptions<N>,
@@ -48,7 +47,7 @@ export function replay<N extends AnyNode>(
   return takeSteps(options, path).replay
 }
 
-/** Like `replay`. Also returns the space in which the steps were taken, and the place of the last state. */
+/** Like `replay`, but also returns the state space and the id of the last state. */
 export function takeSteps<N extends AnyNode>(
   options: ExploreOptions<N>,
   path: readonly Step[],
@@ -115,7 +114,7 @@ function transitionOf<N extends AnyNode>(
   return first
 }
 
-/** The nodes that are up; of a twin, its first copy. */
+/** The nodes that are up. A twin is represented by its first copy. */
 function nodesIn<N extends AnyNode>(
   explored: readonly ExploredNode<N>[],
   space: StateSpace<N>,

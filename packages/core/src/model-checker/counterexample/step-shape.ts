@@ -25,9 +25,9 @@ const descriptions: { readonly [S in Shape]: string } = {
 }
 
 /**
- * Checks that data from outside is a step.
- * @param place the name of the data in an error
- * @throws RangeError that names the place and says what would be right
+ * Validates a step from untrusted input.
+ * @param location names the data in error messages
+ * @throws RangeError with the location and what was expected
  */
 export function stepFrom(data: { readonly [name: string]: unknown }, place: string): Step {
   const { kind } = data

@@ -1,6 +1,6 @@
-/** How sure a search is that it has seen all states that it reports about. */
+/** How certain a search is that it has not missed a state. */
 export type Certainty =
-  /** No two states were confused. */
+  /** States were compared in full, so none was mistaken for another. */
   | { readonly kind: 'exact' }
   /**
    * States were told apart by a hash alone. Two states with the same hash count as one, and what follows
@@ -8,21 +8,24 @@ export type Certainty =
    */
   | {
       readonly kind: 'hashed'
-      /** Of each hash. */
+      /** The size of a fingerprint. */
       readonly bits: number
-      /** An upper bound of the probability that any state was missed. */
+      /** An upper bound on the probability that any state was missed. */
       readonly omissionProbability: number
     }
   /** States were told apart by a few bits each in one array. Some states were missed, and so was what follows them. */
   | {
       readonly kind: 'bitstate'
-      /** Of the array. */
+      /** The size of the bit array. */
       readonly bits: number
-      /** How many bits stand for a state. */
+      /** The number of bits set per state. */
       readonly hashes: number
-      /** Bits of the array for each state seen (Holzmann's hash factor). From 100 on, almost no state is missed. */
+      /**
+       * Bits in the array per visited state (Holzmann's hash factor). At 100 or more, almost no state is
+       * missed.
+       */
       readonly hashFactor: number
-      /** The expected share of the reached states that were taken for others, and so missed. */
+      /** The expected fraction of reached states that were missed because of hash collisions. */
       readonly omittedShare: number
     }
   /** Random walks: what was seen is a sample. */
@@ -30,6 +33,6 @@ export type Certainty =
       readonly kind: 'sampled'
       readonly seed: number
       readonly walks: number
-      /** In all walks together. */
+      /** The total over all walks. */
       readonly steps: number
     }

@@ -8,15 +8,16 @@ const bytesPerWord = 4
 const twoTo65 = 36893488147419103232
 
 /**
- * A set of fingerprints in one array: a hash table with open addressing and linear probing.
+ * The visited set of a depth-first search: a hash table of fingerprints with open addressing and linear
+ * probing.
  *
- * Threads may share it. A thread takes a slot by writing its first word, atomically, and then writes the
- * second. Another thread that meets the slot in between waits for the second word. Where the depth is
- * bounded, there is a third word: (d + 1) × 2, plus 1 once the state was expanded, where d is the fewest
- * events that led to it. Fingerprints are never removed, so finding one takes no lock.
+ * Threads may share it. A thread claims a slot by writing its first word atomically, and then writes the
+ * second. Another thread that finds the slot in between waits for the second word. With a depth bound there
+ * is a third word: (d + 1) × 2, plus 1 once the state is expanded, where d is the length of the shortest
+ * known path to the state. Fingerprints are never removed, so lookups need no lock.
  */
 export class FingerprintTable implements Visited {
-  /** How many fingerprints were claimed first through this object. */
+  /** The number of fingerprints that were first claimed through this object. */
   claimed = 0
   readonly #stride: number
   readonly #depthLimit: number
@@ -25,9 +26,9 @@ export class FingerprintTable implements Visited {
   #mask: number
 
   /**
-   * @param depthLimit the most events in a row; Infinity for any number
-   * @param words a table that threads share, which does not grow by itself. Where absent, the table has an
-   * array of its own
+   * @param depthLimit the depth bound, or Infinity
+   * @param words a table shared between threads, which does not grow by itself. By default the table
+   *   allocates a private array
    */
   constructor(depthLimit: number, words?: Int32Array) {
     this.#depthLimit = depthLimit
@@ -37,7 +38,7 @@ export class FingerprintTable implements Visited {
     this.#mask = this.#words.length / this.#stride - 1
   }
 
-  /** How many bytes a table has for so many fingerprints, a power of two. */
+  /** The size in bytes of a table for this many fingerprints. It is a power of two. */
   static bytesFor(slots: number, depthLimit: number): number {
     return slots * strideFor(depthLimit) * bytesPerWord
   }
@@ -54,7 +55,7 @@ export class FingerprintTable implements Visited {
       const at = slot * stride
       let word = words[at] as number
       if (word === 0) {
-        // An atomic operation is a call into the engine, which a table of one thread can do without.
+        // Atomic operations are calls into the engine, so a single-threaded table avoids them.
         if (this.#fixed) word = Atomics.compareExchange(words, at, 0, low)
         else words[at] = low
         if (word === 0) {
@@ -77,15 +78,15 @@ export class FingerprintTable implements Visited {
     return (Atomics.or(this.#words, at, 1) & 1) === 0 ? 'first' : 'again'
   }
 
-  /** An upper bound of the probability that any two of n states have one fingerprint: n² / 2^65. */
+  /** An upper bound on the probability of any fingerprint collision among n states: n² / 2^65. */
   certainty(states: number): Certainty {
     const omissionProbability = Math.min(1, (states * states) / twoTo65)
     return { kind: 'hashed', bits: fingerprintBits, omissionProbability }
   }
 
   /**
-   * Moves to a larger array. It must be empty, except where it overlaps the present one. No other thread
-   * may use either of them meanwhile.
+   * Rehashes into a larger array, which must be empty except where it overlaps the current one. No other
+   * thread may use either array meanwhile.
    */
   moveTo(words: Int32Array): void {
     const overlaps = words.buffer === this.#words.buffer
@@ -102,7 +103,7 @@ export class FingerprintTable implements Visited {
     }
   }
 
-  /** Goes on in an array to which another thread has moved the table. */
+  /** Switches to an array into which another thread has rehashed the table. */
   use(words: Int32Array): void {
     this.#words = words
     this.#mask = words.length / this.#stride - 1
@@ -121,7 +122,7 @@ export class FingerprintTable implements Visited {
     }
   }
 
-  /** The second word of a slot whose first is taken. Waits until it is written. */
+  /** Reads the second word of a claimed slot, waiting until it is written. */
   #second(at: number): number {
     let word = this.#words[at + 1] as number
     while (word === 0) word = Atomics.load(this.#words, at + 1)

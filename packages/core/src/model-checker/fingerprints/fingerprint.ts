@@ -9,14 +9,14 @@ import type { Setting } from '../setup/setting.ts'
 import { layoutOf, type StateLayout } from '../world/state-layout.ts'
 import { writePlain } from './plain-content.ts'
 
-/** Bits of a fingerprint. */
+/** The size of a fingerprint in bits. */
 export const fingerprintBits = 64
 
 const parts = { node: 0, envelope: 1, history: 2 } as const
 const lowSeed = 0x243f6a88
 const highSeed = 0x85a308d3
 
-/** By the places of a table, the hashes of the values there, two words each. */
+/** Caches the hashes of interned values by id, two words each. */
 class PlaceHashes {
   #words = new Int32Array(2048)
   #count = 0
@@ -26,7 +26,7 @@ class PlaceHashes {
     this.#bytesOf = bytesOf
   }
 
-  /** The hashes of all places up to this one. */
+  /** Returns the hashes of all ids up to this one. */
   upTo(place: number): Int32Array {
     while (this.#count <= place) this.#hashNext()
     return this.#words
@@ -47,13 +47,13 @@ class PlaceHashes {
 }
 
 /**
- * 64 bits that stand for a state of the world. They depend on what the state *is*, not on the order in
- * which its parts were first seen. So searches in several threads agree on them.
+ * Computes 64-bit fingerprints of global states (hash compaction). A fingerprint depends on the contents of a
+ * state, not on the ids under which its parts were interned, so all threads agree on it.
  *
- * The parts are the states of the nodes, each with its node, the envelopes and the history. Each is
- * encoded as bytes, and hashed once by SHA-256. The hashes of the parts are added, so that two equal ones
- * do not cancel each other out (Bellare and Micciancio, A New Paradigm for Collision-Free Hashing, 1997).
- * So a state costs one addition a word, and states that look alike are not likelier to collide.
+ * The parts are the local states (each with its node), the envelopes and the history. Each part is encoded
+ * and hashed once with SHA-256. The hashes are added rather than XORed, so that two equal parts do not cancel
+ * out (Bellare and Micciancio, A New Paradigm for Collision-Free Hashing, 1997). A state therefore costs one
+ * addition per word, and similar states are no more likely to collide than others.
  */
 export class Fingerprints<N extends AnyNode> {
   /** The lower half of the latest fingerprint; never 0. */
@@ -128,7 +128,7 @@ export class Fingerprints<N extends AnyNode> {
       writer,
       replies.map((one) => [one.behind, world.replies.at(one.place)]),
     )
-    // The outbox has its messages in the order of their places, which differ from thread to thread.
+    // The outbox is sorted by envelope id, and ids differ between threads.
     const messages = outbox
       .filter(({ kind }) => kind === 'message')
       .map((one) => `${one.behind} ${hashes[2 * one.place]} ${hashes[2 * one.place + 1]}`)

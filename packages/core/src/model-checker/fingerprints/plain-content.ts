@@ -19,9 +19,9 @@ const kinds = {
 const number = new DataView(new ArrayBuffer(8))
 
 /**
- * Writes plain data that no schema describes. Equal data give equal bytes, and different data give
- * different bytes. The order of properties, and of insertion into sets and maps, does not matter. A
- * property that is undefined counts as absent.
+ * A canonical encoding of plain data that has no schema: two values have the same bytes exactly if they are
+ * equal. Property order and the insertion order of sets and maps do not matter. An undefined property counts
+ * as absent.
  * @throws RangeError for a function or a symbol
  */
 export function writePlain(writer: Writer, value: unknown): void {
@@ -76,7 +76,7 @@ function writeObject(writer: Writer, value: object): void {
   }
 }
 
-/** Writes values in the order of their bytes. */
+/** Writes values sorted by their encoding. */
 function writeSorted(writer: Writer, values: readonly unknown[]): void {
   const written = values.map((value) => {
     const own = new Writer()

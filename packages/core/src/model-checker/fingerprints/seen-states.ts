@@ -1,24 +1,29 @@
 import type { Certainty } from './certainty.ts'
 
-/** The states that a search has seen, known by their fingerprints alone. Several threads may share them. */
+/** The visited set of a search that stores only fingerprints. Threads may share it. */
 export interface Visited {
   /**
-   * Claims a state: only the first to ask gets it as `new`.
-   * @param depth how many events led to it
+   * Claims a state. Only the first caller gets `new`.
+   * @param depth the length of the path to the state
    */
   claim(low: number, high: number, depth: number): Claim
-  /** Whether whoever asks is to expand a state that it claimed at this depth. Nobody else is told the same. */
+  /** Whether the caller should expand a state that it claimed at this depth. At most one caller is told to. */
   expand(low: number, high: number, depth: number): Expansion
-  /** How sure a search is that has seen so many states. */
+  /** The certainty of a search that has visited this many states. */
   certainty(states: number): Certainty
 }
 
 /**
- * `new`: nobody had claimed the state. `seen`: somebody had, and nothing more can follow it now.
- * `shallower`: somebody had, but after more events than now, so that within the bound of the depth more
- * can follow it now. `from the limit`: at the earlier depth nothing could follow it.
+ * - `new`: the state was not claimed before.
+ * - `seen`: it was, and this path reaches nothing more.
+ * - `shallower`: it was, but by a longer path, so more of its descendants are now within the depth bound.
+ * - `shallower, from the limit`: likewise, and the earlier path ended at the depth bound.
  */
 export type Claim = 'new' | 'seen' | 'shallower' | 'shallower, from the limit'
 
-/** `first`: it was not expanded yet. `again`: it was, but at a greater depth. `no`: another search came there by a shorter path, and expands it. */
+/**
+ * - `first`: the state has not been expanded yet.
+ * - `again`: it was expanded at a greater depth.
+ * - `no`: another thread reached it by a shorter path, and expands it.
+ */
 export type Expansion = 'first' | 'again' | 'no'

@@ -6,24 +6,22 @@ const reachesGoal = 2
 const leaves = 4
 const cyclic = 8
 
-/** A strongly connected component without a goal. Either no goal can be reached from it, or it has a cycle. */
+/** A strongly connected component without a goal state that either cannot reach a goal or has a cycle. */
 export interface Component {
-  /** The lowest number of its states. */
+  /** Its lowest state id. */
   readonly first: number
   readonly size: number
   /** No transition leads out of it. */
   readonly isBottom: boolean
-  /** Some path leads from one of its states back to that state. */
+  /** It contains a cycle. */
   readonly isCyclic: boolean
 }
 
 /**
- * The strongly connected components of a graph that is too large to be kept. The successors of each state
- * are asked for once (Tarjan, Depth-First Search and Linear Graph Algorithms, 1972, with an explicit stack
- * in place of recursion).
- *
- * Components are found in reverse topological order. So once a component is closed, it is known whether a
- * goal can be reached from it.
+ * Finds the strongly connected components of a graph whose edges are too many to store. It computes the
+ * successors of each state once (Tarjan, Depth-First Search and Linear Graph Algorithms, 1972, with an
+ * explicit stack instead of recursion). Components are completed in reverse topological order, so at that
+ * point it is known whether they can reach a goal.
  */
 export class Components {
   count = 0
@@ -35,26 +33,26 @@ export class Components {
   visited = 0
   /** Bottom components without a goal. */
   readonly deadEnds: Component[] = []
-  /** Components without a goal that have a cycle, but can be left. */
+  /** Components without a goal that have both a cycle and an exit. */
   readonly detours: Component[] = []
 
   readonly #successors: (state: number, tell: (next: number) => void) => void
   readonly #isGoal: (state: number) => boolean
   readonly #push: (next: number) => void
-  /** By state: when it was visited, counted from 1; the earliest such number that it is known to lead back to; its component. */
+  /** By state: its DFS index (from 1), its lowlink, and its component. */
   readonly #orders: Int32Array
   readonly #lowest: Int32Array
   readonly #components: Int32Array
   readonly #flags: Uint8Array
-  /** Visited states whose component is not closed yet. */
+  /** Visited states whose component is not complete yet. */
   readonly #waiting: number[] = []
-  /** The states on the current path. For each, where its successors begin in `#followers`, and which comes next. */
+  /** The current path. For each state: where its successors begin in `#followers`, and the next one to visit. */
   readonly #path: number[] = []
   readonly #begins: number[] = []
   readonly #nexts: number[] = []
   readonly #followers: number[] = []
 
-  /** @param count states are numbered from 0 to below it, and all can be reached from state 0 */
+  /** @param count the number of states, all of which are reachable from state 0 */
   constructor(
     count: number,
     successors: (state: number, tell: (next: number) => void) => void,
@@ -70,7 +68,7 @@ export class Components {
     this.#enter(0)
   }
 
-  /** Visits up to so many more states. Returns whether there is anything left to do. */
+  /** Visits up to this many more states. Returns whether work remains. */
   advance(states: number): boolean {
     const until = this.visited + states
     while (this.#path.length > 0) {
@@ -85,7 +83,7 @@ export class Components {
     return false
   }
 
-  /** Whether both states are in the same component. To be asked once all states are visited. */
+  /** Whether both states are in the same component. Valid once all states are visited. */
   areTogether(one: number, other: number): boolean {
     return this.#components[one] === this.#components[other]
   }
@@ -125,7 +123,7 @@ export class Components {
     else this.#mark(parent, leaves | ((this.#flags[state] as number) & reachesGoal))
   }
 
-  /** The waiting states from `root` on are a component. */
+  /** Pops the states from `root` on as one component. */
   #close(root: number): void {
     const { length } = this.#waiting
     let begin = length

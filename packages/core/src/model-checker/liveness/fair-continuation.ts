@@ -17,26 +17,25 @@ import type { Setting } from '../setup/setting.ts'
 import type { StateSpace } from '../states/state-space.ts'
 import { VectorTable } from '../tables/vector-table.ts'
 
-/** How a run goes on from a state if nothing goes wrong any more, and no bounds apply. */
+/** The outcome of continuing a run from a state without further faults and without bounds. */
 export interface Continuation {
-  /** Whether the goal was reached. `endless`: never, since the run repeats itself. `long`: not within the allowed steps. */
+  /** Whether the goal was reached. `endless`: the run entered a cycle. `long`: it hit the step limit. */
   readonly kind: 'reached' | 'endless' | 'long' | 'threw'
   readonly steps: number
   /** What the protocol threw. */
   readonly thrown?: string
 }
 
-/** One of the events that take turns when nothing is in flight: a node's timer, a block, or a client that asks again. */
+/** An event that is scheduled round-robin when nothing is in flight: a timer, a block, or a client retry. */
 interface Turn {
   readonly place: number
   readonly event: LocalEvent
 }
 
 /**
- * One fair run from a given state, beyond the bounds of the exploration. Nodes that are down come back,
- * unless crashed nodes have failed for good. Messages are delivered, first sent first, and disks sync.
- * When nothing is in flight, one timer fires, or one client asks one node again; these take turns. A draw
- * gives its first value.
+ * One fair run from a given state, beyond the bounds of the search. Crashed nodes restart, unless crashes are
+ * permanent. Messages are delivered in FIFO order, and disks sync. When nothing is in flight, one timer fires
+ * or one client retries at one node, in round-robin order. Random draws return their first value.
  */
 export class FairContinuation<N extends AnyNode> {
   readonly #setting: Setting<N>
@@ -44,9 +43,9 @@ export class FairContinuation<N extends AnyNode> {
   readonly #isGoal: (fields: (place: number) => number) => boolean
   readonly #maxSteps: number
   readonly #turns: readonly Turn[]
-  /** The moments at which nothing was in flight. */
+  /** Interns the quiescent states, in which nothing is in flight. */
   readonly #calm = new VectorTable()
-  /** By the place of such a moment, the steps from there to the goal. */
+  /** By quiescent state id: the number of steps from there to the goal. */
   readonly #distances: (number | undefined)[] = []
 
   #locals: number[] = []
@@ -73,7 +72,7 @@ export class FairContinuation<N extends AnyNode> {
     this.#queue = [...this.#space.inFlight(state)]
     this.#nextTurn = 0
     this.#thrown = undefined
-    /** By the place of a moment at which nothing was in flight, the step at which this run came there. */
+    /** By quiescent state id: the step at which this run reached it. */
     const passed = new Map<number, number>()
     for (let steps = 0; steps <= this.#maxSteps; steps += 1) {
       if (this.#isGoal((place) => this.#fieldsOf(place))) return this.#reached(passed, steps)
@@ -99,7 +98,7 @@ export class FairContinuation<N extends AnyNode> {
     return this.#node(place).fieldsOf(this.#locals[place] as number)
   }
 
-  /** Lets the next delivery, sync or restart happen. Returns false if there is none. */
+  /** Performs the next delivery, sync or restart. Returns false if there is none. */
   #bringAbout(): boolean {
     return this.#restartOne() || this.#deliverNext() || this.#syncOne()
   }
@@ -164,7 +163,7 @@ export class FairContinuation<N extends AnyNode> {
     return this.#setting.nodes[place] as ExploredNode<N>
   }
 
-  /** The place of a moment at which nothing is in flight: of all that decides how the run goes on from there. */
+  /** Interns the current quiescent state, with everything that determines the rest of the run. */
   #calmPlace(): number {
     const { length } = this.#locals
     const words = this.#calm.reserve(length + 1)

@@ -11,12 +11,10 @@ import { type Component, Components } from './components.ts'
 import { type Continuation, FairContinuation } from './fair-continuation.ts'
 
 /**
- * The assumption behind "the goal is reached in the end".
- *
- * If every transition is strongly fair, a run of a finite graph ends in a component that it cannot leave,
- * and visits all of it. So the goal is reached in every fair run if and only if it can be reached from
- * every state. Where draws are random, and every value has a chance, this means that the goal is reached
- * with probability 1.
+ * The fairness assumption behind "the goal is eventually reached". If every transition is strongly fair, a
+ * run in a finite graph ends in a bottom strongly connected component and visits all of it. So every fair run
+ * reaches the goal if and only if the goal is reachable from every state. If draws are random and every value
+ * has a nonzero probability, the goal is reached with probability 1.
  */
 export const fairness =
   'what can happen again and again does happen (strong fairness); where a bound is used up, the run goes on with nothing going wrong: messages arrive, who is down comes back, timers fire in turn, clients ask again'
@@ -32,27 +30,27 @@ export interface LivenessViolation {
   readonly message: string
   readonly nodes: readonly NodeId[]
   readonly path: readonly Step[]
-  /** A cycle within the bounds that never reaches the goal. Empty if nothing happens any more. */
+  /** A cycle within the bounds that never reaches the goal. Empty if the last state has no successor. */
   readonly cycle: readonly Step[]
 }
 
 export interface LivenessResult {
   readonly property: string
-  /** `inconclusive`: the exploration did not see everything within its bounds, or this check is not finished. */
+  /** `inconclusive`: the search did not cover the bounded state space, or this check has not finished. */
   readonly verdict: 'held' | 'violated' | 'inconclusive'
   readonly assumption: string
   readonly states: number
   readonly goalStates: number
   /** States from which no goal can be reached within the bounds. */
   readonly statesWithoutGoal: number
-  /** Strongly connected components. */
+  /** The number of strongly connected components. */
   readonly components: number
-  /** Components without the goal that no transition within the bounds leaves. From each, a run was continued beyond the bounds. */
+  /** Bottom components without a goal state. From each, a fair run was continued beyond the bounds. */
   readonly deadEnds: { readonly count: number; readonly longestContinuation: number }
   /**
-   * Components in which a run can go round for ever without the goal, though a transition that leads out is
-   * possible again and again: it is never taken. This is no violation. Fischer, Lynch and Paterson showed
-   * that every protocol has such runs if nothing is known of time.
+   * Components in which an unfair run can loop forever without reaching the goal, by never taking an exit
+   * that is enabled infinitely often. This is not a violation: Fischer, Lynch and Paterson showed that every
+   * protocol has such runs in an asynchronous system.
    */
   readonly detours: { readonly count: number; readonly example: Lasso | undefined }
   readonly violation: LivenessViolation | undefined
@@ -62,8 +60,8 @@ export interface LivenessResult {
 const defaultMaxSteps = 10_000
 
 /**
- * Whether every fair run reaches the goal, from every state that a finished exploration has seen.
- * @param maxSteps the most steps that a run takes beyond the bounds
+ * Checks that every fair run reaches the goal, from every state of a finished exploration.
+ * @param maxSteps the step limit for a run that is continued beyond the bounds
  */
 export function checkLiveness<N extends AnyNode>(
   exploration: Exploration<N>,
@@ -75,14 +73,14 @@ export function checkLiveness<N extends AnyNode>(
   return check.result()
 }
 
-/** The same check, done in slices, so that its caller can show progress and stop it. */
+/** An incremental `checkLiveness`, so that the caller can show progress and stop it. */
 export class LivenessCheck<N extends AnyNode> {
   readonly #goal: Goal<N>
   readonly #graph: StateGraph<N>
-  /** Undefined if the exploration is not finished. Then nothing can be said. */
+  /** Undefined if the exploration is incomplete, in which case the check is inconclusive. */
   readonly #components: Components | undefined
   readonly #continuation: FairContinuation<N>
-  /** By the fields of each live node that follows the protocol, whether the goal is reached. */
+  /** Caches whether the goal holds, by the fields of the live correct nodes. */
   readonly #pictures = new VectorTable()
   readonly #judged: boolean[] = []
   #isWhole = false
@@ -114,7 +112,7 @@ export class LivenessCheck<N extends AnyNode> {
     )
   }
 
-  /** Visits up to so many states, or continues up to so many runs. Returns whether there is anything left to do. */
+  /** Visits up to this many states, or continues up to this many runs. Returns whether work remains. */
   advance(states: number): boolean {
     const components = this.#components
     if (!components || this.#failed) return false
@@ -137,7 +135,7 @@ export class LivenessCheck<N extends AnyNode> {
     return this.#continued < deadEnds.length
   }
 
-  /** How many states have been visited, of how many. */
+  /** The number of states visited, and the total. */
   progress(): { readonly visited: number; readonly states: number } {
     const { count } = this.#graph.space.states
     return { visited: this.#components?.visited ?? 0, states: count }
@@ -245,7 +243,7 @@ export class LivenessCheck<N extends AnyNode> {
   }
 }
 
-/** Puts cycles first, since they say more than runs that just end. After that, the nearest to the first state. */
+/** Sorts cycles first, because they explain more than dead ends, and then by distance from the initial state. */
 function byEvidence(left: Component, right: Component): number {
   return Number(right.isCyclic) - Number(left.isCyclic) || left.first - right.first
 }

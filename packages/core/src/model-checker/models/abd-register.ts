@@ -38,16 +38,16 @@ const AbdMessage = union({
 type AbdMessage = Infer<typeof AbdMessage>
 type Message<K extends AbdMessage['kind']> = Extract<AbdMessage, { kind: K }>
 
-/** The first phase of a request: a server asks a majority what it holds. */
+/** The query phase of a request: the server reads from a majority. */
 const Query = struct({
   request: natural,
   requester: nodeId,
-  /** What is to be written; absent for a get. */
+  /** The value to write; absent for a get. */
   write: option(text),
   responses: map(nodeId, Versioned),
 })
 
-/** The second phase: a majority is made to hold the value that was put, or that the get will return. */
+/** The update phase: the server stores at a majority the value that was put, or that the get will return. */
 const Recording = struct({
   request: natural,
   requester: nodeId,
@@ -57,9 +57,9 @@ const Recording = struct({
 })
 
 /**
- * A linearizable register on servers of which a minority may be silent: Attiya, Bar-Noy and Dolev,
- * "Sharing Memory Robustly in Message-Passing Systems" (1995), with many writers. The example
- * `linearizable-register` of Stateright, by Jonathan Nadal, state for state.
+ * A linearizable register that tolerates the failure of a minority of servers: the multi-writer version of
+ * Attiya, Bar-Noy and Dolev, "Sharing Memory Robustly in Message-Passing Systems" (1995). It has the same
+ * state space as the example `linearizable-register` of Jonathan Nadal's Stateright.
  */
 export class AbdRegister extends machine({
   state: {
@@ -121,7 +121,7 @@ export class AbdRegister extends machine({
     }
   }
 
-  /** Begins to work on a request. A busy server leaves it in flight. */
+  /** Starts a request. A busy server leaves it in flight. */
   begin(requester: NodeId, request: number, write: string | undefined): void {
     if (this.query || this.recording) return
     const responses = new Map([[this.host.self, this.held]])
@@ -136,7 +136,7 @@ export class AbdRegister extends machine({
     if (query.responses.size === this.majority) this.beginRecording(query)
   }
 
-  /** A write gets a version higher than all that a majority holds. A read makes a majority hold the highest one. */
+  /** A write gets a higher version than any in the majority. A read writes the highest version back. */
   beginRecording({ request, requester, write, responses }: Infer<typeof Query>): void {
     const highest = [...responses.values()].reduce((one, other) =>
       compareVersions(other.version, one.version) > 0 ? other : one,
@@ -172,7 +172,7 @@ export class AbdRegister extends machine({
     this.recording = undefined
   }
 
-  /** Takes over a value that is newer than its own. */
+  /** Adopts a value that is newer than its own. */
   adopt({
     version,
     value,
@@ -183,7 +183,7 @@ export class AbdRegister extends machine({
     if (compareVersions(version, this.held.version) > 0) this.held = { version, value }
   }
 
-  /** To the other servers; clients are not spoken to unless they have asked. */
+  /** Sends to the other servers only. Clients get nothing but responses. */
   override broadcast(message: AbdMessage): void {
     for (const server of otherServers(this)) this.host.send(server, message)
   }

@@ -27,7 +27,7 @@ import {
 const Ballot = struct({ round: natural, server: nodeId })
 type Ballot = Infer<typeof Ballot>
 
-/** What a client asked for, with the request and the client. */
+/** A client's value, with its request id and client id. */
 const Proposal = shared('Proposal', { request: natural, requester: nodeId, value: text })
 type Proposal = Infer<typeof Proposal>
 
@@ -46,15 +46,15 @@ type PaxosRegisterMessage = Infer<typeof PaxosRegisterMessage>
 type Message<K extends PaxosRegisterMessage['kind']> = Extract<PaxosRegisterMessage, { kind: K }>
 
 /**
- * A register that is written once, by single-decree Paxos among the servers: the example `paxos` of
- * Stateright, by Jonathan Nadal, state for state. Not to be confused with the protocol `paxos`, which
- * is deployed and simulated; this one is here because others have counted its states.
+ * A write-once register built on single-decree Paxos. It has the same state space as the example `paxos` of
+ * Jonathan Nadal's Stateright. It is separate from the protocol `paxos`, which is simulated and deployed:
+ * this one exists to reproduce published state counts.
  */
 export class PaxosRegister extends machine({
   state: {
     ballot: Ballot,
     proposal: option(Proposal),
-    /** By server, the answer to this server's prepare request: what it had accepted. */
+    /** By server: the accepted proposal that it reported in response to this server's prepare request. */
     prepares: map(nodeId, option(Acceptance)),
     accepts: nodeSet,
     accepted: option(Acceptance),
@@ -87,7 +87,7 @@ export class PaxosRegister extends machine({
 
   propose(_command: never): void {}
 
-  /** Once decided, a server knows the value, and has nothing else to say. */
+  /** Once it has decided, a server knows the value and takes no further part in the protocol. */
   answer(from: NodeId, message: PaxosRegisterMessage): void {
     if (message.kind !== 'get') return
     const { value } = (this.accepted as Acceptance).proposal
@@ -146,7 +146,7 @@ export class PaxosRegister extends machine({
     this.broadcast({ kind: 'accept', ballot, proposal })
   }
 
-  /** The proposal that was accepted under the highest ballot, by the answers so far. If there is none, the server's own. */
+  /** The accepted proposal with the highest ballot among the responses so far, or else the server's own. */
   proposalToMake(): Proposal {
     let highest: Acceptance | undefined
     for (const accepted of this.prepares.values()) {
@@ -173,7 +173,7 @@ export class PaxosRegister extends machine({
     this.host.send(proposal.requester, { kind: 'putOk', request: proposal.request })
   }
 
-  /** To the other servers; clients are not spoken to unless they have asked. */
+  /** Sends to the other servers only. Clients get nothing but responses. */
   override broadcast(message: PaxosRegisterMessage): void {
     for (const server of otherServers(this)) this.host.send(server, message)
   }

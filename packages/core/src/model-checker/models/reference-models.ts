@@ -8,7 +8,7 @@ import { registerHistory } from './register-history.ts'
 import { SingleCopyRegister } from './single-copy-register.ts'
 import { TwoPhaseCommit } from './two-phase-commit.ts'
 
-/** A number that a model leaves open. */
+/** A numeric parameter of a reference model. */
 export interface ModelParameter {
   readonly what: string
   readonly usual: number
@@ -16,25 +16,25 @@ export interface ModelParameter {
   readonly maximum: number
 }
 
-/** A small world whose states others have counted. A correct explorer counts as many. */
+/** A model with independently known state counts, which a correct model checker must reproduce. */
 export interface ReferenceModel {
   readonly name: string
   readonly title: string
-  /** What is modelled, in a sentence. */
+  /** A one-sentence description. */
   readonly what: string
-  /** Who has counted its states. */
+  /** The source of the state counts. */
   readonly source: string
   readonly parameters: { readonly [name: string]: ModelParameter }
-  /** @throws RangeError, in one line, for a parameter that does not exist, or is out of its range */
+  /** @throws RangeError for an unknown parameter, or a value that is out of range */
   options(parameters?: { readonly [name: string]: number }): ExploreOptions
-  /** How many states others have counted; undefined where nobody has. */
+  /** The known state count, or undefined if there is none. */
   expectedStates(parameters?: { readonly [name: string]: number }): number | undefined
 }
 
 interface ModelDescription extends Pick<ReferenceModel, 'name' | 'title' | 'what' | 'source'> {
   readonly parameters: { readonly [name: string]: ModelParameter }
   readonly world: (values: { readonly [name: string]: number }) => ExploreOptions
-  /** By the values of all parameters in their order, joined by commas. */
+  /** Keyed by the parameter values in order, joined by commas. */
   readonly counts: { readonly [values: string]: number }
 }
 
@@ -127,7 +127,7 @@ const allEndIn = (
 
 const stateright = 'Stateright, by Jonathan Nadal'
 
-/** The models, all of them without crashes and with a network that neither loses nor duplicates. */
+/** The reference models. None has crashes, message loss or duplication. */
 export const referenceModels: readonly ReferenceModel[] = [
   model({
     name: 'paxos-register',

@@ -1,22 +1,22 @@
 import type { Host, NodeId } from '../../model/index.ts'
 import { type Infer, natural, option, text, union } from '../../model/index.ts'
 
-/** What clients and servers of a register say to each other. A server's answer bears the request's number. */
+/** The messages between a register's clients and servers. A response carries the id of its request. */
 export const registerMessages = {
   put: { request: natural, value: text },
   get: { request: natural },
   putOk: { request: natural },
-  /** The value is absent where the register was never written. */
+  /** The value is absent if the register was never written. */
   getOk: { request: natural, value: option(text) },
 }
 const RegisterMessage = union(registerMessages)
 export type RegisterMessage = Infer<typeof RegisterMessage>
 
-/** What a client remembers. */
+/** A client's state. */
 export const clientFields = {
-  /** The request that is not answered yet. */
+  /** The pending request. */
   awaiting: option(natural),
-  /** How many operations it has begun, and one more once all are done. */
+  /** The number of operations started, plus one once all are done. */
   operations: natural,
 }
 
@@ -28,7 +28,7 @@ export const serversParameter = {
   maximum: 9,
 }
 
-/** A node of a register with servers and clients, seen as a client. */
+/** The client's side of a register node. */
 export interface RegisterClient {
   readonly host: Host<RegisterMessage, unknown, never>
   readonly parameters: { readonly servers: number }
@@ -36,7 +36,7 @@ export interface RegisterClient {
   operations: number
 }
 
-/** Whether the node is a client: the numbers of clients come after those of the servers. */
+/** Whether the node is a client. Clients are numbered after the servers. */
 export function isClient({
   host,
   parameters,
@@ -52,7 +52,7 @@ export function otherServers({
   return host.peers.filter((peer) => peer < parameters.servers)
 }
 
-/** The client's first operation: it puts a value of its own. */
+/** The client's first operation: a put of a value that is unique to it. */
 export function beginPut(client: RegisterClient): void {
   const { self } = client.host
   const { servers } = client.parameters
@@ -62,7 +62,7 @@ export function beginPut(client: RegisterClient): void {
   client.host.send(self % servers, { kind: 'put', request: self, value })
 }
 
-/** After its put is answered the client gets, from another server; then it is done. */
+/** Once its put returns, the client gets from another server, and is then done. */
 export function receiveAnswer(client: RegisterClient, message: RegisterMessage): void {
   if (message.request !== client.awaiting) return
   if (message.kind === 'putOk') {

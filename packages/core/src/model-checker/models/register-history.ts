@@ -22,32 +22,35 @@ import type { RegisterMessage } from './register-client.ts'
 const Invocation = struct({
   /** The value that is put; absent for a get. */
   put: option(text),
-  /** What was over before this operation began: for every other client that had completed an operation, the place of its last one. */
+  /** What preceded this operation: for each other client, the index of its last completed operation, if any. */
   before: perNode(natural),
 })
 type Invocation = Infer<typeof Invocation>
 
 const Completion = struct({
   invocation: Invocation,
-  /** The answer to a get; absent if the register was never written. */
+  /** The result of a get; absent if the register was never written. */
   got: option(text),
 })
 
 /**
- * What the clients of a register have seen, kept as Stateright's `LinearizabilityTester` does. It has no
- * times. It only says which operations were over before another began. So two runs in which clients saw
- * the same end in the same state.
+ * The history of a register's clients, in the form of Stateright's `LinearizabilityTester`. It has no
+ * timestamps, only the real-time order of operations. So two runs that look the same to clients end in the
+ * same state.
  */
 const RegisterHistory = struct({
-  /** False once a client has begun an operation before its last one was over, or got an answer that it had not asked for. */
+  /**
+   * False once a client has invoked an operation while another was pending, or got a response without a
+   * request.
+   */
   valid: bool,
-  /** By client, the operations that are over, in order. A client that has begun none has no entry. */
+  /** By client: the completed operations, in order. A client that has invoked none has no entry. */
   completed: perNode(list(Completion)),
   inFlight: perNode(Invocation),
 })
 export type RegisterHistory = Infer<typeof RegisterHistory>
 
-/** The record of a register's clients, which must be linearizable in every state. */
+/** The history variable of a register, which must be linearizable in every state. */
 export const registerHistory: HistoryVariable<RegisterHistory> = {
   initial: { ...RegisterHistory.initial(), valid: true },
   observes: ({ received, sent }) =>
@@ -66,7 +69,7 @@ const messageIn = ({ message }: Envelope): RegisterMessage => message as Registe
 const isAnswer = ({ kind }: RegisterMessage): boolean => kind === 'putOk' || kind === 'getOk'
 const isRequest = ({ kind }: RegisterMessage): boolean => kind === 'put' || kind === 'get'
 
-/** The history after a step: first it notes the answer that the client got, then what the client asked next. */
+/** The history after a step: records the client's response first, and then its next invocation. */
 function after(before: RegisterHistory, { node, received, sent }: Observation): RegisterHistory {
   const history = RegisterHistory.copy(before)
   if (received && isAnswer(messageIn(received))) complete(history, node, messageIn(received))
@@ -133,9 +136,9 @@ function describe({ client, command, result }: RegisterOperation): string {
 }
 
 /**
- * The same history with times. The later an operation began, the more operations were over before it. So
- * their number serves as the time of the call. An operation was over just before the first call that
- * knows of it.
+ * Assigns timestamps to a history. The later an operation began, the more operations had completed before it,
+ * so that count serves as its invocation time. An operation returns just before the first invocation that it
+ * precedes.
  */
 export function timed(history: RegisterHistory): History<RegisterCommand, RegisterResult> {
   const callOf = (place: number, { before }: Invocation): number => {

@@ -12,8 +12,8 @@ const SingleCopyMessage = union(registerMessages)
 type SingleCopyMessage = Infer<typeof SingleCopyMessage>
 
 /**
- * A register that one server holds; several servers would each hold their own, and not be
- * linearizable. The example `single-copy-register` of Stateright, by Jonathan Nadal, state for state.
+ * A register held by a single server. With several servers each has its own copy, which is not linearizable.
+ * It has the same state space as the example `single-copy-register` of Jonathan Nadal's Stateright.
  */
 export class SingleCopyRegister extends machine({
   state: { value: option(text), ...clientFields },

@@ -4,21 +4,21 @@ import { type Infer, machine, type NodeId, nodeSet, oneOf, union } from '../../m
 const transactionManager: NodeId = 0
 
 const TwoPhaseCommitMessage = union({
-  /** A resource manager can commit, and will do as it is told. */
+  /** A resource manager can commit, and will follow the transaction manager's decision. */
   prepared: {},
   commit: {},
   abort: {},
 })
 type TwoPhaseCommitMessage = Infer<typeof TwoPhaseCommitMessage>
 
-/** What a node may do of its own accord, whenever it can do it at all. */
+/** The spontaneous actions of a node, which it may take whenever they are enabled. */
 type Choice = 'prepare' | 'commit' | 'abort'
 
 /**
- * Two-phase commit: Jim Gray and Leslie Lamport, "Consensus on Transaction Commit" (2006), as their
- * TLA+ module TwoPhase has it. A resource manager may abort until it has prepared; the transaction
- * manager may abort at any time, and commit once all have prepared. Messages are never used up, so
- * that the network is a set of all that was ever sent. What a node does of its own accord is a timer.
+ * Two-phase commit, following the TLA+ module TwoPhase of Jim Gray and Leslie Lamport, "Consensus on
+ * Transaction Commit" (2006). A resource manager may abort until it has prepared. The transaction manager may
+ * abort at any time, and commit once all have prepared. Messages are never consumed, so the network is the
+ * set of all messages ever sent. Spontaneous actions are modelled as timers.
  */
 export class TwoPhaseCommit extends machine({
   state: {
@@ -74,12 +74,12 @@ export class TwoPhaseCommit extends machine({
 
   propose(_command: never): void {}
 
-  /** Makes a choice possible. The timer's delay means nothing. */
+  /** Enables a spontaneous action. The timer's delay is irrelevant. */
   offer(choice: Choice): void {
     this.host.setTimer(choice, 0)
   }
 
-  /** Leaves the phase of working, and with it every choice. */
+  /** Leaves the working phase, which disables every spontaneous action. */
   enter(phase: 'prepared' | 'committed' | 'aborted'): void {
     this.phase = phase
     for (const choice of ['prepare', 'commit', 'abort'] as const) this.host.cancelTimer(choice)

@@ -3,7 +3,7 @@ import { Writer } from '../../model/schema/writer.ts'
 
 const writer = new Writer()
 
-/** A hash of what `write` writes: of all that a value contains, but not of what it has cached about itself. */
+/** Hashes what `write` writes: the contents of a value, without anything that it has cached. */
 export function contentHash(write: (writer: Writer) => void): number {
   writer.reset()
   write(writer)

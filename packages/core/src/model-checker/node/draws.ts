@@ -1,14 +1,14 @@
 /**
- * All results that a step's random draws can have together, one after the other. The step is run once
- * for each of them. At first every draw gives the first value. `another` finds the latest draw that has a
- * value left, and moves it on to that value.
+ * Enumerates every combination of results of a step's random draws. The step is run once per combination. At
+ * first every draw returns the first value. `another` advances the last draw that has a value left, like an
+ * odometer.
  */
 export class Draws {
   readonly #values: readonly number[]
   #choices: number[] = []
   #drawn = 0
 
-  /** @param values what a draw may give, each in [0, 1) */
+  /** @param values the possible results of a draw, each in [0, 1) */
   constructor(values: readonly number[]) {
     for (const value of values) {
       if (!(value >= 0 && value < 1)) throw new RangeError(`a draw of ${value}: must be in [0, 1)`)
@@ -24,24 +24,24 @@ export class Draws {
     return this.#values[choice] as number
   }
 
-  /** What the step has drawn; empty if there was only one value to draw. */
+  /** The values that the step drew; empty if only one value is possible. */
   drawn(): readonly number[] {
     if (this.#values.length === 1) return []
     return this.#choices.map((choice) => this.#values[choice] as number)
   }
 
-  /** Gives the same draws again from the first on, to run the same step once more. */
+  /** Rewinds, so that the same step can be run again with the same draws. */
   rewind(): void {
     this.#drawn = 0
   }
 
-  /** Begins anew, for another step. */
+  /** Resets for another step. */
   reset(): void {
     this.#choices = []
     this.#drawn = 0
   }
 
-  /** Moves on to the next results. Returns false, and goes back to the first ones, when there are none. */
+  /** Advances to the next combination. After the last one, returns false and wraps around. */
   another(): boolean {
     this.#drawn = 0
     while (this.#choices.length > 0) {

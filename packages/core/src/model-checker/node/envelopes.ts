@@ -6,7 +6,7 @@ import { VectorTable } from '../tables/vector-table.ts'
 import { contentHash } from './content-hash.ts'
 import { ValueTable } from './value-table.ts'
 
-/** Messages with their senders and addressees. Equal envelopes are stored once, and known by their place. */
+/** Interns envelopes: messages with their sender and recipient. Equal envelopes have the same id. */
 export class Envelopes {
   readonly #messages: ValueTable<unknown>
   readonly #type: Type<unknown>
@@ -33,7 +33,7 @@ export class Envelopes {
     ].sort()
   }
 
-  /** The place of this envelope. Its message is frozen: a protocol that changes it in flight throws. */
+  /** Interns an envelope and returns its id. The message is frozen, so a protocol that mutates it throws. */
   place(from: NodeId, to: NodeId, message: unknown): number {
     checkNothingForgotten(this.#type, message, 'message')
     const content = this.#messages.place(message, (sent) => {
@@ -48,14 +48,14 @@ export class Envelopes {
     return this.#table.enter(3)
   }
 
-  /** The place of the same envelope after the nodes are renumbered. */
+  /** The id of the same envelope after the nodes are renumbered. */
   renamed(place: number, renaming: Renaming): number {
     const message = this.#type.rename(this.message(place), renaming)
     const from = renaming[this.from(place)] as NodeId
     return this.place(from, renaming[this.to(place)] as NodeId, message)
   }
 
-  /** Whether no node has changed the message in place. This must be checked, since bytes cannot be frozen. */
+  /** Whether no node has mutated the message. Byte arrays cannot be frozen, so this must be checked. */
   isUnchanged(place: number): boolean {
     return this.#messages.isUnchanged(this.#table.word(place, 2))
   }

@@ -3,9 +3,8 @@ import type { StateMachine } from '../../model/state-machine.ts'
 import type { Identity } from './value-table.ts'
 
 /**
- * A state machine as data: a snapshot, and the commands after it, which may still be undone. The
- * commands are needed because `restore` forgets how to undo. A machine that never undoes needs only the
- * snapshot.
+ * A state machine as data: a snapshot, plus the later commands that may still be undone. The commands are
+ * needed because `restore` discards undo information. A machine that never undoes needs only the snapshot.
  */
 export interface ApplicationState {
   readonly base: Uint8Array
@@ -24,7 +23,7 @@ export const applicationIdentity: Identity<ApplicationState> = {
     left.commands.every((command, i) => equalBytes(command, right.commands[i] as Uint8Array)),
 }
 
-/** A node's state machine. It is made from data when a step first uses it: most steps never do. */
+/** A node's state machine. It is restored lazily, because most steps do not use it. */
 export class ExploredApplication implements StateMachine {
   readonly #make: () => StateMachine
   readonly #undoable: boolean
@@ -44,7 +43,7 @@ export class ExploredApplication implements StateMachine {
     this.#machine = undefined
   }
 
-  /** The state now. It is the same object that was loaded, if no step has used the machine since. */
+  /** The current state. It is the object that was loaded if no step has used the machine since. */
   save(): ApplicationState {
     if (!this.#machine) return this.#state
     const state = this.#undoable
@@ -88,7 +87,7 @@ export class ExploredApplication implements StateMachine {
     this.#commands = kept
   }
 
-  /** Makes the oldest commands a part of the snapshot. They can never be undone again. */
+  /** Folds the oldest commands into the snapshot, after which they cannot be undone. */
   #rebase(commands: readonly Uint8Array[]): void {
     const older = this.#make()
     older.restore(this.#state.base)

@@ -21,7 +21,7 @@ export interface ExploredNodeOptions<N extends AnyNode> {
   readonly nodeClass: AnyNodeClass<N>
   readonly parameters: { readonly [name: string]: number }
   readonly application: () => StateMachine
-  /** Whether the protocol may take commands back. */
+  /** Whether the protocol may undo commands. */
   readonly undoable: boolean
   readonly draws: readonly number[]
   readonly reversed: boolean
@@ -30,9 +30,9 @@ export interface ExploredNodeOptions<N extends AnyNode> {
 }
 
 /**
- * One node as a table of all that it can do. Each of its states is stored once and has a number. A step
- * is a function of the state and the event, so it is run once and then remembered. That saves much: most
- * orders of events differ only in what other nodes do, and need the same few steps again and again.
+ * One node as a memoized transition function. Each of its local states is interned. A step depends only on
+ * the local state and the event, so it is run once and cached. This saves most of the work, because most
+ * interleavings differ only in what other nodes do, and repeat the same few steps.
  */
 export class ExploredNode<N extends AnyNode> {
   readonly self: NodeId
@@ -40,7 +40,7 @@ export class ExploredNode<N extends AnyNode> {
   onNewStep:
     | ((local: number, event: LocalEvent, outcomes: readonly StepOutcome[]) => void)
     | undefined = undefined
-  /** How often the protocol's class was really run. */
+  /** How many times the protocol's code was run. */
   runs = 0
   readonly #options: ExploredNodeOptions<N>
   readonly #world: SharedWorld
@@ -49,14 +49,14 @@ export class ExploredNode<N extends AnyNode> {
   readonly #onlooker: ExplorerHost
   readonly #application: ExploredApplication
   readonly #states: NodeStates<N>
-  /** By the place of a state, the outcomes of the steps that were taken in it. */
+  /** By local state id: the cached outcomes of its steps. */
   readonly #outcomes: Map<LocalEvent, readonly StepOutcome[]>[] = []
   readonly #again = new StepsTakenAgain()
-  /** The state of a node that is down, and has nothing on its disk. */
+  /** The state of a node that is down and has an empty disk. */
   readonly #unused: LocalState
   /** The instance that takes the steps. */
   readonly #running: N
-  /** The instance that folds records. */
+  /** The instance that applies records to compute the durable state. */
   readonly #folding: N
 
   constructor(self: NodeId, world: SharedWorld, options: ExploredNodeOptions<N>) {
@@ -83,38 +83,38 @@ export class ExploredNode<N extends AnyNode> {
     }
   }
 
-  /** The class that it runs: the protocol's own, or an attack's. */
+  /** The class that it runs: the protocol's, or an attack's. */
   get nodeClass(): AnyNodeClass<N> {
     return this.#options.nodeClass
   }
 
-  /** How many states of this node were seen. */
+  /** The number of local states seen. */
   get states(): number {
     return this.#states.count
   }
 
-  /** The first start. Random draws of that one step all give their first value. */
+  /** Starts the node for the first time. Random draws in this step return their first value. */
   start(): StepOutcome {
     const outcomes = this.step(this.#states.place(this.#unused), localEvent(restart, 0))
     return outcomes[0] as StepOutcome
   }
 
-  /** The place of the protocol's fields in a node's state; `none` while it is down. */
+  /** The id of the protocol's fields in a local state; `none` while the node is down. */
   fieldsOf(local: number): number {
     return this.#states.fieldsOf(local)
   }
 
-  /** The protocol's fields in a node's state, as a node to look at; undefined while it is down. */
+  /** The protocol's fields in a local state, as a read-only node; undefined while the node is down. */
   node(local: number): N | undefined {
     return this.#states.node(local)
   }
 
-  /** The fields at this place, as a node to look at. */
+  /** The fields with this id, as a read-only node. */
   fieldsAt(fields: number): N {
     return this.#states.fields(fields)
   }
 
-  /** All that decides what the node will do. */
+  /** Everything that determines the node's behaviour. */
   stateOf(local: number): LocalState {
     return this.#states.at(local)
   }
@@ -129,17 +129,17 @@ export class ExploredNode<N extends AnyNode> {
     return this.#states.fieldsOf(local) !== none
   }
 
-  /** What can happen to the node in this state, bounds aside, without a message or a client. */
+  /** The node's internal events in this state (those without a message or a client), ignoring the bounds. */
   ownEvents(local: number): readonly LocalEvent[] {
     return this.#states.ownEvents(local)
   }
 
-  /** What a node's state is made of. */
+  /** The parts of a local state. */
   parts(local: number): LocalParts<N> {
     return this.#states.parts(local)
   }
 
-  /** Every way that the event can go in this state. The caller makes sure that it can happen at all. */
+  /** All outcomes of an event in this state. The caller ensures that the event is enabled. */
   step(local: number, event: LocalEvent): readonly StepOutcome[] {
     return this.known(local, event) ?? this.#learn(local, event)
   }
@@ -156,12 +156,12 @@ export class ExploredNode<N extends AnyNode> {
     return outcomes
   }
 
-  /** Every way that the event can go in this state, if the node has ever taken that step. */
+  /** The cached outcomes of an event in this state, if the node has taken that step before. */
   known(local: number, event: LocalEvent): readonly StepOutcome[] | undefined {
     return this.#outcomes[local]?.get(event)
   }
 
-  /** Renumbers the nodes in another node's state. Returns the place of the result in this node's table. */
+  /** Renumbers the nodes in another node's state. Returns the id of the result in this node's table. */
   renamed(other: ExploredNode<N>, local: number, renaming: Renaming): number {
     const { state, fields, disk, application } = other.parts(local)
     return this.#states.place({
@@ -201,7 +201,7 @@ export class ExploredNode<N extends AnyNode> {
     return ways
   }
 
-  /** @throws UnsoundProtocol where the step does not go as it went before */
+  /** @throws UnsoundProtocol if the step has a different outcome than before */
   #takeAgain(local: number, event: LocalEvent): void {
     const { runs } = this
     const before = this.known(local, event) as readonly StepOutcome[]
@@ -219,7 +219,7 @@ export class ExploredNode<N extends AnyNode> {
     try {
       after = this.#run(before, event, 0)
     } catch (error) {
-      // This is no mistake of one step: no step of this class can be trusted.
+      // This is not a violation in one step: no step of this class can be trusted.
       if (error instanceof ForgottenPart || error instanceof UnsoundProtocol) throw error
       thrown = thrownText(error)
     }
@@ -235,8 +235,8 @@ export class ExploredNode<N extends AnyNode> {
   }
 
   /**
-   * A step must not change in place what the node held before it, since other states hold it too.
-   * @throws UnsoundProtocol where it did
+   * A step must not mutate values of the previous state, because other states share them.
+   * @throws UnsoundProtocol if it did
    */
   #checkNothingChanged({ fields, disk }: LocalState, event: LocalEvent): void {
     if (!this.#states.areUnchanged(fields, disk)) {
@@ -259,14 +259,17 @@ export class ExploredNode<N extends AnyNode> {
     }
   }
 
-  /** The envelopes that left in the step just taken, in ascending order. */
+  /** The envelopes that the last step sent, in ascending order. */
   #departed(): number[] {
     const { speaksWith } = this.#options
     const sent = this.#host.sent.sort((a, b) => a - b)
     return speaksWith ? sent.filter((place) => speaksWith(this.#world.envelopes.to(place))) : sent
   }
 
-  /** Takes the step once more with other positions of records. A state in which all records are durable must not depend on them. */
+  /**
+   * Repeats the step with shifted record positions. A state whose records are all durable must not depend on
+   * them.
+   */
   #checkForgetsPositions(before: LocalState, event: LocalEvent, after: LocalState): void {
     if (before.unsynced.length > 0 || after.unsynced.length > 0) return
     this.#draws.rewind()
@@ -312,7 +315,7 @@ export class ExploredNode<N extends AnyNode> {
         break
     }
     if (this.#world.disk === 'instant') disk = this.#syncAll(disk)
-    // If comparison overlooked a part, states would count as equal that are not.
+    // If equality ignored a part, different states would be merged.
     checkNoFieldForgotten(this.#options.nodeClass.state, asFields(node))
     return this.#save(disk)
   }
@@ -324,7 +327,7 @@ export class ExploredNode<N extends AnyNode> {
     node.timeout(this.#world.timers[timer] as string)
   }
 
-  /** Writes the oldest records to the disk, and tells the node. Returns the place of the disk's new fold. */
+  /** Makes the oldest records durable and notifies the node. Returns the id of the new durable state. */
   #sync(disk: number, count: number): number {
     const host = this.#host
     const fold = this.#fold(disk, host.unsynced.slice(0, count))
@@ -333,14 +336,14 @@ export class ExploredNode<N extends AnyNode> {
     return fold
   }
 
-  /** Writes all records to the disk. A node may persist more when it hears that its records are durable. */
+  /** Makes all records durable. A node may persist more when it is notified, so this loops. */
   #syncAll(disk: number): number {
     let fold = disk
     while (this.#host.unsynced.length > 0) fold = this.#sync(fold, this.#host.unsynced.length)
     return fold
   }
 
-  /** Applies these records, given as places, to the fold of the earlier ones. Returns the place of the result. */
+  /** Applies the records with these ids to the durable state. Returns the id of the result. */
   #fold(disk: number, records: readonly number[]): number {
     if (records.length === 0) return disk
     this.#copy(this.#states.fields(disk), this.#folding)
@@ -348,7 +351,7 @@ export class ExploredNode<N extends AnyNode> {
     return this.#states.placeOfFields(this.#folding)
   }
 
-  /** Memory, timers and unsent messages are gone. Of the records that were not durable, the oldest `survivors` are left. */
+  /** A crash loses memory, timers and unsent messages. Of the unsynced records, the oldest `survivors` remain. */
   #crashed(before: LocalState, survivors: number): LocalState {
     const lost = before.unsynced.length - survivors
     return {

@@ -18,16 +18,15 @@ import { type Departure, type LocalState, none, unarmed } from './local-state.ts
 import type { SharedWorld } from './shared-world.ts'
 
 /**
- * The host of one explored node. It does nothing by itself. Before a step it is loaded with the host's
- * part of the node's state. The step changes that, and leaves behind what it sent and said. After the
- * step both are read from here as data.
+ * The host of one node in the model checker. It is passive. Before a step it is loaded with the host's part
+ * of the local state. The step updates that part and records its messages and outputs, and both are then read
+ * back as data.
  *
- * A step must be a function of the node's state and the event alone. Therefore:
- *
- * - **Time** is abstract. An armed timer may fire at any moment, whatever its delay. The node's
- *   clock stands still (`still`), or is set to a timer's deadline when that timer fires (`deadlines`).
- * - **Randomness** is enumerated: each draw gives each of the listed values.
- * - **Signatures** are ideal. **Work** is an oracle: whoever mines may succeed at any moment.
+ * A step must depend only on the local state and the event. Therefore:
+ * - **Time** is abstract. An armed timer may fire at any moment, whatever its delay. The node's clock does
+ *   not advance (`still`), or jumps to a timer's deadline when that timer fires (`deadlines`).
+ * - **Randomness** is enumerated: each draw returns each of the listed values.
+ * - **Signatures** are ideal. **Proof of work** is an oracle: a miner may succeed at any moment.
  */
 export class ExplorerHost implements AttackerHost<unknown, unknown, string> {
   readonly self: NodeId
@@ -41,13 +40,13 @@ export class ExplorerHost implements AttackerHost<unknown, unknown, string> {
   deadlines: Micros[] = []
   mining = none
   persisted: LogPosition = 0
-  /** Records not yet durable, as places. */
+  /** The ids of the records that are not yet durable. */
   unsynced: number[] = []
   outbox: Departure[] = []
 
-  // What the current step has sent and said.
+  // The messages and outputs of the current step.
 
-  /** Envelopes that have left, as places. */
+  /** The ids of the envelopes that were sent. */
   sent: number[] = []
   outputs: Output[] = []
   replies: Reply[] = []
@@ -67,8 +66,8 @@ export class ExplorerHost implements AttackerHost<unknown, unknown, string> {
   }
 
   /**
-   * The host of a node that is only read, or that only applies records. It answers who and where the node
-   * is, and throws when the node tries to act.
+   * The host of a node that is only inspected, or only applies records. It reports the node's identity, and
+   * throws if the node tries to act.
    */
   static ofOnlooker(self: NodeId, world: SharedWorld, draws: Draws): ExplorerHost {
     const host = new ExplorerHost(self, world, unreachableMachine, draws)
@@ -163,7 +162,7 @@ export class ExplorerHost implements AttackerHost<unknown, unknown, string> {
     this.replies.push({ request, outcome })
   }
 
-  /** The oldest record that was not durable is durable now. What waited for it alone leaves. */
+  /** Marks the oldest unsynced record as durable, and releases whatever waited only for it. */
   synced(): void {
     this.unsynced.shift()
     const waiting: Departure[] = []

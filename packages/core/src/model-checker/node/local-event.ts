@@ -1,7 +1,7 @@
 /**
- * What can happen to one node, as one small number. Steps are remembered by it. It holds a kind and an
- * argument: the place of an envelope, of a timer or of a command; or, for a crash, how many of the
- * records that were not yet durable survive.
+ * An event of one node, packed into a small integer that keys the step cache. It holds a kind and an
+ * argument: the id of an envelope, the index of a timer or command, or, for a crash, the number of unsynced
+ * records that survive.
  */
 export type LocalEvent = number
 

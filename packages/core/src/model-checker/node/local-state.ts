@@ -5,9 +5,9 @@ import type { Identity } from './value-table.ts'
 /** A message or a reply that waits for the disk. */
 export interface Departure {
   readonly kind: 'message' | 'reply'
-  /** The place of the envelope or of the reply. */
+  /** The id of the envelope or reply. */
   readonly place: number
-  /** How many of the records that are not yet durable it waits for. */
+  /** The number of unsynced records that it waits for. */
   readonly behind: number
 }
 
@@ -17,31 +17,31 @@ export const unarmed = -1
 export const none = -1
 
 /**
- * All that decides what a node will do: what its protocol declares, and what its host holds for it.
- * Large parts are places in the tables of its node. Never changed after it was made.
+ * Everything that determines a node's behaviour: the state that its protocol declares, and what its host
+ * holds for it. Large parts are interned and referred to by id. Immutable.
  */
 export interface LocalState {
   /** The protocol's state; `none` while the node is down. */
   readonly fields: number
-  /** The fields of a new node that has applied the durable records, and nothing else. */
+  /** The durable state: the fields of a new node after it has applied the durable records. */
   readonly disk: number
   readonly application: number
   readonly clockMicros: Micros
-  /** Of each timer that the protocol declares. */
+  /** One for each timer that the protocol declares. */
   readonly deadlines: readonly Micros[]
   /** The difficulty, in its compact form. */
   readonly mining: number
-  /** The position of the latest record; 0 where all are durable and positions begin anew. */
+  /** The position of the latest record; 0 if all are durable and positions are `renewed`. */
   readonly persisted: number
   /** The records that are not yet durable, oldest first. */
   readonly unsynced: readonly number[]
-  /** In order of leaving. */
+  /** In the order in which they are released. */
   readonly outbox: readonly Departure[]
 }
 
 /**
- * Departures in the order in which a state holds them. Messages that leave at the same time have no order
- * among each other, so they are sorted. Replies keep theirs.
+ * Puts departures into canonical order. Messages that are released together are unordered, so they are
+ * sorted. Replies keep their order.
  */
 export function inOrderOfLeaving(outbox: readonly Departure[]): readonly Departure[] {
   if (outbox.length < 2) return outbox

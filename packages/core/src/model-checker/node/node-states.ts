@@ -7,7 +7,7 @@ import { type LocalState, localIdentity, none } from './local-state.ts'
 import { ownEventsOf } from './own-events.ts'
 import { ValueTable } from './value-table.ts'
 
-/** A node's state, and what the places in it stand for. */
+/** A local state, with its ids resolved to values. */
 export interface LocalParts<N extends AnyNode> {
   readonly state: LocalState
   /** Undefined while the node is down. */
@@ -17,9 +17,8 @@ export interface LocalParts<N extends AnyNode> {
 }
 
 /**
- * The states that one node was ever in, each known by its place, with the fields and state machines that
- * the places in them stand for. A hash finds candidates among those seen before, and the equality of the
- * schema decides.
+ * Interns the local states of one node, and the fields and state machines that they refer to. A hash finds
+ * candidates, and the schema's equality decides.
  */
 export class NodeStates<N extends AnyNode> {
   readonly #nodeClass: AnyNodeClass<N>
@@ -27,11 +26,11 @@ export class NodeStates<N extends AnyNode> {
   readonly #fields: ValueTable<N>
   readonly #applications = new ValueTable<ApplicationState>(applicationIdentity)
   readonly #locals = new ValueTable<LocalState>(localIdentity)
-  /** By place. */
+  /** Indexed by id. */
   readonly #fieldsOf: number[] = []
   readonly #ownEvents: (readonly LocalEvent[])[] = []
 
-  /** @param make makes a node that is only read */
+  /** @param make creates a read-only node */
   constructor(nodeClass: AnyNodeClass<N>, make: () => N) {
     const { state } = nodeClass
     this.#nodeClass = nodeClass
@@ -70,7 +69,7 @@ export class NodeStates<N extends AnyNode> {
     }
   }
 
-  /** The place of the protocol's fields in a state; `none` while the node is down. */
+  /** The id of the protocol's fields in a state; `none` while the node is down. */
   fieldsOf(place: number): number {
     return this.#fieldsOf[place] as number
   }
@@ -84,7 +83,7 @@ export class NodeStates<N extends AnyNode> {
     return this.#ownEvents[place] as readonly LocalEvent[]
   }
 
-  /** The place of the node's fields. Keeps a copy of them if they are new. */
+  /** Interns the node's fields, copying them if they are new. */
   placeOfFields(node: N): number {
     return this.#fields.place(node, (original) => {
       const kept = this.#make()
@@ -97,7 +96,10 @@ export class NodeStates<N extends AnyNode> {
     return this.#fields.at(place)
   }
 
-  /** Whether no step has changed the fields at these places. This must be checked, since bytes cannot be frozen. */
+  /**
+   * Whether no step has mutated the fields with these ids. Byte arrays cannot be frozen, so this must be
+   * checked.
+   */
   areUnchanged(...places: readonly number[]): boolean {
     return places.every((place) => place === none || this.#fields.isUnchanged(place))
   }

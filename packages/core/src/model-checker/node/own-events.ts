@@ -1,7 +1,7 @@
 import { crash, type LocalEvent, localEvent, mine, restart, sync, timeout } from './local-event.ts'
 import { type LocalState, none, unarmed } from './local-state.ts'
 
-/** What can happen to a node in this state without a message or a client. Bounds are not considered. */
+/** The internal events of a node in this state: those without a message or a client. Ignores the bounds. */
 export function ownEventsOf(state: LocalState): LocalEvent[] {
   if (state.fields === none) return [localEvent(restart, 0)]
   const events: LocalEvent[] = []

@@ -1,7 +1,7 @@
 /**
- * Reverses the order of insertion of every set and map in the fields, in place. States that differ in
- * nothing but that order are equal, and are explored as one. So the order must not matter to a protocol.
- * It does matter if an exploration with reversed containers counts another number of states.
+ * Reverses the insertion order of every set and map in the fields, in place. States that differ only in that
+ * order are treated as equal, so a protocol must not depend on it. If it does, a search with reversed
+ * containers may count a different number of states.
  */
 export function reverseContainers(fields: { [name: string]: unknown }): void {
   for (const [name, value] of Object.entries(fields)) {

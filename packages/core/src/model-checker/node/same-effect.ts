@@ -1,6 +1,6 @@
 import type { StepWay } from './step-outcome.ts'
 
-/** Whether two ways that a step can go are the same to every observer. */
+/** Whether two outcomes of a step are indistinguishable. */
 export function sameEffect(left: StepWay, right: StepWay): boolean {
   return (
     left.next === right.next &&
@@ -11,7 +11,7 @@ export function sameEffect(left: StepWay, right: StepWay): boolean {
   )
 }
 
-/** What a step put out and answered, as text to compare. */
+/** A step's outputs and replies, as text for comparison. */
 function saidOf({ outputs, replies }: StepWay): string {
   return JSON.stringify([outputs, replies])
 }

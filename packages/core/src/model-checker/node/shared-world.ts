@@ -26,27 +26,27 @@ import { WorkOracle } from './work-oracle.ts'
 export type ClockModel = 'still' | 'deadlines' | 'global'
 
 /**
- * When records become durable. `instant`: at the end of the step that persisted them. `asynchronous`:
- * each by an event of its own, so that a crash may come first.
+ * When records become durable. `instant`: at the end of the step that persisted them. `asynchronous`: each in
+ * a separate event, so that a crash may come first.
  */
 export type DiskModel = 'instant' | 'asynchronous'
 
 /**
- * How records are numbered. `renewed`: the numbers begin at 1 again whenever all records are durable, so
- * that states do not differ in how many records there once were. This is right for protocols that forget
- * a position once it is durable; with an instant disk, that is checked. `counted`: the numbers go on over
- * all records that a node ever persisted.
+ * How records are numbered. `renewed`: positions restart at 1 whenever all records are durable, so that
+ * states do not differ in how many records were once written. This is sound for protocols that forget a
+ * position once it is durable, which is checked if the disk is instant. `counted`: positions count all
+ * records that the node ever persisted.
  */
 export type PositionModel = 'renewed' | 'counted'
 
-/** What a client asks for once, at any moment. */
+/** A command that a client submits once, at any moment. */
 export interface ExploredCommand {
   readonly command: unknown
-  /** The node it is put to; any node where absent. */
+  /** The node that it is submitted to. Default: any node. */
   readonly node?: NodeId
-  /** Of a node that is a twin, the copy that it is put to: the first where absent. */
+  /** If that node is a twin, the copy that it is submitted to. Default: the first. */
   readonly copy?: 'first' | 'second'
-  /** The id of the request. Where absent, the client is the command's place in the list, and the number is 1. */
+  /** The request id. By default the client is the command's index in the list, and the sequence number is 1. */
   readonly request?: RequestId
 }
 
@@ -81,7 +81,7 @@ const replyIdentity: Identity<Reply> = {
   },
 }
 
-/** What all nodes of an exploration share: the values that they send to each other or to disk, and the rules of the world. */
+/** What all nodes of an exploration share: the interned messages and records, and the rules of the world. */
 export class SharedWorld {
   readonly nodes: readonly NodeId[]
   readonly clock: ClockModel
@@ -89,7 +89,7 @@ export class SharedWorld {
   readonly positions: PositionModel
   readonly liars: readonly NodeId[]
   readonly commands: readonly Required<Omit<ExploredCommand, 'node' | 'copy'>>[]
-  /** A value is a function of its key. So it does not matter which order of events put it there. */
+  /** A value depends only on its key, so it does not matter which interleaving stored it. */
   readonly arena = new Map<string, unknown>()
   readonly envelopes: Envelopes
   readonly replies = new ValueTable<Reply>(replyIdentity)
@@ -101,7 +101,7 @@ export class SharedWorld {
   readonly #record: Type<unknown>
   readonly #records: ValueTable<unknown>
   readonly #sealOfCommand: (command: unknown) => number
-  /** By command, the hash of its content, for those that were ever put to a node. */
+  /** By command: the hash of its contents, once it has been submitted. */
   readonly #commandSeals: number[] = []
 
   constructor(nodeClass: AnyNodeClass, rules: WorldRules) {
@@ -128,13 +128,13 @@ export class SharedWorld {
     this.#sealOfCommand = (asked) => contentHash((writer) => command.write(writer, asked))
   }
 
-  /** The number for the next outcome of a step. */
+  /** The id of the next step outcome. */
   nextOutcome(): number {
     this.#outcomes += 1
     return this.#outcomes - 1
   }
 
-  /** What a client asks for, to be put to a node. */
+  /** The command at this index, to be submitted to a node. */
   asked(place: number): SharedWorld['commands'][number] {
     const asked = this.commands[place]
     if (!asked) throw new RangeError(`no command ${place}`)
@@ -142,7 +142,7 @@ export class SharedWorld {
     return asked
   }
 
-  /** Whether no node has changed a command in place. This must be checked, since bytes cannot be frozen. */
+  /** Whether no node has mutated a command. Byte arrays cannot be frozen, so this must be checked. */
   isCommandUnchanged(place: number): boolean {
     return this.#sealOfCommand(this.commands[place]?.command) === this.#commandSeals[place]
   }
@@ -155,7 +155,7 @@ export class SharedWorld {
     return place
   }
 
-  /** The place of a record. The record is frozen: a node that changes it later throws. */
+  /** Interns a record and returns its id. The record is frozen, so a node that mutates it later throws. */
   recordPlace(record: unknown): number {
     checkNothingForgotten(this.#record, record, 'record')
     return this.#records.place(record, (kept) => {
@@ -164,7 +164,7 @@ export class SharedWorld {
     })
   }
 
-  /** The place of a record that names nodes by other numbers. */
+  /** The id of the same record after the nodes are renumbered. */
   renamedRecord(place: number, renaming: Renaming): number {
     return this.recordPlace(this.#record.rename(this.record(place), renaming))
   }

@@ -1,28 +1,28 @@
 import type { RequestId } from '../../model/identity.ts'
 import type { Output, Reply } from '../../model/output.ts'
 
-/** One way that a step of one node can go. */
+/** The effect of one step of one node, for one combination of random draws. */
 export interface StepWay {
-  /** The place of the node's state after the step. */
+  /** The id of the local state after the step. */
   readonly next: number
-  /** The envelopes that left, as places in ascending order. */
+  /** The ids of the envelopes sent, in ascending order. */
   readonly sent: readonly number[]
   readonly outputs: readonly Output[]
   readonly replies: readonly Reply[]
-  /** What the step drew at random, where it had a choice. */
+  /** The values that the step drew, if it had a choice. */
   readonly drawn: readonly number[]
-  /** What the protocol threw, if it did: then the step did not end. */
+  /** The error that the protocol threw, if any. The step then did not complete. */
   readonly thrown: string | undefined
 }
 
 export interface StepOutcome extends StepWay {
-  /** No two outcomes of an exploration have the same number, whatever the node, its state and the event. */
+  /** Unique among all outcomes of an exploration, across nodes, states and events. */
   readonly number: number
   /** The client's request that the step handed to the node, if any. */
   readonly invoked: RequestId | undefined
 }
 
-/** Outcomes are kept for good, and most of their lists are empty. So these share one. */
+/** Outcomes are never freed and most of their lists are empty, so they share one empty list. */
 const empty: readonly never[] = []
 const compact = <T>(list: readonly T[]): readonly T[] => (list.length === 0 ? empty : list.slice())
 

@@ -1,22 +1,22 @@
 import { finish, mix } from '../../model/schema/hash.ts'
 import type { LocalEvent } from './local-event.ts'
 
-/** As long as there are no more steps than this, all are taken again with each new one. */
+/** Up to this many steps, each new step causes all earlier ones to be rerun. */
 const first = 16
-/** Up to so many steps, each new one has an earlier one taken again. After that, only one new step in `later` does. */
+/** Up to this many steps, each new step causes one rerun. After that, only one new step in `later` does. */
 const closely = 512
 const later = 8
 
 /**
- * Chooses which steps of a node are taken once more, later and between other steps. This finds protocols
- * that keep something where no host sees it (a module variable, an object that nodes share), and those
- * that make random choices of their own: they will not do the same twice.
+ * The determinism check: chooses steps of a node to rerun later, between other steps. This detects protocols
+ * that keep state outside their schema (a module variable, an object shared between nodes) or use their own
+ * randomness, because they do not behave the same way twice.
  */
 export class StepsTakenAgain {
   readonly #locals: number[] = []
   readonly #events: LocalEvent[] = []
 
-  /** Adds a step that was taken for the first time, and tells which ones to take again. */
+  /** Records a new step, and returns the steps to rerun. */
   add(local: number, event: LocalEvent, take: (local: number, event: LocalEvent) => void): void {
     const count = this.#locals.push(local)
     this.#events.push(event)

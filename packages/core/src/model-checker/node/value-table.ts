@@ -1,24 +1,24 @@
 import { UnsoundProtocol } from './unsound-protocol.ts'
 
-/** What tells values apart. Equal values have equal hashes. */
+/** How values are compared. Equal values have equal hashes. */
 export interface Identity<T> {
   hash(value: T): number
   equal(left: T, right: T): boolean
   /**
-   * A hash of all that the value contains, computed anew at every call. It is for values that protocols
-   * make: it shows when one was changed in place, and when their equality overlooks a part.
+   * A hash of the value's full contents, recomputed on every call. For values that protocols create, it
+   * detects mutation, and an equality that ignores a part.
    */
   seal?(value: T): number
 }
 
 /**
- * Distinct values, each known by its place: a small number that stands for it everywhere. A hash only
- * finds the candidates, and equality decides.
+ * An interning table: gives each distinct value a small integer id. A hash finds candidates, and equality
+ * decides.
  */
 export class ValueTable<T> {
   readonly #identity: Identity<T>
   readonly #values: T[] = []
-  /** By place, the `seal` of each value when it was kept. Empty if the identity has none. */
+  /** By id: the `seal` of each value when it was interned. Empty if the identity has no `seal`. */
   readonly #seals: number[] = []
   readonly #placesByHash = new Map<number, number[]>()
 
@@ -36,7 +36,10 @@ export class ValueTable<T> {
     return value
   }
 
-  /** The place of an equal value, or of this one. Where `value` will go on changing, `keep` makes the copy that is stored. */
+  /**
+   * Returns the id of a value, adding it if it is new. If the caller will mutate `value`, `keep` makes the
+   * stored copy.
+   */
   place(value: T, keep?: (value: T) => T): number {
     const hash = this.#identity.hash(value)
     const places = this.#placesByHash.get(hash)
@@ -54,13 +57,13 @@ export class ValueTable<T> {
     return place
   }
 
-  /** Whether the value is still what it was when it was kept. */
+  /** Whether the value is unchanged since it was interned. */
   isUnchanged(place: number): boolean {
     const { seal } = this.#identity
     return !seal || seal(this.#values[place] as T) === this.#seals[place]
   }
 
-  /** @throws UnsoundProtocol where two values are equal but their contents differ */
+  /** @throws UnsoundProtocol if two values compare equal but their contents differ */
   #checkSame(place: number, value: T): void {
     const { seal } = this.#identity
     if (!seal || seal(value) === this.#seals[place] || !this.isUnchanged(place)) return

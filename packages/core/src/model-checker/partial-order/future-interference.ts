@@ -18,30 +18,32 @@ import { layoutOf, type StateLayout } from '../world/state-layout.ts'
 
 const absent = -1
 
-/** What events use that others may use too. Events that use the same do not commute. */
+/** The shared resources that events use. Events that use the same resource do not commute. */
 export interface Demands {
   /** One bit for each word of a state that counts the uses of a bound. */
   budgets: number
   /** One bit for each command. */
   commands: number
-  /** Whether anything leaves a trace in the history. */
+  /** Whether any event is visible, that is, changes the history. */
   observed: boolean
 }
 
-/** What all nodes but one could do from a state on, by the steps that are known. */
+/** What all nodes but one could do from a state, according to the known steps. */
 interface OthersFuture {
   readonly demands: Demands
-  /** Whether they could send that one node a new message: one that is not in flight yet, and that it would not ignore. */
+  /**
+   * Whether they could send that node a new message: one that is not in flight yet, and that it would not
+   * ignore.
+   */
   readonly sendNews: boolean
 }
 
 /**
- * What nodes could do from a state of the world on that would interfere with the events of one node. It is
- * computed from the steps that are known, and may contain too much, but never too little:
- *
- * - A node may get into every state that a chain of known steps leads to.
+ * Over-approximates what other nodes could do, from a given state, that would interfere with the events of
+ * one node. It uses the steps known so far:
+ * - A node may reach every local state that a chain of known steps leads to.
  * - A message that is sent in any of these states may be delivered in any other, any number of times.
- * - Whether the states of different nodes can occur together is not considered.
+ * - Local states of different nodes are assumed to occur in any combination.
  */
 export class FutureInterference<N extends AnyNode> {
   readonly #setting: Setting<N>
@@ -50,21 +52,21 @@ export class FutureInterference<N extends AnyNode> {
   readonly #bounded: BoundedEvents<N>
   readonly #addressees: Addressees
 
-  // The state in question.
+  // The state being analysed.
   #words: Int32Array = new Int32Array(0)
   #start = 0
   #stop = 0
 
-  // What could happen, by place: the states that the node there could get into, and events that could happen to it.
+  // By slot: the local states that the node could reach, and the events that could happen to it.
   #question = 0
   readonly #locals: number[][]
   readonly #events: LocalEvent[][]
-  /** By place and the node's state, the number of the last question in which the state was met. */
+  /** By slot and local state: the last query that reached the state. */
   readonly #metLocals: number[][]
-  /** By place, how many of the states and of the events were combined already. */
+  /** By slot: how many of the states and events have been combined. */
   readonly #localsDone: number[]
   readonly #eventsDone: number[]
-  /** By envelope, the number of the last question in which it was met. */
+  /** By envelope: the last query that reached it. */
   readonly #metEnvelopes: number[] = []
   #demands: Demands = noDemands()
   #left = absent
@@ -83,14 +85,14 @@ export class FutureInterference<N extends AnyNode> {
     this.#eventsDone = setting.nodes.map(() => 0)
   }
 
-  /** Looks at the state whose vector is in `words`. */
+  /** Selects the state whose vector is in `words`. */
   lookAt(words: Int32Array, start: number, stop: number): void {
     this.#words = words
     this.#start = start
     this.#stop = stop
   }
 
-  /** How many transitions the node at `place` can take now. Adds what they demand to `demands`. */
+  /** Counts the enabled transitions of the node in `slot`, and adds their resources to `demands`. */
   transitionsAt(place: number, demands: Demands): number {
     const node = this.#setting.nodes[place] as ExploredNode<N>
     const local = this.#localOf(place)
@@ -113,7 +115,7 @@ export class FutureInterference<N extends AnyNode> {
     return count
   }
 
-  /** All that the other nodes could do while the node at `place` takes no step. */
+  /** Everything that the other nodes could do while the node in `slot` takes no step. */
   others(place: number): OthersFuture {
     this.#question += 1
     this.#left = place
@@ -138,7 +140,7 @@ export class FutureInterference<N extends AnyNode> {
     return { demands: this.#demands, sendNews: this.#sendNews }
   }
 
-  /** Combines every event with every state of each node, until nothing new comes up, or news is sent. */
+  /** Combines every event with every state of each node, until a fixed point or until a new message is sent. */
   #combineAll(): void {
     this.#localsDone.fill(0)
     this.#eventsDone.fill(0)
@@ -215,7 +217,7 @@ export class FutureInterference<N extends AnyNode> {
     this.#noteDisturbances(this.#demands)
   }
 
-  /** Whether a message would be a new event for the node that is left out, if it were sent to it. */
+  /** Whether a message would be a new event for the excluded node. */
   #isNews(envelope: number): boolean {
     for (let at = this.#start + this.#layout.envelopeWords; at < this.#stop; at += 1) {
       if (this.#words[at] === envelope) return false
@@ -229,7 +231,7 @@ export class FutureInterference<N extends AnyNode> {
     return outcomes?.some((outcome) => this.#matters(this.#left, local, event, outcome)) ?? true
   }
 
-  /** Takes a step that can happen now. Returns how many transitions it is. */
+  /** Takes an enabled step. Returns the number of its transitions. */
   #takeNow(place: number, event: LocalEvent, demands: Demands): number {
     const local = this.#localOf(place)
     let count = 0
@@ -241,7 +243,7 @@ export class FutureInterference<N extends AnyNode> {
     return count
   }
 
-  /** Whether a way that a step can go is a transition at all. */
+  /** Whether an outcome counts as a transition. */
   #matters(place: number, local: number, event: LocalEvent, outcome: StepOutcome): boolean {
     const { self } = this.#nodes[place] as ExploredNode<N>
     return isTransition(this.#setting, self, local, event, outcome)
@@ -257,14 +259,14 @@ export class FutureInterference<N extends AnyNode> {
     demands.observed = histories.leavesTrace(self, envelope, outcome)
   }
 
-  /** Notes which command an event puts, or which bound it uses up. This does not depend on its outcome. */
+  /** Records the command or bound that an event consumes. This does not depend on its outcome. */
   #noteUses(place: number, event: LocalEvent, demands: Demands): void {
     const kind = kindOf(event)
     if (kind === 'propose') demands.commands |= 1 << argumentOf(event)
     else if (kind !== 'deliver') demands.budgets |= bitOf(this.#bounded.budgetOf(place, event))
   }
 
-  /** Notes that a message may be lost, or be duplicated. Returns how many of the two are possible. */
+  /** Records that a message may be lost or duplicated. Returns how many of the two are enabled. */
   #noteDisturbances(demands: Demands): number {
     const { losses, duplications } = this.#setting.budgets
     let count = 0

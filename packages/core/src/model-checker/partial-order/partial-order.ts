@@ -5,54 +5,54 @@ import { UnsoundReduction } from '../world/unsound-reduction.ts'
 import { type Demands, FutureInterference, noDemands } from './future-interference.ts'
 
 /**
- * Partial order reduction. Events of different nodes commute, so most orders of events lead to the same.
- * In a state it is often enough to explore the events of one node, and to leave the events of all others
- * for later (a persistent set: Godefroid, Partial-Order Methods for the Verification of Concurrent
- * Systems, 1996).
+ * Partial-order reduction with persistent sets (Godefroid, Partial-Order Methods for the Verification of
+ * Concurrent Systems, 1996). Events of different nodes commute, so most interleavings lead to the same state.
+ * It is often enough to explore the events of one node in a state, and to postpone all others.
  *
- * **Which node.** Let T be all events that can happen to node i now, including deliveries to it, and
- * losses and duplications of messages to it. Two events depend on each other if they happen to the same
- * node, use up the same bound or the same command, or both leave a trace in the history. T is enough if
- * the other nodes can do nothing before T that depends on T. That means: they do not demand what T
- * demands, and they do not send i a message whose delivery is not in T already.
+ * **Choosing the node.** Let T be all enabled events of node i, including deliveries to it, and losses and
+ * duplications of messages to it. Two events are dependent if they happen to the same node, consume the same
+ * bound or command, or are both visible (change the history). T is persistent if the other nodes can do
+ * nothing before T that depends on T. That is, they use none of T's resources, and they send i no message
+ * whose delivery is not already in T.
  *
- * **What the others can do** is computed from the steps that are known (`FutureInterference`). When a
- * node takes a step that was not known, earlier choices may have been wrong. So once all states are
- * expanded, every choice is reviewed, and where it is not enough any more, what it left out is explored.
- * This is repeated until a whole review, and the exploring that it caused, have shown no new step. In the
- * end every choice is right by all steps that are known (`ReducedExpansion`). Of a step that is not known
- * one thing is known all the same: which bound or command it would use up. That must count, because the
- * step may never become known once T has used the bound or the command up.
+ * **What the other nodes can do** is computed from the known steps (`FutureInterference`). A newly discovered
+ * step may invalidate earlier choices. So once all states are expanded, every choice is reviewed, and if a
+ * set is no longer persistent, the omitted events are explored. This repeats until a full review, and the
+ * exploration that it causes, discover no new step. At the end every choice is valid for all known steps
+ * (`ReducedExpansion`).
  *
- * **Why that is enough**, though not every step of the full graph was taken. Claim: for every state s of
- * the reduced graph, and every sequence w of events from s in the full graph, (1) the steps of w are
- * known, and (2) the reduced graph has a sequence from s that is w, perhaps with more events after it, up
- * to the order of independent events. The proof is by induction on the length of w, and for the same
- * length on how many states were found after s:
+ * Even for an unknown step, it is known which bound or command it would consume. That must be counted,
+ * because the step may never be discovered once T has consumed the bound or command.
  *
- * - If all events of s are explored: take the first event of w, and go on from the state that it leads to.
- * - If T was chosen: some t in T leads to a state s′ that was found after s. (The search makes sure of
- *   that. Where there is no such t, it explores all events of s. Otherwise events could be put off for
- *   ever, round a cycle.) Let p be the part of w before its first event of node i, or all of w if it has
- *   none. The events of p are of other nodes, and t uses up nothing that they need. So each is possible
- *   after t too, by the same step, and p is a sequence from s′. The claim holds for p and s′, since p is
- *   shorter than w, or s′ was found after s. So the steps of p are known and were considered, nothing in
- *   p depends on T, and no message in p is news to i.
- *   If p is all of w, then t, followed by the sequence that the claim gives for p from s′, shows (2).
- *   If not, the next event u of w is in T, since i is unchanged and got no news. u commutes with p. So
- *   take u first, and then the rest of w, which is shorter than w.
+ * **Soundness**, although not every step of the full graph is taken. Claim: for every state s of the reduced
+ * graph, and every sequence w of events from s in the full graph, (1) the steps of w are known, and (2) the
+ * reduced graph has a sequence from s that equals w, possibly extended, up to the order of independent
+ * events. The proof is by induction on the length of w, and for equal lengths on the number of states found
+ * after s:
  *
- * **What is preserved**: every step that a node takes in any of its own states; the order of steps that
- * leave a trace in the history; every state in which nothing can happen any more. So all histories, all
- * errors that protocols throw and all ends are reached. Other states are left out. So an invariant of the
- * nodes can be decided only if it is `stable`: once broken, it stays broken.
+ * - If s is fully expanded: take the first event of w, and continue from its successor.
+ * - If T was chosen: some t in T leads to a state s′ that was found after s. (This is the cycle proviso. If
+ *   there is no such t, the search expands s fully; otherwise events could be postponed forever around a
+ *   cycle.) Let p be the prefix of w before its first event of node i, or all of w if it has none. The events
+ *   of p belong to other nodes, and t consumes nothing that they need. So each is still enabled after t, with
+ *   the same step, and p is a sequence from s′. The claim holds for p and s′, since p is shorter than w, or
+ *   s′ was found after s. So the steps of p are known and were considered, nothing in p depends on T, and p
+ *   sends i no new message.
+ * - If p is all of w, then t, followed by the sequence that the claim gives for p from s′, shows (2).
+ *   Otherwise the next event u of w is in T, since i is unchanged and has no new message. u commutes with p.
+ *   So take u first, and then the rest of w, which is shorter than w.
+ *
+ * **What is preserved**: every step that a node takes in any local state, the order of visible steps, and
+ * every terminal state. So the search reaches all histories, all errors that protocols throw, and all
+ * terminal states. Other states may be skipped, so an invariant over the nodes can be checked only if it is
+ * `stable`: once violated, it stays violated.
  */
 export class PartialOrder<N extends AnyNode> {
   readonly #future: FutureInterference<N>
   readonly #places: number
   #hasLearned = false
 
-  /** @throws UnsoundReduction where the reduction would not preserve what is asked for */
+  /** @throws UnsoundReduction if the reduction would not preserve the properties to check */
   constructor(setting: Setting<N>) {
     checkPreserved(setting)
     this.#future = new FutureInterference(setting)
@@ -69,12 +69,12 @@ export class PartialOrder<N extends AnyNode> {
     this.#hasLearned = false
   }
 
-  /** Whether a new step was taken since the latest review began. Then earlier choices may be wrong. */
+  /** Whether a new step was discovered since the last review began, which may invalidate earlier choices. */
   get hasLearned(): boolean {
     return this.#hasLearned
   }
 
-  /** Whether the events of the node at `place`, which were enough in a state, still are by all that is known now. */
+  /** Whether the events of the node in `slot` are still a persistent set in this state, given all known steps. */
   isStillEnough({ states }: StateSpace<N>, state: number, place: number): boolean {
     this.#future.lookAt(states.wordsOf(state), states.start(state), states.stop(state))
     const demands = noDemands()
@@ -82,7 +82,7 @@ export class PartialOrder<N extends AnyNode> {
     return this.isEnough(place, demands)
   }
 
-  /** The place of a node whose events are enough in a state: one with the fewest. Undefined if there is none. */
+  /** The slot of the node with the smallest persistent set in this state, or undefined if no node has one. */
   choose({ states }: StateSpace<N>, state: number): number | undefined {
     this.#future.lookAt(states.wordsOf(state), states.start(state), states.stop(state))
     const candidates: { readonly place: number; readonly count: number; demands: Demands }[] = []
@@ -96,7 +96,10 @@ export class PartialOrder<N extends AnyNode> {
     return candidates.find(({ place, demands }) => this.isEnough(place, demands))?.place
   }
 
-  /** Whether the others can do nothing first that depends on the events of the node at `place`, or gives it a new one. */
+  /**
+   * Whether the events of the node in `slot` are persistent: no other node can first conflict with them or
+   * add one.
+   */
   isEnough(place: number, demands: Demands): boolean {
     const others = this.#future.others(place)
     return (

@@ -6,29 +6,29 @@ import type { Visitor } from '../states/visitor.ts'
 import { IntList } from '../tables/int-list.ts'
 import { PartialOrder } from './partial-order.ts'
 
-/** Stands for a node where the events of all nodes were explored. */
+/** Takes the place of a slot for a state that was fully expanded. */
 const everybody = -1
 
 /**
- * Expands the states of a search that leaves out orders of events. For each state it remembers the node
- * whose events alone were explored. A choice that was made while fewer steps were known may have been
- * wrong. So once all states are expanded, every choice is reviewed, and what is missing is explored.
+ * Expands states under partial-order reduction. For each state it records the node whose events were chosen
+ * as the persistent set. A choice that was made when fewer steps were known may be wrong. So once all states
+ * are expanded, every choice is reviewed and the missing events are explored.
  */
 export class ReducedExpansion<N extends AnyNode> implements Visitor {
   readonly #space: StateSpace<N>
   readonly #places: number
   readonly #partialOrder: PartialOrder<N>
-  /** By state, the place of the node whose events were enough. */
+  /** By state: the slot of the chosen node. */
   readonly #choices = new IntList()
   /** How many states the current review has looked at. */
   #reviewed = 0
   #isReviewing = false
-  /** Is told of the transitions. */
+  /** Receives the transitions. */
   #visitor: Visitor | undefined = undefined
-  /** Of the states that the expanded one leads to, the one that was found last. */
+  /** The highest state id among the successors of the expanded state. */
   #latest = -1
 
-  /** @throws UnsoundReduction where the reduction would not preserve what is asked for */
+  /** @throws UnsoundReduction if the reduction would not preserve the properties to check */
   constructor(setting: Setting<N>, space: StateSpace<N>) {
     this.#space = space
     this.#places = setting.nodes.length
@@ -39,7 +39,7 @@ export class ReducedExpansion<N extends AnyNode> implements Visitor {
     return this.#choices.bytes
   }
 
-  /** Expands the next state. States must come in the order of their numbers. */
+  /** Expands the next state. States must come in order of their ids. */
   expand(state: number, visitor: Visitor): void {
     this.#visitor = visitor
     const place = this.#partialOrder.choose(this.#space, state)
@@ -53,14 +53,14 @@ export class ReducedExpansion<N extends AnyNode> implements Visitor {
     }
   }
 
-  /** Whether any choice may have been wrong. To be asked once all states are expanded. */
+  /** Whether any choice may be wrong. Valid once all states are expanded. */
   get hasToReview(): boolean {
     return this.#isReviewing || this.#partialOrder.hasLearned
   }
 
   /**
-   * Reviews the choice at the next state. If it is not enough any more, explores what it left out.
-   * @param expanding is called with the state before the visitor is told of transitions from it
+   * Reviews the choice at the next state, and explores the omitted events if it is no longer persistent.
+   * @param expanding called with the state before the visitor receives its transitions
    */
   review(visitor: Visitor, expanding: (state: number) => void): void {
     if (!this.#isReviewing) {
@@ -94,8 +94,8 @@ export class ReducedExpansion<N extends AnyNode> implements Visitor {
   }
 
   /**
-   * Explores the events of one node. Returns whether they lead to a state that was found after this one.
-   * If not, the events of the others must be explored too: they could be put off for ever, round a cycle.
+   * Explores the events of one node, and returns whether they lead to a state that was found after this one.
+   * If not, the state must be fully expanded, or other events could be postponed forever (the cycle proviso).
    */
   #expandOnly(state: number, place: number): boolean {
     this.#latest = -1

@@ -5,25 +5,26 @@ import type { ExploreOptions } from '../setup/options.ts'
 import { DepthFirst } from './depth-first.ts'
 
 const defaultHashes = 3
-/** The largest array. Its bits are numbered by 32-bit numbers. */
+/** The size limit of the array, whose bits have 32-bit indexes. */
 const maxBytes = 2 ** 29
 const minimumBytes = 8
 
 export interface BitstateMemory {
-  /** For the array of bits, at most 512 MiB. The array takes the largest power of two that fits. */
+  /** Memory for the bit array, at most 512 MiB. It is rounded down to a power of two. */
   readonly bytes: number
-  /** How many bits stand for a state; 3 where absent. */
+  /** The number of bits set per state. Default: 3. */
   readonly hashes?: number
 }
 
 /**
- * A depth-first search for worlds that do not fit into memory. For each state it sets a few bits in one
- * array. If all bits of a state are set already, the state counts as seen (Holzmann, An Analysis of
- * Bitstate Hashing, 1998). A violation that it finds is real. If it finds none, that proves nothing, so
- * its verdict is `inconclusive`; the result says how much was probably missed.
+ * Bitstate hashing: a depth-first search for state spaces that do not fit in memory. Each state sets a few
+ * bits in one array, and counts as visited if all of them are already set (Holzmann, An Analysis of Bitstate
+ * Hashing, 1998).
  *
- * @throws RangeError for a memory that is too small or too large, and for a bound of the depth: the bits
- * do not tell whether a state was reached by a longer path before
+ * A violation that it finds is real. Finding none proves nothing, so the verdict is then `inconclusive`, with
+ * an estimate of the fraction missed.
+ * @throws RangeError if the memory is too small or too large, or if the depth is bounded: the bits do not
+ *   record whether a state was reached by a longer path before
  */
 export function bitstate<N extends AnyNode>(
   options: ExploreOptions<N>,
@@ -35,14 +36,14 @@ export function bitstate<N extends AnyNode>(
   return new DepthFirst(options, { visited: new BitArray(bytes, hashes), begins: true })
 }
 
-/** The bits of all states seen, in one array (Bloom, 1970). */
+/** The visited set as a Bloom filter (Bloom, 1970). */
 class BitArray implements Visited {
   readonly #words: Int32Array
   readonly #mask: number
   readonly #hashes: number
   /** How many bits are set. */
   #ones = 0
-  /** The expected number of states that were reached, but taken for others. */
+  /** The expected number of states that were reached but mistaken for visited ones. */
   #omitted = 0
 
   constructor(bytes: number, hashes: number) {
@@ -93,7 +94,10 @@ class BitArray implements Visited {
     }
   }
 
-  /** Called for each new state. Adds how many states are expected to have been missed since the last one, with this share of the bits set. */
+  /**
+   * Called for each new state. Adds the expected number of states missed since the previous one, given the
+   * fraction of bits set.
+   */
   #countOmitted(fill: number): void {
     let taken = 1
     for (let i = 0; i < this.#hashes; i += 1) taken *= fill

@@ -4,19 +4,19 @@ import type { Certainty } from '../fingerprints/certainty.ts'
 import type { ExploreOptions } from '../setup/options.ts'
 import type { ExplorationResult, ExploredViolation } from './exploration.ts'
 
-/** What one search has seen, as plain data. It may be one of several that share what they have seen. */
+/** The counters of one search, as plain data. Several searches may share a visited set. */
 export interface Tally {
-  /** States that it was the first to see. */
+  /** The states that this search visited first. */
   readonly uniqueStates: number
   readonly generatedStates: number
-  /** The most events in a row that it took. */
+  /** The greatest depth reached. */
   readonly depth: number
   /**
-   * How many states were not expanded because of the bound of the depth. A search that finds a shorter
-   * path to such a state takes it off its own count, so the number may be below zero.
+   * The number of states left unexpanded by the depth bound. A search that finds a shorter path to such a
+   * state subtracts it from its own count, so the number may be negative.
    */
   readonly atLimit: number
-  /** Whether no state waits to be expanded. */
+  /** Whether its frontier is empty. */
   readonly exhausted: boolean
   readonly nodeStates: number
   readonly envelopes: number
@@ -26,9 +26,8 @@ export interface Tally {
 }
 
 /**
- * The result of several searches that share what they have seen. Each state was counted by one of them.
- * States of single nodes and messages were counted by every search for itself: of these the result has
- * the largest count.
+ * Combines the results of searches that share a visited set. Each global state was counted by exactly one of
+ * them. Each counted local states and messages separately, so for these the result has the maximum.
  */
 export function tallied<N extends AnyNode>(
   { bounds = {}, sometimes = [] }: Pick<ExploreOptions<N>, 'bounds' | 'sometimes'>,

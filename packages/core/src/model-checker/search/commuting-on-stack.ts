@@ -2,17 +2,20 @@ import type { Commuting } from '../states/visitor.ts'
 import type { StateStore } from '../tables/state-store.ts'
 
 /**
- * Tells a depth-first search which deliveries lead to a state that it reaches in another way, so that it need
- * not build that state and look it up. The states and the count of transitions stay the same.
+ * Tells a depth-first search which deliveries lead to a state that it also reaches another way, so that it
+ * can skip building and looking up that state. The states and the transition count stay the same.
  *
- * Say state s was first reached from p by a step a. Let b be a delivery that a did not send, to a node with a
- * lower place than that of a. Unless both change the history, a and b commute, so it is enough to
- * take b in p, and then a. Either may be left out in its turn. But that cannot go on for ever: b is put off to an
- * earlier state, and a to a step of a higher place. All threads agree on the places, so this holds for them too.
+ * Suppose state s was first reached from p by step a. Let b be a delivery that a did not send, to a node with
+ * a lower slot than a's. Unless both are visible, a and b commute, so it is enough to take b in p, and then
+ * a. Either may be skipped in turn, but not forever: b moves to an earlier state, and a to a step of a higher
+ * slot. All threads agree on slots, so this also holds across threads.
  */
 export class CommutingOnStack implements Commuting {
   readonly #stack: StateStore
-  /** By state, of the step that led to it: the place of its node, the least and greatest envelope sent, and `traces`. */
+  /**
+   * By state, for the step that led to it: its node's slot, the least and greatest envelope sent, and
+   * `visible`.
+   */
   readonly #steps: number[] = [0, 0, 0, 0]
   #expanded = 0
 
@@ -28,12 +31,12 @@ export class CommutingOnStack implements Commuting {
     this.#steps[at + 3] = traces
   }
 
-  /** The top state came from another search. Nothing is left out there. */
+  /** The top state came from another thread, so none of its deliveries is skipped. */
   addForeign(): void {
     this.add(0, 0, 0)
   }
 
-  /** The state at this place of the stack is expanded. */
+  /** Called when the state at this stack index is expanded. */
   goTo(state: number): void {
     this.#expanded = 4 * state
   }

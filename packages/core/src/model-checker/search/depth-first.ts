@@ -17,22 +17,22 @@ import { expanded, left, SearchStack, waiting } from './search-stack.ts'
 import { shortened } from './shortened-path.ts'
 import { stackPath } from './stack-path.ts'
 
-/** For a search that is one of several, which share what they have seen. */
+/** Options for one of several searches that share a visited set. */
 export interface SharedSearch {
   readonly visited: Visited
-  /** True for the one search that begins at the first state. The others begin with nothing, and are handed states. */
+  /** True for the one search that starts at the initial state. The others start empty, and are handed states. */
   readonly begins: boolean
 }
 
 /**
- * Explores every order of events of a small world, within bounds, depth first. It sees the same states
- * as a breadth-first search, but takes far less memory: of a finished state it keeps only a fingerprint
- * of 64 bits. This has a price. Two states with the same fingerprint count as one; the result says how
- * probable that is. And a counterexample may not be a shortest one, though steps that it does not need
- * are removed afterwards.
+ * An exhaustive depth-first search of a small world, within bounds. It visits the same states as
+ * breadth-first search in far less memory, because it keeps only a 64-bit fingerprint of each finished state.
  *
- * If the depth is bounded, a state is expanded again when a shorter path to it is found. Otherwise states
- * that are within the bound only by the shorter path would be missed.
+ * This has two costs. States with the same fingerprint are merged, and the result gives the probability of
+ * that. And a counterexample may not be a shortest one, although unnecessary steps are removed afterwards.
+ *
+ * With a depth bound, a state is expanded again when a shorter path to it is found. Otherwise states that are
+ * within the bound only by the shorter path would be missed.
  */
 export class DepthFirst<N extends AnyNode> implements Visitor {
   readonly commuting: CommutingOnStack | undefined
@@ -47,19 +47,19 @@ export class DepthFirst<N extends AnyNode> implements Visitor {
   #unique = 0
   #generated = 0
   #depth = 0
-  /** How many states are at the bound of the depth by the shortest path so far. They were not expanded. */
+  /** The number of unexpanded states whose shortest known path ends at the depth bound. */
   #atLimit = 0
   /** Whether transitions are counted. They are not when a state is expanded again. */
   #counting = true
-  /** Below this place of the stack, no state waits to be expanded. */
+  /** No state below this stack index is waiting to be expanded. */
   #noneWaitingBelow = 0
   #violation: ExploredViolation | undefined = undefined
-  /** Which states are put on the stack: those that no search has claimed; the first one; the wanted one; none. */
+  /** Which states are pushed: unclaimed ones, the initial one, the wanted one, or none. */
   #admission: 'unclaimed' | 'first' | 'wanted' | 'none' = 'unclaimed'
   #wantedLow = 0
   #wantedHigh = 0
 
-  /** @throws RangeError for options that make no world, saying which */
+  /** @throws RangeError for invalid options */
   constructor(options: ExploreOptions<N>, shared?: SharedSearch) {
     this.#options = options
     this.#setting = plainSettingOf(options)
@@ -76,7 +76,7 @@ export class DepthFirst<N extends AnyNode> implements Visitor {
       this.#space,
       (state) => this.#stack.depths[state] as number,
     )
-    // A bound on the depth, or a table that overlooks states, may close the other way to a state.
+    // With a depth bound or a lossy visited set, the other path to a state may not be taken.
     const isWhole = !Number.isFinite(this.#depthLimit) && this.#visited instanceof FingerprintTable
     this.commuting =
       isWhole && CommutingDeliveries.holdIn(this.#setting)
@@ -86,7 +86,7 @@ export class DepthFirst<N extends AnyNode> implements Visitor {
     else this.#beginWithNothing()
   }
 
-  /** Expands up to so many more states. Returns whether there is anything left to do. */
+  /** Expands up to this many more states. Returns whether work remains. */
   advance(states: number): boolean {
     for (let done = 0; done < states; ) {
       if (this.#finished()) return false
@@ -156,7 +156,7 @@ export class DepthFirst<N extends AnyNode> implements Visitor {
   }
 
   /**
-   * Hands over a waiting state: the one nearest to the first state, since most may follow it.
+   * Gives away a waiting state: the shallowest one, which probably has the largest subtree.
    * @returns the fingerprints on the path to it, two words each; undefined if there is none to spare
    */
   handOver(): Int32Array | undefined {
@@ -171,7 +171,7 @@ export class DepthFirst<N extends AnyNode> implements Visitor {
     return Int32Array.from(way.flatMap((place) => [lows[place] as number, highs[place] as number]))
   }
 
-  /** Goes on from a state that another search has handed over. This one must be exhausted. */
+  /** Continues from a state that another search gave away. This search must be exhausted. */
   takeOver(way: Int32Array): void {
     const stack = this.#stack
     stack.cutTo(1)
@@ -186,7 +186,10 @@ export class DepthFirst<N extends AnyNode> implements Visitor {
     }
   }
 
-  /** Another search has the first state. This one needs it too, since the paths that it is handed begin there. */
+  /**
+   * Another search owns the initial state. This one needs it too, because the paths that it is handed start
+   * there.
+   */
   #beginWithNothing(): void {
     this.#admission = 'first'
     this.#space.begin(onlooker)
@@ -194,7 +197,7 @@ export class DepthFirst<N extends AnyNode> implements Visitor {
     this.#stack.fates[0] = left
   }
 
-  /** Whether a state is to be kept on the stack. */
+  /** Whether to push a state. */
   #admits(low: number, high: number, depth: number): boolean {
     if (this.#admission === 'unclaimed') return this.#claims(low, high, depth)
     if (this.#admission === 'none') return false
@@ -205,7 +208,7 @@ export class DepthFirst<N extends AnyNode> implements Visitor {
     return true
   }
 
-  /** Whether this search is the first to see a state, or the first to reach it by so few events. */
+  /** Whether this search is the first to visit a state, or has found a shorter path to it. */
   #claims(low: number, high: number, depth: number): boolean {
     const claim = this.#visited.claim(low, high, depth)
     switch (claim) {
@@ -244,7 +247,7 @@ export class DepthFirst<N extends AnyNode> implements Visitor {
     if (!moved) this.#judge.judgeSettled(state)
   }
 
-  /** Puts the state after `from` that has this fingerprint on the stack. Returns whether there is one. */
+  /** Pushes the successor of `from` that has this fingerprint. Returns whether there is one. */
   #follow(from: number, low: number, high: number): boolean {
     const { count } = this.#stack
     this.#stack.parent = from

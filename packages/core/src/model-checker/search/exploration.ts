@@ -16,60 +16,65 @@ import type { Step } from '../world/step.ts'
 import { Judge } from './judge.ts'
 import { pathThroughOrbits } from './symmetric-path.ts'
 
-/** A property that does not hold, with a path to where it does not. */
+/** A violated property, with its counterexample. */
 export interface ExploredViolation {
   readonly property: string
   readonly message: string
   readonly nodes: readonly NodeId[]
-  /** A shortest path. If `foundAfter` is given, it may not be the shortest, but each of its steps is needed. */
+  /** A shortest counterexample. If `foundAfter` is set it may not be the shortest, but no step can be removed. */
   readonly path: readonly Step[]
-  /** How many steps the path had when it was found. Given if the search does not find shortest paths. */
+  /** The length of the path before it was shortened. Set only by searches that do not find shortest paths. */
   readonly foundAfter?: number
 }
 
 export interface ExplorationResult {
   /**
-   * `held`: every state within the bounds was seen, and nothing is violated. `inconclusive`: nothing was
-   * violated, but `depth`, `states` or memory ended the search before all was seen.
+   * `held`: every state within the bounds was visited, without a violation. `inconclusive`: no violation was
+   * found, but `depth`, `states` or memory ended the search early.
    */
   readonly verdict: 'held' | 'violated' | 'inconclusive'
-  /** Distinct states of the world, including the first. */
+  /** The number of distinct states, including the initial state. */
   readonly uniqueStates: number
-  /** How many transitions were taken, including those to states that were known, plus one for the first state. */
+  /** The number of transitions taken, including those to visited states, plus one for the initial state. */
   readonly generatedStates: number
-  /** The fewest events that lead to the last state found. If the verdict is `held`, so many events reach every state. */
+  /**
+   * The depth of the last state found. If the verdict is `held`, every state is reachable in this many
+   * events.
+   */
   readonly depth: number
-  /** Whether everything within the bounds was seen. */
+  /** Whether every state within the bounds was visited. */
   readonly complete: boolean
   readonly certainty: Certainty
   readonly bounds: Bounds
-  /** Distinct states of single nodes, of all nodes together. */
+  /** The number of distinct local states, summed over all nodes. */
   readonly nodeStates: number
-  /** Distinct messages, with their senders and addressees. */
+  /** The number of distinct envelopes: messages with their sender and recipient. */
   readonly envelopes: number
   /** The kinds of messages that were sent. Only the breadth-first search reports them. */
   readonly messageKinds?: readonly string[]
-  /** How often a protocol's code was really run for a step. All other steps were remembered. */
+  /** How many times the protocol's code was run. All other steps came from the cache. */
   readonly runs: number
-  /** For each thing that should be possible, how many events lead to the first state that shows it. Undefined if none does. */
+  /** For each `sometimes` property: the depth of the first state that satisfies it, or undefined if none does. */
   readonly sometimes: readonly { readonly property: string; readonly depth: number | undefined }[]
   readonly violation: ExploredViolation | undefined
-  /** Given if the search ended early for another reason than its bounds: there was no memory left. */
+  /** Set if the search ended early because it ran out of memory. */
   readonly endedBy?: 'memory'
-  /** Given if nodes are interchangeable. Then each state counted is an orbit, and `group` is the number of ways to exchange the nodes. */
+  /**
+   * Set under symmetry reduction. Each counted state is then an orbit, and `group` is the number of
+   * permutations.
+   */
   readonly symmetry?: { readonly group: number }
   /**
-   * Given if orders of events were left out that lead to the same. Then `uniqueStates` counts only the
-   * states that were not left out, and a path may not be a shortest one.
+   * Set under partial-order reduction. `uniqueStates` then counts only the states of the reduced graph, and a
+   * counterexample may not be a shortest one.
    */
   readonly reduction?: 'partial-order'
 }
 
 /**
- * Explores every order of events of a small world, within bounds. The search is breadth first, so the
- * first counterexample is a shortest one. It is deterministic: the same options give the same result.
- *
- * @throws RangeError for options that make no world, saying which
+ * Model-checks a small world: explores every interleaving within the bounds. The search is breadth-first, so
+ * the first counterexample is a shortest one. It is deterministic: the same options give the same result.
+ * @throws RangeError for invalid options
  */
 export function explore<N extends AnyNode>(options: ExploreOptions<N>): ExplorationResult {
   const exploration = new Exploration(options)
@@ -77,23 +82,23 @@ export function explore<N extends AnyNode>(options: ExploreOptions<N>): Explorat
   return exploration.result()
 }
 
-/** How far a search has come. */
+/** The progress of a search. */
 export interface SearchProgress {
   readonly uniqueStates: number
-  /** States that were reached, but not expanded yet. */
+  /** The size of the frontier: states that were reached but not yet expanded. */
   readonly waiting: number
-  /** The most events in a row that were taken so far. */
+  /** The greatest depth reached. */
   readonly depth: number
 }
 
-/** Memory is checked after so many states. */
+/** The number of states between memory checks. */
 const statesBetweenLooks = 1024
-/** Memory for one remembered step, with the new state of the node and the new envelopes. 750 bytes were measured. */
+/** Memory per cached step, including its new local state and envelopes. Measured at 750 bytes. */
 const bytesPerRun = 1000
-/** Engines end a process with a larger heap, no matter how much memory the machine has. */
+/** JavaScript engines abort with a larger heap, however much memory the machine has. */
 const maxHeapBytes = 1.5 * 2 ** 30
 
-/** An exploration that is done in slices, so that its caller can show progress and stop it. */
+/** An incremental breadth-first search, so that the caller can show progress and stop it. See `explore`. */
 export class Exploration<N extends AnyNode> implements Visitor {
   readonly commuting: CommutingDeliveries | undefined
   readonly #setting: Setting<N>
@@ -103,11 +108,11 @@ export class Exploration<N extends AnyNode> implements Visitor {
   readonly #states = new VectorTable()
   readonly #space: StateSpace<N>
   readonly #judge: Judge<N>
-  /** By state, the state that it was first reached from. */
+  /** By state: its parent in the search tree. */
   readonly #parents = new IntList()
-  /** States outside the constraint. */
+  /** States that fail the state constraint. */
   readonly #outside = new BitSet()
-  /** Undefined if no orders of events are left out. */
+  /** Undefined without partial-order reduction. */
   readonly #reduced: ReducedExpansion<N> | undefined
   #generated = 0
   #isOutOfMemory = false
@@ -135,7 +140,7 @@ export class Exploration<N extends AnyNode> implements Visitor {
     this.#levelEnd = this.#space.states.count
   }
 
-  /** Expands up to so many more states. Returns whether there is anything left to do. */
+  /** Expands up to this many more states. Returns whether work remains. */
   advance(states: number): boolean {
     for (let expanded = 0; expanded < states; expanded += 1) {
       if (!this.#finished()) this.#expandNext()
@@ -189,7 +194,7 @@ export class Exploration<N extends AnyNode> implements Visitor {
     }
   }
 
-  /** What was seen so far. */
+  /** The result so far. */
   graph(): StateGraph<N> {
     return {
       setting: this.#setting,
@@ -287,13 +292,13 @@ export class Exploration<N extends AnyNode> implements Visitor {
     return states.wordsOf(place).slice(states.start(place), states.stop(place))
   }
 
-  /** The events on the shortest path to a state. The event between two states is found by expanding the first again. */
+  /** The events on the shortest path to a state. Each is recovered by expanding the state before it again. */
   #pathTo(state: number): Step[] {
     const states = this.#statesTo(state)
     return states.slice(1).map((next, i) => stepBetween(this.#space, states[i] as number, next))
   }
 
-  /** The states on the shortest path to a state, from the first one on. */
+  /** The states on the shortest path from the initial state to this one. */
   #statesTo(state: number): number[] {
     const states: number[] = []
     for (let at = state; at >= 0; at = this.#parents.at(at)) states.push(at)

@@ -19,20 +19,20 @@ import { shortened } from './shortened-path.ts'
 import { stackPath } from './stack-path.ts'
 
 export interface GuidedWalks {
-  /** An integer from 0. The same seed gives the same walks. */
+  /** A non-negative integer. The same seed gives the same walks. */
   readonly seed: number
-  /** The steps of all walks together. */
+  /** The total number of steps over all walks. */
   readonly steps: number
-  /** The most events of one walk: 1,000 where absent. A smaller bound of the depth counts. */
+  /** The maximum length of a walk. Default: 1,000, or the depth bound if that is smaller. */
   readonly length?: number
-  /** `any`: every event that can happen is equally likely. This is for comparison. */
+  /** `any`: all enabled events are equally likely, as a baseline for comparison. */
   readonly prefer?: 'unseen' | 'any'
 }
 
 /** Each new state of a large world runs the protocol's code, so this many take a few seconds. */
 const sampleStates = 25_000
 
-/** The quick search of a world that is too large for a quick exhaustive one: always the same random walks. */
+/** Samples a world that is too large for a quick exhaustive search, always with the same random walks. */
 export function sampleWorld<N extends AnyNode>(options: ExploreOptions<N>): Guided<N> {
   const states = Math.min(options.bounds?.states ?? sampleStates, sampleStates)
   return new Guided(
@@ -42,16 +42,17 @@ export function sampleWorld<N extends AnyNode>(options: ExploreOptions<N>): Guid
 }
 
 const defaultLength = 1_000
-/** How likely a state with a known combination of node states is chosen, compared with a new combination. */
+/** The weight of a state whose combination of local states is known, relative to a new combination. */
 const knownWeight = 0.2
 
 /**
- * Random walks from the first state, for worlds so large that a search would see only one corner of them.
- * The walks prefer what is new. A next state is much likelier to be chosen if no walk has seen this
- * combination of node states before. Messages in flight and used bounds do not count for this: with them,
- * nearly every state is new, and to prefer new ones would mean nothing. All possible next states are
- * judged, not only the chosen one. The seed decides everything. A violation that is found is real, but
- * others may be missed.
+ * Random walks from the initial state, for state spaces so large that a systematic search would cover only a
+ * small region.
+ *
+ * The walks prefer novelty: a successor is much more likely to be chosen if no walk has seen its combination
+ * of local states. Messages in flight and bound counters are ignored for this, because with them nearly every
+ * state would be new. All successors are checked, not only the chosen one. The walks depend only on the seed.
+ * A violation that they find is real, but they may miss others.
  */
 export class Guided<N extends AnyNode> implements Visitor {
   readonly #options: ExploreOptions<N>
@@ -65,22 +66,25 @@ export class Guided<N extends AnyNode> implements Visitor {
   readonly #stack: SearchStack<N>
   readonly #space: StateSpace<N>
   readonly #judge: Judge<N>
-  /** Every state that came up. */
+  /** Every state generated. */
   readonly #seen = new FingerprintTable(Number.POSITIVE_INFINITY)
-  /** The combinations of node states. */
+  /** The combinations of local states. */
   readonly #combinations = new VectorTable()
-  /** Those that a walk went through. */
+  /** The combinations that a walk passed through. */
   readonly #walked = new BitSet()
   readonly #nodeWords: number
   #generated = 0
   #depth = 0
   #steps = 0
   #walks = 1
-  /** The weight of each possible next state, in order. A state is chosen with a probability in proportion to it. */
+  /**
+   * The weight of each successor, in order. A successor is chosen with probability proportional to its
+   * weight.
+   */
   readonly #weights: number[] = []
   #violation: ExploredViolation | undefined = undefined
 
-  /** @throws RangeError for options that make no world, saying which */
+  /** @throws RangeError for invalid options */
   constructor(options: ExploreOptions<N>, walks: GuidedWalks) {
     this.#options = options
     this.#setting = plainSettingOf(options)
@@ -103,7 +107,7 @@ export class Guided<N extends AnyNode> implements Visitor {
     this.#space.begin(this)
   }
 
-  /** Takes up to so many more steps. Returns whether there is anything left to do. */
+  /** Takes up to this many more steps. Returns whether work remains. */
   advance(steps: number): boolean {
     for (let taken = 0; taken < steps; taken += 1) {
       if (this.#finished()) return false
@@ -159,7 +163,7 @@ export class Guided<N extends AnyNode> implements Visitor {
     )
   }
 
-  /** Goes on to one of the next states. If there is none, or the walk is long enough, begins the next walk. */
+  /** Moves to a successor. Starts the next walk if there is none, or the walk has reached its maximum length. */
   #takeStep(): void {
     const stack = this.#stack
     const from = stack.count - 1

@@ -17,36 +17,39 @@ export interface Finding {
   readonly property: string
   readonly message: string
   readonly nodes: readonly NodeId[]
-  /** The state that the path leads to; −1 if the protocol threw before there was a first state. */
+  /** The last state of the path; −1 if the protocol threw before the initial state was reached. */
   readonly state: number
   /** One more step after that state, in which the protocol threw. */
   readonly last: Step | undefined
-  /** Given if another state of the same orbit shows the violation: the permutation that leads to it. */
+  /** Set if the violation is in another state of the same orbit: the permutation that maps to that state. */
   readonly permutation: number | undefined
 }
 
 /** A state as its vector. */
 type Vector = ArrayLike<number>
 
-/** Judges the states of a search by the invariants, the constraint, the histories, and what should be possible. */
+/**
+ * Checks the states of a search against the invariants, the state constraint, the history's invariants and
+ * the `sometimes` properties.
+ */
 export class Judge<N extends AnyNode> {
   /** The first violation. */
   finding: Finding | undefined = undefined
-  /** For each thing that should be possible, the depth of the first example. */
+  /** For each `sometimes` property: the depth of its first example. */
   readonly exampleDepths: (number | undefined)[]
   readonly #setting: Setting<N>
   readonly #space: StateSpace<N>
   readonly #depthOf: (state: number) => number
   readonly #layout: StateLayout
-  /** Whether there is anything to check in the nodes of every state. */
+  /** Whether any property looks at the nodes in every state. */
   readonly #looksAtNodes: boolean
-  /** All that invariants can see of a state: the fields of each live node. Each such picture is judged once. */
+  /** Invariants see only the fields of the live nodes, so each distinct combination is checked once. */
   readonly #pictures = new VectorTable()
   readonly #picturesOutside = new BitSet()
-  /** How many histories were judged. */
+  /** The number of histories checked. */
   #historiesJudged = 0
 
-  /** @param depthOf how many events led to a state */
+  /** @param depthOf returns the depth of a state */
   constructor(setting: Setting<N>, space: StateSpace<N>, depthOf: (state: number) => number) {
     this.#setting = setting
     this.#space = space
@@ -57,8 +60,8 @@ export class Judge<N extends AnyNode> {
   }
 
   /**
-   * Checks a new state. Passes over the invariants if a state with the same live nodes was checked.
-   * @returns whether the state is within the constraint
+   * Checks a new state. Skips the invariants if a state with the same live nodes was already checked.
+   * @returns whether the state satisfies the state constraint
    */
   judge(state: number): boolean {
     const within = !this.#looksAtNodes || this.#judgeNodes(state)
@@ -81,12 +84,12 @@ export class Judge<N extends AnyNode> {
     return !this.#picturesOutside.has(picture)
   }
 
-  /** The most bytes that this will take while some more states are judged. */
+  /** An upper bound on the bytes used while some more states are checked. */
   get bytesSoon(): number {
     return this.#pictures.bytesSoon + this.#picturesOutside.bytes
   }
 
-  /** Checks a state in which no message and no disk can change anything. */
+  /** Checks a quiescent state: one in which no delivery or sync changes anything. */
   judgeSettled(state: number): void {
     const { settled, symmetry, histories } = this.#setting
     for (const { property, broken } of histories?.settled ?? []) {
@@ -100,8 +103,8 @@ export class Judge<N extends AnyNode> {
   }
 
   /**
-   * Checks another state of the same orbit. Properties need not be symmetric, since every state of the
-   * orbit can be reached, and every one is judged. A constraint must be symmetric.
+   * Checks another state of the same orbit. Properties need not be symmetric, because every state of the
+   * orbit is reachable and is checked. A state constraint must be symmetric.
    */
   #judgeImage(state: number, permutation: number, within: boolean): void {
     const { invariants, constraint } = this.#setting
@@ -116,13 +119,13 @@ export class Judge<N extends AnyNode> {
     if (!within) this.#picturesOutside.add(picture)
   }
 
-  /** The protocol threw on the way from a state. */
+  /** Records that the protocol threw in a transition from this state. */
   judgeThrown(message: string, node: NodeId, state: number, last: Step | undefined): void {
     const found = { property: 'assertion', message: `node ${node}: ${message}`, nodes: [node] }
     this.finding ??= { ...found, state, last, permutation: undefined }
   }
 
-  /** Judges the histories that are new since the last state. They came about on the way to this one. */
+  /** Checks the histories that are new since the last state. They arose in the transition to this one. */
   #judgeHistories(state: number): void {
     const { histories } = this.#setting
     if (!histories) return
@@ -137,7 +140,10 @@ export class Judge<N extends AnyNode> {
     }
   }
 
-  /** The permutation that leads from a state to the one of its orbit that has this history. Undefined if the state itself has it. */
+  /**
+   * The permutation that maps a state to the member of its orbit that has this history. Undefined if the
+   * state itself has it.
+   */
   #imageWith(state: number, history: number): number | undefined {
     if (this.#space.history(state) === history) return undefined
     const found = this.#setting.symmetry?.permutations.findIndex(
@@ -156,7 +162,7 @@ export class Judge<N extends AnyNode> {
     }
   }
 
-  /** Whether a state of the orbit shows what should be possible. */
+  /** Whether any state of the orbit satisfies a `sometimes` property. */
   #isExample(wanted: Sometimes<N>, state: number): boolean {
     if (wanted.holds(this.#viewOf(this.#vectorOf(state)))) return true
     return (
@@ -166,7 +172,7 @@ export class Judge<N extends AnyNode> {
     )
   }
 
-  /** @param permutation if given, leads to another state of the same orbit, which is returned instead */
+  /** @param permutation if given, is applied to the state first */
   #vectorOf(state: number, permutation?: number): Vector {
     const { states } = this.#space
     const start = states.start(state)
@@ -218,7 +224,7 @@ export class Judge<N extends AnyNode> {
     return live
   }
 
-  /** @param permutation if given, leads to another state of the same orbit, which is checked instead */
+  /** @param permutation if given, is applied to the state first */
   #check(invariants: readonly Invariant<N>[], state: number, permutation?: number): void {
     if (this.finding || invariants.length === 0) return
     const live = this.#liveNodes(this.#vectorOf(state, permutation))

@@ -2,32 +2,32 @@ import type { AnyNode } from '../../model/machine.ts'
 import type { Fingerprints } from '../fingerprints/fingerprint.ts'
 import type { StateStore } from '../tables/state-store.ts'
 
-/** The fate of a state that waits to be expanded. */
+/** The status of a state that is waiting to be expanded. */
 export const waiting = 0
-/** The fate of a state that is being expanded, or was. */
+/** The status of a state that is being expanded, or has been. */
 export const expanded = 1
-/** The fate of a state that is not expanded here: nothing is to follow it, or another search expands it. */
+/** The status of a state that this search will not expand: it is cut off, or another search expands it. */
 export const left = 2
 export type Fate = typeof waiting | typeof expanded | typeof left
 
 const nowhere = -1
 
 /**
- * The states that a depth-first search keeps: those on the path from the first state to the current one,
- * and those next to this path that still wait to be expanded.
+ * The stack of a depth-first search: the path from the initial state to the current one, and the successors
+ * along it that are waiting to be expanded.
  */
 export class SearchStack<N extends AnyNode> implements StateStore {
   count = 0
   added = false
   end = 0
-  /** By place, the place of the state from which each was reached; below zero for the first. */
+  /** By stack index: the index of the state's parent; negative for the initial state. */
   readonly parents: number[] = []
-  /** By place, how many events led to the state by this path. */
+  /** By stack index: the state's depth on this path. */
   readonly depths: number[] = []
   readonly fates: Fate[] = []
   readonly lows: number[] = []
   readonly highs: number[] = []
-  /** The place of the state that is being expanded. */
+  /** The index of the state being expanded. */
   parent = nowhere
   /** If true, no state is kept. */
   closed = false
@@ -36,7 +36,7 @@ export class SearchStack<N extends AnyNode> implements StateStore {
   readonly #fingerprints: Fingerprints<N>
   readonly #admits: (low: number, high: number, depth: number) => boolean
 
-  /** @param admits whether to keep the state with this fingerprint, which so many events led to */
+  /** @param admits decides whether to keep a state, given its fingerprint and depth */
   constructor(
     fingerprints: Fingerprints<N>,
     admits: (low: number, high: number, depth: number) => boolean,
@@ -54,7 +54,7 @@ export class SearchStack<N extends AnyNode> implements StateStore {
     return this.#words
   }
 
-  /** @returns the place, or −1 where the state is not kept */
+  /** @returns the stack index, or −1 if the state is not kept */
   enter(length: number): number {
     const fingerprints = this.#fingerprints
     fingerprints.take(this.#words, this.end, length)
@@ -86,13 +86,13 @@ export class SearchStack<N extends AnyNode> implements StateStore {
     return this.#starts[place + 1] as number
   }
 
-  /** Whether the state that was entered last equals the one at a place. It need not have been kept. */
+  /** Whether the state entered last, kept or not, equals the one at this index. */
   isLatest(place: number): boolean {
     const { low, high } = this.#fingerprints
     return this.lows[place] === low && this.highs[place] === high
   }
 
-  /** Removes all states from a place on, except one of them, which moves to that place. */
+  /** Removes all states from an index on, except one, which moves to that index. */
   keepOnly(kept: number, place: number): void {
     const start = this.start(kept)
     const stop = this.stop(kept)
@@ -105,13 +105,13 @@ export class SearchStack<N extends AnyNode> implements StateStore {
     this.#starts[this.count] = this.end
   }
 
-  /** Removes states from the top until so many are left. */
+  /** Pops states until this many are left. */
   cutTo(count: number): void {
     this.count = count
     this.end = this.#starts[count] as number
   }
 
-  /** The states on the path to a state, with this state, but without the first one. */
+  /** The states on the path to a state, including it and excluding the initial state. */
   wayTo(place: number): number[] {
     const way: number[] = []
     for (

@@ -13,11 +13,9 @@ const maxSteps = 20_000_000
 const maxStates = 50_000
 
 /**
- * The same violation, with every step removed that it does not need. At the end of the path the same
- * property is broken, and no single step can be left out. (A shorter path may exist that has other
- * steps.) First the path is taken again as it was found, in a new world.
- *
- * @throws Error if it does not lead to a state that breaks the property
+ * Minimizes a counterexample: the result violates the same property, and no single step can be removed from
+ * it. (A shorter path with other steps may exist.) The original path is first replayed in a fresh world.
+ * @throws Error if that replay does not violate the property
  */
 export function shortened<N extends AnyNode>(
   options: ExploreOptions<N>,
@@ -36,7 +34,7 @@ export function shortened<N extends AnyNode>(
 
 type Conflict = Pick<ExploredViolation, 'message' | 'nodes'>
 
-/** Where a step leads: to a state, or to a conflict because the protocol threw. */
+/** The result of a step: a state, or a violation because the protocol threw. */
 type Follower = number | Conflict
 
 /** A state that was expanded. */
@@ -46,7 +44,7 @@ interface KnownState {
   readonly conflict: Conflict | undefined
 }
 
-/** Tries one path after the other in the same world. No state is expanded twice. */
+/** Tries candidate paths in one world, expanding no state twice. */
 class PathTrials<N extends AnyNode> {
   steps = 0
   states = 0
@@ -55,7 +53,7 @@ class PathTrials<N extends AnyNode> {
   readonly #space: StateSpace<N>
   readonly #known: (KnownState | undefined)[] = []
   readonly #texts = new Map<Step, string>()
-  /** Given if the protocol threw before there was a first state. */
+  /** Set if the protocol threw before the initial state was reached. */
   #thrownAtOnce: Conflict | undefined = undefined
 
   constructor(options: ExploreOptions<N>, property: string) {
@@ -70,7 +68,7 @@ class PathTrials<N extends AnyNode> {
     })
   }
 
-  /** How the property is broken on this path. Undefined if it is not broken, or if a step cannot be taken. */
+  /** The violation on this path. Undefined if there is none, or if a step is not enabled. */
   conflictOn(path: readonly Step[]): Conflict | undefined {
     if (this.#thrownAtOnce) return this.#thrownAtOnce
     let state = this.#stateAt(0)

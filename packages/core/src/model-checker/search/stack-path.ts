@@ -3,7 +3,7 @@ import type { StateSpace } from '../states/state-space.ts'
 import type { Step } from '../world/step.ts'
 import type { SearchStack } from './search-stack.ts'
 
-/** The events that led to a state on the stack. Each is found by expanding again the state before it. */
+/** The events that led to a state on the stack. Each is recovered by expanding the state before it again. */
 export function stackPath<N extends AnyNode>(
   space: StateSpace<N>,
   stack: SearchStack<N>,

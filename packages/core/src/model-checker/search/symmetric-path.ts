@@ -13,12 +13,11 @@ interface Destination {
 }
 
 /**
- * A path of real states through these orbits. Each orbit is given by the vector that stands for it. These
- * vectors do not follow each other: after each step, nodes may have changed numbers. But from every state
- * of an orbit some step leads into the next orbit, so a real path can be followed from the first state.
- *
- * It ends in some state of the last orbit. If another state is wanted, a permutation leads from the one to
- * the other. The images of all states on the path are a path too, since the first state is its own image.
+ * Turns a path of orbit representatives into a real path. The representatives are not successors of each
+ * other, because nodes may be renumbered after each step. But every state of an orbit has a step into the
+ * next orbit, so a real path can be followed from the initial state. It ends in some state of the last orbit.
+ * If a different state is wanted, a permutation maps one to the other. Applying it to the whole path gives a
+ * path again, because the permutation fixes the initial state.
  */
 export function pathThroughOrbits<N extends AnyNode>(
   setting: Setting<N>,

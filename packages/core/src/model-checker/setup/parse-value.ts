@@ -6,10 +6,10 @@ import { utf8Bytes } from '../../model/utf8.ts'
 type Fields = NonNullable<Type<unknown>['fields']>
 
 /**
- * A value of a schema type, from JSON data. Bytes are given as text, or as `{ hex: '00ff' }`. So is a value
- * of a type with its own encoding, such as a transaction.
- * @param path where the data is, for error messages: `commands[0].command`
- * @throws RangeError that names the path and says what would be right
+ * Converts JSON data to a value of a schema type. Bytes are given as text or as `{ hex: '00ff' }`, and so are
+ * values of types with their own encoding, such as transactions.
+ * @param path the location of the data, for error messages: `commands[0].command`
+ * @throws RangeError with the path and what was expected
  */
 export function parseValue(type: Type<unknown>, data: unknown, path: string): unknown {
   if (type.present) {
@@ -28,7 +28,7 @@ export function parseValue(type: Type<unknown>, data: unknown, path: string): un
     element && (data as unknown[]).map((one, i) => parseValue(element, one, `${path}[${i}]`))
   try {
     const value = elements ?? parseScalar(type, data)
-    // The codec knows best which values a type allows.
+    // Let the codec decide which values the type allows.
     if (type.equal(decode(type, encode(type, value)), value)) return value
   } catch {
     // Reported below, in the same words for every type.

@@ -3,9 +3,8 @@ import type { ExploreOptions } from './options.ts'
 import { type Setting, settingOf } from './setting.ts'
 
 /**
- * The setting of a search without reductions: it takes no nodes for each other, and leaves out no order
- * of events.
- * @throws RangeError where one of these is asked for, and for options that make no world
+ * The setting for a search that supports neither symmetry reduction nor partial-order reduction.
+ * @throws RangeError if the options ask for either, or are invalid
  */
 export function plainSettingOf<N extends AnyNode>(options: ExploreOptions<N>): Setting<N> {
   const setting = settingOf(options)

@@ -25,11 +25,11 @@ import type {
   Timing,
 } from './options.ts'
 
-/** Options with every default filled in, and the nodes made. */
+/** The options with all defaults filled in and the nodes created. */
 export interface Setting<N extends AnyNode> {
   readonly nodeClass: AnyNodeClass<N>
   readonly world: SharedWorld
-  /** By place: the nodes, and after them the second copies of twins. */
+  /** By slot: the nodes, followed by the second copies of twins. */
   readonly nodes: readonly ExploredNode<N>[]
   readonly twins: Twins
   readonly liars: ByzantineNodes<N>
@@ -54,10 +54,10 @@ export interface Setting<N extends AnyNode> {
 
 const maxCommands = 31
 const defaultMemoryBytes = 4 * 2 ** 30
-/** The first tables would not fit into less. */
+/** The initial tables need this much. */
 const minMemoryBytes = 64_000_000
 
-/** @throws RangeError for options that make no world, saying which */
+/** @throws RangeError for invalid options */
 export function settingOf<N extends AnyNode>(options: ExploreOptions<N>): Setting<N> {
   const { protocol, commands = [], bounds = {} } = options
   const nodeClass = options.nodeClass ?? protocol?.node

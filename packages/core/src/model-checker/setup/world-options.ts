@@ -15,10 +15,10 @@ import type { ExploreOptions } from './options.ts'
 import { requestsOf, type WorldRequest } from './world-requests.ts'
 
 /**
- * The options for exploring this world. They demand the protocol's invariants, and that whatever a node
- * ever decided or committed lasts. In a world with reads they also demand linearizability.
- * @param nodeClass the class that the nodes run, such as a planted bug; the protocol's own where absent
- * @throws RangeError, in one line, for anything that the protocol does not have
+ * Builds the options for checking a world. They include the protocol's invariants, and the property that
+ * decisions and committed entries are never revoked. A world with reads is also checked for linearizability.
+ * @param nodeClass the class that the nodes run, such as a planted bug. Default: the protocol's class
+ * @throws RangeError if the world names something that the protocol does not have
  */
 export function worldOptions<N extends AnyNode>(
   protocol: Protocol<N>,
@@ -56,13 +56,13 @@ export function worldOptions<N extends AnyNode>(
   }
 }
 
-/** What is to be demanded of the nodes, and of what they have said. */
+/** The properties of the nodes and of their outputs. */
 interface Demands<N extends AnyNode> {
   readonly invariants: readonly Invariant<N>[]
   readonly history?: HistoryVariable<unknown>
 }
 
-/** Those of these names. */
+/** Keeps only the properties with these names. */
 function demandedOf<N extends AnyNode>(
   { invariants, history }: Demands<N>,
   names: readonly string[],
@@ -111,7 +111,7 @@ function watched(
     return answered ? { history: openRequestsHistory as HistoryVariable<unknown> } : {}
   }
   const liars = new Set([...twins, ...attackers].map(({ node }) => node))
-  // Where nodes may lie, a value can be decided that no correct node has proposed.
+  // With Byzantine nodes, a value can be decided that no correct node proposed.
   const asked =
     shape === 'decision' && family !== 'crash' ? undefined : validValues(shape, requests)
   const readBodies = requests.filter(({ kind }) => kind === 'read').map(({ body }) => body)
@@ -138,7 +138,7 @@ function validValues(
     const isKnown = requests.every(({ kind }) => kind !== 'other')
     return isKnown ? new Set(requests.map(({ body }) => askedFor(body))) : undefined
   }
-  // What the log holds for any other command is the protocol's choice: only the request id must match.
+  // For any other command the protocol chooses what the log holds, so only the request id must match.
   const isAskedBy = (key: string, { kind, body, request }: WorldRequest) =>
     kind === 'other' ? key.endsWith(askedFor(body, request)) : key === askedFor(body, request)
   return { has: (key) => requests.some((request) => isAskedBy(key, request)) }

@@ -15,7 +15,7 @@ export type WorldRequest = ExploredCommand & Operation
 
 type Meaning = Pick<WorldRequest, 'kind' | 'body' | 'command'>
 
-/** Every explored world has the same secret for signatures. Its clients sign with it. */
+/** All checked worlds use the same signing secret, and their clients sign with it. */
 const signatures = new IdealSignatures(new Random(0))
 /** The body of every read: the state machine answers with its whole state. */
 const readBody = utf8Bytes('?')

@@ -132,9 +132,9 @@ const worldShape: JsonShape = {
 }
 
 /**
- * Checks that data from outside has the shape of a small world. Whether the protocol knows the names in
- * it is checked later, by `worldOptions` and `settingOf`.
- * @throws RangeError that names the place and says what would be right
+ * Validates the shape of a world from untrusted input. `worldOptions` and `settingOf` later check the names
+ * in it against the protocol.
+ * @throws RangeError with the location and what was expected
  */
 export function worldFrom(data: unknown): CheckWorld {
   checkShape(data, worldShape, 'the world')

@@ -1,7 +1,7 @@
 import type { SharedWorld } from '../node/shared-world.ts'
 import type { Twins } from '../world/twins.ts'
 
-/** Which node, or copy of a twin, each envelope is delivered to. Computed when first asked for. */
+/** Maps each envelope to the slot that receives it: a node, or a copy of a twin. Computed lazily. */
 export class Addressees {
   readonly #world: SharedWorld
   readonly #twins: Twins
@@ -12,7 +12,7 @@ export class Addressees {
     this.#twins = twins
   }
 
-  /** The place of the node or copy that an envelope is delivered to. */
+  /** The slot that an envelope is delivered to. */
   of(envelope: number): number {
     return this.all()[envelope] as number
   }

@@ -7,14 +7,14 @@ import type { Budget } from '../world/bounds.ts'
 export const unbounded: Budget = { limit: Number.POSITIVE_INFINITY, word: undefined }
 const never: Budget = { limit: 0, word: undefined }
 
-/** What can happen to nodes without a message or a client, and is not forbidden by the bounds. */
+/** The internal events of nodes (those without a message or a client) that the bounds allow. */
 export class BoundedEvents<N extends AnyNode> {
   /** False in a world that has only messages and commands. */
   readonly exist: boolean
   readonly #setting: Setting<N>
-  /** By the place of a node, and by its own state. */
+  /** By slot and local state. */
   readonly #events: (readonly LocalEvent[])[][]
-  /** Equal lists are kept once. There are few, so they stay in the processor's cache. */
+  /** Interns the lists. There are few, so they stay in the CPU cache. */
   readonly #lists = new Map<string, LocalEvent[]>()
 
   constructor(setting: Setting<N>) {
@@ -28,7 +28,7 @@ export class BoundedEvents<N extends AnyNode> {
     this.#events = setting.nodes.map(() => [])
   }
 
-  /** The events of the node or copy at a place, in one of its own states. */
+  /** The events of the node in a slot, in one of its local states. */
   of(place: number, local: number): readonly LocalEvent[] {
     const known = this.#events[place] as (readonly LocalEvent[])[]
     while (known.length <= local) known.push(this.#possible(place, known.length))

@@ -2,26 +2,26 @@ import type { AnyNode } from '../../model/machine.ts'
 import type { Setting } from '../setup/setting.ts'
 import type { Commuting } from './visitor.ts'
 
-/** The queue holds no higher number. A bound that is too low only saves less work. */
+/** The largest number that the queue can hold. A bound that is too low only saves less work. */
 const highestEnvelope = 0xffff
 
 /**
- * Tells a breadth-first search which deliveries lead to a state that it has already, so that it need
- * not build that state and look it up. The states, their order and all counts stay the same.
+ * Tells a breadth-first search which deliveries lead to a visited state, so that it can skip building and
+ * looking up that state. The states, their order and all counts stay the same.
  *
- * Say state s was first reached from p by a step a. Let b be a delivery to another node, which was taken
- * in p before a. Unless both change the history, a and b commute. The state after b alone was found
- * before s, so it was expanded before s, and a led from there to where b leads from s.
+ * Suppose state s was first reached from p by step a. Let b be a delivery to another node that was taken in p
+ * before a. Unless both are visible, a and b commute. The state after b alone was found before s, so it was
+ * expanded before s, and a led from there to the state that b leads to from s.
  *
- * Deliveries come first in an expansion, in the order of their envelopes. So an envelope in s is such a
- * b if it goes to another node, and is below all envelopes that a received or sent.
+ * An expansion takes deliveries first, in order of envelope id. So an envelope in s is such a b if it goes to
+ * another node, and is below all envelopes that a received or sent.
  */
 export class CommutingDeliveries implements Commuting {
-  /** Of the step that led to the expanded state: the place of its node, `traces`, and its least envelope. */
+  /** For the step that led to the expanded state: its node's slot, `visible`, and its least envelope. */
   #place = 0
   #traces = 0
   #leastEnvelope = 0
-  /** A queue of the same for each state that waits, in two numbers. The first state has two zeros. */
+  /** A queue of the same for each frontier state, packed into two numbers. The initial state has two zeros. */
   #queue = new Uint16Array(1024)
   #read = 0
   #written = 2
@@ -43,7 +43,7 @@ export class CommutingDeliveries implements Commuting {
     this.#queue[this.#written++] = Math.min(received < 0 ? sent : received, sent, highestEnvelope)
   }
 
-  /** The next state is expanded, in the order in which they were added. */
+  /** Called when the next state is expanded. States are expanded in the order in which they were added. */
   advance(): void {
     const step = this.#queue[this.#read++] as number
     this.#place = step >> 1

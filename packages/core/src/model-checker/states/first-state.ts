@@ -11,17 +11,17 @@ import { checkPossible, ImpossibleOpening, type OwnOpeningEvent, placedEvent } f
 
 /** No envelope. */
 const absent = -1
-/** If nodes still send messages after so many deliveries, they will never stop. */
+/** Nodes that still send messages after this many deliveries are assumed never to stop. */
 const maxSettling = 100_000
 
-/** The state in which exploration begins. Its parts are given as places. */
+/** The initial state. Its parts are ids of interned values. */
 export interface FirstState {
-  /** The own state of each node, and of each second copy of a twin. */
+  /** The local state in each slot. */
   readonly locals: readonly number[]
   /** The envelopes in flight, in ascending order. */
   readonly inFlight: readonly number[]
   readonly history: number
-  /** A bit for each command that was put. */
+  /** A bit for each command that was submitted. */
   readonly put: number
 }
 
@@ -30,7 +30,7 @@ interface Thrown {
   readonly node: NodeId
 }
 
-/** The first state, or what a node threw on the way there. Random draws all give their first value. */
+/** Builds the initial state, or returns what a node threw on the way. Random draws return their first value. */
 export function firstStateOf<N extends AnyNode>(setting: Setting<N>): FirstState | Thrown {
   return new Beginning(setting).take()
 }
@@ -127,7 +127,10 @@ class Beginning<N extends AnyNode> {
     return thrown
   }
 
-  /** Delivers messages between these nodes, first sent first, until none is in flight. Collects all other messages in `others`. */
+  /**
+   * Delivers messages between these nodes in FIFO order until none is in flight. Collects all other messages
+   * in `others`.
+   */
   #settle(among: readonly NodeId[], others: number[] = []): Thrown | undefined {
     const { envelopes } = this.#setting.world
     for (let delivered = 0; this.#inFlight.length > 0; delivered += 1) {

@@ -1,20 +1,20 @@
-/** 256 kB, which stay in the processor's cache. */
+/** 256 kB, small enough to stay in the CPU cache. */
 const slots = 1 << 16
 /** Odd, and near `slots` divided by the golden ratio: the rows of different states begin far apart. */
 const rowDistance = 40_503
 
 /**
- * A cache of the deliveries that change nothing. Where ignored messages stay in flight, most deliveries
- * are such, and here each costs one read. It may forget a delivery, but it never reports a wrong one: a
- * slot holds the addressee's state, and with that state only one envelope below `slots` leads to it.
+ * A cache of deliveries that change nothing. If ignored messages stay in flight, most deliveries are of this
+ * kind, and the cache makes each cost one read. It may evict a delivery, but has no false positives: a slot
+ * holds the recipient's state, and given that state, only one envelope below `slots` maps to it.
  */
 export class IgnoredDeliveries {
   /** The state plus one; 0 is free. */
   readonly #locals = new Int32Array(slots)
 
   /**
-   * 0 if the delivery is known to change nothing, else 1. It is computed without a branch.
-   * @param local the state of the node that the envelope is addressed to
+   * Returns 0 if the delivery is known to change nothing, and 1 otherwise. Branch-free.
+   * @param local the recipient's local state
    */
   lacks(local: number, envelope: number): number {
     const known = this.#locals[slotOf(local, envelope)] as number

@@ -4,11 +4,11 @@ const absent = -1
 const beyondAll = 2 ** 30 - 1
 
 /**
- * Writes the next envelopes in flight to `into`, from `target` on: those in flight now, without one copy
- * of `removed`, and those sent. Both lists are in ascending order, and so is the result.
- * @param words has the envelopes in flight, from `start` to before `stop`
- * @param sent has `sentCount` new envelopes, from `firstSent` on
- * @returns how many envelopes were written
+ * Merges the successor's envelopes into `into` at `target`: those in flight now, minus one copy of `removed`,
+ * plus those sent. Both lists are in ascending order, and so is the result.
+ * @param words holds the envelopes in flight, from `start` up to but excluding `stop`
+ * @param sent holds `sentCount` new envelopes, starting at `firstSent`
+ * @returns the number of envelopes written
  */
 export function mergeEnvelopes(
   into: Int32Array,
@@ -40,7 +40,7 @@ export function mergeEnvelopes(
   return write - target
 }
 
-/** Keeps only one copy of each envelope. There are `count` of them from `start` on, in ascending order. Returns how many are left. */
+/** Removes duplicates from `count` sorted envelopes at `start`. Returns how many are left. */
 export function keepDistinct(words: Int32Array, start: number, count: number): number {
   let write = start
   for (let at = start; at < start + count; at += 1) {

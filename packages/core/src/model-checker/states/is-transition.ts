@@ -5,9 +5,9 @@ import type { StepOutcome } from '../node/step-outcome.ts'
 import type { Setting } from '../setup/setting.ts'
 
 /**
- * Whether an outcome of a step is a transition. Where ignored messages are kept, a step that changes
- * nothing and sends nothing is not, unless the history notices its request or its result: a read that a node answers from
- * its own state changes nothing, and can still be stale.
+ * Whether an outcome of a step counts as a transition. If ignored messages are kept, a step that changes
+ * nothing and sends nothing does not, unless the history observes its request or its result: a read that a
+ * node answers locally changes nothing, but can still be stale.
  * @param local the node's state before the step
  */
 export function isTransition<N extends AnyNode>(

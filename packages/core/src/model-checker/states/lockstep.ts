@@ -12,7 +12,7 @@ const notDue = -2
 export class Lockstep<N extends AnyNode> {
   readonly #nodes: readonly ExploredNode<N>[]
   readonly #envelopeWords: number
-  /** By place, the own states of the nodes. */
+  /** The local states, by slot. */
   readonly #locals: number[] = []
   #due = notDue
 
@@ -21,7 +21,7 @@ export class Lockstep<N extends AnyNode> {
     this.#envelopeWords = layoutOf(setting).envelopeWords
   }
 
-  /** @param words where the state's vector is, from `start` to `stop` */
+  /** @param words holds the state's vector, from `start` to `stop` */
   lookAt(words: ArrayLike<number>, start: number, stop: number): void {
     let now = 0
     let earliest = Number.POSITIVE_INFINITY
@@ -38,7 +38,7 @@ export class Lockstep<N extends AnyNode> {
     this.#due = isQuiet || earliest <= now ? earliest : notDue
   }
 
-  /** Whether an event of its own may happen to the node or copy at a place. */
+  /** Whether an internal event is enabled for the node in a slot. */
   allows(place: number, event: LocalEvent): boolean {
     if (kindOf(event) !== 'timeout') return true
     const { deadlines } = (this.#nodes[place] as ExploredNode<N>).stateOf(

@@ -13,24 +13,24 @@ import {
 } from '../node/local-event.ts'
 import type { Setting } from '../setup/setting.ts'
 
-/** The protocol does not behave as a world's opening expects, for example after an edit. */
+/** Thrown if an event of a world's opening is not enabled, for example after the protocol was edited. */
 export class ImpossibleOpening extends RangeError {
   constructor(event: OpeningEvent, reason: string) {
     super(`opening: cannot happen: ${JSON.stringify(event)}, because ${reason}`)
   }
 }
 
-/** An event of an opening that happens to one node, and is no delivery. */
+/** An event of an opening that happens to one node and is not a delivery. */
 export type OwnOpeningEvent = Exclude<
   OpeningEvent,
   { readonly settle: unknown } | { readonly deliver: unknown } | { readonly lose: unknown }
 >
 
-/** An event of an opening, and the place of the node or copy that it happens to. */
+/** An event of an opening, and the slot of the node that it happens to. */
 export interface PlacedEvent {
   readonly place: number
   readonly event: LocalEvent
-  /** The command that it puts to the node, if it does. */
+  /** The command that it submits, if any. */
   readonly command: number | undefined
 }
 
@@ -62,7 +62,7 @@ export function placedEvent<N extends AnyNode>(
   return placed(place, localEvent(propose, opened.put), opened.put)
 }
 
-/** @throws ImpossibleOpening for an event that cannot happen to the node in its state `local` */
+/** @throws ImpossibleOpening if the event is not enabled in the node's state `local` */
 export function checkPossible<N extends AnyNode>(
   node: ExploredNode<N>,
   local: number,

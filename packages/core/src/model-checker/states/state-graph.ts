@@ -3,11 +3,11 @@ import type { Setting } from '../setup/setting.ts'
 import type { Step } from '../world/step.ts'
 import type { StateSpace } from './state-space.ts'
 
-/** The states that a search has seen, to go through them again. */
+/** The state graph of a finished search, for traversing it again. */
 export interface StateGraph<N extends AnyNode> {
   readonly setting: Setting<N>
   readonly space: StateSpace<N>
-  /** Whether the states after this one were explored. They were not if a constraint or a bound forbids it. */
+  /** Whether the state was expanded. It was not if the state constraint or a bound cut it off. */
   isExplored(state: number): boolean
   /** The events on a path to the state. It is a shortest path if the search was breadth first. */
   pathTo(state: number): readonly Step[]

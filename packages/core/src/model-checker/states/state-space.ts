@@ -40,9 +40,11 @@ const absent = -1
 const nothing = new Int32Array(0)
 
 /**
- * The states of the whole world and the transitions between them. A state is a vector of small
- * integers: the place of each node's own state, how much of each bound is used up, which commands
- * were put, and the envelopes in flight, in ascending order, each as often as it is in flight.
+ * The state space: global states and the transitions between them.
+ *
+ * A state is a vector of small integers: the id of the local state in each slot, how much of each bound is
+ * used, which commands were submitted, and the envelopes in flight as a sorted multiset. A *slot* holds a
+ * node or the second copy of a twin.
  */
 export class StateSpace<N extends AnyNode> {
   readonly states: StateStore
@@ -52,19 +54,19 @@ export class StateSpace<N extends AnyNode> {
   readonly #historyWord: number
   readonly #envelopeWords: number
   readonly #addressees: Addressees
-  /** By place, the steps of the node there that are known. */
+  /** By slot: the node's known steps. */
   readonly #steps: readonly StepTable[]
   readonly #ignored = new IgnoredDeliveries()
   readonly #ownEvents: BoundedEvents<N>
   readonly #lockstep: Lockstep<N> | undefined
 
-  // The state being expanded, and who is told. `#only` is the place of a node if only its events are taken.
+  // The state being expanded, and its visitor. If `#only` is a slot, only that node's events are taken.
   #only = absent
   #words: Int32Array = new Int32Array(0)
   #start = 0
   #stop = 0
   #visitor: Visitor | undefined = undefined
-  /** Whether a message or the disk has changed anything. */
+  /** Whether a delivery or a sync has changed anything. */
   #moved = false
   /** Its envelopes that are not known to be ignored. */
   #heeded = new Int32Array(0)
@@ -72,7 +74,8 @@ export class StateSpace<N extends AnyNode> {
   /** The array in which the next state is being written. */
   #into: Int32Array = new Int32Array(0)
 
-  // The transition that the visitor is being told of. If a node took a step: its place, and the place of the outcome.
+  // The transition being reported to the visitor. For a step of a node: its slot, and the offset of the
+  // outcome.
   #event: LocalEvent | 'lose' | 'duplicate' = 0
   #place = 0
   #outcomePlace = absent
@@ -81,7 +84,7 @@ export class StateSpace<N extends AnyNode> {
   #envelope = absent
   readonly #duplicate = new Int32Array(1)
 
-  /** @param states keeps the states; a table that keeps all of them where absent */
+  /** @param states stores the states. Default: a table that keeps all of them */
   constructor(setting: Setting<N>, states: StateStore = new VectorTable()) {
     this.states = states
     this.#setting = setting
@@ -96,7 +99,7 @@ export class StateSpace<N extends AnyNode> {
     this.#lockstep = setting.timing === 'lockstep' ? new Lockstep(setting) : undefined
   }
 
-  /** Enters the first state. On the way there, every random draw gives its first value. */
+  /** Adds the initial state. While it is built, random draws return their first value. */
   begin(visitor: Visitor): void {
     const { histories, symmetry } = this.#setting
     const first = firstStateOf(this.#setting)
@@ -113,26 +116,26 @@ export class StateSpace<N extends AnyNode> {
     visitor.reached(this.states.enter(length), true)
   }
 
-  /** In a state of the world, the state of the node or copy at `place`. */
+  /** The local state in `slot` of a global state. */
   local(state: number, place: number): number {
     return this.states.wordsOf(state)[this.states.start(state) + place] as number
   }
 
-  /** The place of the history in a state; 0 where none is kept. */
+  /** The id of a state's history; 0 if there is no history variable. */
   history(state: number): number {
     if (!this.#setting.histories) return 0
     return this.states.wordsOf(state)[this.states.start(state) + this.#historyWord] as number
   }
 
-  /** The envelopes in flight in a state, as places, in ascending order. */
+  /** The ids of the envelopes in flight in a state, in ascending order. */
   inFlight(state: number): readonly number[] {
     const start = this.states.start(state) + this.#envelopeWords
     return [...this.states.wordsOf(state).subarray(start, this.states.stop(state))]
   }
 
   /**
-   * Tells the visitor of every transition from a state. Returns whether any of them was a delivery or a sync.
-   * @param only if given, takes only the events of the node or copy at this place, and of messages to it
+   * Reports every transition from a state to the visitor. Returns whether any was a delivery or a sync.
+   * @param only if given, takes only the events of the node in this slot and of messages to it
    */
   expand(state: number, visitor: Visitor, only = absent): boolean {
     this.#only = only
@@ -154,7 +157,7 @@ export class StateSpace<N extends AnyNode> {
     return this.#moved
   }
 
-  /** The transition that the visitor is being told of. */
+  /** The transition being reported to the visitor. */
   step(): Step {
     const event = this.#event
     return typeof event === 'string'
@@ -162,7 +165,7 @@ export class StateSpace<N extends AnyNode> {
       : stepView(this.#setting, this.#place, event, this.#outcome()?.drawn ?? [])
   }
 
-  /** What the transition that the visitor is being told of sent and said. */
+  /** The messages and outputs of the transition being reported to the visitor. */
   effects(): StepEffects {
     const { sent = [], outputs = [], replies = [] } = this.#outcome() ?? {}
     return { sent: sent.map((place) => envelopeView(this.#setting, place)), outputs, replies }
@@ -172,7 +175,7 @@ export class StateSpace<N extends AnyNode> {
     return this.#steps[this.#place]?.outcomes[this.#outcomePlace]
   }
 
-  /** Delivers one message to a liar that hears at once. Passes over messages that the liar ignores. */
+  /** Delivers one message to a Byzantine node that receives `at once`. Skips messages that it ignores. */
   #deliverToByzantine(): boolean {
     const { nodes, liars } = this.#setting
     for (let at = this.#start + this.#envelopeWords; at < this.#stop; at += 1) {
@@ -196,7 +199,7 @@ export class StateSpace<N extends AnyNode> {
     if (this.#heeded.length < stop - start) this.#heeded = new Int32Array(2 * (stop - start))
     const heeded = this.#heeded
     let count = 0
-    // Most envelopes are ignored. A loop without calls and branches sorts them out fastest.
+    // Most envelopes are ignored. A loop without calls or branches filters them fastest.
     for (let at = start + this.#envelopeWords; at < stop; at += 1) {
       const envelope = words[at] as number
       heeded[count] = envelope
@@ -228,7 +231,7 @@ export class StateSpace<N extends AnyNode> {
     return true
   }
 
-  /** Takes the events that happen to the node at a place without a message or a client. */
+  /** Takes the internal events of the node in a slot. */
   #happenAt(place: number): void {
     const events = this.#ownEvents.of(place, this.#words[this.#start + place] as number)
     for (let i = 0; i < events.length; i += 1) {
@@ -279,7 +282,7 @@ export class StateSpace<N extends AnyNode> {
     }
   }
 
-  /** Whether this expansion leaves out the events of the node or copy at a place. */
+  /** Whether this expansion skips the events of the node in a slot. */
   #isLeftOut(place: number): boolean {
     return this.#only !== absent && this.#only !== place
   }
@@ -332,7 +335,7 @@ export class StateSpace<N extends AnyNode> {
     return happened
   }
 
-  /** Has a node take a step that it has not taken before. Returns where its outcomes are. */
+  /** Runs a step that is not cached yet. Returns the offset of its outcomes. */
   #learn(place: number, local: number, event: LocalEvent): number {
     const { nodes, histories } = this.#setting
     const node = nodes[place] as ExploredNode<N>
@@ -344,8 +347,8 @@ export class StateSpace<N extends AnyNode> {
   }
 
   /**
-   * Begins a new state at the end of the table. Apart from the envelopes, it is a copy of the expanded
-   * state with one more use of the budget. Returns where it begins.
+   * Starts a successor at the end of the table, and returns its offset. Apart from the envelopes, it is a
+   * copy of the expanded state with one more use of the budget.
    * @param sent how many more envelopes than the expanded state it may have
    */
   #compose(sent: number, budget: Budget): number {
@@ -376,7 +379,7 @@ export class StateSpace<N extends AnyNode> {
     this.#into[at] = after as number
   }
 
-  /** Adds the envelopes in flight to the new state, enters it, and tells the visitor. */
+  /** Appends the envelopes in flight to the successor, stores it, and reports it to the visitor. */
   #tell(sent: Int32Array, first: number, count: number, removed: number): void {
     const { network, symmetry } = this.#setting
     const into = this.#into
@@ -404,7 +407,7 @@ export class StateSpace<N extends AnyNode> {
     const { thrown } = this.#outcome() as StepOutcome
     const { nodes, liars } = this.#setting
     const { self } = nodes[this.#place] as ExploredNode<N>
-    // Nothing is demanded of liars, so what one throws is no violation.
+    // Properties do not apply to Byzantine nodes, so an error that one throws is not a violation.
     if (!liars.isLiar(self)) this.#visitor?.threw(thrown as string, self)
   }
 }

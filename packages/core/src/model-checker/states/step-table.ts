@@ -15,22 +15,26 @@ export const sentWord = 3
 export const envelopesWord = 4
 
 /**
- * The known steps of one node, as integers, since a search needs them again and again. At the place of a
- * step is the number of its outcomes, and then for each outcome
- *
- *     its place in `outcomes` · the node's next state, or `threw` · 1 if it may change a history, else 0 ·
- *     the number of envelopes that left · these envelopes, in ascending order
+ * The known steps of one node, packed into integers because the search looks them up constantly. At a step's
+ * offset is the number of its outcomes, followed for each outcome by:
+ * - its index in `outcomes`
+ * - the node's next state, or `threw`
+ * - 1 if it is visible (may change a history), else 0
+ * - the number of envelopes sent, and then their ids in ascending order
  */
 export class StepTable {
   words = new Int32Array(initialSteps * 8)
   readonly outcomes: StepOutcome[] = []
   #end = 0
   #count = 0
-  /** A hash table at most half full: in each slot a state, an event, and the step's place plus one; 0 is free. */
+  /**
+   * A hash table, at most half full. Each slot has a state, an event, and the step's offset plus one; 0 is
+   * free.
+   */
   #slots = new Int32Array(initialSteps * 2 * slotWords)
   #mask = initialSteps * 2 - 1
 
-  /** The place of the step; below zero where it is not known. */
+  /** The offset of the step; negative if it is not known. */
   find(local: number, event: LocalEvent): number {
     const slots = this.#slots
     let slot = hashOf(local, event) & this.#mask
@@ -43,8 +47,8 @@ export class StepTable {
   }
 
   /**
-   * Adds a step that is not known yet. Returns its place.
-   * @param leavesTrace whether an outcome may change a history
+   * Adds a new step and returns its offset.
+   * @param isVisible whether an outcome may change a history
    */
   add(
     local: number,
@@ -97,7 +101,7 @@ export class StepTable {
   }
 }
 
-/** Every transition is looked up, so the hash is a short one. */
+/** Every transition is looked up here, so the hash is a cheap one. */
 function hashOf(local: number, event: LocalEvent): number {
   const product = Math.imul(Math.imul(local, 0x85ebca6b) + event, 0x9e3779b1)
   return product ^ (product >>> 16)

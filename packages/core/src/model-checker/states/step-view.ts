@@ -5,7 +5,7 @@ import { argumentOf, kindOf, type LocalEvent } from '../node/local-event.ts'
 import type { Setting } from '../setup/setting.ts'
 import type { EnvelopeView, Step } from '../world/step.ts'
 
-/** An event of the node or copy at `place`, as a path shows it. */
+/** An event of the node in `slot`, as a step of a path. */
 export function stepView<N extends AnyNode>(
   setting: Setting<N>,
   place: number,

@@ -3,8 +3,8 @@ import type { NodeId } from '../../model/identity.ts'
 /** Knows which deliveries lead to a state that the search reaches in another way. */
 export interface Commuting {
   /**
-   * A new state was reached by a step of the node or copy at `place`.
-   * @param traces 1 if the step may change the history, else 0
+   * Records that a step of the node in `slot` reached a new state.
+   * @param visible 1 if the step may change the history, else 0
    * @param received the envelope that the step received, or −1; 0 if no node took a step
    * @param leastSent the least envelope that it sent, if any; `greatestSent` likewise
    */
@@ -15,19 +15,19 @@ export interface Commuting {
     leastSent?: number,
     greatestSent?: number,
   ): void
-  /** For a delivery to the node or copy at `place`. */
+  /** For a delivery to the node in `slot`. */
   leadsToKnown(place: number, traces: number, envelope: number): boolean
 }
 
-/** Is told of each transition from a state that is expanded. */
+/** Receives each transition from the state being expanded. */
 export interface Visitor {
-  /** Given by a search that needs only the places of new states. */
+  /** Provided by a search that needs only the ids of new states. */
   readonly commuting?: Commuting | undefined
   /**
-   * @param next the place of the state that it leads to; may be −1 if that is not new
-   * @param added whether that state is new
+   * @param next the id of the successor; may be −1 if it is not new
+   * @param added whether the successor is new
    */
   reached(next: number, added: boolean): void
-  /** The protocol threw, so that the transition leads nowhere. */
+  /** The protocol threw, so the transition has no successor. */
   threw(message: string, node: NodeId): void
 }

@@ -31,16 +31,13 @@ export interface SymmetricWorld<N extends AnyNode> {
   readonly layout: StateLayout
 }
 
-/**
- * One way to renumber the nodes, applied to all parts of a state. What a part becomes is its image. Each
- * image is computed once.
- */
+/** A permutation of the nodes, applied to all parts of a state. The image of each part is computed once. */
 export class Permutation<N extends AnyNode> {
-  /** By the number of a node, its new number. */
+  /** Maps each node id to its new id. */
   readonly renaming: Renaming
-  /** By place, the place of its image. Copies of twins have places too. */
+  /** Maps each slot to its image, including the slots of twins' second copies. */
   readonly places: readonly number[]
-  /** By place, the place that it is the image of. */
+  /** The inverse of `slots`. */
   readonly sources: readonly number[]
   /** By command, the command that it becomes. */
   readonly commands: readonly number[]
@@ -63,7 +60,7 @@ export class Permutation<N extends AnyNode> {
     this.#locals = places.map(() => [])
   }
 
-  /** The image of the state `local` of the node at `place`: its place in the table of the node at `places[place]`. */
+  /** The image of the state `local` of the node in `slot`, as an id in the table of the node in `slots[slot]`. */
   local(place: number, local: number): number {
     const known = this.#locals[place] as (number | undefined)[]
     let image = known[local]
@@ -119,7 +116,7 @@ export class Permutation<N extends AnyNode> {
     }
   }
 
-  /** Writes the image, except for the nodes' own states. */
+  /** Writes the image, except for the local states. */
   writeRest(words: Int32Array, start: number, length: number, target: Int32Array): void {
     const { layout, histories, commands } = this.#parts
     for (let i = layout.budgetWords; i < layout.commandWord; i += 1) {
@@ -145,7 +142,7 @@ export class Permutation<N extends AnyNode> {
   }
 }
 
-/** Inserts a word among the words from `first` to before `end`, which are in ascending order. */
+/** Inserts a word into the sorted range from `first` up to but excluding `end`. */
 function insert(words: Int32Array, first: number, end: number, word: number): void {
   let at = end
   for (; at > first && (words[at - 1] as number) > word; at -= 1) {
@@ -154,10 +151,10 @@ function insert(words: Int32Array, first: number, end: number, word: number): vo
   words[at] = word
 }
 
-/** Permutations that a world may have, and what becomes of them when they turn out to change it. */
+/** The candidate permutations of a world, and how to fail if one turns out not to be a symmetry. */
 export interface PermutationGroup<N extends AnyNode> {
-  /** All but the one that changes nothing. */
+  /** All permutations except the identity. */
   readonly permutations: readonly Permutation<N>[]
-  /** @throws the error, now and at every further question */
+  /** @throws the error, now and on every later call */
   refuse(error: UnsoundReduction): never
 }

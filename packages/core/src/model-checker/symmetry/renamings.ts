@@ -1,7 +1,7 @@
 import type { NodeId } from '../../model/identity.ts'
 import type { Renaming } from '../../model/schema/rename.ts'
 
-/** Every way to exchange the numbers of these nodes, in lexicographic order. The others of the `count` nodes keep theirs. */
+/** Every permutation of these nodes, in lexicographic order. The rest of the `count` nodes stay fixed. */
 export function renamingsOf(nodes: readonly NodeId[], count: number): Renaming[] {
   const sorted = [...nodes].sort((left, right) => left - right)
   return orders(sorted).map((order) => {

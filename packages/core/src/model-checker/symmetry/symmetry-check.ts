@@ -17,21 +17,20 @@ interface Origin {
   readonly place: number
   readonly local: number
   readonly event: LocalEvent
-  /** Its place among the outcomes of the step. */
+  /** Its index among the outcomes of the step. */
   readonly index: number
 }
 
 /**
- * Checks that permutations keep the transitions: if a node can take a step, its image can take the image
- * of the step, and the results are images of each other (s → t if and only if π(s) → π(t)).
+ * Checks that the permutations are automorphisms of the state graph: s → t if and only if π(s) → π(t).
  *
- * Each step is run once and then remembered. When it is run, all its images are run too, and compared
- * with it. That is enough for the images among each other. Let x = π(s) be an image of s, and σ a
- * permutation of the group. Then σ(x) is the image of s by σπ, which is in the group too. So σ(x) was
- * compared with s, as x was.
+ * Each step is run once and cached. When it is first run, all its images are run too and compared with it.
+ * That also covers the images among themselves. Let x = π(s) be an image of s, and σ a permutation of the
+ * group. Then σ(x) is the image of s under σπ, which is also in the group. So σ(x) was compared with s, as x
+ * was.
  *
- * By induction on the length of a run, every state that can be reached has a state in its orbit that was
- * explored. And since the group keeps the first state, every state of that orbit can be reached.
+ * By induction on the length of a run, the orbit of every reachable state contains an explored state. And
+ * since the group fixes the initial state, every state of that orbit is reachable.
  */
 export class SymmetryCheck<N extends AnyNode> {
   readonly #parts: SymmetricWorld<N>
@@ -94,7 +93,7 @@ export class SymmetryCheck<N extends AnyNode> {
     this.#checking = false
   }
 
-  /** What differs between the outcomes of a step and those of its image; undefined if nothing does. */
+  /** Describes how the outcomes of a step differ from those of its image; undefined if they do not. */
   #difference(
     permutation: Permutation<N>,
     place: number,

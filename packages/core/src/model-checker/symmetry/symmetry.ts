@@ -8,8 +8,8 @@ import { renamingsOf } from './renamings.ts'
 import { SymmetryCheck } from './symmetry-check.ts'
 
 /**
- * Which nodes may be taken for each other: all, or those listed. States that become equal when these
- * nodes are renumbered then count as one.
+ * The interchangeable nodes for symmetry reduction: all, or those listed. States that differ only by a
+ * permutation of them count as one.
  */
 export type SymmetryOption = 'none' | 'nodes' | readonly NodeId[]
 
@@ -17,20 +17,19 @@ export type SymmetryOption = 'none' | 'nodes' | readonly NodeId[]
 const maxInterchangeable = 6
 
 /**
- * The group of permutations of nodes that do not change a world: its commands, its twins and its first
- * state. The states that permutations make of one state are its orbit. The state with the least vector
- * stands for the whole orbit. Which one that is never changes, since the numbers in a vector are given once
- * and for ever.
+ * Symmetry reduction. The group consists of the node permutations that fix the world's commands, twins and
+ * initial state. The images of a state under the group are its orbit, and the one with the least vector is
+ * the orbit's representative. The representative never changes, because the ids in a vector are never
+ * reassigned.
  *
- * The permutations must not change the transitions either: what can be reached from one state of an orbit
- * can be reached from every other, but for the numbers of the nodes. This is not taken for granted:
- * `SymmetryCheck` compares every step.
+ * The permutations must also preserve transitions: whatever is reachable from one state of an orbit is
+ * reachable from every other, up to renumbering. This is not assumed: `SymmetryCheck` compares every step.
  */
 export class Symmetry<N extends AnyNode> implements PermutationGroup<N> {
-  /** All but the one that changes nothing. */
+  /** All permutations except the identity. */
   permutations: readonly Permutation<N>[]
   readonly #check: SymmetryCheck<N>
-  /** Why the nodes are not interchangeable after all. If there is a reason, no result holds. */
+  /** Why the nodes turned out not to be interchangeable. If this is set, no result is valid. */
   #refusal: UnsoundReduction | undefined = undefined
   #least = new Int32Array(64)
   #image = new Int32Array(64)
@@ -57,7 +56,7 @@ export class Symmetry<N extends AnyNode> implements PermutationGroup<N> {
     this.#check = new SymmetryCheck(parts, this)
   }
 
-  /** How many permutations there are, including the one that changes nothing. */
+  /** The order of the group, including the identity. */
   get group(): number {
     return this.permutations.length + 1
   }
@@ -74,13 +73,13 @@ export class Symmetry<N extends AnyNode> implements PermutationGroup<N> {
     this.#check.begin()
   }
 
-  /** @throws the error, which is what every further question throws too */
+  /** @throws the error, now and on every later call */
   refuse(error: UnsoundReduction): never {
     this.#refusal = error
     throw error
   }
 
-  /** Replaces a state by the one that stands for its orbit. */
+  /** Replaces a state by the representative of its orbit. */
   canonise(words: Int32Array, start: number, length: number): void {
     if (this.#refusal) throw this.#refusal
     this.#makeRoom(length)
@@ -97,7 +96,10 @@ export class Symmetry<N extends AnyNode> implements PermutationGroup<N> {
     for (let i = 0; i < length; i += 1) words[start + i] = this.#least[i] as number
   }
 
-  /** Whether the image of a state is less than the least so far; if so, writes it. Mostly the nodes' own states already show that it is not. */
+  /**
+   * Writes the image of a state if it is less than the least so far, and returns whether it was. The local
+   * states alone usually show that it is not.
+   */
   #isLess(permutation: Permutation<N>, words: Int32Array, start: number, length: number): boolean {
     const image = this.#image
     const least = this.#least
@@ -138,9 +140,8 @@ function checkNodes(nodes: readonly NodeId[], count: number): void {
 }
 
 /**
- * By command, the command that it becomes when the nodes are renumbered: the one with the new numbers in
- * it, put to the node with the new number. Of several equal ones, the first becomes the first, and so on.
- * Undefined if a command becomes one that is not in the list.
+ * Maps each command to its image: the command with renumbered contents, submitted to the renumbered node.
+ * Equal commands are matched in order. Undefined if some image is not in the list.
  */
 function renamedCommands<N extends AnyNode>(
   { commands, commandType }: SymmetricWorld<N>,

@@ -1,4 +1,4 @@
-/** A set of natural numbers that takes one bit for each number up to the largest. It can hold more than a `Set` can. */
+/** A set of natural numbers, using one bit per number up to the largest. It can hold more than a `Set` can. */
 export class BitSet {
   #words = new Int32Array(32)
 

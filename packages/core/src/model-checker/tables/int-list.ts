@@ -2,7 +2,7 @@
 const chunkBits = 20
 const chunkLength = 1 << chunkBits
 
-/** 32-bit integers in the order in which they were pushed, at four bytes each; growing copies none of them. */
+/** A list of 32-bit integers, stored in chunks so that growing it copies nothing. */
 export class IntList {
   length = 0
   readonly #chunks: Int32Array[] = []

@@ -1,6 +1,6 @@
 /**
- * Keeps the states of a search, as vectors of 32-bit integers. To add one, write it at `end` in the array
- * that `reserve` returned, and then enter it.
+ * Stores the states of a search as vectors of 32-bit integers. To add one, write it at `end` in the array
+ * that `reserve` returned, and then call `enter`.
  */
 export interface StateStore {
   /** How many vectors there are. */
@@ -11,11 +11,11 @@ export interface StateStore {
   readonly end: number
   /** Makes room for a vector at `end`, and may move `end` for it. The array that it returns stays the same until the next call. */
   reserve(length: number): Int32Array
-  /** The place of the vector of this length that was written at `end`. */
+  /** Returns the id of the vector of this length that was written at `end`. */
   enter(length: number): number
-  /** The array that holds the vector at `place`. Read it before the next vector is added. */
+  /** The array that holds the vector with this id. Read it before the next vector is added. */
   wordsOf(place: number): Int32Array
-  /** Where the vector at `place` begins in its array. */
+  /** The offset of the vector in its array. */
   start(place: number): number
   /** Just after the vector's last word. */
   stop(place: number): number

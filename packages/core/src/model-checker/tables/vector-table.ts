@@ -6,21 +6,21 @@ const chunkBits = 20
 const chunkWords = 1 << chunkBits
 const firstWords = 1 << 13
 const initialVectors = 1024
-/** The start of a vector is a 32-bit number of words: that is enough for 16 GB of vectors. */
+/** A vector's offset is a 32-bit word count, which is enough for 16 GB of vectors. */
 const maxWords = 2 ** 32
-/** `bytesSoon` says what the table will take with so many vectors more. */
+/** `bytesSoon` predicts the table's size after this many more vectors. */
 const vectorsAhead = 100_000
 
 /**
- * Distinct vectors of 32-bit integers, each known by its place: the order in which it was first seen.
+ * Interns vectors of 32-bit integers: the exact visited set. Ids count up in order of insertion.
  *
- * All vectors lie one after the other in large chunks. A hash table of places finds them again, and a hit
+ * The vectors are stored back to back in large chunks. A hash table of ids finds them, and a hit
  * is confirmed word by word. A vector is written at `end` and then entered, so that one which is already
  * there costs no copy:
  *
  *     const words = table.reserve(length)
  *     words[table.end] = ...
- *     const place = table.enter(length)
+ *     const id = table.enter(length)
  */
 export class VectorTable implements StateStore {
   count = 0
@@ -32,11 +32,11 @@ export class VectorTable implements StateStore {
   #spare = new Int32Array(0)
   /** How many words there are before the last chunk. */
   #lastBegin = 0
-  /** Of each chunk that is full, where its last vector ends. */
+  /** For each full chunk: where its last vector ends. */
   readonly #chunkEnds: number[] = []
-  /** By vector, how many words there are before it, in all chunks. */
+  /** By id: the vector's offset in words, across all chunks. */
   #starts = new Uint32Array(initialVectors)
-  /** A hash table at most three quarters full: in each slot a vector's hash and its place plus one; 0 is free. */
+  /** A hash table, at most three quarters full. Each slot has a vector's hash and its id plus one; 0 is free. */
   #slots = new Int32Array(initialVectors * 2 * 2)
 
   /**
@@ -63,7 +63,7 @@ export class VectorTable implements StateStore {
     return next >>> chunkBits === chunk ? next & (chunkWords - 1) : this.#endOf(chunk)
   }
 
-  /** A word of the vector at `place`. */
+  /** A word of the vector with this id. */
   word(place: number, index: number): number {
     return this.wordsOf(place)[this.start(place) + index] as number
   }
@@ -86,13 +86,13 @@ export class VectorTable implements StateStore {
     return this.#append(hash, slot, length)
   }
 
-  /** What the table takes, in bytes. */
+  /** The table's size in bytes. */
   get bytes(): number {
     const chunks = (this.#lastBegin + this.#last.length) * 4
     return chunks + this.#starts.byteLength + this.#slots.byteLength
   }
 
-  /** The most that it will take, in bytes, while it grows by `vectorsAhead`. A part that is being copied counts twice. */
+  /** The peak size in bytes while the table grows by `vectorsAhead`. A part that is being copied counts twice. */
   get bytesSoon(): number {
     if (this.#lastBegin + 2 * chunkWords > maxWords) return Number.POSITIVE_INFINITY
     const soon = this.count + vectorsAhead
@@ -101,7 +101,7 @@ export class VectorTable implements StateStore {
     return this.bytes + starts + slots + 4 * chunkWords
   }
 
-  /** How many the hash table takes before it grows. */
+  /** The number of entries at which the hash table grows. */
   get #maxVectors(): number {
     return (this.#slots.length / 8) * 3
   }
@@ -126,8 +126,8 @@ export class VectorTable implements StateStore {
   }
 
   /**
-   * Chunks are cut from larger buffers, since V8 collects all garbage after every few new ones. What is not
-   * written yet takes no memory.
+   * Chunks are sliced from larger buffers, because V8 runs a full GC after every few new buffers. Untouched
+   * pages take no memory.
    */
   #newChunk(): Int32Array {
     if (this.#spare.length === 0)
@@ -178,7 +178,7 @@ export class VectorTable implements StateStore {
 
   #growSlots(): void {
     const before = this.#slots
-    // Filled, since a new page of memory that is read before it is written costs two page faults.
+    // Filled up front, because a new page that is read before it is written costs two page faults.
     const slots = new Int32Array(before.length * 2).fill(0)
     const mask = slots.length - 1
     for (let old = 0; old < before.length; old += 2) {

@@ -1,30 +1,29 @@
 /**
- * How far an exploration goes. An event without a bound here never happens, except restarts. `Infinity`
- * allows any number of events of a kind; they are not counted in the state then, so that more states are
- * equal. If the bounds leave finitely many states, all are explored, unless `depth` or `states` ends the
- * exploration first.
+ * The bounds of a search. An event without a bound never happens, except for restarts. `Infinity` allows any
+ * number of events of a kind; they are then not counted in the state, so more states coincide. If the bounded
+ * state space is finite, all of it is explored, unless `depth` or `states` ends the search first.
  */
 export interface Bounds {
-  /** Timeouts of all timers together, or of each timer by its name. A timer that is not named never fires. */
+  /** Timeouts, in total or per timer name. A timer that is not named never fires. */
   readonly timeouts?: number | { readonly [timer: string]: number }
   readonly crashes?: number
-  /** Restarts of nodes that are down. Any number where absent; 0 if a node that crashes never comes back. */
+  /** Restarts of crashed nodes. Default: any number. 0 makes crashes permanent. */
   readonly restarts?: number
   readonly losses?: number
   /** Must be finite, since each adds a message to the network. */
   readonly duplications?: number
   /** Blocks found by all miners together. Must be finite. */
   readonly blocks?: number
-  /** Events in a row. Infinite where absent. */
+  /** The maximum number of events on a path. Default: no limit. */
   readonly depth?: number
-  /** Unique states. Infinite where absent. A few more may be found before the exploration ends. */
+  /** The maximum number of unique states. Default: no limit. The search may overshoot it slightly. */
   readonly states?: number
 }
 
 /** How many events of one kind there may be, and the word of a state that counts them. */
 export interface Budget {
   readonly limit: number
-  /** Its place among the words of all budgets. Undefined if nothing needs to be counted. */
+  /** Its index among the budget words. Undefined if nothing needs to be counted. */
   readonly word: number | undefined
 }
 
@@ -39,7 +38,7 @@ export class Budgets {
   /** How many words there are. */
   words = 0
 
-  /** @throws RangeError for a bound that is no natural number, or a timer that does not exist */
+  /** @throws RangeError for a bound that is not a natural number, or an unknown timer */
   constructor(bounds: Bounds, timers: readonly string[]) {
     this.timeouts = this.#timeoutBudgets(bounds.timeouts ?? 0, timers)
     this.crashes = this.#budget('crashes', bounds.crashes ?? 0)

@@ -6,11 +6,11 @@ import type { Hearing, Twin } from './twins.ts'
 export interface Attacker<N extends AnyNode = AnyNode> {
   readonly node: NodeId
   readonly nodeClass: AnyNodeClass<N>
-  /** As with a twin, `at once` limits what the liar may do. */
+  /** As with a twin, `at once` limits what the attacker can do. */
   readonly hears?: Hearing
 }
 
-/** The Byzantine nodes of a world: twins and attackers. Nothing is demanded of them, and they never crash. */
+/** The Byzantine nodes of a world: twins and attackers. Properties do not apply to them, and they never crash. */
 export class ByzantineNodes<N extends AnyNode = AnyNode> {
   readonly anyHearsAtOnce: boolean
   /** All of them, in ascending order. */
@@ -50,7 +50,7 @@ export class ByzantineNodes<N extends AnyNode = AnyNode> {
     return this.#attackers.find((attacker) => attacker.node === node)?.nodeClass
   }
 
-  /** Whether every attacker keeps its number. No other node can take its place. */
+  /** Whether a renaming fixes every attacker. No other node is interchangeable with one. */
   keptBy(renaming: readonly NodeId[]): boolean {
     return this.#attackers.every(({ node }) => renaming[node] === node)
   }

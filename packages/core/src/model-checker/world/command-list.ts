@@ -2,12 +2,12 @@ import { decode, encode, list } from '../../model/schema/index.ts'
 import { bytes, equalBytes } from '../../model/schema/scalars.ts'
 import type { StateMachine } from '../../model/state-machine.ts'
 
-/** What a `CommandList` answers to a read. */
+/** The result of a read of a `CommandList`. */
 export const Commands = list(bytes)
 
 /**
- * A state machine that forgets nothing: its state is the list of the commands that it ran. If any state
- * machine can tell two nodes apart by the commands that they ran, this one can.
+ * A state machine whose state is the list of commands that it has run. If any state machine can distinguish
+ * two nodes by the commands that they ran, this one can.
  */
 export class CommandList implements StateMachine {
   readonly #reads: readonly Uint8Array[]
@@ -25,7 +25,7 @@ export class CommandList implements StateMachine {
     return command
   }
 
-  /** Returns all commands, whatever the question. */
+  /** Returns all commands, whatever the query. */
   query(_question: Uint8Array): Uint8Array {
     return this.snapshot()
   }

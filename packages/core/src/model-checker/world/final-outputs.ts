@@ -5,20 +5,20 @@ import type { Output } from '../../model/output.ts'
 import { mix, mixText } from '../../model/schema/index.ts'
 import type { HistoryVariable } from './history.ts'
 
-/** What nodes have called final: by place, what was said first. A decision is at place 0, a log entry at its index. */
+/** The first final output at each index. A decision has index 0, and a log entry has its log index. */
 interface Said {
   readonly first: readonly (Words | undefined)[]
-  /** The first mistake in what was said. */
+  /** The first violation among the outputs. */
   readonly fault: Fault | undefined
 }
 
-/** What was said of one place. */
+/** The output at one index. */
 interface Words {
-  /** Equal for two outputs if they say the same. */
+  /** Equal for equivalent outputs. */
   readonly key: string
-  /** The same for people, who see only the beginning of a long value. */
+  /** The same for display, with long values truncated. */
   readonly text: string
-  /** The key of what a client asked for (see `askedFor`). Undefined if no client asked for it. */
+  /** The key of the client request (see `requestKey`). Undefined if no client submitted it. */
   readonly value: string | undefined
   /** The request that the state machine ran. Undefined if it ran none. */
   readonly ran: string | undefined
@@ -30,25 +30,28 @@ interface Fault {
   readonly message: string
 }
 
-/** Whose outputs to watch, and what they may say. */
+/** Which outputs to check, and what they may contain. */
 export interface Watched {
   readonly shape: 'decision' | 'log'
-  /** Nodes that may say anything. */
+  /** Byzantine nodes, whose outputs are ignored. */
   readonly liars: ReadonlySet<NodeId>
-  /** The keys of what clients asked for (see `askedFor`). Undefined if something else may become final too. */
+  /** The keys of what clients submitted (see `requestKey`). Undefined if other values may become final too. */
   readonly asked: Pick<ReadonlySet<string>, 'has'> | undefined
 }
 
-/** A key for what a client asks for: a value to decide on, or a request. The key of a request names the client too, since nobody else may have made it. */
+/**
+ * A key for a proposed value or a request. A request's key includes its client, because no one else may have
+ * made it.
+ */
 export function askedFor(value: Uint8Array, request?: RequestId): string {
   const digits = toHex(value)
   return request ? `${digits} of ${request.client}, ${request.sequence}` : digits
 }
 
 /**
- * All that nodes have ever called decided or committed, including nodes that have crashed since. No two
- * nodes may say different things of the same place, nobody may name what no client has asked for, and no
- * request may run twice. Two states do not differ in who said something first.
+ * A history variable of everything that nodes have ever decided or committed, including nodes that have since
+ * crashed. It checks that no two outputs differ at one index, that every value was submitted by a client, and
+ * that no request runs twice. It does not record which node was first, so that fewer states differ.
  */
 export function finalOutputsHistory(watched: Watched): HistoryVariable<Said> {
   const { shape, liars, asked } = watched
@@ -75,7 +78,7 @@ export function finalOutputsHistory(watched: Watched): HistoryVariable<Said> {
         left.first.every((words, place) => words?.key === right.first[place]?.key),
     },
     unordered: true,
-    // Only a fault names a node.
+    // Only a violation names a node.
     rename: ({ first, fault }, renaming) => ({
       first,
       fault: fault && { ...fault, node: renaming[fault.node] as NodeId },

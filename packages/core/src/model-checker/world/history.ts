@@ -7,7 +7,7 @@ import type { StepOutcome } from '../node/step-outcome.ts'
 import { type Identity, ValueTable } from '../node/value-table.ts'
 import { UnsoundReduction } from './unsound-reduction.ts'
 
-/** A message, who sent it, and to whom. */
+/** A message with its sender and recipient. */
 export interface Envelope {
   readonly from: NodeId
   readonly to: NodeId
@@ -21,18 +21,16 @@ export interface Observation {
   readonly received: Envelope | undefined
   /** The client's request that the step handed to the node, if any. */
   readonly invoked?: RequestId | undefined
-  /** The messages that left the node. Their order means nothing. */
+  /** The messages that the node sent, in no particular order. */
   readonly sent: readonly Envelope[]
   readonly outputs: readonly Output[]
   readonly replies: readonly Reply[]
 }
 
 /**
- * A record of the run that is part of the state: what was decided, answered, called. No node reads it, so
- * it does not change what can happen. With it, a property of a whole run becomes a property of a state (a
- * history variable: Abadi and Lamport, The Existence of Refinement Mappings, 1991).
- *
- * Histories are values: they never change.
+ * A record of the run that is part of the state: decisions, invocations, responses. No node reads it, so it
+ * does not change the behaviour. It turns a property of a whole run into a property of a state (Abadi and
+ * Lamport, The Existence of Refinement Mappings, 1991). Histories are immutable values.
  */
 export interface HistoryVariable<H> {
   readonly initial: H
@@ -42,25 +40,25 @@ export interface HistoryVariable<H> {
   after(history: H, step: Observation): H
   readonly identity: Identity<H>
   /**
-   * True if the order of steps of different nodes does not matter: every order leads to the same history,
-   * or every order leads to one that is broken. Then partial order reduction can leave out more orders.
+   * True if the order of steps of different nodes does not matter: either every order gives the same history,
+   * or every order gives a violation. Partial-order reduction can then skip more interleavings.
    */
   readonly unordered?: boolean
-  /** The history after the nodes are renumbered. Needed where nodes are interchangeable. */
+  /** The history after the nodes are renumbered. Required for symmetry reduction. */
   rename?(history: H, renaming: Renaming): H
-  /** What must hold of the history in every state. */
+  /** Invariants of the history, checked in every state. */
   readonly always: readonly HistoryInvariant<H>[]
-  /** What must hold of it in every state in which no message and no disk can change anything. */
+  /** Invariants of the history, checked in quiescent states. */
   readonly settled?: readonly HistoryInvariant<H>[]
 }
 
 export interface HistoryInvariant<H> {
   readonly property: string
-  /** The nodes in conflict and one sentence; undefined if the invariant holds. */
+  /** Returns the nodes involved and a one-sentence message, or undefined if the invariant holds. */
   broken(history: H): { readonly nodes: readonly NodeId[]; readonly message: string } | undefined
 }
 
-/** Two history variables as one. */
+/** Combines two history variables. */
 export function bothHistories<A, B>(
   first: HistoryVariable<A>,
   second: HistoryVariable<B>,
@@ -98,7 +96,7 @@ function ofBoth<A, B>(
   ]
 }
 
-/** The histories seen, each known by its place, and how steps lead from one to the next. Each is computed once. */
+/** Interns histories, and caches the transitions between them. */
 export class Histories<H> {
   /** Called whenever the history after a step is computed for the first time. */
   onNewTransition: ((history: number, outcome: StepOutcome, next: number) => void) | undefined =
@@ -106,7 +104,10 @@ export class Histories<H> {
   readonly #variable: HistoryVariable<H>
   readonly #world: SharedWorld
   readonly #table: ValueTable<H>
-  /** By the number of an outcome: the place of the next history, by the place of the one before. Null if the outcome changes no history. */
+  /**
+   * By outcome id: maps the id of a history to the id of the next one. Null if the outcome changes no
+   * history.
+   */
   readonly #steps: (Map<number, number> | null | undefined)[] = []
 
   constructor(variable: HistoryVariable<H>, world: SharedWorld) {
@@ -137,8 +138,8 @@ export class Histories<H> {
   }
 
   /**
-   * The place of the history after a step.
-   * @param envelope the place of what was delivered; below zero if nothing was
+   * The id of the history after a step.
+   * @param envelope the id of the delivered envelope; negative if there was none
    */
   after(history: number, node: NodeId, envelope: number, outcome: StepOutcome): number {
     const known = this.#transitions(node, envelope, outcome)
@@ -159,8 +160,8 @@ export class Histories<H> {
   }
 
   /**
-   * The place of the same history after the nodes are renumbered.
-   * @throws UnsoundReduction where histories cannot be renamed, or become others when renamed and back again
+   * The id of the same history after the nodes are renumbered.
+   * @throws UnsoundReduction if histories cannot be renamed, or if renaming does not round-trip
    */
   renamed(history: number, renaming: Renaming): number {
     const { rename, identity } = this.#variable

@@ -13,7 +13,7 @@ export interface Operation {
   readonly body: Uint8Array
 }
 
-/** How far one write or read has come. */
+/** The progress of one write or read. */
 interface Progress {
   /** A bit for each operation that had returned when this one was invoked. */
   readonly after: number
@@ -183,7 +183,7 @@ class LinearizabilityChecker {
   }
 
   /**
-   * Tries every order that respects real time. A write that has not returned may be left out.
+   * Tries every order that respects real time. A pending write may be left out.
    * @param placed a bit for each operation that is already in the order
    * @param state the writes among them
    */

@@ -8,8 +8,8 @@ type OpenRequests = readonly (readonly [request: string, node: NodeId])[]
 const nameOf = ({ client, sequence }: RequestId) => `request ${sequence} of client ${client}`
 
 /**
- * Every request is answered or refused by the time no message or disk can change anything. Safety alone
- * would accept a protocol that never finishes a read or a membership change.
+ * Checks that every request has been answered or refused in a quiescent state. Safety alone would accept a
+ * protocol that never finishes a read or a membership change.
  */
 export const openRequestsHistory: HistoryVariable<OpenRequests> = {
   initial: [],

@@ -2,9 +2,9 @@
 export interface StateLayout {
   /** The first of the words that count how much of each bound is used up. */
   readonly budgetWords: number
-  /** The word with one bit for each command: set once a client has put it to a node. */
+  /** The word with one bit per command, which is set once a client has submitted it. */
   readonly commandWord: number
-  /** The word with the place of the history, where there is one. */
+  /** The word with the id of the history, if there is one. */
   readonly historyWord: number
   /** The first of the envelopes in flight. */
   readonly envelopeWords: number

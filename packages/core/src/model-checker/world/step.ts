@@ -2,18 +2,18 @@ import type { NodeId } from '../../model/identity.ts'
 import type { Output, Reply } from '../../model/output.ts'
 import type { View } from '../../model/schema/type.ts'
 
-/** One event of a path, as plain data: fit for printing, and enough to replay it. */
+/** One event of a path, as plain data that can be printed and replayed. */
 export type Step = StepEvent & {
   /**
-   * Given if the second copy of a twin acts by itself. Deliveries do not need it: the sender decides which
-   * copy a message is for.
+   * Set if the second copy of a twin takes an internal step. Deliveries do not need it: the sender determines
+   * which copy receives a message.
    */
   readonly copy?: 'second'
-  /** What the step drew at random, if there was more than one value to draw. */
+  /** The values that the step drew, if more than one was possible. */
   readonly drawn?: readonly number[]
 }
 
-/** A message on its way. */
+/** A message in flight. */
 export interface EnvelopeView {
   readonly from: NodeId
   readonly to: NodeId
@@ -22,7 +22,7 @@ export interface EnvelopeView {
 
 /** What a node did in a step, apart from changing its state. */
 export interface StepEffects {
-  /** The messages that left the node. */
+  /** The messages that the node sent. */
   readonly sent: readonly EnvelopeView[]
   readonly outputs: readonly Output[]
   readonly replies: readonly Reply[]
@@ -34,7 +34,7 @@ type StepEvent =
   | {
       readonly kind: 'propose'
       readonly node: NodeId
-      /** The command's place in the list of commands. */
+      /** The command's index in the list of commands. */
       readonly place: number
       readonly command: View
     }
@@ -43,11 +43,11 @@ type StepEvent =
   | {
       readonly kind: 'crash'
       readonly node: NodeId
-      /** How many of the records that were not yet durable survive. */
+      /** The number of unsynced records that survive. */
       readonly survivors: number
     }
 
-/** The step in one line: `node 1 receives from 0: vote {"candidate":1}`. */
+/** Describes a step in one line: `node 1 receives from 0: vote {"candidate":1}`. */
 export function describeStep(step: Step): string {
   const drawn = step.drawn ? `, drawing ${step.drawn.join(' and ')}` : ''
   const where = step.copy === 'second' ? 'in its second copy, ' : ''

@@ -1,31 +1,32 @@
 import type { NodeId } from '../../model/identity.ts'
 import type { Renaming } from '../../model/schema/rename.ts'
 
-/** When messages to a Byzantine node arrive there. */
+/** When messages to a Byzantine node are delivered. */
 export type Hearing = 'at once' | 'in time'
 
 /**
- * A Byzantine node played by two honest copies under one identity. Each copy speaks with a part of the
- * other nodes. This is equivocation without attack code (Bano et al., Twins: BFT Systems Made Robust, 2022).
+ * A Byzantine node played by two honest copies with one identity. Each copy communicates with a subset of the
+ * other nodes. This gives equivocation without attack code (Bano et al., Twins: BFT Systems Made Robust,
+ * 2022).
  */
 export interface Twin {
   readonly node: NodeId
-  /** The nodes that speak with the second copy; all others speak with the first. */
+  /** The nodes that communicate with the second copy. All others communicate with the first. */
   readonly second: readonly NodeId[]
   /**
-   * `at once`: a message to it arrives before anything else happens. This limits what the liar may do, and
-   * makes for far fewer states. Nothing is lost if an honest node that hears more still says all that it
-   * would have said: so it is in the normal case of a protocol that counts votes.
+   * `at once`: a message to the twin is delivered before anything else happens. This limits what the twin can
+   * do, and gives far fewer states. No behaviour is lost if an honest node that receives more still sends
+   * everything that it would have sent, as in the normal case of a protocol that counts votes.
    */
   readonly hears?: Hearing
 }
 
-/** Where the copies are. Places 0 to n − 1 are the nodes, and the second copies come after them. */
+/** Assigns slots to nodes and twins. Slots 0 to n − 1 hold the nodes, and the second copies follow. */
 export class Twins {
   readonly #nodes: number
   readonly #twins: readonly Twin[]
 
-  /** @throws RangeError for a node that does not exist, or a twin that speaks with itself */
+  /** @throws RangeError for an unknown node, or a twin that lists itself */
   constructor(twins: readonly Twin[], nodes: number) {
     this.#nodes = nodes
     this.#twins = twins
@@ -39,7 +40,7 @@ export class Twins {
     }
   }
 
-  /** How many twins there are. There are as many places after those of the nodes. */
+  /** The number of twins, which is also the number of extra slots. */
   get count(): number {
     return this.#twins.length
   }
@@ -48,19 +49,19 @@ export class Twins {
     return this.#twins.some((twin) => twin.node === node)
   }
 
-  /** The node whose copy is at a place. */
+  /** The node whose copy is in a slot. */
   nodeAt(place: number): NodeId {
     return place < this.#nodes ? place : (this.#twins[place - this.#nodes] as Twin).node
   }
 
-  /** The place of the copy of `node` that `other` speaks with. */
+  /** The slot of the copy of `node` that `other` communicates with. */
   placeFor(node: NodeId, other: NodeId): number {
     const index = this.#twins.findIndex((twin) => twin.node === node)
     const sees = this.#twins[index]?.second.includes(other)
     return sees ? this.#nodes + index : node
   }
 
-  /** By place, its place after the nodes are renumbered. Undefined if other nodes would be the twins. */
+  /** Maps each slot to its image under a renaming. Undefined if the renaming does not preserve the twins. */
   renamedPlaces(renaming: Renaming): number[] | undefined {
     const places = [...renaming]
     for (const { node, second } of this.#twins) {
@@ -73,7 +74,7 @@ export class Twins {
     return places
   }
 
-  /** The place of a node's second copy; the node itself where it has none. */
+  /** The slot of a node's second copy, or the node's own slot if it has none. */
   secondOf(node: NodeId): number {
     const index = this.#twins.findIndex((twin) => twin.node === node)
     return index < 0 ? node : this.#nodes + index

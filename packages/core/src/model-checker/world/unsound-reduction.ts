@@ -1,4 +1,4 @@
-/** In this world the reduction would leave out states that matter. Explore it without the reduction. */
+/** Thrown if a reduction would skip states that matter in this world. Check it without the reduction. */
 export class UnsoundReduction extends RangeError {
   override readonly name = 'UnsoundReduction'
 }

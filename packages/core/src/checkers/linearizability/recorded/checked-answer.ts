@@ -6,9 +6,7 @@ import type { Field } from './recorded-event.ts'
 import { type IgnoredFields, isZero, refuseField } from './struct-reader.ts'
 
 /**
- * Refuses an operation that lacks a value that it needs, or that has an answer which it cannot
- * have: it would be misread.
- *
+ * Rejects an operation that lacks a required value or has an impossible result, because it would be misread.
  * @throws HistoryError that says what is missing or wrong
  */
 export function checkAnswer(
@@ -77,7 +75,7 @@ function checkSwapped({ recorded, value, result }: KeyedOperation): void {
   )
 }
 
-/** Whether an answer says only that the operation was done: nil, `true`, `"OK"`, an empty text. */
+/** Whether a result is only an acknowledgement: nil, `true`, `"OK"` or an empty string. */
 function isSuccess(answer: Datum): boolean {
   if (answer === null || answer === true) return true
   const text = typeof answer === 'object' && 'text' in answer ? answer.text : answer

@@ -1,6 +1,6 @@
 /**
- * A value in a recorded history, as EDN and JSON have them. Integers that a number cannot hold exactly
- * are bigints; what JSON calls an array is a vector, an object a map.
+ * A value in a recorded history, in the data model of EDN and JSON. Integers that a number cannot hold
+ * exactly are bigints. A JSON array is a vector, and a JSON object is a map.
  */
 export type Datum =
   | null
@@ -14,7 +14,7 @@ export type Datum =
   | { readonly kind: 'map'; readonly entries: readonly (readonly [Datum, Datum])[] }
   | { readonly kind: 'tagged'; readonly tag: string; readonly value: Datum }
 
-/** A value as EDN, the same for equal ones: a list equals a vector, sets and maps have no order. */
+/** Formats a value as canonical EDN: a list equals a vector, and sets and maps are unordered. */
 export function datumText(datum: Datum): string {
   if (typeof datum === 'string') return JSON.stringify(datum)
   if (datum === null) return 'nil'
@@ -42,8 +42,8 @@ export function datumText(datum: Datum): string {
 }
 
 /**
- * A value as a program in JavaScript expects it: keywords, symbols, characters and ratios as texts, all
- * collections but maps as arrays, maps as objects. Tags are left out.
+ * Converts a value to plain JavaScript data. Keywords, symbols, characters and ratios become strings, maps
+ * become objects, and other collections become arrays. Tags are dropped.
  */
 export function plainDatum(datum: Datum): unknown {
   if (datum === null || typeof datum !== 'object') return datum

@@ -9,7 +9,7 @@ import { type IgnoredFields, isZero, StructReader } from './struct-reader.ts'
 /** A history in the terms of the built-in models. */
 export interface DecodedHistory {
   readonly history: RecordedHistory
-  /** How the numbers that stand for functions were understood: `0 get`, `false write`. */
+  /** How numeric function codes were interpreted: `0 get`, `false write`. */
   readonly codes: readonly string[]
   /** Whether puts are conditional on a version. */
   readonly isVersioned: boolean
@@ -34,13 +34,13 @@ function withFieldsRead(operation: RecordedOperation, ignored: IgnoredFields): R
   const { fields = [], resultFields = [], ...rest } = operation
   const { f, callLine, returnLine = callLine, outcome } = operation
   const action = actionNamed(f)
-  // The caller refuses the function, and names those that its model has.
+  // The caller rejects the function, and lists those that its model has.
   if (action === undefined) return operation
   const call = new StructReader(fields, `line ${callLine}: the ${f}`, ignored)
   const called = action === 'cas' ? withCasFields(rest, call) : rest
   call.finish()
   if (outcome === 'info') return called
-  // An answer may repeat the fields of its call.
+  // A response may repeat the fields of its invocation.
   const repeated = new Map(fields.map(([name, value]) => [name, datumText(value)]))
   const answered = resultFields.filter(([name, value]) => repeated.get(name) !== datumText(value))
   const answer = new StructReader(answered, `line ${returnLine}: the ${f}`, ignored)

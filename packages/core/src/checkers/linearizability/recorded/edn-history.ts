@@ -16,11 +16,9 @@ const example = '{:process 0, :type :invoke, :f :write, :value 3}'
 const knownNames = ['process', 'type', 'f', 'key', 'value', 'result', 'time', 'index']
 
 /**
- * Reads a history in EDN, as Jepsen writes history.edn: one map for each event, one after the other
- * or in one vector, with `:process`, `:type`, `:f`, `:value`, and optionally `:key`, `:result`,
- * `:error`, `:time` and `:index`.
- *
- * @throws HistoryError at the first line that makes no sense.
+ * Reads a history in the format of Jepsen's history.edn: one map per event, in sequence or in one vector,
+ * with `:process`, `:type`, `:f`, `:value`, and optionally `:key`, `:result`, `:error`, `:time` and `:index`.
+ * @throws HistoryError at the first invalid line
  */
 export function readEdnHistory(text: string): RecordedFile {
   const reader = new EdnReader(text)
@@ -100,7 +98,7 @@ function processIn(
   return { process: datumText(process), isClient: typeof process !== 'object' }
 }
 
-/** A keyword, or what stands for one. */
+/** A keyword, or a string or symbol used as one. */
 function nameIn(datum: Datum): string {
   if (typeof datum === 'string') return withoutColon(datum)
   if (typeof datum !== 'object' || datum === null || !('text' in datum)) return datumText(datum)

@@ -2,7 +2,7 @@ import { HistoryError } from '../../history.ts'
 import { type Datum, datumText } from './datum.ts'
 
 const maxDepth = 200
-/** Longer numbers take too long to be read. */
+/** Longer numbers take too long to parse. */
 const maxDigits = 1000
 
 const space = /[\s,]+/y
@@ -27,8 +27,8 @@ const closing = { '(': ')', '[': ']', '{': '}' } as const
 type Opening = keyof typeof closing
 
 /**
- * Reads EDN (extensible data notation, github.com/edn-format/edn): what Clojure prints, and so what
- * Jepsen writes its histories in. Errors name the line.
+ * A parser for EDN (extensible data notation, github.com/edn-format/edn), the format in which Clojure prints
+ * data and Jepsen writes histories. Errors name the line.
  */
 export class EdnReader {
   private readonly text: string
@@ -43,7 +43,7 @@ export class EdnReader {
     this.line = firstLine
   }
 
-  /** The line where the reader is. */
+  /** The current line. */
   get lineNumber(): number {
     for (;;) {
       const next = this.text.indexOf('\n', this.linePosition)
@@ -53,14 +53,11 @@ export class EdnReader {
     }
   }
 
-  /**
-   * The next character after white space, comments and values marked to be discarded; '' at the
-   * end.
-   */
+  /** The next character after white space, comments and discarded values; '' at the end. */
   peek(depth = 0): string {
     for (;;) {
       const next = this.text.charAt(this.position)
-      // The usual cases need no regular expression.
+      // The common cases need no regular expression.
       if (next === ' ' || next === ',') {
         this.position++
         continue
@@ -74,19 +71,19 @@ export class EdnReader {
     }
   }
 
-  /** The rest of the text, from where the reader is. */
+  /** The unread rest of the text. */
   get rest(): string {
     return this.text.slice(this.position)
   }
 
-  /** Goes past an opening or a tag in front of what is next: `[`, `#jepsen.history.Op`. */
+  /** Skips an opening bracket or a tag: `[`, `#jepsen.history.Op`. */
   enter(opening: string): boolean {
     if (this.peek() !== opening) return false
     this.position++
     return true
   }
 
-  /** Goes past a tag, if there is one. */
+  /** Skips a tag, if there is one. */
   skipTag(): void {
     while (this.peek() === '#' && !/["{#(<^'?]/.test(this.text.charAt(this.position + 1))) {
       this.position++
@@ -118,7 +115,7 @@ export class EdnReader {
       case '#':
         return this.dispatched(depth)
       case '^':
-        // Metadata, as Clojure may print them; they are no part of a value.
+        // Clojure may print metadata, which is not part of the value.
         this.position++
         this.read(depth + 1)
         return this.read(depth + 1)
@@ -293,8 +290,8 @@ export class EdnReader {
 }
 
 /**
- * The one value that a text has.
- * @throws HistoryError if it has none, or something else
+ * Parses a text that holds exactly one value.
+ * @throws HistoryError if it has none, or more
  */
 export function oneDatum(text: string): Datum {
   const reader = new EdnReader(text)

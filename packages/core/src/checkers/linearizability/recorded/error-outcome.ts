@@ -2,7 +2,7 @@ import type { ErrorMeaning } from './error-codes.ts'
 import type { Action } from './function-names.ts'
 import type { RecordedOperation } from './recorded-history.ts'
 
-/** The fields of an operation that its answer determines. */
+/** The fields of an operation that its response determines. */
 export type Answer = Partial<RecordedOperation>
 
 /** What an error code means for an operation that returned with it. */

@@ -4,8 +4,8 @@ import type { EventType, Field } from './recorded-event.ts'
 import { timeInText } from './time-text.ts'
 
 /**
- * Sorts the fields of an event that its reader has not interpreted. Metadata is dropped. So is the
- * error of a `fail` or an `info`, because the type already says what happened.
+ * Classifies the fields of an event that its reader has not interpreted. Metadata is dropped. So is the error
+ * of a `fail` or an `info`, because the type already says what happened.
  */
 export function eventFields(
   others: readonly Field[],

@@ -1,4 +1,4 @@
-/** A name without letter case and separators: `client_id`, `ClientId` and `:client-id` are the same. */
+/** Normalizes a name by dropping case and separators: `client_id`, `ClientId` and `:client-id` are the same. */
 export function plainName(name: string): string {
   return /^[a-z]+$/.test(name) ? name : name.toLowerCase().replaceAll(/[-_?.:\s]/g, '')
 }

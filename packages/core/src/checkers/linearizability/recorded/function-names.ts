@@ -1,6 +1,6 @@
 import { plainName } from './field-names.ts'
 
-/** What a function does, by the names it has in histories. */
+/** The action of a function, with the names that histories use for it. */
 export type Action = 'read' | 'write' | 'cas' | 'append' | 'delete'
 
 const names: Readonly<Record<string, Action>> = {

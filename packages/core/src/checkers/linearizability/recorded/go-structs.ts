@@ -41,13 +41,11 @@ export function looksLikeGo(text: string): boolean {
 }
 
 /**
- * The structs that Go prints with `%+v`, one after the other or in a slice:
- * `{ClientId:0 Input:{Op:1 Key:a} Call:1 Output:{Value:x} Return:5}`. The text shows no types: a
- * field counts as a number if it is one in all structs, and otherwise as a text. All fields that hold
- * the object's values count as one.
- *
- * @throws HistoryError that names the line where a struct does not end, or has other fields than
- * those before
+ * Parses structs that Go printed with `%+v`, in sequence or in a slice: `{ClientId:0 Input:{Op:1 Key:a}
+ * Call:1 Output:{Value:x} Return:5}`. The text shows no types, so a field is a number if it is one in all
+ * structs, and otherwise a string. All fields that hold the object's values share one type.
+ * @throws HistoryError with the line of a struct that is unterminated, or has different fields from earlier
+ *   ones
  */
 export function* goStructsIn(text: string): Generator<JsonValue> {
   const reader = new GoReader()

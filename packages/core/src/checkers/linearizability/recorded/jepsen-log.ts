@@ -35,11 +35,10 @@ export function hasJepsenEvent(text: string): boolean {
 }
 
 /**
- * Reads the log that a Jepsen test writes, whatever its logger puts in front of a line. An event
- * has a process, a type (`:invoke`, `:ok`, `:fail`, `:info`), a function and a value; an error may
- * follow the value or take its place. Other lines are skipped.
- *
- * @throws HistoryError at the first line that looks like an event but is not a valid one.
+ * Reads the log of a Jepsen test, ignoring the logger's prefix on each line. An event has a process, a type
+ * (`:invoke`, `:ok`, `:fail`, `:info`), a function and a value. An error may follow or replace the value.
+ * Other lines are skipped.
+ * @throws HistoryError at the first line that looks like an event but is invalid
  */
 export function readJepsenLog(text: string): RecordedFile {
   const events: RecordedEvent[] = []
@@ -89,8 +88,8 @@ function eventIn(content: string, line: number): RecordedEvent | undefined {
 }
 
 /**
- * The value, and the fields that follow it. Where the operation went wrong, a keyword in place of the
- * value is its error (`:timed-out`).
+ * The value, and the fields that follow it. If the operation failed, a keyword instead of the value is its
+ * error (`:timed-out`).
  */
 function valueIn(
   text: string | undefined,

@@ -22,7 +22,7 @@ import {
 } from './recorded-event.ts'
 import { timeInText } from './time-text.ts'
 
-// What an object looks like.
+// Examples for error messages.
 const event = '{"process":0,"type":"invoke","f":"write","value":3}'
 const whole = '{"process":0,"f":"write","value":3,"call":1,"return":2}'
 const maxDepth = 200
@@ -48,18 +48,16 @@ const porcupineNames = ['input', 'output', 'call', 'return']
 const orderNames = ['process', 'client', 'clientid', 'time', 'index']
 
 /**
- * Reads a history from JSON: objects one after the other, or one array of them. Names of fields and
- * types may be in any letter case. An object is
+ * Reads a history from JSON: a sequence of objects, or one array of them. Field names and types are
+ * case-insensitive. An object is one of these:
+ * - an event in Jepsen's style: `process` (a number or a name), `type` (`invoke`, `ok`, `fail`, `info`), `f`,
+ *   `value` (a completion may also have `result`), and optionally `key`, `error`, `time`;
+ * - a whole operation: `process`, `f`, `value`, `key`, the times `call` and `return` (absent if there was no
+ *   response), `type` (default: `ok`), and `result` (a read may use `value` instead);
+ * - an Operation or Event of the Go library porcupine, which may also be printed with `%+v`.
  *
- * - an event, as of Jepsen: `process` (a number or a name), `type` (`invoke`, `ok`, `fail`,
- *   `info`), `f`, `value` (at the end also `result`), and optionally `key`, `error`, `time`; or
- * - an operation: `process`, `f`, `value`, `key`, `call` and `return` (times; no `return`: it was
- *   not answered), `type` (`ok` if left out), `result` (what a read found may be its `value`); or
- * - an Operation or an Event of the Go library porcupine, also as Go prints it with `%+v`.
- *
- * If all events have a time, they are ordered by it; otherwise they are in the order of lines.
- *
- * @throws HistoryError at the first line that makes no sense.
+ * Events are ordered by time if all have one, and otherwise by line.
+ * @throws HistoryError at the first invalid line
  */
 export function readJsonLines(text: string): RecordedFile {
   const events: RecordedEvent[] = []
@@ -111,7 +109,7 @@ function withPlainNames(written: Fields, line: number): Fields {
   const fields = new Map<string, unknown>()
   for (const name of names) {
     const plain = plainName(name)
-    // Such names as `_id` and `id` often stand side by side, and neither is read.
+    // Names such as `_id` and `id` often occur together, and neither is read.
     if (fields.has(plain) && (!isMetadata(name) || orderNames.includes(plain))) {
       throw new HistoryError(`line ${line} has the field ${JSON.stringify(name)} twice`)
     }
@@ -120,7 +118,7 @@ function withPlainNames(written: Fields, line: number): Fields {
   return Object.fromEntries(fields)
 }
 
-/** The fields whose plain names are not among the known ones. `op` may stand for `f`. */
+/** The fields with unknown names. `op` is an alias of `f`. */
 function otherFields({ line, fields, written }: JsonObject, known: readonly string[]): Field[] {
   const isFunction = (name: string) => name === 'op' && (fields.f ?? fields.op) === fields.op
   return Object.keys(written)
@@ -161,7 +159,7 @@ function valueIn({ value }: Fields, line: number): Datum | undefined {
   return value === undefined ? undefined : datumFrom(value, line, '"value"')
 }
 
-/** An answer may be in a field of its own, beside the value that the operation was called with. */
+/** The result may be in a separate field, next to the argument. */
 function answerIn({ result }: Fields, line: number): { readonly answer?: Datum } {
   return result === undefined ? {} : { answer: datumFrom(result, line, '"result"') }
 }
@@ -215,7 +213,7 @@ function refuseOtherReturnTime(others: readonly Field[], line: number): void {
   )
 }
 
-/** What came of a whole operation: its type, or `ok` as true or false. */
+/** The outcome of a whole operation: its type, or a boolean `ok`. */
 function outcomeOf(
   { type: written, ok }: Fields,
   isAnswered: boolean,
@@ -302,10 +300,7 @@ function datumFrom(value: unknown, line: number, what: string, depth = 0): Datum
   }
 }
 
-/**
- * Whether a text begins as JSON does, and EDN does not: with an object that has a name in quotes
- * and a colon.
- */
+/** Whether a text starts like JSON rather than EDN: with an object that has a quoted name and a colon. */
 export function looksLikeJson(text: string): boolean {
   // A thousand characters are enough for the first name, and not too many for a regular expression.
   return /^[\s\ufeff]*\[?\s*\{\s*(?:"(?:[^"\\]|\\.)*"\s*:|\})/.test(text.trimStart().slice(0, 1000))

@@ -19,18 +19,18 @@ export interface JsonObject {
   readonly written: Fields
 }
 
-/** What stands between values: white space of any kind, commas where there was an array. */
+/** Separators between values: any white space, and commas inside an array. */
 const between = /[\s,\ufeff]*/y
 const textOrBracket = /"[^"\\]*(?:\\.[^"\\]*)*"|[[\]{}]/gs
 /**
- * White space that JSON does not know, such as a no-break space, and texts, in which it is allowed.
+ * Matches white space that JSON does not allow, such as a no-break space, and strings, in which it is
+ * allowed.
  */
 const otherSpace = /("[^"\\]*(?:\\.[^"\\]*)*")|[^\S\t\n\r ]|\ufeff/gs
 
 /**
- * The values of a text in JSON, each over as many lines as it takes: one after the other, or the elements
- * of an array. Integers that no number holds are bigints.
- *
+ * Parses a sequence of JSON values, or the elements of one array. A value may span lines. Integers that a
+ * number cannot hold become bigints.
  * @throws HistoryError that names the line
  */
 export function* jsonValuesIn(text: string): Generator<JsonValue> {
@@ -74,7 +74,7 @@ class Lines {
     this.next = text.indexOf('\n')
   }
 
-  /** The number of the line at a place, which is no earlier than the one before. */
+  /** The line number at an offset. Offsets must not decrease. */
   at(place: number): number {
     for (
       ;
@@ -94,7 +94,7 @@ function valueAt(
 ): { readonly value: unknown; readonly end: number } {
   const newline = text.indexOf('\n', place)
   const endOfLine = newline < 0 ? text.length : newline
-  // An object a line is the usual case, and read at once.
+  // Fast path for the common case of one object per line.
   const whole = parsedOrError(text.slice(place, endOfLine).replace(/[\s,]+$/, ''))
   if (!(whole instanceof Error)) return { value: whole.value, end: endOfLine }
   const end = endOfValue(text, place) ?? endOfLine
@@ -106,7 +106,7 @@ function valueAt(
   throw new HistoryError(`line ${line + Number(lineWithin) - 1} is no JSON: ${what}`)
 }
 
-/** Where the object or array ends that begins at a place; of anything else the next comma or bracket. */
+/** The end of the object or array at an offset. For any other value, the next comma or bracket. */
 function endOfValue(text: string, place: number): number | undefined {
   textOrBracket.lastIndex = place
   let depth = 0
@@ -120,7 +120,7 @@ function endOfValue(text: string, place: number): number | undefined {
   return undefined
 }
 
-/** As JSON.parse, with integers that no number holds as bigints. */
+/** Like `JSON.parse`, but integers that a number cannot hold become bigints. */
 function parsedOrError(text: string): { readonly value: unknown } | Error {
   const parse = (json: string) => {
     const value: unknown = JSON.parse(json)
@@ -139,8 +139,8 @@ const textOrLongInteger = /"[^"\\]*(?:\\.[^"\\]*)*"|(?<![\d.eE+-])(-?\d{16,1000}
 const integerKey = '\uffffinteger'
 
 /**
- * Parses valid JSON without rounding its integers. They pass through `JSON.parse` as texts, because
- * Node.js 20 does not show a reviver the digits of a number.
+ * Parses valid JSON without rounding its integers. They pass through `JSON.parse` as strings, because Node.js
+ * 20 does not give a reviver the source text of a number.
  */
 function withExactIntegers(json: string): unknown {
   const wrapped = json.replace(textOrLongInteger, (token, digits: string | undefined) =>

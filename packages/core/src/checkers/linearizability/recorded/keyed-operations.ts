@@ -12,11 +12,10 @@ export interface KeyedOperation {
 }
 
 /**
- * The operations with their keys, which stand in a field of their own or, as in Jepsen's independent
- * tests, in front of the value: `[key value]`. The latter is so if every operation is called with a
- * pair, a read with `[key nil]`, a swap with `[key [old new]]` or `[key old new]`.
- *
- * @throws HistoryError if some operations have a key and others none.
+ * Extracts the keys of operations. A key is in a separate field or, as in Jepsen's `independent` tests, in
+ * front of the value: `[key value]`. The latter is assumed if every operation is called with a pair: a read
+ * with `[key nil]`, a CAS with `[key [old new]]` or `[key old new]`.
+ * @throws HistoryError if only some operations have a key
  */
 export function keyedOperations(
   history: RecordedHistory,

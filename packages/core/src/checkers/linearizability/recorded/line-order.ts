@@ -4,10 +4,9 @@ import type { RecordedEvent } from './recorded-event.ts'
 type Timed = RecordedEvent & { readonly time: number | bigint }
 
 /**
- * Refuses events that are ordered by their lines although their timestamps contradict that order, as
- * in logs that were concatenated. A recorder takes a timestamp shortly before it writes the line, so
- * small inversions are normal. But that cannot swap two whole operations.
- *
+ * Rejects events whose timestamps contradict their line order, as in concatenated logs. A recorder takes a
+ * timestamp shortly before it writes the line, so small inversions are normal. But those cannot swap two
+ * whole operations.
  * @throws HistoryError that names both operations
  */
 export function checkLineOrder(events: readonly RecordedEvent[]): void {

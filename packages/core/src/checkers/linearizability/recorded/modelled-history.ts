@@ -15,22 +15,22 @@ import type { IgnoredFields } from './struct-reader.ts'
 import { timed } from './timed-operation.ts'
 import { versionedHistory } from './versioned-history.ts'
 
-/** A recorded history as a model understands it. */
+/** A recorded history, interpreted for a model. */
 export interface ModelledHistory<Command, Result> {
   readonly history: History<Command, Result>
   readonly model: SequentialModel<Command, Result>
-  /** Where the commands come from. */
+  /** The recorded operation behind each command. */
   readonly recorded: ReadonlyMap<Command, RecordedOperation>
-  /** What the object holds at first, for people; undefined: the model knows. */
+  /** The initial value, for display; undefined if the model defines it. */
   readonly initial: string | undefined
-  /** How many failed swaps count as having found another value than they expected. */
+  /** The number of failed CAS operations that are taken to have seen a value other than the expected one. */
   readonly failedSwaps?: number
   /**
-   * How many reads were answered `nil`. They count as having found nothing, or are left out
+   * The number of reads that returned `nil`. They count as reading an absent value, or are dropped
    * (`nilReadUnknown`).
    */
   readonly nilReads?: number
-  /** How numbers that stand for functions were understood: `0 get`. */
+  /** How numeric function codes were interpreted: `0 get`. */
   readonly codes?: readonly string[]
   /** Whether puts are conditional on a version, as in the labs of MIT's course 6.5840. */
   readonly isVersioned?: boolean
@@ -39,29 +39,27 @@ export interface ModelledHistory<Command, Result> {
 }
 
 export interface ObjectOptions {
-  /** What a register, or every key, holds at first. By default nothing, `nil`. */
+  /** The initial value of the register, or of every key. Default: `nil`. */
   readonly initial?: Datum
   /**
-   * Whether a swap that failed without an error found another value than it expected. If false,
-   * such a swap tells nothing. True by default, unless reads or writes fail without an error too.
+   * Whether a CAS that failed without an error saw a value other than the expected one. If false, such a CAS
+   * is ignored. Default: true, unless reads or writes also fail without an error.
    */
   readonly failedSwapCompared?: boolean
   /**
-   * Whether `nil` as the answer to a read means that nobody knows what it found, as Knossos
-   * understands it. By default it means that the read found nothing.
+   * Whether a read of `nil` means that the result is unknown, as in Knossos. By default it means that the
+   * value was absent.
    */
   readonly nilReadUnknown?: boolean
-  /** Fields that have no effect on the verdict, and so are not refused where they are not understood. */
+  /** Fields that do not affect the verdict, and so are accepted even if they are not understood. */
   readonly ignoredFields?: readonly string[]
 }
 
 /**
- * A history of a register, or of several with keys, or of a key-value store.
- *
- * Operations that failed did not take place, and are left out. The exception is a swap that failed
- * without an error: it found another value.
- *
- * @throws HistoryError at the first function, field or error code that the object does not have.
+ * Interprets a recorded history as one of a register, of keyed registers, or of a key-value store. Failed
+ * operations had no effect and are dropped, except for a CAS that failed without an error: it saw another
+ * value.
+ * @throws HistoryError at the first function, field or error code that the object does not have
  */
 export function objectHistory(
   kind: ObjectKind,
@@ -77,7 +75,7 @@ export function objectHistory(
   const told = operations.flatMap((operation) =>
     known(kind, operation, { failedSwapCompared, isVersioned, ignored }),
   )
-  // A read that may have found anything says nothing, and changes nothing.
+  // A read with an unknown result constrains nothing and changes nothing.
   const all = nilReadUnknown ? told.filter((operation) => !foundNil(operation)) : told
   const unversioned = kind === 'register' ? registers : store
   const modelled = isVersioned
@@ -104,8 +102,8 @@ function foundNil({ action, recorded, result }: Known): boolean {
 }
 
 /**
- * Whether a file says why operations failed. It does not if a read or a write failed without an
- * error. Then nothing follows from a swap that failed without one.
+ * Whether a file says why operations failed. It does not if a read or a write failed without an error, and
+ * then nothing follows from a CAS that failed without one.
  */
 function saysWhyItFailed(kind: ObjectKind, { operations }: RecordedHistory): boolean {
   return !operations.some(
@@ -114,7 +112,7 @@ function saysWhyItFailed(kind: ObjectKind, { operations }: RecordedHistory): boo
   )
 }
 
-/** The model with parts named by keys as they are: `key 7` instead of `key "7"`, if keys are no texts. */
+/** Names partitions by their original keys: `key 7` instead of `key "7"` if keys are not strings. */
 function withKeysOf(
   operations: readonly KeyedOperation[],
   model: SequentialModel<unknown, unknown>,
@@ -131,20 +129,17 @@ function withKeysOf(
   }
 }
 
-/** A command for a model that the user supplies, as the file has it. */
+/** A command for a custom model, as it appears in the file. */
 export interface OwnCommand {
   readonly f: string
   readonly key?: unknown
   readonly value: unknown
-  /** The other fields of the call and of the answer, without metadata; absent if there are none. */
+  /** The other fields of the invocation and the response, without metadata; absent if there are none. */
   readonly fields?: { readonly [name: string]: unknown }
   readonly resultFields?: { readonly [name: string]: unknown }
 }
 
-/**
- * A history of an object whose model the user supplies. Operations that failed did not take place,
- * and are left out.
- */
+/** Interprets a recorded history for a custom model. Failed operations had no effect and are dropped. */
 export function ownHistory(
   model: SequentialModel<OwnCommand, unknown>,
   { operations }: RecordedHistory,
@@ -173,7 +168,7 @@ function plainFields(fields: readonly Field[]): { readonly [name: string]: unkno
   return Object.fromEntries(fields.map(([name, value]) => [name, plainDatum(value)]))
 }
 
-/** An operation on a cell that may have taken place. */
+/** An operation on a cell that may have taken effect. */
 type Known = KeyedOperation &
   (
     | { readonly action: 'read' | 'write' | 'append' | 'delete' }
@@ -203,7 +198,7 @@ function known(
   }
   if (action !== 'cas') {
     checkAnswer(operation, action, options.ignored)
-    // A rejection tells something about the state if a delete found no key, or a put another version.
+    // A rejection reveals something about the state if a delete found no key, or a put found another version.
     const hasObserved =
       (action === 'delete' && recorded.rejection === 'noKey') ||
       (action === 'write' && options.isVersioned && recorded.rejection !== undefined)
@@ -217,7 +212,7 @@ function known(
   }
   checkAnswer(operation, action, options.ignored)
   const compared = options.failedSwapCompared && !recorded.hasError && pairOf(result) !== undefined
-  // Without an answer it is not known when the swap compared.
+  // Without a response, it is unknown when the CAS compared.
   const didNothing = !compared || recorded.return === undefined
   if (recorded.outcome === 'fail' && didNothing) return []
   const swapped = recorded.outcome !== 'fail' && result !== false
@@ -242,7 +237,7 @@ function registers(
   }
 }
 
-/** A value as a cell keeps it; `nil` is none. */
+/** A value as a cell stores it; `nil` is absent. */
 function valueText(value: Datum): string | undefined {
   return value === null ? undefined : datumText(value)
 }
@@ -274,8 +269,8 @@ function registerResult(operation: Known): RegisterResult {
 }
 
 /**
- * A key-value store. Its values are kept as texts if all are texts, and so can be appended to;
- * otherwise as EDN.
+ * A key-value store. If all its values are strings they are stored as such, and can be appended to. Otherwise
+ * they are stored as EDN.
  */
 function store(
   operations: readonly Known[],
@@ -313,7 +308,7 @@ function store(
   }
 }
 
-/** A get of a key that was never written finds `nil` or, in stores that know no absence, "". */
+/** A get of an unwritten key returns `nil`, or "" in stores that have no notion of absence. */
 function guessedInitial(operations: readonly Known[]): Datum {
   const found = operations.filter(
     ({ action, recorded }) => action === 'read' && recorded.return !== undefined,
@@ -360,7 +355,7 @@ function storeCommand(
     case 'delete':
       // A delete that found no key has only read it.
       if (operation.recorded.rejection === 'noKey') return { kind: 'get', key }
-      // Where nothing is absent, what was deleted reads as if it was never written.
+      // In a store without absence, a deleted key reads as if it was never written.
       return initial === null
         ? { kind: 'delete', key }
         : { kind: 'put', key, value: needed(initial) }

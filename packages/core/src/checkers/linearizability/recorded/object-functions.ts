@@ -7,7 +7,7 @@ import { customModelAdvice } from './struct-reader.ts'
 
 export type { Action }
 
-/** The models that are built in. */
+/** The built-in models. */
 export type ObjectKind = 'register' | 'kv'
 
 const allowed: Readonly<Record<ObjectKind, readonly Action[]>> = {

@@ -97,7 +97,7 @@ function structAnswer(
 
 function casAnswer(output: StructReader, reportsNoError: boolean): Answer | undefined {
   const swapped = output.takeFlag(fieldNames.swapped) ?? output.takeFlag(fieldNames.ok)
-  // Beside `swapped`, the field `ok` says whether the call itself worked.
+  // Next to `swapped`, the field `ok` says whether the call itself worked.
   output.skip(fieldNames.ok, (ok) => ok === true)
   if (swapped === undefined && !reportsNoError) return undefined
   return { result: swapped ?? null, resultIn: 'answer' }

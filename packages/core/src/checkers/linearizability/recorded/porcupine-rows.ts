@@ -2,15 +2,15 @@ import { HistoryError } from '../../history.ts'
 import { plainName } from './field-names.ts'
 import type { Fields, JsonObject } from './json-values.ts'
 
-/** The largest time in Go, which stands for an answer that never came. */
+/** Go's maximum time, which means that there was no response. */
 const never = 0x7fff_ffff_ffff_ffffn
 
-/** Whether an object is an Operation of the Go library porcupine, as JSON has it. */
+/** Whether an object is the JSON form of an Operation of the Go library porcupine. */
 export function isPorcupineOperation(fields: Fields): boolean {
   return 'input' in fields && 'call' in fields
 }
 
-/** Its fields by the names that operations have here: `value` is the Input, `result` the Output. */
+/** Renames its fields to ours: `value` is the Input, and `result` the Output. */
 export function fieldsOfOperation(fields: Fields): Fields {
   const { clientid, client, process, input, output, call, return: end } = fields
   return {
@@ -23,7 +23,7 @@ export function fieldsOfOperation(fields: Fields): Fields {
   }
 }
 
-/** The function, if the input names one: for people, and for models that users supply. */
+/** The function, if the input names one. It is used for display and by custom models. */
 function functionNamed(input: unknown): string {
   if (typeof input !== 'object' || input === null) return 'call'
   const named = Object.entries(input).find(([name]) => /^(?:op|operation|kind|type)$/i.test(name))
@@ -36,9 +36,7 @@ export function isPorcupineEvent({ kind, id }: Fields): boolean {
 }
 
 /**
- * Puts the calls and returns of porcupine's events together, which have the same `Id`. They are in the order
- * of time, so that their places are as good as times.
- *
+ * Pairs porcupine's call and return events by `Id`. They are in time order, so their indexes serve as times.
  * @throws HistoryError if a return has no call
  */
 export function operationsOfEvents(events: readonly JsonObject[]): readonly JsonObject[] {

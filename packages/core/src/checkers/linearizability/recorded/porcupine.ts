@@ -14,7 +14,7 @@ const example = '{"Op":"put","Key":"a","Value":"1"}'
  * struct `Input` says what was called. `Output` is a struct too, or the value that was read.
  */
 export class PorcupineDecoder {
-  /** How the numbers that stand for functions were understood: `0 get`, `false write`. */
+  /** How numeric function codes were interpreted: `0 get`, `false write`. */
   readonly codes = new Set<string>()
   /** Whether puts are conditional on a version, as in the labs of MIT's course 6.5840. */
   readonly isVersioned: boolean
@@ -41,7 +41,7 @@ export class PorcupineDecoder {
     const { isPorcupine: _, ...rest } = operation
     const { f, key, code } = porcupineCall(operation)
     const action = actionNamed(f)
-    // The caller refuses the function, and names those that its model has.
+    // The caller rejects the function, and lists those that its model has.
     if (action === undefined) return { ...rest, f, key }
     if (code !== undefined) this.codes.add(`${code} ${f}`)
     const call = { ...rest, f, key, ...this.argumentsOf(operation, action, code === undefined) }
@@ -142,8 +142,8 @@ export function porcupineCall({ value: input, callLine }: RecordedOperation): {
 }
 
 /**
- * What a register or a key holds at first in Go, where nothing is `nil`: 0, false or the empty text.
- * Undefined: the operations are not porcupine's, or reads say by themselves whether there was something.
+ * The initial value of a register or key in Go, which has zero values instead of `nil`: 0, false or "".
+ * Undefined if the operations are not porcupine's, or if reads report absence themselves.
  */
 export function zeroValue(
   recorded: RecordedHistory,

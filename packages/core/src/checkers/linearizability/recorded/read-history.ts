@@ -6,7 +6,7 @@ import { looksLikeJson, readJsonLines } from './json-lines.ts'
 import type { RecordedFile } from './recorded-event.ts'
 import { type RecordedHistory, recordedHistory } from './recorded-history.ts'
 
-/** How histories are written: a Jepsen test's log, its history.edn, an object in JSON a line. */
+/** The supported formats: the log of a Jepsen test, its history.edn, and JSON lines. */
 export const historyFormats = ['jepsen', 'edn', 'jsonl'] as const
 export type HistoryFormat = (typeof historyFormats)[number]
 
@@ -22,17 +22,17 @@ const commentLines = new RegExp(`^${comment.source}`, 'gm')
 const commentOrBlank = new RegExp(`(?:${comment.source}|[ \\t]*)\\n`, 'y')
 
 /**
- * Reads a recorded history.
- * @throws HistoryError that names the line, and says what is wrong there and what would be right
+ * Parses a recorded history in one of the supported formats.
+ * @throws HistoryError with the line, what is wrong there, and what was expected
  */
 export function readHistory(text: string, format: HistoryFormat): RecordedHistory {
   try {
     const plain = plainText(text)
     refuseOtherGoFormats(plain)
-    // EDN has comments of its own, and its strings may go over several lines.
+    // EDN has its own comments, and its strings may span lines.
     const content = format === 'edn' ? plain : plain.replaceAll(commentLines, '')
     const history = recordedHistory(readers[format](content))
-    // An empty history would be linearizable, whatever should have been recorded.
+    // An empty history is trivially linearizable, which would hide a failure to record.
     if (history.operations.length === 0) {
       throw new HistoryError('the history has no operation of a client')
     }
@@ -45,10 +45,7 @@ export function readHistory(text: string, format: HistoryFormat): RecordedHistor
   }
 }
 
-/**
- * The text with the line ends of Unix. Left out are a byte order mark, which some editors put in
- * front, the code fences of a page from which the text was copied, and comments at the top.
- */
+/** Normalizes line endings, and removes a byte order mark, Markdown code fences and leading comments. */
 function plainText(text: string): string {
   const marked = text.startsWith('\ufeff') ? text.slice(1) : text
   const content = /^\s*```/.test(marked) ? marked.replaceAll(/^\s*```.*$/gm, '') : marked
@@ -65,8 +62,8 @@ function withoutHeader(text: string): string {
 }
 
 /**
- * The format of a text.
- * @throws HistoryError if it is none of them
+ * Detects the format of a text.
+ * @throws HistoryError if it is not a supported one
  */
 export function guessedFormat(written: string): HistoryFormat {
   const text = plainText(written)

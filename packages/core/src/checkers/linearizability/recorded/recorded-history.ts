@@ -9,34 +9,34 @@ import {
   withoutColon,
 } from './recorded-event.ts'
 
-/** An operation as the file has it. */
+/** An operation as it appears in the file. */
 export interface RecordedOperation {
   readonly process: string
-  /** The process by number. */
+  /** The number of its process. */
   readonly client: number
   readonly f: string
   readonly key: Datum | undefined
-  /** What it was called with. */
+  /** Its argument. */
   readonly value: Datum
-  /** Whether the file says so; otherwise `value` is nil. */
+  /** Whether the file gives one; otherwise `value` is nil. */
   readonly hasValue: boolean
-  /** `info`: nobody knows, it stays open. */
+  /** `info`: the outcome is unknown, and the operation stays open. */
   readonly outcome: 'ok' | 'fail' | 'info'
-  /** What it was answered. */
+  /** Its result. */
   readonly result: Datum
-  /** Whether the file says so, in the place of the value or in one of its own; otherwise `result` is nil. */
+  /** Whether the file gives one, as the value or in a separate field; otherwise `result` is nil. */
   readonly resultIn: 'value' | 'answer' | undefined
   readonly hasError: boolean
   readonly callLine: number
   readonly returnLine: number | undefined
-  /** Places in the common order of all events; events of the same time share theirs. */
+  /** Positions in the order of all events. Events with the same time share a position. */
   readonly call: number
   readonly return: number | undefined
   /** An operation of the Go library porcupine: `value` is its Input, `result` its Output. */
   readonly isPorcupine?: boolean
   /**
-   * The fields of the call and of the answer that the reader did not interpret, without metadata
-   * such as timestamps. A custom model receives them; a built-in model refuses those it does not know.
+   * The fields of the invocation and the response that the reader did not interpret, without metadata such as
+   * timestamps. A custom model receives them; a built-in model rejects those that it does not know.
    */
   readonly fields?: readonly Field[]
   readonly resultFields?: readonly Field[]
@@ -56,25 +56,23 @@ export interface RecordedFault {
 }
 
 export interface RecordedHistory {
-  /** In the order of calls; what one process called at the same time, in the order in which it did. */
+  /** Sorted by call, with ties in each process's program order. */
   readonly operations: readonly RecordedOperation[]
   readonly faults: readonly RecordedFault[]
-  /** The names of the processes, by number of client. */
+  /** The names of the processes, by client number. */
   readonly clients: readonly string[]
 }
 
 type Time = number | bigint
 
-/** An operation whose end may still come. */
+/** An operation that may still complete. */
 type Begun = { -readonly [Field in keyof RecordedOperation]: RecordedOperation[Field] }
 
 /**
- * Puts beginnings and ends of operations together. A process has one operation at a time. An
- * operation whose outcome is unknown (`info`), or that never ends, stays open; its process may go
- * on with another.
- *
- * @throws HistoryError if a process begins an operation before the end of another, or ends one that
- * it did not begin.
+ * Pairs invocations with completions. A process has one operation at a time. An operation whose outcome is
+ * unknown (`info`), or that never completes, stays open, and its process may start another.
+ * @throws HistoryError if a process invokes an operation before the previous one completes, or completes one
+ *   that it did not invoke
  */
 export function recordedHistory(file: RecordedFile): RecordedHistory {
   const events = inOrder(file)
@@ -95,17 +93,14 @@ export function recordedHistory(file: RecordedFile): RecordedHistory {
 }
 
 /**
- * Whether an operation took longer than an instant. Of those that a process called at the same
- * time, such a one must be the last.
+ * Whether an operation has a nonzero duration. Of those that a process called at the same time, only the last
+ * can.
  */
 function takesTime({ call, return: returned }: RecordedOperation): boolean {
   return returned !== undefined && returned > call
 }
 
-/**
- * Events by their times or, if these decide nothing, by their numbers, if all are numbered. Events
- * with the same time and number stay in the order of lines.
- */
+/** Sorts events by time, and then by index if all have one. Remaining ties stay in line order. */
 function inOrder({ events, isTimed }: RecordedFile): readonly RecordedEvent[] {
   const numbered = events.every(({ index }) => index !== undefined)
   if (isTimed) {
@@ -133,7 +128,7 @@ function comparison(a: Time, b: Time): number {
   return a > b ? 1 : 0
 }
 
-/** Where in the order of all events something is. */
+/** Maps a time to its position in the order of all events. */
 class Places {
   private readonly places = new Map<Time, number>()
   private readonly isTimed: boolean
@@ -288,7 +283,7 @@ function displacedValue(
   return isRepeated ? [] : [['value', value]]
 }
 
-/** An answer has a field of its own, or takes that of the value. */
+/** The result is in a separate field, or replaces the value. */
 function resultOf(
   value: Datum | undefined,
   answer: Datum | undefined,

@@ -1,7 +1,7 @@
 const keyOrBrace = /("[^"\\]*(?:\\.[^"\\]*)*")(\s*:)?|[{}]/gs
 
 /**
- * A key, in quotes, that some object in a JSON text has twice. `JSON.parse` silently keeps the last.
+ * Finds a duplicate key in a JSON text, and returns it in quotes. `JSON.parse` silently keeps the last.
  * @param parsed the value of the text
  */
 export function repeatedKey(text: string, parsed: unknown): string | undefined {

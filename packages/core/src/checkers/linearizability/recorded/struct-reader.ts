@@ -21,7 +21,7 @@ export class StructReader {
   private readonly ignored: IgnoredFields
 
   /**
-   * @param place begins the error messages: `line 3: the "Input"`
+   * @param location starts the error messages: `line 3: the "Input"`
    * @throws HistoryError if two fields have the same plain name
    */
   constructor(fields: readonly Field[], place: string, ignored: IgnoredFields) {
@@ -69,7 +69,7 @@ export class StructReader {
     )
   }
 
-  /** Marks the fields with these names as read if their values tell nothing. */
+  /** Marks the fields with these names as read if their values carry no information. */
   skip(names: readonly string[], tellsNothing: (value: Datum) => boolean = isZero): void {
     for (const name of names) {
       const field = this.unread.get(name)

@@ -1,11 +1,11 @@
 const number = /^\s*-?\d+(?:\.\d+)?\s*$/
-/** As RFC 3339 has it, and Go, Python and JavaScript write it. */
+/** RFC 3339, as written by Go, Python and JavaScript. */
 const dateTime =
   /^\s*(\d{4})-(\d\d)-(\d\d)[T ](\d\d):(\d\d):(\d\d)(?:[.,](\d{1,9}))?\s*(?:Z|([+-]\d\d):?(\d\d))?\s*$/i
 
 /**
- * A time that stands in a text: a number in quotes, or a date with the time of day, in nanoseconds since
- * 1970. Undefined if it is neither.
+ * Parses a time from a string: a number, or a date and time as nanoseconds since 1970. Undefined if it is
+ * neither.
  */
 export function timeInText(text: string): number | bigint | undefined {
   if (number.test(text)) return /\d{16}/.test(text) ? wholeNumber(text) : Number(text)
