@@ -96,8 +96,8 @@ export function modelSubject(name: string, flags: WorldFlags): CheckSubject {
     const options = model.options(parameters)
     const expectedStates = model.expectedStates(parameters)
     // The names of parameters are plural, and `pluralize` wants the singular.
-    const values = Object.entries(model.parameters).map(([parameter, { usual }]) =>
-      pluralize(parameters[parameter] ?? usual, parameter.replace(/s$/, '')),
+    const values = Object.entries(model.parameters).map(([parameter, { defaultValue }]) =>
+      pluralize(parameters[parameter] ?? defaultValue, parameter.replace(/s$/, '')),
     )
     const by = expectedStates === undefined ? 'by nobody else' : `by ${model.source}`
     const world: CheckedWorld = {

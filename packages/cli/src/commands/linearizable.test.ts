@@ -66,10 +66,10 @@ describe('quorate linearizable', () => {
     expect(exitCode).toBe(1)
     expect(stdout).toContain('\n× not linearizable: register, line 8, process 1: read → 1\n')
     expect(stdout).toContain(
-      "process 1's read was answered 1, but in every order that explains the answers before it, the register held 2 while it was under way\n",
+      "process 1's read returned 1, but in every linearization of the earlier responses, the register held 2 while it was in progress\n",
     )
-    expect(stdout).toContain('up to the answer of line 8')
-    expect(stdout).toContain('exact: the times of calls and answers leave no order')
+    expect(stdout).toContain('up to the response in line 8')
+    expect(stdout).toContain('exact: the call and return times rule out every order')
   })
 
   test('prints one JSON document, whose first key is its schema', async () => {
@@ -257,7 +257,7 @@ describe('quorate linearizable', () => {
     expect(two.stdout.split('\n')).toHaveLength(3)
     const three = await quorate('linearizable', ...paths)
     expect([three.exitCode, three.stdout]).toEqual([2, two.stdout])
-    expect(three.stderr).toMatch(/^quorate: .*2\.log: this is no history: [^\n]+\n$/)
+    expect(three.stderr).toMatch(/^quorate: .*2\.log: this is not a history: [^\n]+\n$/)
     const run = await start(['linearizable', good, none, '--json']).result
     expect(JSON.parse(run.stdout)).toMatchObject({
       schema: 'quorate.linearizable/1',
@@ -309,7 +309,7 @@ describe('a model of one’s own', () => {
     const { exitCode, stdout } = await quorate('linearizable', file(history), '--model', model)
     expect(exitCode).toBe(1)
     expect(stdout).toContain('× not linearizable: history, line 4, process 1: acquire "b"\n')
-    expect(stdout).toContain('the state was {"holder":"a"} while it was under way')
+    expect(stdout).toContain('the state was {"holder":"a"} while it was in progress')
   })
 
   test('is told the process, as the file names it', async () => {
@@ -331,7 +331,7 @@ describe('a model of one’s own', () => {
     expect((await quorate('linearizable', calls(7), '--model', model)).exitCode).toBe(0)
     const { exitCode, stdout } = await quorate('linearizable', calls(8), '--model', model)
     expect(exitCode).toBe(1)
-    expect(stdout).toContain('the state was {"holder":7} while it was under way')
+    expect(stdout).toContain('the state was {"holder":7} while it was in progress')
   })
 
   test('that never ends is ended, by the limit of time', async () => {

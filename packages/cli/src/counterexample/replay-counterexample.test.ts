@@ -120,7 +120,7 @@ describe('quorate replay of a counterexample', () => {
         "unknown planted bug 'raft+three-votes'",
       ],
       [found.replace('"nodes":3', '"nodes":1e9'), 'nodes'],
-      [found.slice(0, -20), 'the counterexample is truncated or damaged: it is no JSON'],
+      [found.slice(0, -20), 'the counterexample is truncated or damaged: it is not valid JSON'],
       [found.replace('"kind":"timeout"', '"kind":"sleep"'), 'steps[0].kind must be one of '],
     ] as const) {
       const path = written(content)

@@ -115,7 +115,7 @@ function leftOutText({ leftOut: { before, after, open } }: HistoryLayout): strin
   const parts = [
     ...(before > 0 ? [`${pluralize(before, 'operation')} answered earlier`] : []),
     ...(after > 0 ? [`${pluralize(after, 'operation')} called later`] : []),
-    ...(open > 0 ? [`${pluralize(open, 'operation')} left open earlier`] : []),
+    ...(open > 0 ? [`${pluralize(open, 'operation')} left pending earlier`] : []),
   ]
   return parts.length === 0 ? '' : ` Left out of the picture: ${parts.join(', ')}.`
 }

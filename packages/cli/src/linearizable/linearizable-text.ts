@@ -1,6 +1,6 @@
 import { styleText } from 'node:util'
 import { operationText, partName } from '@quorate/core/checkers'
-import { pluralize, formatInteger } from '@quorate/core/experiments'
+import { formatInteger, pluralize } from '@quorate/core/experiments'
 import { oneLine } from '../exit-codes.ts'
 import { labelled } from '../output/text-layout.ts'
 import { styledAs } from '../output/verdict-style.ts'
@@ -61,7 +61,7 @@ export function contentText(report: HistoryReport): string {
   const guess = (what: 'model' | 'format') => (guessed.includes(what) ? ' (guessed)' : '')
   return [
     `${pluralize(operations.length, 'operation')} of ${pluralize(clients.length, 'client')}`,
-    ...(open === 0 ? [] : [`${formatInteger(open)} of them open`]),
+    ...(open === 0 ? [] : [`${formatInteger(open)} of them pending`]),
     ...(faults.length === 0 ? [] : [pluralize(faults.length, 'fault')]),
     `model ${model}${report.isVersioned ? ' with versions' : ''}${guess('model')}${initial === undefined ? '' : `, initially ${initial}`}`,
     ...(nilReadsLeftOut === 0 ? [] : [`${pluralize(nilReadsLeftOut, 'read')} of nil left out`]),
@@ -103,7 +103,7 @@ function evidence(report: HistoryReport, violated: Located): [string, string][] 
     ['why', oneLine(whyUnplaced(report, violated))],
     [
       'longest prefix',
-      `up to the answer of line ${returnLine}, which is left out, ${partName(violated.part)} has an order, of ${pluralize(violated.longestOrder.length, 'operation')}; ${known}`,
+      `up to the response in line ${returnLine}, which is left out, ${partName(violated.part)} has a linearization of ${pluralize(violated.longestOrder.length, 'operation')}; ${known}`,
     ],
   ]
 }
@@ -119,11 +119,11 @@ export function certaintyText(report: HistoryReport): string {
       return 'none: it may be linearizable or not'
     case 'exact':
       if (report.outcome.verdict === 'linearizable') {
-        return 'exact: the order found explains every answer, and was checked'
+        return 'exact: a linearization was found and verified'
       }
       return report.outcome.states === 0
-        ? 'exact: the times of calls and answers leave no order'
-        : 'exact: every order was ruled out, by states compared as a whole'
+        ? 'exact: the call and return times rule out every order'
+        : 'exact: every order was ruled out, comparing whole states'
     case 'by hash':
       return `by hash: every order was ruled out, by states compared by 64 bits of hash; the odds that this missed one are below ${oddsOfCollision.toExponential(0)}`
   }

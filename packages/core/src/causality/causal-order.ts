@@ -41,6 +41,7 @@ export interface PairCount {
  * Events are numbered as in the trace, so causes come before effects.
  */
 export class CausalOrder {
+  /** The number of events. */
   readonly events: number
   readonly #processes: number
   /**
@@ -72,6 +73,7 @@ export class CausalOrder {
     this.#processes = latest.length
   }
 
+  /** The process that an event belongs to, or `noProcess`. */
   processOf(event: number): number {
     return this.#process[event] as number
   }
@@ -114,13 +116,16 @@ export class CausalOrder {
     return isPast
   }
 
-  /** @throws RangeError for an event that does not exist */
+  /**
+   * The events that happened before this one.
+   * @throws RangeError for an event that does not exist
+   */
   past(event: number): CausalPast {
     this.#mustExist(event)
     const isPast = this.#pastSince(0, event)
     const events: number[] = []
     const longest = new LongestChains(event + 1)
-    const mostMessages = new LongestChains(event + 1)
+    const byMessages = new LongestChains(event + 1)
     for (let at = 0; at <= event; at += 1) {
       if (isPast[at] === 0) continue
       if (at !== event) events.push(at)
@@ -128,10 +133,10 @@ export class CausalOrder {
       const sending = this.sentIn(at)
       if (previous !== noEvent) longest.extend(at, previous, 1)
       if (sending !== noEvent) longest.extend(at, sending, 1)
-      if (previous !== noEvent) mostMessages.extend(at, previous, 0)
-      if (sending !== noEvent) mostMessages.extend(at, sending, 1)
+      if (previous !== noEvent) byMessages.extend(at, previous, 0)
+      if (sending !== noEvent) byMessages.extend(at, sending, 1)
     }
-    return { events, chain: longest.to(event), messages: this.#messagesOf(mostMessages.to(event)) }
+    return { events, chain: longest.to(event), messages: this.#messagesOf(byMessages.to(event)) }
   }
 
   /** The messages of a chain of events, each of which leads to the next. */

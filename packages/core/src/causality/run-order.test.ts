@@ -73,8 +73,13 @@ describe('the causal order of a run', () => {
       ...campaignScenario(protocol, 4),
       for: '2s',
     }))
-    const liars = { protocol: 'pbft', for: '2s', nodes: 7, byzantine: ['3=twins', '5=corrupting'] }
-    for (const scenario of [...campaigns, { ...campaigns[0], passing: 'encoded' }, liars]) {
+    const withByzantine = {
+      protocol: 'pbft',
+      for: '2s',
+      nodes: 7,
+      byzantine: ['3=twins', '5=corrupting'],
+    }
+    for (const scenario of [...campaigns, { ...campaigns[0], passing: 'encoded' }, withByzantine]) {
       const { world } = ran(scenario as Scenario)
       const order = causalOrderOf(world)
       const stepKinds = ['start', 'deliver', 'timeout', 'durable', 'propose', 'restart']

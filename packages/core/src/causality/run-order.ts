@@ -13,7 +13,7 @@ import { CausalOrder, noProcess } from './causal-order.ts'
  */
 export function causalOrderOf({ trace, causes, options }: World): CausalOrder {
   if (!causes || !trace.recorded)
-    throw new RangeError('the run was not recorded: ask for its trace and its causes')
+    throw new RangeError('the run was not recorded: enable its trace and its causes')
   const processOf = new Int32Array(trace.length)
   const sentIn = new Int32Array(trace.length)
   for (let event = 0; event < trace.length; event += 1) {

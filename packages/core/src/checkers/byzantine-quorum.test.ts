@@ -10,14 +10,14 @@ function fewestShared(size: number, all: number): number {
 
 test('any two quorums share more nodes than can lie', () => {
   for (let all = 1; all <= 40; all += 1) {
-    let liars = 0
-    while (3 * (liars + 1) < all) liars += 1
+    let faulty = 0
+    while (3 * (faulty + 1) < all) faulty += 1
     for (let signers = 1; signers <= all; signers += 1) {
       const said = isByzantineQuorum(signers, all)
       expect({ all, signers, said }).toEqual({
         all,
         signers,
-        said: fewestShared(signers, all) > liars,
+        said: fewestShared(signers, all) > faulty,
       })
     }
   }

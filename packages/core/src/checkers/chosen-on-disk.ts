@@ -60,7 +60,7 @@ export class ChosenOnDisk implements Checker {
     const what = slot === 1 ? 'a value' : `a value for slot ${slot}`
     this.violation ??= {
       property: this.property,
-      message: `node ${id} takes ${what} as chosen, but of ${nodes.length} nodes ${who} had one on disk in the same ballot`,
+      message: `node ${id} treats ${what} as chosen, but of ${nodes.length} nodes ${who} had one on disk in the same ballot`,
       nodes: [id],
       events: [moment.event],
     }

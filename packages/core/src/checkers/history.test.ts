@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest'
 import { checkHistory, HistoryError, HistoryRecorder } from './history.ts'
 
 describe('the recorder of a history', () => {
-  it('keeps what was answered and what is open, and drops what was refused', () => {
+  it('keeps what was answered and what is pending, and drops what was refused', () => {
     const recorder = new HistoryRecorder<string, number>()
     const first = recorder.call(0, 10, 'a')
     const second = recorder.call(1, 11, 'b')

@@ -1,7 +1,7 @@
 import { NumberRows } from './number-rows.ts'
 
 /**
- * One operation of a history: a client's invocation and, unless the operation is open, its response.
+ * One operation of a history: a client's invocation and, unless the operation is pending, its response.
  *
  * Times come from any clock that all clients share: virtual microseconds, one machine's nanoseconds, or
  * positions in a log. Two operations are concurrent unless one returned strictly before the other was called.
@@ -10,19 +10,22 @@ import { NumberRows } from './number-rows.ts'
  * listed in that order.
  *
  * Errors are definite or indefinite. An operation that definitely failed is left out of the history. One
- * whose outcome is unknown (a timeout, a lost connection) stays open: it may have taken effect, may do so at
+ * whose outcome is unknown (a timeout, a lost connection) stays pending: it may have taken effect, may do so at
  * any later time, or never.
  */
 export interface Operation<Command, Result> {
+  /** The client that invoked it. */
   readonly client: number
+  /** The time of the invocation. */
   readonly call: number
-  /** The time of the response. Undefined if the outcome is unknown, so that the operation is open. */
+  /** The time of the response. Undefined if the outcome is unknown, so that the operation is pending. */
   readonly return: number | undefined
   readonly command: Command
   /** Undefined if and only if `return` is. */
   readonly result: Result | undefined
 }
 
+/** The operations that clients observed, as input to `checkLinearizability`. */
 export type History<Command, Result> = readonly Operation<Command, Result>[]
 
 /** Thrown for a malformed history. */
@@ -62,7 +65,7 @@ export class HistoryRecorder<Command, Result> {
   revision = 0
   private readonly numbers = new NumberRows(3)
   private readonly commands: Command[] = []
-  /** Undefined while an operation is open. */
+  /** Undefined while an operation is pending. */
   private readonly results: (Result | undefined)[] = []
   private readonly refused = new Set<number>()
 
@@ -81,9 +84,9 @@ export class HistoryRecorder<Command, Result> {
     return operation
   }
 
-  /** Records a response. An operation that never gets one stays open, with an unknown outcome. */
+  /** Records a response. An operation that never gets one stays pending, with an unknown outcome. */
   return(operation: number, time: number, result: Result): void {
-    this.checkOpen(operation)
+    this.checkPending(operation)
     this.revision++
     this.numbers.set(operation, returnAt, time)
     this.results[operation] = result
@@ -91,7 +94,7 @@ export class HistoryRecorder<Command, Result> {
 
   /** Records a definite failure, which removes the operation from the history. */
   refuse(operation: number): void {
-    this.checkOpen(operation)
+    this.checkPending(operation)
     this.revision++
     this.refused.add(operation)
   }
@@ -121,9 +124,9 @@ export class HistoryRecorder<Command, Result> {
     return Number.isNaN(time) ? undefined : time
   }
 
-  private checkOpen(operation: number): void {
+  private checkPending(operation: number): void {
     const isKnown = operation >= 0 && operation < this.length
     if (isKnown && this.returnOf(operation) === undefined && !this.refused.has(operation)) return
-    throw new HistoryError(`operation ${operation} is not open`)
+    throw new HistoryError(`operation ${operation} is not pending`)
   }
 }

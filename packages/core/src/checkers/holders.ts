@@ -29,15 +29,15 @@ export class Holders {
     if (index <= this.forgottenThrough) return
     this.latest[node] ??= []
     const column = this.latest[node]
-    const place = index - this.start
-    const known = column[place]
+    const offset = index - this.start
+    const known = column[offset]
     if (known === version) return
     if (known !== undefined) {
       const earlier = this.earlier.get(index) ?? []
       earlier.push({ version: known, node })
       this.earlier.set(index, earlier)
     }
-    column[place] = version
+    column[offset] = version
   }
 
   has(index: number, version: number, node: NodeId): boolean {

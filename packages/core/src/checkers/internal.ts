@@ -4,5 +4,5 @@
  */
 
 export * from './history.ts'
-export * from './history-words.ts'
+export * from './history-text.ts'
 export * from './linearizability/index.ts'

@@ -36,7 +36,7 @@ test('a leader that stops leading is followed by another in time', () => {
   ] as const
   expect(verdict([...led, [52, 1, 'stands'], [53, 1, 'leads']])).toBeUndefined()
   expect(verdict([...led, [53, 1, 'leads']])).toBe(
-    'nobody stood for election for 3.0 s once the faults were over, though a node waits for a leader for 1.0 s at most',
+    'nobody started an election for 3.0 s once the faults were over, though a node waits for a leader for 1.0 s at most',
   )
   expect(verdict(led)).toContain('for 50.0 s')
 })

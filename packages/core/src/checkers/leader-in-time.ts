@@ -13,12 +13,12 @@ import {
  * How many maximum election timeouts may pass without a candidate. One is the timeout itself, and the rest
  * allows for messages in flight.
  */
-const waitsUntilOneStands = 2
+const timeoutsUntilCandidate = 2
 /**
  * How many maximum election timeouts may pass without a leader. A split vote costs about one, and this many
  * in a row do not happen by chance.
  */
-const waitsUntilOneLeads = 20
+const timeoutsUntilLeader = 20
 
 type Role = 'leads' | 'stands' | 'follows'
 
@@ -76,8 +76,8 @@ export class LeaderInTime<N extends AnyNode> implements Checker<N> {
     this.maxWaitMicros = (timeoutMs + spreadMs) * microsPerMillisecond
     // If messages are slow compared with the timeout, elections may fail forever.
     const isTimely = (context.boundMicros ?? 0) <= 2 * timeoutMs * microsPerMillisecond
-    const waits = isTimely ? waitsUntilOneLeads : Number.POSITIVE_INFINITY
-    this.standing = new Absence('stood for election', waitsUntilOneStands * this.maxWaitMicros)
+    const waits = isTimely ? timeoutsUntilLeader : Number.POSITIVE_INFINITY
+    this.standing = new Absence('started an election', timeoutsUntilCandidate * this.maxWaitMicros)
     this.leading = new Absence('led', waits * this.maxWaitMicros)
   }
 

@@ -20,21 +20,21 @@ export class NumberRows {
   /** @param row an integer from 0 to 2^53 − 1 */
   get(row: number, column: number): number {
     const chunk = this.chunks[Math.floor(row / rowsPerChunk)]
-    const place = (row & (rowsPerChunk - 1)) * this.width + column
-    return chunk !== undefined && place < chunk.length ? (chunk[place] as number) : Number.NaN
+    const offset = (row & (rowsPerChunk - 1)) * this.width + column
+    return chunk !== undefined && offset < chunk.length ? (chunk[offset] as number) : Number.NaN
   }
 
   set(row: number, column: number, value: number): void {
     const number = Math.floor(row / rowsPerChunk)
-    const place = (row & (rowsPerChunk - 1)) * this.width + column
+    const offset = (row & (rowsPerChunk - 1)) * this.width + column
     let chunk = this.chunks[number]
-    if (chunk === undefined || place >= chunk.length) chunk = this.grow(number, place)
-    chunk[place] = value
+    if (chunk === undefined || offset >= chunk.length) chunk = this.grow(number, offset)
+    chunk[offset] = value
   }
 
-  private grow(number: number, place: number): Float64Array {
+  private grow(number: number, offset: number): Float64Array {
     let rows = number === 0 ? minRows : rowsPerChunk
-    while (rows * this.width <= place) rows *= 2
+    while (rows * this.width <= offset) rows *= 2
     const chunk = new Float64Array(rows * this.width).fill(Number.NaN)
     chunk.set(this.chunks[number] ?? [])
     this.chunks[number] = chunk

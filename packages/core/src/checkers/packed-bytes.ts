@@ -13,7 +13,7 @@ const lengthAt = 2
  */
 export class PackedBytes {
   private readonly chunks: Uint8Array[] = []
-  private readonly places = new NumberRows(3)
+  private readonly locations = new NumberRows(3)
   /** The bytes used in the last chunk. Initially there is no chunk, so it counts as full. */
   private used = Number.POSITIVE_INFINITY
 
@@ -23,18 +23,18 @@ export class PackedBytes {
       this.chunks.push(new Uint8Array(Math.max(bytesPerChunk, bytes.length)))
       this.used = 0
     }
-    this.places.set(number, chunkAt, this.chunks.length - 1)
-    this.places.set(number, startAt, this.used)
-    this.places.set(number, lengthAt, bytes.length)
+    this.locations.set(number, chunkAt, this.chunks.length - 1)
+    this.locations.set(number, startAt, this.used)
+    this.locations.set(number, lengthAt, bytes.length)
     this.chunks.at(-1)?.set(bytes, this.used)
     this.used += bytes.length
   }
 
   /** Whether these are the bytes stored under this number. */
   isSame(number: number, bytes: Uint8Array): boolean {
-    if (this.places.get(number, lengthAt) !== bytes.length) return false
-    const start = this.places.get(number, startAt)
-    const chunk = this.chunks[this.places.get(number, chunkAt)] as Uint8Array
+    if (this.locations.get(number, lengthAt) !== bytes.length) return false
+    const start = this.locations.get(number, startAt)
+    const chunk = this.chunks[this.locations.get(number, chunkAt)] as Uint8Array
     // Compares in place, because creating a view of the chunk takes longer than comparing a typical command.
     for (let i = 0; i < bytes.length; i++) if (chunk[start + i] !== bytes[i]) return false
     return true

@@ -31,7 +31,7 @@ test('another command at an index is a violation that names both nodes and both 
     told([0, committed(1, 1, 5)], [2, committed(2, 1, 5)], [1, committed(2, 1, 6)]).violation,
   ).toEqual({
     property: 'state-machine safety',
-    message: 'node 1 committed another entry at index 2 (term 1) than node 2 (term 1)',
+    message: 'node 1 committed a different entry at index 2 (term 1) than node 2 (term 1)',
     nodes: [2, 1],
     events: [20, 30],
   })

@@ -2,14 +2,14 @@ import { expect, test } from 'vitest'
 import type { AnyNode } from '../model/index.ts'
 import { TimeoutsInTime } from './timeouts-in-time.ts'
 
-/** Tells a checker what node 0 waits for at times, in seconds; its patience is one second. */
+/** Tells a checker what node 0 waits for at times, in seconds; its timeout is one second. */
 function verdict(
   waits: readonly (readonly [at: number, what: string | undefined])[],
   { settled = 0, end = 100 } = {},
 ): string | undefined {
   const checker = new TimeoutsInTime<AnyNode>(
     { settledMicros: settled * 1e6 },
-    { waitingFor: (node) => (node as unknown as { what: unknown }).what, patienceMs: () => 1_000 },
+    { waitingFor: (node) => (node as unknown as { what: unknown }).what, timeoutMs: () => 1_000 },
   )
   const moment = (at: number) => ({ event: at, timeMicros: at * 1e6 })
   for (const [at, what] of waits) checker.stepped(0, { what } as unknown as AnyNode, moment(at))
@@ -19,7 +19,7 @@ function verdict(
   return checker.violation?.message
 }
 
-const tooLong = 'node 0 waited for 5.00 s once the faults were over, though its patience is 1.00 s'
+const tooLong = 'node 0 waited for 5.00 s once the faults were over, though its timeout is 1.00 s'
 
 test('a wait that ends in time, or because the node waits for something else, is not too long', () => {
   expect(

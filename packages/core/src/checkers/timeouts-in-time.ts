@@ -22,13 +22,13 @@ export interface Wait<N extends AnyNode> {
   /** An object that is different for each wait; undefined while no timer is running. */
   waitingFor(node: N): unknown
   /** The timeout that the parameters give this wait. It is read once, when the wait begins. */
-  patienceMs(node: N): number
+  timeoutMs(node: N): number
 }
 
 interface Waiting {
   readonly what: unknown
   readonly since: Micros
-  readonly patienceMicros: Micros
+  readonly timeoutMicros: Micros
 }
 
 /**
@@ -57,8 +57,8 @@ export class TimeoutsInTime<N extends AnyNode> implements Checker<N> {
     if (this.waiting[id]?.what === what) return
     this.end(id, moment)
     if (what === undefined) return
-    const patienceMicros = this.wait.patienceMs(node) * microsPerMillisecond
-    this.waiting[id] = { what, since: moment.timeMicros, patienceMicros }
+    const timeoutMicros = this.wait.timeoutMs(node) * microsPerMillisecond
+    this.waiting[id] = { what, since: moment.timeMicros, timeoutMicros }
   }
 
   crashed(id: NodeId, moment: Moment): void {
@@ -69,12 +69,12 @@ export class TimeoutsInTime<N extends AnyNode> implements Checker<N> {
     const end = { event, timeMicros: this.latest }
     for (const id of this.waiting.keys()) this.end(id, end)
     const settled = this.context.settledMicros ?? 0
-    for (const { node, since, patienceMicros, to } of this.long) {
+    for (const { node, since, timeoutMicros, to } of this.long) {
       const micros = to.timeMicros - Math.max(since, settled)
-      if (micros <= allowedMicros(patienceMicros)) continue
+      if (micros <= allowedMicros(timeoutMicros)) continue
       this.violation ??= {
         property: this.property,
-        message: `node ${node} waited for ${seconds(micros)} once the faults were over, though its patience is ${seconds(patienceMicros)}`,
+        message: `node ${node} waited for ${seconds(micros)} once the faults were over, though its timeout is ${seconds(timeoutMicros)}`,
         nodes: [node],
         events: [to.event],
       }
@@ -85,13 +85,13 @@ export class TimeoutsInTime<N extends AnyNode> implements Checker<N> {
     const waiting = this.waiting[node]
     this.waiting[node] = undefined
     if (waiting === undefined) return
-    if (timeMicros - waiting.since <= allowedMicros(waiting.patienceMicros)) return
+    if (timeMicros - waiting.since <= allowedMicros(waiting.timeoutMicros)) return
     this.long.push({ ...waiting, node, to: { timeMicros, event } })
   }
 }
 
-function allowedMicros(patienceMicros: Micros): Micros {
-  return allowance * patienceMicros + allowanceMicros
+function allowedMicros(timeoutMicros: Micros): Micros {
+  return allowance * timeoutMicros + allowanceMicros
 }
 
 function seconds(micros: Micros): string {

@@ -44,15 +44,19 @@ export const noCoin: Coin = (outcomes) => {
 }
 
 /** Thrown if a protocol violates a safety property of consensus. */
-export class BrokenPromise extends Error {
-  override readonly name = 'BrokenPromise'
+export class SafetyViolation extends Error {
+  override readonly name = 'SafetyViolation'
   readonly property: 'agreement' | 'validity' | 'assertion'
   /** Each process's proposal, as an index into the values. */
   readonly proposals: readonly number[]
   /** The events that led to it. Callers that rethrow the error prepend their own. */
   schedule: readonly ScheduleEvent[] = []
 
-  constructor(property: BrokenPromise['property'], message: string, { proposals }: Configuration) {
+  constructor(
+    property: SafetyViolation['property'],
+    message: string,
+    { proposals }: Configuration,
+  ) {
     super(message)
     this.property = property
     this.proposals = proposals
@@ -93,10 +97,10 @@ export class AsynchronousSystem {
       nodeClass,
       nodes,
       // For each process in turn, both proposals that it may begin with.
-      commands: Array.from({ length: 2 * nodes }, (_, place) => ({
-        node: place >> 1,
-        command: form(this.#valueBytes[place % 2] as Uint8Array),
-        request: { client: place >> 1, sequence: 1 },
+      commands: Array.from({ length: 2 * nodes }, (_, index) => ({
+        node: index >> 1,
+        command: form(this.#valueBytes[index % 2] as Uint8Array),
+        request: { client: index >> 1, sequence: 1 },
       })),
       positions: 'counted',
       draws,
@@ -126,8 +130,8 @@ export class AsynchronousSystem {
       this.#enter(configuration, node.self, started)
     }
     for (const node of this.nodes) {
-      const place = 2 * node + (proposals[node] as number)
-      this.#step(configuration, { node, local: localEvent(propose, place) }, coin)
+      const index = 2 * node + (proposals[node] as number)
+      this.#step(configuration, { node, local: localEvent(propose, index) }, coin)
     }
     return configuration
   }
@@ -217,10 +221,10 @@ export class AsynchronousSystem {
   #step(configuration: Configuration, { node, local }: ScheduleEvent, coin: Coin): void {
     const explored = this.#setting.nodes[node]
     const outcomes = explored?.step(configuration.locals[node] as number, local) ?? []
-    const place = outcomes.length === 1 ? 0 : coin(outcomes.length)
-    const outcome = outcomes[place] as StepOutcome
+    const index = outcomes.length === 1 ? 0 : coin(outcomes.length)
+    const outcome = outcomes[index] as StepOutcome
     if (outcome.thrown !== undefined) {
-      throw new BrokenPromise('assertion', `node ${node}: ${outcome.thrown}`, configuration)
+      throw new SafetyViolation('assertion', `node ${node}: ${outcome.thrown}`, configuration)
     }
     configuration.locals[node] = outcome.next
     this.#enter(configuration, node, outcome)
@@ -249,18 +253,18 @@ export class AsynchronousSystem {
   }
 
   #noteDecision(configuration: Configuration, node: NodeId, value: Uint8Array): void {
-    const place = this.#valueBytes.findIndex((known) => equalBytes(known, value))
-    if (place < 0) {
-      const message = `node ${node} decides what nobody proposed`
-      throw new BrokenPromise('validity', message, configuration)
+    const index = this.#valueBytes.findIndex((known) => equalBytes(known, value))
+    if (index < 0) {
+      const message = `node ${node} decides a value that nobody proposed`
+      throw new SafetyViolation('validity', message, configuration)
     }
-    configuration.decisions[node] = place
+    configuration.decisions[node] = index
     const [one, other] = configuration.disagreement ?? []
     if (one === undefined || other === undefined) return
     const [first, second] = [one, other].map(
       (process) => this.values[configuration.decisions[process] as number],
     )
-    throw new BrokenPromise(
+    throw new SafetyViolation(
       'agreement',
       `node ${one} decides ${first}, and node ${other} decides ${second}`,
       configuration,

@@ -61,9 +61,9 @@ function longestWait({ steps }: Replay<AnyNode>, from: number): number {
   for (const [at, { step, sent: sentNow }] of steps.entries()) {
     if (step.kind === 'deliver') {
       const text = textOf(step.message, step.from, step.to)
-      const place = sent.findIndex((known) => known.text === text)
-      longest = Math.max(longest, at - Math.max(sent[place]?.at ?? at, from))
-      sent.splice(place, 1)
+      const index = sent.findIndex((known) => known.text === text)
+      longest = Math.max(longest, at - Math.max(sent[index]?.at ?? at, from))
+      sent.splice(index, 1)
     }
     for (const { message, from: sender, to } of sentNow) {
       sent.push({ text: textOf(message, sender, to), at: at + 1 })
@@ -80,13 +80,13 @@ describe('the theorem, shown on Paxos', () => {
   test('from an initial configuration in which both values can be decided (lemma 2)', () => {
     expect(report.verdict).toBe('held')
     expect(report.initial).toHaveLength(8)
-    for (const [place, { proposals: values, valency, stepsToDecide }] of report.initial.entries()) {
+    for (const [index, { proposals: values, valency, stepsToDecide }] of report.initial.entries()) {
       const unanimous = new Set(values).size === 1
       if (unanimous) {
         expect(valency).toBe('univalent')
         expect(stepsToDecide[values[0] as string]).toBeGreaterThan(0)
       }
-      const before = report.initial[place - 1]?.proposals
+      const before = report.initial[index - 1]?.proposals
       const different = values.filter((value, process) => value !== before?.[process])
       if (before) expect(different).toHaveLength(1)
     }
@@ -177,7 +177,7 @@ describe('where the theorem does not apply', () => {
     const report = shown({ protocol: 'byzantine-generals' })
     expect(report.verdict).toBe('violated')
     expect(report.because).toMatch(
-      /^Byzantine Generals needs a bound on delays, and here is none: /,
+      /^Byzantine Generals needs a bound on delays, and this model has none: /,
     )
     const { property, proposals = [], path = [] } = report.violation ?? {}
     expect(property).toBe('agreement')

@@ -8,9 +8,9 @@ import type { Step } from '../model-checker/world/step.ts'
 import { Adversary, type Stage } from './adversary.ts'
 import {
   AsynchronousSystem,
-  BrokenPromise,
   noCoin,
   RandomisedProtocol,
+  SafetyViolation,
   type ScheduleEvent,
 } from './asynchronous-system.ts'
 import { CoinRuns } from './coin-runs.ts'
@@ -76,10 +76,10 @@ export class FlpDemonstration {
       if (error instanceof RandomisedProtocol) {
         const { title } = this.settings.protocol
         throw new ScenarioError(
-          `${title} tosses coins, and the theorem is about protocols without: give one such as paxos`,
+          `${title} is randomized, and the theorem is about deterministic protocols: choose one such as paxos`,
         )
       }
-      if (!(error instanceof BrokenPromise)) throw error
+      if (!(error instanceof SafetyViolation)) throw error
       this.#ending = this.#broken(error)
     }
     return this.#ending !== undefined
@@ -144,13 +144,15 @@ export class FlpDemonstration {
     return { verdict: 'held' }
   }
 
-  #broken(error: BrokenPromise): Ending {
+  #broken(error: SafetyViolation): Ending {
     const { property, message, proposals, schedule } = error
     const path = this.#viewAll([...(this.#adversary?.history ?? []), ...schedule])
     const { title, synchrony } = this.settings.protocol
     // A protocol that assumes a bound on delays guarantees nothing without it.
     const outside =
-      synchrony === 'synchronous' ? `${title} needs a bound on delays, and here is none: ` : ''
+      synchrony === 'synchronous'
+        ? `${title} needs a bound on delays, and this model has none: `
+        : ''
     return {
       verdict: 'violated',
       because: `${outside}${property}: ${message}`,
@@ -238,8 +240,8 @@ export class FlpDemonstration {
     return { [zero]: of(0), [one]: of(1) }
   }
 
-  #valuesAt(places: readonly number[]): string[] {
-    return places.map((place) => this.settings.values[place] as string)
+  #valuesAt(ids: readonly number[]): string[] {
+    return ids.map((index) => this.settings.values[index] as string)
   }
 
   #viewAll(schedule: Schedule): Step[] {

@@ -1,3 +1,4 @@
+/** The FLP impossibility result, demonstrated on a protocol's own code. */
 export { FlpDemonstration } from './demonstration.ts'
 export type {
   BoundedReport,

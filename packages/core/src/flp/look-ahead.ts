@@ -2,8 +2,8 @@ import type { NodeId } from '../model/identity.ts'
 import type { Random } from '../model/random.ts'
 import {
   type AsynchronousSystem,
-  BrokenPromise,
   type Coin,
+  SafetyViolation,
   type ScheduleEvent,
 } from './asynchronous-system.ts'
 import type { Configuration } from './configuration.ts'
@@ -80,12 +80,12 @@ export class LookAhead {
     for (const hint of hints) {
       if (hint && isComplete(this.#follow(configuration, hint))) return found
     }
-    for (const [place, policy] of this.#policies.entries()) {
+    for (const [index, policy] of this.#policies.entries()) {
       const known = found[0] ?? found[1]
       const run = this.#run(configuration, (ahead) => this.#next(ahead, policy))
       const complete = isComplete(run)
       // The next configuration will be similar, so the policy that worked is tried first.
-      if (complete && known) this.#policies = [policy, ...this.#policies.toSpliced(place, 1)]
+      if (complete && known) this.#policies = [policy, ...this.#policies.toSpliced(index, 1)]
       if (complete) return found
     }
     for (let i = 0; i < randomRuns[effort]; i += 1) {
@@ -129,7 +129,7 @@ export class LookAhead {
     try {
       this.#system.take(ahead, schedule.at(-1) as ScheduleEvent, this.#coin)
     } catch (error) {
-      if (error instanceof BrokenPromise) error.schedule = [...schedule, ...error.schedule]
+      if (error instanceof SafetyViolation) error.schedule = [...schedule, ...error.schedule]
       throw error
     }
   }

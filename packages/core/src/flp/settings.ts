@@ -34,7 +34,7 @@ export function flpSettings(options: FlpOptions): FlpSettings {
   const { protocol } = variant
   if (protocol.shape !== 'decision' || !protocol.requests.propose) {
     throw new ScenarioError(
-      `${protocol.name} is no protocol that decides once on what was proposed: give one such as paxos`,
+      `${protocol.name} is not a single-decision consensus protocol: choose one such as paxos`,
     )
   }
   const [zero = '0', one = '1'] = protocol.proposedValues ?? []

@@ -11,7 +11,7 @@ export {
 } from './counterexample/counterexample-replay.ts'
 export type { Certainty } from './fingerprints/certainty.ts'
 export { FingerprintTable } from './fingerprints/fingerprint-table.ts'
-export type { Visited } from './fingerprints/seen-states.ts'
+export type { Visited } from './fingerprints/visited-set.ts'
 export { fairness, type Lasso, LivenessCheck } from './liveness/liveness.ts'
 export {
   type ModelParameter,

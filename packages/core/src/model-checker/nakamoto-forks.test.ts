@@ -3,7 +3,7 @@ import type { Invariant, NodeId } from '../model/index.ts'
 import { nakamoto } from '../protocols/nakamoto/nakamoto.protocol.ts'
 import type { Nakamoto } from '../protocols/nakamoto/nakamoto.ts'
 import { type ExploreOptions, explore, replay } from './index.ts'
-import { naiveExplore } from './testing/naive-explorer.ts'
+import { naiveExplore } from './testing/naive-model-checker.ts'
 
 // The counts are exact. If you change what a node remembers or sends, they change too: write down the new
 // ones once you are sure that the change was meant.

@@ -58,29 +58,29 @@ export class AppendFlow {
 class Queue {
   private readonly numbers: readonly number[]
   /** The index of each operation, or -1. */
-  private readonly placeOf: Int32Array
+  private readonly indexOf: Int32Array
   /** No operation before this index remains. */
   private from = 0
 
   constructor(numbers: readonly number[], count: number) {
     this.numbers = numbers
-    this.placeOf = new Int32Array(count).fill(-1)
-    for (const [place, number] of numbers.entries()) this.placeOf[number] = place
+    this.indexOf = new Int32Array(count).fill(-1)
+    for (const [index, number] of numbers.entries()) this.indexOf[number] = index
   }
 
-  /** The first pending operation other than `except`. */
+  /** The first remaining operation other than `except`. */
   first(isTaken: Uint8Array, except: number): number | undefined {
     const { numbers } = this
     while (this.from < numbers.length && isTaken[numbers[this.from] as number] === 1) this.from++
-    for (let place = this.from; place < numbers.length; place++) {
-      const number = numbers[place] as number
+    for (let index = this.from; index < numbers.length; index++) {
+      const number = numbers[index] as number
       if (number !== except && isTaken[number] === 0) return number
     }
     return undefined
   }
 
   putBack(operation: number): void {
-    const place = this.placeOf[operation] as number
-    if (place !== -1 && place < this.from) this.from = place
+    const index = this.indexOf[operation] as number
+    if (index !== -1 && index < this.from) this.from = index
   }
 }

@@ -1,6 +1,6 @@
 import type { History } from '../history.ts'
 import { impossible, type Specification } from './model.ts'
-import { PendingOperations } from './pending-operations.ts'
+import { RemainingOperations } from './remaining-operations.ts'
 import { never, type Timeline } from './timeline.ts'
 import {
   type Memory,
@@ -9,7 +9,7 @@ import {
 } from './visited-configurations.ts'
 
 export type SearchOutcome =
-  /** `order` is a linearization: all completed operations and some open ones, in sequence. */
+  /** `order` is a linearization: all completed operations and some pending ones, in sequence. */
   | { readonly kind: 'found'; readonly configurations: number; readonly order: readonly number[] }
   /** `contradictedBy`: about when the last order was lost. */
   | { readonly kind: 'none'; readonly configurations: number; readonly contradictedBy: number }
@@ -37,13 +37,13 @@ export class Backtracking {
   private readonly specification: Specification
   private readonly goesBack: boolean
   private readonly timeline: Timeline
-  private readonly pending: PendingOperations
+  private readonly remaining: RemainingOperations
   private readonly pure: Uint8Array
   private state: number
   /**
-   * The state as it would be without the last linearized operation, if that one is open and has had no
+   * The state as it would be without the last linearized operation, if that one is pending and has had no
    * visible effect yet. Then only an operation that it affects may come next. This is not part of a
-   * configuration: the operations skipped here are tried in the branch that omits the open one.
+   * configuration: the operations skipped here are tried in the branch that omits the pending one.
    */
   private stateWithout = none
 
@@ -53,7 +53,7 @@ export class Backtracking {
    */
   private readonly order: Int32Array
   private readonly stateBefore: Int32Array
-  private readonly forGood: Uint8Array
+  private readonly forced: Uint8Array
   /** By stack depth: how many unobserved writes were linearized just before the operation. */
   private readonly unseenBefore: Int32Array
   /** `stateWithout` by stack depth. */
@@ -87,7 +87,7 @@ export class Backtracking {
     const count = timeline.lane.length
     this.specification = specification
     this.timeline = timeline
-    this.pending = new PendingOperations(timeline)
+    this.remaining = new RemainingOperations(timeline)
     this.pure = new Uint8Array(count)
     for (let operation = 0; operation < count; operation++) {
       this.pure[operation] = specification.isPure(operation) ? 1 : 0
@@ -95,7 +95,7 @@ export class Backtracking {
     this.state = specification.initial
     this.order = new Int32Array(count)
     this.stateBefore = new Int32Array(count)
-    this.forGood = new Uint8Array(count)
+    this.forced = new Uint8Array(count)
     this.unseenBefore = new Int32Array(count)
     this.withoutAt = new Int32Array(count + 1).fill(none)
     this.visited = visitedConfigurations(
@@ -110,8 +110,8 @@ export class Backtracking {
       if (before !== -1) this.hasSuccessor[before] = 1
     }
     this.takePure()
-    this.lastReturn = this.pending.firstReturn
-    this.candidate = this.pending.firstCall
+    this.lastReturn = this.remaining.firstReturn
+    this.candidate = this.remaining.firstCall
   }
 
   get configurations(): number {
@@ -123,30 +123,30 @@ export class Backtracking {
    * or undefined if there is none yet.
    */
   advance(steps: number): SearchOutcome | undefined {
-    const { pending, visited, limits, specification } = this
+    const { remaining, visited, limits, specification } = this
     let { candidate } = this
     let bytesLeft = 0
-    for (let step = 0; pending.firstReturn !== pending.end; step++) {
+    for (let step = 0; remaining.firstReturn !== remaining.end; step++) {
       // A step adds at most one state, so an occasional measurement is enough.
       if (step % stepsPerCount === 0) bytesLeft = limits.maxBytes - specification.bytes
       if (step === steps) {
         this.candidate = candidate
         return undefined
       }
-      if (!pending.mayBeNext(candidate)) {
+      if (!remaining.mayBeNext(candidate)) {
         const last = this.goesBack ? this.goBack() : none
         if (last === none) return this.noOrder()
-        candidate = pending.callAfter(last)
+        candidate = remaining.callAfter(last)
         continue
       }
       const next = this.stateAfter(candidate)
       if (next === impossible) {
-        candidate = pending.callAfter(candidate)
+        candidate = remaining.callAfter(candidate)
         continue
       }
       if (visited.bytesForNext > bytesLeft) return this.limit('bytes')
       // An already visited configuration has no candidates, so the search backtracks.
-      candidate = this.advanceTo(candidate, next) ? pending.firstCall : pending.end
+      candidate = this.advanceTo(candidate, next) ? remaining.firstCall : remaining.end
       if (visited.size > limits.maxStates) return this.limit('states')
     }
     const order = [...this.order.subarray(0, this.taken)]
@@ -168,10 +168,10 @@ export class Backtracking {
     const { specification, state, stateWithout } = this
     const next = specification.step(state, candidate)
     if (next === impossible) return impossible
-    // An open operation that does not change the state affects no other.
-    const isOpen = this.timeline.returnAt[candidate] === never
-    if (isOpen && next === state && !specification.overwrites(candidate)) return impossible
-    const mayWait = candidate !== this.pending.firstReturn && this.isUnseen(candidate)
+    // A pending operation that does not change the state affects no other.
+    const isPending = this.timeline.returnAt[candidate] === never
+    if (isPending && next === state && !specification.overwrites(candidate)) return impossible
+    const mayWait = candidate !== this.remaining.firstReturn && this.isUnseen(candidate)
     if (mayWait) return impossible
     if (stateWithout !== none && specification.step(stateWithout, candidate) === next) {
       return impossible
@@ -186,16 +186,16 @@ export class Backtracking {
 
   /** Whether an equivalent operation may be next, and should be linearized first. */
   private hasLikeBefore(candidate: number): boolean {
-    const { pending, likeness } = this
+    const { remaining, likeness } = this
     const own = likeness[candidate] as number
     if (own === -1 || this.hasSuccessor[candidate] === 1) return false
     const { returnAt } = this.timeline
     const end = returnAt[candidate] as number
     let isAfter = false
     for (
-      let operation = pending.firstCall;
-      pending.mayBeNext(operation);
-      operation = pending.callAfter(operation)
+      let operation = remaining.firstCall;
+      remaining.mayBeNext(operation);
+      operation = remaining.callAfter(operation)
     ) {
       if (operation === candidate) isAfter = true
       else if (likeness[operation] === own) {
@@ -210,23 +210,23 @@ export class Backtracking {
   private advanceTo(operation: number, next: number): boolean {
     const unseen = this.specification.overwrites(operation) ? this.takeUnseen(operation) : 0
     const before = this.state
-    const isOpen = this.timeline.returnAt[operation] === never
+    const isPending = this.timeline.returnAt[operation] === never
     this.unseenBefore[this.taken] = unseen
     this.take(operation, next, false)
     const anyPure = this.takePure()
     // Enabling a read-only operation counts as a visible effect.
-    this.stateWithout = isOpen && !anyPure ? before : none
+    this.stateWithout = isPending && !anyPure ? before : none
     this.withoutAt[this.taken] = this.stateWithout
     return (this.stateWithout === none || this.makesDifference()) && this.isNew()
   }
 
   /** Linearizes all unobserved writes that may be next, except `operation`. Returns how many there were. */
   private takeUnseen(operation: number): number {
-    const { pending, taken, specification } = this
+    const { remaining, taken, specification } = this
     for (
-      let write = pending.firstCall;
-      pending.mayBeNext(write);
-      write = pending.callAfter(write)
+      let write = remaining.firstCall;
+      remaining.mayBeNext(write);
+      write = remaining.callAfter(write)
     ) {
       if (write === operation || !this.isUnseen(write)) continue
       this.take(write, specification.step(this.state, write), true)
@@ -236,12 +236,12 @@ export class Backtracking {
 
   /** Linearizes all legal read-only operations, as forced moves. Returns whether there were any. */
   private takePure(): boolean {
-    const { pending, taken } = this
+    const { remaining, taken } = this
     // Linearizing one may enable others. They were called later, so the loop still reaches them.
     for (
-      let operation = pending.firstCall;
-      pending.mayBeNext(operation);
-      operation = pending.callAfter(operation)
+      let operation = remaining.firstCall;
+      remaining.mayBeNext(operation);
+      operation = remaining.callAfter(operation)
     ) {
       if (this.pure[operation] === 0) continue
       if (this.specification.step(this.state, operation) === impossible) continue
@@ -250,13 +250,13 @@ export class Backtracking {
     return this.taken > taken
   }
 
-  /** Whether the last linearized operation, which is open, affects any that may be next. */
+  /** Whether the last linearized operation, which is pending, affects any that may be next. */
   private makesDifference(): boolean {
-    const { pending, specification, state, stateWithout } = this
+    const { remaining, specification, state, stateWithout } = this
     for (
-      let operation = pending.firstCall;
-      pending.mayBeNext(operation);
-      operation = pending.callAfter(operation)
+      let operation = remaining.firstCall;
+      remaining.mayBeNext(operation);
+      operation = remaining.callAfter(operation)
     ) {
       const next = specification.step(state, operation)
       if (next !== impossible && next !== specification.step(stateWithout, operation)) return true
@@ -264,13 +264,13 @@ export class Backtracking {
     return false
   }
 
-  private take(operation: number, next: number, forGood: boolean): void {
+  private take(operation: number, next: number, forced: boolean): void {
     this.order[this.taken] = operation
     this.stateBefore[this.taken] = this.state
-    this.forGood[this.taken] = forGood ? 1 : 0
+    this.forced[this.taken] = forced ? 1 : 0
     this.taken++
     this.state = next
-    this.pending.takeOut(operation)
+    this.remaining.takeOut(operation)
     if (this.goesBack) this.specification.take(operation)
     this.turnBit(operation)
   }
@@ -282,7 +282,7 @@ export class Backtracking {
   private goBack(): number {
     while (this.taken > 0) {
       const operation = this.putBack()
-      if (this.forGood[this.taken] === 1) continue
+      if (this.forced[this.taken] === 1) continue
       for (let left = this.unseenBefore[this.taken] as number; left > 0; left--) this.putBack()
       this.stateWithout = this.withoutAt[this.taken] as number
       return operation
@@ -293,7 +293,7 @@ export class Backtracking {
   private putBack(): number {
     const operation = this.order[--this.taken] as number
     this.state = this.stateBefore[this.taken] as number
-    this.pending.putBack(operation)
+    this.remaining.putBack(operation)
     this.specification.putBack(operation)
     this.turnBit(operation)
     return operation
@@ -302,7 +302,7 @@ export class Backtracking {
   /** Marks the current configuration as visited, and returns whether it was new. */
   private isNew(): boolean {
     const { next } = this.visited
-    const { firstReturn } = this.pending
+    const { firstReturn } = this.remaining
     const { returnAt } = this.timeline
     if ((returnAt[firstReturn] as number) > (returnAt[this.lastReturn] as number)) {
       this.lastReturn = firstReturn

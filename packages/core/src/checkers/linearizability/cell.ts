@@ -17,7 +17,7 @@ const actions = {
   write: 2,
   swap: 3,
   failedSwap: 4,
-  openSwap: 5,
+  pendingSwap: 5,
   append: 6,
   removal: 7,
 } as const
@@ -93,7 +93,7 @@ export class Cell implements Specification, TextUses {
     swapped: boolean | undefined,
   ): void {
     const known = swapped ? actions.swap : actions.failedSwap
-    this.set(operation, swapped === undefined ? actions.openSwap : known, expected, value)
+    this.set(operation, swapped === undefined ? actions.pendingSwap : known, expected, value)
   }
 
   /** `existed`: there was a value to remove; undefined if the outcome is unknown. */
@@ -137,7 +137,7 @@ export class Cell implements Specification, TextUses {
         return asExpected ? written : impossible
       case actions.failedSwap:
         return asExpected ? impossible : state
-      case actions.openSwap:
+      case actions.pendingSwap:
         return asExpected ? written : state
       case actions.append:
         return this.concatenation(state, written)
@@ -155,7 +155,7 @@ export class Cell implements Specification, TextUses {
       case actions.failedSwap:
         return true
       case actions.swap:
-      case actions.openSwap:
+      case actions.pendingSwap:
         return this.expected[operation] === this.written[operation]
       default:
         return false
@@ -235,8 +235,8 @@ export class Cell implements Specification, TextUses {
   }
 
   comparedBy(operation: number): number {
-    const isOpenSwap = this.actions[operation] === actions.openSwap && !this.isPure(operation)
-    return isOpenSwap ? (this.expected[operation] as number) : noValue
+    const isPendingSwap = this.actions[operation] === actions.pendingSwap && !this.isPure(operation)
+    return isPendingSwap ? (this.expected[operation] as number) : noValue
   }
 
   writtenBy(operation: number): number {
@@ -245,7 +245,7 @@ export class Cell implements Specification, TextUses {
       case actions.removal:
         return this.written[operation] as number
       case actions.swap:
-      case actions.openSwap:
+      case actions.pendingSwap:
         return this.isPure(operation) ? noValue : (this.written[operation] as number)
       default:
         return noValue

@@ -51,7 +51,7 @@ describe('limits', () => {
     ...Array.from({ length: 12 }, (_, client) => read(client, 11, 12, `${client % 2}`)),
   ]
 
-  it('leave the verdict open, and say why', () => {
+  it('leave the verdict pending, and say why', () => {
     expect(checkLinearizability(hard, plainRegister, { maxStates: 50 })).toEqual({
       verdict: 'inconclusive',
       states: 51,

@@ -69,10 +69,10 @@ export function keepsClientOrder(
   predecessors: Predecessors | undefined,
 ): boolean {
   if (predecessors === undefined) return true
-  const isPlaced = new Uint8Array(predecessors.length)
+  const isLinearized = new Uint8Array(predecessors.length)
   return order.every((number) => {
-    isPlaced[number] = 1
+    isLinearized[number] = 1
     const before = predecessors[number] as number
-    return before === none || isPlaced[before] === 1
+    return before === none || isLinearized[before] === 1
   })
 }

@@ -25,14 +25,14 @@ export function conflictingOrders(
   const graph = new Graph(history.length)
   const instants = new Float64Array(history.length).fill(Number.NaN)
   const orderOf = new Int32Array(history.length).fill(none)
-  for (const [place, order] of orders.entries()) {
+  for (const [index, order] of orders.entries()) {
     let instant = Number.NEGATIVE_INFINITY
     let last = none
     for (const operation of order) {
       const number = numbers.get(operation) as number
       instant = Math.max(instant, operation.call)
       instants[number] = instant
-      orderOf[number] = place
+      orderOf[number] = index
       if (last !== none && instants[last] === instant) graph.add(last, number)
       last = number
     }

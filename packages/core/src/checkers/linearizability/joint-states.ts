@@ -9,7 +9,7 @@ import {
 import { TupleNumbers } from './tuple-numbers.ts'
 
 /** The model without its partitioning, so that all operations are linearized together. */
-export function withoutDivision<Command, Result>(
+export function withoutPartitioning<Command, Result>(
   model: SequentialModel<Command, Result>,
 ): SequentialModel<Command, Result> {
   return {

@@ -11,6 +11,7 @@ export type KeyValueAction =
   /** Puts `value` after the one that is there; absence counts as the empty text. */
   | { readonly kind: 'append'; readonly key: string; readonly value: string }
 
+/** The result of a `KeyValueAction`. */
 export type KeyValueOutcome =
   | KeyValueResult
   | { readonly kind: 'append' }
@@ -52,18 +53,18 @@ function specify(
     })
     return cell
   }
-  const places = new Map<string, number[]>()
+  const indexes = new Map<string, number[]>()
   for (let index = 0; index < operations.length; index++) {
     const operation = operations[index] as KeyValueOperation
     checkKinds(operation)
     const { command, result } = operation
     if (command.kind !== 'range') {
-      placesOf(places, command.key).push(index)
+      indexesOf(indexes, command.key).push(index)
     } else if (result?.kind === 'range') {
-      for (const { key } of result.entries) placesOf(places, key)
+      for (const { key } of result.entries) indexesOf(indexes, key)
     }
   }
-  const perKey = [...places]
+  const perKey = [...indexes]
     .sort(([a], [b]) => (a < b ? -1 : 1))
     .map(([key, own]) => keyOperations(key, own, operations, cellOf))
   return new ManyKeys(operations, perKey)
@@ -76,26 +77,26 @@ function isOfOneKey(operations: History<KeyValueAction, KeyValueOutcome>): boole
 }
 
 /** The list of `key`, which is empty at first. */
-function placesOf(places: Map<string, number[]>, key: string): number[] {
-  let own = places.get(key)
+function indexesOf(indexes: Map<string, number[]>, key: string): number[] {
+  let own = indexes.get(key)
   if (own === undefined) {
     own = []
-    places.set(key, own)
+    indexes.set(key, own)
   }
   return own
 }
 
 function keyOperations(
   key: string,
-  places: readonly number[],
+  indexes: readonly number[],
   operations: History<KeyValueAction, KeyValueOutcome>,
   cellOf: (count: number) => Cell,
 ): KeyOperations {
-  const cell = cellOf(places.length)
-  for (let number = 0; number < places.length; number++) {
-    prepare(cell, number, operations[places[number] as number] as KeyValueOperation)
+  const cell = cellOf(indexes.length)
+  for (let number = 0; number < indexes.length; number++) {
+    prepare(cell, number, operations[indexes[number] as number] as KeyValueOperation)
   }
-  return { key, cell, places }
+  return { key, cell, indexes }
 }
 
 /** Records in `cell` what an operation did to its key. */

@@ -2,7 +2,7 @@ import { checkHistory, type History, type Operation } from '../history.ts'
 import type { SearchLimits, SearchOutcome } from './backtracking.ts'
 import { type SequentialClients, sequentialClients } from './client-order.ts'
 import { conflictingOrders } from './conflicting-orders.ts'
-import { withoutDivision } from './joint-states.ts'
+import { withoutPartitioning } from './joint-states.ts'
 import type { HistoryPart, SequentialModel } from './model.ts'
 import { searchOrder } from './search.ts'
 import { type ShortestViolation, shortestViolation } from './shortest-violation.ts'
@@ -32,12 +32,13 @@ type VerdictWith<Command, Result, Evidence> =
     } & Evidence)
   | { readonly verdict: 'inconclusive'; readonly states: number; readonly reason: string }
 
-/** A linearization of a partition: all completed operations and some open ones. */
+/** A linearization of a partition: all completed operations and some pending ones. */
 export interface PartOrder<Command, Result> {
   readonly name: string
   readonly order: readonly Operation<Command, Result>[]
 }
 
+/** The resource limits of a check. Exceeding one makes the verdict `inconclusive`. */
 export interface LinearizabilityLimits {
   /** The maximum number of configurations to search per partition. */
   readonly maxStates: number
@@ -70,7 +71,7 @@ const firstStates = 100_000
 /**
  * Checks whether a history is linearizable: whether every operation appears to take effect atomically at some
  * linearization point between its invocation and its response (Herlihy and Wing, Linearizability: A
- * Correctness Condition for Concurrent Objects, 1990). An open operation may take effect at any time after
+ * Correctness Condition for Concurrent Objects, 1990). A pending operation may take effect at any time after
  * its invocation, or never.
  *
  * The problem is NP-complete. The history is split into independent partitions (P-compositionality, see
@@ -150,7 +151,7 @@ function* checkParts<Command, Result, Evidence>(
           break
         case 'limit':
           hard.push(part)
-          if (round === limits) reason ??= whyOpen(part, outcome.limit, limits)
+          if (round === limits) reason ??= whyUndecided(part, outcome.limit, limits)
       }
       yield progress({ states: 0, isViolated: false })
     }
@@ -198,18 +199,18 @@ function* decideTogether<Command, Result, Evidence>(
     const inOrder = joined.map(({ order }) => order)
     const conflicting = conflictingOrders(history, inOrder, sequential)
     if (conflicting.length === 0) break
-    const names = conflicting.flatMap((place) => joined[place]?.names ?? [])
+    const names = conflicting.flatMap((index) => joined[index]?.names ?? [])
     const own = new Set(
       parts.flatMap(({ name, operations }) => (names.includes(name) ? operations : [])),
     )
     const part = { name: names.join(' and '), operations: history.filter((one) => own.has(one)) }
-    const outcome = yield* checkPart(part, withoutDivision(model), limits, sequential, limits)
+    const outcome = yield* checkPart(part, withoutPartitioning(model), limits, sequential, limits)
     states += outcome.states
     if (outcome.kind === 'violated') {
       return { verdict: 'violated', states, part: part.name, ...outcome.violation }
     }
     if (outcome.kind === 'limit') return { verdict: 'linearizable', states, orders }
-    const others = joined.filter((_, place) => !conflicting.includes(place))
+    const others = joined.filter((_, index) => !conflicting.includes(index))
     joined = [...others, { names, order: outcome.order }]
   }
   if (joined.length === orders.length) return { verdict: 'linearizable', states, orders }
@@ -324,7 +325,7 @@ function* mapped<From, To, T>(
   }
 }
 
-function whyOpen(
+function whyUndecided(
   { name, operations }: HistoryPart<unknown, unknown>,
   limit: 'states' | 'bytes',
   { maxStates, maxBytes }: SearchLimits,

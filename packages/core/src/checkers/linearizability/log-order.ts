@@ -79,7 +79,7 @@ function orderByLog(
   const isLogged = new Uint8Array(operations.length)
   for (const number of changes) isLogged[number] = 1
   const pure: number[] = []
-  const earlier = new EarlierPlaces(operations, specification)
+  const earlier = new EarlierPositions(operations, specification)
   for (let number = 0; number < operations.length; number++) {
     const { call, return: returned } = operations[number] as Operation<unknown, unknown>
     if (returned === undefined || isLogged[number] === 1) continue
@@ -94,7 +94,7 @@ function orderByLog(
     earlier.note(number, version)
     pure.push(number)
   }
-  return merged(changes, pure, earlier.places)
+  return merged(changes, pure, earlier.positions)
 }
 
 /** Puts each read-only operation after the write that created its version, by counting sort. */
@@ -107,9 +107,9 @@ function merged(
   const starts = new Int32Array(changes.length + 2)
   for (const number of pure) (starts[(versions[number] as number) + 1] as number)++
   for (let version = 1; version <= changes.length; version++) {
-    const place = (starts[version - 1] as number) + (starts[version] as number)
-    order[place] = changes[version - 1] as number
-    starts[version] = place + 1
+    const position = (starts[version - 1] as number) + (starts[version] as number)
+    order[position] = changes[version - 1] as number
+    starts[version] = position + 1
   }
   for (const number of pure) order[(starts[versions[number] as number] as number)++] = number
   return order
@@ -132,11 +132,11 @@ function versionsAfter(
 ): Versions | undefined {
   const states = [specification.initial]
   const latestCalls = [Number.NEGATIVE_INFINITY]
-  for (let place = 0; place < changes.length; place++) {
-    const change = changes[place] as number
-    const state = specification.step(states[place] as number, change)
+  for (let position = 0; position < changes.length; position++) {
+    const change = changes[position] as number
+    const state = specification.step(states[position] as number, change)
     const { call, return: returned } = operations[change] as Operation<unknown, unknown>
-    const latestCall = Math.max(latestCalls[place] as number, call)
+    const latestCall = Math.max(latestCalls[position] as number, call)
     if (state === impossible || (returned ?? Number.POSITIVE_INFINITY) < latestCall)
       return undefined
     states.push(state)
@@ -163,16 +163,16 @@ function versionsAfter(
 }
 
 /** The positions of read-only operations. An operation called after one of them returned must not precede it. */
-class EarlierPlaces {
+class EarlierPositions {
   private readonly operations: History<unknown, unknown>
   private readonly byReturn: readonly number[]
-  readonly places: Int32Array
+  readonly positions: Int32Array
   private passed = 0
   private latest = 0
 
   constructor(operations: History<unknown, unknown>, specification: Specification) {
     this.operations = operations
-    this.places = new Int32Array(operations.length)
+    this.positions = new Int32Array(operations.length)
     const returned = (number: number) => operations[number]?.return as number
     const pure: number[] = []
     for (let number = 0; number < operations.length; number++)
@@ -180,8 +180,8 @@ class EarlierPlaces {
     this.byReturn = pure.sort((left, right) => returned(left) - returned(right))
   }
 
-  note(number: number, place: number): void {
-    this.places[number] = place
+  note(number: number, position: number): void {
+    this.positions[number] = position
   }
 
   /** The latest position of any that returned before `call`. Must be queried in call order. */
@@ -189,7 +189,7 @@ class EarlierPlaces {
     for (; this.passed < this.byReturn.length; this.passed++) {
       const number = this.byReturn[this.passed] as number
       if ((this.operations[number]?.return as number) >= call) break
-      this.latest = Math.max(this.latest, this.places[number] as number)
+      this.latest = Math.max(this.latest, this.positions[number] as number)
     }
     return this.latest
   }

@@ -13,7 +13,7 @@ type RangeResult = Extract<KeyValueOutcome, { kind: 'range' }>
 export interface KeyOperations {
   readonly key: string
   readonly cell: Cell
-  readonly places: readonly number[]
+  readonly indexes: readonly number[]
 }
 
 /** The result of a range, with keys and values as ids. */
@@ -61,8 +61,8 @@ export class ManyKeys implements Specification {
     this.perKey = perKey
     this.keyOf = new Int32Array(operations.length).fill(none)
     this.numberInCell = new Int32Array(operations.length)
-    for (const [key, { places }] of perKey.entries()) {
-      for (const [number, operation] of places.entries()) {
+    for (const [key, { indexes }] of perKey.entries()) {
+      for (const [number, operation] of indexes.entries()) {
         this.keyOf[operation] = key
         this.numberInCell[operation] = number
       }
@@ -123,8 +123,8 @@ export class ManyKeys implements Specification {
    * Ranges are ignored.
    */
   decide(operations: History<unknown, unknown>): Contradiction | undefined {
-    for (const { cell, places } of this.perKey) {
-      const decided = cell.decide(ofKey(operations, places))
+    for (const { cell, indexes } of this.perKey) {
+      const decided = cell.decide(ofKey(operations, indexes))
       if (decided !== undefined && 'contradictedBy' in decided) return decided
     }
     return undefined
@@ -132,8 +132,8 @@ export class ManyKeys implements Specification {
 
   /** Always for 'the states', because ranges observe values too, and cells do not know about ranges. */
   follow(operations: History<unknown, unknown>): void {
-    for (const { cell, places } of this.perKey) {
-      cell.follow(ofKey(operations, places), 'the states')
+    for (const { cell, indexes } of this.perKey) {
+      cell.follow(ofKey(operations, indexes), 'the states')
     }
   }
 
@@ -189,7 +189,7 @@ export class ManyKeys implements Specification {
     }
   }
 
-  /** Whether a range in `state` returns the recorded result. An open range may return anything. */
+  /** Whether a range in `state` returns the recorded result. A pending range may return anything. */
   private isAnswered(state: number, operation: number): boolean {
     const answer = this.answers.get(operation)
     if (answer === undefined) return true
@@ -214,7 +214,7 @@ export class ManyKeys implements Specification {
 
 function ofKey(
   operations: History<unknown, unknown>,
-  places: readonly number[],
+  indexes: readonly number[],
 ): History<unknown, unknown> {
-  return places.map((place) => operations[place] as Operation<unknown, unknown>)
+  return indexes.map((index) => operations[index] as Operation<unknown, unknown>)
 }

@@ -39,7 +39,7 @@ export interface Specification {
   describe(state: number): string
 
   /**
-   * The state after `operation` in `state`, or `impossible` if its result is not legal there. An open
+   * The state after `operation` in `state`, or `impossible` if its result is not legal there. A pending
    * operation may have had any result, so it is legal in every state.
    */
   step(state: number, operation: number): number
@@ -49,7 +49,7 @@ export interface Specification {
 
   /**
    * Tries to decide the partition's `operations` without a search. Returns a linearization, a contradiction,
-   * or undefined if a search is needed. The linearization includes only the open operations that it needs.
+   * or undefined if a search is needed. The linearization includes only the pending operations that it needs.
    */
   decide(
     operations: History<unknown, unknown>,

@@ -26,7 +26,8 @@ export function plainText(data: unknown, path: string, depth = 0): string {
       return String(data)
     case 'object':
       if (data === null) return 'null'
-      if (depth === maxDepth) throw new PlainDataError(`${path} is nested too deeply, or in itself`)
+      if (depth === maxDepth)
+        throw new PlainDataError(`${path} is nested too deeply, or is circular`)
       return Array.isArray(data) ? arrayText(data, path, depth) : objectText(data, path, depth)
     default:
       throw new PlainDataError(`${path} is a ${typeof data}, which cannot be compared by value`)
@@ -35,7 +36,7 @@ export function plainText(data: unknown, path: string, depth = 0): string {
 
 function arrayText(data: readonly unknown[], path: string, depth: number): string {
   if (Object.keys(data).length !== data.length) {
-    throw new PlainDataError(`${path} is an array with holes or with names`)
+    throw new PlainDataError(`${path} is an array with holes or named properties`)
   }
   return `[${data.map((item, index) => plainText(item, `${path}[${index}]`, depth + 1)).join()}]`
 }
@@ -47,7 +48,7 @@ function objectText(data: object, path: string, depth: number): string {
   if (prototype !== null && Object.getPrototypeOf(prototype) !== null) {
     const name = prototype.constructor?.name || 'class'
     throw new PlainDataError(
-      `${path} is a ${name}: what it holds would be forgotten when states are compared`,
+      `${path} is a ${name}: its contents would be ignored when states are compared`,
     )
   }
   if (Object.getOwnPropertySymbols(data).length > 0) {

@@ -1,7 +1,7 @@
 import type { History, Operation } from '../history.ts'
 import { type Predecessors, predecessorsOf, type SequentialClients } from './client-order.ts'
 import { impossible, type Specification } from './model.ts'
-import { PendingOperations } from './pending-operations.ts'
+import { RemainingOperations } from './remaining-operations.ts'
 import { never, type Timeline, timelineOf } from './timeline.ts'
 import { TupleNumbers } from './tuple-numbers.ts'
 
@@ -41,13 +41,13 @@ export function possibleStates(
  * Enumerates every linearization depth-first, visiting each configuration once. Read-only operations are
  * linearized as soon as they are legal, which hides no state.
  *
- * As in the search, an open operation must affect the next one. Otherwise the linearization without it passes
+ * As in the search, a pending operation must affect the next one. Otherwise the linearization without it passes
  * through the same states but one. That state is lost only if the queried operation may take effect in it and
  * the linearization is not complete yet, so the rule is not applied there.
  */
 class Walk {
   private readonly specification: Specification
-  private readonly pending: PendingOperations
+  private readonly remaining: RemainingOperations
   private readonly operations: History<unknown, unknown>
   private readonly timeline: Timeline
   private readonly question: number
@@ -87,7 +87,7 @@ class Walk {
     const before = this.predecessors?.[question] ?? -1
     const others = this.predecessors?.map((other) => (other === question ? before : other))
     this.timeline = timelineOf(operations, included, others)
-    this.pending = new PendingOperations(this.timeline)
+    this.remaining = new RemainingOperations(this.timeline)
     this.askedFrom = (operations[question] as Operation<unknown, unknown>).call
     this.maxConfigurations = fewConfigurations + configurationsPerOperation * operations.length
     this.visited = new TupleNumbers(3 + Math.ceil(this.timeline.lanes / 32))
@@ -104,10 +104,10 @@ class Walk {
     let candidate = this.enter(impossible)
     for (;;) {
       if (this.visited.size > this.maxConfigurations) return undefined
-      if (this.pending.mayBeNext(candidate)) {
+      if (this.remaining.mayBeNext(candidate)) {
         const next = this.specification.step(this.state, candidate)
         if (next === impossible || this.isNeedless(candidate, next)) {
-          candidate = this.pending.callAfter(candidate)
+          candidate = this.remaining.callAfter(candidate)
           continue
         }
         const without = this.timeline.returnAt[candidate] === never ? this.state : impossible
@@ -117,7 +117,7 @@ class Walk {
       }
       const last = this.goBack()
       if (last === -1) break
-      candidate = this.pending.callAfter(last)
+      candidate = this.remaining.callAfter(last)
     }
     const completable = this.stateAtQuestion.filter(
       (_, n) => this.completion[n] === completions.some,
@@ -127,27 +127,27 @@ class Walk {
 
   /**
    * Enters a configuration. Returns the first candidate in it, or the end if it is known.
-   * @param without the state before the last operation if that is open, otherwise `impossible`
+   * @param without the state before the last operation if that is pending, otherwise `impossible`
    */
   private enter(without: number): number {
     const { length } = this.taken
     this.takePure()
-    const first = this.pending.firstReturn
-    const isComplete = first === this.pending.end
+    const first = this.remaining.firstReturn
+    const isComplete = first === this.remaining.end
     const isAsked =
       (isComplete || this.askedFrom <= (this.operations[first]?.return as number)) &&
       this.successorsTaken === 0 &&
-      !this.pending.isBlocked(this.question)
+      !this.remaining.isBlocked(this.question)
     const mustDiffer = this.taken.length === length && (isComplete || !isAsked)
     const { size, next } = this.visited
     next[0] = first
     next[1] = this.state
     next[2] = mustDiffer ? without : impossible
     this.current = this.visited.numberOfNext()
-    if (this.current < size) return this.pending.end
+    if (this.current < size) return this.remaining.end
     this.completion.push(isComplete ? completions.some : completions.none)
     this.stateAtQuestion.push(isAsked ? this.state : -1)
-    return this.pending.firstCall
+    return this.remaining.firstCall
   }
 
   /** Whether no state is lost if `operation`, which leads to `next`, is not tried here. */
@@ -159,8 +159,8 @@ class Walk {
   }
 
   private takePure(): void {
-    const { pending, specification } = this
-    for (let n = pending.firstCall; pending.mayBeNext(n); n = pending.callAfter(n)) {
+    const { remaining, specification } = this
+    for (let n = remaining.firstCall; remaining.mayBeNext(n); n = remaining.callAfter(n)) {
       if (specification.isPure(n) && specification.step(this.state, n) !== impossible)
         this.take(n, this.state, -1)
     }
@@ -169,7 +169,7 @@ class Walk {
   private take(operation: number, next: number, configuration: number): void {
     this.taken.push({ operation, before: this.state, configuration })
     this.state = next
-    this.pending.takeOut(operation)
+    this.remaining.takeOut(operation)
     if (this.predecessors?.[operation] === this.question) this.successorsTaken++
     this.specification.take(operation)
     this.turnBit(operation)
@@ -180,7 +180,7 @@ class Walk {
     for (let last = this.taken.pop(); last !== undefined; last = this.taken.pop()) {
       const { operation, before, configuration } = last
       this.state = before
-      this.pending.putBack(operation)
+      this.remaining.putBack(operation)
       if (this.predecessors?.[operation] === this.question) this.successorsTaken--
       this.specification.putBack(operation)
       this.turnBit(operation)
@@ -219,9 +219,9 @@ export function statesInOrder(
   )
   let state = specification.initial
   const states = new Set<number>()
-  for (const [place, number] of order.entries()) {
-    if (place > last) states.add(state)
-    // It may be in the order itself, as an open operation.
+  for (const [index, number] of order.entries()) {
+    if (index > last) states.add(state)
+    // It may be in the order itself, as a pending operation.
     if (number === question) break
     state = specification.step(state, number)
   }

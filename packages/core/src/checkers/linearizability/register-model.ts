@@ -15,6 +15,7 @@ export type RegisterCommand = { readonly key?: string } & (
     }
 )
 
+/** The result of a `RegisterCommand`. */
 export type RegisterResult =
   /** Undefined if the register was never written. */
   | { readonly kind: 'read'; readonly value: string | undefined }

@@ -32,17 +32,17 @@ export const stepsPerSlice = 1 << 15
  * These rules prune the search. If a linearization exists, each rule leaves one to be found:
  * - A read-only operation (`isPure`) that is legal now is linearized at once, with no alternative tried. If a
  *   later position works, so does this one.
- * - An open operation need not be linearized at all, so the search ends when all others are. It is linearized
+ * - A pending operation need not be linearized at all, so the search ends when all others are. It is linearized
  *   only where it affects the next operation; otherwise it could be left out.
  * - A write that no remaining operation can observe (`isUnseen`) is not tried on its own. It is linearized,
  *   with no alternative tried, just before another write or when it is the first to return. The reason: in
  *   any linearization, the operation right after it is a write, or there is none. Any other operation that
  *   can distinguish its state from the previous one (by needing it, needing another, or changing it) may
- *   observe it; and an open operation that can distinguish them has no effect there, so it is left out. So
+ *   observe it; and a pending operation that can distinguish them has no effect there, so it is left out. So
  *   the unobserved write can move later, to just before the next observed write or to its own return. At that
  *   point all unobserved writes that may be next can be linearized. The observed write hides them, and
  *   nothing misses them at their old positions, which were also just before a write or at the end.
- * - Among equivalent operations (`likeness`), the first to return is linearized first, and among open ones
+ * - Among equivalent operations (`likeness`), the first to return is linearized first, and among pending ones
  *   the first called. Swapping two of them keeps a linearization valid.
  * - A value that a remaining operation needs is not overwritten if nothing can restore it (`isDeadEnd`). Nor
  *   is a value appended to if a remaining read saw a different continuation.
@@ -67,7 +67,7 @@ export function* searchOrder(
   // Created only if a search is needed.
   let timeline: Timeline | undefined
   const begin = (way: 'straight on' | 'back and forth') => {
-    // An open read-only operation never affects another.
+    // A pending read-only operation never affects another.
     timeline ??= timelineOf(
       operations,
       operations.map((one, index) => one.return !== undefined || !specification.isPure(index)),

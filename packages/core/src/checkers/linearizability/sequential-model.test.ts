@@ -222,15 +222,15 @@ describe('a model is refused', () => {
     const cyclic: { self?: unknown } = {}
     cyclic.self = cyclic
     const states: [unknown, string][] = [
-      [new Map(), 'initial is a Map: what it holds would be forgotten when states are compared'],
+      [new Map(), 'initial is a Map: its contents would be ignored when states are compared'],
       [{ seen: new Set([1]) }, 'initial.seen is a Set'],
       [{ counter: new Counter() }, 'initial.counter is a Counter'],
       [[{ at: new Date(0) }], 'initial[0].at is a Date'],
       [{ next: () => 1 }, 'initial.next is a function, which cannot be compared by value'],
       [{ [Symbol('hidden')]: 1 }, 'initial has a field named by a symbol'],
       [Object.defineProperty({}, 'hidden', { value: 1 }), 'initial.hidden is computed or hidden'],
-      [Object.assign([1], { name: 'a' }), 'initial is an array with holes or with names'],
-      [cyclic, 'is nested too deeply, or in itself'],
+      [Object.assign([1], { name: 'a' }), 'initial is an array with holes or named properties'],
+      [cyclic, 'is nested too deeply, or is circular'],
     ]
     for (const [state, said] of states) expect(complaint(state, (same) => same)).toContain(said)
     expect(complaint(0 as unknown, () => new Map())).toContain('the state after step is a Map')

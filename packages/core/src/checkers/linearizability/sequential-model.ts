@@ -252,7 +252,7 @@ function asPlain<T>(read: () => T): T {
   } catch (error) {
     // Any other error comes from the data itself, such as a proxy.
     throw new ModelError(
-      error instanceof PlainDataError ? error.message : `no plain data: ${String(error)}`,
+      error instanceof PlainDataError ? error.message : `not plain data: ${String(error)}`,
     )
   }
 }

@@ -6,6 +6,7 @@ import { type PossibleStates, possibleStates, statesInOrder } from './possible-s
 import { searchOrder } from './search.ts'
 import { defaultHashBits, type Memory } from './visited-configurations.ts'
 
+/** The first operation at which a history stops being linearizable, with the evidence. */
 export interface ShortestViolation<Command, Result> {
   /** The operation whose response makes the history non-linearizable. */
   readonly unplaced: Operation<Command, Result>
@@ -13,7 +14,7 @@ export interface ShortestViolation<Command, Result> {
   readonly isFirst: boolean
   /**
    * A linearization of the longest linearizable prefix. Operations that returned later, and `unplaced`
-   * itself, count as open in it.
+   * itself, count as pending in it.
    */
   readonly longestOrder: readonly Operation<Command, Result>[]
   /**
@@ -50,7 +51,7 @@ interface Known {
 
 /**
  * Finds the shortest non-linearizable prefix of a history. Operations that were called but had not returned
- * by its end count as open.
+ * by its end count as pending.
  *
  * Linearizability is prefix-closed, so bisection works. It starts where the last search failed, which is
  * usually right. Finding a linearization is usually quick, but proving that there is none may use the whole
@@ -74,15 +75,15 @@ export function* shortestViolation<Command, Result>(
     .filter((operation) => operation.return !== undefined)
     .sort((a, b) => (a.return as number) - (b.return as number))
   const { sequential } = known
-  const place = yield* firstViolation(operations, byReturn, model, limits, memory, known)
-  const unplaced = byReturn[place.returns - 1] as Operation<Command, Result>
-  const prefix = prefixOf(operations, byReturn.slice(0, place.returns))
-  const exact = place.isExact
+  const violating = yield* firstViolation(operations, byReturn, model, limits, memory, known)
+  const unplaced = byReturn[violating.returns - 1] as Operation<Command, Result>
+  const prefix = prefixOf(operations, byReturn.slice(0, violating.returns))
+  const exact = violating.isExact
     ? 'none'
     : (yield* searchOrder(prefix, model.specify(prefix), limits, 'exact', 'none', sequential)).kind
   if (exact === 'found') return undefined
-  const isFirst = exact === 'none' || place.isCertain
-  const before = prefixOf(operations, byReturn.slice(0, place.returns - 1), unplaced)
+  const isFirst = exact === 'none' || violating.isCertain
+  const before = prefixOf(operations, byReturn.slice(0, violating.returns - 1), unplaced)
   const number = operations.indexOf(unplaced)
   const certainty: Certainty =
     exact === 'none' || memory === 'exact'
@@ -91,24 +92,30 @@ export function* shortestViolation<Command, Result>(
   return {
     unplaced,
     isFirst,
-    longestOrder: place.order.map((index) => before[index] as Operation<Command, Result>),
+    longestOrder: violating.order.map((index) => before[index] as Operation<Command, Result>),
     // If some linearization may contain the operation after all, nothing can be said about all of them.
     possible: isFirst
       ? possibleStates(prefix, model.specify(prefix), number, sequential)
       : undefined,
-    statesInOrder: statesInOrder(prefix, model.specify(prefix), place.order, number, sequential),
+    statesInOrder: statesInOrder(
+      prefix,
+      model.specify(prefix),
+      violating.order,
+      number,
+      sequential,
+    ),
     certainty,
   }
 }
 
-interface Place {
+interface ViolatingPrefix {
   /** The number of returns in the shortest non-linearizable prefix. */
   readonly returns: number
   /** False if that is only suspected. */
   readonly isCertain: boolean
   /** Whether it is certain without relying on hashes. */
   readonly isExact: boolean
-  /** A linearization of the earlier returns, with some open operations. */
+  /** A linearization of the earlier returns, with some pending operations. */
   readonly order: readonly number[]
 }
 
@@ -119,7 +126,7 @@ function* firstViolation<Command, Result>(
   allLimits: SearchLimits,
   memory: Memory,
   { contradictedBy = Number.POSITIVE_INFINITY, sequential }: Known,
-): Generator<number, Place, void> {
+): Generator<number, ViolatingPrefix, void> {
   const { maxStates } = allLimits
   let order: readonly number[] = []
   let exactly = Number.POSITIVE_INFINITY

@@ -15,7 +15,7 @@ export interface Timeline {
   readonly byReturn: readonly number[]
   /** The position of each operation's call. An extra last entry, `never`, stands for no operation. */
   readonly callAt: Int32Array
-  /** The position of each operation's return, or `never` if it is open. Also has an extra last entry. */
+  /** The position of each operation's return, or `never` if it is pending. Also has an extra last entry. */
   readonly returnAt: Int32Array
   /**
    * The lowest number that no concurrent operation has. It is reused once the operation returns. Open
@@ -52,19 +52,19 @@ export function timelineOf(
   const lane = new Int32Array(count)
   const freeLanes: number[] = []
   let lanes = 0
-  let place = 0
+  let position = 0
   let called = 0
   const callUntil = (time: number) => {
     for (; called < byCall.length; called++) {
       const operation = byCall[called] as number
       if ((operations[operation]?.call as number) > time) return
-      callAt[operation] = place++
+      callAt[operation] = position++
       lane[operation] = freeLanes.pop() ?? lanes++
     }
   }
   for (const operation of byReturn) {
     callUntil(returnTime[operation] as number)
-    returnAt[operation] = place++
+    returnAt[operation] = position++
     freeLanes.push(lane[operation] as number)
   }
   callUntil(Number.POSITIVE_INFINITY)

@@ -32,25 +32,25 @@ export class ValueFlow {
    * `observers`: for a write, the operations that may observe it. `found`: for the others, the writes that
    * they may observe.
    */
-  private readonly finders: Partners
+  private readonly observers: Partners
   private readonly found: Partners
   /** By operation that needs a value: the number of remaining writes that it may observe. */
   private readonly writesLeft: Int32Array
   /** By write: the number of remaining operations that may observe it. */
-  private readonly findersLeft: Int32Array
+  private readonly observersLeft: Int32Array
   private readonly isTaken: Uint8Array
   /**
-   * By value: how many pending operations that need it have no write left, apart from those counted
+   * By value: how many remaining operations that need it have no write left, apart from those counted
    * in `timeless`.
    */
   private readonly stranded: Int32Array
-  /** By value: the number of remaining open writes of it, which may be observed at any time. */
+  /** By value: the number of remaining pending writes of it, which may be observed at any time. */
   private readonly timeless: Int32Array
   /** By value: the number of remaining CAS operations with an unknown outcome that compare with it. */
   private readonly compared: Int32Array
-  /** Whether the pairs were few enough to store. Otherwise all writes are treated like open ones. */
+  /** Whether the pairs were few enough to store. Otherwise all writes are treated like pending ones. */
   private readonly isSparse: boolean
-  private readonly isOpen: readonly boolean[]
+  private readonly isPending: readonly boolean[]
 
   /** `operations` are sorted by call; value ids are below `values`. */
   constructor(uses: ValueUses, operations: History<unknown, unknown>, values: number) {
@@ -58,19 +58,19 @@ export class ValueFlow {
     const pairs = pairsOf(uses, operations)
     this.uses = uses
     this.isSparse = pairs !== undefined
-    const { writes, finders } = pairs ?? { writes: [], finders: [] }
-    this.finders = partnersOf(count, writes, finders)
-    this.found = partnersOf(count, finders, writes)
+    const { writes, observers } = pairs ?? { writes: [], observers: [] }
+    this.observers = partnersOf(count, writes, observers)
+    this.found = partnersOf(count, observers, writes)
     this.writesLeft = new Int32Array(count)
-    this.findersLeft = new Int32Array(count)
+    this.observersLeft = new Int32Array(count)
     this.isTaken = new Uint8Array(count)
     this.stranded = new Int32Array(values)
     this.timeless = new Int32Array(values)
     this.compared = new Int32Array(values)
-    this.isOpen = operations.map((operation) => operation.return === undefined)
+    this.isPending = operations.map((operation) => operation.return === undefined)
     this.bytes = bytesPerPair * writes.length + bytesPerOperation * count
     for (let operation = 0; operation < count; operation++) {
-      this.findersLeft[operation] = countOf(this.finders, operation)
+      this.observersLeft[operation] = countOf(this.observers, operation)
       const needsOne = uses.neededBy(operation) !== noValue
       if (needsOne) this.writesLeft[operation] = countOf(this.found, operation)
     }
@@ -91,8 +91,8 @@ export class ValueFlow {
   isUnseen(operation: number): boolean {
     return (
       this.isSparse &&
-      this.findersLeft[operation] === 0 &&
-      !this.isOpen[operation] &&
+      this.observersLeft[operation] === 0 &&
+      !this.isPending[operation] &&
       (this.compared[this.uses.writtenBy(operation)] as number) === 0
     )
   }
@@ -117,30 +117,30 @@ export class ValueFlow {
     const compared = uses.comparedBy(operation)
     if (compared !== noValue) add(this.compared, compared, change)
     const written = uses.writtenBy(operation)
-    const isTimeless = this.isOpen[operation] || !this.isSparse
+    const isTimeless = this.isPending[operation] || !this.isSparse
     if (written !== noValue && isTimeless) add(this.timeless, written, change)
   }
 
   private countPairs(operation: number, change: 1 | -1): void {
-    const { found, finders, writesLeft, stranded, uses } = this
+    const { found, observers, writesLeft, stranded, uses } = this
     for (let at = found.first[operation] as number; at < end(found, operation); at++) {
-      add(this.findersLeft, found.partners[at] as number, change)
+      add(this.observersLeft, found.partners[at] as number, change)
     }
-    for (let at = finders.first[operation] as number; at < end(finders, operation); at++) {
-      const finder = finders.partners[at] as number
-      const needed = uses.neededBy(finder)
+    for (let at = observers.first[operation] as number; at < end(observers, operation); at++) {
+      const observer = observers.partners[at] as number
+      const needed = uses.neededBy(observer)
       if (needed === noValue) continue
-      const before = writesLeft[finder] as number
-      writesLeft[finder] = before + change
-      if (this.isTaken[finder] === 1) continue
+      const before = writesLeft[observer] as number
+      writesLeft[observer] = before + change
+      if (this.isTaken[observer] === 1) continue
       if (before === 0) add(stranded, needed, -1)
       else if (before + change === 0) add(stranded, needed, 1)
     }
   }
 }
 
-function add(counts: Int32Array, place: number, change: number): void {
-  counts[place] = (counts[place] as number) + change
+function add(counts: Int32Array, index: number, change: number): void {
+  counts[index] = (counts[index] as number) + change
 }
 
 function end({ first }: Partners, operation: number): number {
@@ -175,7 +175,7 @@ function partnersOf(count: number, from: readonly number[], to: readonly number[
 function pairsOf(
   uses: ValueUses,
   operations: History<unknown, unknown>,
-): { readonly writes: readonly number[]; readonly finders: readonly number[] } | undefined {
+): { readonly writes: readonly number[]; readonly observers: readonly number[] } | undefined {
   const most = fewPairs + pairsPerOperation * operations.length
   const certain = new CertainWrites(uses, operations)
   const needing = new Map<number, InTime>()
@@ -193,24 +193,24 @@ function pairsOf(
     if (uses.avoidedBy(operation) !== noValue) avoiding.add(operation)
   }
   const writes: number[] = []
-  const finders: number[] = []
+  const observers: number[] = []
   for (let write = 0; write < operations.length; write++) {
     const { call, return: returned } = operations[write] as Operation<unknown, unknown>
     const value = uses.writtenBy(write)
     if (value === noValue || returned === undefined) continue
     const horizon = certain.firstReturnAfter(returned)
-    const pair = (finder: number) => {
-      if (finder === write) return
+    const pair = (observer: number) => {
+      if (observer === write) return
       writes.push(write)
-      finders.push(finder)
+      observers.push(observer)
     }
     needing.get(value)?.forEach(call, horizon, pair)
-    avoiding.forEach(call, horizon, (finder) => {
-      if (uses.avoidedBy(finder) !== value) pair(finder)
+    avoiding.forEach(call, horizon, (observer) => {
+      if (uses.avoidedBy(observer) !== value) pair(observer)
     })
     if (writes.length > most) return undefined
   }
-  return { writes, finders }
+  return { writes, observers }
 }
 
 /** Operations in the order of their calls. */
@@ -239,8 +239,8 @@ class InTime {
       if ((this.latestReturns[middle] as number) < from) low = middle + 1
       else high = middle
     }
-    for (let place = low; place < this.numbers.length; place++) {
-      const operation = this.numbers[place] as number
+    for (let index = low; index < this.numbers.length; index++) {
+      const operation = this.numbers[index] as number
       const { call, return: returned = Number.POSITIVE_INFINITY } = this.operation(operation)
       if (call > until) return
       if (returned >= from) visit(operation)

@@ -13,7 +13,7 @@ export interface ValueUses {
   avoidedBy(operation: number): number
   /** The value that an operation of unknown outcome compares with. */
   comparedBy(operation: number): number
-  /** The value that an operation writes or, if it is open, may write. */
+  /** The value that an operation writes or, if it is pending, may write. */
   writtenBy(operation: number): number
 }
 
@@ -23,7 +23,7 @@ export interface ValueUses {
  * An operation R can have observed a write W only if W was called before R returned, and no other write U
  * lies between them in every linearization. Such a U was called after W returned, and returned before R was
  * called. So among all writes that were called after W returned, R was called no later than the earliest
- * return. That time is the *horizon* of W. An open write has none.
+ * return. That time is the *horizon* of W. A pending write has none.
  */
 export class CertainWrites {
   private readonly calls: number[] = []

@@ -108,7 +108,7 @@ class VersionedKey implements Specification {
 
   /**
    * Values of one version that no get returns are indistinguishable, so they share a state. Otherwise the
-   * search would try every combination of the open puts that may have written them.
+   * search would try every combination of the pending puts that may have written them.
    */
   follow(_: unknown, purpose: 'an order' | 'the states'): void {
     if (purpose !== 'an order') return

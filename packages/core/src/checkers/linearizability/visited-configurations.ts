@@ -40,7 +40,7 @@ class ExactConfigurations extends TupleNumbers implements VisitedConfigurations 
   }
 }
 
-/** An open-addressing table of hashes, two words each. Both are 0 in an empty slot. */
+/** A pending-addressing table of hashes, two words each. Both are 0 in an empty slot. */
 class HashedConfigurations implements VisitedConfigurations {
   readonly next: Int32Array
   size = 0
@@ -72,7 +72,7 @@ class HashedConfigurations implements VisitedConfigurations {
     low = finish(low) & this.lowMask
     high = finish(high) & this.highMask
     if (low === 0 && high === 0) high = 1
-    if (!place(this.table, low, high)) return false
+    if (!insert(this.table, low, high)) return false
     this.size++
     return true
   }
@@ -88,7 +88,7 @@ class HashedConfigurations implements VisitedConfigurations {
     for (let from = 0; from < old.length; from += 2) {
       const low = old[from] as number
       const high = old[from + 1] as number
-      if (low !== 0 || high !== 0) place(this.table, low, high)
+      if (low !== 0 || high !== 0) insert(this.table, low, high)
     }
   }
 }
@@ -99,7 +99,7 @@ function maskOf(bits: number): number {
 }
 
 /** Puts a hash into a table. Returns whether it was not there. */
-function place(table: Int32Array, low: number, high: number): boolean {
+function insert(table: Int32Array, low: number, high: number): boolean {
   const last = table.length - 2
   let slot = (low << 1) & last
   for (; table[slot] !== 0 || table[slot + 1] !== 0; slot = (slot + 2) & last) {

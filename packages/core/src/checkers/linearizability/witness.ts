@@ -13,7 +13,7 @@ export function checkWitness(
   predecessors?: Predecessors,
 ): void {
   if (!keepsClientOrder(order, predecessors)) {
-    throw new Error('the order found does not hold: it breaks the order of a client')
+    throw new Error('the linearization found is invalid: it breaks the order of a client')
   }
   const placed = new Uint8Array(operations.length)
   let state = specification.initial
@@ -31,5 +31,7 @@ export function checkWitness(
 }
 
 function wrong(operation: number): Error {
-  return new Error(`the order found does not hold: operation ${operation} cannot be where it is`)
+  return new Error(
+    `the linearization found is invalid: operation ${operation} cannot be where it is`,
+  )
 }

@@ -79,7 +79,7 @@ describe('histories of which it is known which operation found which write', () 
     expect(Math.min(order, contradicted)).toBeGreaterThan(400)
   })
 
-  it('may have thousands of operations at once, and open ones that nobody can tell from lost ones', () => {
+  it('may have thousands of operations at once, and pending ones that nobody can tell from lost ones', () => {
     const clients = Array.from({ length: 3000 }, (_, client) => client)
     const writes = clients.map((client) => write(client, 0, 100, `${client}`))
     const open = clients.map((client) => write(3000 + client, 0, undefined, `open ${client}`))

@@ -15,11 +15,11 @@ const several = -3
  * include no appends.
  *
  * This is the zone algorithm of Gibbons and Korach (Testing Shared Memories, SIAM Journal on Computing 1997),
- * extended to CAS, open operations and repeated values. These do no harm if real time leaves only one write
+ * extended to CAS, pending operations and repeated values. These do no harm if real time leaves only one write
  * that an operation can have read from (`CertainWrites`).
  *
  * A *block* is a write, the operations that read from it, the CAS that replaced it, the operations that read
- * from that CAS, and so on. Open operations are left out, unless something read their value, which shows that
+ * from that CAS, and so on. Pending operations are left out, unless something read their value, which shows that
  * they took effect.
  *
  * - A block is contiguous in every linearization, because a write between two of its operations would have
@@ -68,7 +68,7 @@ class Blocks {
   /** The writes that start blocks; `atFirst` for the initial value. */
   readonly heads: number[] = [atFirst]
   areComplete = true
-  /** The number of operations: the completed ones, and open ones whose values were read. */
+  /** The number of operations: the completed ones, and pending ones whose values were read. */
   size = 0
   /** By write, with `atFirst` at 0: its first and last reader, and the CAS that replaced it. */
   private readonly firstReader: Int32Array
@@ -112,7 +112,7 @@ class Blocks {
 function blocksOf(uses: ValueUses, operations: History<unknown, unknown>): Blocks | Contradiction {
   const writers = new Writers(uses, operations)
   const blocks = new Blocks(operations.length)
-  // The completed operations, and the open ones whose values were read.
+  // The completed operations, and the pending ones whose values were read.
   const isIncluded = operations.map((operation) => operation.return !== undefined)
   const included = operations.map((_, number) => number).filter((number) => isIncluded[number])
   for (const number of included) {
@@ -195,12 +195,12 @@ class Writers {
     for (let number = 0; number < written.length; number++) {
       const value = written[number] as number
       if (value === noValue) continue
-      const place = next[value] as number
+      const index = next[value] as number
       const horizon = this.horizons[number] as number
-      const before = place === this.first[value] ? horizon : (this.latest[place - 1] as number)
-      this.writers[place] = number
-      this.latest[place] = Math.max(before, horizon)
-      next[value] = place + 1
+      const before = index === this.first[value] ? horizon : (this.latest[index - 1] as number)
+      this.writers[index] = number
+      this.latest[index] = Math.max(before, horizon)
+      next[value] = index + 1
     }
   }
 
@@ -219,9 +219,9 @@ class Writers {
       if (this.at(writers[middle] as number).call <= returned) low = middle + 1
       else high = middle
     }
-    for (let place = low - 1; place >= from && (latest[place] as number) >= call; place--) {
+    for (let index = low - 1; index >= from && (latest[index] as number) >= call; index--) {
       if (this.looksLeft-- === 0) return several
-      const writer = writers[place] as number
+      const writer = writers[index] as number
       if (writer === operation || (this.horizons[writer] as number) < call) continue
       if (found !== none) return several
       found = writer
@@ -234,8 +234,8 @@ class Writers {
   }
 }
 
-function add(counts: Int32Array, place: number, change: number): void {
-  counts[place] = (counts[place] as number) + change
+function add(counts: Int32Array, index: number, change: number): void {
+  counts[index] = (counts[index] as number) + change
 }
 
 interface Zone {
@@ -281,8 +281,8 @@ function zoneOf(
 /** Sorts the zones into a valid order, or returns a contradiction. */
 function inOrder(zones: readonly Zone[]): readonly Zone[] | Contradiction {
   const forward = zones.filter(({ from, to }) => from < to).sort((a, b) => a.from - b.from)
-  for (const [place, zone] of forward.entries()) {
-    const before = forward[place - 1]
+  for (const [index, zone] of forward.entries()) {
+    const before = forward[index - 1]
     if (before !== undefined && zone.from < before.to) return contradictionOf(before, zone)
   }
   const others: { readonly zone: Zone; readonly instant: number }[] = []

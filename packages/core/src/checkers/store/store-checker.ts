@@ -12,13 +12,13 @@ export abstract class StoreChecker implements Checker {
   readonly kind = 'safety'
   violation: Violation | undefined
 
-  protected fail(message: string, places: readonly Pick<Hearing, 'node' | 'event'>[]): void {
-    const nodes = [...new Set(places.map(({ node }) => node))]
+  protected fail(message: string, sources: readonly Pick<Hearing, 'node' | 'event'>[]): void {
+    const nodes = [...new Set(sources.map(({ node }) => node))]
     this.violation ??= {
       property: this.property,
       message,
       nodes,
-      events: places.map(({ event }) => event),
+      events: sources.map(({ event }) => event),
     }
   }
 }

@@ -121,8 +121,8 @@ class WatchesComplete extends StoreChecker {
   /** @param next the node reports that the watch has received every change before this revision */
   received(hearing: Hearing, events: readonly Event[], next: number): void {
     const due = this.advance(hearing, next)
-    for (let place = 0; place < Math.max(due.length, events.length); place += 1) {
-      const [event, wanted] = [events[place], due[place]]
+    for (let index = 0; index < Math.max(due.length, events.length); index += 1) {
+      const [event, wanted] = [events[index], due[index]]
       // The previous value may have been compacted away.
       const mayLackPrevious =
         !event?.prevKv && (wanted?.kv?.modRevision ?? 0) <= this.model.compacted
@@ -140,8 +140,8 @@ class WatchesComplete extends StoreChecker {
   /** `received` for changes without versions and leases. Kept for programs that call it. */
   told(hearing: Hearing, changes: readonly KeyChange[], next: number): void {
     const due = this.advance(hearing, next).map(({ kv }) => kv && changeOf(kv))
-    for (let place = 0; place < Math.max(due.length, changes.length); place += 1) {
-      const [got, wanted] = [changes[place], due[place]].map(changeText)
+    for (let index = 0; index < Math.max(due.length, changes.length); index += 1) {
+      const [got, wanted] = [changes[index], due[index]].map(changeText)
       if (got !== wanted) this.failWatch(hearing, `got ${got} where ${wanted} was due`)
     }
   }

@@ -93,12 +93,11 @@ function unreached(
   const round = steps.slice(lasso ?? steps.length).map((step) => step.nodes)
   if ([...round, nodes].some((live) => goal.reached(withoutByzantineNodes(options, live))))
     return undefined
-  if (lasso !== undefined && !goesRound(steps, lasso)) return undefined
-  const isGoal = (fields: (place: number) => number): boolean => {
+  if (lasso !== undefined && !isCyclic(steps, lasso)) return undefined
+  const isGoal = (fields: (slot: number) => number): boolean => {
     const live = new Map<NodeId, AnyNode>()
-    for (const [place, node] of setting.nodes.entries()) {
-      if (place === node.self && fields(place) !== none)
-        live.set(place, node.fieldsAt(fields(place)))
+    for (const [slot, node] of setting.nodes.entries()) {
+      if (slot === node.self && fields(slot) !== none) live.set(slot, node.fieldsAt(fields(slot)))
     }
     return goal.reached(withoutByzantineNodes(options, live))
   }
@@ -106,7 +105,7 @@ function unreached(
   if (kind === 'reached') return undefined
   return {
     nodes: [],
-    message: 'it has not come about, and a fair run from there does not bring it',
+    message: 'the goal has not been reached, and a fair run from there does not reach it',
   }
 }
 
@@ -126,7 +125,7 @@ function withoutByzantineNodes(
 }
 
 /** Whether the steps from index `lasso` on form a cycle. */
-function goesRound(steps: readonly ReplayedStep<AnyNode>[], lasso: number): boolean {
+function isCyclic(steps: readonly ReplayedStep<AnyNode>[], lasso: number): boolean {
   const before = lasso === 0 ? 0 : steps[lasso - 1]?.state
   return steps.at(-1)?.state === before
 }

@@ -52,7 +52,7 @@ describe('a counterexample file', () => {
     [{ colour: 'red' }, "the counterexample has 'colour', which is not known"],
     [{ protocol: 7 }, 'protocol must be a text'],
     [{ world: undefined }, 'world must be an object'],
-    [{ nodes: [1, -1] }, 'nodes must be a list of the numbers of nodes'],
+    [{ nodes: [1, -1] }, 'nodes must be a list of node ids'],
     [{ steps: {} }, 'steps must be a list of at most'],
     [{ steps: [7] }, 'steps[0] must be an object'],
     [{ steps: [{ kind: 'sleep' }] }, 'steps[0].kind must be one of deliver, lose, '],

@@ -13,6 +13,7 @@ const maxDepth = 64
 
 /** A path from the initial state to a violation. It is plain data, and holds everything needed to replay it. */
 export interface Counterexample {
+  /** Identifies the file format and its version. */
   readonly schema: typeof schema
   /** The version of Quorate that found it. */
   readonly quorate: string
@@ -23,9 +24,11 @@ export interface Counterexample {
   readonly protocol: string
   /** The small world and its bounds, as plain data. */
   readonly world: { readonly [name: string]: View }
+  /** The name of the violated property. */
   readonly property: string
   /** Describes the violation in one sentence. */
   readonly message: string
+  /** The nodes involved in the violation. */
   readonly nodes: readonly NodeId[]
   /** The path from the initial state to the violation. */
   readonly steps: readonly Step[]
@@ -58,7 +61,7 @@ export function looksLikeCounterexample(text: string): boolean {
 export function decodeCounterexample(text: string): Counterexample {
   if (text.length > maxCharacters) {
     throw new RangeError(
-      `the counterexample has ${text.length} characters: at most ${maxCharacters}`,
+      `the counterexample has ${text.length} characters: the limit is ${maxCharacters}`,
     )
   }
   const data = objectIn(parsed(text), 'the file')
@@ -74,12 +77,12 @@ export function decodeCounterexample(text: string): Counterexample {
     'lasso',
   ]
   if (data.schema !== schema) {
-    throw new RangeError(`not a counterexample that can be read here: its schema must be ${schema}`)
+    throw new RangeError(`unsupported counterexample format: its schema must be ${schema}`)
   }
   for (const name of Object.keys(data)) {
     if (!known.includes(name)) {
       throw new RangeError(
-        `the counterexample has '${name}', which is not known: it may have ${known.join(', ')}`,
+        `the counterexample has the unknown field '${name}': its fields are ${known.join(', ')}`,
       )
     }
   }
@@ -107,7 +110,7 @@ function parsed(text: string): unknown {
   try {
     return JSON.parse(text)
   } catch {
-    throw new RangeError('the counterexample is truncated or damaged: it is no JSON')
+    throw new RangeError('the counterexample is truncated or damaged: it is not valid JSON')
   }
 }
 
@@ -116,15 +119,15 @@ function stepsIn(value: unknown): Step[] {
     throw new RangeError(`steps must be a list of at most ${maxSteps} steps`)
   }
   return value.map((step: unknown, number) => {
-    const place = `steps[${number}]`
-    checkDepth(step, place, 0)
-    return stepFrom(objectIn(step, place), place)
+    const location = `steps[${number}]`
+    checkDepth(step, location, 0)
+    return stepFrom(objectIn(step, location), location)
   })
 }
 
 function nodesIn(value: unknown): NodeId[] {
   const valid = Array.isArray(value) && value.every((node) => isNatural(node, maxNodes - 1))
-  if (!valid) throw new RangeError('nodes must be a list of the numbers of nodes')
+  if (!valid) throw new RangeError('nodes must be a list of node ids')
   return value
 }
 
@@ -138,15 +141,16 @@ function textIn(data: { readonly [name: string]: unknown }, name: string): strin
   return value
 }
 
-function objectIn(value: unknown, place: string): { readonly [name: string]: unknown } {
+function objectIn(value: unknown, location: string): { readonly [name: string]: unknown } {
   if (typeof value !== 'object' || value === null || Array.isArray(value)) {
-    throw new RangeError(`${place} must be an object`)
+    throw new RangeError(`${location} must be an object`)
   }
   return value as { readonly [name: string]: unknown }
 }
 
-function checkDepth(value: unknown, place: string, depth: number): void {
+function checkDepth(value: unknown, location: string, depth: number): void {
   if (typeof value !== 'object' || value === null) return
-  if (depth === maxDepth) throw new RangeError(`${place} is nested deeper than ${maxDepth} levels`)
-  for (const part of Object.values(value)) checkDepth(part, place, depth + 1)
+  if (depth === maxDepth)
+    throw new RangeError(`${location} is nested deeper than ${maxDepth} levels`)
+  for (const part of Object.values(value)) checkDepth(part, location, depth + 1)
 }

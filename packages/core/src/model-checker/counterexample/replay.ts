@@ -17,9 +17,11 @@ export interface ReplayedStep<N extends AnyNode> extends StepEffects {
   readonly state: number
 }
 
+/** The result of replaying a path: every step, and the final state. */
 export interface Replay<N extends AnyNode> {
   /** The nodes that are up before the first step. */
   readonly opening: ReadonlyMap<NodeId, N>
+  /** The steps of the path, each with its effects. */
   readonly steps: readonly ReplayedStep<N>[]
   /** The nodes that are up at the end. */
   readonly nodes: ReadonlyMap<NodeId, N>
@@ -59,7 +61,7 @@ export function takeSteps<N extends AnyNode>(
 } {
   const setting = settingOf({ ...options, symmetry: 'none', reduction: 'none' })
   const space = new StateSpace(setting)
-  let state = firstState(space)
+  let state = initialState(space)
   const opening = nodesIn(setting.nodes, space, state)
   const steps = path.map((step): ReplayedStep<N> => {
     const { next, thrown, sent, outputs, replies } = transitionOf(space, state, step)
@@ -77,7 +79,7 @@ export function takeSteps<N extends AnyNode>(
   return { replay: { opening, steps, nodes, applications, history }, setting, space, state }
 }
 
-function firstState<N extends AnyNode>(space: StateSpace<N>): number {
+function initialState<N extends AnyNode>(space: StateSpace<N>): number {
   let first = 0
   let failed: string | undefined
   space.begin({
@@ -88,7 +90,7 @@ function firstState<N extends AnyNode>(space: StateSpace<N>): number {
       failed = `node ${node} throws: ${message}`
     },
   })
-  if (failed !== undefined) throw new RangeError(`there is no first state: ${failed}`)
+  if (failed !== undefined) throw new RangeError(`there is no initial state: ${failed}`)
   return first
 }
 
@@ -121,9 +123,9 @@ function nodesIn<N extends AnyNode>(
   state: number,
 ): Map<NodeId, N> {
   const nodes = new Map<NodeId, N>()
-  for (const [place, one] of explored.entries()) {
-    if (place !== one.self) continue
-    const node = one.node(space.local(state, place))
+  for (const [slot, one] of explored.entries()) {
+    if (slot !== one.self) continue
+    const node = one.node(space.local(state, slot))
     if (node) nodes.set(one.self, node)
   }
   return nodes

@@ -19,7 +19,7 @@ const shapes: { readonly [K in Step['kind']]: { readonly [field: string]: Shape 
 const descriptions: { readonly [S in Shape]: string } = {
   number: 'a natural number',
   text: 'a text',
-  view: 'what the message or command says',
+  view: 'the contents of the message or command',
   draws: 'a list of numbers',
   copy: "'second', or left out",
 }
@@ -29,24 +29,24 @@ const descriptions: { readonly [S in Shape]: string } = {
  * @param location names the data in error messages
  * @throws RangeError with the location and what was expected
  */
-export function stepFrom(data: { readonly [name: string]: unknown }, place: string): Step {
+export function stepFrom(data: { readonly [name: string]: unknown }, location: string): Step {
   const { kind } = data
   const kinds = Object.keys(shapes)
   if (typeof kind !== 'string' || !kinds.includes(kind)) {
-    throw new RangeError(`${place}.kind must be one of ${kinds.join(', ')}`)
+    throw new RangeError(`${location}.kind must be one of ${kinds.join(', ')}`)
   }
   const shape = shapes[kind as Step['kind']]
   for (const [field, what] of Object.entries(shape)) {
     const absent = !Object.hasOwn(data, field)
     if (absent && isOptional(what)) continue
     if (absent || !isShaped(data[field], what)) {
-      throw new RangeError(`${place}.${field} must be ${descriptions[what]}`)
+      throw new RangeError(`${location}.${field} must be ${descriptions[what]}`)
     }
   }
   for (const field of Object.keys(data)) {
     if (field === 'kind' || Object.hasOwn(shape, field)) continue
     const known = ['kind', ...Object.keys(shape)].join(', ')
-    throw new RangeError(`${place} has '${field}', which is not known: it may have ${known}`)
+    throw new RangeError(`${location} has the unknown field '${field}': its fields are ${known}`)
   }
   return data as unknown as Step
 }

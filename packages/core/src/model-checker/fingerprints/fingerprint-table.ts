@@ -1,7 +1,7 @@
 // oxlint-disable no-restricted-globals -- Threads may share the table; who claims a state first changes no result.
 import type { Certainty } from './certainty.ts'
 import { fingerprintBits } from './fingerprint.ts'
-import type { Claim, Expansion, Visited } from './seen-states.ts'
+import type { Claim, Expansion, Visited } from './visited-set.ts'
 
 const initialSlots = 1 << 16
 const bytesPerWord = 4
@@ -67,7 +67,7 @@ export class FingerprintTable implements Visited {
         return stride === 2 ? 'seen' : this.#claimShallower(at + 2, depth)
       }
       slot = (slot + 1) & this.#mask
-      if (slot === (low & this.#mask)) throw new RangeError('the table of states is full')
+      if (slot === (low & this.#mask)) throw new RangeError('the fingerprint table is full')
     }
   }
 

@@ -17,18 +17,18 @@ const lowSeed = 0x243f6a88
 const highSeed = 0x85a308d3
 
 /** Caches the hashes of interned values by id, two words each. */
-class PlaceHashes {
+class HashCache {
   #words = new Int32Array(2048)
   #count = 0
-  readonly #bytesOf: (place: number) => Uint8Array
+  readonly #bytesOf: (id: number) => Uint8Array
 
-  constructor(bytesOf: (place: number) => Uint8Array) {
+  constructor(bytesOf: (id: number) => Uint8Array) {
     this.#bytesOf = bytesOf
   }
 
   /** Returns the hashes of all ids up to this one. */
-  upTo(place: number): Int32Array {
-    while (this.#count <= place) this.#hashNext()
+  upTo(id: number): Int32Array {
+    while (this.#count <= id) this.#hashNext()
     return this.#words
   }
 
@@ -62,17 +62,15 @@ export class Fingerprints<N extends AnyNode> {
   high = 1
   readonly #setting: Setting<N>
   readonly #layout: StateLayout
-  readonly #locals: readonly PlaceHashes[]
-  readonly #envelopes = new PlaceHashes((place) => this.#envelopeBytes(place))
-  readonly #histories = new PlaceHashes((place) => this.#historyBytes(place))
+  readonly #locals: readonly HashCache[]
+  readonly #envelopes = new HashCache((id) => this.#envelopeBytes(id))
+  readonly #histories = new HashCache((id) => this.#historyBytes(id))
   readonly #writer = new Writer()
 
   constructor(setting: Setting<N>) {
     this.#setting = setting
     this.#layout = layoutOf(setting)
-    this.#locals = setting.nodes.map(
-      (_, node) => new PlaceHashes((place) => this.#localBytes(node, place)),
-    )
+    this.#locals = setting.nodes.map((_, node) => new HashCache((id) => this.#localBytes(node, id)))
   }
 
   /** Sets `low` and `high` to the fingerprint of the state in these words. */
@@ -81,9 +79,9 @@ export class Fingerprints<N extends AnyNode> {
     let low = 0
     let high = 0
     for (let node = 0; node < budgetWords; node += 1) {
-      const place = words[start + node] as number
-      const known = (this.#locals[node] as PlaceHashes).upTo(place)
-      const at = 2 * place
+      const id = words[start + node] as number
+      const known = (this.#locals[node] as HashCache).upTo(id)
+      const at = 2 * id
       low = (low + (known[at] as number)) | 0
       high = (high + (known[at + 1] as number)) | 0
     }
@@ -108,13 +106,13 @@ export class Fingerprints<N extends AnyNode> {
     this.high = high === 0 ? 1 : high
   }
 
-  #localBytes(node: number, place: number): Uint8Array {
+  #localBytes(node: number, id: number): Uint8Array {
     const { world } = this.#setting
     const explored = this.#setting.nodes[node] as ExploredNode<N>
     const { state: operations, schema } = explored.nodeClass
     const hashes = this.#envelopes.upTo(world.envelopes.count - 1)
     const writer = this.#begin(parts.node, node)
-    const { state, fields, disk, application } = explored.parts(place)
+    const { state, fields, disk, application } = explored.parts(id)
     writer.byte(fields ? 1 : 0)
     if (fields) operations.write(writer, fields as unknown as FieldObject)
     operations.write(writer, disk as unknown as FieldObject)
@@ -136,18 +134,18 @@ export class Fingerprints<N extends AnyNode> {
     return writer.finish()
   }
 
-  #envelopeBytes(place: number): Uint8Array {
+  #envelopeBytes(id: number): Uint8Array {
     const { envelopes } = this.#setting.world
     const writer = this.#begin(parts.envelope, 0)
-    writer.natural(envelopes.from(place))
-    writer.natural(envelopes.to(place))
+    writer.natural(envelopes.from(id))
+    writer.natural(envelopes.to(id))
     const message = this.#setting.nodeClass.schema.message as Type<unknown>
-    message.write(writer, envelopes.message(place))
+    message.write(writer, envelopes.message(id))
     return writer.finish()
   }
 
-  #historyBytes(place: number): Uint8Array {
-    writePlain(this.#begin(parts.history, 0), this.#setting.histories?.at(place))
+  #historyBytes(id: number): Uint8Array {
+    writePlain(this.#begin(parts.history, 0), this.#setting.histories?.at(id))
     return this.#writer.finish()
   }
 

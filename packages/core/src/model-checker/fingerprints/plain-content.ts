@@ -47,7 +47,7 @@ export function writePlain(writer: Writer, value: unknown): void {
     case 'object':
       return value === null ? writer.byte(kinds.null) : writeObject(writer, value)
     default:
-      throw new RangeError(`a ${typeof value} is no plain data`)
+      throw new RangeError(`a ${typeof value} is not plain data`)
   }
 }
 

@@ -36,7 +36,7 @@ export class Components {
   /** Components without a goal that have both a cycle and an exit. */
   readonly detours: Component[] = []
 
-  readonly #successors: (state: number, tell: (next: number) => void) => void
+  readonly #successorsOf: (state: number, visit: (next: number) => void) => void
   readonly #isGoal: (state: number) => boolean
   readonly #push: (next: number) => void
   /** By state: its DFS index (from 1), its lowlink, and its component. */
@@ -46,21 +46,21 @@ export class Components {
   readonly #flags: Uint8Array
   /** Visited states whose component is not complete yet. */
   readonly #waiting: number[] = []
-  /** The current path. For each state: where its successors begin in `#followers`, and the next one to visit. */
+  /** The current path. For each state: where its successors begin in `#successors`, and the next one to visit. */
   readonly #path: number[] = []
   readonly #begins: number[] = []
   readonly #nexts: number[] = []
-  readonly #followers: number[] = []
+  readonly #successors: number[] = []
 
   /** @param count the number of states, all of which are reachable from state 0 */
   constructor(
     count: number,
-    successors: (state: number, tell: (next: number) => void) => void,
+    successors: (state: number, visit: (next: number) => void) => void,
     isGoal: (state: number) => boolean,
   ) {
-    this.#successors = successors
+    this.#successorsOf = successors
     this.#isGoal = isGoal
-    this.#push = (next) => this.#followers.push(next)
+    this.#push = (next) => this.#successors.push(next)
     this.#orders = new Int32Array(count)
     this.#lowest = new Int32Array(count)
     this.#components = new Int32Array(count).fill(open)
@@ -75,9 +75,9 @@ export class Components {
       if (this.visited >= until) return true
       const top = this.#path.length - 1
       const next = this.#nexts[top] as number
-      if (next < this.#followers.length) {
+      if (next < this.#successors.length) {
         this.#nexts[top] = next + 1
-        this.#follow(this.#path[top] as number, this.#followers[next] as number)
+        this.#follow(this.#path[top] as number, this.#successors[next] as number)
       } else this.#leave()
     }
     return false
@@ -98,9 +98,9 @@ export class Components {
     }
     this.#waiting.push(state)
     this.#path.push(state)
-    this.#begins.push(this.#followers.length)
-    this.#nexts.push(this.#followers.length)
-    this.#successors(state, this.#push)
+    this.#begins.push(this.#successors.length)
+    this.#nexts.push(this.#successors.length)
+    this.#successorsOf(state, this.#push)
   }
 
   #follow(state: number, next: number): void {
@@ -114,7 +114,7 @@ export class Components {
   /** Called when all successors of the last state on the path were visited. */
   #leave(): void {
     const state = this.#path.pop() as number
-    this.#followers.length = this.#begins.pop() as number
+    this.#successors.length = this.#begins.pop() as number
     this.#nexts.pop()
     if (this.#lowest[state] === this.#orders[state]) this.#close(state)
     const parent = this.#path.at(-1)

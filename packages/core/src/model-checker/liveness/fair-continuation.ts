@@ -28,7 +28,7 @@ export interface Continuation {
 
 /** An event that is scheduled round-robin when nothing is in flight: a timer, a block, or a client retry. */
 interface Turn {
-  readonly place: number
+  readonly slot: number
   readonly event: LocalEvent
 }
 
@@ -40,11 +40,11 @@ interface Turn {
 export class FairContinuation<N extends AnyNode> {
   readonly #setting: Setting<N>
   readonly #space: StateSpace<N>
-  readonly #isGoal: (fields: (place: number) => number) => boolean
+  readonly #isGoal: (fields: (slot: number) => number) => boolean
   readonly #maxSteps: number
   readonly #turns: readonly Turn[]
   /** Interns the quiescent states, in which nothing is in flight. */
-  readonly #calm = new VectorTable()
+  readonly #quiescent = new VectorTable()
   /** By quiescent state id: the number of steps from there to the goal. */
   readonly #distances: (number | undefined)[] = []
 
@@ -56,7 +56,7 @@ export class FairContinuation<N extends AnyNode> {
   constructor(
     setting: Setting<N>,
     space: StateSpace<N>,
-    isGoal: (fields: (place: number) => number) => boolean,
+    isGoal: (fields: (slot: number) => number) => boolean,
     maxSteps: number,
   ) {
     this.#setting = setting
@@ -68,20 +68,20 @@ export class FairContinuation<N extends AnyNode> {
 
   from(state: number): Continuation {
     const { nodes } = this.#setting
-    this.#locals = nodes.map((_, place) => this.#space.local(state, place))
+    this.#locals = nodes.map((_, slot) => this.#space.local(state, slot))
     this.#queue = [...this.#space.inFlight(state)]
     this.#nextTurn = 0
     this.#thrown = undefined
     /** By quiescent state id: the step at which this run reached it. */
     const passed = new Map<number, number>()
     for (let steps = 0; steps <= this.#maxSteps; steps += 1) {
-      if (this.#isGoal((place) => this.#fieldsOf(place))) return this.#reached(passed, steps)
+      if (this.#isGoal((slot) => this.#fieldsOf(slot))) return this.#reached(passed, steps)
       if (!this.#bringAbout()) {
-        const place = this.#calmPlace()
-        const distance = this.#distances[place]
+        const id = this.#quiescentId()
+        const distance = this.#distances[id]
         if (distance !== undefined) return this.#reached(passed, steps + distance)
-        if (passed.has(place)) return { kind: 'endless', steps }
-        passed.set(place, steps)
+        if (passed.has(id)) return { kind: 'endless', steps }
+        passed.set(id, steps)
         this.#takeTurn()
       }
       if (this.#thrown !== undefined) return { kind: 'threw', steps, thrown: this.#thrown }
@@ -90,12 +90,12 @@ export class FairContinuation<N extends AnyNode> {
   }
 
   #reached(passed: ReadonlyMap<number, number>, steps: number): Continuation {
-    for (const [place, at] of passed) this.#distances[place] = steps - at
+    for (const [id, at] of passed) this.#distances[id] = steps - at
     return { kind: 'reached', steps }
   }
 
-  #fieldsOf(place: number): number {
-    return this.#node(place).fieldsOf(this.#locals[place] as number)
+  #fieldsOf(slot: number): number {
+    return this.#node(slot).fieldsOf(this.#locals[slot] as number)
   }
 
   /** Performs the next delivery, sync or restart. Returns false if there is none. */
@@ -105,9 +105,9 @@ export class FairContinuation<N extends AnyNode> {
 
   #restartOne(): boolean {
     if (this.#setting.bounds.restarts === 0) return false
-    const place = this.#locals.findIndex((local, at) => !this.#node(at).isUp(local))
-    if (place < 0) return false
-    this.#step(place, localEvent(restart, 0))
+    const slot = this.#locals.findIndex((local, at) => !this.#node(at).isUp(local))
+    if (slot < 0) return false
+    this.#step(slot, localEvent(restart, 0))
     return true
   }
 
@@ -115,75 +115,75 @@ export class FairContinuation<N extends AnyNode> {
     const envelope = this.#queue.shift()
     if (envelope === undefined) return false
     const { world, twins } = this.#setting
-    const place = twins.placeFor(world.envelopes.to(envelope), world.envelopes.from(envelope))
-    if (this.#isUp(place)) this.#step(place, localEvent(deliver, envelope))
+    const slot = twins.slotFor(world.envelopes.to(envelope), world.envelopes.from(envelope))
+    if (this.#isUp(slot)) this.#step(slot, localEvent(deliver, envelope))
     return true
   }
 
   #syncOne(): boolean {
     const event = localEvent(sync, 0)
-    const place = this.#locals.findIndex((_, at) => this.#canHappen(at, event))
-    if (place < 0) return false
-    this.#step(place, event)
+    const slot = this.#locals.findIndex((_, at) => this.#canHappen(at, event))
+    if (slot < 0) return false
+    this.#step(slot, event)
     return true
   }
 
   #takeTurn(): void {
     const count = this.#turns.length
     for (let passed = 0; passed < count; passed += 1) {
-      const { place, event } = this.#turns[(this.#nextTurn + passed) % count] as Turn
+      const { slot, event } = this.#turns[(this.#nextTurn + passed) % count] as Turn
       const canHappen =
-        kindOf(event) === 'propose' ? this.#isUp(place) : this.#canHappen(place, event)
+        kindOf(event) === 'propose' ? this.#isUp(slot) : this.#canHappen(slot, event)
       if (!canHappen) continue
       this.#nextTurn = (this.#nextTurn + passed + 1) % count
-      this.#step(place, event)
+      this.#step(slot, event)
       return
     }
   }
 
-  #step(place: number, event: LocalEvent): void {
-    const [outcome] = this.#node(place).step(this.#locals[place] as number, event)
+  #step(slot: number, event: LocalEvent): void {
+    const [outcome] = this.#node(slot).step(this.#locals[slot] as number, event)
     if (!outcome) throw new Error('a step without an outcome')
     this.#thrown = outcome.thrown
-    this.#locals[place] = outcome.next
+    this.#locals[slot] = outcome.next
     addAll(this.#queue, outcome.sent)
   }
 
-  #canHappen(place: number, event: LocalEvent): boolean {
-    return this.#node(place)
-      .ownEvents(this.#locals[place] as number)
+  #canHappen(slot: number, event: LocalEvent): boolean {
+    return this.#node(slot)
+      .ownEvents(this.#locals[slot] as number)
       .includes(event)
   }
 
-  #isUp(place: number): boolean {
-    return this.#fieldsOf(place) !== none
+  #isUp(slot: number): boolean {
+    return this.#fieldsOf(slot) !== none
   }
 
-  #node(place: number): ExploredNode<N> {
-    return this.#setting.nodes[place] as ExploredNode<N>
+  #node(slot: number): ExploredNode<N> {
+    return this.#setting.nodes[slot] as ExploredNode<N>
   }
 
   /** Interns the current quiescent state, with everything that determines the rest of the run. */
-  #calmPlace(): number {
+  #quiescentId(): number {
     const { length } = this.#locals
-    const words = this.#calm.reserve(length + 1)
-    words.set(this.#locals, this.#calm.end)
-    words[this.#calm.end + length] = this.#nextTurn
-    return this.#calm.enter(length + 1)
+    const words = this.#quiescent.reserve(length + 1)
+    words.set(this.#locals, this.#quiescent.end)
+    words[this.#quiescent.end + length] = this.#nextTurn
+    return this.#quiescent.enter(length + 1)
   }
 }
 
 function turnsOf<N extends AnyNode>({ nodes, world, commands }: Setting<N>): Turn[] {
   const turns: Turn[] = []
-  for (let place = 0; place < nodes.length; place += 1) {
+  for (let slot = 0; slot < nodes.length; slot += 1) {
     for (let timer = 0; timer < world.timers.length; timer += 1) {
-      turns.push({ place, event: localEvent(timeout, timer) })
+      turns.push({ slot, event: localEvent(timeout, timer) })
     }
-    turns.push({ place, event: localEvent(mine, 0) })
+    turns.push({ slot, event: localEvent(mine, 0) })
   }
   for (let command = 0; command < commands.length; command += 1) {
-    for (let place = 0; place < nodes.length; place += 1) {
-      turns.push({ place, event: localEvent(propose, command) })
+    for (let slot = 0; slot < nodes.length; slot += 1) {
+      turns.push({ slot, event: localEvent(propose, command) })
     }
   }
   return turns

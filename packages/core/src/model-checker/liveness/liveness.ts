@@ -17,7 +17,7 @@ import { type Continuation, FairContinuation } from './fair-continuation.ts'
  * has a nonzero probability, the goal is reached with probability 1.
  */
 export const fairness =
-  'what can happen again and again does happen (strong fairness); where a bound is used up, the run goes on with nothing going wrong: messages arrive, who is down comes back, timers fire in turn, clients ask again'
+  'an event that is enabled infinitely often eventually happens (strong fairness); once a bound is used up, the run continues without faults: messages arrive, crashed nodes restart, timers fire in turn, and clients retry'
 
 /** A path to a state, and a cycle from there back to it. */
 export interface Lasso {
@@ -25,21 +25,29 @@ export interface Lasso {
   readonly cycle: readonly Step[]
 }
 
+/** A lasso-shaped counterexample: a path to a state from which no fair run reaches the goal, and a cycle. */
 export interface LivenessViolation {
+  /** The name of the violated property. */
   readonly property: string
+  /** Describes the violation in one sentence. */
   readonly message: string
+  /** The nodes involved in the violation. */
   readonly nodes: readonly NodeId[]
   readonly path: readonly Step[]
   /** A cycle within the bounds that never reaches the goal. Empty if the last state has no successor. */
   readonly cycle: readonly Step[]
 }
 
+/** The verdict and the statistics of a liveness check. */
 export interface LivenessResult {
   readonly property: string
   /** `inconclusive`: the search did not cover the bounded state space, or this check has not finished. */
   readonly verdict: 'held' | 'violated' | 'inconclusive'
+  /** The fairness assumption, in words. */
   readonly assumption: string
+  /** The number of states in the graph. */
   readonly states: number
+  /** The number of states in which the goal holds. */
   readonly goalStates: number
   /** States from which no goal can be reached within the bounds. */
   readonly statesWithoutGoal: number
@@ -81,8 +89,8 @@ export class LivenessCheck<N extends AnyNode> {
   readonly #components: Components | undefined
   readonly #continuation: FairContinuation<N>
   /** Caches whether the goal holds, by the fields of the live correct nodes. */
-  readonly #pictures = new VectorTable()
-  readonly #judged: boolean[] = []
+  readonly #projections = new VectorTable()
+  readonly #checked: boolean[] = []
   #isWhole = false
   #continued = 0
   #longest = 0
@@ -93,10 +101,12 @@ export class LivenessCheck<N extends AnyNode> {
     this.#graph = exploration.graph()
     const { setting, space } = this.#graph
     if (setting.symmetry || setting.reduction !== 'none') {
-      throw new RangeError('liveness is decided on the whole graph: without symmetry and reduction')
+      throw new RangeError(
+        'liveness checking needs the full state graph: turn off symmetry and partial-order reduction',
+      )
     }
     const isGoal = (state: number) =>
-      this.#isGoal((place) => this.#node(place).fieldsOf(space.local(state, place)))
+      this.#isGoal((slot) => this.#node(slot).fieldsOf(space.local(state, slot)))
     const successors = (state: number, tell: (next: number) => void): void => {
       if (!this.#graph.isExplored(state)) return
       space.expand(state, { reached: tell, threw: () => {} })
@@ -167,30 +177,31 @@ export class LivenessCheck<N extends AnyNode> {
     }
   }
 
-  #isGoal(fields: (place: number) => number): boolean {
+  #isGoal(fields: (slot: number) => number): boolean {
     const { nodes } = this.#graph.setting
-    const words = this.#pictures.reserve(nodes.length)
-    for (let place = 0; place < nodes.length; place += 1) {
-      words[this.#pictures.end + place] = fields(place)
+    const words = this.#projections.reserve(nodes.length)
+    for (let slot = 0; slot < nodes.length; slot += 1) {
+      words[this.#projections.end + slot] = fields(slot)
     }
-    const picture = this.#pictures.enter(nodes.length)
-    if (this.#pictures.added) this.#judged.push(this.#judge(picture))
-    return this.#judged[picture] as boolean
+    const projection = this.#projections.enter(nodes.length)
+    if (this.#projections.added) this.#checked.push(this.#judge(projection))
+    return this.#checked[projection] as boolean
   }
 
-  #judge(picture: number): boolean {
-    const { nodes, liars } = this.#graph.setting
+  #judge(projection: number): boolean {
+    const { nodes, byzantine } = this.#graph.setting
     const live = new Map<NodeId, N>()
-    for (let place = 0; place < nodes.length; place += 1) {
-      const node = nodes[place] as ExploredNode<N>
-      const fields = this.#pictures.word(picture, place)
-      if (fields !== none && !liars.isLiar(node.self)) live.set(node.self, node.fieldsAt(fields))
+    for (let slot = 0; slot < nodes.length; slot += 1) {
+      const node = nodes[slot] as ExploredNode<N>
+      const fields = this.#projections.word(projection, slot)
+      if (fields !== none && !byzantine.includes(node.self))
+        live.set(node.self, node.fieldsAt(fields))
     }
     return this.#goal.reached(live)
   }
 
-  #node(place: number): ExploredNode<N> {
-    return this.#graph.setting.nodes[place] as ExploredNode<N>
+  #node(slot: number): ExploredNode<N> {
+    return this.#graph.setting.nodes[slot] as ExploredNode<N>
   }
 
   #violation(): LivenessViolation | undefined {
@@ -221,7 +232,7 @@ export class LivenessCheck<N extends AnyNode> {
     const waiting = [first]
     for (let at = 0; !cameFrom.has(first); at += 1) {
       const state = waiting[at]
-      if (state === undefined) throw new Error('no way round in a component that goes round')
+      if (state === undefined) throw new Error('a cyclic component has no cycle')
       space.expand(state, {
         reached: (next) => {
           if (cameFrom.has(next) || !this.#components?.areTogether(first, next)) return
@@ -235,7 +246,7 @@ export class LivenessCheck<N extends AnyNode> {
     let state = first
     do {
       const came = cameFrom.get(state)
-      if (!came) throw new Error('the way back is broken')
+      if (!came) throw new Error('the parent chain of the cycle is broken')
       cycle.unshift(came.step)
       state = came.state
     } while (state !== first)
@@ -251,15 +262,15 @@ function byEvidence(left: Component, right: Component): number {
 function describe({ kind, steps, thrown }: Continuation, cycle: readonly Step[]): string {
   const within =
     cycle.length === 0
-      ? 'nothing within the bounds leads there any more'
-      : `within the bounds the same ${cycle.length} events may come again and again, and nothing leads there any more`
+      ? 'the goal is no longer reachable within the bounds'
+      : `within the bounds the same ${cycle.length} events can repeat forever, and the goal is no longer reachable`
   switch (kind) {
     case 'reached':
       return `reached after ${steps} more steps`
     case 'endless':
       return `${within}, and a fair run beyond them repeats itself after ${steps} steps`
     case 'long':
-      return `${within}, and a fair run beyond them has not got there after ${steps} steps`
+      return `${within}, and a fair run beyond them has not reached it after ${steps} steps`
     case 'threw':
       return `${within}, and a fair run beyond them throws after ${steps} steps: ${thrown}`
   }

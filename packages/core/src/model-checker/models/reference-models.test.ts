@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest'
 import type { AnyNodeClass, NodeId } from '../../model/index.ts'
 import { describeStep, type ExploreOptions, explore, replay } from '../index.ts'
-import { naiveExplore } from '../testing/naive-explorer.ts'
+import { naiveExplore } from '../testing/naive-model-checker.ts'
 import { AbdRegister } from './abd-register.ts'
 import { PaxosRegister } from './paxos-register.ts'
 import { referenceModels } from './reference-models.ts'

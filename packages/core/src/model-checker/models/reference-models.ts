@@ -11,6 +11,8 @@ import { TwoPhaseCommit } from './two-phase-commit.ts'
 /** A numeric parameter of a reference model. */
 export interface ModelParameter {
   readonly what: string
+  readonly defaultValue: number
+  /** @deprecated Use `defaultValue`. */
   readonly usual: number
   readonly minimum: number
   readonly maximum: number
@@ -58,25 +60,32 @@ function parametersOf(
     const known = Object.keys(declared).join(', ')
     throw new RangeError(`${name}: unknown parameter '${parameter}': the parameters are ${known}`)
   }
-  const entries = Object.entries(declared).map(([parameter, { usual, minimum, maximum }]) => {
-    const value = Object.hasOwn(given, parameter) ? (given[parameter] as number) : usual
-    if (!(Number.isSafeInteger(value) && value >= minimum && value <= maximum)) {
-      throw new RangeError(
-        `${name}: ${parameter} is ${value}: it must be a whole number from ${minimum} to ${maximum}`,
-      )
-    }
-    return [parameter, value] as const
-  })
+  const entries = Object.entries(declared).map(
+    ([parameter, { defaultValue, minimum, maximum }]) => {
+      const value = Object.hasOwn(given, parameter) ? (given[parameter] as number) : defaultValue
+      if (!(Number.isSafeInteger(value) && value >= minimum && value <= maximum)) {
+        throw new RangeError(
+          `${name}: ${parameter} is ${value}: it must be a whole number from ${minimum} to ${maximum}`,
+        )
+      }
+      return [parameter, value] as const
+    },
+  )
   return Object.fromEntries(entries)
 }
 
-const clients = { what: 'clients, each of which puts, then gets', usual: 2, minimum: 1, maximum: 6 }
-const servers = (usual: number): ModelParameter => ({
-  what: 'servers',
-  usual,
+/** A parameter that counts something, from 1 to `maximum`. */
+const count = (what: string, defaultValue: number, maximum: number): ModelParameter => ({
+  what,
+  defaultValue,
+  /** @deprecated */
+  usual: defaultValue,
   minimum: 1,
-  maximum: 5,
+  maximum,
 })
+
+const clients = count('clients, each of which puts, then gets', 2, 6)
+const servers = (defaultValue: number) => count('servers', defaultValue, 5)
 
 const chosen: Sometimes<never> = {
   property: 'a value is chosen',
@@ -161,7 +170,7 @@ export const referenceModels: readonly ReferenceModel[] = [
     title: 'Two-phase commit',
     what: 'A transaction manager and its resource managers, by Gray and Lamport.',
     source: `${stateright}: examples/2pc.rs`,
-    parameters: { managers: { what: 'resource managers', usual: 3, minimum: 1, maximum: 12 } },
+    parameters: { managers: count('resource managers', 3, 12) },
     world: ({ managers }) => ({
       nodeClass: TwoPhaseCommit as AnyNodeClass,
       nodes: 1 + (managers as number),

@@ -73,6 +73,6 @@ test('a client that asks twice at once, or is answered what it did not ask, is n
   const twice = after(after(initial, asks(3, 'A')), asks(3, 'B'))
   const unasked = after(initial, isAnswered(3))
   for (const history of [twice, unasked]) {
-    expect(always[0]?.broken(history)?.message).toBe('a client was answered what it had not asked')
+    expect(always[0]?.broken(history)?.message).toBe('a client got a response without a request')
   }
 })

@@ -111,7 +111,7 @@ function linearizable(): HistoryInvariant<RegisterHistory> {
     broken: (history) => {
       const clients = [...history.completed.keys()]
       if (!history.valid) {
-        return { nodes: clients, message: 'a client was answered what it had not asked' }
+        return { nodes: clients, message: 'a client got a response without a request' }
       }
       const verdict = checkLinearizability(timed(history), registerModel)
       switch (verdict.verdict) {
@@ -141,20 +141,20 @@ function describe({ client, command, result }: RegisterOperation): string {
  * precedes.
  */
 export function timed(history: RegisterHistory): History<RegisterCommand, RegisterResult> {
-  const callOf = (place: number, { before }: Invocation): number => {
-    let earlier = place
+  const callOf = (index: number, { before }: Invocation): number => {
+    let earlier = index
     for (const last of before.values()) earlier += last + 1
     return 2 * earlier
   }
   const operations: RegisterOperation[] = []
   const end = 2 * [...history.completed.values()].reduce((sum, { length }) => sum + length, 1)
   for (const [client, completed] of history.completed) {
-    for (const [place, { invocation, got }] of completed.entries()) {
-      const call = callOf(place, invocation)
+    for (const [index, { invocation, got }] of completed.entries()) {
+      const call = callOf(index, invocation)
       let over = end
       forEachInvocation(history, (other, position, later) => {
         const known =
-          other === client ? position > place : (later.before.get(client) ?? -1) >= place
+          other === client ? position > index : (later.before.get(client) ?? -1) >= index
         if (known) over = Math.min(over, callOf(position, later) - 1)
       })
       operations.push({ client, call, return: over, ...outcomeOf(invocation, got) })
@@ -170,10 +170,10 @@ export function timed(history: RegisterHistory): History<RegisterCommand, Regist
 
 function forEachInvocation(
   { completed, inFlight }: RegisterHistory,
-  visit: (client: NodeId, place: number, invocation: Invocation) => void,
+  visit: (client: NodeId, index: number, invocation: Invocation) => void,
 ): void {
   for (const [client, operations] of completed) {
-    for (const [place, { invocation }] of operations.entries()) visit(client, place, invocation)
+    for (const [index, { invocation }] of operations.entries()) visit(client, index, invocation)
     const open = inFlight.get(client)
     if (open) visit(client, operations.length, open)
   }

@@ -27,16 +27,14 @@ export class Envelopes {
 
   /** The kinds of the messages that were sent, in alphabetical order. */
   kinds(): string[] {
-    const kindAt = (place: number) => (this.#messages.at(place) as { readonly kind: string }).kind
-    return [
-      ...new Set(Array.from({ length: this.#messages.count }, (_, place) => kindAt(place))),
-    ].sort()
+    const kindAt = (id: number) => (this.#messages.at(id) as { readonly kind: string }).kind
+    return [...new Set(Array.from({ length: this.#messages.count }, (_, id) => kindAt(id)))].sort()
   }
 
   /** Interns an envelope and returns its id. The message is frozen, so a protocol that mutates it throws. */
-  place(from: NodeId, to: NodeId, message: unknown): number {
+  intern(from: NodeId, to: NodeId, message: unknown): number {
     checkNothingForgotten(this.#type, message, 'message')
-    const content = this.#messages.place(message, (sent) => {
+    const content = this.#messages.intern(message, (sent) => {
       this.#type.freeze(sent)
       return sent
     })
@@ -49,26 +47,31 @@ export class Envelopes {
   }
 
   /** The id of the same envelope after the nodes are renumbered. */
-  renamed(place: number, renaming: Renaming): number {
-    const message = this.#type.rename(this.message(place), renaming)
-    const from = renaming[this.from(place)] as NodeId
-    return this.place(from, renaming[this.to(place)] as NodeId, message)
+  renamed(id: number, renaming: Renaming): number {
+    const message = this.#type.rename(this.message(id), renaming)
+    const from = renaming[this.from(id)] as NodeId
+    return this.intern(from, renaming[this.to(id)] as NodeId, message)
   }
 
   /** Whether no node has mutated the message. Byte arrays cannot be frozen, so this must be checked. */
-  isUnchanged(place: number): boolean {
-    return this.#messages.isUnchanged(this.#table.word(place, 2))
+  isUnchanged(id: number): boolean {
+    return this.#messages.isUnchanged(this.#table.word(id, 2))
   }
 
-  from(place: number): NodeId {
-    return this.#table.word(place, 0) as NodeId
+  from(id: number): NodeId {
+    return this.#table.word(id, 0) as NodeId
   }
 
-  to(place: number): NodeId {
-    return this.#table.word(place, 1) as NodeId
+  to(id: number): NodeId {
+    return this.#table.word(id, 1) as NodeId
   }
 
-  message(place: number): unknown {
-    return this.#messages.at(this.#table.word(place, 2))
+  message(id: number): unknown {
+    return this.#messages.at(this.#table.word(id, 2))
+  }
+
+  /** @deprecated Use `intern`. */
+  place(from: NodeId, to: NodeId, message: unknown): number {
+    return this.intern(from, to, message)
   }
 }

@@ -4,17 +4,16 @@ import { thrownText } from '../../model/protocol-error.ts'
 import { checkNoFieldForgotten, ForgottenPart } from '../../model/schema/forgotten.ts'
 import type { Renaming } from '../../model/schema/rename.ts'
 import type { StateMachine } from '../../model/state-machine.ts'
+import { DeterminismCheck } from './determinism-check.ts'
 import { Draws } from './draws.ts'
 import { ExploredApplication } from './explored-application.ts'
-import { ExplorerHost } from './explorer-host.ts'
 import { argumentOf, kindOf, type LocalEvent, localEvent, restart } from './local-event.ts'
 import { inOrderOfLeaving, type LocalState, localIdentity, none, unarmed } from './local-state.ts'
+import { ModelCheckerHost } from './model-checker-host.ts'
 import { asFields, type LocalParts, NodeStates } from './node-states.ts'
 import { reverseContainers } from './reversed-containers.ts'
-import { sameEffect } from './same-effect.ts'
 import type { SharedWorld } from './shared-world.ts'
-import { outcomeOf, type StepOutcome, type StepWay } from './step-outcome.ts'
-import { StepsTakenAgain } from './steps-taken-again.ts'
+import { outcomeOf, type StepOutcome, type StepWay, sameEffect } from './step-outcome.ts'
 import { UnsoundProtocol } from './unsound-protocol.ts'
 
 export interface ExploredNodeOptions<N extends AnyNode> {
@@ -45,13 +44,13 @@ export class ExploredNode<N extends AnyNode> {
   readonly #options: ExploredNodeOptions<N>
   readonly #world: SharedWorld
   readonly #draws: Draws
-  readonly #host: ExplorerHost
-  readonly #onlooker: ExplorerHost
+  readonly #host: ModelCheckerHost
+  readonly #readOnly: ModelCheckerHost
   readonly #application: ExploredApplication
   readonly #states: NodeStates<N>
   /** By local state id: the cached outcomes of its steps. */
   readonly #outcomes: Map<LocalEvent, readonly StepOutcome[]>[] = []
-  readonly #again = new StepsTakenAgain()
+  readonly #again = new DeterminismCheck()
   /** The state of a node that is down and has an empty disk. */
   readonly #unused: LocalState
   /** The instance that takes the steps. */
@@ -65,15 +64,15 @@ export class ExploredNode<N extends AnyNode> {
     this.#world = world
     this.#draws = new Draws(options.draws)
     this.#application = new ExploredApplication(options.application, options.undoable)
-    this.#host = new ExplorerHost(self, world, this.#application, this.#draws)
-    this.#onlooker = ExplorerHost.ofOnlooker(self, world, this.#draws)
-    this.#states = new NodeStates(options.nodeClass, () => this.#make(this.#onlooker))
+    this.#host = new ModelCheckerHost(self, world, this.#application, this.#draws)
+    this.#readOnly = ModelCheckerHost.readOnly(self, world, this.#draws)
+    this.#states = new NodeStates(options.nodeClass, () => this.#make(this.#readOnly))
     this.#running = this.#make(this.#host)
-    this.#folding = this.#make(this.#onlooker)
+    this.#folding = this.#make(this.#readOnly)
     this.#unused = {
       fields: none,
-      disk: this.#states.placeOfFields(this.#folding),
-      application: this.#states.placeOfApplication(this.#application.save()),
+      disk: this.#states.internFields(this.#folding),
+      application: this.#states.internApplication(this.#application.save()),
       clockMicros: 0,
       deadlines: world.timers.map(() => unarmed),
       mining: none,
@@ -95,7 +94,7 @@ export class ExploredNode<N extends AnyNode> {
 
   /** Starts the node for the first time. Random draws in this step return their first value. */
   start(): StepOutcome {
-    const outcomes = this.step(this.#states.place(this.#unused), localEvent(restart, 0))
+    const outcomes = this.step(this.#states.intern(this.#unused), localEvent(restart, 0))
     return outcomes[0] as StepOutcome
   }
 
@@ -122,7 +121,7 @@ export class ExploredNode<N extends AnyNode> {
   /** The same state with its clock advanced to this time. Clocks never go back. */
   advancedTo(local: number, clockMicros: Micros): number {
     const state = this.#states.at(local)
-    return clockMicros > state.clockMicros ? this.#states.place({ ...state, clockMicros }) : local
+    return clockMicros > state.clockMicros ? this.#states.intern({ ...state, clockMicros }) : local
   }
 
   isUp(local: number): boolean {
@@ -152,7 +151,7 @@ export class ExploredNode<N extends AnyNode> {
     this.#outcomes[local] ??= new Map()
     this.#outcomes[local].set(event, outcomes)
     this.onNewStep?.(local, event, outcomes)
-    this.#again.add(local, event, (earlier, what) => this.#takeAgain(earlier, what))
+    this.#again.add(local, event, (earlier, what) => this.#rerun(earlier, what))
     return outcomes
   }
 
@@ -164,11 +163,11 @@ export class ExploredNode<N extends AnyNode> {
   /** Renumbers the nodes in another node's state. Returns the id of the result in this node's table. */
   renamed(other: ExploredNode<N>, local: number, renaming: Renaming): number {
     const { state, fields, disk, application } = other.parts(local)
-    return this.#states.place({
+    return this.#states.intern({
       ...state,
       fields: fields ? this.#renamedFields(fields, renaming) : none,
       disk: this.#renamedFields(disk, renaming),
-      application: this.#states.placeOfApplication(application),
+      application: this.#states.internApplication(application),
       unsynced: state.unsynced.map((record) => this.#world.renamedRecord(record, renaming)),
       outbox: inOrderOfLeaving(
         state.outbox.map((one) => this.#world.renamedDeparture(one, renaming)),
@@ -181,7 +180,7 @@ export class ExploredNode<N extends AnyNode> {
     const target = asFields(this.#folding)
     state.copyInto(asFields(node), target)
     Object.assign(target, state.renamed(target, renaming))
-    return this.#states.placeOfFields(this.#folding)
+    return this.#states.internFields(this.#folding)
   }
 
   /** The snapshot of the node's state machine. */
@@ -202,7 +201,7 @@ export class ExploredNode<N extends AnyNode> {
   }
 
   /** @throws UnsoundProtocol if the step has a different outcome than before */
-  #takeAgain(local: number, event: LocalEvent): void {
+  #rerun(local: number, event: LocalEvent): void {
     const { runs } = this
     const before = this.known(local, event) as readonly StepOutcome[]
     const now = this.#ways(local, event)
@@ -230,7 +229,7 @@ export class ExploredNode<N extends AnyNode> {
     if (mayKeepPositions && this.#world.positions === 'renewed') {
       this.#checkForgetsPositions(before, event, after)
     }
-    const next = this.#states.place(after)
+    const next = this.#states.intern(after)
     return { next, sent: this.#departed(), outputs, replies, drawn, thrown }
   }
 
@@ -240,10 +239,10 @@ export class ExploredNode<N extends AnyNode> {
    */
   #checkNothingChanged({ fields, disk }: LocalState, event: LocalEvent): void {
     if (!this.#states.areUnchanged(fields, disk)) {
-      throw UnsoundProtocol.ofChanged(this.self, 'what an earlier state of it holds', kindOf(event))
+      throw UnsoundProtocol.ofChanged(this.self, 'a value of an earlier state', kindOf(event))
     }
     if (this.#isEventChanged(event)) {
-      throw UnsoundProtocol.ofChanged(this.self, 'what it was given', kindOf(event))
+      throw UnsoundProtocol.ofChanged(this.self, 'its input', kindOf(event))
     }
   }
 
@@ -263,7 +262,7 @@ export class ExploredNode<N extends AnyNode> {
   #departed(): number[] {
     const { speaksWith } = this.#options
     const sent = this.#host.sent.sort((a, b) => a - b)
-    return speaksWith ? sent.filter((place) => speaksWith(this.#world.envelopes.to(place))) : sent
+    return speaksWith ? sent.filter((id) => speaksWith(this.#world.envelopes.to(id))) : sent
   }
 
   /**
@@ -348,7 +347,7 @@ export class ExploredNode<N extends AnyNode> {
     if (records.length === 0) return disk
     this.#copy(this.#states.fields(disk), this.#folding)
     for (const record of records) this.#folding.apply(this.#world.record(record))
-    return this.#states.placeOfFields(this.#folding)
+    return this.#states.internFields(this.#folding)
   }
 
   /** A crash loses memory, timers and unsent messages. Of the unsynced records, the oldest `survivors` remain. */
@@ -366,9 +365,9 @@ export class ExploredNode<N extends AnyNode> {
     const { clockMicros, deadlines, mining, persisted, unsynced, outbox } = this.#host
     const renewed = this.#world.positions === 'renewed' && unsynced.length === 0
     return {
-      fields: this.#states.placeOfFields(this.#running),
+      fields: this.#states.internFields(this.#running),
       disk,
-      application: this.#states.placeOfApplication(this.#application.save()),
+      application: this.#states.internApplication(this.#application.save()),
       clockMicros,
       deadlines,
       mining,
@@ -383,7 +382,7 @@ export class ExploredNode<N extends AnyNode> {
     if (this.#options.reversed) reverseContainers(asFields(to))
   }
 
-  #make(host: ExplorerHost): N {
+  #make(host: ModelCheckerHost): N {
     return new this.#options.nodeClass(host, this.#options.parameters as never)
   }
 }

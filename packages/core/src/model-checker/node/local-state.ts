@@ -1,11 +1,12 @@
 import type { Micros } from '../../model/identity.ts'
 import { mix, mixNumber } from '../../model/schema/hash.ts'
+import { crash, type LocalEvent, localEvent, mine, restart, sync, timeout } from './local-event.ts'
 import type { Identity } from './value-table.ts'
 
 /** A message or a reply that waits for the disk. */
 export interface Departure {
   readonly kind: 'message' | 'reply'
-  /** The id of the envelope or reply. */
+  /** The id of the envelope or reply, which is its place in the interning table. */
   readonly place: number
   /** The number of unsynced records that it waits for. */
   readonly behind: number
@@ -83,4 +84,19 @@ export const localIdentity: Identity<LocalState> = {
     equalNumbers(left.unsynced, right.unsynced) &&
     left.outbox.length === right.outbox.length &&
     left.outbox.every((departure, i) => equalDepartures(departure, right.outbox[i] as Departure)),
+}
+
+/** The internal events of a node in this state: those without a message or a client. Ignores the bounds. */
+export function ownEventsOf(state: LocalState): LocalEvent[] {
+  if (state.fields === none) return [localEvent(restart, 0)]
+  const events: LocalEvent[] = []
+  for (const [timer, deadline] of state.deadlines.entries()) {
+    if (deadline !== unarmed) events.push(localEvent(timeout, timer))
+  }
+  if (state.mining !== none) events.push(localEvent(mine, 0))
+  if (state.unsynced.length > 0) events.push(localEvent(sync, 0))
+  for (let survivors = 0; survivors <= state.unsynced.length; survivors += 1) {
+    events.push(localEvent(crash, survivors))
+  }
+  return events
 }

@@ -3,8 +3,7 @@ import type { FieldObject } from '../../model/schema/fields.ts'
 import { contentHash } from './content-hash.ts'
 import { type ApplicationState, applicationIdentity } from './explored-application.ts'
 import type { LocalEvent } from './local-event.ts'
-import { type LocalState, localIdentity, none } from './local-state.ts'
-import { ownEventsOf } from './own-events.ts'
+import { type LocalState, localIdentity, none, ownEventsOf } from './local-state.ts'
 import { ValueTable } from './value-table.ts'
 
 /** A local state, with its ids resolved to values. */
@@ -46,70 +45,70 @@ export class NodeStates<N extends AnyNode> {
     return this.#locals.count
   }
 
-  place(state: LocalState): number {
-    const place = this.#locals.place(state)
-    if (place === this.#fieldsOf.length) {
+  intern(state: LocalState): number {
+    const id = this.#locals.intern(state)
+    if (id === this.#fieldsOf.length) {
       this.#fieldsOf.push(state.fields)
       this.#ownEvents.push(ownEventsOf(state))
     }
-    return place
+    return id
   }
 
-  at(place: number): LocalState {
-    return this.#locals.at(place)
+  at(id: number): LocalState {
+    return this.#locals.at(id)
   }
 
-  parts(place: number): LocalParts<N> {
-    const state = this.at(place)
+  parts(id: number): LocalParts<N> {
+    const state = this.at(id)
     return {
       state,
-      fields: this.node(place),
+      fields: this.node(id),
       disk: this.fields(state.disk),
       application: this.application(state.application),
     }
   }
 
   /** The id of the protocol's fields in a state; `none` while the node is down. */
-  fieldsOf(place: number): number {
-    return this.#fieldsOf[place] as number
+  fieldsOf(id: number): number {
+    return this.#fieldsOf[id] as number
   }
 
-  node(place: number): N | undefined {
-    const fields = this.fieldsOf(place)
+  node(id: number): N | undefined {
+    const fields = this.fieldsOf(id)
     return fields === none ? undefined : this.fields(fields)
   }
 
-  ownEvents(place: number): readonly LocalEvent[] {
-    return this.#ownEvents[place] as readonly LocalEvent[]
+  ownEvents(id: number): readonly LocalEvent[] {
+    return this.#ownEvents[id] as readonly LocalEvent[]
   }
 
   /** Interns the node's fields, copying them if they are new. */
-  placeOfFields(node: N): number {
-    return this.#fields.place(node, (original) => {
+  internFields(node: N): number {
+    return this.#fields.intern(node, (original) => {
       const kept = this.#make()
       this.#nodeClass.state.copyInto(asFields(original), asFields(kept))
       return kept
     })
   }
 
-  fields(place: number): N {
-    return this.#fields.at(place)
+  fields(id: number): N {
+    return this.#fields.at(id)
   }
 
   /**
    * Whether no step has mutated the fields with these ids. Byte arrays cannot be frozen, so this must be
    * checked.
    */
-  areUnchanged(...places: readonly number[]): boolean {
-    return places.every((place) => place === none || this.#fields.isUnchanged(place))
+  areUnchanged(...ids: readonly number[]): boolean {
+    return ids.every((id) => id === none || this.#fields.isUnchanged(id))
   }
 
-  placeOfApplication(application: ApplicationState): number {
-    return this.#applications.place(application)
+  internApplication(application: ApplicationState): number {
+    return this.#applications.intern(application)
   }
 
-  application(place: number): ApplicationState {
-    return this.#applications.at(place)
+  application(id: number): ApplicationState {
+    return this.#applications.at(id)
   }
 }
 

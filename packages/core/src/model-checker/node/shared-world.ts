@@ -57,7 +57,7 @@ export interface WorldRules {
   readonly positions: PositionModel
   readonly commands: readonly ExploredCommand[]
   /** The Byzantine nodes, which know each other. */
-  readonly liars?: readonly NodeId[]
+  readonly byzantine?: readonly NodeId[]
 }
 
 const replyIdentity: Identity<Reply> = {
@@ -87,7 +87,7 @@ export class SharedWorld {
   readonly clock: ClockModel
   readonly disk: DiskModel
   readonly positions: PositionModel
-  readonly liars: readonly NodeId[]
+  readonly byzantine: readonly NodeId[]
   readonly commands: readonly Required<Omit<ExploredCommand, 'node' | 'copy'>>[]
   /** A value depends only on its key, so it does not matter which interleaving stored it. */
   readonly arena = new Map<string, unknown>()
@@ -111,7 +111,7 @@ export class SharedWorld {
     this.clock = rules.clock
     this.disk = rules.disk
     this.positions = rules.positions
-    this.liars = rules.liars ?? []
+    this.byzantine = rules.byzantine ?? []
     this.commands = rules.commands.map(({ command, request }, client) => ({
       command,
       request: request ?? { client, sequence: 1 },
@@ -135,38 +135,38 @@ export class SharedWorld {
   }
 
   /** The command at this index, to be submitted to a node. */
-  asked(place: number): SharedWorld['commands'][number] {
-    const asked = this.commands[place]
-    if (!asked) throw new RangeError(`no command ${place}`)
-    this.#commandSeals[place] ??= this.#sealOfCommand(asked.command)
+  asked(index: number): SharedWorld['commands'][number] {
+    const asked = this.commands[index]
+    if (!asked) throw new RangeError(`no command ${index}`)
+    this.#commandSeals[index] ??= this.#sealOfCommand(asked.command)
     return asked
   }
 
   /** Whether no node has mutated a command. Byte arrays cannot be frozen, so this must be checked. */
-  isCommandUnchanged(place: number): boolean {
-    return this.#sealOfCommand(this.commands[place]?.command) === this.#commandSeals[place]
+  isCommandUnchanged(index: number): boolean {
+    return this.#sealOfCommand(this.commands[index]?.command) === this.#commandSeals[index]
   }
 
-  timerPlace(timer: string): number {
-    const place = this.timers.indexOf(timer)
-    if (place < 0) {
-      throw new RangeError(`'${timer}' is no timer: the timers are ${this.timers.join(', ')}`)
+  timerIndex(timer: string): number {
+    const index = this.timers.indexOf(timer)
+    if (index < 0) {
+      throw new RangeError(`'${timer}' is not a timer: the timers are ${this.timers.join(', ')}`)
     }
-    return place
+    return index
   }
 
   /** Interns a record and returns its id. The record is frozen, so a node that mutates it later throws. */
-  recordPlace(record: unknown): number {
+  internRecord(record: unknown): number {
     checkNothingForgotten(this.#record, record, 'record')
-    return this.#records.place(record, (kept) => {
+    return this.#records.intern(record, (kept) => {
       this.#record.freeze(kept)
       return kept
     })
   }
 
   /** The id of the same record after the nodes are renumbered. */
-  renamedRecord(place: number, renaming: Renaming): number {
-    return this.recordPlace(this.#record.rename(this.record(place), renaming))
+  renamedRecord(id: number, renaming: Renaming): number {
+    return this.internRecord(this.#record.rename(this.record(id), renaming))
   }
 
   /** The same departure after the nodes are renumbered. */
@@ -177,10 +177,25 @@ export class SharedWorld {
     if (outcome.kind === 'done' || outcome.leader === undefined) return { kind, place, behind }
     const leader = renaming[outcome.leader] ?? outcome.leader
     const renamed = { ...reply, outcome: { ...outcome, leader } }
-    return { kind, place: this.replies.place(renamed), behind }
+    return { kind, place: this.replies.intern(renamed), behind }
   }
 
-  record(place: number): unknown {
-    return this.#records.at(place)
+  record(id: number): unknown {
+    return this.#records.at(id)
+  }
+
+  /** @deprecated Use `byzantine`. */
+  get liars(): readonly NodeId[] {
+    return this.byzantine
+  }
+
+  /** @deprecated Use `internRecord`. */
+  recordPlace(record: unknown): number {
+    return this.internRecord(record)
+  }
+
+  /** @deprecated Use `timerIndex`. */
+  timerPlace(timer: string): number {
+    return this.timerIndex(timer)
   }
 }

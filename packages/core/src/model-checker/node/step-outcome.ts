@@ -42,3 +42,19 @@ export function outcomeOf(
     thrown: way.thrown,
   }
 }
+
+/** Whether two outcomes of a step are indistinguishable. */
+export function sameEffect(left: StepWay, right: StepWay): boolean {
+  return (
+    left.next === right.next &&
+    left.thrown === right.thrown &&
+    left.sent.length === right.sent.length &&
+    left.sent.every((envelope, i) => envelope === right.sent[i]) &&
+    outputText(left) === outputText(right)
+  )
+}
+
+/** A step's outputs and replies, as text for comparison. */
+function outputText({ outputs, replies }: StepWay): string {
+  return JSON.stringify([outputs, replies])
+}

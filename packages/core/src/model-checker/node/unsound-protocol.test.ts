@@ -83,7 +83,7 @@ class SharesThroughTheArena extends Greeter {
   }
 }
 
-class DrawsItsOwnLuck extends Greeter {
+class UsesOwnRandomness extends Greeter {
   override receive(): void {
     this.met = Math.floor(Math.random() * 1e6)
   }
@@ -144,7 +144,7 @@ const world = () => ({
   commands: [{ command: { kind: 'greet', payload: Uint8Array.of(1) } }],
 })
 
-const unsteady = 'does not always do the same in the same state when a message arrives'
+const unsteady = 'is not deterministic when a message arrives'
 
 /** What was thrown. Once is enough: some of these remember that they were explored before. */
 function refusal(exploration: () => void): unknown {
@@ -162,7 +162,7 @@ describe('a protocol that is no function of its state and the event is refused, 
     ['remembers in the module who was greeted', RemembersWhoWasGreeted, unsteady],
     ['looks into another node', LooksIntoAnother, unsteady],
     ['shares a counter through the arena', SharesThroughTheArena, unsteady],
-    ['draws luck of its own', DrawsItsOwnLuck, unsteady],
+    ['uses its own randomness', UsesOwnRandomness, unsteady],
     ['says something else each time', SaysSomethingElse, unsteady],
     [
       'changes bytes of a message',
@@ -177,7 +177,7 @@ describe('a protocol that is no function of its state and the event is refused, 
     [
       'keeps bytes of a message and changes them later',
       KeepsAndChanges,
-      'changes what an earlier state of it holds when a timer fires',
+      'changes a value of an earlier state when a timer fires',
     ],
     ['compares what it does not count', TakesStatesForEqual, 'takes two values for equal'],
   ] as const)('one that %s', ([, nodeClass, message]) => {

@@ -2,10 +2,10 @@ import type { NodeId } from '../../model/identity.ts'
 import type { LocalEventKind } from './local-event.ts'
 
 /** Each kind of event, phrased to follow "when". */
-const eventWords: { readonly [K in LocalEventKind]: string } = {
+const eventPhrases: { readonly [K in LocalEventKind]: string } = {
   deliver: 'a message arrives',
   timeout: 'a timer fires',
-  propose: 'a client asks',
+  propose: 'a client submits a command',
   mine: 'it finds a block',
   sync: 'a write becomes durable',
   crash: 'it crashes',
@@ -19,24 +19,24 @@ const eventWords: { readonly [K in LocalEventKind]: string } = {
 export class UnsoundProtocol extends RangeError {
   override readonly name = 'UnsoundProtocol'
 
-  /** A step had a different effect when it was rerun. */
+  /** A step had a different effect when it was rerun. @internal */
   static ofUnsteady(node: NodeId, event: LocalEventKind): UnsoundProtocol {
     return new UnsoundProtocol(
-      `node ${node} does not always do the same in the same state when ${eventWords[event]}: a step may depend on nothing but the node's declared state, the event and the host`,
+      `node ${node} is not deterministic when ${eventPhrases[event]}: a step may depend only on the node's declared state, the event and the host`,
     )
   }
 
-  /** A step mutated a shared value. */
+  /** A step mutated a shared value. @internal */
   static ofChanged(node: NodeId, what: string, event: LocalEventKind): UnsoundProtocol {
     return new UnsoundProtocol(
-      `node ${node} changes ${what} when ${eventWords[event]}: make a copy of bytes, and change that`,
+      `node ${node} mutates ${what} when ${eventPhrases[event]}: copy a byte array before changing it`,
     )
   }
 
-  /** The schema's equality ignores part of a value. */
+  /** The schema's equality ignores part of a value. @internal */
   static ofEquality(): UnsoundProtocol {
     return new UnsoundProtocol(
-      'the schema takes two values for equal that its codec writes as different ones',
+      'the schema treats two values as equal, but its codec encodes them differently',
     )
   }
 }

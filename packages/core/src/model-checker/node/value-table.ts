@@ -20,7 +20,7 @@ export class ValueTable<T> {
   readonly #values: T[] = []
   /** By id: the `seal` of each value when it was interned. Empty if the identity has no `seal`. */
   readonly #seals: number[] = []
-  readonly #placesByHash = new Map<number, number[]>()
+  readonly #idsByHash = new Map<number, number[]>()
 
   constructor(identity: Identity<T>) {
     this.#identity = identity
@@ -30,9 +30,9 @@ export class ValueTable<T> {
     return this.#values.length
   }
 
-  at(place: number): T {
-    const value = this.#values[place]
-    if (value === undefined) throw new RangeError(`no value at ${place} of ${this.count}`)
+  at(id: number): T {
+    const value = this.#values[id]
+    if (value === undefined) throw new RangeError(`no value at ${id} of ${this.count}`)
     return value
   }
 
@@ -40,33 +40,38 @@ export class ValueTable<T> {
    * Returns the id of a value, adding it if it is new. If the caller will mutate `value`, `keep` makes the
    * stored copy.
    */
-  place(value: T, keep?: (value: T) => T): number {
+  intern(value: T, keep?: (value: T) => T): number {
     const hash = this.#identity.hash(value)
-    const places = this.#placesByHash.get(hash)
-    if (places) {
-      for (const place of places) {
-        if (!this.#identity.equal(this.#values[place] as T, value)) continue
-        this.#checkSame(place, value)
-        return place
+    const ids = this.#idsByHash.get(hash)
+    if (ids) {
+      for (const id of ids) {
+        if (!this.#identity.equal(this.#values[id] as T, value)) continue
+        this.#checkSame(id, value)
+        return id
       }
     }
-    const place = this.#values.push(keep ? keep(value) : value) - 1
+    const id = this.#values.push(keep ? keep(value) : value) - 1
     if (this.#identity.seal) this.#seals.push(this.#identity.seal(value))
-    if (places) places.push(place)
-    else this.#placesByHash.set(hash, [place])
-    return place
+    if (ids) ids.push(id)
+    else this.#idsByHash.set(hash, [id])
+    return id
   }
 
   /** Whether the value is unchanged since it was interned. */
-  isUnchanged(place: number): boolean {
+  isUnchanged(id: number): boolean {
     const { seal } = this.#identity
-    return !seal || seal(this.#values[place] as T) === this.#seals[place]
+    return !seal || seal(this.#values[id] as T) === this.#seals[id]
   }
 
   /** @throws UnsoundProtocol if two values compare equal but their contents differ */
-  #checkSame(place: number, value: T): void {
+  #checkSame(id: number, value: T): void {
     const { seal } = this.#identity
-    if (!seal || seal(value) === this.#seals[place] || !this.isUnchanged(place)) return
+    if (!seal || seal(value) === this.#seals[id] || !this.isUnchanged(id)) return
     throw UnsoundProtocol.ofEquality()
+  }
+
+  /** @deprecated Use `intern`. */
+  place(value: T, keep?: (value: T) => T): number {
+    return this.intern(value, keep)
   }
 }

@@ -10,9 +10,9 @@ import {
 } from '../node/local-event.ts'
 import type { StepOutcome } from '../node/step-outcome.ts'
 import type { Setting } from '../setup/setting.ts'
-import { Addressees } from '../states/addressees.ts'
 import { BoundedEvents } from '../states/bounded-events.ts'
 import { isTransition } from '../states/is-transition.ts'
+import { Recipients } from '../states/recipients.ts'
 import type { Budget } from '../world/bounds.ts'
 import { layoutOf, type StateLayout } from '../world/state-layout.ts'
 
@@ -35,7 +35,7 @@ interface OthersFuture {
    * Whether they could send that node a new message: one that is not in flight yet, and that it would not
    * ignore.
    */
-  readonly sendNews: boolean
+  readonly sendNewMessage: boolean
 }
 
 /**
@@ -50,7 +50,7 @@ export class FutureInterference<N extends AnyNode> {
   readonly #nodes: readonly ExploredNode<N>[]
   readonly #layout: StateLayout
   readonly #bounded: BoundedEvents<N>
-  readonly #addressees: Addressees
+  readonly #recipients: Recipients
 
   // The state being analysed.
   #words: Int32Array = new Int32Array(0)
@@ -70,14 +70,14 @@ export class FutureInterference<N extends AnyNode> {
   readonly #metEnvelopes: number[] = []
   #demands: Demands = noDemands()
   #left = absent
-  #sendNews = false
+  #sendNewMessage = false
 
   constructor(setting: Setting<N>) {
     this.#setting = setting
     this.#nodes = setting.nodes
     this.#layout = layoutOf(setting)
     this.#bounded = new BoundedEvents(setting)
-    this.#addressees = new Addressees(setting)
+    this.#recipients = new Recipients(setting)
     this.#locals = setting.nodes.map(() => [])
     this.#events = setting.nodes.map(() => [])
     this.#metLocals = setting.nodes.map(() => [])
@@ -93,51 +93,51 @@ export class FutureInterference<N extends AnyNode> {
   }
 
   /** Counts the enabled transitions of the node in `slot`, and adds their resources to `demands`. */
-  transitionsAt(place: number, demands: Demands): number {
-    const node = this.#setting.nodes[place] as ExploredNode<N>
-    const local = this.#localOf(place)
+  transitionsAt(slot: number, demands: Demands): number {
+    const node = this.#setting.nodes[slot] as ExploredNode<N>
+    const local = this.#localOf(slot)
     let count = 0
-    this.#eachInFlight((envelope, addressee) => {
-      if (addressee !== place) return
-      if (node.isUp(local)) count += this.#takeNow(place, localEvent(deliver, envelope), demands)
+    this.#eachInFlight((envelope, recipient) => {
+      if (recipient !== slot) return
+      if (node.isUp(local)) count += this.#takeNow(slot, localEvent(deliver, envelope), demands)
       else if (this.#setting.ignored === 'consumed') count += 1
       count += this.#noteDisturbances(demands)
     })
-    for (const event of this.#bounded.of(place, local)) {
-      if (this.#isLeft(this.#bounded.budgetOf(place, event))) {
-        count += this.#takeNow(place, event, demands)
+    for (const event of this.#bounded.of(slot, local)) {
+      if (this.#isLeft(this.#bounded.budgetOf(slot, event))) {
+        count += this.#takeNow(slot, event, demands)
       }
     }
     for (let command = 0; command < this.#setting.commands.length; command += 1) {
-      if (!this.#isOpen(command, place) || !node.isUp(local)) continue
-      count += this.#takeNow(place, localEvent(propose, command), demands)
+      if (!this.#isOpen(command, slot) || !node.isUp(local)) continue
+      count += this.#takeNow(slot, localEvent(propose, command), demands)
     }
     return count
   }
 
   /** Everything that the other nodes could do while the node in `slot` takes no step. */
-  others(place: number): OthersFuture {
+  others(slot: number): OthersFuture {
     this.#question += 1
-    this.#left = place
+    this.#left = slot
     this.#demands = noDemands()
-    this.#sendNews = false
+    this.#sendNewMessage = false
     const { nodes, commands } = this.#setting
     for (let other = 0; other < nodes.length; other += 1) {
       const locals = this.#locals[other] as number[]
       const events = this.#events[other] as LocalEvent[]
       locals.length = 0
       events.length = 0
-      if (other === place) continue
+      if (other === slot) continue
       for (let command = 0; command < commands.length; command += 1) {
         if (this.#isOpen(command, other)) events.push(localEvent(propose, command))
       }
       this.#meetLocal(other, this.#localOf(other))
     }
-    this.#eachInFlight((envelope, addressee) => {
-      if (addressee !== place) this.#meetEnvelope(envelope, addressee)
+    this.#eachInFlight((envelope, recipient) => {
+      if (recipient !== slot) this.#meetEnvelope(envelope, recipient)
     })
     this.#combineAll()
-    return { demands: this.#demands, sendNews: this.#sendNews }
+    return { demands: this.#demands, sendNewMessage: this.#sendNewMessage }
   }
 
   /** Combines every event with every state of each node, until a fixed point or until a new message is sent. */
@@ -146,79 +146,79 @@ export class FutureInterference<N extends AnyNode> {
     this.#eventsDone.fill(0)
     for (let moved = true; moved; ) {
       moved = false
-      for (let place = 0; place < this.#locals.length; place += 1) {
-        if (this.#combineAt(place)) moved = true
-        if (this.#sendNews) return
+      for (let slot = 0; slot < this.#locals.length; slot += 1) {
+        if (this.#combineAt(slot)) moved = true
+        if (this.#sendNewMessage) return
       }
     }
   }
 
   /** Does this for one node. Returns false if all its states and events were combined already. */
-  #combineAt(place: number): boolean {
-    const locals = this.#locals[place] as number[]
-    const events = this.#events[place] as LocalEvent[]
-    const localsDone = this.#localsDone[place] as number
-    const eventsDone = this.#eventsDone[place] as number
+  #combineAt(slot: number): boolean {
+    const locals = this.#locals[slot] as number[]
+    const events = this.#events[slot] as LocalEvent[]
+    const localsDone = this.#localsDone[slot] as number
+    const eventsDone = this.#eventsDone[slot] as number
     const { length: localsNow } = locals
     const { length: eventsNow } = events
     if (localsDone === localsNow && eventsDone === eventsNow) return false
-    for (let i = 0; i < localsNow && !this.#sendNews; i += 1) {
+    for (let i = 0; i < localsNow && !this.#sendNewMessage; i += 1) {
       const local = locals[i] as number
       const isNewLocal = i >= localsDone
-      if (isNewLocal) this.#combineOwnEvents(place, local)
+      if (isNewLocal) this.#combineOwnEvents(slot, local)
       for (let k = isNewLocal ? 0 : eventsDone; k < eventsNow; k += 1) {
-        this.#follow(place, local, events[k] as LocalEvent)
+        this.#follow(slot, local, events[k] as LocalEvent)
       }
     }
-    this.#localsDone[place] = localsNow
-    this.#eventsDone[place] = eventsNow
+    this.#localsDone[slot] = localsNow
+    this.#eventsDone[slot] = eventsNow
     return true
   }
 
-  #combineOwnEvents(place: number, local: number): void {
-    for (const event of this.#bounded.of(place, local)) {
-      if (this.#isLeft(this.#bounded.budgetOf(place, event))) this.#follow(place, local, event)
+  #combineOwnEvents(slot: number, local: number): void {
+    for (const event of this.#bounded.of(slot, local)) {
+      if (this.#isLeft(this.#bounded.budgetOf(slot, event))) this.#follow(slot, local, event)
     }
   }
 
-  #follow(place: number, local: number, event: LocalEvent): void {
-    const outcomes = this.#nodes[place]?.known(local, event)
+  #follow(slot: number, local: number, event: LocalEvent): void {
+    const outcomes = this.#nodes[slot]?.known(local, event)
     if (!outcomes) {
       // The step may be unknown only because its budget was always used up.
-      this.#noteUses(place, event, this.#demands)
+      this.#noteUses(slot, event, this.#demands)
       return
     }
     for (let i = 0; i < outcomes.length; i += 1) {
       const outcome = outcomes[i] as StepOutcome
-      if (!this.#matters(place, local, event, outcome)) continue
-      this.#noteDemands(place, event, outcome, this.#demands)
+      if (!this.#matters(slot, local, event, outcome)) continue
+      this.#noteDemands(slot, event, outcome, this.#demands)
       if (outcome.thrown !== undefined) continue
-      this.#meetLocal(place, outcome.next)
+      this.#meetLocal(slot, outcome.next)
       for (let k = 0; k < outcome.sent.length; k += 1) {
         const envelope = outcome.sent[k] as number
-        const addressee = this.#addressees.of(envelope)
-        if (addressee !== this.#left) this.#meetEnvelope(envelope, addressee)
-        else if (this.#isNews(envelope)) this.#sendNews = true
+        const recipient = this.#recipients.of(envelope)
+        if (recipient !== this.#left) this.#meetEnvelope(envelope, recipient)
+        else if (this.#isNewMessage(envelope)) this.#sendNewMessage = true
       }
     }
   }
 
-  #meetLocal(place: number, local: number): void {
-    const met = this.#metLocals[place] as number[]
+  #meetLocal(slot: number, local: number): void {
+    const met = this.#metLocals[slot] as number[]
     if (met[local] === this.#question) return
     met[local] = this.#question
-    ;(this.#locals[place] as number[]).push(local)
+    ;(this.#locals[slot] as number[]).push(local)
   }
 
-  #meetEnvelope(envelope: number, addressee: number): void {
+  #meetEnvelope(envelope: number, recipient: number): void {
     if (this.#metEnvelopes[envelope] === this.#question) return
     this.#metEnvelopes[envelope] = this.#question
-    ;(this.#events[addressee] as LocalEvent[]).push(localEvent(deliver, envelope))
+    ;(this.#events[recipient] as LocalEvent[]).push(localEvent(deliver, envelope))
     this.#noteDisturbances(this.#demands)
   }
 
   /** Whether a message would be a new event for the excluded node. */
-  #isNews(envelope: number): boolean {
+  #isNewMessage(envelope: number): boolean {
     for (let at = this.#start + this.#layout.envelopeWords; at < this.#stop; at += 1) {
       if (this.#words[at] === envelope) return false
     }
@@ -232,38 +232,38 @@ export class FutureInterference<N extends AnyNode> {
   }
 
   /** Takes an enabled step. Returns the number of its transitions. */
-  #takeNow(place: number, event: LocalEvent, demands: Demands): number {
-    const local = this.#localOf(place)
+  #takeNow(slot: number, event: LocalEvent, demands: Demands): number {
+    const local = this.#localOf(slot)
     let count = 0
-    for (const outcome of (this.#setting.nodes[place] as ExploredNode<N>).step(local, event)) {
-      if (!this.#matters(place, local, event, outcome)) continue
-      this.#noteDemands(place, event, outcome, demands)
+    for (const outcome of (this.#setting.nodes[slot] as ExploredNode<N>).step(local, event)) {
+      if (!this.#matters(slot, local, event, outcome)) continue
+      this.#noteDemands(slot, event, outcome, demands)
       count += 1
     }
     return count
   }
 
   /** Whether an outcome counts as a transition. */
-  #matters(place: number, local: number, event: LocalEvent, outcome: StepOutcome): boolean {
-    const { self } = this.#nodes[place] as ExploredNode<N>
+  #matters(slot: number, local: number, event: LocalEvent, outcome: StepOutcome): boolean {
+    const { self } = this.#nodes[slot] as ExploredNode<N>
     return isTransition(this.#setting, self, local, event, outcome)
   }
 
-  #noteDemands(place: number, event: LocalEvent, outcome: StepOutcome, demands: Demands): void {
+  #noteDemands(slot: number, event: LocalEvent, outcome: StepOutcome, demands: Demands): void {
     const { nodes, histories } = this.#setting
-    this.#noteUses(place, event, demands)
+    this.#noteUses(slot, event, demands)
     if (!histories || histories.unordered || demands.observed) return
     if (outcome.thrown !== undefined) return
     const envelope = kindOf(event) === 'deliver' ? argumentOf(event) : absent
-    const { self } = nodes[place] as ExploredNode<N>
+    const { self } = nodes[slot] as ExploredNode<N>
     demands.observed = histories.leavesTrace(self, envelope, outcome)
   }
 
   /** Records the command or bound that an event consumes. This does not depend on its outcome. */
-  #noteUses(place: number, event: LocalEvent, demands: Demands): void {
+  #noteUses(slot: number, event: LocalEvent, demands: Demands): void {
     const kind = kindOf(event)
     if (kind === 'propose') demands.commands |= 1 << argumentOf(event)
-    else if (kind !== 'deliver') demands.budgets |= bitOf(this.#bounded.budgetOf(place, event))
+    else if (kind !== 'deliver') demands.budgets |= bitOf(this.#bounded.budgetOf(slot, event))
   }
 
   /** Records that a message may be lost or duplicated. Returns how many of the two are enabled. */
@@ -283,25 +283,25 @@ export class FutureInterference<N extends AnyNode> {
     return this.#isLeft(losses) || this.#isLeft(duplications)
   }
 
-  #localOf(place: number): number {
-    return this.#words[this.#start + place] as number
+  #localOf(slot: number): number {
+    return this.#words[this.#start + slot] as number
   }
 
-  #eachInFlight(visit: (envelope: number, addressee: number) => void): void {
+  #eachInFlight(visit: (envelope: number, recipient: number) => void): void {
     let previous = absent
     for (let at = this.#start + this.#layout.envelopeWords; at < this.#stop; at += 1) {
       const envelope = this.#words[at] as number
-      if (envelope !== previous) visit(envelope, this.#addressees.of(envelope))
+      if (envelope !== previous) visit(envelope, this.#recipients.of(envelope))
       previous = envelope
     }
   }
 
-  #isOpen(command: number, place: number): boolean {
+  #isOpen(command: number, slot: number): boolean {
     const put = this.#words[this.#start + this.#layout.commandWord] as number
     if ((put & (1 << command)) !== 0) return false
     const { node, copy } = this.#setting.commands[command] as Setting<N>['commands'][number]
     if (node === undefined) return true
-    return place === (copy === 'second' ? this.#setting.twins.secondOf(node) : node)
+    return slot === (copy === 'second' ? this.#setting.twins.secondOf(node) : node)
   }
 
   #isLeft({ limit, word }: Budget): boolean {

@@ -49,7 +49,7 @@ describe('what is left out makes no difference to ends, histories, and the steps
   test.for<[string, () => void]>([
     [
       'a reduction that takes any node',
-      () => vi.spyOn(PartialOrder.prototype, 'isEnough').mockReturnValue(true),
+      () => vi.spyOn(PartialOrder.prototype, 'isPersistent').mockReturnValue(true),
     ],
     [
       'a reduction that does not ask for news',
@@ -57,9 +57,9 @@ describe('what is left out makes no difference to ends, histories, and the steps
         const { others } = FutureInterference.prototype
         vi.spyOn(FutureInterference.prototype, 'others').mockImplementation(function (
           this: FutureInterference<never>,
-          place,
+          index,
         ) {
-          return { ...others.call(this, place), sendNews: false }
+          return { ...others.call(this, index), sendNewMessage: false }
         })
       },
     ],
@@ -69,9 +69,9 @@ describe('what is left out makes no difference to ends, histories, and the steps
         const { others } = FutureInterference.prototype
         vi.spyOn(FutureInterference.prototype, 'others').mockImplementation(function (
           this: FutureInterference<never>,
-          place,
+          index,
         ) {
-          return { ...others.call(this, place), demands: noDemands() }
+          return { ...others.call(this, index), demands: noDemands() }
         })
       },
     ],
@@ -196,18 +196,22 @@ describe('what the reduction does not preserve is refused', () => {
     [
       'what should be possible',
       world({ ...vote, nodes, sometimes: [{ property: 'elected', holds: () => false }] }),
-      /'elected' may hold only in a state that it leaves out/,
+      /'elected' may hold only in a skipped state/,
     ],
     [
       'a constraint',
       world({ ...vote, nodes, constraint: () => true }),
       /a constraint would cut off/,
     ],
-    ['symmetry', world({ ...vote, nodes, symmetry: 'nodes' }), /not together with symmetry/],
     [
-      'liars that hear at once',
+      'symmetry',
+      world({ ...vote, nodes, symmetry: 'nodes' }),
+      /cannot be combined with symmetry reduction/,
+    ],
+    [
+      'Byzantine nodes that receive at once',
       world({ ...vote, nodes, twins: [{ node: 0, second: [], hears: 'at once' }] }),
-      /not together with liars/,
+      /cannot be combined with Byzantine nodes/,
     ],
   ] as [string, ExploreOptions, RegExp][])('%s', ([, options, message]) => {
     expect(() => explore({ ...options, reduction: 'partial-order' })).toThrow(message)

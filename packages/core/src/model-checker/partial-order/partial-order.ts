@@ -49,14 +49,14 @@ import { type Demands, FutureInterference, noDemands } from './future-interferen
  */
 export class PartialOrder<N extends AnyNode> {
   readonly #future: FutureInterference<N>
-  readonly #places: number
+  readonly #slotCount: number
   #hasLearned = false
 
   /** @throws UnsoundReduction if the reduction would not preserve the properties to check */
   constructor(setting: Setting<N>) {
     checkPreserved(setting)
     this.#future = new FutureInterference(setting)
-    this.#places = setting.nodes.length
+    this.#slotCount = setting.nodes.length
     for (const node of setting.nodes) {
       node.onNewStep = () => {
         this.#hasLearned = true
@@ -75,35 +75,35 @@ export class PartialOrder<N extends AnyNode> {
   }
 
   /** Whether the events of the node in `slot` are still a persistent set in this state, given all known steps. */
-  isStillEnough({ states }: StateSpace<N>, state: number, place: number): boolean {
+  isStillPersistent({ states }: StateSpace<N>, state: number, slot: number): boolean {
     this.#future.lookAt(states.wordsOf(state), states.start(state), states.stop(state))
     const demands = noDemands()
-    this.#future.transitionsAt(place, demands)
-    return this.isEnough(place, demands)
+    this.#future.transitionsAt(slot, demands)
+    return this.isPersistent(slot, demands)
   }
 
   /** The slot of the node with the smallest persistent set in this state, or undefined if no node has one. */
   choose({ states }: StateSpace<N>, state: number): number | undefined {
     this.#future.lookAt(states.wordsOf(state), states.start(state), states.stop(state))
-    const candidates: { readonly place: number; readonly count: number; demands: Demands }[] = []
-    for (let place = 0; place < this.#places; place += 1) {
+    const candidates: { readonly slot: number; readonly count: number; demands: Demands }[] = []
+    for (let slot = 0; slot < this.#slotCount; slot += 1) {
       const demands = noDemands()
-      const count = this.#future.transitionsAt(place, demands)
-      if (count > 0) candidates.push({ place, count, demands })
+      const count = this.#future.transitionsAt(slot, demands)
+      if (count > 0) candidates.push({ slot, count, demands })
     }
     if (candidates.length < 2) return undefined
     candidates.sort((left, right) => left.count - right.count)
-    return candidates.find(({ place, demands }) => this.isEnough(place, demands))?.place
+    return candidates.find(({ slot, demands }) => this.isPersistent(slot, demands))?.slot
   }
 
   /**
    * Whether the events of the node in `slot` are persistent: no other node can first conflict with them or
    * add one.
    */
-  isEnough(place: number, demands: Demands): boolean {
-    const others = this.#future.others(place)
+  isPersistent(slot: number, demands: Demands): boolean {
+    const others = this.#future.others(slot)
     return (
-      !others.sendNews &&
+      !others.sendNewMessage &&
       (others.demands.budgets & demands.budgets) === 0 &&
       (others.demands.commands & demands.commands) === 0 &&
       !(others.demands.observed && demands.observed)
@@ -112,7 +112,8 @@ export class PartialOrder<N extends AnyNode> {
 }
 
 function checkPreserved<N extends AnyNode>(setting: Setting<N>): void {
-  const { invariants, settled, constraint, sometimes, symmetry, liars, bounds, timing } = setting
+  const { invariants, settled, constraint, sometimes, symmetry, byzantine, bounds, timing } =
+    setting
   const refuse = (what: string): never => {
     throw new UnsoundReduction(`partial-order reduction: ${what}`)
   }
@@ -120,17 +121,19 @@ function checkPreserved<N extends AnyNode>(setting: Setting<N>): void {
     invariants.find(({ stable }) => !stable) ?? settled[0] ?? setting.histories?.settled[0]
   if (momentary) {
     refuse(
-      `'${momentary.property}' is about single moments, of which it leaves some out: ask for properties of a history`,
+      `'${momentary.property}' is a state invariant, and the reduction skips some states: check only history properties`,
     )
   }
   if (invariants.length > 0 && (bounds.crashes ?? 0) > 0) {
-    refuse(`a crash undoes '${invariants[0]?.property}': ask for properties of a history`)
+    refuse(`a crash undoes '${invariants[0]?.property}': check only history properties`)
   }
   if (sometimes.length > 0) {
-    refuse(`'${sometimes[0]?.property}' may hold only in a state that it leaves out`)
+    refuse(`'${sometimes[0]?.property}' may hold only in a skipped state`)
   }
-  if (constraint) refuse('a constraint would cut off states that stand for others')
-  if (symmetry) refuse('not together with symmetry')
-  if (liars.anyHearsAtOnce) refuse('not together with liars that hear at once')
-  if (timing === 'lockstep') refuse('not in lockstep, where time waits for every message')
+  if (constraint) refuse('a state constraint would cut off states that represent others')
+  if (symmetry) refuse('cannot be combined with symmetry reduction')
+  if (byzantine.anyHearsAtOnce)
+    refuse('cannot be combined with Byzantine nodes that receive at once')
+  if (timing === 'lockstep')
+    refuse('cannot be used in lockstep, where time waits for every message')
 }

@@ -6,8 +6,8 @@ import type { Visitor } from '../states/visitor.ts'
 import { IntList } from '../tables/int-list.ts'
 import { PartialOrder } from './partial-order.ts'
 
-/** Takes the place of a slot for a state that was fully expanded. */
-const everybody = -1
+/** Recorded instead of a slot for a state that was fully expanded. */
+const fullyExpanded = -1
 
 /**
  * Expands states under partial-order reduction. For each state it records the node whose events were chosen
@@ -16,7 +16,7 @@ const everybody = -1
  */
 export class ReducedExpansion<N extends AnyNode> implements Visitor {
   readonly #space: StateSpace<N>
-  readonly #places: number
+  readonly #slotCount: number
   readonly #partialOrder: PartialOrder<N>
   /** By state: the slot of the chosen node. */
   readonly #choices = new IntList()
@@ -31,7 +31,7 @@ export class ReducedExpansion<N extends AnyNode> implements Visitor {
   /** @throws UnsoundReduction if the reduction would not preserve the properties to check */
   constructor(setting: Setting<N>, space: StateSpace<N>) {
     this.#space = space
-    this.#places = setting.nodes.length
+    this.#slotCount = setting.nodes.length
     this.#partialOrder = new PartialOrder(setting)
   }
 
@@ -42,14 +42,14 @@ export class ReducedExpansion<N extends AnyNode> implements Visitor {
   /** Expands the next state. States must come in order of their ids. */
   expand(state: number, visitor: Visitor): void {
     this.#visitor = visitor
-    const place = this.#partialOrder.choose(this.#space, state)
-    if (place === undefined) {
+    const slot = this.#partialOrder.choose(this.#space, state)
+    if (slot === undefined) {
       this.#space.expand(state, visitor)
-      this.#choices.push(everybody)
-    } else if (this.#expandOnly(state, place)) this.#choices.push(place)
+      this.#choices.push(fullyExpanded)
+    } else if (this.#expandOnly(state, slot)) this.#choices.push(slot)
     else {
-      this.#expandOthers(state, [place])
-      this.#choices.push(everybody)
+      this.#expandOthers(state, [slot])
+      this.#choices.push(fullyExpanded)
     }
   }
 
@@ -71,8 +71,9 @@ export class ReducedExpansion<N extends AnyNode> implements Visitor {
     const state = this.#reviewed
     this.#reviewed += 1
     if (this.#reviewed === this.#choices.length) this.#isReviewing = false
-    const place = this.#choices.at(state)
-    if (place === everybody || this.#partialOrder.isStillEnough(this.#space, state, place)) return
+    const slot = this.#choices.at(state)
+    if (slot === fullyExpanded || this.#partialOrder.isStillPersistent(this.#space, state, slot))
+      return
     this.#visitor = visitor
     expanding(state)
     const other = this.#partialOrder.choose(this.#space, state)
@@ -80,8 +81,8 @@ export class ReducedExpansion<N extends AnyNode> implements Visitor {
       this.#choices.set(state, other)
       return
     }
-    this.#expandOthers(state, other === undefined ? [place] : [place, other])
-    this.#choices.set(state, everybody)
+    this.#expandOthers(state, other === undefined ? [slot] : [slot, other])
+    this.#choices.set(state, fullyExpanded)
   }
 
   reached(next: number, added: boolean): void {
@@ -97,15 +98,15 @@ export class ReducedExpansion<N extends AnyNode> implements Visitor {
    * Explores the events of one node, and returns whether they lead to a state that was found after this one.
    * If not, the state must be fully expanded, or other events could be postponed forever (the cycle proviso).
    */
-  #expandOnly(state: number, place: number): boolean {
+  #expandOnly(state: number, slot: number): boolean {
     this.#latest = -1
-    this.#space.expand(state, this, place)
+    this.#space.expand(state, this, slot)
     return this.#latest > state
   }
 
   #expandOthers(state: number, explored: readonly number[]): void {
-    for (let place = 0; place < this.#places; place += 1) {
-      if (!explored.includes(place)) this.#space.expand(state, this, place)
+    for (let slot = 0; slot < this.#slotCount; slot += 1) {
+      if (!explored.includes(slot)) this.#space.expand(state, this, slot)
     }
   }
 }

@@ -1,6 +1,6 @@
 import type { AnyNode } from '../../model/machine.ts'
 import type { Certainty } from '../fingerprints/certainty.ts'
-import type { Claim, Expansion, Visited } from '../fingerprints/seen-states.ts'
+import type { Claim, Expansion, Visited } from '../fingerprints/visited-set.ts'
 import type { ExploreOptions } from '../setup/options.ts'
 import { DepthFirst } from './depth-first.ts'
 
@@ -53,7 +53,7 @@ class BitArray implements Visited {
     if (!(Number.isSafeInteger(hashes) && hashes >= 1)) {
       throw new RangeError(`bitstate: ${hashes} hashes: must be a natural number from 1`)
     }
-    this.#words = new Int32Array(largestPowerWithin(bytes) / Int32Array.BYTES_PER_ELEMENT)
+    this.#words = new Int32Array(floorPowerOfTwo(bytes) / Int32Array.BYTES_PER_ELEMENT)
     this.#mask = this.#words.length * 32 - 1
     this.#hashes = hashes
   }
@@ -105,7 +105,7 @@ class BitArray implements Visited {
   }
 }
 
-function largestPowerWithin(bytes: number): number {
+function floorPowerOfTwo(bytes: number): number {
   let power = minimumBytes
   while (power * 2 <= bytes) power *= 2
   return power

@@ -23,12 +23,12 @@ export class CommutingOnStack implements Commuting {
     this.#stack = stack
   }
 
-  add(place: number, traces: number, received: number, leastSent = 0, greatestSent = -1): void {
+  add(slot: number, visible: number, received: number, leastSent = 0, greatestSent = -1): void {
     const at = 4 * (this.#stack.count - 1)
-    this.#steps[at] = received === 0 ? 0 : place
+    this.#steps[at] = received === 0 ? 0 : slot
     this.#steps[at + 1] = leastSent
     this.#steps[at + 2] = greatestSent
-    this.#steps[at + 3] = traces
+    this.#steps[at + 3] = visible
   }
 
   /** The top state came from another thread, so none of its deliveries is skipped. */
@@ -41,10 +41,10 @@ export class CommutingOnStack implements Commuting {
     this.#expanded = 4 * state
   }
 
-  leadsToKnown(place: number, traces: number, envelope: number): boolean {
+  leadsToKnown(slot: number, visible: number, envelope: number): boolean {
     const steps = this.#steps
     const at = this.#expanded
-    if (place >= (steps[at] as number) || traces & (steps[at + 3] as number)) return false
+    if (slot >= (steps[at] as number) || visible & (steps[at + 3] as number)) return false
     return envelope < (steps[at + 1] as number) || envelope > (steps[at + 2] as number)
   }
 }

@@ -3,7 +3,7 @@ import { finish, mix } from '../../model/schema/hash.ts'
 import { variantNamed } from '../../protocols/catalogue.ts'
 import type { Certainty } from '../fingerprints/certainty.ts'
 import { FingerprintTable } from '../fingerprints/fingerprint-table.ts'
-import type { Claim, Expansion } from '../fingerprints/seen-states.ts'
+import type { Claim, Expansion } from '../fingerprints/visited-set.ts'
 import {
   DepthFirst,
   type ExplorationResult,
@@ -212,8 +212,8 @@ describe('fingerprints', () => {
 })
 
 test.for([
-  [{ symmetry: [0, 1, 2] }, 'symmetry is for the breadth-first search alone'],
-  [{ reduction: 'partial-order' }, 'partial order reduction is for the breadth-first search alone'],
+  [{ symmetry: [0, 1, 2] }, 'symmetry reduction needs the breadth-first search'],
+  [{ reduction: 'partial-order' }, 'partial-order reduction needs the breadth-first search'],
 ] as [Partial<ExploreOptions>, string][])('%j is refused', ([reduced, message]) => {
   const options = { ...voting, bounds: { timeouts: 1 }, ...reduced } as ExploreOptions
   expect(() => new DepthFirst(options)).toThrow(message)

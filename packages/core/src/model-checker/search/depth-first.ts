@@ -2,7 +2,7 @@ import type { NodeId } from '../../model/identity.ts'
 import type { AnyNode } from '../../model/machine.ts'
 import { Fingerprints } from '../fingerprints/fingerprint.ts'
 import { FingerprintTable } from '../fingerprints/fingerprint-table.ts'
-import type { Visited } from '../fingerprints/seen-states.ts'
+import type { Visited } from '../fingerprints/visited-set.ts'
 import type { ExploreOptions } from '../setup/options.ts'
 import { plainSettingOf } from '../setup/plain-setting.ts'
 import type { Setting } from '../setup/setting.ts'
@@ -12,7 +12,7 @@ import type { Visitor } from '../states/visitor.ts'
 import { type Tally, tallied } from './combined-result.ts'
 import { CommutingOnStack } from './commuting-on-stack.ts'
 import type { ExplorationResult, ExploredViolation, SearchProgress } from './exploration.ts'
-import { type Finding, Judge } from './judge.ts'
+import { type Finding, PropertyChecker } from './property-checker.ts'
 import { expanded, left, SearchStack, waiting } from './search-stack.ts'
 import { shortened } from './shortened-path.ts'
 import { stackPath } from './stack-path.ts'
@@ -41,7 +41,7 @@ export class DepthFirst<N extends AnyNode> implements Visitor {
   readonly #visited: Visited
   readonly #stack: SearchStack<N>
   readonly #space: StateSpace<N>
-  readonly #judge: Judge<N>
+  readonly #checker: PropertyChecker<N>
   readonly #depthLimit: number
   readonly #stateLimit: number
   #unique = 0
@@ -71,7 +71,7 @@ export class DepthFirst<N extends AnyNode> implements Visitor {
       this.#admits(low, high, depth),
     )
     this.#space = new StateSpace(this.#setting, this.#stack)
-    this.#judge = new Judge(
+    this.#checker = new PropertyChecker(
       this.#setting,
       this.#space,
       (state) => this.#stack.depths[state] as number,
@@ -91,7 +91,7 @@ export class DepthFirst<N extends AnyNode> implements Visitor {
     for (let done = 0; done < states; ) {
       if (this.#finished()) return false
       const top = this.#stack.count - 1
-      if (this.#stack.fates[top] === waiting) {
+      if (this.#stack.statuses[top] === waiting) {
         this.#expand(top)
         done += 1
       } else if (top > 0) this.#stack.cutTo(top)
@@ -103,7 +103,7 @@ export class DepthFirst<N extends AnyNode> implements Visitor {
   progress(): SearchProgress {
     let waitingStates = 0
     for (let at = 0; at < this.#stack.count; at += 1) {
-      if (this.#stack.fates[at] === waiting) waitingStates += 1
+      if (this.#stack.statuses[at] === waiting) waitingStates += 1
     }
     return { uniqueStates: this.#unique, waiting: waitingStates, depth: this.#depth }
   }
@@ -115,7 +115,7 @@ export class DepthFirst<N extends AnyNode> implements Visitor {
 
   /** Whether a property is violated. Then nothing more is expanded. */
   get violated(): boolean {
-    return this.#judge.finding !== undefined
+    return this.#checker.finding !== undefined
   }
 
   tally(): Tally {
@@ -129,7 +129,7 @@ export class DepthFirst<N extends AnyNode> implements Visitor {
       nodeStates: nodes.reduce((sum, node) => sum + node.states, 0),
       envelopes: world.envelopes.count,
       runs: nodes.reduce((sum, node) => sum + node.runs, 0),
-      exampleDepths: this.#judge.exampleDepths,
+      exampleDepths: this.#checker.exampleDepths,
       violation: this.#violationFound(),
     }
   }
@@ -142,17 +142,17 @@ export class DepthFirst<N extends AnyNode> implements Visitor {
   reached(next: number, added: boolean): void {
     if (this.#counting) this.#generated += 1
     if (!added) return
-    const { fates, depths } = this.#stack
+    const { statuses, depths } = this.#stack
     const depth = depths[next] as number
     if (depth > this.#depth) this.#depth = depth
-    if (!this.#judge.judge(next) || depth >= this.#depthLimit) fates[next] = left
+    if (!this.#checker.checker(next) || depth >= this.#depthLimit) statuses[next] = left
     if (next < this.#noneWaitingBelow) this.#noneWaitingBelow = next
   }
 
   threw(message: string, node: NodeId): void {
     if (this.#counting) this.#generated += 1
     const from = this.#stack.parent
-    this.#judge.judgeThrown(message, node, from, from < 0 ? undefined : this.#space.step())
+    this.#checker.reportThrown(message, node, from, from < 0 ? undefined : this.#space.step())
   }
 
   /**
@@ -160,15 +160,15 @@ export class DepthFirst<N extends AnyNode> implements Visitor {
    * @returns the fingerprints on the path to it, two words each; undefined if there is none to spare
    */
   handOver(): Int32Array | undefined {
-    const { fates, count, lows, highs } = this.#stack
+    const { statuses, count, lows, highs } = this.#stack
     let at = this.#noneWaitingBelow
-    while (at < count && fates[at] !== waiting) at += 1
+    while (at < count && statuses[at] !== waiting) at += 1
     this.#noneWaitingBelow = at
     // The last one is the next that this search expands itself.
     if (at >= count - 1) return undefined
-    fates[at] = left
-    const way = this.#stack.wayTo(at)
-    return Int32Array.from(way.flatMap((place) => [lows[place] as number, highs[place] as number]))
+    statuses[at] = left
+    const way = this.#stack.pathTo(at)
+    return Int32Array.from(way.flatMap((index) => [lows[index] as number, highs[index] as number]))
   }
 
   /** Continues from a state that another search gave away. This search must be exhausted. */
@@ -178,7 +178,7 @@ export class DepthFirst<N extends AnyNode> implements Visitor {
     this.#noneWaitingBelow = 0
     for (let i = 0; i < way.length; i += 2) {
       const from = stack.count - 1
-      stack.fates[from] = expanded
+      stack.statuses[from] = expanded
       if (!this.#follow(from, way[i] as number, way[i + 1] as number)) {
         throw new Error(`a state was handed over that cannot be reached: step ${i / 2}`)
       }
@@ -192,9 +192,9 @@ export class DepthFirst<N extends AnyNode> implements Visitor {
    */
   #beginWithNothing(): void {
     this.#admission = 'first'
-    this.#space.begin(onlooker)
+    this.#space.begin(readOnly)
     this.#admission = 'unclaimed'
-    this.#stack.fates[0] = left
+    this.#stack.statuses[0] = left
   }
 
   /** Whether to push a state. */
@@ -231,20 +231,20 @@ export class DepthFirst<N extends AnyNode> implements Visitor {
   }
 
   #expand(state: number): void {
-    const { fates, lows, highs, depths } = this.#stack
-    fates[state] = left
+    const { statuses, lows, highs, depths } = this.#stack
+    statuses[state] = left
     const expansion = this.#visited.expand(
       lows[state] as number,
       highs[state] as number,
       depths[state] as number,
     )
     if (expansion === 'no') return
-    fates[state] = expanded
+    statuses[state] = expanded
     this.#counting = expansion === 'first'
     this.#stack.parent = state
     this.commuting?.goTo(state)
     const moved = this.#space.expand(state, this)
-    if (!moved) this.#judge.judgeSettled(state)
+    if (!moved) this.#checker.checkSettled(state)
   }
 
   /** Pushes the successor of `from` that has this fingerprint. Returns whether there is one. */
@@ -254,13 +254,13 @@ export class DepthFirst<N extends AnyNode> implements Visitor {
     this.#admission = 'wanted'
     this.#wantedLow = low
     this.#wantedHigh = high
-    this.#space.expand(from, onlooker)
+    this.#space.expand(from, readOnly)
     this.#admission = 'unclaimed'
     return this.#stack.count > count
   }
 
   #violationFound(): ExploredViolation | undefined {
-    const { finding } = this.#judge
+    const { finding } = this.#checker
     if (!finding) return undefined
     this.#violation ??= this.#violationOf(finding)
     return this.#violation
@@ -273,4 +273,4 @@ export class DepthFirst<N extends AnyNode> implements Visitor {
   }
 }
 
-const onlooker: Visitor = { reached: () => {}, threw: () => {} }
+const readOnly: Visitor = { reached: () => {}, threw: () => {} }

@@ -13,13 +13,16 @@ import { IntList } from '../tables/int-list.ts'
 import { VectorTable } from '../tables/vector-table.ts'
 import type { Bounds } from '../world/bounds.ts'
 import type { Step } from '../world/step.ts'
-import { Judge } from './judge.ts'
+import { PropertyChecker } from './property-checker.ts'
 import { pathThroughOrbits } from './symmetric-path.ts'
 
 /** A violated property, with its counterexample. */
 export interface ExploredViolation {
+  /** The name of the violated property. */
   readonly property: string
+  /** Describes the violation in one sentence. */
   readonly message: string
+  /** The nodes involved in the violation. */
   readonly nodes: readonly NodeId[]
   /** A shortest counterexample. If `foundAfter` is set it may not be the shortest, but no step can be removed. */
   readonly path: readonly Step[]
@@ -27,6 +30,7 @@ export interface ExploredViolation {
   readonly foundAfter?: number
 }
 
+/** The verdict and the statistics of a search. */
 export interface ExplorationResult {
   /**
    * `held`: every state within the bounds was visited, without a violation. `inconclusive`: no violation was
@@ -44,7 +48,9 @@ export interface ExplorationResult {
   readonly depth: number
   /** Whether every state within the bounds was visited. */
   readonly complete: boolean
+  /** How certain it is that no state was missed. */
   readonly certainty: Certainty
+  /** The bounds that the search used. */
   readonly bounds: Bounds
   /** The number of distinct local states, summed over all nodes. */
   readonly nodeStates: number
@@ -56,6 +62,7 @@ export interface ExplorationResult {
   readonly runs: number
   /** For each `sometimes` property: the depth of the first state that satisfies it, or undefined if none does. */
   readonly sometimes: readonly { readonly property: string; readonly depth: number | undefined }[]
+  /** The first violation found, if any. */
   readonly violation: ExploredViolation | undefined
   /** Set if the search ended early because it ran out of memory. */
   readonly endedBy?: 'memory'
@@ -92,7 +99,7 @@ export interface SearchProgress {
 }
 
 /** The number of states between memory checks. */
-const statesBetweenLooks = 1024
+const statesPerMemoryCheck = 1024
 /** Memory per cached step, including its new local state and envelopes. Measured at 750 bytes. */
 const bytesPerRun = 1000
 /** JavaScript engines abort with a larger heap, however much memory the machine has. */
@@ -100,6 +107,7 @@ const maxHeapBytes = 1.5 * 2 ** 30
 
 /** An incremental breadth-first search, so that the caller can show progress and stop it. See `explore`. */
 export class Exploration<N extends AnyNode> implements Visitor {
+  /** @internal */
   readonly commuting: CommutingDeliveries | undefined
   readonly #setting: Setting<N>
   readonly #depthLimit: number
@@ -107,7 +115,7 @@ export class Exploration<N extends AnyNode> implements Visitor {
   readonly #byteLimit: number
   readonly #states = new VectorTable()
   readonly #space: StateSpace<N>
-  readonly #judge: Judge<N>
+  readonly #checker: PropertyChecker<N>
   /** By state: its parent in the search tree. */
   readonly #parents = new IntList()
   /** States that fail the state constraint. */
@@ -123,6 +131,7 @@ export class Exploration<N extends AnyNode> implements Visitor {
   /** The first state that is deeper than `#depth`. */
   #levelEnd = 0
 
+  /** @throws RangeError for invalid options */
   constructor(options: ExploreOptions<N>) {
     this.#setting = settingOf(options)
     const { bounds, reduction } = this.#setting
@@ -130,7 +139,7 @@ export class Exploration<N extends AnyNode> implements Visitor {
     this.#stateLimit = bounds.states ?? Number.POSITIVE_INFINITY
     this.#byteLimit = this.#setting.memoryBytes
     this.#space = new StateSpace(this.#setting, this.#states)
-    this.#judge = new Judge(this.#setting, this.#space, (state) => this.#depthOf(state))
+    this.#checker = new PropertyChecker(this.#setting, this.#space, (state) => this.#depthOf(state))
     this.#reduced =
       reduction === 'partial-order' ? new ReducedExpansion(this.#setting, this.#space) : undefined
     this.commuting = CommutingDeliveries.holdIn(this.#setting)
@@ -152,7 +161,7 @@ export class Exploration<N extends AnyNode> implements Visitor {
 
   /** Whether every state is expanded, but choices of the reduction need a review. */
   #hasToReview(): boolean {
-    if (this.#judge.finding || this.#next < this.#space.states.count) return false
+    if (this.#checker.finding || this.#next < this.#space.states.count) return false
     return this.#reduced?.hasToReview ?? false
   }
 
@@ -162,17 +171,19 @@ export class Exploration<N extends AnyNode> implements Visitor {
     })
   }
 
+  /** The progress so far. */
   progress(): SearchProgress {
     const { count } = this.#space.states
     return { uniqueStates: count, waiting: count - this.#next, depth: this.#depth }
   }
 
+  /** The result so far. It is final once `advance` has returned false. */
   result(): ExplorationResult {
     const seen = this.#next === this.#space.states.count && !this.#hasToReview()
-    const complete = !this.#judge.finding && seen
+    const complete = !this.#checker.finding && seen
     const { nodes, world, bounds, symmetry, reduction } = this.#setting
     return {
-      verdict: this.#judge.finding ? 'violated' : complete ? 'held' : 'inconclusive',
+      verdict: this.#checker.finding ? 'violated' : complete ? 'held' : 'inconclusive',
       uniqueStates: this.#space.states.count,
       generatedStates: this.#generated,
       depth: this.#levelEnd < this.#space.states.count ? this.#depth + 1 : this.#depth,
@@ -185,7 +196,7 @@ export class Exploration<N extends AnyNode> implements Visitor {
       runs: nodes.reduce((sum, node) => sum + node.runs, 0),
       sometimes: this.#setting.sometimes.map(({ property }, i) => ({
         property,
-        depth: this.#judge.exampleDepths[i],
+        depth: this.#checker.exampleDepths[i],
       })),
       violation: this.#violation(),
       ...(this.#isOutOfMemory && !seen ? { endedBy: 'memory' as const } : {}),
@@ -194,7 +205,7 @@ export class Exploration<N extends AnyNode> implements Visitor {
     }
   }
 
-  /** The result so far. */
+  /** The state graph explored so far, which the liveness check traverses. */
   graph(): StateGraph<N> {
     return {
       setting: this.#setting,
@@ -204,22 +215,24 @@ export class Exploration<N extends AnyNode> implements Visitor {
     }
   }
 
+  /** @internal */
   reached(next: number, added: boolean): void {
     this.#generated += 1
     if (!added) return
     this.#parents.push(this.#expanding)
-    if (!this.#judge.judge(next)) this.#outside.add(next)
+    if (!this.#checker.checker(next)) this.#outside.add(next)
   }
 
+  /** @internal */
   threw(message: string, node: NodeId): void {
     this.#generated += 1
     const last = this.#expanding < 0 ? undefined : this.#space.step()
-    this.#judge.judgeThrown(message, node, this.#expanding, last)
+    this.#checker.reportThrown(message, node, this.#expanding, last)
   }
 
   #finished(): boolean {
     const { count } = this.#space.states
-    if (this.#judge.finding || this.#next === count || count >= this.#stateLimit) return true
+    if (this.#checker.finding || this.#next === count || count >= this.#stateLimit) return true
     if (this.#isOutOfMemory) return true
     const depth = this.#next < this.#levelEnd ? this.#depth : this.#depth + 1
     return depth >= this.#depthLimit
@@ -232,24 +245,24 @@ export class Exploration<N extends AnyNode> implements Visitor {
       this.#levelEnd = this.#space.states.count
     }
     this.#next += 1
-    if (state % statesBetweenLooks === 0) this.#lookAtMemory()
+    if (state % statesPerMemoryCheck === 0) this.#checkMemory()
     if (this.#outside.has(state)) return
     this.#expanding = state
     if (this.#reduced) return this.#reduced.expand(state, this)
     this.commuting?.advance()
     const moved = this.#space.expand(state, this)
-    if (!moved) this.#judge.judgeSettled(state)
+    if (!moved) this.#checker.checkSettled(state)
   }
 
   /** Ends the search if there may not be enough memory until the next check. */
-  #lookAtMemory(): void {
+  #checkMemory(): void {
     const { nodes, histories } = this.#setting
     const remembered = nodes.reduce((sum, node) => sum + node.runs, histories?.count ?? 0)
     const heap = remembered * bytesPerRun
     const tables =
       this.#parents.bytes +
       this.#outside.bytes +
-      this.#judge.bytesSoon +
+      this.#checker.bytesSoon +
       (this.commuting?.bytes ?? 0) +
       (this.#reduced?.bytes ?? 0)
     const all = heap + tables + this.#states.bytesSoon
@@ -265,8 +278,8 @@ export class Exploration<N extends AnyNode> implements Visitor {
   }
 
   #violation(): ExploredViolation | undefined {
-    if (!this.#judge.finding) return undefined
-    const { property, message, nodes, state, last, permutation } = this.#judge.finding
+    if (!this.#checker.finding) return undefined
+    const { property, message, nodes, state, last, permutation } = this.#checker.finding
     if (this.#setting.symmetry && state >= 0) {
       return { property, message, nodes, path: this.#realPath(state, permutation, last) }
     }
@@ -277,7 +290,7 @@ export class Exploration<N extends AnyNode> implements Visitor {
   /** Like `#pathTo`, for a search whose states are orbits. */
   #realPath(state: number, permutation: number | undefined, last: Step | undefined): Step[] {
     const { symmetry } = this.#setting
-    const orbits = this.#statesTo(state).map((place) => this.#vector(place))
+    const orbits = this.#statesTo(state).map((id) => this.#vector(id))
     const end = orbits.at(-1) as Int32Array
     const wanted = end.slice()
     if (permutation !== undefined) {
@@ -287,9 +300,9 @@ export class Exploration<N extends AnyNode> implements Visitor {
     return pathThroughOrbits(this.#setting, orbits, destination)
   }
 
-  #vector(place: number): Int32Array {
+  #vector(id: number): Int32Array {
     const { states } = this.#space
-    return states.wordsOf(place).slice(states.start(place), states.stop(place))
+    return states.wordsOf(id).slice(states.start(id), states.stop(id))
   }
 
   /** The events on the shortest path to a state. Each is recovered by expanding the state before it again. */

@@ -13,7 +13,7 @@ import { VectorTable } from '../tables/vector-table.ts'
 import { layoutOf } from '../world/state-layout.ts'
 import { tallied } from './combined-result.ts'
 import type { ExplorationResult, ExploredViolation, SearchProgress } from './exploration.ts'
-import { Judge } from './judge.ts'
+import { PropertyChecker } from './property-checker.ts'
 import { left, SearchStack, waiting } from './search-stack.ts'
 import { shortened } from './shortened-path.ts'
 import { stackPath } from './stack-path.ts'
@@ -65,7 +65,7 @@ export class Guided<N extends AnyNode> implements Visitor {
   readonly #random: Random
   readonly #stack: SearchStack<N>
   readonly #space: StateSpace<N>
-  readonly #judge: Judge<N>
+  readonly #checker: PropertyChecker<N>
   /** Every state generated. */
   readonly #seen = new FingerprintTable(Number.POSITIVE_INFINITY)
   /** The combinations of local states. */
@@ -99,7 +99,7 @@ export class Guided<N extends AnyNode> implements Visitor {
     this.#nodeWords = layoutOf(this.#setting).budgetWords
     this.#stack = new SearchStack(new Fingerprints(this.#setting), () => true)
     this.#space = new StateSpace(this.#setting, this.#stack)
-    this.#judge = new Judge(
+    this.#checker = new PropertyChecker(
       this.#setting,
       this.#space,
       (state) => this.#stack.depths[state] as number,
@@ -132,7 +132,7 @@ export class Guided<N extends AnyNode> implements Visitor {
       nodeStates: nodes.reduce((sum, node) => sum + node.states, 0),
       envelopes: world.envelopes.count,
       runs: nodes.reduce((sum, node) => sum + node.runs, 0),
-      exampleDepths: this.#judge.exampleDepths,
+      exampleDepths: this.#checker.exampleDepths,
       violation: this.#violationFound(),
     }
     const sample = { seed: this.#seed, walks: this.#walks, steps: this.#steps }
@@ -141,22 +141,22 @@ export class Guided<N extends AnyNode> implements Visitor {
 
   reached(next: number): void {
     this.#generated += 1
-    const { lows, highs, depths, fates } = this.#stack
+    const { lows, highs, depths, statuses } = this.#stack
     const depth = depths[next] as number
     if (depth > this.#depth) this.#depth = depth
     this.#seen.claim(lows[next] as number, highs[next] as number)
-    if (!this.#judge.judge(next)) fates[next] = left
+    if (!this.#checker.checker(next)) statuses[next] = left
   }
 
   threw(message: string, node: NodeId): void {
     this.#generated += 1
     const from = this.#stack.parent
-    this.#judge.judgeThrown(message, node, from, from < 0 ? undefined : this.#space.step())
+    this.#checker.reportThrown(message, node, from, from < 0 ? undefined : this.#space.step())
   }
 
   #finished(): boolean {
     return (
-      this.#judge.finding !== undefined ||
+      this.#checker.finding !== undefined ||
       this.#steps >= this.#stepLimit ||
       this.#lengthLimit === 0 ||
       this.#seen.claimed >= this.#stateLimit
@@ -170,8 +170,8 @@ export class Guided<N extends AnyNode> implements Visitor {
     this.#steps += 1
     stack.parent = from
     const moved = this.#space.expand(from, this)
-    if (!moved) this.#judge.judgeSettled(from)
-    if (this.#judge.finding) return
+    if (!moved) this.#checker.checkSettled(from)
+    if (this.#checker.finding) return
     const chosen = this.#choose(from)
     if (chosen === undefined) return this.#beginAgain()
     this.#walked.add(this.#combinationIn(chosen))
@@ -185,10 +185,10 @@ export class Guided<N extends AnyNode> implements Visitor {
   }
 
   #choose(from: number): number | undefined {
-    const { count, fates } = this.#stack
+    const { count, statuses } = this.#stack
     let sum = 0
     for (let at = from + 1; at < count; at += 1) {
-      const weight = fates[at] === waiting ? this.#weightOf(at) : 0
+      const weight = statuses[at] === waiting ? this.#weightOf(at) : 0
       this.#weights[at] = weight
       sum += weight
     }
@@ -219,7 +219,7 @@ export class Guided<N extends AnyNode> implements Visitor {
   }
 
   #violationFound(): ExploredViolation | undefined {
-    const { finding } = this.#judge
+    const { finding } = this.#checker
     if (!finding || this.#violation) return this.#violation
     const { property, message, nodes, state, last } = finding
     const steps = state < 0 ? [] : stackPath(this.#space, this.#stack, state)

@@ -8,7 +8,7 @@ export const waiting = 0
 export const expanded = 1
 /** The status of a state that this search will not expand: it is cut off, or another search expands it. */
 export const left = 2
-export type Fate = typeof waiting | typeof expanded | typeof left
+export type Status = typeof waiting | typeof expanded | typeof left
 
 const nowhere = -1
 
@@ -24,7 +24,7 @@ export class SearchStack<N extends AnyNode> implements StateStore {
   readonly parents: number[] = []
   /** By stack index: the state's depth on this path. */
   readonly depths: number[] = []
-  readonly fates: Fate[] = []
+  readonly statuses: Status[] = []
   readonly lows: number[] = []
   readonly highs: number[] = []
   /** The index of the state being expanded. */
@@ -62,46 +62,46 @@ export class SearchStack<N extends AnyNode> implements StateStore {
     const depth = this.parent === nowhere ? 0 : (this.depths[this.parent] as number) + 1
     this.added = !this.closed && this.#admits(low, high, depth)
     if (!this.added) return nowhere
-    const place = this.count
-    this.parents[place] = this.parent
-    this.depths[place] = depth
-    this.fates[place] = waiting
-    this.lows[place] = low
-    this.highs[place] = high
+    const index = this.count
+    this.parents[index] = this.parent
+    this.depths[index] = depth
+    this.statuses[index] = waiting
+    this.lows[index] = low
+    this.highs[index] = high
     this.count += 1
     this.end += length
     this.#starts[this.count] = this.end
-    return place
+    return index
   }
 
   wordsOf(_place: number): Int32Array {
     return this.#words
   }
 
-  start(place: number): number {
-    return this.#starts[place] as number
+  start(index: number): number {
+    return this.#starts[index] as number
   }
 
-  stop(place: number): number {
-    return this.#starts[place + 1] as number
+  stop(index: number): number {
+    return this.#starts[index + 1] as number
   }
 
   /** Whether the state entered last, kept or not, equals the one at this index. */
-  isLatest(place: number): boolean {
+  isLatest(index: number): boolean {
     const { low, high } = this.#fingerprints
-    return this.lows[place] === low && this.highs[place] === high
+    return this.lows[index] === low && this.highs[index] === high
   }
 
   /** Removes all states from an index on, except one, which moves to that index. */
-  keepOnly(kept: number, place: number): void {
+  keepOnly(kept: number, index: number): void {
     const start = this.start(kept)
     const stop = this.stop(kept)
-    this.#words.copyWithin(this.start(place), start, stop)
-    for (const column of [this.parents, this.depths, this.fates, this.lows, this.highs]) {
-      column[place] = column[kept] as never
+    this.#words.copyWithin(this.start(index), start, stop)
+    for (const column of [this.parents, this.depths, this.statuses, this.lows, this.highs]) {
+      column[index] = column[kept] as never
     }
-    this.count = place + 1
-    this.end = this.start(place) + stop - start
+    this.count = index + 1
+    this.end = this.start(index) + stop - start
     this.#starts[this.count] = this.end
   }
 
@@ -112,10 +112,10 @@ export class SearchStack<N extends AnyNode> implements StateStore {
   }
 
   /** The states on the path to a state, including it and excluding the initial state. */
-  wayTo(place: number): number[] {
+  pathTo(index: number): number[] {
     const way: number[] = []
     for (
-      let at = place;
+      let at = index;
       (this.parents[at] as number) !== nowhere;
       at = this.parents[at] as number
     ) {

@@ -35,12 +35,12 @@ export function shortened<N extends AnyNode>(
 type Conflict = Pick<ExploredViolation, 'message' | 'nodes'>
 
 /** The result of a step: a state, or a violation because the protocol threw. */
-type Follower = number | Conflict
+type Successor = number | Conflict
 
 /** A state that was expanded. */
 interface KnownState {
   /** By the text of each step. */
-  readonly followers: ReadonlyMap<string, Follower>
+  readonly successors: ReadonlyMap<string, Successor>
   readonly conflict: Conflict | undefined
 }
 
@@ -75,10 +75,11 @@ class PathTrials<N extends AnyNode> {
     for (const step of path) {
       if (state.conflict) return state.conflict
       this.steps += 1
-      const follower = state.followers.get(this.#textOf(step))
-      if (follower === undefined) return undefined
-      if (typeof follower !== 'number') return this.#property === 'assertion' ? follower : undefined
-      state = this.#stateAt(follower)
+      const successor = state.successors.get(this.#textOf(step))
+      if (successor === undefined) return undefined
+      if (typeof successor !== 'number')
+        return this.#property === 'assertion' ? successor : undefined
+      state = this.#stateAt(successor)
     }
     return state.conflict
   }
@@ -92,21 +93,21 @@ class PathTrials<N extends AnyNode> {
     return text
   }
 
-  #stateAt(place: number): KnownState {
-    let known = this.#known[place]
+  #stateAt(id: number): KnownState {
+    let known = this.#known[id]
     if (!known) {
       this.states += 1
-      const followers = new Map<string, Follower>()
-      const note = (follower: Follower) => {
+      const successors = new Map<string, Successor>()
+      const note = (successor: Successor) => {
         const text = JSON.stringify(this.#space.step())
-        if (!followers.has(text)) followers.set(text, follower)
+        if (!successors.has(text)) successors.set(text, successor)
       }
-      const moved = this.#space.expand(place, {
+      const moved = this.#space.expand(id, {
         reached: (next) => note(next),
         threw: (message, node) => note(thrownBy(node, message)),
       })
-      known = { followers, conflict: this.#conflictIn(place, !moved) }
-      this.#known[place] = known
+      known = { successors, conflict: this.#conflictIn(id, !moved) }
+      this.#known[id] = known
     }
     return known
   }
@@ -128,11 +129,11 @@ class PathTrials<N extends AnyNode> {
   }
 
   #liveNodes(state: number): Map<NodeId, N> {
-    const { nodes, liars } = this.#setting
+    const { nodes, byzantine } = this.#setting
     const live = new Map<NodeId, N>()
-    for (const [place, node] of (nodes as readonly ExploredNode<N>[]).entries()) {
-      const fields = node.node(this.#space.local(state, place))
-      if (fields && !liars.isLiar(node.self)) live.set(node.self, fields)
+    for (const [slot, node] of (nodes as readonly ExploredNode<N>[]).entries()) {
+      const fields = node.node(this.#space.local(state, slot))
+      if (fields && !byzantine.includes(node.self)) live.set(node.self, fields)
     }
     return live
   }

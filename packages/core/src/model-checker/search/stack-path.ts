@@ -7,25 +7,25 @@ import type { SearchStack } from './search-stack.ts'
 export function stackPath<N extends AnyNode>(
   space: StateSpace<N>,
   stack: SearchStack<N>,
-  place: number,
+  index: number,
 ): Step[] {
-  return stack.wayTo(place).map((at) => stepTo(space, stack, at))
+  return stack.pathTo(index).map((at) => stepTo(space, stack, at))
 }
 
 function stepTo<N extends AnyNode>(
   space: StateSpace<N>,
   stack: SearchStack<N>,
-  place: number,
+  index: number,
 ): Step {
   let found: Step | undefined
   stack.closed = true
-  space.expand(stack.parents[place] as number, {
+  space.expand(stack.parents[index] as number, {
     reached: () => {
-      if (stack.isLatest(place)) found ??= space.step()
+      if (stack.isLatest(index)) found ??= space.step()
     },
     threw: () => {},
   })
   stack.closed = false
-  if (!found) throw new Error(`no step leads to state ${place} of the stack`)
+  if (!found) throw new Error(`no step leads to state ${index} of the stack`)
   return found
 }

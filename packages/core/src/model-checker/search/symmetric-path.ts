@@ -87,7 +87,7 @@ class Walk<N extends AnyNode> {
     isWanted: (state: Int32Array) => boolean,
   ): { readonly state: Int32Array; readonly step: Step } {
     let found: { readonly state: Int32Array; readonly step: Step } | undefined
-    this.#space.expand(this.#place(from), {
+    this.#space.expand(this.#intern(from), {
       reached: (next) => {
         if (found) return
         const state = this.#vector(next)
@@ -102,7 +102,7 @@ class Walk<N extends AnyNode> {
   /** The first step from a state in which the protocol throws. */
   throwing(from: Int32Array): Step {
     let step: Step | undefined
-    this.#space.expand(this.#place(from), {
+    this.#space.expand(this.#intern(from), {
       reached: () => {},
       threw: () => {
         step ??= this.#space.step()
@@ -112,12 +112,12 @@ class Walk<N extends AnyNode> {
     return step
   }
 
-  #vector(place: number): Int32Array {
+  #vector(id: number): Int32Array {
     const { states } = this.#space
-    return states.wordsOf(place).slice(states.start(place), states.stop(place))
+    return states.wordsOf(id).slice(states.start(id), states.stop(id))
   }
 
-  #place(state: Int32Array): number {
+  #intern(state: Int32Array): number {
     const { states } = this.#space
     states.reserve(state.length).set(state, states.end)
     return states.enter(state.length)

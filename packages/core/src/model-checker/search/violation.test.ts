@@ -300,7 +300,7 @@ describe('a settled opening', () => {
     const options = { ...election, nodeClass: ThrowsWhenAsked, opening: 'settled' } as const
     expect(explore(options).violation).toMatchObject({ message: 'node 1: never', path: [] })
     expect(() => replay(options, [])).toThrow(
-      new RangeError('there is no first state: node 1 throws: never'),
+      new RangeError('there is no initial state: node 1 throws: never'),
     )
   })
 })

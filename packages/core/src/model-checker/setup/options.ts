@@ -78,10 +78,13 @@ export interface ExploreOptions<N extends AnyNode = AnyNode> {
   readonly protocol?: Protocol<N>
   /** The class that the nodes run, such as a planted bug. Default: the protocol's class. */
   readonly nodeClass?: AnyNodeClass<N>
+  /** The number of nodes. */
   readonly nodes: number
+  /** Values for the protocol's parameters. */
   readonly parameters?: { readonly [name: string]: number }
   /** The commands that clients submit, each at most once, at any moment and in any order. At most 31. */
   readonly commands?: readonly ExploredCommand[]
+  /** How many timeouts, crashes and other faults may happen. */
   readonly bounds?: Bounds
   /** Invariants over the live nodes, checked in every state. Default: the protocol's invariants. */
   readonly invariants?: readonly Invariant<N>[]
@@ -100,12 +103,19 @@ export interface ExploreOptions<N extends AnyNode = AnyNode> {
   readonly twins?: readonly Twin[]
   /** Byzantine nodes that run the code of an attack. Properties do not apply to them, and they never crash. */
   readonly attackers?: readonly Attacker<N>[]
+  /** When timers fire. Default: `free`. */
   readonly timing?: Timing
+  /** How messages in flight are stored. Default: `multiset`. */
   readonly network?: NetworkModel
+  /** How the initial state is built. Default: `started`. */
   readonly opening?: Opening
+  /** What happens to a message that its recipient ignores. Default: `kept`. */
   readonly ignored?: IgnoredMessages
+  /** When records become durable. Default: `instant`. */
   readonly disk?: DiskModel
+  /** How records are numbered. Default: `renewed`. */
   readonly positions?: PositionModel
+  /** What a timeout does to the clocks. */
   readonly clock?: ClockModel
   /** With a `global` clock: how much faster (or slower) each node's clock runs, in parts per million. */
   readonly driftPpm?: readonly number[]

@@ -8,9 +8,9 @@ import { type Setting, settingOf } from './setting.ts'
  */
 export function plainSettingOf<N extends AnyNode>(options: ExploreOptions<N>): Setting<N> {
   const setting = settingOf(options)
-  if (setting.symmetry) throw new RangeError('symmetry is for the breadth-first search alone')
+  if (setting.symmetry) throw new RangeError('symmetry reduction needs the breadth-first search')
   if (setting.reduction !== 'none') {
-    throw new RangeError('partial order reduction is for the breadth-first search alone')
+    throw new RangeError('partial-order reduction needs the breadth-first search')
   }
   return setting
 }

@@ -32,6 +32,8 @@ export interface Setting<N extends AnyNode> {
   /** By slot: the nodes, followed by the second copies of twins. */
   readonly nodes: readonly ExploredNode<N>[]
   readonly twins: Twins
+  readonly byzantine: ByzantineNodes<N>
+  /** @deprecated Use `byzantine`. */
   readonly liars: ByzantineNodes<N>
   readonly timing: Timing
   /** Undefined unless the clock model is `global`. */
@@ -67,10 +69,14 @@ export function settingOf<N extends AnyNode>(options: ExploreOptions<N>): Settin
   checkCounts(options.nodes, commands)
   const { timing = 'free' } = options
   const twins = new Twins(options.twins ?? [], options.nodes)
-  const liars = new ByzantineNodes<N>(options.twins ?? [], options.attackers ?? [], options.nodes)
+  const byzantine = new ByzantineNodes<N>(
+    options.twins ?? [],
+    options.attackers ?? [],
+    options.nodes,
+  )
   const world = new SharedWorld(nodeClass, {
     nodes: options.nodes,
-    liars: liars.nodes,
+    byzantine: byzantine.nodes,
     clock: clockOf(options),
     disk: options.disk ?? 'instant',
     positions: options.positions ?? 'renewed',
@@ -87,11 +93,11 @@ export function settingOf<N extends AnyNode>(options: ExploreOptions<N>): Settin
   const setting: Setting<N> = {
     nodeClass,
     world,
-    nodes: Array.from({ length: options.nodes + twins.count }, (_, place) => {
-      const self = twins.nodeAt(place)
-      const speaksWith = (peer: NodeId) => twins.placeFor(self, peer) === place
+    nodes: Array.from({ length: options.nodes + twins.count }, (_, slot) => {
+      const self = twins.nodeAt(slot)
+      const speaksWith = (peer: NodeId) => twins.slotFor(self, peer) === slot
       const more = twins.isTwin(self) ? { speaksWith } : {}
-      const attack = liars.attackOf(self)
+      const attack = byzantine.attackOf(self)
       return new ExploredNode(self, world, {
         ...parts,
         ...more,
@@ -99,7 +105,9 @@ export function settingOf<N extends AnyNode>(options: ExploreOptions<N>): Settin
       })
     }),
     twins,
-    liars,
+    byzantine,
+    /** @deprecated */
+    liars: byzantine,
     timing,
     globalClock: globalClockOf(options),
     commands,
@@ -123,7 +131,8 @@ export function settingOf<N extends AnyNode>(options: ExploreOptions<N>): Settin
 
 function clockOf({ clock, timing }: Pick<ExploreOptions, 'clock' | 'timing'>): ClockModel {
   if (timing !== 'lockstep') return clock ?? 'still'
-  if (clock === 'still') throw new RangeError('explore: in lockstep clocks do not stand still')
+  if (clock === 'still')
+    throw new RangeError("explore: lockstep does not work with the clock 'still'")
   return 'deadlines'
 }
 

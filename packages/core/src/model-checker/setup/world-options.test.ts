@@ -50,8 +50,8 @@ describe('a small world as data', () => {
     expect(() => worldOptions(paxos, nothing)).toThrow(
       'commands[0] must have exactly one of write, propose, read and command',
     )
-    const strange = { ...two, atMost: { 'nothing.such': 1 } }
-    expect(() => explore(worldOptions(paxos, strange))).toThrow("no field 'nothing.such'")
+    const unknownName = { ...two, atMost: { 'nothing.such': 1 } }
+    expect(() => explore(worldOptions(paxos, unknownName))).toThrow("no field 'nothing.such'")
   })
 })
 

@@ -7,10 +7,10 @@ import type { Protocol } from '../../model/protocol.ts'
 import type { Bounds } from '../world/bounds.ts'
 import type { Attacker } from '../world/byzantine-nodes.ts'
 import { CommandList } from '../world/command-list.ts'
-import { askedFor, finalOutputsHistory, type Watched } from '../world/final-outputs.ts'
+import { type FinalOutputOptions, finalOutputsHistory, requestKey } from '../world/final-outputs.ts'
 import { bothHistories, type HistoryVariable } from '../world/history.ts'
 import { linearizabilityHistory } from '../world/linearizability.ts'
-import { openRequestsHistory } from '../world/open-requests.ts'
+import { pendingRequestsHistory } from '../world/pending-requests.ts'
 import type { ExploreOptions } from './options.ts'
 import { requestsOf, type WorldRequest } from './world-requests.ts'
 
@@ -52,7 +52,7 @@ export function worldOptions<N extends AnyNode>(
     bounds: { ...(protocol.crashes === 'stop' ? { restarts: 0 } : {}), ...boundsOf(bounds) },
     ...(constraint ? { constraint } : {}),
     ...(attackers ? { attackers: attackers.map((one) => attackerOf(protocol, one)) } : {}),
-    ...(wanted ? demandedOf(demands, wanted, protocol.title) : demands),
+    ...(wanted ? propertiesOf(demands, wanted, protocol.title) : demands),
   }
 }
 
@@ -63,7 +63,7 @@ interface Demands<N extends AnyNode> {
 }
 
 /** Keeps only the properties with these names. */
-function demandedOf<N extends AnyNode>(
+function propertiesOf<N extends AnyNode>(
   { invariants, history }: Demands<N>,
   names: readonly string[],
   title: string,
@@ -71,10 +71,10 @@ function demandedOf<N extends AnyNode>(
   const known = [...invariants, ...(history?.always ?? []), ...(history?.settled ?? [])].map(
     ({ property }) => property,
   )
-  const strange = names.find((name) => !known.includes(name))
-  if (strange !== undefined)
+  const unknownName = names.find((name) => !known.includes(name))
+  if (unknownName !== undefined)
     throw new RangeError(
-      `${title} has no property '${strange}' here: it has ${known.join(', ')}${didYouMean(strange, known)}`,
+      `${title} has no property '${unknownName}' here: it has ${known.join(', ')}${didYouMean(unknownName, known)}`,
     )
   const isWanted = ({ property }: { readonly property: string }) => names.includes(property)
   return {
@@ -108,18 +108,18 @@ function watched(
   requests: readonly WorldRequest[],
 ): Pick<ExploreOptions, 'history' | 'application'> {
   if (shape !== 'decision' && shape !== 'log') {
-    return answered ? { history: openRequestsHistory as HistoryVariable<unknown> } : {}
+    return answered ? { history: pendingRequestsHistory as HistoryVariable<unknown> } : {}
   }
-  const liars = new Set([...twins, ...attackers].map(({ node }) => node))
+  const byzantine = new Set([...twins, ...attackers].map(({ node }) => node))
   // With Byzantine nodes, a value can be decided that no correct node proposed.
   const asked =
     shape === 'decision' && family !== 'crash' ? undefined : validValues(shape, requests)
   const readBodies = requests.filter(({ kind }) => kind === 'read').map(({ body }) => body)
   const hasReads = readBodies.length > 0
   const histories = [
-    finalOutputsHistory({ shape, liars, asked }),
-    ...(hasReads ? [linearizabilityHistory(requests, liars)] : []),
-    ...(answered ? [openRequestsHistory] : []),
+    finalOutputsHistory({ shape, byzantine, asked }),
+    ...(hasReads ? [linearizabilityHistory(requests, byzantine)] : []),
+    ...(answered ? [pendingRequestsHistory] : []),
   ] as HistoryVariable<unknown>[]
   return {
     history: histories.reduce(
@@ -133,14 +133,14 @@ function watched(
 function validValues(
   shape: 'decision' | 'log',
   requests: readonly WorldRequest[],
-): Watched['asked'] {
+): FinalOutputOptions['asked'] {
   if (shape === 'decision') {
     const isKnown = requests.every(({ kind }) => kind !== 'other')
-    return isKnown ? new Set(requests.map(({ body }) => askedFor(body))) : undefined
+    return isKnown ? new Set(requests.map(({ body }) => requestKey(body))) : undefined
   }
   // For any other command the protocol chooses what the log holds, so only the request id must match.
   const isAskedBy = (key: string, { kind, body, request }: WorldRequest) =>
-    kind === 'other' ? key.endsWith(askedFor(body, request)) : key === askedFor(body, request)
+    kind === 'other' ? key.endsWith(requestKey(body, request)) : key === requestKey(body, request)
   return { has: (key) => requests.some((request) => isAskedBy(key, request)) }
 }
 

@@ -29,19 +29,19 @@ export class BoundedEvents<N extends AnyNode> {
   }
 
   /** The events of the node in a slot, in one of its local states. */
-  of(place: number, local: number): readonly LocalEvent[] {
-    const known = this.#events[place] as (readonly LocalEvent[])[]
-    while (known.length <= local) known.push(this.#possible(place, known.length))
+  of(slot: number, local: number): readonly LocalEvent[] {
+    const known = this.#events[slot] as (readonly LocalEvent[])[]
+    while (known.length <= local) known.push(this.#possible(slot, known.length))
     return known[local] as readonly LocalEvent[]
   }
 
-  budgetOf(place: number, event: LocalEvent): Budget {
-    const { nodes, budgets, liars } = this.#setting
+  budgetOf(slot: number, event: LocalEvent): Budget {
+    const { nodes, budgets, byzantine } = this.#setting
     switch (kindOf(event)) {
       case 'timeout':
         return budgets.timeouts[argumentOf(event)] as Budget
       case 'crash':
-        return liars.isLiar((nodes[place] as ExploredNode<N>).self) ? never : budgets.crashes
+        return byzantine.includes((nodes[slot] as ExploredNode<N>).self) ? never : budgets.crashes
       case 'restart':
         return budgets.restarts
       case 'mine':
@@ -51,9 +51,9 @@ export class BoundedEvents<N extends AnyNode> {
     }
   }
 
-  #possible(place: number, local: number): LocalEvent[] {
-    const node = this.#setting.nodes[place] as ExploredNode<N>
-    const events = node.ownEvents(local).filter((event) => this.budgetOf(place, event).limit > 0)
+  #possible(slot: number, local: number): LocalEvent[] {
+    const node = this.#setting.nodes[slot] as ExploredNode<N>
+    const events = node.ownEvents(local).filter((event) => this.budgetOf(slot, event).limit > 0)
     const name = events.join()
     if (!this.#lists.has(name)) this.#lists.set(name, events)
     return this.#lists.get(name) as LocalEvent[]

@@ -18,8 +18,8 @@ const highestEnvelope = 0xffff
  */
 export class CommutingDeliveries implements Commuting {
   /** For the step that led to the expanded state: its node's slot, `visible`, and its least envelope. */
-  #place = 0
-  #traces = 0
+  #slot = 0
+  #visible = 0
   #leastEnvelope = 0
   /** A queue of the same for each frontier state, packed into two numbers. The initial state has two zeros. */
   #queue = new Uint16Array(1024)
@@ -28,31 +28,31 @@ export class CommutingDeliveries implements Commuting {
 
   /** Whether every state is expanded in full, and no step of one node can disable a step of another. */
   static holdIn<N extends AnyNode>(setting: Setting<N>): boolean {
-    const { constraint, symmetry, reduction, timing, globalClock, liars } = setting
+    const { constraint, symmetry, reduction, timing, globalClock, byzantine } = setting
     const isWhole = !constraint && !symmetry && reduction === 'none'
-    return isWhole && timing !== 'lockstep' && !globalClock && !liars.anyHearsAtOnce
+    return isWhole && timing !== 'lockstep' && !globalClock && !byzantine.anyHearsAtOnce
   }
 
   get bytes(): number {
     return this.#queue.byteLength
   }
 
-  add(place: number, traces: number, received: number, sent = highestEnvelope): void {
+  add(slot: number, visible: number, received: number, sent = highestEnvelope): void {
     if (this.#written === this.#queue.length) this.#makeRoom()
-    this.#queue[this.#written++] = 2 * place + traces
+    this.#queue[this.#written++] = 2 * slot + visible
     this.#queue[this.#written++] = Math.min(received < 0 ? sent : received, sent, highestEnvelope)
   }
 
   /** Called when the next state is expanded. States are expanded in the order in which they were added. */
   advance(): void {
     const step = this.#queue[this.#read++] as number
-    this.#place = step >> 1
-    this.#traces = step & 1
+    this.#slot = step >> 1
+    this.#visible = step & 1
     this.#leastEnvelope = this.#queue[this.#read++] as number
   }
 
-  leadsToKnown(place: number, traces: number, envelope: number): boolean {
-    return envelope < this.#leastEnvelope && place !== this.#place && (traces & this.#traces) === 0
+  leadsToKnown(slot: number, visible: number, envelope: number): boolean {
+    return envelope < this.#leastEnvelope && slot !== this.#slot && (visible & this.#visible) === 0
   }
 
   #makeRoom(): void {

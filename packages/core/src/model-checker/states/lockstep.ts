@@ -25,9 +25,9 @@ export class Lockstep<N extends AnyNode> {
   lookAt(words: ArrayLike<number>, start: number, stop: number): void {
     let now = 0
     let earliest = Number.POSITIVE_INFINITY
-    for (const [place, node] of this.#nodes.entries()) {
-      const local = words[start + place] as number
-      this.#locals[place] = local
+    for (const [slot, node] of this.#nodes.entries()) {
+      const local = words[start + slot] as number
+      this.#locals[slot] = local
       const { clockMicros, deadlines } = node.stateOf(local)
       now = Math.max(now, clockMicros)
       for (const deadline of deadlines) {
@@ -39,10 +39,10 @@ export class Lockstep<N extends AnyNode> {
   }
 
   /** Whether an internal event is enabled for the node in a slot. */
-  allows(place: number, event: LocalEvent): boolean {
+  allows(slot: number, event: LocalEvent): boolean {
     if (kindOf(event) !== 'timeout') return true
-    const { deadlines } = (this.#nodes[place] as ExploredNode<N>).stateOf(
-      this.#locals[place] as number,
+    const { deadlines } = (this.#nodes[slot] as ExploredNode<N>).stateOf(
+      this.#locals[slot] as number,
     )
     return deadlines[argumentOf(event)] === this.#due
   }

@@ -95,7 +95,7 @@ describe('attackers', () => {
         { node: 0, attack: 'two-orders' },
         { node: 0, attack: 'says-anything' },
       ],
-      /a node can be a twin or an attacker once/,
+      /a node is listed more than once as a twin or an attacker/,
     ],
   ] as const)('are nodes, each once', ([attackers, message]) => {
     const options = worldOptions(byzantineGenerals, { ...attacked, attackers })

@@ -27,46 +27,46 @@ export type OwnOpeningEvent = Exclude<
 >
 
 /** An event of an opening, and the slot of the node that it happens to. */
-export interface PlacedEvent {
-  readonly place: number
+export interface ResolvedEvent {
+  readonly slot: number
   readonly event: LocalEvent
   /** The command that it submits, if any. */
   readonly command: number | undefined
 }
 
 /** @throws RangeError for a node, timer or command that the world does not have */
-export function placedEvent<N extends AnyNode>(
+export function resolveEvent<N extends AnyNode>(
   setting: Setting<N>,
   opened: OwnOpeningEvent,
-): PlacedEvent {
+): ResolvedEvent {
   const { twins, commands, world } = setting
-  const placeOf = (node: NodeId | undefined, copy: 'first' | 'second' = 'first'): number => {
+  const slotOf = (node: NodeId | undefined, copy: 'first' | 'second' = 'first'): number => {
     if (node === undefined || !world.nodes.includes(node)) {
       throw new RangeError(`opening: node ${node}: must be 0 to ${world.nodes.length - 1}`)
     }
     return copy === 'second' ? twins.secondOf(node) : node
   }
-  const placed = (place: number, event: LocalEvent, command?: number) => ({ place, event, command })
+  const resolved = (slot: number, event: LocalEvent, command?: number) => ({ slot, event, command })
   if ('timeout' in opened) {
-    const place = placeOf(opened.node, opened.copy)
-    return placed(place, localEvent(timeout, world.timerPlace(opened.timeout)))
+    const slot = slotOf(opened.node, opened.copy)
+    return resolved(slot, localEvent(timeout, world.timerIndex(opened.timeout)))
   }
-  if ('mine' in opened) return placed(placeOf(opened.mine), localEvent(mine, 0))
-  if ('crash' in opened) return placed(placeOf(opened.crash), localEvent(crash, 0))
-  if ('restart' in opened) return placed(placeOf(opened.restart), localEvent(restart, 0))
+  if ('mine' in opened) return resolved(slotOf(opened.mine), localEvent(mine, 0))
+  if ('crash' in opened) return resolved(slotOf(opened.crash), localEvent(crash, 0))
+  if ('restart' in opened) return resolved(slotOf(opened.restart), localEvent(restart, 0))
   const asked = commands[opened.put]
   if (!asked) {
     throw new RangeError(`opening: command ${opened.put}: must be 0 to ${commands.length - 1}`)
   }
-  const place = placeOf(opened.node ?? asked.node, asked.copy)
-  return placed(place, localEvent(propose, opened.put), opened.put)
+  const slot = slotOf(opened.node ?? asked.node, asked.copy)
+  return resolved(slot, localEvent(propose, opened.put), opened.put)
 }
 
 /** @throws ImpossibleOpening if the event is not enabled in the node's state `local` */
 export function checkPossible<N extends AnyNode>(
   node: ExploredNode<N>,
   local: number,
-  { event, command }: PlacedEvent,
+  { event, command }: ResolvedEvent,
   opened: OpeningEvent,
 ): void {
   const possible = command === undefined ? node.ownEvents(local).includes(event) : node.isUp(local)

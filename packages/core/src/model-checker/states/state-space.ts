@@ -16,13 +16,13 @@ import { VectorTable } from '../tables/vector-table.ts'
 import type { Budget } from '../world/bounds.ts'
 import { layoutOf } from '../world/state-layout.ts'
 import type { Step, StepEffects } from '../world/step.ts'
-import { Addressees } from './addressees.ts'
 import { BoundedEvents, unbounded } from './bounded-events.ts'
-import { firstStateOf } from './first-state.ts'
 import { IgnoredDeliveries } from './ignored-deliveries.ts'
 import { keepDistinct, mergeEnvelopes } from './in-flight.ts'
+import { initialStateOf } from './initial-state.ts'
 import { isTransition } from './is-transition.ts'
 import { Lockstep } from './lockstep.ts'
+import { Recipients } from './recipients.ts'
 import {
   envelopesWord,
   nextWord,
@@ -30,7 +30,7 @@ import {
   StepTable,
   sentWord,
   threw,
-  traceWord,
+  visibleWord,
 } from './step-table.ts'
 import { envelopeView, stepView } from './step-view.ts'
 import type { Visitor } from './visitor.ts'
@@ -53,7 +53,7 @@ export class StateSpace<N extends AnyNode> {
   readonly #commandWord: number
   readonly #historyWord: number
   readonly #envelopeWords: number
-  readonly #addressees: Addressees
+  readonly #recipients: Recipients
   /** By slot: the node's known steps. */
   readonly #steps: readonly StepTable[]
   readonly #ignored = new IgnoredDeliveries()
@@ -77,10 +77,10 @@ export class StateSpace<N extends AnyNode> {
   // The transition being reported to the visitor. For a step of a node: its slot, and the offset of the
   // outcome.
   #event: LocalEvent | 'lose' | 'duplicate' = 0
-  #place = 0
-  #outcomePlace = absent
+  #slot = 0
+  #outcomeIndex = absent
   /** 1 if the step may change the history, else 0. */
-  #traces = 0
+  #visible = 0
   #envelope = absent
   readonly #duplicate = new Int32Array(1)
 
@@ -95,14 +95,14 @@ export class StateSpace<N extends AnyNode> {
     this.#envelopeWords = layout.envelopeWords
     this.#steps = setting.nodes.map(() => new StepTable())
     this.#ownEvents = new BoundedEvents(setting)
-    this.#addressees = new Addressees(setting)
+    this.#recipients = new Recipients(setting)
     this.#lockstep = setting.timing === 'lockstep' ? new Lockstep(setting) : undefined
   }
 
   /** Adds the initial state. While it is built, random draws return their first value. */
   begin(visitor: Visitor): void {
     const { histories, symmetry } = this.#setting
-    const first = firstStateOf(this.#setting)
+    const first = initialStateOf(this.#setting)
     if ('thrown' in first) return visitor.threw(first.thrown, first.node)
     const length = this.#envelopeWords + first.inFlight.length
     const words = this.states.reserve(length)
@@ -117,8 +117,8 @@ export class StateSpace<N extends AnyNode> {
   }
 
   /** The local state in `slot` of a global state. */
-  local(state: number, place: number): number {
-    return this.states.wordsOf(state)[this.states.start(state) + place] as number
+  local(state: number, slot: number): number {
+    return this.states.wordsOf(state)[this.states.start(state) + slot] as number
   }
 
   /** The id of a state's history; 0 if there is no history variable. */
@@ -144,11 +144,11 @@ export class StateSpace<N extends AnyNode> {
     this.#stop = this.states.stop(state)
     this.#visitor = visitor
     this.#moved = false
-    if (this.#setting.liars.anyHearsAtOnce && this.#deliverToByzantine()) return true
+    if (this.#setting.byzantine.anyHearsAtOnce && this.#deliverToByzantine()) return true
     this.#lockstep?.lookAt(this.#words, this.#start, this.#stop)
     this.#deliverAll()
-    for (let place = 0; place < this.#setting.nodes.length && this.#ownEvents.exist; place += 1) {
-      if (!this.#isLeftOut(place)) this.#happenAt(place)
+    for (let slot = 0; slot < this.#setting.nodes.length && this.#ownEvents.exist; slot += 1) {
+      if (!this.#isLeftOut(slot)) this.#happenAt(slot)
     }
     for (let command = 0; command < this.#setting.commands.length; command += 1) {
       this.#proposeAnywhere(command)
@@ -162,28 +162,28 @@ export class StateSpace<N extends AnyNode> {
     const event = this.#event
     return typeof event === 'string'
       ? { kind: event, ...envelopeView(this.#setting, this.#envelope) }
-      : stepView(this.#setting, this.#place, event, this.#outcome()?.drawn ?? [])
+      : stepView(this.#setting, this.#slot, event, this.#outcome()?.drawn ?? [])
   }
 
   /** The messages and outputs of the transition being reported to the visitor. */
   effects(): StepEffects {
     const { sent = [], outputs = [], replies = [] } = this.#outcome() ?? {}
-    return { sent: sent.map((place) => envelopeView(this.#setting, place)), outputs, replies }
+    return { sent: sent.map((id) => envelopeView(this.#setting, id)), outputs, replies }
   }
 
   #outcome(): StepOutcome | undefined {
-    return this.#steps[this.#place]?.outcomes[this.#outcomePlace]
+    return this.#steps[this.#slot]?.outcomes[this.#outcomeIndex]
   }
 
   /** Delivers one message to a Byzantine node that receives `at once`. Skips messages that it ignores. */
   #deliverToByzantine(): boolean {
-    const { nodes, liars } = this.#setting
+    const { nodes, byzantine } = this.#setting
     for (let at = this.#start + this.#envelopeWords; at < this.#stop; at += 1) {
       const envelope = this.#words[at] as number
-      const to = this.#addressees.of(envelope)
+      const to = this.#recipients.of(envelope)
       const node = nodes[to] as ExploredNode<N>
       const isUp = node.isUp(this.#words[this.#start + to] as number)
-      if (!isUp || !liars.hearsAtOnce(node.self)) continue
+      if (!isUp || !byzantine.hearsAtOnce(node.self)) continue
       this.#step(to, localEvent(deliver, envelope), envelope, unbounded, absent)
       if (this.#moved) return true
     }
@@ -195,7 +195,7 @@ export class StateSpace<N extends AnyNode> {
     const start = this.#start
     const stop = this.#stop
     const ignored = this.#ignored
-    const addressees = this.#addressees.all()
+    const recipients = this.#recipients.all()
     if (this.#heeded.length < stop - start) this.#heeded = new Int32Array(2 * (stop - start))
     const heeded = this.#heeded
     let count = 0
@@ -203,12 +203,12 @@ export class StateSpace<N extends AnyNode> {
     for (let at = start + this.#envelopeWords; at < stop; at += 1) {
       const envelope = words[at] as number
       heeded[count] = envelope
-      count += ignored.lacks(words[start + (addressees[envelope] as number)] as number, envelope)
+      count += ignored.lacks(words[start + (recipients[envelope] as number)] as number, envelope)
     }
     let previous = absent
     for (let i = 0; i < count; i += 1) {
       const envelope = heeded[i] as number
-      const to = addressees[envelope] as number
+      const to = recipients[envelope] as number
       const local = words[start + to] as number
       if (envelope === previous) continue
       previous = envelope
@@ -223,21 +223,21 @@ export class StateSpace<N extends AnyNode> {
     if (nodes[to]?.isUp(local)) return this.#step(to, event, envelope, unbounded, absent)
     if (ignored === 'kept') return false
     this.#event = event
-    this.#place = to
-    this.#outcomePlace = absent
+    this.#slot = to
+    this.#outcomeIndex = absent
     this.#compose(0, unbounded)
-    this.#tell(nothing, 0, 0, envelope)
+    this.#report(nothing, 0, 0, envelope)
     this.#moved = true
     return true
   }
 
   /** Takes the internal events of the node in a slot. */
-  #happenAt(place: number): void {
-    const events = this.#ownEvents.of(place, this.#words[this.#start + place] as number)
+  #happenAt(slot: number): void {
+    const events = this.#ownEvents.of(slot, this.#words[this.#start + slot] as number)
     for (let i = 0; i < events.length; i += 1) {
       const event = events[i] as LocalEvent
-      if (this.#lockstep?.allows(place, event) === false) continue
-      this.#step(place, event, absent, this.#ownEvents.budgetOf(place, event), absent)
+      if (this.#lockstep?.allows(slot, event) === false) continue
+      this.#step(slot, event, absent, this.#ownEvents.budgetOf(slot, event), absent)
     }
   }
 
@@ -260,31 +260,31 @@ export class StateSpace<N extends AnyNode> {
   #disturbNetwork(): void {
     const { losses, duplications } = this.#setting.budgets
     if (losses.limit === 0 && duplications.limit === 0) return
-    this.#outcomePlace = absent
+    this.#outcomeIndex = absent
     let previous = absent
     for (let at = this.#start + this.#envelopeWords; at < this.#stop; at += 1) {
       const envelope = this.#words[at] as number
       if (envelope === previous) continue
       previous = envelope
-      if (this.#isLeftOut(this.#addressees.of(envelope))) continue
+      if (this.#isLeftOut(this.#recipients.of(envelope))) continue
       this.#envelope = envelope
       if (this.#isLeft(losses)) {
         this.#event = 'lose'
         this.#compose(0, losses)
-        this.#tell(nothing, 0, 0, envelope)
+        this.#report(nothing, 0, 0, envelope)
       }
       if (this.#isLeft(duplications)) {
         this.#event = 'duplicate'
         this.#duplicate[0] = envelope
         this.#compose(1, duplications)
-        this.#tell(this.#duplicate, 0, 1, absent)
+        this.#report(this.#duplicate, 0, 1, absent)
       }
     }
   }
 
   /** Whether this expansion skips the events of the node in a slot. */
-  #isLeftOut(place: number): boolean {
-    return this.#only !== absent && this.#only !== place
+  #isLeftOut(slot: number): boolean {
+    return this.#only !== absent && this.#only !== slot
   }
 
   #isLeft({ limit, word }: Budget): boolean {
@@ -294,40 +294,40 @@ export class StateSpace<N extends AnyNode> {
 
   /** One node takes a step. Returns whether that is a transition. */
   #step(
-    place: number,
+    slot: number,
     event: LocalEvent,
     removed: number,
     budget: Budget,
     command: number,
   ): boolean {
     if (!this.#isLeft(budget)) return false
-    const local = this.#words[this.#start + place] as number
-    const steps = this.#steps[place] as StepTable
+    const local = this.#words[this.#start + slot] as number
+    const steps = this.#steps[slot] as StepTable
     let at = steps.find(local, event)
-    if (at < 0) at = this.#learn(place, local, event)
+    if (at < 0) at = this.#learn(slot, local, event)
     const { words } = steps
     const { nodes, globalClock } = this.#setting
     this.#event = event
-    this.#place = place
+    this.#slot = slot
     const commuting = removed === absent ? undefined : this.#visitor?.commuting
     let left = words[at] as number
     const happened = left > 0
     for (at += 1; left > 0; left -= 1) {
       const sent = words[at + sentWord] as number
       const next = words[at + nextWord] as number
-      this.#outcomePlace = words[at + outcomeWord] as number
-      this.#traces = words[at + traceWord] as number
-      if (next === threw) this.#tellThrown()
-      else if (commuting?.leadsToKnown(place, this.#traces, removed)) {
+      this.#outcomeIndex = words[at + outcomeWord] as number
+      this.#visible = words[at + visibleWord] as number
+      if (next === threw) this.#reportThrown()
+      else if (commuting?.leadsToKnown(slot, this.#visible, removed)) {
         this.#visitor?.reached(absent, false)
         this.#moved = true
       } else {
         const end = this.#compose(sent, budget)
-        this.#into[end + place] = next
-        globalClock?.advance(nodes, this.#into, end, place, local)
+        this.#into[end + slot] = next
+        globalClock?.advance(nodes, this.#into, end, slot, local)
         if (command !== absent) this.#notePut(command)
-        if (this.#traces === 1) this.#noteInHistory(removed)
-        this.#tell(words, at + envelopesWord, sent, removed)
+        if (this.#visible === 1) this.#noteInHistory(removed)
+        this.#report(words, at + envelopesWord, sent, removed)
         if (removed !== absent || kindOf(event) === 'sync') this.#moved = true
       }
       at += envelopesWord + sent
@@ -336,14 +336,14 @@ export class StateSpace<N extends AnyNode> {
   }
 
   /** Runs a step that is not cached yet. Returns the offset of its outcomes. */
-  #learn(place: number, local: number, event: LocalEvent): number {
+  #learn(slot: number, local: number, event: LocalEvent): number {
     const { nodes, histories } = this.#setting
-    const node = nodes[place] as ExploredNode<N>
+    const node = nodes[slot] as ExploredNode<N>
     const envelope = kindOf(event) === 'deliver' ? argumentOf(event) : absent
     const counts = (one: StepOutcome) => isTransition(this.#setting, node.self, local, event, one)
-    const traces = (one: StepOutcome) => histories?.leavesTrace(node.self, envelope, one) ?? false
+    const visible = (one: StepOutcome) => histories?.leavesTrace(node.self, envelope, one) ?? false
     const outcomes = node.step(local, event).filter(counts)
-    return (this.#steps[place] as StepTable).add(local, event, outcomes, traces)
+    return (this.#steps[slot] as StepTable).add(local, event, outcomes, visible)
   }
 
   /**
@@ -373,14 +373,14 @@ export class StateSpace<N extends AnyNode> {
   #noteInHistory(received: number): void {
     const { histories, nodes } = this.#setting
     const at = this.states.end + this.#historyWord
-    const { self } = nodes[this.#place] as ExploredNode<N>
+    const { self } = nodes[this.#slot] as ExploredNode<N>
     const before = this.#into[at] as number
     const after = histories?.after(before, self, received, this.#outcome() as StepOutcome)
     this.#into[at] = after as number
   }
 
   /** Appends the envelopes in flight to the successor, stores it, and reports it to the visitor. */
-  #tell(sent: Int32Array, first: number, count: number, removed: number): void {
+  #report(sent: Int32Array, first: number, count: number, removed: number): void {
     const { network, symmetry } = this.#setting
     const into = this.#into
     const { end } = this.states
@@ -393,21 +393,21 @@ export class StateSpace<N extends AnyNode> {
     if (stays) inFlight = keepDistinct(into, target, inFlight)
     const length = this.#envelopeWords + inFlight
     symmetry?.canonise(into, end, length)
-    const place = this.states.enter(length)
+    const id = this.states.enter(length)
     if (this.states.added) {
-      const received = this.#outcomePlace === absent ? 0 : removed
+      const received = this.#outcomeIndex === absent ? 0 : removed
       const least = count > 0 ? sent[first] : undefined
       const greatest = count > 0 ? sent[first + count - 1] : undefined
-      this.#visitor?.commuting?.add(this.#place, this.#traces, received, least, greatest)
+      this.#visitor?.commuting?.add(this.#slot, this.#visible, received, least, greatest)
     }
-    this.#visitor?.reached(place, this.states.added)
+    this.#visitor?.reached(id, this.states.added)
   }
 
-  #tellThrown(): void {
+  #reportThrown(): void {
     const { thrown } = this.#outcome() as StepOutcome
-    const { nodes, liars } = this.#setting
-    const { self } = nodes[this.#place] as ExploredNode<N>
+    const { nodes, byzantine } = this.#setting
+    const { self } = nodes[this.#slot] as ExploredNode<N>
     // Properties do not apply to Byzantine nodes, so an error that one throws is not a violation.
-    if (!liars.isLiar(self)) this.#visitor?.threw(thrown as string, self)
+    if (!byzantine.includes(self)) this.#visitor?.threw(thrown as string, self)
   }
 }

@@ -8,24 +8,24 @@ import {
   StepTable,
   sentWord,
   threw,
-  traceWord,
+  visibleWord,
 } from './step-table.ts'
 
 function outcome(number: number, next: number, sent: number[], thrown?: string): StepOutcome {
   return { number, invoked: undefined, next, sent, outputs: [], replies: [], drawn: [], thrown }
 }
 
-/** The outcomes at a place of the table, as they were added. */
-function read(table: StepTable, place: number): (StepOutcome | 'threw')[] {
+/** The outcomes at a offset of the table, as they were added. */
+function read(table: StepTable, offset: number): (StepOutcome | 'threw')[] {
   const { words } = table
-  let at = place + 1
-  return Array.from({ length: words[place] as number }, () => {
+  let at = offset + 1
+  return Array.from({ length: words[offset] as number }, () => {
     const stored = table.outcomes[words[at + outcomeWord] as number] as StepOutcome
     const next = words[at + nextWord] as number
     const sent = [
       ...words.subarray(at + envelopesWord, at + envelopesWord + (words[at + sentWord] as number)),
     ]
-    expect(words[at + traceWord]).toBe(stored.thrown === undefined && sent.length > 1 ? 1 : 0)
+    expect(words[at + visibleWord]).toBe(stored.thrown === undefined && sent.length > 1 ? 1 : 0)
     at += envelopesWord + sent.length
     return next === threw ? 'threw' : { ...stored, next, sent }
   })
@@ -61,8 +61,8 @@ test('gives back every step that was added, and no other', () => {
         return made
       })
       for (const [i, { local, event }] of all.entries()) {
-        const place = table.find(local, event)
-        expect(read(table, place)).toEqual(
+        const offset = table.find(local, event)
+        expect(read(table, offset)).toEqual(
           (added[i] as StepOutcome[]).map((one) => (one.thrown === undefined ? one : 'threw')),
         )
       }

@@ -10,7 +10,7 @@ export const threw = -1
 /** The words of an outcome, counted from its first. The envelopes come last. */
 export const outcomeWord = 0
 export const nextWord = 1
-export const traceWord = 2
+export const visibleWord = 2
 export const sentWord = 3
 export const envelopesWord = 4
 
@@ -40,8 +40,8 @@ export class StepTable {
     let slot = hashOf(local, event) & this.#mask
     for (;;) {
       const at = slot * slotWords
-      const place = (slots[at + 2] as number) - 1
-      if (place < 0 || (slots[at] === local && slots[at + 1] === event)) return place
+      const offset = (slots[at + 2] as number) - 1
+      if (offset < 0 || (slots[at] === local && slots[at + 1] === event)) return offset
       slot = (slot + 1) & this.#mask
     }
   }
@@ -56,7 +56,7 @@ export class StepTable {
     outcomes: readonly StepOutcome[],
     leavesTrace: (outcome: StepOutcome) => boolean,
   ): number {
-    const place = this.#end
+    const offset = this.#end
     this.#write(outcomes.length)
     for (const outcome of outcomes) {
       this.#write(this.outcomes.push(outcome) - 1)
@@ -67,8 +67,8 @@ export class StepTable {
     }
     this.#count += 1
     if (this.#count * 2 > this.#mask) this.#growSlots()
-    this.#fill(local, event, place + 1)
-    return place
+    this.#fill(local, event, offset + 1)
+    return offset
   }
 
   #write(word: number): void {

@@ -8,15 +8,15 @@ import type { EnvelopeView, Step } from '../world/step.ts'
 /** An event of the node in `slot`, as a step of a path. */
 export function stepView<N extends AnyNode>(
   setting: Setting<N>,
-  place: number,
+  slot: number,
   event: LocalEvent,
   drawn: readonly number[],
 ): Step {
   const { world, nodeClass, nodes } = setting
-  const node = (nodes[place] as ExploredNode<N>).self
+  const node = (nodes[slot] as ExploredNode<N>).self
   const argument = argumentOf(event)
   const draws = drawn.length > 0 ? { drawn } : {}
-  const more = place === node ? draws : { copy: 'second' as const, ...draws }
+  const more = slot === node ? draws : { copy: 'second' as const, ...draws }
   const kind = kindOf(event)
   switch (kind) {
     case 'deliver':
@@ -37,9 +37,9 @@ export function stepView<N extends AnyNode>(
   }
 }
 
-export function envelopeView<N extends AnyNode>(setting: Setting<N>, place: number): EnvelopeView {
+export function envelopeView<N extends AnyNode>(setting: Setting<N>, id: number): EnvelopeView {
   const { envelopes } = setting.world
   const type = setting.nodeClass.schema.message as Type<unknown>
-  const from = envelopes.from(place)
-  return { from, to: envelopes.to(place), message: type.view(envelopes.message(place)) }
+  const from = envelopes.from(id)
+  return { from, to: envelopes.to(id), message: type.view(envelopes.message(id)) }
 }

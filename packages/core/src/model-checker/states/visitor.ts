@@ -9,14 +9,14 @@ export interface Commuting {
    * @param leastSent the least envelope that it sent, if any; `greatestSent` likewise
    */
   add(
-    place: number,
-    traces: number,
+    slot: number,
+    visible: number,
     received: number,
     leastSent?: number,
     greatestSent?: number,
   ): void
   /** For a delivery to the node in `slot`. */
-  leadsToKnown(place: number, traces: number, envelope: number): boolean
+  leadsToKnown(slot: number, visible: number, envelope: number): boolean
 }
 
 /** Receives each transition from the state being expanded. */

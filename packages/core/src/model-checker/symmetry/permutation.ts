@@ -25,7 +25,7 @@ export interface SymmetricWorld<N extends AnyNode> {
   readonly messageType: Type<unknown>
   readonly nodes: readonly ExploredNode<N>[]
   readonly twins: Twins
-  readonly liars: ByzantineNodes<N>
+  readonly byzantine: ByzantineNodes<N>
   readonly commands: readonly ExploredCommand[]
   readonly histories: Histories<unknown> | undefined
   readonly layout: StateLayout
@@ -36,7 +36,7 @@ export class Permutation<N extends AnyNode> {
   /** Maps each node id to its new id. */
   readonly renaming: Renaming
   /** Maps each slot to its image, including the slots of twins' second copies. */
-  readonly places: readonly number[]
+  readonly slots: readonly number[]
   /** The inverse of `slots`. */
   readonly sources: readonly number[]
   /** By command, the command that it becomes. */
@@ -49,25 +49,25 @@ export class Permutation<N extends AnyNode> {
   constructor(
     parts: SymmetricWorld<N>,
     renaming: Renaming,
-    places: readonly number[],
+    slots: readonly number[],
     commands: readonly number[],
   ) {
     this.#parts = parts
     this.renaming = renaming
-    this.places = places
-    this.sources = places.map((_, image) => places.indexOf(image))
+    this.slots = slots
+    this.sources = slots.map((_, image) => slots.indexOf(image))
     this.commands = commands
-    this.#locals = places.map(() => [])
+    this.#locals = slots.map(() => [])
   }
 
   /** The image of the state `local` of the node in `slot`, as an id in the table of the node in `slots[slot]`. */
-  local(place: number, local: number): number {
-    const known = this.#locals[place] as (number | undefined)[]
+  local(slot: number, local: number): number {
+    const known = this.#locals[slot] as (number | undefined)[]
     let image = known[local]
     if (image === undefined) {
       const { nodes } = this.#parts
-      const node = nodes[this.places[place] as number] as ExploredNode<N>
-      image = node.renamed(nodes[place] as ExploredNode<N>, local, this.renaming)
+      const node = nodes[this.slots[slot] as number] as ExploredNode<N>
+      image = node.renamed(nodes[slot] as ExploredNode<N>, local, this.renaming)
       known[local] = image
     }
     return image
@@ -111,8 +111,8 @@ export class Permutation<N extends AnyNode> {
   #writeLocals(words: Int32Array, start: number, target: Int32Array): void {
     const { sources } = this
     for (let image = 0; image < sources.length; image += 1) {
-      const place = sources[image] as number
-      target[image] = this.local(place, words[start + place] as number)
+      const slot = sources[image] as number
+      target[image] = this.local(slot, words[start + slot] as number)
     }
   }
 
@@ -139,6 +139,11 @@ export class Permutation<N extends AnyNode> {
       if ((bits & (1 << command)) !== 0) image |= 1 << (this.commands[command] as number)
     }
     return image
+  }
+
+  /** @deprecated Use `slots`. */
+  get places(): readonly number[] {
+    return this.slots
   }
 }
 

@@ -14,7 +14,7 @@ const absent = -1
 
 /** Where an outcome of a step comes from. */
 interface Origin {
-  readonly place: number
+  readonly slot: number
   readonly local: number
   readonly event: LocalEvent
   /** Its index among the outcomes of the step. */
@@ -43,8 +43,8 @@ export class SymmetryCheck<N extends AnyNode> {
   constructor(parts: SymmetricWorld<N>, group: PermutationGroup<N>) {
     this.#parts = parts
     this.#group = group
-    for (const [place, node] of parts.nodes.entries()) {
-      node.onNewStep = (local, event, outcomes) => this.#stepTaken(place, local, event, outcomes)
+    for (const [slot, node] of parts.nodes.entries()) {
+      node.onNewStep = (local, event, outcomes) => this.#stepTaken(slot, local, event, outcomes)
     }
     const { histories } = parts
     if (!histories) return
@@ -65,17 +65,17 @@ export class SymmetryCheck<N extends AnyNode> {
     else check()
   }
 
-  #stepTaken(place: number, local: number, event: LocalEvent, outcomes: readonly StepOutcome[]) {
+  #stepTaken(slot: number, local: number, event: LocalEvent, outcomes: readonly StepOutcome[]) {
     if (this.#parts.histories) {
       for (const [index, { number }] of outcomes.entries()) {
-        this.#origins[number] = { place, local, event, index }
+        this.#origins[number] = { slot, local, event, index }
       }
     }
-    this.#whenKnown(() => this.#compareSteps(place, local, event, outcomes))
+    this.#whenKnown(() => this.#compareSteps(slot, local, event, outcomes))
   }
 
   #compareSteps(
-    place: number,
+    slot: number,
     local: number,
     event: LocalEvent,
     outcomes: readonly StepOutcome[],
@@ -84,11 +84,11 @@ export class SymmetryCheck<N extends AnyNode> {
     if (this.#checking) return
     this.#checking = true
     for (const permutation of this.#group.permutations) {
-      const to = permutation.places[place] as number
+      const to = permutation.slots[slot] as number
       const node = this.#parts.nodes[to] as ExploredNode<N>
-      const images = node.step(permutation.local(place, local), permutation.event(event))
-      const difference = this.#difference(permutation, place, event, outcomes, images)
-      if (difference) this.#refuse(permutation, place, event, difference)
+      const images = node.step(permutation.local(slot, local), permutation.event(event))
+      const difference = this.#difference(permutation, slot, event, outcomes, images)
+      if (difference) this.#refuse(permutation, slot, event, difference)
     }
     this.#checking = false
   }
@@ -96,12 +96,12 @@ export class SymmetryCheck<N extends AnyNode> {
   /** Describes how the outcomes of a step differ from those of its image; undefined if they do not. */
   #difference(
     permutation: Permutation<N>,
-    place: number,
+    slot: number,
     event: LocalEvent,
     outcomes: readonly StepOutcome[],
     images: readonly StepOutcome[],
   ): string | undefined {
-    if (images.length !== outcomes.length) return 'in how many ways they can go'
+    if (images.length !== outcomes.length) return 'in their number of outcomes'
     for (const [i, outcome] of outcomes.entries()) {
       const image = images[i] as StepOutcome
       if ((outcome.thrown === undefined) !== (image.thrown === undefined)) return 'in what throws'
@@ -113,31 +113,29 @@ export class SymmetryCheck<N extends AnyNode> {
       ) {
         return 'in what is sent'
       }
-      const next = permutation.local(place, outcome.next)
+      const next = permutation.local(slot, outcome.next)
       if (next !== image.next) {
-        const node = this.#parts.nodes[permutation.places[place] as number] as ExploredNode<N>
+        const node = this.#parts.nodes[permutation.slots[slot] as number] as ExploredNode<N>
         return `in ${this.#differing(node, next, image.next).join(', ')}`
       }
       const envelope = kindOf(event) === 'deliver' ? argumentOf(event) : absent
       if (
-        this.#observed(place, envelope, outcome) !==
+        this.#observed(slot, envelope, outcome) !==
         this.#observed(
-          permutation.places[place] as number,
+          permutation.slots[slot] as number,
           envelope === absent ? absent : permutation.envelope(envelope),
           image,
         )
       ) {
-        return 'in what the history takes note of'
+        return 'in what the history records'
       }
     }
     return undefined
   }
 
-  #observed(place: number, envelope: number, outcome: StepOutcome): boolean {
+  #observed(slot: number, envelope: number, outcome: StepOutcome): boolean {
     const { histories, nodes } = this.#parts
-    return (
-      histories?.leavesTrace((nodes[place] as ExploredNode<N>).self, envelope, outcome) ?? false
-    )
+    return histories?.leavesTrace((nodes[slot] as ExploredNode<N>).self, envelope, outcome) ?? false
   }
 
   /** The names of the fields in which two states of a node differ: the protocol's, and the host's. */
@@ -157,37 +155,32 @@ export class SymmetryCheck<N extends AnyNode> {
   #compareHistories(history: number, outcome: StepOutcome, next: number): void {
     if (this.#checking) return
     this.#checking = true
-    const { place, local, event, index } = this.#origins[outcome.number] as Origin
+    const { slot, local, event, index } = this.#origins[outcome.number] as Origin
     const { nodes, histories } = this.#parts
     for (const permutation of this.#group.permutations) {
-      const node = nodes[permutation.places[place] as number] as ExploredNode<N>
+      const node = nodes[permutation.slots[slot] as number] as ExploredNode<N>
       const imageEvent = permutation.event(event)
-      const images = node.step(permutation.local(place, local), imageEvent)
+      const images = node.step(permutation.local(slot, local), imageEvent)
       const envelope = kindOf(event) === 'deliver' ? argumentOf(imageEvent) : absent
       const image = images[index] as StepOutcome
       const found = histories?.after(permutation.history(history), node.self, envelope, image)
       if (found !== permutation.history(next)) {
-        this.#refuse(permutation, place, event, 'in the history')
+        this.#refuse(permutation, slot, event, 'in the history')
       }
     }
     this.#checking = false
   }
 
-  #refuse(
-    permutation: Permutation<N>,
-    place: number,
-    event: LocalEvent,
-    difference: string,
-  ): never {
+  #refuse(permutation: Permutation<N>, slot: number, event: LocalEvent, difference: string): never {
     const moved = permutation.renaming.flatMap((image, node) => (image === node ? [] : [node]))
-    const one = this.#describe(place, event)
-    const other = this.#describe(permutation.places[place] as number, permutation.event(event))
-    const message = `symmetry: nodes ${moved.join(', ')} are not interchangeable: "${one}" and "${other}", alike but for the nodes' numbers, differ ${difference}`
+    const one = this.#describe(slot, event)
+    const other = this.#describe(permutation.slots[slot] as number, permutation.event(event))
+    const message = `symmetry: nodes ${moved.join(', ')} are not interchangeable: "${one}" and "${other}", which are the same up to node ids, differ ${difference}`
     return this.#group.refuse(new UnsoundReduction(message))
   }
 
-  #describe(place: number, event: LocalEvent): string {
-    return describeStep(this.#stepOf((this.#parts.nodes[place] as ExploredNode<N>).self, event))
+  #describe(slot: number, event: LocalEvent): string {
+    return describeStep(this.#stepOf((this.#parts.nodes[slot] as ExploredNode<N>).self, event))
   }
 
   #stepOf(node: NodeId, event: LocalEvent): Step {

@@ -215,7 +215,7 @@ describe('nodes that are not interchangeable are refused, with the step that sho
         constraint: (nodes: ReadonlyMap<number, AnyNode>) =>
           (nodes.get(0) as unknown as Vote).votedFor === undefined,
       } as unknown as ExploreOptions,
-      /^symmetry: the constraint tells interchangeable nodes apart$/,
+      /^symmetry: the state constraint distinguishes interchangeable nodes$/,
     ],
     [
       'a history that cannot be renamed',
@@ -225,7 +225,7 @@ describe('nodes that are not interchangeable are refused, with the step that sho
         bounds: { timeouts: 1 },
         history: elected(false),
       } as unknown as ExploreOptions,
-      /^symmetry: this history does not say how to rename nodes$/,
+      /^symmetry: the history variable does not define how to rename nodes$/,
     ],
     [
       'too many',

@@ -40,17 +40,19 @@ export class Symmetry<N extends AnyNode> implements PermutationGroup<N> {
     const count = parts.world.nodes.length
     const nodes = option === 'nodes' ? parts.world.nodes : option
     checkNodes(nodes, count)
-    if (parts.liars.anyHearsAtOnce) {
-      throw new UnsoundReduction('symmetry: not together with liars that hear at once')
+    if (parts.byzantine.anyHearsAtOnce) {
+      throw new UnsoundReduction(
+        'symmetry: cannot be combined with Byzantine nodes that receive at once',
+      )
     }
     this.#layout = parts.layout
     const found: Permutation<N>[] = []
     for (const renaming of renamingsOf(nodes, count)) {
-      const places = parts.twins.renamedPlaces(renaming)
+      const slots = parts.twins.renamedSlots(renaming)
       const commands = renamedCommands(parts, renaming)
-      if (!places || !commands || renaming.every((image, node) => image === node)) continue
-      if (!parts.liars.keptBy(renaming)) continue
-      found.push(new Permutation(parts, renaming, places, commands))
+      if (!slots || !commands || renaming.every((image, node) => image === node)) continue
+      if (!parts.byzantine.keptBy(renaming)) continue
+      found.push(new Permutation(parts, renaming, slots, commands))
     }
     this.permutations = found
     this.#check = new SymmetryCheck(parts, this)
@@ -106,8 +108,8 @@ export class Symmetry<N extends AnyNode> implements PermutationGroup<N> {
     const { sources } = permutation
     let order = 0
     for (let i = 0; i < sources.length; i += 1) {
-      const place = sources[i] as number
-      image[i] = permutation.local(place, words[start + place] as number)
+      const slot = sources[i] as number
+      image[i] = permutation.local(slot, words[start + slot] as number)
       if (order === 0) order = (image[i] as number) - (least[i] as number)
       if (order > 0) return false
     }
@@ -152,8 +154,8 @@ function renamedCommands<N extends AnyNode>(
     const wanted = commandType.rename(command, renaming)
     const to = node === undefined ? undefined : renaming[node]
     const image = commands.findIndex(
-      (other, place) =>
-        !images.includes(place) &&
+      (other, index) =>
+        !images.includes(index) &&
         other.node === to &&
         (other.copy ?? 'first') === copy &&
         commandType.equal(other.command, wanted),

@@ -11,19 +11,19 @@ export class IntList {
     return this.#chunks.length * chunkLength * 4
   }
 
-  at(place: number): number {
-    return (this.#chunks[place >>> chunkBits] as Int32Array)[place & (chunkLength - 1)] as number
+  at(index: number): number {
+    return (this.#chunks[index >>> chunkBits] as Int32Array)[index & (chunkLength - 1)] as number
   }
 
-  set(place: number, value: number): void {
-    ;(this.#chunks[place >>> chunkBits] as Int32Array)[place & (chunkLength - 1)] = value
+  set(index: number, value: number): void {
+    ;(this.#chunks[index >>> chunkBits] as Int32Array)[index & (chunkLength - 1)] = value
   }
 
   push(value: number): void {
-    const place = this.length & (chunkLength - 1)
-    if (place === 0) this.#chunks.push(new Int32Array(chunkLength))
+    const index = this.length & (chunkLength - 1)
+    if (index === 0) this.#chunks.push(new Int32Array(chunkLength))
     const last = this.#chunks[this.#chunks.length - 1] as Int32Array
-    last[place] = value
+    last[index] = value
     this.length += 1
   }
 }

@@ -14,9 +14,9 @@ export interface StateStore {
   /** Returns the id of the vector of this length that was written at `end`. */
   enter(length: number): number
   /** The array that holds the vector with this id. Read it before the next vector is added. */
-  wordsOf(place: number): Int32Array
+  wordsOf(id: number): Int32Array
   /** The offset of the vector in its array. */
-  start(place: number): number
+  start(id: number): number
   /** Just after the vector's last word. */
-  stop(place: number): number
+  stop(id: number): number
 }

@@ -2,36 +2,34 @@ import fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { VectorTable } from './vector-table.ts'
 
-function enter(table: VectorTable, vector: readonly number[]): { place: number; added: boolean } {
+function enter(table: VectorTable, vector: readonly number[]): { id: number; added: boolean } {
   table.reserve(vector.length).set(vector, table.end)
-  const place = table.enter(vector.length)
-  return { place, added: table.added }
+  const id = table.enter(vector.length)
+  return { id, added: table.added }
 }
 
-function contentOf(table: VectorTable, place: number): number[] {
-  return [...table.wordsOf(place).subarray(table.start(place), table.stop(place))]
+function contentOf(table: VectorTable, id: number): number[] {
+  return [...table.wordsOf(id).subarray(table.start(id), table.stop(id))]
 }
 
 const word = fc.oneof(fc.integer({ min: 0, max: 3 }), fc.integer())
 
-test('equal vectors have one place, others each their own, in the order of their coming', () => {
+test('equal vectors have one id, others each their own, in the order of their coming', () => {
   fc.assert(
     fc.property(fc.array(fc.array(word, { maxLength: 5 }), { maxLength: 60 }), (vectors) => {
       const table = new VectorTable()
-      const places = new Map<string, number>()
+      const ids = new Map<string, number>()
       for (const vector of vectors) {
-        const known = places.get(String(vector))
-        const { place, added } = enter(table, vector)
-        expect({ place, added }).toEqual({
-          place: known ?? places.size,
+        const known = ids.get(String(vector))
+        const { id, added } = enter(table, vector)
+        expect({ id, added }).toEqual({
+          id: known ?? ids.size,
           added: known === undefined,
         })
-        places.set(String(vector), place)
-        expect([...table.wordsOf(place).subarray(table.start(place), table.stop(place))]).toEqual(
-          vector,
-        )
+        ids.set(String(vector), id)
+        expect([...table.wordsOf(id).subarray(table.start(id), table.stop(id))]).toEqual(vector)
       }
-      expect(table.count).toBe(places.size)
+      expect(table.count).toBe(ids.size)
     }),
   )
 })
@@ -46,16 +44,16 @@ test('a table that has grown many times over still knows all', () => {
     ...[1, 2, 3, 4].slice(i % 5),
   ])
   const asExpected = (added: boolean): boolean =>
-    vectors.every((vector, place) => {
+    vectors.every((vector, id) => {
       const entered = enter(table, vector)
-      return entered.place === place && entered.added === added
+      return entered.id === id && entered.added === added
     })
   expect(asExpected(true)).toBe(true)
   expect(asExpected(false)).toBe(true)
-  for (const place of [0, 1, 100_000, vectors.length - 1])
-    expect(contentOf(table, place)).toEqual(vectors[place])
-  vectors.forEach((vector, place) => {
-    if (table.stop(place) - table.start(place) !== vector.length) expect.unreachable()
+  for (const id of [0, 1, 100_000, vectors.length - 1])
+    expect(contentOf(table, id)).toEqual(vectors[id])
+  vectors.forEach((vector, id) => {
+    if (table.stop(id) - table.start(id) !== vector.length) expect.unreachable()
   })
 })
 

@@ -48,24 +48,24 @@ export class VectorTable implements StateStore {
     return this.#last
   }
 
-  wordsOf(place: number): Int32Array {
-    return this.#chunks[(this.#starts[place] as number) >>> chunkBits] as Int32Array
+  wordsOf(id: number): Int32Array {
+    return this.#chunks[(this.#starts[id] as number) >>> chunkBits] as Int32Array
   }
 
-  start(place: number): number {
-    return (this.#starts[place] as number) & (chunkWords - 1)
+  start(id: number): number {
+    return (this.#starts[id] as number) & (chunkWords - 1)
   }
 
-  stop(place: number): number {
-    const chunk = (this.#starts[place] as number) >>> chunkBits
-    if (place + 1 === this.count) return this.#endOf(chunk)
-    const next = this.#starts[place + 1] as number
+  stop(id: number): number {
+    const chunk = (this.#starts[id] as number) >>> chunkBits
+    if (id + 1 === this.count) return this.#endOf(chunk)
+    const next = this.#starts[id + 1] as number
     return next >>> chunkBits === chunk ? next & (chunkWords - 1) : this.#endOf(chunk)
   }
 
   /** A word of the vector with this id. */
-  word(place: number, index: number): number {
-    return this.wordsOf(place)[this.start(place) + index] as number
+  word(id: number, index: number): number {
+    return this.wordsOf(id)[this.start(id) + index] as number
   }
 
   enter(length: number): number {
@@ -74,11 +74,11 @@ export class VectorTable implements StateStore {
     const mask = slots.length - 1
     let slot = (hash << 1) & mask
     for (;;) {
-      const place = (slots[slot + 1] as number) - 1
-      if (place < 0) break
-      if (slots[slot] === hash && this.#equalsEnd(place, length)) {
+      const id = (slots[slot + 1] as number) - 1
+      if (id < 0) break
+      if (slots[slot] === hash && this.#equalsEnd(id, length)) {
         this.added = false
-        return place
+        return id
       }
       slot = (slot + 2) & mask
     }
@@ -150,10 +150,10 @@ export class VectorTable implements StateStore {
     return finish(hash)
   }
 
-  #equalsEnd(place: number, length: number): boolean {
-    const start = this.start(place)
-    if (this.stop(place) - start !== length) return false
-    const known = this.wordsOf(place)
+  #equalsEnd(id: number, length: number): boolean {
+    const start = this.start(id)
+    if (this.stop(id) - start !== length) return false
+    const known = this.wordsOf(id)
     const words = this.#last
     const { end } = this
     for (let i = 0; i < length; i += 1) if (known[start + i] !== words[end + i]) return false
@@ -161,19 +161,19 @@ export class VectorTable implements StateStore {
   }
 
   #append(hash: number, slot: number, length: number): number {
-    const place = this.count
-    if (place === this.#starts.length) {
-      const starts = new Uint32Array(place * 2)
+    const id = this.count
+    if (id === this.#starts.length) {
+      const starts = new Uint32Array(id * 2)
       starts.set(this.#starts)
       this.#starts = starts
     }
-    this.#starts[place] = this.#lastBegin + this.end
+    this.#starts[id] = this.#lastBegin + this.end
     this.#slots[slot] = hash
-    this.#slots[slot + 1] = place + 1
+    this.#slots[slot + 1] = id + 1
     this.count += 1
     this.end += length
     if (this.count > this.#maxVectors) this.#growSlots()
-    return place
+    return id
   }
 
   #growSlots(): void {

@@ -19,7 +19,7 @@ export function randomWorld(seed: number, traits: { readonly symmetric?: boolean
   // What goes round for ever must not pile anything up.
   const forwards = oneIn(4)
   const network = oneIn(6) ? 'set' : 'multiset'
-  const goesRound = forwards || network === 'set'
+  const isCyclic = forwards || network === 'set'
   const commands = Array.from({ length: draw(traits.symmetric ? 2 : 3) }, () => {
     const command = { kind: 'go' }
     return traits.symmetric || oneIn(2) ? { command } : { command, node: draw(nodes) }
@@ -36,10 +36,10 @@ export function randomWorld(seed: number, traits: { readonly symmetric?: boolean
       losses: [0, 0, 0, 1, Number.POSITIVE_INFINITY][draw(5)] ?? 0,
       duplications: oneIn(6) ? 1 : 0,
     },
-    disk: oneIn(3) && !goesRound ? 'asynchronous' : 'instant',
+    disk: oneIn(3) && !isCyclic ? 'asynchronous' : 'instant',
     ignored: oneIn(3) ? 'consumed' : 'kept',
     network,
-    ...(oneIn(2) && !goesRound ? { history: everythingSaid } : {}),
+    ...(oneIn(2) && !isCyclic ? { history: everythingSaid } : {}),
     ...(oneIn(8) && !traits.symmetric ? { twins: [{ node: 0, second: [1] }] } : {}),
   } satisfies Omit<ExploreOptions, 'history'>
   return world as ExploreOptions

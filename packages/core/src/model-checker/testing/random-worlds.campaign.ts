@@ -190,15 +190,15 @@ function factorial(count: number): number {
 function statesWithout(exploration: Exploration<AnyNode>): number {
   const { setting, space } = exploration.graph()
   const states = Array.from({ length: space.states.count }, (_, state) => state)
-  const followers = states.map((state) => {
+  const successors = states.map((state) => {
     const found: number[] = []
     space.expand(state, { reached: (next) => found.push(next), threw: () => {} })
     return found
   })
   const hopeful = states.map((state) => {
     const live = new Map<NodeId, AnyNode>()
-    for (const [place, node] of setting.nodes.entries()) {
-      const fields = node.node(space.local(state, place))
+    for (const [index, node] of setting.nodes.entries()) {
+      const fields = node.node(space.local(state, index))
       if (fields && !setting.twins.isTwin(node.self)) live.set(node.self, fields)
     }
     return isCalm(live)
@@ -206,7 +206,7 @@ function statesWithout(exploration: Exploration<AnyNode>): number {
   for (let moved = true; moved; ) {
     moved = false
     for (const state of states) {
-      if (hopeful[state] || !followers[state]?.some((next) => hopeful[next])) continue
+      if (hopeful[state] || !successors[state]?.some((next) => hopeful[next])) continue
       hopeful[state] = true
       moved = true
     }

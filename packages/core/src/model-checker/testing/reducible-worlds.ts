@@ -12,10 +12,10 @@ const anyTime = Number.POSITIVE_INFINITY
 export const vote = { nodeClass: Vote, invariants: [] }
 export const decisions = finalOutputsHistory({
   shape: 'decision',
-  liars: new Set(),
+  byzantine: new Set(),
   asked: undefined,
 }) as HistoryVariable<unknown>
-const commits = finalOutputsHistory({ shape: 'log', liars: new Set(), asked: undefined })
+const commits = finalOutputsHistory({ shape: 'log', byzantine: new Set(), asked: undefined })
 export const asked = (...nodes: readonly number[]) =>
   nodes.map((node) => ({ node, command: { kind: 'stand' } }))
 export const proposes = (node: number, value = node) => ({

@@ -35,11 +35,11 @@ export function stateTexts<N extends AnyNode>(
     nodeClass.state.write(writer, fields)
     return toHex(writer.finish())
   }
-  const envelopeText = (place: number, renaming: readonly number[]): string => {
+  const envelopeText = (index: number, renaming: readonly number[]): string => {
     const { envelopes } = world
-    const from = renaming[envelopes.from(place)]
-    const to = renaming[envelopes.to(place)]
-    const message = messageType.rename(envelopes.message(place), renaming)
+    const from = renaming[envelopes.from(index)]
+    const to = renaming[envelopes.to(index)]
+    const message = messageType.rename(envelopes.message(index), renaming)
     return `${from}>${to} ${toHex(encode(messageType, message))}`
   }
   const nodeText = (node: ExploredNode<N>, local: number, renaming: readonly number[]): string => {
@@ -49,29 +49,29 @@ export function stateTexts<N extends AnyNode>(
       fields: fields ? fieldsText(fields, renaming) : 'down',
       disk: fieldsText(disk, renaming),
       application: toHex(application.base) + application.commands.map(toHex).join(),
-      unsynced: state.unsynced.map((place) =>
-        toHex(encode(recordType, recordType.rename(world.record(place), renaming))),
+      unsynced: state.unsynced.map((index) =>
+        toHex(encode(recordType, recordType.rename(world.record(index), renaming))),
       ),
       outbox: state.outbox
-        .map(({ kind, place, behind }) => {
-          const reply = () => JSON.stringify(world.replies.at(place))
-          return `${kind} ${kind === 'message' ? envelopeText(place, renaming) : reply()} ${behind}`
+        .map(({ kind, place: index, behind }) => {
+          const reply = () => JSON.stringify(world.replies.at(index))
+          return `${kind} ${kind === 'message' ? envelopeText(index, renaming) : reply()} ${behind}`
         })
         .sort(),
     })
   }
   return (state, renaming = themselves) => {
     const own: string[] = []
-    for (const [place, node] of nodes.entries()) {
-      own[renaming[place] as number] = nodeText(node, space.local(state, place), renaming)
+    for (const [index, node] of nodes.entries()) {
+      own[renaming[index] as number] = nodeText(node, space.local(state, index), renaming)
     }
-    const inFlight = space.inFlight(state).map((place) => envelopeText(place, renaming))
+    const inFlight = space.inFlight(state).map((index) => envelopeText(index, renaming))
     const start = space.states.start(state)
     const words = space.states.wordsOf(state)
     const used = words.slice(start + layout.budgetWords, start + layout.commandWord)
     const bits = commands.length > 0 ? (words[start + layout.commandWord] as number) : 0
-    const put = commands.flatMap(({ command, node }, place) => {
-      if ((bits & (1 << place)) === 0) return []
+    const put = commands.flatMap(({ command, node }, index) => {
+      if ((bits & (1 << index)) === 0) return []
       const text = toHex(encode(commandType, commandType.rename(command, renaming)))
       return [`${node === undefined ? 'anybody' : renaming[node]} ${text}`]
     })

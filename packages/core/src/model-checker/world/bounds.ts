@@ -6,11 +6,13 @@
 export interface Bounds {
   /** Timeouts, in total or per timer name. A timer that is not named never fires. */
   readonly timeouts?: number | { readonly [timer: string]: number }
+  /** Crashes of all nodes together. */
   readonly crashes?: number
   /** Restarts of crashed nodes. Default: any number. 0 makes crashes permanent. */
   readonly restarts?: number
+  /** Lost messages. */
   readonly losses?: number
-  /** Must be finite, since each adds a message to the network. */
+  /** Duplicated messages. Must be finite, since each adds a message to the network. */
   readonly duplications?: number
   /** Blocks found by all miners together. Must be finite. */
   readonly blocks?: number
@@ -58,7 +60,7 @@ export class Budgets {
     for (const name of Object.keys(timeouts)) {
       if (!timers.includes(name)) {
         throw new RangeError(
-          `bounds: '${name}' is no timer: the timers are ${timers.join(', ') || 'none'}`,
+          `bounds: '${name}' is not a timer: the timers are ${timers.join(', ') || 'none'}`,
         )
       }
     }

@@ -25,19 +25,19 @@ export class ByzantineNodes<N extends AnyNode = AnyNode> {
         throw new RangeError(`explore: an attacker ${node}: must be 0 to ${nodes - 1}`)
       }
     }
-    const liars = [...twins, ...attackers]
-    this.nodes = liars.map(({ node }) => node).sort((left, right) => left - right)
-    if (new Set(this.nodes).size < liars.length) {
-      throw new RangeError('explore: a node can be a twin or an attacker once')
+    const byzantine = [...twins, ...attackers]
+    this.nodes = byzantine.map(({ node }) => node).sort((left, right) => left - right)
+    if (new Set(this.nodes).size < byzantine.length) {
+      throw new RangeError('explore: a node is listed more than once as a twin or an attacker')
     }
     this.#attackers = attackers
     this.#hearAtOnce = new Set(
-      liars.filter(({ hears }) => hears === 'at once').map(({ node }) => node),
+      byzantine.filter(({ hears }) => hears === 'at once').map(({ node }) => node),
     )
     this.anyHearsAtOnce = this.#hearAtOnce.size > 0
   }
 
-  isLiar(node: NodeId): boolean {
+  includes(node: NodeId): boolean {
     return this.nodes.includes(node)
   }
 
@@ -53,5 +53,10 @@ export class ByzantineNodes<N extends AnyNode = AnyNode> {
   /** Whether a renaming fixes every attacker. No other node is interchangeable with one. */
   keptBy(renaming: readonly NodeId[]): boolean {
     return this.#attackers.every(({ node }) => renaming[node] === node)
+  }
+
+  /** @deprecated Use `includes`. */
+  isLiar(node: NodeId): boolean {
+    return this.includes(node)
   }
 }

@@ -21,7 +21,7 @@ test('what nodes have said to be final is the same in every order, or broken in 
       applied: fc.boolean(),
     }),
   )
-  const said = finalOutputsHistory({ shape: 'log', liars: new Set(), asked: new Set(['01']) })
+  const said = finalOutputsHistory({ shape: 'log', byzantine: new Set(), asked: new Set(['01']) })
   let same = 0
   let broken = 0
   fc.assert(

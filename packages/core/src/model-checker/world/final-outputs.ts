@@ -6,14 +6,14 @@ import { mix, mixText } from '../../model/schema/index.ts'
 import type { HistoryVariable } from './history.ts'
 
 /** The first final output at each index. A decision has index 0, and a log entry has its log index. */
-interface Said {
-  readonly first: readonly (Words | undefined)[]
+interface FinalOutputs {
+  readonly first: readonly (FinalOutput | undefined)[]
   /** The first violation among the outputs. */
   readonly fault: Fault | undefined
 }
 
 /** The output at one index. */
-interface Words {
+interface FinalOutput {
   /** Equal for equivalent outputs. */
   readonly key: string
   /** The same for display, with long values truncated. */
@@ -31,10 +31,10 @@ interface Fault {
 }
 
 /** Which outputs to check, and what they may contain. */
-export interface Watched {
+export interface FinalOutputOptions {
   readonly shape: 'decision' | 'log'
   /** Byzantine nodes, whose outputs are ignored. */
-  readonly liars: ReadonlySet<NodeId>
+  readonly byzantine: ReadonlySet<NodeId>
   /** The keys of what clients submitted (see `requestKey`). Undefined if other values may become final too. */
   readonly asked: Pick<ReadonlySet<string>, 'has'> | undefined
 }
@@ -43,7 +43,7 @@ export interface Watched {
  * A key for a proposed value or a request. A request's key includes its client, because no one else may have
  * made it.
  */
-export function askedFor(value: Uint8Array, request?: RequestId): string {
+export function requestKey(value: Uint8Array, request?: RequestId): string {
   const digits = toHex(value)
   return request ? `${digits} of ${request.client}, ${request.sequence}` : digits
 }
@@ -53,8 +53,8 @@ export function askedFor(value: Uint8Array, request?: RequestId): string {
  * crashed. It checks that no two outputs differ at one index, that every value was submitted by a client, and
  * that no request runs twice. It does not record which node was first, so that fewer states differ.
  */
-export function finalOutputsHistory(watched: Watched): HistoryVariable<Said> {
-  const { shape, liars, asked } = watched
+export function finalOutputsHistory(options: FinalOutputOptions): HistoryVariable<FinalOutputs> {
+  const { shape, byzantine, asked } = options
   const lasting = shape === 'decision' ? 'decisions last' : 'committed entries last'
   const properties = [
     lasting,
@@ -63,19 +63,19 @@ export function finalOutputsHistory(watched: Watched): HistoryVariable<Said> {
   ]
   return {
     initial: { first: [], fault: undefined },
-    observes: ({ node, outputs }) => !liars.has(node) && outputs.some(isFinal),
-    after: (said, { node, outputs }) =>
-      outputs.filter(isFinal).reduce((so, output) => {
-        const { place, words } = wordsOf(output)
-        return noted(so, asked, lasting, node, place, words)
-      }, said),
+    observes: ({ node, outputs }) => !byzantine.has(node) && outputs.some(isFinal),
+    after: (history, { node, outputs }) =>
+      outputs.filter(isFinal).reduce((soFar, output) => {
+        const { index, entry } = finalOutputOf(output)
+        return withOutput(soFar, asked, lasting, node, index, entry)
+      }, history),
     identity: {
       hash: ({ first, fault }) =>
-        first.reduce((hash, words) => mixText(hash, words?.key ?? ''), mix(0, fault ? 1 : 0)),
+        first.reduce((hash, entry) => mixText(hash, entry?.key ?? ''), mix(0, fault ? 1 : 0)),
       equal: (left, right) =>
         left.fault?.property === right.fault?.property &&
         left.first.length === right.first.length &&
-        left.first.every((words, place) => words?.key === right.first[place]?.key),
+        left.first.every((entry, index) => entry?.key === right.first[index]?.key),
     },
     unordered: true,
     // Only a violation names a node.
@@ -96,49 +96,49 @@ type Final = Extract<Output, { readonly kind: 'decided' | 'committed' }>
 const isFinal = (output: Output): output is Final =>
   output.kind === 'decided' || output.kind === 'committed'
 
-function noted(
-  said: Said,
-  asked: Watched['asked'],
+function withOutput(
+  history: FinalOutputs,
+  asked: FinalOutputOptions['asked'],
   lasting: string,
   node: NodeId,
-  place: number,
-  words: Words,
-): Said {
-  if (said.fault) return said
-  const { text, value, ran } = words
-  const known = said.first[place]
-  if (known?.key === words.key) return said
-  const fault = (property: string, why: string): Said => ({
-    ...said,
+  index: number,
+  entry: FinalOutput,
+): FinalOutputs {
+  if (history.fault) return history
+  const { text, value, ran } = entry
+  const known = history.first[index]
+  if (known?.key === entry.key) return history
+  const fault = (property: string, why: string): FinalOutputs => ({
+    ...history,
     fault: { property, node, message: `node ${node} has ${text}, ${why}` },
   })
   if (asked && value !== undefined && !asked.has(value)) {
-    return fault('validity', 'for which no client has asked')
+    return fault('validity', 'which no client submitted')
   }
   if (known) return fault(lasting, `but an earlier output was: ${known.text}`)
-  const earlier = said.first.find((other) => other?.ran !== undefined && other.ran === ran)
+  const earlier = history.first.find((other) => other?.ran !== undefined && other.ran === ran)
   if (earlier) return fault('exactly once', `but an earlier output was: ${earlier.text}`)
-  const length = Math.max(said.first.length, place + 1)
-  const first = Array.from({ length }, (_, at) => (at === place ? words : said.first[at]))
-  return { ...said, first }
+  const length = Math.max(history.first.length, index + 1)
+  const first = Array.from({ length }, (_, at) => (at === index ? entry : history.first[at]))
+  return { ...history, first }
 }
 
-function wordsOf(output: Final): { readonly place: number; readonly words: Words } {
+function finalOutputOf(output: Final): { readonly index: number; readonly entry: FinalOutput } {
   if (output.kind === 'decided') {
     const text = `decided ${valueText(output.value)}`
-    const value = askedFor(output.value)
-    return { place: 0, words: { key: `decided ${value}`, text, value, ran: undefined } }
+    const value = requestKey(output.value)
+    return { index: 0, entry: { key: `decided ${value}`, text, value, ran: undefined } }
   }
   const { index, term, command, request, applied } = output
   const where = `at index ${index} in term ${term}`
   if (!request) {
-    const text = `committed an entry of its own ${where}`
-    return { place: index, words: { key: text, text, value: undefined, ran: undefined } }
+    const text = `committed an internal entry ${where}`
+    return { index, entry: { key: text, text, value: undefined, ran: undefined } }
   }
   const name = `request ${request.sequence} of client ${request.client}`
-  const what = `${applied ? 'run' : 'passed over'} ${name}`
+  const what = `${applied ? 'run' : 'skipped'} ${name}`
   const key = `${what}, ${toHex(command)}, ${where}`
   const text = `${what}, ${valueText(command)}, ${where}`
-  const value = askedFor(command, request)
-  return { place: index, words: { key, text, value, ran: applied ? name : undefined } }
+  const value = requestKey(command, request)
+  return { index, entry: { key, text, value, ran: applied ? name : undefined } }
 }

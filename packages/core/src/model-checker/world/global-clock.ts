@@ -14,7 +14,7 @@ export class GlobalClock {
   }
 
   /**
-   * Called after the node at `place` has taken a step.
+   * Called after the node at `slot` has taken a step.
    * @param locals from `start` on, the states of the nodes after that step; they are updated in place
    * @param before that node's state before the step
    */
@@ -22,11 +22,11 @@ export class GlobalClock {
     nodes: readonly ExploredNode<N>[],
     locals: { [index: number]: number },
     start: number,
-    place: number,
+    slot: number,
     before: number,
   ): void {
-    const moved = nodes[place] as ExploredNode<N>
-    const { clockMicros } = moved.stateOf(locals[start + place] as number)
+    const moved = nodes[slot] as ExploredNode<N>
+    const { clockMicros } = moved.stateOf(locals[start + slot] as number)
     if (clockMicros === moved.stateOf(before).clockMicros) return
     for (const [index, node] of nodes.entries()) {
       // Rounding down could keep a lease alive for a microsecond after it has expired.

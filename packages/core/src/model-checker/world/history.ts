@@ -114,7 +114,7 @@ export class Histories<H> {
     this.#variable = variable
     this.#world = world
     this.#table = new ValueTable(variable.identity)
-    this.#table.place(variable.initial)
+    this.#table.intern(variable.initial)
   }
 
   get always(): readonly HistoryInvariant<H>[] {
@@ -133,8 +133,8 @@ export class Histories<H> {
     return this.#table.count
   }
 
-  at(place: number): H {
-    return this.#table.at(place)
+  at(id: number): H {
+    return this.#table.at(id)
   }
 
   /**
@@ -147,7 +147,7 @@ export class Histories<H> {
     let next = known.get(history)
     if (next === undefined) {
       const observation = this.#observation(node, envelope, outcome)
-      next = this.#table.place(this.#variable.after(this.at(history), observation))
+      next = this.#table.intern(this.#variable.after(this.at(history), observation))
       known.set(history, next)
       this.onNewTransition?.(history, outcome, next)
     }
@@ -166,15 +166,15 @@ export class Histories<H> {
   renamed(history: number, renaming: Renaming): number {
     const { rename, identity } = this.#variable
     if (!rename)
-      throw new UnsoundReduction('symmetry: this history does not say how to rename nodes')
+      throw new UnsoundReduction(
+        'symmetry: the history variable does not define how to rename nodes',
+      )
     const image = rename(this.at(history), renaming)
     const inverse = renaming.map((_, node) => renaming.indexOf(node))
     if (!identity.equal(rename(image, inverse), this.at(history))) {
-      throw new UnsoundReduction(
-        'symmetry: this history is another once nodes are renamed and back again',
-      )
+      throw new UnsoundReduction('symmetry: renaming the nodes and back changes the history')
     }
-    return this.#table.place(image)
+    return this.#table.intern(image)
   }
 
   #transitions(node: NodeId, envelope: number, outcome: StepOutcome): Map<number, number> | null {
@@ -192,18 +192,18 @@ export class Histories<H> {
       node,
       received: envelope < 0 ? undefined : this.#envelope(envelope),
       invoked,
-      sent: sent.map((place) => this.#envelope(place)),
+      sent: sent.map((id) => this.#envelope(id)),
       outputs,
       replies,
     }
   }
 
-  #envelope(place: number): Envelope {
+  #envelope(id: number): Envelope {
     const { envelopes } = this.#world
     return {
-      from: envelopes.from(place),
-      to: envelopes.to(place),
-      message: envelopes.message(place),
+      from: envelopes.from(id),
+      to: envelopes.to(id),
+      message: envelopes.message(id),
     }
   }
 }

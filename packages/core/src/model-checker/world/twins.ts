@@ -50,33 +50,43 @@ export class Twins {
   }
 
   /** The node whose copy is in a slot. */
-  nodeAt(place: number): NodeId {
-    return place < this.#nodes ? place : (this.#twins[place - this.#nodes] as Twin).node
+  nodeAt(slot: number): NodeId {
+    return slot < this.#nodes ? slot : (this.#twins[slot - this.#nodes] as Twin).node
   }
 
   /** The slot of the copy of `node` that `other` communicates with. */
-  placeFor(node: NodeId, other: NodeId): number {
+  slotFor(node: NodeId, other: NodeId): number {
     const index = this.#twins.findIndex((twin) => twin.node === node)
     const sees = this.#twins[index]?.second.includes(other)
     return sees ? this.#nodes + index : node
   }
 
   /** Maps each slot to its image under a renaming. Undefined if the renaming does not preserve the twins. */
-  renamedPlaces(renaming: Renaming): number[] | undefined {
-    const places = [...renaming]
+  renamedSlots(renaming: Renaming): number[] | undefined {
+    const slots = [...renaming]
     for (const { node, second } of this.#twins) {
       const index = this.#twins.findIndex((twin) => twin.node === renaming[node])
       const seen = this.#twins[index]?.second
       if (seen?.length !== second.length) return undefined
       if (!second.every((other) => seen.includes(renaming[other] as NodeId))) return undefined
-      places.push(this.#nodes + index)
+      slots.push(this.#nodes + index)
     }
-    return places
+    return slots
   }
 
   /** The slot of a node's second copy, or the node's own slot if it has none. */
   secondOf(node: NodeId): number {
     const index = this.#twins.findIndex((twin) => twin.node === node)
     return index < 0 ? node : this.#nodes + index
+  }
+
+  /** @deprecated Use `slotFor`. */
+  placeFor(node: NodeId, other: NodeId): number {
+    return this.slotFor(node, other)
+  }
+
+  /** @deprecated Use `renamedSlots`. */
+  renamedPlaces(renaming: Renaming): number[] | undefined {
+    return this.renamedSlots(renaming)
   }
 }

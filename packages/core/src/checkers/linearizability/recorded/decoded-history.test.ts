@@ -42,7 +42,7 @@ const forms: readonly { readonly rows: (found: number | null) => Row[]; text: ty
   },
 ]
 
-/** A name of several words in one of the usual spellings. */
+/** A name of several words in one of the common spellings. */
 function spellings(...names: string[]): fc.Arbitrary<string> {
   const capital = (word: string) => word.charAt(0).toUpperCase() + word.slice(1)
   return fc.constantFrom(...names).chain((name) => {
@@ -62,9 +62,9 @@ describe('a field that no built-in model knows', () => {
       fc.stringMatching(/^zz[a-z]{1,8}$/),
     )
     fc.assert(
-      fc.property(form, name, value, fc.nat(), ({ rows, text }, field, content, place) => {
+      fc.property(form, name, value, fc.nat(), ({ rows, text }, field, content, index) => {
         const all = rows(1)
-        const row = place % all.length
+        const row = index % all.length
         const history = text(all.with(row, { ...all[row], [field]: content }))
         expect(() => verdict(history)).toThrow(
           new RegExp(`^line ${row + 1}: .* the field "${field}" .*custom model`),
@@ -239,7 +239,7 @@ describe('input that could be misread', () => {
       'line 1: the write has 1; expected a key in front',
     ],
     [`${whole('"return":2')}\n{"Kind":false,"Id":0,"Value":{"Op":0}}`, 'use one form in a file'],
-    ['/* run 7 */\n{"process":0}', 'this is no history: line 1 begins with "/* run 7 */"'],
+    ['/* run 7 */\n{"process":0}', 'this is not a history: line 1 begins with "/* run 7 */"'],
   ])('is refused: %s', (text, message) => {
     expect(() => verdict(text)).toThrow(message)
   })

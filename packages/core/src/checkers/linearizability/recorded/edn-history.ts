@@ -38,7 +38,7 @@ export function readEdnHistory(text: string): RecordedFile {
   }
   if (close !== '') {
     reader.enter(close)
-    if (reader.peek() !== '') throw reader.error('goes on after the end of the history')
+    if (reader.peek() !== '') throw reader.error('continues after the end of the history')
   }
   return { events, operations: [], isTimed: false }
 }

@@ -268,7 +268,7 @@ export class EdnReader {
     if (decimal.test(text)) return Number(text.replace(/M$/, ''))
     const [, numerator, denominator] = ratio.exec(text) ?? []
     if (numerator === undefined || denominator === undefined || BigInt(denominator) === 0n) {
-      throw this.error(`has ${shortened(text)}, which is no number`)
+      throw this.error(`has ${shortened(text)}, which is not a number`)
     }
     return reduced(BigInt(numerator), BigInt(denominator))
   }
@@ -296,7 +296,7 @@ export class EdnReader {
 export function oneDatum(text: string): Datum {
   const reader = new EdnReader(text)
   const datum = reader.read()
-  if (reader.peek() !== '') throw reader.error('goes on after the value')
+  if (reader.peek() !== '') throw reader.error('continues after the value')
   return datum
 }
 

@@ -30,6 +30,7 @@ const metadataWords = [
 const qualifiers = [
   'name|num|number|no|count|log|raft|commit|request|req|response|op|operation|event|sub|stack|target',
   'start|started|end|ended|call|return|invoke|finish|finished|sent|received',
+  // oxlint-disable-next-line vocabulary/no-retired-words -- field names in recorded histories
   'wall|mono|monotonic|unix|utc|ns|us|ms|nanos?|micros|millis|secs?|seconds',
 ].join('|')
 const metadataName = new RegExp(
@@ -49,6 +50,7 @@ export function isMetadata(name: string): boolean {
 
 /** Whether a field of an event holds the time at which the event happened. */
 export function isEventTime(name: string): boolean {
+  // oxlint-disable-next-line vocabulary/no-retired-words -- field names in recorded histories
   return /^(?:wall|event|unix)?(?:time|timestamp|ts)(?:ns|us|ms|nanos|micros|millis)?$/.test(
     plainName(name),
   )

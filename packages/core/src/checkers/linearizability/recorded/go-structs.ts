@@ -58,7 +58,7 @@ type Printed = string | { readonly [name: string]: Printed }
 class GoReader {
   private text = ''
   private line = 0
-  private place = 0
+  private offset = 0
   /** The names of the fields of the struct at each path. */
   private readonly names = new Map<string, string>()
   /** Whether all values are integers, by the result of `typeOf`. */
@@ -67,12 +67,12 @@ class GoReader {
   structsIn(text: string, line: number): { readonly line: number; readonly value: Printed }[] {
     this.text = text
     this.line = line
-    this.place = 0
+    this.offset = 0
     const structs: { readonly line: number; readonly value: Printed }[] = []
     for (;;) {
       this.skip(/[\s[\],&]*/y)
-      if (this.place === text.length) return structs
-      if (text.charAt(this.place) !== '{') throw this.error('has no struct such as {ClientId:0 …}')
+      if (this.offset === text.length) return structs
+      if (text.charAt(this.offset) !== '{') throw this.error('has no struct such as {ClientId:0 …}')
       structs.push({ line, value: this.value('', '') })
     }
   }
@@ -95,7 +95,7 @@ class GoReader {
 
   private value(name: string, path: string): Printed {
     this.skip(/&(?=\{)/y)
-    if (this.text.charAt(this.place) === '{') return this.struct(path)
+    if (this.text.charAt(this.offset) === '{') return this.struct(path)
     const value = this.skip(plainValue)
     const word = value.trim()
     const type = typeOf(name)
@@ -112,19 +112,19 @@ class GoReader {
 
   private struct(path: string): Printed {
     const fields = new Map<string, Printed>()
-    this.place++
+    this.offset++
     for (;;) {
       this.skip(/\s*/y)
-      if (this.text.charAt(this.place) === '}') break
+      if (this.text.charAt(this.offset) === '}') break
       const name = this.skip(/\w+(?=:)/y)
       if (name === '') throw this.error(this.withoutName())
       if (fields.has(name)) throw this.error(`has the field ${name} twice`)
-      this.place++
+      this.offset++
       // The `Value` of an Event is an input or an output, depending on its `Kind`.
       const isReturn = path === '' && fields.get('Kind') === 'true'
       fields.set(name, this.value(name, `${isReturn ? 'return' : path}.${name}`))
     }
-    this.place++
+    this.offset++
     const names = [...fields.keys()].join()
     const before = this.names.get(path) ?? names
     this.names.set(path, before)
@@ -137,15 +137,15 @@ class GoReader {
   }
 
   private withoutName(): string {
-    return this.place === this.text.length
-      ? 'has a struct of Go that does not end with }'
+    return this.offset === this.text.length
+      ? 'has a Go struct that does not end with }'
       : `has a Go struct without field names; ${printAdvice}`
   }
 
   private skip(pattern: RegExp): string {
-    pattern.lastIndex = this.place
+    pattern.lastIndex = this.offset
     const found = pattern.exec(this.text)?.[0] ?? ''
-    this.place += found.length
+    this.offset += found.length
     return found
   }
 

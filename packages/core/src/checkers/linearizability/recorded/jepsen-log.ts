@@ -50,7 +50,7 @@ export function readJepsenLog(text: string): RecordedFile {
   }
   if (!events.some(({ isClient }) => isClient)) {
     throw new HistoryError(
-      `no line of the log is an event of a client; expected lines such as ${JSON.stringify(example)}`,
+      `the log has no client events; expected lines such as ${JSON.stringify(example)}`,
     )
   }
   return { events, operations: [], isTimed: false }
@@ -63,7 +63,7 @@ function eventIn(content: string, line: number): RecordedEvent | undefined {
   if (process === undefined || type === undefined || f === undefined) {
     if (!nearlyEvents.some((pattern) => pattern.test(content))) return undefined
     throw new HistoryError(
-      `line ${line}: ${JSON.stringify(shortened(content))} is no event; expected a line such as ${JSON.stringify(example)}`,
+      `line ${line}: ${JSON.stringify(shortened(content))} is not an event; expected a line such as ${JSON.stringify(example)}`,
     )
   }
   const isClient = !process.startsWith(':')

@@ -79,7 +79,7 @@ export function readJsonLines(text: string): RecordedFile {
   const [porcupineEvent] = porcupineEvents
   if (porcupineEvent !== undefined && events.length + operations.length > 0) {
     throw new HistoryError(
-      `line ${porcupineEvent.line} is an Event of porcupine, which has no time, and line ${(events[0] ?? operations[0])?.line} is not: use one form in a file`,
+      `line ${porcupineEvent.line} is a porcupine Event, which has no time, and line ${(events[0] ?? operations[0])?.line} is not: use one form in a file`,
     )
   }
   for (const operation of operationsOfEvents(porcupineEvents))
@@ -96,7 +96,7 @@ function* objectsIn(text: string): Generator<JsonObject> {
   const values = looksLikeGo(text) ? goStructsIn(text) : jsonValuesIn(text)
   for (const { line, value } of values) {
     if (typeof value !== 'object' || value === null || Array.isArray(value)) {
-      throw new HistoryError(`line ${line} is no object; expected ${event} or ${whole}`)
+      throw new HistoryError(`line ${line} is not an object; expected ${event} or ${whole}`)
     }
     yield { line, fields: withPlainNames(value as Fields, line), written: value as Fields }
   }
@@ -204,7 +204,7 @@ function wholeOperation(fields: Fields, others: readonly Field[], line: number):
   }
 }
 
-/** An operation without a `return` stays open, which is wrong if another field says when it ended. */
+/** An operation without a `return` stays pending, which is wrong if another field says when it ended. */
 function refuseOtherReturnTime(others: readonly Field[], line: number): void {
   const [name] = others.find(([one, value]) => value !== null && mayBeReturnTime(one)) ?? []
   if (name === undefined) return

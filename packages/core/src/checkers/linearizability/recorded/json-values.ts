@@ -34,23 +34,23 @@ const otherSpace = /("[^"\\]*(?:\\.[^"\\]*)*")|[^\S\t\n\r ]|\ufeff/gs
  * @throws HistoryError that names the line
  */
 export function* jsonValuesIn(text: string): Generator<JsonValue> {
-  let place = skipped(text, 0)
-  const isArray = text.charAt(place) === '['
-  if (isArray) place = skipped(text, place + 1)
+  let offset = skipped(text, 0)
+  const isArray = text.charAt(offset) === '['
+  if (isArray) offset = skipped(text, offset + 1)
   const lines = new Lines(text)
-  for (; place < text.length; place = skipped(text, place)) {
-    if (isArray && text.charAt(place) === ']') {
-      const rest = skipped(text, place + 1)
+  for (; offset < text.length; offset = skipped(text, offset)) {
+    if (isArray && text.charAt(offset) === ']') {
+      const rest = skipped(text, offset + 1)
       if (rest === text.length) return
-      throw new HistoryError(`line ${lines.at(rest)} goes on after the end of the history`)
+      throw new HistoryError(`line ${lines.at(rest)} continues after the end of the history`)
     }
-    const line = lines.at(place)
-    const { value, end } = valueAt(text, place, line)
-    const repeated = repeatedKey(text.slice(place, end), value)
+    const line = lines.at(offset)
+    const { value, end } = valueAt(text, offset, line)
+    const repeated = repeatedKey(text.slice(offset, end), value)
     if (repeated !== undefined)
       throw new HistoryError(`line ${line} has the field ${repeated} twice`)
     yield { line, value }
-    place = end
+    offset = end
   }
   if (isArray) {
     throw new HistoryError(`line ${lines.at(text.length)} ends before the history does, with ]`)
@@ -75,10 +75,10 @@ class Lines {
   }
 
   /** The line number at an offset. Offsets must not decrease. */
-  at(place: number): number {
+  at(offset: number): number {
     for (
       ;
-      this.next >= 0 && this.next < place;
+      this.next >= 0 && this.next < offset;
       this.next = this.text.indexOf('\n', this.next + 1)
     ) {
       this.line++
@@ -89,16 +89,16 @@ class Lines {
 
 function valueAt(
   text: string,
-  place: number,
+  offset: number,
   line: number,
 ): { readonly value: unknown; readonly end: number } {
-  const newline = text.indexOf('\n', place)
+  const newline = text.indexOf('\n', offset)
   const endOfLine = newline < 0 ? text.length : newline
   // Fast path for the common case of one object per line.
-  const whole = parsedOrError(text.slice(place, endOfLine).replace(/[\s,]+$/, ''))
+  const whole = parsedOrError(text.slice(offset, endOfLine).replace(/[\s,]+$/, ''))
   if (!(whole instanceof Error)) return { value: whole.value, end: endOfLine }
-  const end = endOfValue(text, place) ?? endOfLine
-  const own = parsedOrError(text.slice(place, end))
+  const end = endOfValue(text, offset) ?? endOfLine
+  const own = parsedOrError(text.slice(offset, end))
   if (!(own instanceof Error)) return { value: own.value, end }
   if (own instanceof RangeError) throw new HistoryError(`line ${line} is nested too deeply`)
   const [position, lineWithin = 1] = / \(line (\d+) column \d+\)/.exec(own.message) ?? []
@@ -107,8 +107,8 @@ function valueAt(
 }
 
 /** The end of the object or array at an offset. For any other value, the next comma or bracket. */
-function endOfValue(text: string, place: number): number | undefined {
-  textOrBracket.lastIndex = place
+function endOfValue(text: string, offset: number): number | undefined {
+  textOrBracket.lastIndex = offset
   let depth = 0
   for (let found = textOrBracket.exec(text); found !== null; found = textOrBracket.exec(text)) {
     const [token] = found

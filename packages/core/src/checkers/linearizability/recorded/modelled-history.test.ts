@@ -230,7 +230,7 @@ describe('operations of the Go library porcupine', () => {
     expect(verdict([put, found({ value: '', err: 'ErrNoKey' }, 3)].join('\n'))).toBe('violated')
   })
 
-  it('are open where the answer failed, or came at the end of time', () => {
+  it('are pending where the answer failed, or came at the end of time', () => {
     const lost = [
       operation({ Op: 1, Key: 'a', Value: 'x' }, { Err: 'ErrTimeout' }, 1, 2),
       operation({ Op: 1, Key: 'a', Value: 'x' }, null, 1, 9223372036854775807n),
@@ -270,7 +270,7 @@ describe('operations of the Go library porcupine', () => {
     expect(() => verdict(`${put}\n${got('a b:c')}`)).toThrow(
       'line 2 has a struct with the fields value,b, and others have value: if a value has a colon',
     )
-    expect(() => verdict(put.slice(0, -1))).toThrow('line 1 has a struct of Go that does not end')
+    expect(() => verdict(put.slice(0, -1))).toThrow('line 1 has a Go struct that does not end')
   })
 
   it('are refused where they do not say what was done', () => {
@@ -361,7 +361,7 @@ describe('a key-value store', () => {
     )
     expect(verdict(sequence('put a/1', 'get a/"1"'))).toBe('violated')
     expect(() => verdict(sequence('put a/1', 'append a/"1"'))).toThrow(
-      'line 3 appends, which is for texts; but there is also the value 1',
+      'line 3 appends, which needs strings, but the history also has the value 1',
     )
   })
 
@@ -390,8 +390,12 @@ describe('what an object does not have', () => {
         'register',
         'line 3: the write has no key, but others have one',
       ],
-      [sequence('cas 5'), 'register', 'line 1: 5 is no swap; expected [old new], such as [1 2]'],
-      [sequence('put a/null'), 'kv', 'line 1: put has no value; nil is for what is absent'],
+      [
+        sequence('cas 5'),
+        'register',
+        'line 1: 5 is not a cas argument; expected [old new], such as [1 2]',
+      ],
+      [sequence('put a/null'), 'kv', 'line 1: put has no value; nil means absent'],
     ]
     for (const [text, kind, complaint] of complaints) {
       expect(() => verdict(text, kind)).toThrow(complaint)

@@ -207,7 +207,7 @@ function known(
   const pair = pairOf(value)
   if (pair === undefined) {
     throw new HistoryError(
-      `line ${recorded.callLine}: ${datumText(value)} is no swap; expected [old new], such as [1 2]`,
+      `line ${recorded.callLine}: ${datumText(value)} is not a cas argument; expected [old new], such as [1 2]`,
     )
   }
   checkAnswer(operation, action, options.ignored)
@@ -283,7 +283,7 @@ function store(
   if (append !== undefined && !areTexts) {
     const other = values.find((value) => typeof value !== 'string') as Datum
     throw new HistoryError(
-      `line ${append.recorded.callLine} appends, which is for texts; but there is also the value ${datumText(other)}`,
+      `line ${append.recorded.callLine} appends, which needs strings, but the history also has the value ${datumText(other)}`,
     )
   }
   const textOf = (value: Datum) => {
@@ -343,7 +343,7 @@ function storeCommand(
     const text = textOf(value)
     if (text !== undefined) return text
     const { callLine, f } = operation.recorded
-    throw new HistoryError(`line ${callLine}: ${f} has no value; nil is for what is absent`)
+    throw new HistoryError(`line ${callLine}: ${f} has no value; nil means absent`)
   }
   switch (operation.action) {
     case 'read':

@@ -38,8 +38,8 @@ export function porcupineAnswer(
   context: OutputContext,
 ): Answer {
   if (fields === undefined) return plainAnswer(call, action, context)
-  const place = `line ${call.returnLine}: the "Output" of the ${call.f}`
-  const output = new StructReader(fields, place, context.ignored)
+  const location = `line ${call.returnLine}: the "Output" of the ${call.f}`
+  const output = new StructReader(fields, location, context.ignored)
   const answer = structAnswer(output, call, action, context)
   // One struct serves all functions, so some of its fields are unused.
   output.skip([...fieldNames.found, ...fieldNames.swapped, ...fieldNames.failed])

@@ -30,7 +30,7 @@ function functionNamed(input: unknown): string {
   return typeof named?.[1] === 'string' && named[1] !== '' ? named[1] : 'call'
 }
 
-/** Whether an object is an Event of porcupine: its kind is `false` for a call and `true` for a return. */
+/** Whether an object is a porcupine Event: its kind is `false` for a call and `true` for a return. */
 export function isPorcupineEvent({ kind, id }: Fields): boolean {
   return typeof kind === 'boolean' && id !== undefined
 }
@@ -43,7 +43,7 @@ export function operationsOfEvents(events: readonly JsonObject[]): readonly Json
   type Begun = { readonly line: number; fields: Fields; written: Fields }
   const open = new Map<unknown, Begun>()
   const operations: Begun[] = []
-  for (const [place, { line, fields, written }] of events.entries()) {
+  for (const [position, { line, fields, written }] of events.entries()) {
     const { kind, id, value, clientid } = fields
     const others = Object.fromEntries(
       Object.entries(written).filter(([name]) => !['kind', 'value'].includes(plainName(name))),
@@ -55,10 +55,10 @@ export function operationsOfEvents(events: readonly JsonObject[]): readonly Json
     if (kind === false) {
       if (begun !== undefined) {
         throw new HistoryError(
-          `line ${line} calls ${String(id)} again, which is open since line ${begun.line}`,
+          `line ${line} calls ${String(id)} again, which has been pending since line ${begun.line}`,
         )
       }
-      const call = { clientid, input: value, call: place, return: never }
+      const call = { clientid, input: value, call: position, return: never }
       const called = { line, fields: call, written: others }
       open.set(id, called)
       operations.push(called)
@@ -67,7 +67,7 @@ export function operationsOfEvents(events: readonly JsonObject[]): readonly Json
         `line ${line} returns from ${String(id)}, which no event before it calls`,
       )
     } else {
-      begun.fields = { ...begun.fields, output: value, return: place }
+      begun.fields = { ...begun.fields, output: value, return: position }
       begun.written = { ...begun.written, ...others }
       open.delete(id)
     }

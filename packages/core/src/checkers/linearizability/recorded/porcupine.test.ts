@@ -145,10 +145,10 @@ describe('the versioned puts of MIT’s course 6.5840', () => {
           return { ...timesOf(index, length), Input, Output }
         })
         const history = structs.map(({ ClientId, Input, Call, Output, Return }) => {
-          const isOpen = (Output as { Err: string }).Err === 'ErrMaybe'
+          const isPending = (Output as { Err: string }).Err === 'ErrMaybe'
           const answer = {
-            return: isOpen ? undefined : Return,
-            result: isOpen ? undefined : Output,
+            return: isPending ? undefined : Return,
+            result: isPending ? undefined : Output,
           }
           return { client: ClientId, call: Call, command: Input, ...answer }
         })

@@ -68,12 +68,12 @@ export class PorcupineDecoder {
     action: Action,
     isNamed: boolean,
   ): Pick<RecordedOperation, 'value' | 'hasValue' | 'version'> {
-    const place = `line ${callLine}: the "Input"`
-    const input = new StructReader(fieldsOf(struct) ?? [], place, this.ignored)
+    const location = `line ${callLine}: the "Input"`
+    const input = new StructReader(fieldsOf(struct) ?? [], location, this.ignored)
     input.take(fieldNames.function)
     const hasKey = input.take(fieldNames.key) !== undefined
-    const value = valueIn(input, action, place)
-    const version = this.isVersioned ? versionIn(input, action, place) : {}
+    const value = valueIn(input, action, location)
+    const version = this.isVersioned ? versionIn(input, action, location) : {}
     // The arguments of a read are placeholders, unless its number was misunderstood.
     const arePlaceholders = action === 'read' && isNamed
     input.skip([...fieldNames.expected, ...fieldNames.next], arePlaceholders ? () => true : isZero)
@@ -82,7 +82,7 @@ export class PorcupineDecoder {
   }
 }
 
-function valueIn(input: StructReader, action: Action, place: string): Datum | undefined {
+function valueIn(input: StructReader, action: Action, location: string): Datum | undefined {
   if (action === 'read' || action === 'delete') return null
   if (action !== 'cas') return input.take(fieldNames.value)
   const [expected, next] = [input.take(fieldNames.expected), input.take(fieldNames.next)]
@@ -90,18 +90,18 @@ function valueIn(input: StructReader, action: Action, place: string): Datum | un
     return { kind: 'vector', items: [expected, next] }
   }
   throw new HistoryError(
-    `${place} of a cas needs the expected and the new value, such as {"Op":"cas","Old":1,"New":2}; for other fields, ${customModelAdvice}`,
+    `${location} of a cas needs the expected and the new value, such as {"Op":"cas","Old":1,"New":2}; for other fields, ${customModelAdvice}`,
   )
 }
 
-function versionIn(input: StructReader, action: Action, place: string): { version?: number } {
+function versionIn(input: StructReader, action: Action, location: string): { version?: number } {
   if (action === 'read') {
     input.skip(fieldNames.version)
     return {}
   }
   if (action !== 'write') {
     throw new HistoryError(
-      `${place} calls ${action}, but a store with the field "Version" has only get and put; ${customModelAdvice}`,
+      `${location} calls ${action}, but a store with the field "Version" has only get and put; ${customModelAdvice}`,
     )
   }
   const version = input.take(fieldNames.version)
@@ -109,7 +109,7 @@ function versionIn(input: StructReader, action: Action, place: string): { versio
     return { version }
   }
   throw new HistoryError(
-    `${place} of a put has ${version === undefined ? 'no "Version"' : `the "Version" ${datumText(version)}`}; expected a whole number from 0`,
+    `${location} of a put has ${version === undefined ? 'no "Version"' : `the "Version" ${datumText(version)}`}; expected a whole number from 0`,
   )
 }
 

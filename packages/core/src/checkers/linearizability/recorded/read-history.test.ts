@@ -90,11 +90,11 @@ INFO  jepsen.util - 0\t:ok\t:read\tnil
 
   it('is refused at the first line that looks like an event and is none', () => {
     expect(() => readHistory('INFO  jepsen.util - 0\t:begin\t:read\tnil', 'jepsen')).toThrow(
-      'line 1: "INFO  jepsen.util - 0\\t:begin\\t:read\\tnil" is no event; expected a line such as "INFO  jepsen.util - 0\\t:invoke\\t:write\\t3"',
+      'line 1: "INFO  jepsen.util - 0\\t:begin\\t:read\\tnil" is not an event; expected a line such as "INFO  jepsen.util - 0\\t:invoke\\t:write\\t3"',
     )
     expect(() => readHistory('0 :invoke :write [1', 'jepsen')).toThrow('line 1 opens a [ that')
     expect(() => readHistory('hello\n', 'jepsen')).toThrow(
-      'no line of the log is an event of a client; expected lines such as',
+      'the log has no client events; expected lines such as',
     )
     expect(() => readHistory('0 :invoke :read nil\n0 :ok :read', 'jepsen')).toThrow(
       'line 2: the read is :ok and has no value; nil is a value too',
@@ -146,11 +146,11 @@ describe('a history in EDN', () => {
         'line 1 has the :process nil; expected a number or a name',
       ],
       ['{:process 0, :type :invoke, :f :read, :f :write}', 'line 1 has :f twice'],
-      ['[]', 'the history has no operation of a client'],
+      ['[]', 'the history has no client operations'],
       ['{:process 0, :type :begin, :f :read}', 'line 1 has the :type begin; expected :invoke'],
       ['[1 2]', 'line 1 has no map; expected an event such as {:process 0'],
       [`[${events[0]}\n`, 'line 2 ends before the history does, with ]'],
-      [`[${events[0]}]\n${events[2]}`, 'line 2 goes on after the end of the history'],
+      [`[${events[0]}]\n${events[2]}`, 'line 2 continues after the end of the history'],
       [
         `${events[0]}\n${events[0]}`,
         'line 2: process 0 invokes write while its write of line 1 is open',
@@ -162,7 +162,7 @@ describe('a history in EDN', () => {
       ],
       [
         '{:process :a, :type :invoke, :f :read}',
-        'line 1: process :a has an event of type invoke; a client is a number or a text, and others, such as :nemesis, have info alone',
+        'line 1: process :a has an event of type invoke; a client is a number or a string, and other processes, such as :nemesis, have only info events',
       ],
       [
         '{:process 0, :type :invoke, :f :put, :key 1}\n{:process 0, :type :ok, :f :put, :key 2}',
@@ -174,7 +174,7 @@ describe('a history in EDN', () => {
       ],
       [
         `${events[0]}\n{:process 0, :type :ok, :f :read, :value 3}`,
-        'line 2: process 0 ends read, but what it has open since line 1 is write',
+        'line 2: process 0 ends read, but its pending operation from line 1 is write',
       ],
     ]
     for (const [text, complaint] of complaints) {
@@ -185,7 +185,7 @@ describe('a history in EDN', () => {
 })
 
 describe('a process whose operation has an unknown outcome', () => {
-  it('leaves it open, and may go on', () => {
+  it('leaves it pending, and may go on', () => {
     const text = `{:process 0, :type :invoke, :f :write, :value 1}
 {:process 0, :type :info, :f :write, :value 1}
 {:process 0, :type :invoke, :f :write, :value 2}`
@@ -315,16 +315,16 @@ describe('a history in JSON', () => {
     const { operations, faults } = readHistory(`${nemesis}\n${events[0]}`, 'jsonl')
     expect(faults).toMatchObject([{ f: 'start' }])
     expect(operations).toMatchObject([{ f: 'write' }])
-    expect(() => readHistory(nemesis, 'jsonl')).toThrow('the history has no operation of a client')
+    expect(() => readHistory(nemesis, 'jsonl')).toThrow('the history has no client operations')
   })
 
   it('is refused at the first line that is none', () => {
     const complaints: [string, string][] = [
       ['{"process":0', 'line 1 is no JSON: '],
-      [`${events[0]}\n[1]`, 'line 2 is no object; expected {"process":0,"type":"invoke"'],
+      [`${events[0]}\n[1]`, 'line 2 is not an object; expected {"process":0,"type":"invoke"'],
       [`[${events[0]},\n\n 5]`, 'line 3 is no object'],
       [`[${events[0]},`, 'line 1 ends before the history does, with ]'],
-      [`[${events[0]}] []`, 'line 1 goes on after the end of the history'],
+      [`[${events[0]}] []`, 'line 1 continues after the end of the history'],
       ['{"process":0,"f":"read"}', 'line 1 has neither "type" nor "call"'],
       ['{"process":0,"type":"go","f":"read"}', 'line 1 has the "type" "go"; expected "invoke"'],
       ['{"type":"ok","f":"read"}', 'line 1 has no "process" (or "client"), a number or a name'],
@@ -355,7 +355,7 @@ describe('the format', () => {
     expect(guessedFormat('[worker 0] INFO jepsen.util - 0 :invoke :read nil')).toBe('jepsen')
     expect(() => guessedFormat(' \n')).toThrow('the file is empty')
     expect(() => guessedFormat('hello')).toThrow('this is no history')
-    expect(() => guessedFormat("{'process': 0}")).toThrow('line 1 is a dict of Python')
+    expect(() => guessedFormat("{'process': 0}")).toThrow('line 1 is a Python dict')
     expect(guessedFormat('[{ClientId:0 Input:{op:0}}]')).toBe('jsonl')
   })
 })

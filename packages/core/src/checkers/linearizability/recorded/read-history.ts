@@ -8,6 +8,7 @@ import { type RecordedHistory, recordedHistory } from './recorded-history.ts'
 
 /** The supported formats: the log of a Jepsen test, its history.edn, and JSON lines. */
 export const historyFormats = ['jepsen', 'edn', 'jsonl'] as const
+/** A history file format: `jepsen` (the log of a Jepsen test), `edn` (its history.edn) or `jsonl`. */
 export type HistoryFormat = (typeof historyFormats)[number]
 
 const readers: Readonly<Record<HistoryFormat, (text: string) => RecordedFile>> = {
@@ -34,7 +35,7 @@ export function readHistory(text: string, format: HistoryFormat): RecordedHistor
     const history = recordedHistory(readers[format](content))
     // An empty history is trivially linearizable, which would hide a failure to record.
     if (history.operations.length === 0) {
-      throw new HistoryError('the history has no operation of a client')
+      throw new HistoryError('the history has no client operations')
     }
     return history
   } catch (error) {
@@ -70,7 +71,7 @@ export function guessedFormat(written: string): HistoryFormat {
   if (looksLikeJson(text) || looksLikeGo(text)) return 'jsonl'
   refuseOtherGoFormats(text)
   if (/^[\s[]*\{'/.test(text)) {
-    throw new HistoryError('line 1 is a dict of Python; expected JSON, which json.dumps writes')
+    throw new HistoryError('line 1 is a Python dict; expected JSON, which json.dumps writes')
   }
   // A log may begin with a bracket, but not with a brace.
   if (!/^[\s,\ufeff]*\{/.test(text) && hasJepsenEvent(text)) return 'jepsen'
@@ -80,6 +81,6 @@ export function guessedFormat(written: string): HistoryFormat {
   const line = text.slice(0, start).split('\n').length
   const [beginning] = text.slice(start, start + 40).split('\n')
   throw new HistoryError(
-    `this is no history: line ${line} begins with ${JSON.stringify(beginning)}; expected a Jepsen log, EDN ({:process 0, :type :invoke, :f :read, :value nil}) or JSON lines ({"process":0,"type":"invoke","f":"read"})`,
+    `this is not a history: line ${line} begins with ${JSON.stringify(beginning)}; expected a Jepsen log, EDN ({:process 0, :type :invoke, :f :read, :value nil}) or JSON lines ({"process":0,"type":"invoke","f":"read"})`,
   )
 }

@@ -20,7 +20,7 @@ export interface RecordedOperation {
   readonly value: Datum
   /** Whether the file gives one; otherwise `value` is nil. */
   readonly hasValue: boolean
-  /** `info`: the outcome is unknown, and the operation stays open. */
+  /** `info`: the outcome is unknown, and the operation stays pending. */
   readonly outcome: 'ok' | 'fail' | 'info'
   /** Its result. */
   readonly result: Datum
@@ -52,12 +52,15 @@ export interface RecordedFault {
   readonly f: string
   readonly value: Datum
   readonly line: number
+  /** Its position in the order of all events. */
   readonly place: number
 }
 
+/** A history read from a file, before a model interprets it. See `readHistory` and `objectHistory`. */
 export interface RecordedHistory {
   /** Sorted by call, with ties in each process's program order. */
   readonly operations: readonly RecordedOperation[]
+  /** The events of processes that are not clients, such as Jepsen's nemesis. */
   readonly faults: readonly RecordedFault[]
   /** The names of the processes, by client number. */
   readonly clients: readonly string[]
@@ -70,7 +73,7 @@ type Begun = { -readonly [Field in keyof RecordedOperation]: RecordedOperation[F
 
 /**
  * Pairs invocations with completions. A process has one operation at a time. An operation whose outcome is
- * unknown (`info`), or that never completes, stays open, and its process may start another.
+ * unknown (`info`), or that never completes, stays pending, and its process may start another.
  * @throws HistoryError if a process invokes an operation before the previous one completes, or completes one
  *   that it did not invoke
  */
@@ -79,7 +82,7 @@ export function recordedHistory(file: RecordedFile): RecordedHistory {
   if (!file.isTimed && events.some(({ index }) => index === undefined || index === -1)) {
     checkLineOrder(events)
   }
-  const times = new Places(file, events)
+  const times = new Positions(file, events)
   const pairing = new Pairing(file.isTimed)
   for (const [index, event] of events.entries()) pairing.event(event, times.ofEvent(event, index))
   for (const operation of file.operations) {
@@ -113,8 +116,8 @@ function inOrder({ events, isTimed }: RecordedFile): readonly RecordedEvent[] {
   // Jepsen gives events the index -1 until it numbers them.
   if (!numbered || events.every(({ index }) => index === -1)) return events
   const sorted = [...events].sort((a, b) => (a.index as number) - (b.index as number))
-  for (const [place, { index, line }] of sorted.entries()) {
-    const before = sorted[place - 1]
+  for (const [position, { index, line }] of sorted.entries()) {
+    const before = sorted[position - 1]
     if (before?.index !== index) continue
     throw new HistoryError(
       `line ${line} has the index ${index}, as has line ${before?.line}: each event needs one of its own, or none`,
@@ -129,8 +132,8 @@ function comparison(a: Time, b: Time): number {
 }
 
 /** Maps a time to its position in the order of all events. */
-class Places {
-  private readonly places = new Map<Time, number>()
+class Positions {
+  private readonly positions = new Map<Time, number>()
   private readonly isTimed: boolean
 
   constructor(file: RecordedFile, events: readonly RecordedEvent[]) {
@@ -143,7 +146,7 @@ class Places {
     }
     // A set recognises equal numbers, but not a number that equals a bigint.
     for (const time of new Set(times.sort(comparison))) {
-      this.places.set(time, this.places.size + 1)
+      this.positions.set(time, this.positions.size + 1)
     }
   }
 
@@ -152,7 +155,7 @@ class Places {
   }
 
   of(time: Time): number {
-    return this.places.get(time) as number
+    return this.positions.get(time) as number
   }
 }
 
@@ -168,19 +171,19 @@ class Pairing {
     this.hint = isTimed ? '; events are in the order of their times' : ''
   }
 
-  event(event: RecordedEvent, place: number): void {
+  event(event: RecordedEvent, index: number): void {
     if (!event.isClient) {
       const { process, f, value = null, line, type } = event
       if (type !== 'info' && withoutColon(process).toLowerCase() !== 'nemesis') {
         throw new HistoryError(
-          `line ${line}: process ${process} has an event of type ${type}; a client is a number or a text, and others, such as :nemesis, have info alone`,
+          `line ${line}: process ${process} has an event of type ${type}; a client is a number or a string, and other processes, such as :nemesis, have only info events`,
         )
       }
-      this.faults.push({ process, f, value, line, place })
+      this.faults.push({ process, f, value, line, place: index })
     } else if (event.type === 'invoke') {
-      this.begin(event, place)
+      this.begin(event, index)
     } else {
-      this.end(event, event.type, place)
+      this.end(event, event.type, index)
     }
   }
 
@@ -207,11 +210,11 @@ class Pairing {
     })
   }
 
-  private begin({ process, f, key, value, line, fields }: RecordedEvent, place: number): void {
+  private begin({ process, f, key, value, line, fields }: RecordedEvent, index: number): void {
     const open = this.open.get(process)
     if (open !== undefined) {
       throw new HistoryError(
-        `line ${line}: process ${process} invokes ${f} while its ${open.f} of line ${open.callLine} is open; one that crashed ends with info${this.hint}`,
+        `line ${line}: process ${process} invokes ${f} while its ${open.f} of line ${open.callLine} is pending; an operation that crashed must end with info${this.hint}`,
       )
     }
     const begun: Begun = {
@@ -227,7 +230,7 @@ class Pairing {
       hasError: false,
       callLine: line,
       returnLine: undefined,
-      call: place,
+      call: index,
       return: undefined,
     }
     if (fields.length > 0) begun.fields = fields
@@ -235,17 +238,17 @@ class Pairing {
     this.operations.push(begun)
   }
 
-  private end(event: RecordedEvent, outcome: 'ok' | 'fail' | 'info', place: number): void {
+  private end(event: RecordedEvent, outcome: 'ok' | 'fail' | 'info', index: number): void {
     const { process, f, key, value, answer, line, hasError } = event
     const open = this.open.get(process)
     if (open === undefined) {
       throw new HistoryError(
-        `line ${line}: process ${process} ends ${f} and has no operation open; an invoke comes first${this.hint}`,
+        `line ${line}: process ${process} ends ${f} and has no pending operation; an invoke must come first${this.hint}`,
       )
     }
     if (open.f !== f) {
       throw new HistoryError(
-        `line ${line}: process ${process} ends ${f}, but what it has open since line ${open.callLine} is ${open.f}`,
+        `line ${line}: process ${process} ends ${f}, but its pending operation from line ${open.callLine} is ${open.f}`,
       )
     }
     if (key !== undefined && (open.key === undefined || datumText(open.key) !== datumText(key))) {
@@ -261,7 +264,7 @@ class Pairing {
     const fields = [...event.fields, ...displacedValue(open.value, value, answer)]
     if (fields.length > 0) open.resultFields = fields
     open.returnLine = line
-    if (outcome !== 'info') open.return = place
+    if (outcome !== 'info') open.return = index
   }
 
   private client(process: string): number {

@@ -17,20 +17,20 @@ export function isZero(value: Datum): boolean {
 /** Reads named fields and remembers which were read, so that no field is dropped unnoticed. */
 export class StructReader {
   private readonly unread = new Map<string, Field>()
-  private readonly place: string
+  private readonly location: string
   private readonly ignored: IgnoredFields
 
   /**
    * @param location starts the error messages: `line 3: the "Input"`
    * @throws HistoryError if two fields have the same plain name
    */
-  constructor(fields: readonly Field[], place: string, ignored: IgnoredFields) {
-    this.place = place
+  constructor(fields: readonly Field[], location: string, ignored: IgnoredFields) {
+    this.location = location
     this.ignored = ignored
     for (const field of fields) {
       const name = plainName(field[0])
       if (this.unread.has(name)) {
-        throw new HistoryError(`${place} has the field ${JSON.stringify(field[0])} twice`)
+        throw new HistoryError(`${location} has the field ${JSON.stringify(field[0])} twice`)
       }
       this.unread.set(name, field)
     }
@@ -65,7 +65,7 @@ export class StructReader {
     const meaning = errorMeaning(this.take(fieldNames.error))
     if (meaning !== undefined || this.ignored.has(plainName(field[0]))) return meaning
     throw new HistoryError(
-      `${this.place} has the unknown error code ${shortText(field[1])} in the field ${JSON.stringify(field[0])}; record ErrMaybe if the operation may have taken effect, leave the operation out if it did not, or ${customModelAdvice}`,
+      `${this.location} has the unknown error code ${shortText(field[1])} in the field ${JSON.stringify(field[0])}; record ErrMaybe if the operation may have taken effect, leave the operation out if it did not, or ${customModelAdvice}`,
     )
   }
 
@@ -86,23 +86,23 @@ export class StructReader {
 
   /** @throws HistoryError unless the user has asked to ignore the field */
   refuse(field: Field, why?: string): void {
-    refuseField(this.place, field, this.ignored, why)
+    refuseField(this.location, field, this.ignored, why)
   }
 }
 
 /**
- * @param place begins the message: `line 3: the write`
+ * @param location starts the message: `line 3: the write`
  * @throws HistoryError unless the user has asked to ignore the field
  */
 export function refuseField(
-  place: string,
+  location: string,
   [name, value]: Field,
   ignored: IgnoredFields,
   why = 'the built-in models do not understand it',
 ): void {
   if (ignored.has(plainName(name))) return
   throw new HistoryError(
-    `${place} has the field ${JSON.stringify(name)} (${shortText(value)}), which could change the verdict: ${why}; ${customModelAdvice}, or pass --ignore-field ${name} if it has no effect`,
+    `${location} has the field ${JSON.stringify(name)} (${shortText(value)}), which could change the verdict: ${why}; ${customModelAdvice}, or pass --ignore-field ${name} if it has no effect`,
   )
 }
 

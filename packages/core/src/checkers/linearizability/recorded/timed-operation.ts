@@ -1,7 +1,7 @@
 import type { Operation } from '../../history.ts'
 import type { RecordedOperation } from './recorded-history.ts'
 
-/** A command and its result at the times of a recorded operation. An open operation has no result. */
+/** A command and its result at the times of a recorded operation. A pending operation has no result. */
 export function timed<Command, Result>(
   { client, call, return: end }: RecordedOperation,
   command: Command,

@@ -17,16 +17,16 @@ export interface SequentialObject<Command, Result> {
 
 /**
  * Whether a history is linearizable, by the definition and nothing else: tries every order of the
- * operations that returned and of any of those that are open.
+ * operations that returned and of any of those that are pending.
  */
 export function isLinearizable<Command, Result>(
   history: History<Command, Result>,
   object: SequentialObject<Command, Result>,
 ): boolean {
   if (history.every((operation) => operation.return === undefined)) return true
-  return history.some((operation, place) => {
+  return history.some((operation, index) => {
     const rest = history.filter((other) => other !== operation)
-    if (history.some((other, otherPlace) => precedes(other, operation, otherPlace < place)))
+    if (history.some((other, otherIndex) => precedes(other, operation, otherIndex < index)))
       return false
     const result = object.execute(operation.command)
     const explained =
@@ -57,9 +57,9 @@ export function explains<Command, Result>(
   order: readonly Operation<Command, Result>[],
   object: SequentialObject<Command, Result>,
 ): boolean {
-  return order.every((operation, place) => {
+  return order.every((operation, index) => {
     const overtaken = order
-      .slice(place + 1)
+      .slice(index + 1)
       .some((later) => (later.return ?? Infinity) < operation.call)
     const result = object.execute(operation.command)
     const asKnown =

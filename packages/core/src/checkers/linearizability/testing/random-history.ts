@@ -21,7 +21,7 @@ const fates = ['answered', 'answered', 'wrong', 'wrong', 'late', 'lost'] as cons
 /**
  * Histories of 2 to 4 clients and up to 7 operations. Every operation takes place somewhere between
  * its call and its return, on an object made by `create`; but some answers are wrong, and some
- * operations are left open, of which some never take place. Both verdicts are frequent.
+ * operations are left pending, of which some never take place. Both verdicts are frequent.
  */
 export function historiesOf<Command, Result>(
   commands: fc.Arbitrary<Command>,
@@ -49,7 +49,7 @@ export function historiesOf<Command, Result>(
         free[client] = end
         // An operation whose answer was given up may take place long after.
         const span = planned.duration * (planned.fate === 'late' ? 3 : 1)
-        return { ...planned, client, call, end, takesPlaceAt: call + planned.at * span }
+        return { ...planned, client, call, end, linearizedAt: call + planned.at * span }
       })
       return recorded(timed, create(), create())
     })
@@ -60,7 +60,7 @@ interface Timed<Command> {
   readonly command: Command
   readonly call: number
   readonly end: number
-  readonly takesPlaceAt: number
+  readonly linearizedAt: number
   readonly fate: (typeof fates)[number]
 }
 
@@ -70,7 +70,7 @@ function recorded<Command, Result>(
   replica: SequentialObject<Command, Result>,
 ): History<Command, Result> {
   const operations: Operation<Command, Result>[] = []
-  const inOrder = [...timed].sort((a, b) => a.takesPlaceAt - b.takesPlaceAt)
+  const inOrder = [...timed].sort((a, b) => a.linearizedAt - b.linearizedAt)
   for (const { command } of inOrder.toReversed()) replica.execute(command)
   for (const { client, command, call, end, fate } of inOrder) {
     const open = fate === 'late' || fate === 'lost'

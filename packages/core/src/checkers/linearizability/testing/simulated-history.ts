@@ -27,18 +27,18 @@ export function simulatedHistory(
     const call = clocks[client] as number
     const key = `key ${random.below(keys)}`
     const isUnknown = random.next() < unknown
-    const takesPlace = call + 1 + random.below(isUnknown ? 20_000 : 1000)
-    const end = (isUnknown ? call + 1000 : takesPlace) + 1 + random.below(1000)
+    const linearizedAt = call + 1 + random.below(isUnknown ? 20_000 : 1000)
+    const end = (isUnknown ? call + 1000 : linearizedAt) + 1 + random.below(1000)
     clocks[client] = end + 1 + random.below(200)
-    const valueAt = (place: number) =>
-      `value ${values === undefined ? place : random.below(values)}`
+    const valueAt = (index: number) =>
+      `value ${values === undefined ? index : random.below(values)}`
     const command = randomCommand(random, key, valueAt(index), valueAt(random.below(index + 1)))
     const isLost = isUnknown && random.next() < 0.5
-    return { client, call, takesPlace, end, command, isUnknown, isLost }
+    return { client, call, linearizedAt, end, command, isUnknown, isLost }
   })
   const store = new StoreObject()
   return timed
-    .sort((a, b) => a.takesPlace - b.takesPlace)
+    .sort((a, b) => a.linearizedAt - b.linearizedAt)
     .map(
       ({
         client,

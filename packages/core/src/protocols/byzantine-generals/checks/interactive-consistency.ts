@@ -82,7 +82,7 @@ export function generalsCheckers(context: CheckerContext): Checker<Generals>[] {
     new CommanderObeyed(),
     new TimeoutsInTime<Generals>(context, {
       waitingFor: ({ decision, round }) => (decision === undefined ? round : undefined),
-      patienceMs: () => roundMs,
+      timeoutMs: () => roundMs,
     }),
   ]
 }

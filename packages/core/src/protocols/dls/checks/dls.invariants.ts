@@ -21,7 +21,7 @@ export function dlsCheckers(context: CheckerContext): Checker<Dls>[] {
     new LockedDecision(context),
     new TimeoutsInTime<Dls>(context, {
       waitingFor: roundSpent,
-      patienceMs: ({ round }) => roundMs + Math.floor(Math.max(0, round - 1) / 4) * roundGrowthMs,
+      timeoutMs: ({ round }) => roundMs + Math.floor(Math.max(0, round - 1) / 4) * roundGrowthMs,
     }),
   ]
 }

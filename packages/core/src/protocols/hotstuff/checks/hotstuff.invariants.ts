@@ -38,7 +38,7 @@ export function hotStuffCheckers(context: CheckerContext): Checker<HotStuff>[] {
       waitingFor: ({ timerIsSet, interrupted, curView }) =>
         timerIsSet && !interrupted ? curView : undefined,
       // The timeout grows with every f + 1 failed views since the last commit.
-      patienceMs: ({ timeouts }) => viewTimeoutMs * (1 + Math.floor(timeouts / (faulty + 1))),
+      timeoutMs: ({ timeouts }) => viewTimeoutMs * (1 + Math.floor(timeouts / (faulty + 1))),
     }),
   ]
 }

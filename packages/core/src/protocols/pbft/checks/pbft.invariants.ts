@@ -43,7 +43,7 @@ export function pbftCheckers(context: CheckerContext): Checker<Pbft>[] {
       // A replica waits for a request to execute, or for a new view.
       waitingFor: ({ awaited, newViewAwaited, view }) => (newViewAwaited ? view : awaited),
       // The timeout doubles with every failed view after the first (§4.5.2).
-      patienceMs: ({ viewsInVain }) =>
+      timeoutMs: ({ viewsInVain }) =>
         Math.min(longestTimeoutMs, viewChangeTimeoutMs * 2 ** Math.max(0, viewsInVain - 1)),
     }),
     new ViewChangesComplete(context),

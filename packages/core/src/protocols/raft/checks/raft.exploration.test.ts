@@ -7,7 +7,7 @@ import {
   explore,
   worldOptions,
 } from '../../../model-checker/index.ts'
-import { naiveExplore } from '../../../model-checker/testing/naive-explorer.ts'
+import { naiveExplore } from '../../../model-checker/testing/naive-model-checker.ts'
 import { propertyBrokenBy, type WorldCounts } from '../../../model-checker/testing/small-worlds.ts'
 import {
   testInsertionOrder,

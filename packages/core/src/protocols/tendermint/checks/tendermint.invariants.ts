@@ -34,7 +34,7 @@ export function tendermintCheckers(context: CheckerContext): Checker<Tendermint>
     }),
     new TimeoutsInTime<Tendermint>(context, {
       waitingFor: proposalAwaited,
-      patienceMs: ({ round }) =>
+      timeoutMs: ({ round }) =>
         (parameters.timeoutProposeMs ?? 0) + round * (parameters.timeoutDeltaMs ?? 0),
     }),
   ]

@@ -2,10 +2,10 @@ import type { SharedWorld } from '../node/shared-world.ts'
 import type { Twins } from '../world/twins.ts'
 
 /** Maps each envelope to the slot that receives it: a node, or a copy of a twin. Computed lazily. */
-export class Addressees {
+export class Recipients {
   readonly #world: SharedWorld
   readonly #twins: Twins
-  readonly #places: number[] = []
+  readonly #slots: number[] = []
 
   constructor({ world, twins }: { readonly world: SharedWorld; readonly twins: Twins }) {
     this.#world = world
@@ -20,9 +20,9 @@ export class Addressees {
   /** The same for all envelopes so far. */
   all(): readonly number[] {
     const { envelopes } = this.#world
-    for (let next = this.#places.length; next < envelopes.count; next += 1) {
-      this.#places.push(this.#twins.placeFor(envelopes.to(next), envelopes.from(next)))
+    for (let next = this.#slots.length; next < envelopes.count; next += 1) {
+      this.#slots.push(this.#twins.slotFor(envelopes.to(next), envelopes.from(next)))
     }
-    return this.#places
+    return this.#slots
   }
 }

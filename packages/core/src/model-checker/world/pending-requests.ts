@@ -3,7 +3,7 @@ import { mixText } from '../../model/schema/index.ts'
 import type { HistoryVariable } from './history.ts'
 
 /** The requests without a reply, in alphabetical order, each with the node that got it. */
-type OpenRequests = readonly (readonly [request: string, node: NodeId])[]
+type PendingRequests = readonly (readonly [request: string, node: NodeId])[]
 
 const nameOf = ({ client, sequence }: RequestId) => `request ${sequence} of client ${client}`
 
@@ -11,7 +11,7 @@ const nameOf = ({ client, sequence }: RequestId) => `request ${sequence} of clie
  * Checks that every request has been answered or refused in a quiescent state. Safety alone would accept a
  * protocol that never finishes a read or a membership change.
  */
-export const openRequestsHistory: HistoryVariable<OpenRequests> = {
+export const pendingRequestsHistory: HistoryVariable<PendingRequests> = {
   initial: [],
   observes: ({ invoked, replies }) => invoked !== undefined || replies.length > 0,
   after(open, { node, invoked, replies }) {

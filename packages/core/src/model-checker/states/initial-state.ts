@@ -7,7 +7,7 @@ import { deliver, localEvent, sync } from '../node/local-event.ts'
 import type { StepOutcome } from '../node/step-outcome.ts'
 import type { Opening } from '../setup/options.ts'
 import type { Setting } from '../setup/setting.ts'
-import { checkPossible, ImpossibleOpening, type OwnOpeningEvent, placedEvent } from './opening.ts'
+import { checkPossible, ImpossibleOpening, type OwnOpeningEvent, resolveEvent } from './opening.ts'
 
 /** No envelope. */
 const absent = -1
@@ -15,7 +15,7 @@ const absent = -1
 const maxSettling = 100_000
 
 /** The initial state. Its parts are ids of interned values. */
-export interface FirstState {
+export interface InitialState {
   /** The local state in each slot. */
   readonly locals: readonly number[]
   /** The envelopes in flight, in ascending order. */
@@ -31,7 +31,7 @@ interface Thrown {
 }
 
 /** Builds the initial state, or returns what a node threw on the way. Random draws return their first value. */
-export function firstStateOf<N extends AnyNode>(setting: Setting<N>): FirstState | Thrown {
+export function initialStateOf<N extends AnyNode>(setting: Setting<N>): InitialState | Thrown {
   return new Beginning(setting).take()
 }
 
@@ -46,10 +46,10 @@ class Beginning<N extends AnyNode> {
     this.#setting = setting
   }
 
-  take(): FirstState | Thrown {
+  take(): InitialState | Thrown {
     const { nodes, opening, network } = this.#setting
-    for (const [place, node] of nodes.entries()) {
-      const thrown = this.#note(place, node.self, absent, node.start())
+    for (const [slot, node] of nodes.entries()) {
+      const thrown = this.#note(slot, node.self, absent, node.start())
       if (thrown) return thrown
     }
     const thrown = this.#open(opening)
@@ -63,8 +63,8 @@ class Beginning<N extends AnyNode> {
     const { world } = this.#setting
     if (opening === 'started') return undefined
     if (opening === 'settled') return this.#settle(world.nodes)
-    for (const place of this.#locals.keys()) {
-      const thrown = this.#syncAll(place)
+    for (const slot of this.#locals.keys()) {
+      const thrown = this.#syncAll(slot)
       if (thrown) return thrown
     }
     for (const opened of opening) {
@@ -98,21 +98,21 @@ class Beginning<N extends AnyNode> {
   }
 
   #happen(opened: OwnOpeningEvent): Thrown | undefined {
-    const placed = placedEvent(this.#setting, opened)
-    const { place, event, command } = placed
-    const node = this.#setting.nodes[place] as ExploredNode<N>
-    const local = this.#locals[place] as number
-    checkPossible(node, local, placed, opened)
+    const resolved = resolveEvent(this.#setting, opened)
+    const { slot, event, command } = resolved
+    const node = this.#setting.nodes[slot] as ExploredNode<N>
+    const local = this.#locals[slot] as number
+    checkPossible(node, local, resolved, opened)
     if (command !== undefined) this.#put |= 1 << command
     const outcome = node.step(local, event)[0] as StepOutcome
-    return this.#note(place, node.self, absent, outcome) ?? this.#syncAll(place)
+    return this.#note(slot, node.self, absent, outcome) ?? this.#syncAll(slot)
   }
 
-  #syncAll(place: number): Thrown | undefined {
-    const node = this.#setting.nodes[place] as ExploredNode<N>
-    while (node.ownEvents(this.#locals[place] as number).includes(localEvent(sync, 0))) {
-      const outcomes = node.step(this.#locals[place] as number, localEvent(sync, 0))
-      const thrown = this.#note(place, node.self, absent, outcomes[0] as StepOutcome)
+  #syncAll(slot: number): Thrown | undefined {
+    const node = this.#setting.nodes[slot] as ExploredNode<N>
+    while (node.ownEvents(this.#locals[slot] as number).includes(localEvent(sync, 0))) {
+      const outcomes = node.step(this.#locals[slot] as number, localEvent(sync, 0))
+      const thrown = this.#note(slot, node.self, absent, outcomes[0] as StepOutcome)
       if (thrown) return thrown
     }
     return undefined
@@ -156,21 +156,21 @@ class Beginning<N extends AnyNode> {
     const { nodes, world, twins, opening } = this.#setting
     const { envelopes } = world
     const self = envelopes.to(envelope)
-    const place = twins.placeFor(self, envelopes.from(envelope))
-    const node = nodes[place] as ExploredNode<N>
-    if (!node.isUp(this.#locals[place] as number)) return undefined
-    const outcomes = node.step(this.#locals[place] as number, localEvent(deliver, envelope))
-    const thrown = this.#note(place, self, envelope, outcomes[0] as StepOutcome)
+    const slot = twins.slotFor(self, envelopes.from(envelope))
+    const node = nodes[slot] as ExploredNode<N>
+    if (!node.isUp(this.#locals[slot] as number)) return undefined
+    const outcomes = node.step(this.#locals[slot] as number, localEvent(deliver, envelope))
+    const thrown = this.#note(slot, self, envelope, outcomes[0] as StepOutcome)
     // In an opening that lists its events, every record is durable at once.
-    return thrown ?? (opening === 'settled' ? undefined : this.#syncAll(place))
+    return thrown ?? (opening === 'settled' ? undefined : this.#syncAll(slot))
   }
 
-  #note(place: number, node: NodeId, received: number, outcome: StepOutcome): Thrown | undefined {
+  #note(slot: number, node: NodeId, received: number, outcome: StepOutcome): Thrown | undefined {
     if (outcome.thrown !== undefined) return { thrown: outcome.thrown, node }
     const { nodes, histories, globalClock } = this.#setting
-    const before = this.#locals[place]
-    this.#locals[place] = outcome.next
-    if (before !== undefined) globalClock?.advance(nodes, this.#locals, 0, place, before)
+    const before = this.#locals[slot]
+    this.#locals[slot] = outcome.next
+    if (before !== undefined) globalClock?.advance(nodes, this.#locals, 0, slot, before)
     addAll(this.#inFlight, outcome.sent)
     this.#history = histories?.after(this.#history, node, received, outcome) ?? 0
     return undefined

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest'
 import type { AnyNode } from '../model/index.ts'
 import { type ExploreOptions, explore } from './index.ts'
 import { GossipChain } from './testing/gossip-chain.ts'
-import { type NaiveOptions, naiveExplore } from './testing/naive-explorer.ts'
+import { type NaiveOptions, naiveExplore } from './testing/naive-model-checker.ts'
 import { atMostOneElected, Vote } from './testing/vote.ts'
 
 const anyTime = Number.POSITIVE_INFINITY

@@ -32,7 +32,7 @@ type Vector = ArrayLike<number>
  * Checks the states of a search against the invariants, the state constraint, the history's invariants and
  * the `sometimes` properties.
  */
-export class Judge<N extends AnyNode> {
+export class PropertyChecker<N extends AnyNode> {
   /** The first violation. */
   finding: Finding | undefined = undefined
   /** For each `sometimes` property: the depth of its first example. */
@@ -44,10 +44,10 @@ export class Judge<N extends AnyNode> {
   /** Whether any property looks at the nodes in every state. */
   readonly #looksAtNodes: boolean
   /** Invariants see only the fields of the live nodes, so each distinct combination is checked once. */
-  readonly #pictures = new VectorTable()
-  readonly #picturesOutside = new BitSet()
+  readonly #projections = new VectorTable()
+  readonly #projectionsOutside = new BitSet()
   /** The number of histories checked. */
-  #historiesJudged = 0
+  #historiesChecked = 0
 
   /** @param depthOf returns the depth of a state */
   constructor(setting: Setting<N>, space: StateSpace<N>, depthOf: (state: number) => number) {
@@ -63,34 +63,34 @@ export class Judge<N extends AnyNode> {
    * Checks a new state. Skips the invariants if a state with the same live nodes was already checked.
    * @returns whether the state satisfies the state constraint
    */
-  judge(state: number): boolean {
-    const within = !this.#looksAtNodes || this.#judgeNodes(state)
-    this.#judgeHistories(state)
+  checker(state: number): boolean {
+    const within = !this.#looksAtNodes || this.#checkLiveNodes(state)
+    this.#checkHistories(state)
     this.#lookForExamples(state)
     return within
   }
 
-  #judgeNodes(state: number): boolean {
+  #checkLiveNodes(state: number): boolean {
     const { states } = this.#space
-    const picture = this.#pictureOf(states.wordsOf(state), states.start(state))
-    if (this.#pictures.added) {
+    const projection = this.#projectionOf(states.wordsOf(state), states.start(state))
+    if (this.#projections.added) {
       const { invariants, constraint, symmetry } = this.#setting
       this.#check(invariants, state)
       const within = constraint?.(this.#liveNodes(this.#vectorOf(state))) ?? true
-      if (!within) this.#picturesOutside.add(picture)
+      if (!within) this.#projectionsOutside.add(projection)
       const images = symmetry?.permutations.length ?? 0
-      for (let image = 0; image < images; image += 1) this.#judgeImage(state, image, within)
+      for (let image = 0; image < images; image += 1) this.#checkImage(state, image, within)
     }
-    return !this.#picturesOutside.has(picture)
+    return !this.#projectionsOutside.has(projection)
   }
 
   /** An upper bound on the bytes used while some more states are checked. */
   get bytesSoon(): number {
-    return this.#pictures.bytesSoon + this.#picturesOutside.bytes
+    return this.#projections.bytesSoon + this.#projectionsOutside.bytes
   }
 
   /** Checks a quiescent state: one in which no delivery or sync changes anything. */
-  judgeSettled(state: number): void {
+  checkSettled(state: number): void {
     const { settled, symmetry, histories } = this.#setting
     for (const { property, broken } of histories?.settled ?? []) {
       const found = broken(histories?.at(this.#space.history(state)))
@@ -106,35 +106,35 @@ export class Judge<N extends AnyNode> {
    * Checks another state of the same orbit. Properties need not be symmetric, because every state of the
    * orbit is reachable and is checked. A state constraint must be symmetric.
    */
-  #judgeImage(state: number, permutation: number, within: boolean): void {
+  #checkImage(state: number, permutation: number, within: boolean): void {
     const { invariants, constraint } = this.#setting
     const image = this.#vectorOf(state, permutation)
-    const picture = this.#pictureOf(image, 0)
-    if (!this.#pictures.added) return
+    const projection = this.#projectionOf(image, 0)
+    if (!this.#projections.added) return
     this.#check(invariants, state, permutation)
     if ((constraint?.(this.#liveNodes(image)) ?? true) !== within) {
-      const message = 'symmetry: the constraint tells interchangeable nodes apart'
+      const message = 'symmetry: the state constraint distinguishes interchangeable nodes'
       this.#setting.symmetry?.refuse(new UnsoundReduction(message))
     }
-    if (!within) this.#picturesOutside.add(picture)
+    if (!within) this.#projectionsOutside.add(projection)
   }
 
   /** Records that the protocol threw in a transition from this state. */
-  judgeThrown(message: string, node: NodeId, state: number, last: Step | undefined): void {
+  reportThrown(message: string, node: NodeId, state: number, last: Step | undefined): void {
     const found = { property: 'assertion', message: `node ${node}: ${message}`, nodes: [node] }
     this.finding ??= { ...found, state, last, permutation: undefined }
   }
 
   /** Checks the histories that are new since the last state. They arose in the transition to this one. */
-  #judgeHistories(state: number): void {
+  #checkHistories(state: number): void {
     const { histories } = this.#setting
     if (!histories) return
-    for (; this.#historiesJudged < histories.count; this.#historiesJudged += 1) {
-      const history = histories.at(this.#historiesJudged)
+    for (; this.#historiesChecked < histories.count; this.#historiesChecked += 1) {
+      const history = histories.at(this.#historiesChecked)
       for (const { property, broken } of histories.always) {
         const found = broken(history)
         if (!found || this.finding) continue
-        const permutation = this.#imageWith(state, this.#historiesJudged)
+        const permutation = this.#imageWith(state, this.#historiesChecked)
         this.finding = { property, ...found, state, last: undefined, permutation }
       }
     }
@@ -193,32 +193,32 @@ export class Judge<N extends AnyNode> {
       nodes: this.#liveNodes(vector),
       inFlight: Array.from(vector)
         .slice(envelopeWords)
-        .map((place) => ({
-          from: envelopes.from(place),
-          to: envelopes.to(place),
-          message: envelopes.message(place),
+        .map((id) => ({
+          from: envelopes.from(id),
+          to: envelopes.to(id),
+          message: envelopes.message(id),
         })),
       history: histories?.at(vector[historyWord] as number),
     }
   }
 
-  #pictureOf(state: Vector, start: number): number {
+  #projectionOf(state: Vector, start: number): number {
     const { nodes } = this.#setting
-    const words = this.#pictures.reserve(nodes.length)
+    const words = this.#projections.reserve(nodes.length)
     for (let node = 0; node < nodes.length; node += 1) {
       const fields = nodes[node]?.fieldsOf(state[start + node] as number) ?? none
-      words[this.#pictures.end + node] = fields
+      words[this.#projections.end + node] = fields
     }
-    return this.#pictures.enter(nodes.length)
+    return this.#projections.enter(nodes.length)
   }
 
   #liveNodes(vector: Vector): Map<NodeId, N> {
-    const { nodes, liars } = this.#setting
+    const { nodes, byzantine } = this.#setting
     const live = new Map<NodeId, N>()
-    for (let place = 0; place < nodes.length; place += 1) {
-      const node = nodes[place] as ExploredNode<N>
-      if (liars.isLiar(node.self)) continue
-      const fields = node.node(vector[place] as number)
+    for (let slot = 0; slot < nodes.length; slot += 1) {
+      const node = nodes[slot] as ExploredNode<N>
+      if (byzantine.includes(node.self)) continue
+      const fields = node.node(vector[slot] as number)
       if (fields) live.set(node.self, fields)
     }
     return live

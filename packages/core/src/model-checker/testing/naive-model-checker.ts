@@ -50,7 +50,7 @@ export interface NaiveCounts {
 }
 
 export function naiveExplore(options: NaiveOptions): NaiveCounts {
-  const explorer = new NaiveExplorer(options)
+  const explorer = new NaiveModelChecker(options)
   const first = explorer.first()
   const seen = new Set([explorer.key(first)])
   let level = [first]
@@ -76,7 +76,7 @@ export function naiveExplore(options: NaiveOptions): NaiveCounts {
   }
 }
 
-class NaiveExplorer {
+class NaiveModelChecker {
   readonly #options: NaiveOptions
   readonly #minted = new Set<string>()
 
@@ -169,11 +169,11 @@ class NaiveExplorer {
     if (node.mining >= 0 && this.#left(world, 'blocks')) {
       yield* this.#changed(world, this.#spend(world, 'blocks'), id, 'mine')
     }
-    for (const [place, command] of this.#options.commands.entries()) {
-      if (world.put.includes(place)) continue
+    for (const [index, command] of this.#options.commands.entries()) {
+      if (world.put.includes(index)) continue
       const asked = structuredClone(world)
-      asked.put.push(place)
-      yield* this.#changed(world, asked, id, { command, request: { client: place, sequence: 1 } })
+      asked.put.push(index)
+      yield* this.#changed(world, asked, id, { command, request: { client: index, sequence: 1 } })
     }
     if (node.unsynced.length > 0) yield* this.#step(world, id, 'sync')
     if (!this.#left(world, 'crashes')) return

@@ -12,7 +12,7 @@ const later = 8
  * that keep state outside their schema (a module variable, an object shared between nodes) or use their own
  * randomness, because they do not behave the same way twice.
  */
-export class StepsTakenAgain {
+export class DeterminismCheck {
   readonly #locals: number[] = []
   readonly #events: LocalEvent[] = []
 

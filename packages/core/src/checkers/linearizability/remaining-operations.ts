@@ -3,13 +3,13 @@ import { never, type Timeline } from './timeline.ts'
 
 /**
  * The operations that the search has not linearized yet, in two doubly linked lists: one by call, and one by
- * return that omits open operations. Removing and restoring an operation take constant time, provided that
+ * return that omits pending operations. Removing and restoring an operation take constant time, provided that
  * they happen in LIFO order (Knuth's dancing links).
  *
  * The lists are circular, with `end` as the sentinel of both. An operation whose predecessor still remains is
  * skipped as if it had not been called yet.
  */
-export class PendingOperations {
+export class RemainingOperations {
   readonly end: number
   private readonly callAt: Int32Array
   private readonly returnAt: Int32Array
@@ -38,7 +38,7 @@ export class PendingOperations {
     }
   }
 
-  /** The operation that returned first, or `end` if only open ones are left. */
+  /** The operation that returned first, or `end` if only pending ones are left. */
   get firstReturn(): number {
     return this.nextReturn[this.end] as number
   }
@@ -75,17 +75,17 @@ export class PendingOperations {
   takeOut(operation: number): void {
     this.isTaken[operation] = 1
     unlink(this.nextCall, this.previousCall, operation)
-    if (this.isOpen(operation)) return
+    if (this.isPending(operation)) return
     unlink(this.nextReturn, this.previousReturn, operation)
   }
 
   putBack(operation: number): void {
     this.isTaken[operation] = 0
-    if (!this.isOpen(operation)) relink(this.nextReturn, this.previousReturn, operation)
+    if (!this.isPending(operation)) relink(this.nextReturn, this.previousReturn, operation)
     relink(this.nextCall, this.previousCall, operation)
   }
 
-  private isOpen(operation: number): boolean {
+  private isPending(operation: number): boolean {
     return this.returnAt[operation] === never
   }
 }

@@ -47,28 +47,28 @@ export function unplacedText(
   violated: ShortestViolation<unknown, unknown> & { readonly part: string },
   held = `${partName(violated.part)} held`,
 ): string {
-  const told = `process ${operation.process}'s ${callText(operation)} ${outcomeText(operation)}`
+  const subject = `process ${operation.process}'s ${callText(operation)} ${outcomeText(operation)}`
   const { possible, statesInOrder } = violated
   if (!violated.isFirst) {
-    return `${told}, which the order found of the answers before it does not allow: there ${held} ${alternatives(statesInOrder)} while it was under way`
+    return `${subject}, which the linearization found for the earlier responses does not allow: in it ${held} ${alternatives(statesInOrder)} while it was in progress`
   }
   if (possible === undefined) {
-    return `${told}, which fits none of the orders that explain the answers before it; in the one found, ${held} ${alternatives(statesInOrder)} while it was under way`
+    return `${subject}, which fits no linearization of the earlier responses; in the one found, ${held} ${alternatives(statesInOrder)} while it was in progress`
   }
   if (possible.states.length === 0) {
-    return `${told}, and no order of the operations before it leaves it a time to take place`
+    return `${subject}, and no linearization of the earlier operations has a point for it`
   }
   const deadEnds =
     possible.deadEnds.length === 0
       ? ''
-      : `; where it was ${alternatives(possible.deadEnds)}, this was possible, but then an answer before it was not`
-  return `${told}, but in every order that explains the answers before it, ${held} ${alternatives(possible.states)} while it was under way${deadEnds}`
+      : `; where it was ${alternatives(possible.deadEnds)}, this result was legal, but then an earlier response was not`
+  return `${subject}, but in every linearization of the earlier responses, ${held} ${alternatives(possible.states)} while it was in progress${deadEnds}`
 }
 
 function outcomeText({ f, outcome, value, result, version }: RecordedOperation): string {
   if (outcome === 'fail') return 'failed'
   const isDone = !isRead(f) && (result === null || datumText(result) === datumText(value))
-  return isDone ? 'succeeded' : `was answered ${datumText(result)}${versionText(version)}`
+  return isDone ? 'succeeded' : `returned ${datumText(result)}${versionText(version)}`
 }
 
 const maxAlternatives = 6

@@ -28,7 +28,7 @@ import type { SharedWorld } from './shared-world.ts'
  * - **Randomness** is enumerated: each draw returns each of the listed values.
  * - **Signatures** are ideal. **Proof of work** is an oracle: a miner may succeed at any moment.
  */
-export class ExplorerHost implements AttackerHost<unknown, unknown, string> {
+export class ModelCheckerHost implements AttackerHost<unknown, unknown, string> {
   readonly self: NodeId
   readonly nodes: readonly NodeId[]
   readonly peers: readonly NodeId[]
@@ -60,7 +60,7 @@ export class ExplorerHost implements AttackerHost<unknown, unknown, string> {
     this.peers = world.nodes.filter((node) => node !== self)
     this.application = application
     this.arena = world.arena
-    this.accomplices = world.liars
+    this.accomplices = world.byzantine
     this.#world = world
     this.#draws = draws
   }
@@ -69,8 +69,8 @@ export class ExplorerHost implements AttackerHost<unknown, unknown, string> {
    * The host of a node that is only inspected, or only applies records. It reports the node's identity, and
    * throws if the node tries to act.
    */
-  static ofOnlooker(self: NodeId, world: SharedWorld, draws: Draws): ExplorerHost {
-    const host = new ExplorerHost(self, world, unreachableMachine, draws)
+  static readOnly(self: NodeId, world: SharedWorld, draws: Draws): ModelCheckerHost {
+    const host = new ModelCheckerHost(self, world, unreachableMachine, draws)
     for (const collected of [host.deadlines, host.unsynced, host.outbox]) Object.freeze(collected)
     for (const collected of [host.sent, host.outputs, host.replies]) Object.freeze(collected)
     Object.freeze(host)
@@ -107,18 +107,18 @@ export class ExplorerHost implements AttackerHost<unknown, unknown, string> {
 
   setTimer(timer: string, delay: Micros): void {
     checkDelay(timer, delay)
-    const place = this.#world.timerPlace(timer)
+    const index = this.#world.timerIndex(timer)
     const still = this.#world.clock === 'still'
-    this.deadlines[place] = still ? 0 : this.clockMicros + Math.max(0, Math.round(delay))
+    this.deadlines[index] = still ? 0 : this.clockMicros + Math.max(0, Math.round(delay))
   }
 
   cancelTimer(timer: string): void {
-    this.deadlines[this.#world.timerPlace(timer)] = unarmed
+    this.deadlines[this.#world.timerIndex(timer)] = unarmed
   }
 
   persist(record: unknown): LogPosition {
     checkMatches(this.#world.schema.record as Type<unknown>, record, 'record')
-    this.unsynced.push(this.#world.recordPlace(record))
+    this.unsynced.push(this.#world.internRecord(record))
     this.persisted += 1
     return this.persisted
   }
@@ -154,7 +154,7 @@ export class ExplorerHost implements AttackerHost<unknown, unknown, string> {
 
   reply(request: RequestId, outcome: Outcome): void {
     checkReply(request, outcome, this.nodes.length)
-    this.#depart('reply', this.#world.replies.place({ request, outcome }))
+    this.#depart('reply', this.#world.replies.intern({ request, outcome }))
   }
 
   replyEagerly(request: RequestId, outcome: Outcome): void {
@@ -189,7 +189,7 @@ export class ExplorerHost implements AttackerHost<unknown, unknown, string> {
     if (to === this.self)
       throw new RangeError(`${sendText(to, message)}: a node must not send to itself`)
     checkMessage(this.#world.schema.message as Type<unknown>, to, message)
-    return this.#world.envelopes.place(this.self, to, message)
+    return this.#world.envelopes.intern(this.self, to, message)
   }
 }
 
