@@ -216,11 +216,9 @@ describe('quorate check', () => {
     const { exitCode, stdout } = await quorate('check', 'raft+never-steps-back', '--trace', file)
     expect(exitCode).toBe(1)
     const [, because = ''] = stdout.split('\n')
-    expect(because).toContain(
-      'progress: within the bounds the same 2 events may come again and again',
-    )
+    expect(because).toContain('progress: within the bounds the same 2 events can repeat forever')
     expect(stdout).toContain('in 16 events, and then 2 again and again')
-    expect(stdout).toContain('progress assumes: what can happen again and again does happen')
+    expect(stdout).toContain('progress assumes: an event that is enabled infinitely often')
     const replayed = await quorate('replay', file)
     expect(replayed.exitCode).toBe(1)
     expect(replayed.stdout).toContain('progress after 16 steps, and then 2 again and again')

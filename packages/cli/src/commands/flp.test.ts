@@ -66,7 +66,9 @@ describe('quorate run flp', () => {
   test('refuses what it cannot show, in one line', async () => {
     const refused = async (...flags: string[]) => refusal(await quorate(...flp, ...flags))
     expect(await refused('--protocol', 'ben-or')).toContain('Ben-Or tosses coins')
-    expect(await refused('--protocol', 'raft')).toContain('raft is no protocol that decides once')
+    expect(await refused('--protocol', 'raft')).toContain(
+      'raft is not a single-decision consensus protocol',
+    )
     expect(await refused('--protocol', 'nobody')).toContain("unknown protocol 'nobody'")
     expect(await refused('--steps', 'many')).toContain(
       "--steps is 'many': it must be a whole number",

@@ -402,7 +402,7 @@ test('quorate linearizable refuses bad input in one line', async () => {
   expect(await refused(temporaryFolder())).toContain('it is a folder')
   const torn = file(`${fine}INFO  jepsen.util - 0\t:ok\n`)
   expect(await refused(torn)).toContain(
-    `${torn}: line 5: "INFO  jepsen.util - 0\\t:ok" is no event`,
+    `${torn}: line 5: "INFO  jepsen.util - 0\\t:ok" is not an event`,
   )
   expect(await refused(file(fine), '--format', 'jsonl')).toContain(
     '; it looks like jepsen, not jsonl',

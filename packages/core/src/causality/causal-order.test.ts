@@ -30,7 +30,7 @@ const runs: fc.Arbitrary<Run> = fc
 
 const eventsOf = ({ processOf }: Run): number[] => [...processOf.keys()]
 
-/** What leads straight from a to b: 0 if a is an earlier step of b's process, 1 if it sent what b received. */
+/** The direct edge from a to b: 0 if a is an earlier step of b's process, 1 if it sent what b received. */
 function leads({ processOf, sentIn }: Run, a: number, b: number): number | undefined {
   if (a < b && processOf[a] === processOf[b] && processOf[a] !== noProcess) return 0
   return sentIn[b] === a ? 1 : undefined
@@ -53,7 +53,7 @@ function closureOf(run: Run): boolean[][] {
   return before
 }
 
-/** Every chain from a to b, by steps that lead straight on, as the number of messages and of events in it. */
+/** Every causal chain from a to b, as its number of messages and of events. */
 function chainsBetween(run: Run, a: number, b: number): { messages: number; events: number }[] {
   if (a === b) return [{ messages: 0, events: 1 }]
   return eventsOf(run).flatMap((next) => {
@@ -124,7 +124,7 @@ describe('the past of an event', () => {
     )
   })
 
-  test('has a chain with the most messages, each sent after the one before it came', () => {
+  test('has a chain with the most messages, each sent after the previous one arrived', () => {
     fc.assert(
       fc.property(smallRuns, (run) => {
         const before = closureOf(run)
@@ -141,7 +141,7 @@ describe('the past of an event', () => {
   })
 })
 
-test('between two events lies a chain with as few messages as there can be', () => {
+test('the chain between two events has the fewest possible messages', () => {
   fc.assert(
     fc.property(smallRuns, (run) => {
       const before = closureOf(run)

@@ -51,7 +51,7 @@ class Watch implements Checker {
 }
 
 describe('the causal order of a run', () => {
-  test('is what vector clocks say of it, under chaos', () => {
+  test('agrees with vector clocks, under chaos', () => {
     for (const seed of [1, 2, 3, 4, 5, 6]) {
       const nodes = 2 + (seed % 4)
       const watch = new Watch(nodes)
@@ -99,7 +99,7 @@ describe('the causal order of a run', () => {
     }
   })
 
-  test('takes the step that sends, not the sync that lets the message leave', () => {
+  test('uses the step that sends, not the sync that releases the message', () => {
     const { world, plan } = ran({ protocol: 'raft', nodes: 3, for: '3s' })
     const order = causalOrderOf(world)
     const { kinds } = plan.node.schema.message
@@ -108,13 +108,13 @@ describe('the causal order of a run', () => {
         .map((event) => world.trace.at(event))
         .filter((event) => event.kind === 'deliver' && kinds[event.detail] === kind)
         .map(({ event }) => world.trace.at(order.sentIn(event)).kind)
-    // A candidate records its term, and a voter its vote, before they say so.
+    // A candidate persists its term, and a voter its vote, before they send it.
     expect(new Set(sendingsOf('requestVote'))).toEqual(new Set(['deliver']))
     expect(new Set(sendingsOf('requestVoteReply'))).toEqual(new Set(['deliver']))
     expect(new Set(sendingsOf('requestPreVote'))).toEqual(new Set(['timeout']))
   })
 
-  test('goes through clients: a request comes after the answers that its client got before', () => {
+  test('passes through clients: a request follows the responses that its client already got', () => {
     const { world } = ran({ protocol: 'raft', nodes: 3, clients: 2, for: '4s', thinkTime: '50ms' })
     const order = causalOrderOf(world)
     const answered = new Map<number, number>()

@@ -8,7 +8,7 @@ function fewestShared(size: number, all: number): number {
   return Math.max(fewest, 0)
 }
 
-test('any two quorums share more nodes than can lie', () => {
+test('any two quorums share more nodes than can be Byzantine', () => {
   for (let all = 1; all <= 40; all += 1) {
     let faulty = 0
     while (3 * (faulty + 1) < all) faulty += 1

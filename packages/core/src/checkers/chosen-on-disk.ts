@@ -41,11 +41,11 @@ export class ChosenOnDisk implements Checker {
     // A single-decree protocol has one slot.
     const slot = output.kind === 'decided' ? 1 : output.kind === 'committed' ? output.index : 0
     if (slot <= this.holders.forgottenThrough) return
-    this.judge(id, slot, moment)
+    this.check(id, slot, moment)
     this.holders.forgetThrough(slot)
   }
 
-  private judge(id: NodeId, slot: number, moment: Moment): void {
+  private check(id: NodeId, slot: number, moment: Moment): void {
     const { nodes, byzantine } = this.context
     let most: readonly NodeId[] = []
     for (const ballot of this.holders.versionsOf(slot)) {

@@ -47,7 +47,7 @@ describe('integrity', () => {
     expect(checker.violation).toBeUndefined()
   })
 
-  test('is broken by a second decision in one life, and by a different one in any', () => {
+  test('is violated by a second decision without a restart, and by a different one at any time', () => {
     const twice = told(new Integrity(), ['decided', 0, 'a'], ['decided', 0, 'a'])
     expect(twice.violation?.message).toBe("node 0 decided 'a' twice")
     const other = told(new Integrity(), ['decided', 0, 'a'], ['crashed', 0], ['decided', 0, 'b'])
@@ -57,14 +57,14 @@ describe('integrity', () => {
 })
 
 describe('validity', () => {
-  test('where nobody lies: what is decided was proposed to somebody', () => {
+  test('under crash faults, a decided value was proposed', () => {
     const held = told(new ProposedValue(proposalOf), ['proposed', 0, 'a'], ['decided', 1, 'a'])
     expect(held.violation).toBeUndefined()
     const broken = told(new ProposedValue(proposalOf), ['proposed', 0, 'a'], ['decided', 1, 'b'])
     expect(broken.violation?.message).toBe("node 1 decided 'b', which nobody proposed")
   })
 
-  test('where some lie: what all correct nodes propose is decided, if anything', () => {
+  test('under Byzantine faults, only the unanimous proposal of the correct nodes can be decided', () => {
     const same: Happening[] = [
       ['proposed', 0, 'a'],
       ['proposed', 1, 'a'],
@@ -83,7 +83,7 @@ describe('validity', () => {
   })
 })
 
-test('a value is shown as the text that it is, or as its bytes', () => {
+test('a value is shown as text, or else as bytes', () => {
   expect(valueText(bytes('attack'))).toBe("'attack'")
   expect(valueText(Uint8Array.of(0xff, 0x01))).toBe('ff01')
 })

@@ -5,7 +5,7 @@ import { ExactlyOnce } from './exactly-once.ts'
 /** Node, index, client and sequence of an entry that the machine ran, or skipped. */
 type Ran = [node: number, index: number, client: number, sequence: number, applied?: boolean]
 
-/** A checker that was told of these, at the events 10, 20 and so on. */
+/** A checker that has received these outputs, at the events 10, 20 and so on. */
 function told(...entries: Ran[]): ExactlyOnce {
   const checker = new ExactlyOnce()
   for (const [i, [node, index, client, sequence, applied = true]] of entries.entries()) {
@@ -51,7 +51,7 @@ test('a repetition that the machine skipped is no violation, nor is an entry wit
   expect(checker.violation).toBeUndefined()
 })
 
-test('clients and sequences are told apart, and the first violation stands', () => {
+test('distinguishes clients and sequence numbers, and keeps the first violation', () => {
   const checker = told([0, 1, 1, 2], [0, 2, 2, 1], [0, 3, 1, 2], [0, 4, 2, 1])
   expect(checker.violation?.events).toEqual([10, 30])
 })

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest'
 import { checkHistory, HistoryError, HistoryRecorder } from './history.ts'
 
 describe('the recorder of a history', () => {
-  it('keeps what was answered and what is pending, and drops what was refused', () => {
+  it('keeps completed and pending operations, and drops refused ones', () => {
     const recorder = new HistoryRecorder<string, number>()
     const first = recorder.call(0, 10, 'a')
     const second = recorder.call(1, 11, 'b')
@@ -15,11 +15,11 @@ describe('the recorder of a history', () => {
     ])
   })
 
-  it('refuses a second end of an operation', () => {
+  it('rejects a second completion of an operation', () => {
     const recorder = new HistoryRecorder<string, number>()
     const answered = recorder.call(0, 1, 'a')
     recorder.return(answered, 2, 1)
-    expect(() => recorder.return(answered, 3, 1)).toThrow('operation 0 is not open')
+    expect(() => recorder.return(answered, 3, 1)).toThrow('operation 0 is not pending')
     const refused = recorder.call(0, 4, 'b')
     recorder.refuse(refused)
     expect(() => recorder.return(refused, 5, 1)).toThrow(HistoryError)
@@ -34,7 +34,7 @@ describe('the check of a history', () => {
     expect(() => checkHistory([operation, { ...operation, call: 2 }])).not.toThrow()
   })
 
-  it('refuses a return before the call and times that are no numbers', () => {
+  it('rejects a return before the call, and times that are not numbers', () => {
     expect(() => checkHistory([operation, { ...operation, call: 3 }])).toThrow(
       'operation 1 returns at 2, before its call at 3',
     )

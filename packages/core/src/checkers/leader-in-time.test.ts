@@ -4,7 +4,7 @@ import { LeaderInTime } from './leader-in-time.ts'
 
 type Role = 'leads' | 'stands' | 'follows'
 
-/** Tells a checker of roles at times, in seconds, where a node waits for up to a second. */
+/** Reports roles to a checker at the given times, in seconds. The election timeout is at most one second. */
 function verdict(
   roles: readonly (readonly [at: number, node: number, role: Role | 'crashed'])[],
   { settled = 0, end = 100, boundMicros = 0 } = {},
@@ -20,7 +20,7 @@ function verdict(
   return checker.violation?.message
 }
 
-test('somebody stands, and soon leads', () => {
+test('a node starts an election, and soon leads', () => {
   expect(
     verdict([
       [1, 0, 'stands'],
@@ -47,7 +47,7 @@ test('elections that never succeed are a violation, unless the network is too sl
   expect(verdict(inVain, { boundMicros: 2_000_000 })).toBeUndefined()
 })
 
-test('nothing is asked before the faults are over', () => {
+test('nothing is required before the faults are over', () => {
   expect(verdict([[91, 0, 'leads']], { settled: 90 })).toBeUndefined()
   expect(verdict([[93, 0, 'leads']], { settled: 90 })).toContain('for 3.0 s')
 })

@@ -102,11 +102,11 @@ export class LeaderInTime<N extends AnyNode> implements Checker<N> {
   finished(_nodes: ReadonlyMap<NodeId, N>, moment: Moment): void {
     for (const absence of [this.standing, this.leading]) {
       absence.note(false, moment)
-      this.judge(absence)
+      this.check(absence)
     }
   }
 
-  private judge({ long, what, allowedMicros }: Absence): void {
+  private check({ long, what, allowedMicros }: Absence): void {
     const settled = this.context.settledMicros ?? 0
     for (const { from, to, event } of long) {
       const micros = to - Math.max(from, settled)

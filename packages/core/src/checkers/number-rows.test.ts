@@ -2,7 +2,7 @@ import fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { NumberRows } from './number-rows.ts'
 
-test('rows hold what a map would, however far apart they are', () => {
+test('rows behave like a map, however sparse they are', () => {
   const row = fc.oneof(fc.nat(40), fc.integer({ min: 4_090, max: 4_100 }), fc.maxSafeNat())
   const cell = fc.record({ row, column: fc.nat(2), value: fc.double({ noNaN: true }) })
   fc.assert(

@@ -12,7 +12,7 @@ const committed = (index: number): Output => ({
 })
 const restored = (index: number): Output => ({ kind: 'restored', index, term: 1 })
 
-/** A checker that was told of what node 4 put out, at the events 10, 20 and so on. */
+/** A checker that has received these outputs, at the events 10, 20 and so on. */
 function told(...outputs: (Output | 'crash')[]): PrefixOrder {
   const checker = new PrefixOrder()
   for (const [i, output] of outputs.entries()) {
@@ -42,7 +42,7 @@ test('a gap, a repetition and a step back are violations that name the node and 
   expect(told(committed(5), restored(5)).violation?.events).toEqual([10, 20])
 })
 
-test('a crash begins a new life, which may commit what the earlier one had', () => {
+test('after a crash a node may commit the same entries again', () => {
   expect(told(committed(1), committed(2), 'crash', committed(1), committed(2)).violation).toBe(
     undefined,
   )
@@ -51,7 +51,7 @@ test('a crash begins a new life, which may commit what the earlier one had', () 
   ])
 })
 
-test('each node has an order of its own, and the first violation stands', () => {
+test('each node has its own order, and the first violation is kept', () => {
   const checker = new PrefixOrder()
   const at = (event: number) => ({ event, timeMicros: 0 })
   checker.output(0, committed(1), at(1))

@@ -11,7 +11,7 @@ const committed = (index: number, term: number, ...command: number[]): Output =>
   applied: true,
 })
 
-/** A checker that was told of outputs, each of a node, at the events 10, 20 and so on. */
+/** A checker that has received these outputs, at the events 10, 20 and so on. */
 function told(...outputs: [node: number, output: Output][]): StateMachineSafety {
   const checker = new StateMachineSafety()
   for (const [i, [node, output]] of outputs.entries()) {
@@ -56,7 +56,7 @@ test('a node that contradicts itself, as after a crash, is a violation too', () 
   expect(told([3, committed(7, 1, 5)], [3, committed(7, 1)]).violation?.nodes).toEqual([3, 3])
 })
 
-test('the first violation stands, and other outputs say nothing', () => {
+test('the first violation is kept, and other outputs are ignored', () => {
   const checker = told(
     [0, { kind: 'restored', index: 1, term: 9 }],
     [0, committed(1, 1, 5)],

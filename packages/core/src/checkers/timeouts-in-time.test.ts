@@ -2,7 +2,7 @@ import { expect, test } from 'vitest'
 import type { AnyNode } from '../model/index.ts'
 import { TimeoutsInTime } from './timeouts-in-time.ts'
 
-/** Tells a checker what node 0 waits for at times, in seconds; its timeout is one second. */
+/** Reports to a checker what node 0 waits for at the given times, in seconds. Its timeout is one second. */
 function verdict(
   waits: readonly (readonly [at: number, what: string | undefined])[],
   { settled = 0, end = 100 } = {},
@@ -31,7 +31,7 @@ test('a wait that ends in time, or because the node waits for something else, is
   ).toBeUndefined()
 })
 
-test('a wait that goes on is found, whether it ends or not', () => {
+test('a wait that lasts too long is found, whether it ends or not', () => {
   expect(
     verdict([
       [1, 'a'],

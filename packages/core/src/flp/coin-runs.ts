@@ -11,7 +11,7 @@ import type { CoinReport } from './report.ts'
 /** The fewest processes that tolerate a crash. One of them proposes a different value. */
 const proposals = [0, 1, 1]
 
-/** No run is known to take so many steps. One that did would count as undecided. */
+/** No run is known to take this many steps. One that did would count as undecided. */
 const maxSteps = 20_000
 
 interface CoinRun {

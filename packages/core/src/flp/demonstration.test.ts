@@ -15,7 +15,7 @@ function shown(options: FlpOptions): FlpReport {
 
 const digit = (text: string): Uint8Array => Uint8Array.from(text, (letter) => letter.charCodeAt(0))
 
-/** Takes the steps again in the explorer's own world, after the proposals that come first. */
+/** Replays the steps in the model checker, after the initial proposals. */
 function again(report: FlpReport, proposals: readonly string[], path: readonly Step[]) {
   const protocol = protocolNamed(report.protocol)
   if (!protocol) throw new Error(`no protocol ${report.protocol}`)
@@ -77,7 +77,7 @@ describe('the theorem, shown on Paxos', () => {
   const proposals = report.initial[report.start ?? 0]?.proposals ?? []
   const path = report.stages.flatMap(({ before, event }) => [...before, ...(event ? [event] : [])])
 
-  test('from an initial configuration in which both values can be decided (lemma 2)', () => {
+  test('starts from a bivalent initial configuration (lemma 2)', () => {
     expect(report.verdict).toBe('held')
     expect(report.initial).toHaveLength(8)
     for (const [index, { proposals: values, valency, stepsToDecide }] of report.initial.entries()) {
@@ -111,7 +111,7 @@ describe('the theorem, shown on Paxos', () => {
     expect(processes).toEqual(processes.map((_, stage) => stage % 3))
   })
 
-  test('and at its end either value can still be decided, by a schedule that is shown', () => {
+  test('ends in a bivalent configuration, with a witness for each value', () => {
     for (const value of report.values) {
       const witness = report.schedule?.witnesses[value] ?? []
       const decided = decisions(again(report, proposals, [...path, ...witness]))
@@ -125,18 +125,18 @@ describe('the theorem, shown on Paxos', () => {
     expect(report.bounded).toMatchObject({ verdict: 'held', decisions: 3 })
   })
 
-  test('and coins decide, against the same adversary in the same world', () => {
+  test('a randomized protocol decides against the same adversary', () => {
     const { runs, decided, openSteps, steps, rounds } = report.coins ?? {}
     expect(runs).toBe(100)
     expect(decided).toBe(100)
-    // The adversary is not idle: an even coin would end it in the second round, on average.
+    // The adversary has an effect: a fair coin alone would decide in the second round, on average.
     expect(openSteps?.most).toBeGreaterThan(50)
     expect(rounds?.mean).toBeGreaterThan(2.5)
     expect(steps?.mean).toBeGreaterThan(openSteps?.mean ?? Number.NaN)
   })
 })
 
-test('the same seed shows the same', () => {
+test('the same seed gives the same report', () => {
   const options = { protocol: 'paxos', steps: 30, seed: 9 }
   expect(shown(options)).toEqual(shown(options))
 })
@@ -156,7 +156,7 @@ test.runIf(process.env.QUORATE_LONG_TESTS)(
 )
 
 describe('where the theorem does not apply', () => {
-  test('a protocol that tolerates no crash has no open beginning', () => {
+  test('a protocol that tolerates no crash has no bivalent initial configuration', () => {
     const demonstration = new FlpDemonstration({
       ...flpSettings({ protocol: 'paxos' }),
       name: waitForAll.name,
@@ -173,7 +173,7 @@ describe('where the theorem does not apply', () => {
     expect(stages).toEqual([])
   })
 
-  test('a protocol for synchronous networks contradicts itself, and the steps are shown', () => {
+  test('a synchronous protocol violates safety, and the steps are shown', () => {
     const report = shown({ protocol: 'byzantine-generals' })
     expect(report.verdict).toBe('violated')
     expect(report.because).toMatch(
@@ -186,10 +186,10 @@ describe('where the theorem does not apply', () => {
   })
 })
 
-describe('what cannot be shown is refused in one line', () => {
+describe('invalid options are rejected in one line', () => {
   test.each([
     [{ protocol: 'nothing' }, /^unknown protocol 'nothing': the protocols are /],
-    [{ protocol: 'raft' }, /^raft is no protocol that decides once on what was proposed: give one/],
+    [{ protocol: 'raft' }, /^raft is not a single-decision consensus protocol: choose one/],
     [{ protocol: 'paxos', nodes: 2 }, /^nodes is 2: paxos tolerates a crash .* with 3 to 7$/],
     [{ protocol: 'paxos', nodes: 8 }, /^nodes is 8: it must be a whole number from 1 to 7$/],
     [{ protocol: 'paxos', steps: 0 }, /^steps is 0: it must be a whole number from 1 to 50000$/],
@@ -198,8 +198,8 @@ describe('what cannot be shown is refused in one line', () => {
     expect(() => flpSettings(options)).toThrow(message)
   })
 
-  test('a protocol that tosses coins', () => {
-    const message = 'Ben-Or tosses coins, and the theorem is about protocols without'
+  test('a randomized protocol', () => {
+    const message = 'Ben-Or is randomized, and the theorem is about deterministic protocols'
     expect(() => shown({ protocol: 'ben-or' })).toThrow(message)
     expect(() => shown({ protocol: 'ben-or-byzantine' })).toThrow('tosses coins')
   })

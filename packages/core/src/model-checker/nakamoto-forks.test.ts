@@ -77,7 +77,7 @@ describe('Nakamoto: two blocks, found by any miners at any moments, every order 
     },
   )
 
-  test('a fork may stay open: nobody gives up a block for another of the same work', () => {
+  test('a fork may persist: no node switches to a block with equal work', () => {
     const options = { ...world, nodes: 2, bounds: { blocks: 2 }, settled: [sameTip] }
     const { violation } = explore(options)
     expect(violation?.property).toBe('all chains end in the same block')

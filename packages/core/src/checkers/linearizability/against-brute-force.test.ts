@@ -144,12 +144,12 @@ describe('the verdict equals that of brute force on thousands of random historie
     compare(appendCommands, () => new AppendObject(undefined), whole(keyValueModel))
   })
 
-  it('with appends, where keys are the empty text at first', () => {
+  it('with appends, where keys start as the empty string', () => {
     const commands = appendCommands.filter(({ kind }) => kind !== 'delete')
     compare(commands, () => new AppendObject(''), whole(keyValueModelFrom('')))
   })
 
-  it('of a queue, with a model of its own', () => {
+  it('of a queue, with a custom model', () => {
     const commands: fc.Arbitrary<QueueCommand> = fc.oneof(
       fc.record({ kind: fc.constant('enqueue' as const), value: fc.nat(2) }),
       fc.record({ kind: fc.constant('dequeue' as const) }),
@@ -159,7 +159,7 @@ describe('the verdict equals that of brute force on thousands of random historie
 })
 
 describe('the evidence of a violation', () => {
-  it('is the first return with which brute force finds no order any more', () => {
+  it('is the first return after which brute force finds no linearization', () => {
     let violations = 0
     fc.assert(
       fc.property(
@@ -194,7 +194,7 @@ describe('the states that were possible', () => {
           const result = checkLinearizability(history, registerModel)
           if (result.verdict !== 'violated' || result.unplaced.command.kind !== 'read') return
           const { unplaced } = result
-          // Of several that return at the same time, any may count as the one that cannot be placed.
+          // Of several that return at the same time, any may count as the one that cannot be linearized.
           if (history.some((one) => one !== unplaced && one.return === unplaced.return)) return
           explained++
           const before = until(history, unplaced.return as number, true)

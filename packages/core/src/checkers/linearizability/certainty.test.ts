@@ -25,11 +25,11 @@ describe('the certainty of a violation', () => {
     return result.verdict === 'violated' ? result : result.verdict
   }
 
-  it('is exact if configurations can be remembered whole', () => {
+  it('is exact if whole configurations fit in memory', () => {
     expect(certaintyWithin(1 << 21)).toMatchObject({ certainty: { kind: 'exact' }, isFirst: true })
   })
 
-  it('is one of hashes, with its odds, if there is memory for these alone', () => {
+  it('is by hash, with a probability, if only hashes fit in memory', () => {
     const states = 25_605
     expect(certaintyWithin(1 << 20)).toMatchObject({
       states,
@@ -39,7 +39,7 @@ describe('the certainty of a violation', () => {
     })
   })
 
-  it('is none if there is memory for neither', () => {
+  it('is absent if neither fits in memory', () => {
     expect(certaintyWithin(1 << 14)).toBe('inconclusive')
   })
 })
@@ -51,7 +51,7 @@ describe('limits', () => {
     ...Array.from({ length: 12 }, (_, client) => read(client, 11, 12, `${client % 2}`)),
   ]
 
-  it('leave the verdict pending, and say why', () => {
+  it('leave the verdict inconclusive, and say why', () => {
     expect(checkLinearizability(hard, plainRegister, { maxStates: 50 })).toEqual({
       verdict: 'inconclusive',
       states: 51,
@@ -97,7 +97,7 @@ describe('limits', () => {
   })
 })
 
-describe('a violation whose beginning the limits do not allow to find', () => {
+describe('a violation whose start cannot be found within the limits', () => {
   /** Hard to explain, but explained; and then a read that is plainly stale. */
   const values = Array.from({ length: 12 }, (_, n) => `${n % 6}`)
   const history = [
@@ -108,7 +108,7 @@ describe('a violation whose beginning the limits do not allow to find', () => {
     read(20, 15, 16, '5'),
   ]
 
-  it('is said to begin there or later, and nothing is said of the states of every order', () => {
+  it('is reported as starting there or later, without the possible states', () => {
     const result = checkLinearizability(history, registerModel, { maxStates: 3 })
     expect(result).toMatchObject({ verdict: 'violated', isFirst: false, possible: undefined })
     expect(checkLinearizability(history, registerModel)).toMatchObject({
@@ -120,7 +120,7 @@ describe('a violation whose beginning the limits do not allow to find', () => {
 })
 
 describe('configurations that have the same hash', () => {
-  it('may hide an order from a search by hashes, never from the verdict', () => {
+  it('may hide a linearization from a hashed search, but never from the verdict', () => {
     let hidden = 0
     fc.assert(
       fc.property(

@@ -47,7 +47,7 @@ describe.each<[string, Model]>([
     expect(check([...pipelined, read(1, 2, 4, undefined)]).verdict).toBe('violated')
   })
 
-  it('keep their order behind one that was never answered', () => {
+  it('keep their order after a pending one', () => {
     const history = [write(0, 1, 5, 'a'), write(0, 5, undefined, 'b'), read(0, 5, 6, undefined)]
     expect(check(history).verdict).toBe('violated')
     expect(check([...history.slice(0, 2), read(0, 5, 6, 'b')]).verdict).toBe('linearizable')

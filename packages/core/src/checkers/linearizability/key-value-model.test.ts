@@ -41,7 +41,7 @@ function partNames(history: readonly Operation<KeyValueAction, KeyValueOutcome>[
   return keyValueModel.partition(history).map((part) => `${part.name}: ${part.operations.length}`)
 }
 
-describe('the parts of a key-value history', () => {
+describe('the partitions of a key-value history', () => {
   const puts = ['a', 'b', 'user:1', 'user:2', 'users'].map((key, index) =>
     put(index, index, key, 'x'),
   )
@@ -133,7 +133,7 @@ describe('ranges', () => {
 })
 
 describe('errors', () => {
-  it('mean that nothing was done', () => {
+  it('mean that the operation had no effect', () => {
     const refused = operation(
       1,
       2,

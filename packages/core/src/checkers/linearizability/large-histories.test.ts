@@ -29,7 +29,7 @@ const shapes: Record<string, SimulatedHistory> = {
   },
 }
 
-/** The history with one read, nine tenths from the start, that finds what an early one found. */
+/** The history with one read, 90% of the way through, that returns what an early one did. */
 function withStaleRead(
   history: History<KeyValueCommand, KeyValueResult>,
 ): History<KeyValueCommand, KeyValueResult> {
@@ -44,13 +44,13 @@ function withStaleRead(
   )
 }
 
-describe('large histories are linearizable as they come', () => {
+describe('large simulated histories are linearizable', () => {
   it.each(Object.entries(shapes))('%s', (_, shape) => {
     for (let seed = 0; seed < 3; seed++) {
       const history = simulatedHistory(new Random(seed), shape)
       const result = checkLinearizability(history, keyValueModel)
       expect(result.verdict).toBe('linearizable')
-      // Where values are unique the search hardly ever goes astray.
+      // With unique values the search hardly ever backtracks.
       if (shape.values === undefined) {
         expect(result.states).toBeLessThan(shape.operations * 20)
       }
@@ -59,7 +59,7 @@ describe('large histories are linearizable as they come', () => {
 })
 
 describe('where a long history stops being linearizable', () => {
-  it('is found without going through it again and again', () => {
+  it('is found without repeated passes over the history', () => {
     const shape = { operations: 3000, clients: 10, keys: 1, unknown: 0 }
     const history = withStaleRead(simulatedHistory(new Random(1), shape))
     let searches = 0
@@ -71,7 +71,7 @@ describe('where a long history stops being linearizable', () => {
       },
     }
     expect(checkLinearizability(history, counting).verdict).toBe('violated')
-    // By halving alone there would be 12 more.
+    // Bisection alone would take 12 more.
     expect(searches).toBeLessThan(8)
   })
 })

@@ -5,8 +5,8 @@ import { registerModel } from './register-model.ts'
 import { plainRegister } from './testing/plain-register.ts'
 import { read, swap, write } from './testing/register-operations.ts'
 
-describe('more operations under way than a word has bits', () => {
-  it('are told apart as well', () => {
+describe('more concurrent operations than a word has bits', () => {
+  it('are still distinguished', () => {
     const first = write(0, 1, 2, 'a')
     const open = Array.from({ length: 31 }, () => ({
       ...swap(1, 4, 4, ['never', 'b'], true),
@@ -39,12 +39,12 @@ describe('anomalies of a register', () => {
       statesInOrder: ['new'],
       certainty: { kind: 'exact' },
     })
-    // Had the write still been under way, the read could have come first.
+    // Had the write still been in progress, the read could have come first.
     const overlapping = [write(0, 1, 2, 'old'), write(0, 3, 7, 'new'), read(1, 5, 6, 'old')]
     expect(checkLinearizability(overlapping, registerModel).verdict).toBe('linearizable')
   })
 
-  it('reads that go back: the second of two finds the older value', () => {
+  it('non-monotonic reads: the second of two returns the older value', () => {
     const history = [
       write(0, 1, 2, 'old'),
       write(0, 3, 9, 'new'),
@@ -147,7 +147,7 @@ describe('appends that nobody sees', () => {
   })
 })
 
-describe('operations without an answer', () => {
+describe('pending operations', () => {
   it('may take place at any later time, or never', () => {
     const open = write(0, 1, undefined, 'a')
     for (const seen of [
@@ -162,7 +162,7 @@ describe('operations without an answer', () => {
     expect(checkLinearizability(undone, registerModel).verdict).toBe('violated')
   })
 
-  it('are taken in any number, each once', () => {
+  it('may take effect in any number, each at most once', () => {
     const open = [1, 2, 3].map((call) => write(call, call, undefined, `${call % 2}`))
     const reads = ['1', '0', '1'].map((value, index) =>
       read(9, 10 + index * 2, 11 + index * 2, value),
@@ -172,7 +172,7 @@ describe('operations without an answer', () => {
     expect(checkLinearizability(again, registerModel).verdict).toBe('violated')
   })
 
-  it('alone are linearizable, as is no operation at all', () => {
+  it('alone are linearizable, as is an empty history', () => {
     expect(checkLinearizability([write(0, 1, undefined, 'a')], registerModel).verdict).toBe(
       'linearizable',
     )
@@ -184,8 +184,8 @@ describe('operations without an answer', () => {
   })
 })
 
-describe('the order of time', () => {
-  it('counts operations as overlapping that end and begin at the same time', () => {
+describe('real-time order', () => {
+  it('treats operations as concurrent if one returns when the other is called', () => {
     const history = [write(0, 1, 3, 'a'), read(1, 3, 4, undefined)]
     expect(checkLinearizability(history, registerModel).verdict).toBe('linearizable')
   })
@@ -196,7 +196,7 @@ describe('the order of time', () => {
   })
 })
 
-describe('what cannot be a history', () => {
+describe('a malformed history', () => {
   it('is refused: a return before the call, a result without a return, a result of another command', () => {
     expect(() => checkLinearizability([write(0, 5, 4, 'a')], registerModel)).toThrow(
       'operation 0 returns at 4, before its call at 5',

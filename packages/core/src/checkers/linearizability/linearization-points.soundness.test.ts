@@ -61,8 +61,8 @@ function historyOf(steps: readonly Step[]) {
 const maxOperations = 6
 
 /**
- * Plays against the proof. No store stands behind the steps: each is drawn at random, and kept if the
- * proof still holds. So the history ends up with whatever the proof lets through.
+ * Attacks the proof with random steps that no real store produced. Each step is kept if the proof still
+ * holds, so the history ends up with whatever the proof lets through.
  */
 function adversarialSteps(random: Random): Step[] {
   const steps: Step[] = []

@@ -48,7 +48,7 @@ const get = (value: string | undefined, call: number, returned: number): KeyValu
 })
 
 describe('the order of a log', () => {
-  test('explains what hundreds of clients were told of one key', () => {
+  test('linearizes hundreds of clients on one key', () => {
     for (const clients of [5, 300]) {
       // They are in the order in which they took place.
       const log = simulatedHistory(new Random(clients), {
@@ -84,7 +84,7 @@ describe('the order of a log', () => {
     expect(Math.min(explained, refused)).toBeGreaterThan(20)
   })
 
-  test('places a read where real time allows it, though its value is there again', () => {
+  test('places a read where real time allows it, even if its value recurs', () => {
     const [one, two, again] = [put('x', 0, 10), put('y', 20, 30), put('x', 40, 50)]
     const log = [one, two, again]
     expect(left(log, keyValueModel, [...log, get('x', 41, 60)])).toEqual([])
@@ -94,14 +94,14 @@ describe('the order of a log', () => {
     expect(left(log, keyValueModel, [...log, get('x', 32, 39)])).toHaveLength(4)
   })
 
-  test('has the writes that were never answered, if they took place', () => {
+  test('includes pending writes that took effect', () => {
     const [lost, ran] = [put('x', 0, undefined), put('y', 1, undefined)]
     const history = [lost, ran, get('y', 5, 6)]
     expect(left([ran], keyValueModel, history)).toEqual([])
     expect(left([lost], keyValueModel, history)).toHaveLength(3)
   })
 
-  test('leaves to the search the keys alone that it does not explain', () => {
+  test('leaves to the search only the keys that it does not explain', () => {
     const [one, two] = [put('x', 0, 10), put('y', 20, 30)]
     const other = put('z', 5, 15, 'b')
     expect(left([two, other, one], keyValueModel)).toEqual([one, two])

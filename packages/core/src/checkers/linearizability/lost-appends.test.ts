@@ -30,7 +30,7 @@ test('an append that a write has replaced is not lost', () => {
   expect(decided(inTurn('put a, append b, put a, get a'))).toBeUndefined()
 })
 
-test('brute force finds no order either, even where values repeat and begin alike', () => {
+test('brute force finds no linearization either, even if values repeat or share prefixes', () => {
   const value = fc.constantFrom('', 'a', 'b', 'ab', 'c', 'd')
   const commands: fc.Arbitrary<KeyValueAction> = fc.record({
     kind: fc.constantFrom('get', 'get', 'append', 'append', 'put', 'delete', 'compareAndSwap'),

@@ -43,7 +43,7 @@ describe.skipIf(verdicts === undefined)(
       verdicts ?? '{"linearizable":{}}',
     ).linearizable
 
-    it('come as the 51 whose verdicts are known', () => {
+    it('are the 51 with known verdicts', () => {
       expect(Object.keys(expected)).toHaveLength(51)
     })
 

@@ -54,7 +54,7 @@ describe('a lock that only its holder may release', () => {
     },
   }
 
-  it('is a model whose step is told the process', () => {
+  it('is a model whose step receives the process', () => {
     const lock = sequentialModel(definition)
     expect(checkLinearizability(calls(1, 1, 2, 2), lock).verdict).toBe('linearizable')
     expect(checkLinearizability(calls(1, 1, 2, 1), lock).verdict).toBe('violated')
@@ -64,7 +64,7 @@ describe('a lock that only its holder may release', () => {
     })
   })
 
-  it('tells apart clients that do the same at once', () => {
+  it('distinguishes clients that do the same thing concurrently', () => {
     const lock = sequentialModel(definition)
     const [first, ...rest] = calls(1, 2)
     const other = { ...first, client: 2, return: 9 } as (typeof rest)[number]
@@ -80,7 +80,7 @@ describe('a lock that only its holder may release', () => {
     )
   })
 
-  it('is told nothing where it takes no more than four parameters', () => {
+  it('does not pass the process to a step with at most four parameters', () => {
     const given: number[] = []
     const step: ModelDefinition<number, Command, unknown>['step'] = (...all) => {
       given.push(all.length)
@@ -91,7 +91,7 @@ describe('a lock that only its holder may release', () => {
   })
 })
 
-describe('a model of one’s own', () => {
+describe('a custom model', () => {
   const counter = sequentialModel<number, Command, unknown>({
     initial: 0,
     step: (state, { f, value = 0 }, result, impossible) => {
@@ -118,7 +118,7 @@ describe('a model of one’s own', () => {
     })
   })
 
-  it('has parts, each of which begins anew', () => {
+  it('has partitions, each starting in the initial state', () => {
     const parts = history(
       [{ f: 'add', value: 2, key: 'a' }, 'ok'],
       [{ f: 'get', key: 'a' }, 2],
@@ -130,7 +130,7 @@ describe('a model of one’s own', () => {
     })
   })
 
-  it('takes states for equal that have the same fields, in whatever order', () => {
+  it('treats states with the same fields as equal, in any field order', () => {
     const pair = sequentialModel<Record<string, number>, Command, unknown>({
       initial: {},
       step: (state, { f, value = 0 }) => ({ ...state, [f]: value }),
@@ -155,8 +155,8 @@ describe('a model of one’s own', () => {
   })
 })
 
-describe('an operation that could take place, but then another could not', () => {
-  it('is told from one that could never', () => {
+describe('an operation that is legal, but makes another illegal', () => {
+  it('is distinguished from one that is never legal', () => {
     const lock = sequentialModel<string | null, { f: string; value: string }, unknown>({
       initial: null,
       step: (holder, { value }, _, impossible) => (holder === null ? value : impossible),
@@ -211,7 +211,7 @@ describe('a model is refused', () => {
     )
   })
 
-  it('whose states have what a comparison would forget', () => {
+  it('whose states hold data that a comparison would ignore', () => {
     const count = 1
     class Counter {
       readonly #count = count
@@ -252,7 +252,7 @@ describe('a model is refused', () => {
 })
 
 describe('the text of plain data', () => {
-  it('is the same exactly for what is equal', () => {
+  it('is the same exactly for equal values', () => {
     const data = fc.anything({ maxDepth: 2, withBigInt: true })
     fc.assert(
       fc.property(data, data, (one, other) => {

@@ -3,7 +3,7 @@ import { describe, expect, it } from 'vitest'
 import { TupleNumbers } from './tuple-numbers.ts'
 
 describe('the numbers of tuples', () => {
-  it('are those of a map from their text, through all growth', () => {
+  it('match those of a map keyed by text, as the table grows', () => {
     const word = fc.oneof(fc.integer({ min: -2, max: 2 }), fc.integer())
     fc.assert(
       fc.property(

@@ -21,7 +21,7 @@ describe.each(['exact', 'hashed'] as const)('configurations, %s', (memory) => {
     )
   })
 
-  it('take memory as announced', () => {
+  it('use as much memory as they predict', () => {
     const visited = visitedConfigurations(memory, 20)
     let most = 0
     for (let number = 0; number < 100_000; number++) {

@@ -72,14 +72,14 @@ const distinct = fc
     })
   })
 
-describe('histories of which it is known which operation found which write', () => {
+describe('histories with a known reads-from relation', () => {
   it('are decided without a search, as brute force decides them', () => {
     const { order, contradicted, undecided } = compare(distinct, 4000)
     expect(undecided).toBe(0)
     expect(Math.min(order, contradicted)).toBeGreaterThan(400)
   })
 
-  it('may have thousands of operations at once, and pending ones that nobody can tell from lost ones', () => {
+  it('may have thousands of concurrent operations, and pending ones that look lost', () => {
     const clients = Array.from({ length: 3000 }, (_, client) => client)
     const writes = clients.map((client) => write(client, 0, 100, `${client}`))
     const open = clients.map((client) => write(3000 + client, 0, undefined, `open ${client}`))
@@ -89,7 +89,7 @@ describe('histories of which it is known which operation found which write', () 
     expect(decide([...writes, ...open, ...reads, ...again])).toBe('contradicted')
   })
 
-  it('may have the same value again, where time leaves only one write', () => {
+  it('may repeat a value, if real time leaves only one write', () => {
     const rounds = Array.from({ length: 100 }, (_, n) => [
       write(0, 10 * n, 10 * n + 4, `${n % 2}`),
       read(1, 10 * n + 5, 10 * n + 6, `${n % 2}`),
@@ -99,7 +99,7 @@ describe('histories of which it is known which operation found which write', () 
   })
 })
 
-describe('histories of which that is not known', () => {
+describe('histories with an unknown reads-from relation', () => {
   it('are never decided wrongly', () => {
     const histories = historiesOf(registerCommands, () => new RegisterObject())
     const { order, contradicted, undecided } = compare(histories, 2000)

@@ -11,9 +11,8 @@ import {
 import { paxos } from '../../protocols/paxos/paxos.protocol.ts'
 
 /**
- * Every process tells all others what it proposes, and waits for all of them. Then all know the
- * same, and decide what most have proposed. After one crash the others wait for ever, so the
- * theorem does not apply to it.
+ * Every process broadcasts its proposal and waits for all the others. They then all know the same, and decide
+ * the majority's value. After one crash the others wait forever, so the theorem does not apply.
  */
 class WaitForAll extends machine({
   state: { proposals: perNode(bytes) },

@@ -23,7 +23,7 @@ const twoLeaders = foundIn('raft+two-votes-in-a-term', {
 })
 
 describe('a counterexample that is replayed', () => {
-  test('breaks its property where its steps lead, and not before', () => {
+  test('violates its property at the last step, and not before', () => {
     const { broken, steps, opening } = replayCounterexample(twoLeaders)
     expect(broken).toEqual({ nodes: twoLeaders.nodes, message: twoLeaders.message })
     expect(steps.map(({ step }) => step)).toEqual(twoLeaders.steps)
@@ -34,14 +34,14 @@ describe('a counterexample that is replayed', () => {
     }
   })
 
-  test('does not break another property, nor with the bug mended', () => {
+  test('violates no other property, and none once the bug is fixed', () => {
     expect(replayCounterexample({ ...twoLeaders, property: 'log matching' }).broken).toBeUndefined()
     expect(() => replayCounterexample({ ...twoLeaders, protocol: 'raft' })).toThrow(
       /^cannot happen: /,
     )
   })
 
-  test('of a model breaks what its history must keep', () => {
+  test('of a reference model violates its history invariant', () => {
     const model = referenceModels.find(({ name }) => name === 'single-copy-register')
     const { violation } = explore(model?.options({ servers: 2 }) ?? { nodes: 0 })
     if (!violation) throw new Error('nothing is violated')
@@ -53,7 +53,7 @@ describe('a counterexample that is replayed', () => {
     expect(replayCounterexample(shorter).broken).toBeUndefined()
   })
 
-  test('says that a goal is never reached only where no fair run reaches it', () => {
+  test('reports a liveness violation only if no fair run reaches the goal', () => {
     const { protocol } = variantNamed('paxos')
     const property = protocol.eventually?.property ?? ''
     expect(property).not.toBe('')
@@ -63,17 +63,17 @@ describe('a counterexample that is replayed', () => {
     expect(replayCounterexample({ ...early, steps: [] }).broken).toBeUndefined()
     // Where nobody proposes, nothing ever is.
     const idle = { ...early, world: { name: 'nobody proposes', nodes: 2 }, steps: [] }
-    expect(replayCounterexample(idle).broken?.message).toMatch(/^it has not come about/)
+    expect(replayCounterexample(idle).broken?.message).toMatch(/^the goal has not been reached/)
   })
 
-  test('of a world or a protocol that there is not is refused', () => {
+  test('of an unknown world or protocol is rejected', () => {
     expect(() => replayCounterexample({ ...twoLeaders, protocol: 'rift' })).toThrow(
       /^unknown protocol 'rift': /,
     )
     expect(() => replayCounterexample({ ...twoLeaders, world: { nodes: 3 } })).toThrow(RangeError)
     const other = { ...twoLeaders.world, bounds: { timeouts: { heart: 1 } } }
     expect(() => replayCounterexample({ ...twoLeaders, world: other })).toThrow(
-      "bounds: 'heart' is no timer",
+      "bounds: 'heart' is not a timer",
     )
   })
 })

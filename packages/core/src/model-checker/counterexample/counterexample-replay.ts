@@ -11,7 +11,7 @@ import { worldFrom } from '../setup/world-shape.ts'
 import type { Counterexample } from './counterexample.ts'
 import { type ReplayedStep, takeSteps } from './replay.ts'
 
-/** If a continuation has not reached the goal after so many steps, it counts as never reaching it. */
+/** If a continuation has not reached the goal after this many steps, it counts as never reaching it. */
 const maxSteps = 10_000
 
 interface Conflict {

@@ -32,7 +32,7 @@ function changed(fields: { readonly [name: string]: unknown }): string {
 }
 
 describe('a counterexample file', () => {
-  test('gives back what was written, with a line for each step', () => {
+  test('survives a round trip, with one line per step', () => {
     expect(found.steps).toHaveLength(6)
     expect(decodeCounterexample(file)).toEqual({ schema: 'quorate.counterexample/1', ...found })
     expect(file.split('\n').filter((line) => line.startsWith('    {"kind":'))).toHaveLength(6)
@@ -40,7 +40,7 @@ describe('a counterexample file', () => {
     expect(decodeCounterexample(encodeCounterexample(lasso)).lasso).toBe(2)
   })
 
-  test('is told from other files by its schema, whole or not', () => {
+  test('is recognized by its schema, even if damaged', () => {
     expect(looksLikeCounterexample(file)).toBe(true)
     expect(looksLikeCounterexample(file.slice(0, 60))).toBe(true)
     expect(looksLikeCounterexample('{"schema": "quorate.run/1"}')).toBe(false)
@@ -48,8 +48,8 @@ describe('a counterexample file', () => {
   })
 
   test.for([
-    [{ schema: 'quorate.counterexample/2' }, 'not a counterexample that can be read here'],
-    [{ colour: 'red' }, "the counterexample has 'colour', which is not known"],
+    [{ schema: 'quorate.counterexample/2' }, 'unsupported counterexample format'],
+    [{ colour: 'red' }, "the counterexample has the unknown field 'colour'"],
     [{ protocol: 7 }, 'protocol must be a text'],
     [{ world: undefined }, 'world must be an object'],
     [{ nodes: [1, -1] }, 'nodes must be a list of node ids'],
@@ -64,7 +64,7 @@ describe('a counterexample file', () => {
     [{ steps: [{ kind: 'restart', node: 1.5 }] }, 'steps[0].node must be a natural number'],
     [
       { steps: [{ kind: 'restart', node: 1, at: 2 }] },
-      "steps[0] has 'at', which is not known: it may have kind, node, copy, drawn",
+      "steps[0] has the unknown field 'at': its fields are kind, node, copy, drawn",
     ],
     [
       { steps: [{ kind: 'mine', node: 1, drawn: ['x'] }] },
@@ -77,14 +77,14 @@ describe('a counterexample file', () => {
     expect(refused).toThrow(reason)
   })
 
-  test('that is nested without end is refused', () => {
+  test('that is nested too deeply is rejected', () => {
     const deep = `${'['.repeat(100_000)}${']'.repeat(100_000)}`
     expect(() =>
       decodeCounterexample(file.replace('"world": {', `"world": {"x": ${deep},`)),
     ).toThrow('world is nested deeper than 64 levels')
   })
 
-  test('that was cut or changed anywhere is read as what it says, or refused in one line', () => {
+  test('that was truncated or changed anywhere is parsed faithfully or rejected in one line', () => {
     const text = fc.string({ unit: 'binary', maxLength: 3 })
     fc.assert(
       fc.property(fc.nat(file.length), fc.nat(8), text, (start, length, patch) => {

@@ -9,7 +9,7 @@ function written(value: unknown): string {
   return toHex(writer.finish())
 }
 
-test('equal data give equal bytes, whatever the order of what has none', () => {
+test('equal data give equal bytes, whatever the order of unordered parts', () => {
   expect(written({ a: 1, b: [2] })).toBe(written({ b: [2], a: 1 }))
   expect(written(new Set(['x', 'y']))).toBe(written(new Set(['y', 'x'])))
   const forth = new Map([
@@ -21,7 +21,7 @@ test('equal data give equal bytes, whatever the order of what has none', () => {
   expect(written(-0)).toBe(written(0))
 })
 
-test('other data give other bytes', () => {
+test('different data give different bytes', () => {
   const values = [
     undefined,
     null,
@@ -58,6 +58,6 @@ test('other data give other bytes', () => {
   expect(new Set(values.map(written)).size).toBe(values.length)
 })
 
-test('what is no data is refused', () => {
-  expect(() => written(() => 1)).toThrow(new RangeError('a function is no plain data'))
+test('functions and symbols are rejected', () => {
+  expect(() => written(() => 1)).toThrow(new RangeError('a function is not plain data'))
 })

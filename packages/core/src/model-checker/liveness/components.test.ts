@@ -18,7 +18,7 @@ function explored({ successors, goals }: Graph): Components {
   return components
 }
 
-/** The states that a way of one step or more leads to. */
+/** The states reachable in one or more steps. */
 function reachable({ successors }: Graph, from: number): Set<number> {
   const seen = new Set<number>()
   const waiting = [...(successors[from] ?? [])]
@@ -76,7 +76,7 @@ const graphs: fc.Arbitrary<Graph> = fc.integer({ min: 1, max: 12 }).chain((count
 )
 
 describe('strongly connected components', () => {
-  test('are those of the definition, and so is what leads to a goal', () => {
+  test('match the definition, and so does reachability of a goal', () => {
     fc.assert(
       fc.property(graphs, (graph) => {
         const { count, goals, hopeless, deadEnds, detours } = explored(graph)
@@ -94,7 +94,7 @@ describe('strongly connected components', () => {
     )
   })
 
-  test('a long path takes no stack', () => {
+  test('a long path does not overflow the stack', () => {
     const length = 200_000
     const line = Array.from({ length }, (_, i) => (i + 1 < length ? [i + 1] : [0]))
     expect(explored({ successors: line, goals: new Set() }).deadEnds).toEqual([

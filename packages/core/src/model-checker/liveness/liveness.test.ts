@@ -35,7 +35,7 @@ const allDone: Goal<Token> = {
 }
 
 describe('a goal is reached', () => {
-  test('from every state, where one candidate alone stands', () => {
+  test('from every state, if there is only one candidate', () => {
     const options = { nodeClass: Vote, nodes: 3, invariants: [], bounds: { timeouts: 1 } }
     expect(check(options, somebodyElected)).toMatchObject({
       verdict: 'held',
@@ -46,7 +46,7 @@ describe('a goal is reached', () => {
     })
   })
 
-  test('beyond the bounds, where they end a run too early: Paxos begins another ballot', () => {
+  test('beyond the bounds, if they end a run too early: Paxos starts another ballot', () => {
     const world = {
       name: 'a crash, a message lost',
       nodes: 3,
@@ -62,7 +62,7 @@ describe('a goal is reached', () => {
     expect(deadEnds).toEqual({ count: 320, longestContinuation: 20 })
   })
 
-  test('though a run may go round for ever, which is shown', () => {
+  test('although an unfair run may loop forever, which is reported', () => {
     const { verdict, detours } = check(
       {
         nodeClass: Token,
@@ -82,7 +82,7 @@ describe('a goal is reached', () => {
 })
 
 describe('a goal that is not reached is found', () => {
-  test('where votes are split and nobody stands again', () => {
+  test('if votes are split and nobody starts another election', () => {
     const options = { nodeClass: Vote, nodes: 3, invariants: [], bounds: { timeouts: 3 } }
     const { verdict, violation } = check(options, somebodyElected)
     expect(verdict).toBe('violated')
@@ -94,7 +94,7 @@ describe('a goal that is not reached is found', () => {
     expect([...nodes.values()].map(({ role }) => role)).not.toContain('elected')
   })
 
-  test('where nodes go round for ever, with the way round', () => {
+  test('if nodes loop forever, with the cycle', () => {
     const options = {
       nodeClass: NeverDone,
       nodes: 2,
@@ -111,7 +111,7 @@ describe('a goal that is not reached is found', () => {
     expect(once.steps.at(-1)?.sent).toEqual(twice.steps.at(-1)?.sent)
   })
 
-  test('where proposers of Paxos never begin another ballot', () => {
+  test('if Paxos proposers never start another ballot', () => {
     class NeverBeginsAgain extends Paxos {
       override timeout(timer: 'ballot' | 'enquiry'): void {
         if (timer !== 'ballot') super.timeout(timer)
@@ -138,7 +138,7 @@ describe('a goal that is not reached is found', () => {
     expect(check(worldOptions(paxos, world), paxosTermination).verdict).toBe('held')
   })
 
-  test('where servers of Raft never stand after their first election', () => {
+  test('if Raft servers never start a second election', () => {
     class StandsOnce extends Raft {
       override timeout(timer: Parameters<Raft['timeout']>[0]): void {
         if (timer !== 'election' || this.currentTerm === 0) super.timeout(timer)
@@ -156,7 +156,7 @@ describe('a goal that is not reached is found', () => {
   })
 })
 
-test('nothing is said of what was not explored to the end', () => {
+test('an incomplete exploration is inconclusive', () => {
   const options = { nodeClass: Vote, nodes: 3, invariants: [], bounds: { timeouts: 3, depth: 4 } }
   expect(check(options, somebodyElected)).toMatchObject({
     verdict: 'inconclusive',

@@ -64,7 +64,7 @@ export interface LivenessResult {
   readonly violation: LivenessViolation | undefined
 }
 
-/** If a continuation has not reached the goal after so many steps, it counts as never reaching it. */
+/** If a continuation has not reached the goal after this many steps, it counts as never reaching it. */
 const defaultMaxSteps = 10_000
 
 /**
@@ -184,11 +184,11 @@ export class LivenessCheck<N extends AnyNode> {
       words[this.#projections.end + slot] = fields(slot)
     }
     const projection = this.#projections.enter(nodes.length)
-    if (this.#projections.added) this.#checked.push(this.#judge(projection))
+    if (this.#projections.added) this.#checked.push(this.#goalHolds(projection))
     return this.#checked[projection] as boolean
   }
 
-  #judge(projection: number): boolean {
+  #goalHolds(projection: number): boolean {
     const { nodes, byzantine } = this.#graph.setting
     const live = new Map<NodeId, N>()
     for (let slot = 0; slot < nodes.length; slot += 1) {

@@ -30,7 +30,7 @@ function violationOf(options: ExploreOptions) {
   return { ...violation, lines: violation.path.map(describeStep) }
 }
 
-describe('as many states as others have counted', () => {
+describe('the state counts match the published ones', () => {
   test.for([
     ['single-copy-register', {}, 93],
     ['abd-register', {}, 544],
@@ -46,7 +46,7 @@ describe('as many states as others have counted', () => {
     for (const { depth } of result.sometimes) expect(depth).toBeGreaterThan(0)
   })
 
-  test('the shortest way to a value chosen by Paxos has eight deliveries', () => {
+  test('the shortest path to a value chosen by Paxos has eight deliveries', () => {
     const { sometimes } = explore(modelOf('paxos-register').options({ clients: 2 }))
     expect(sometimes).toEqual([{ property: 'a value is chosen', depth: 8 }])
   })
@@ -118,7 +118,7 @@ class CommitsTooEarly extends TwoPhaseCommit {
   }
 }
 
-describe('a fault planted in a model is found by a shortest way', () => {
+describe('a bug planted in a model is found with a shortest counterexample', () => {
   test('two servers, each of which holds its own copy', () => {
     const { property, message, lines } = violationOf(
       modelOf('single-copy-register').options({ servers: 2 }),
@@ -156,7 +156,7 @@ describe('a fault planted in a model is found by a shortest way', () => {
   })
 })
 
-test('a search that has no more memory to use says so, and what it has seen', () => {
+test('a search that runs out of memory says so, and reports what it visited', () => {
   const options = modelOf('paxos-register').options({ clients: 3 })
   const result = explore({ ...options, memoryBytes: 2 ** 26 })
   expect(result).toMatchObject({ verdict: 'inconclusive', complete: false, endedBy: 'memory' })

@@ -3,7 +3,7 @@ import { expect, test } from 'vitest'
 import type { Observation } from '../world/history.ts'
 import { registerHistory, timed } from './register-history.ts'
 
-/** What a client does next: whoever has asked is answered, whoever has not asks. */
+/** A client's next step: it gets a response if it has a pending operation, and otherwise invokes one. */
 const moves = fc.array(fc.nat(2), { maxLength: 14 })
 
 const nothing = { received: undefined, sent: [], outputs: [], replies: [] } as const
@@ -37,7 +37,7 @@ function precedences(operations: readonly Timed[]): string[] {
     .sort()
 }
 
-test('what was over before what began is what it was, and no client sees another order', () => {
+test('assigning timestamps preserves the real-time order', () => {
   fc.assert(
     fc.property(moves, (clients) => {
       let history = registerHistory.initial
@@ -68,7 +68,7 @@ test('what was over before what began is what it was, and no client sees another
   )
 })
 
-test('a client that asks twice at once, or is answered what it did not ask, is no register', () => {
+test('overlapping operations of one client, or a response without a request, are violations', () => {
   const { initial, after, always } = registerHistory
   const twice = after(after(initial, asks(3, 'A')), asks(3, 'B'))
   const unasked = after(initial, isAnswered(3))

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest'
 import { Draws } from './draws.ts'
 
-test('a step is shown every way that its draws can fall, also where one draw decides on the next', () => {
+test('enumerates every combination of draws, even if one draw depends on another', () => {
   const draws = new Draws([0.2, 0.7])
   const seen: (readonly number[])[] = []
   do {
@@ -12,13 +12,13 @@ test('a step is shown every way that its draws can fall, also where one draw dec
   expect(seen).toEqual([[0.2, 0.2], [0.2, 0.7], [0.7]])
 })
 
-test('a step that draws nothing has one way', () => {
+test('a step without draws has one combination', () => {
   const draws = new Draws([0, 0.5])
   expect(draws.drawn()).toEqual([])
   expect(draws.another()).toBe(false)
 })
 
-test('the same way can be taken twice', () => {
+test('the same combination can be repeated', () => {
   const draws = new Draws([0.1, 0.6])
   draws.next()
   draws.another()
@@ -28,7 +28,7 @@ test('the same way can be taken twice', () => {
   expect(draws.another()).toBe(false)
 })
 
-test('values that no draw can give are refused', () => {
+test('values outside the range of a draw are rejected', () => {
   expect(() => new Draws([1])).toThrow(new RangeError('a draw of 1: must be in [0, 1)'))
   expect(() => new Draws([])).toThrow(new RangeError('draws: at least one value must be given'))
 })

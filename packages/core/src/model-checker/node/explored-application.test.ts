@@ -51,7 +51,7 @@ for (const [name, make] of [
   })
 }
 
-test('without undo the state is the snapshot alone, so that different pasts are one', () => {
+test('without undo the state is only the snapshot, so different pasts merge', () => {
   const application = new ExploredApplication(() => new KeyValueStore(), false)
   const first = application.save()
   application.apply(put('a', 1))
@@ -64,14 +64,14 @@ test('without undo the state is the snapshot alone, so that different pasts are 
   expect(applicationIdentity.equal(once, first)).toBe(false)
 })
 
-test('a machine that no step uses stays the very same state', () => {
+test('a machine that no step uses keeps the same state object', () => {
   const application = new ExploredApplication(() => new KeyValueStore(), true)
   const state = application.save()
   application.load(state)
   expect(application.save()).toBe(state)
 })
 
-test('a restored snapshot takes the place of all commands before', () => {
+test('a restored snapshot replaces all earlier commands', () => {
   const application = new ExploredApplication(() => new KeyValueStore(), true)
   application.apply(put('a', 1))
   const snapshot = application.snapshot()

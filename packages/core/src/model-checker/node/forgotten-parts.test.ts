@@ -46,7 +46,7 @@ class Greeter extends machine(schema) {
   }
 }
 
-/** Keeps beside what is declared who greeted it: two states differ in it that compare as equal. */
+/** Stores who greeted it in an undeclared field, so two different states compare as equal. */
 class KeepsMore extends Greeter {
   override greeting(from: NodeId): { from: NodeId; second: NodeId } {
     return { from, second: from }
@@ -77,19 +77,19 @@ class WritesMore extends Greeter {
 
 const world = { nodes: 3, invariants: [], bounds: { timeouts: 3 } }
 
-describe('a schema that forgets a part of what a protocol keeps', () => {
+describe('a schema that omits part of the state of a protocol', () => {
   test.for([
     ['in its state', KeepsMore, 'the schema forgets state.heard[0].second'],
     ['in a state that compares as equal', ChangesLater, 'the schema forgets state.heard[0].again'],
     ['in a message', SendsMore, 'the schema forgets message.wave.rings'],
     ['in a record', WritesMore, 'the schema forgets record.wave.rings'],
-  ] as const)('%s is refused, and not explored wrongly', ([, nodeClass, message]) => {
+  ] as const)('%s is rejected instead of being checked unsoundly', ([, nodeClass, message]) => {
     const exploration = () => explore({ ...world, nodeClass })
     expect(exploration).toThrow(ForgottenPart)
     expect(exploration).toThrow(message)
   })
 
-  test('and one that forgets nothing is explored', () => {
+  test('a complete schema is accepted', () => {
     expect(explore({ ...world, nodeClass: Greeter })).toMatchObject({ verdict: 'held' })
   })
 })

@@ -34,8 +34,8 @@ function violationOf(nodeClass: ExploreOptions['nodeClass']): string | undefined
     ?.message
 }
 
-describe('the explorer as a host', () => {
-  test('delivers messages that nobody can change any more', () => {
+describe('the model checker as a host', () => {
+  test('delivers frozen messages', () => {
     class ChangesMessages extends Quiet {
       override propose(): void {
         this.host.send(1, { kind: 'poke', times: 1 })
@@ -47,7 +47,7 @@ describe('the explorer as a host', () => {
     expect(violationOf(ChangesMessages)).toMatch(/^node 1: Cannot assign to read only property/)
   })
 
-  test('lets no node send to itself, or to nobody', () => {
+  test('rejects a message to the sender itself or to an unknown node', () => {
     class SendsToItself extends Quiet {
       override propose(): void {
         this.host.send(0, { kind: 'poke', times: 1 })
@@ -56,18 +56,18 @@ describe('the explorer as a host', () => {
     expect(violationOf(SendsToItself)).toBe('node 0: send(0, poke): a node must not send to itself')
   })
 
-  test('arms declared timers alone', () => {
+  test('arms only declared timers', () => {
     class Undeclared extends Quiet {
       override propose(): void {
         this.host.setTimer('third' as 'first', 1)
       }
     }
     expect(violationOf(Undeclared)).toBe(
-      "node 0: 'third' is no timer: the timers are first, second",
+      "node 0: 'third' is not a timer: the timers are first, second",
     )
   })
 
-  test('lets a node do nothing while it applies a record on behalf of its disk', () => {
+  test('lets a node take no action while it applies a durable record', () => {
     class SendsWhenApplying extends Quiet {
       override propose(): void {
         this.record({ kind: 'stored', times: 1 })
@@ -80,7 +80,7 @@ describe('the explorer as a host', () => {
     expect(violationOf(SendsWhenApplying)).toMatch(/^node 0: Cannot add property 0/)
   })
 
-  test('lets nothing leave before what was recorded ahead of it is on disk, unless sent eagerly', () => {
+  test('holds messages until earlier records are durable, unless they are sent eagerly', () => {
     class Records extends Quiet {
       override propose(): void {
         const request = { client: 7, sequence: 1 }
@@ -127,7 +127,7 @@ describe('the explorer as a host', () => {
     expect(crashed.steps.slice(1).flatMap(({ sent, replies }) => [...sent, ...replies])).toEqual([])
   })
 
-  test('knows whose signature it is', () => {
+  test('verifies the signer of a signature', () => {
     class Signs extends Quiet {
       override propose(): void {
         const bytes = Uint8Array.of(1)
@@ -199,7 +199,7 @@ describe('the explorer as a host', () => {
     expect(nodes.get(0)).toMatchObject({ verified: true, seen: 1 })
   })
 
-  test('shows invariants nodes that they cannot make act', () => {
+  test('gives invariants read-only nodes', () => {
     const meddles = {
       property: 'meddles',
       broken: (nodes: ReadonlyMap<number, Quiet>) => {

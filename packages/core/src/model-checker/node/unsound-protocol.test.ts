@@ -156,7 +156,7 @@ function refusal(exploration: () => void): unknown {
   return undefined
 }
 
-describe('a protocol that is no function of its state and the event is refused, not explored wrongly', () => {
+describe('a protocol that is not a pure function of its state and the event is rejected', () => {
   test.for([
     ['counts in a module variable', CountsInTheModule, unsteady],
     ['remembers in the module who was greeted', RemembersWhoWasGreeted, unsteady],
@@ -164,22 +164,14 @@ describe('a protocol that is no function of its state and the event is refused, 
     ['shares a counter through the arena', SharesThroughTheArena, unsteady],
     ['uses its own randomness', UsesOwnRandomness, unsteady],
     ['says something else each time', SaysSomethingElse, unsteady],
-    [
-      'changes bytes of a message',
-      ChangesWhatItWasSent,
-      'changes what it was given when a message',
-    ],
-    [
-      'changes bytes of a command',
-      ChangesWhatItWasAsked,
-      'changes what it was given when a client',
-    ],
+    ['changes bytes of a message', ChangesWhatItWasSent, 'mutates its input when a message'],
+    ['changes bytes of a command', ChangesWhatItWasAsked, 'mutates its input when a client'],
     [
       'keeps bytes of a message and changes them later',
       KeepsAndChanges,
-      'changes a value of an earlier state when a timer fires',
+      'mutates a value of an earlier state when a timer fires',
     ],
-    ['compares what it does not count', TakesStatesForEqual, 'takes two values for equal'],
+    ['compares what it does not count', TakesStatesForEqual, 'treats two values as equal'],
   ] as const)('one that %s', ([, nodeClass, message]) => {
     const found = refusal(() => explore({ ...world(), nodeClass: nodeClass as AnyNodeClass }))
     expect(found).toBeInstanceOf(UnsoundProtocol)
@@ -195,7 +187,7 @@ describe('a protocol that is no function of its state and the event is refused, 
     expect(search).toThrow(UnsoundProtocol)
   })
 
-  test('and one that is, is explored: no step is counted that was taken only to compare', () => {
+  test('a pure protocol is checked, and steps that are rerun for comparison are not counted', () => {
     const { verdict, runs, nodeStates } = explore({ ...world(), nodeClass: Greeter })
     expect(verdict).toBe('held')
     expect(runs).toBeGreaterThan(nodeStates)

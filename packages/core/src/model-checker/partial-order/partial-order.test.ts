@@ -38,7 +38,7 @@ function see(options: ExploreOptions): Seen {
 
 afterEach(() => vi.restoreAllMocks())
 
-describe('what is left out makes no difference to ends, histories, and the steps of nodes', () => {
+describe('the reduction preserves terminal states, histories and the steps of nodes', () => {
   test.for(reducibleWorlds)('%s', ([, options]) => {
     const { states, ...full } = see(options)
     const { states: fewer, ...reduced } = see({ ...options, reduction: 'partial-order' })
@@ -87,7 +87,7 @@ describe('what is left out makes no difference to ends, histories, and the steps
   })
 })
 
-describe('what goes round for ever', () => {
+describe('a cycle', () => {
   /** Nodes 0 and 1 send each other one message for ever; node 2 may be asked. */
   class PingPong extends machine({
     state: {},
@@ -111,7 +111,7 @@ describe('what goes round for ever', () => {
     }
   }
 
-  test('does not put off for ever what others can do', () => {
+  test('does not postpone the events of other nodes forever', () => {
     const options = world({
       nodeClass: PingPong,
       invariants: [],
@@ -126,7 +126,7 @@ describe('what goes round for ever', () => {
   })
 })
 
-describe('what is broken is found', () => {
+describe('violations are found', () => {
   const stable: Invariant<Vote> = { ...atMostOneElected, stable: true }
   const mutantOf = (protocol: Protocol, name: string): object => {
     const mutant = protocol.mutants.find((one) => one.name === name)
@@ -169,15 +169,15 @@ describe('what is broken is found', () => {
   })
 })
 
-describe('what the reduction does not preserve is refused', () => {
+describe('properties that the reduction does not preserve are rejected', () => {
   const nodes = 3
   test.for<[string, ExploreOptions, RegExp]>([
     [
       'an invariant',
       world({ ...vote, nodes, invariants: [atMostOneElected] }),
-      /^partial-order reduction: 'election safety' is about single moments/,
+      /^partial-order reduction: 'election safety' is a state invariant/,
     ],
-    ["a protocol's own invariants", world({ protocol: paxos, nodes }), /is about single moments/],
+    ["a protocol's own invariants", world({ protocol: paxos, nodes }), /is a state invariant/],
     [
       'a stable invariant where nodes crash',
       world({
@@ -191,7 +191,7 @@ describe('what the reduction does not preserve is refused', () => {
     [
       'what must hold in states that are settled',
       world({ ...vote, nodes, settled: [{ ...atMostOneElected, stable: true }] }),
-      /is about single moments/,
+      /is a state invariant/,
     ],
     [
       'what should be possible',
@@ -201,7 +201,7 @@ describe('what the reduction does not preserve is refused', () => {
     [
       'a constraint',
       world({ ...vote, nodes, constraint: () => true }),
-      /a constraint would cut off/,
+      /a state constraint would cut off/,
     ],
     [
       'symmetry',
@@ -225,6 +225,6 @@ describe('what the reduction does not preserve is refused', () => {
     } as ExploreOptions)
     exploration.advance(anyTime)
     const goal = { property: 'elected', reached: () => true }
-    expect(() => checkLiveness(exploration, goal as never)).toThrow(/on the whole graph/)
+    expect(() => checkLiveness(exploration, goal as never)).toThrow(/needs the full state graph/)
   })
 })

@@ -25,7 +25,7 @@ function onePaxosProposer(): ExploreOptions {
 }
 
 describe('bitstate search', () => {
-  test('with bits to spare sees every state, but never claims so', () => {
+  test('with enough bits visits every state, but never claims to', () => {
     const options = onePaxosProposer()
     const { uniqueStates } = explore(options)
     const found = inBits(options, 1 << 20)
@@ -37,14 +37,14 @@ describe('bitstate search', () => {
     expect(certainty.omittedShare).toBeLessThan(1e-6)
   })
 
-  test('with too few bits passes over states, and says how many of those it reached', () => {
+  test('with too few bits misses states, and estimates how many', () => {
     const options = onePaxosProposer()
     const { uniqueStates } = explore(options)
     const { uniqueStates: seen, certainty } = inBits(options, 1 << 14)
     if (certainty.kind !== 'bitstate') throw new Error(certainty.kind)
     const omitted = (uniqueStates - seen) / uniqueStates
     expect(omitted).toBeGreaterThan(0.01)
-    // What lies behind a state that was passed over, and nowhere else, is not reached at all.
+    // States that are reachable only through a missed one are not reached at all.
     expect(certainty.omittedShare).toBeGreaterThan(omitted * 0.8)
     expect(certainty.omittedShare).toBeLessThan(omitted * 1.2)
   })
@@ -57,7 +57,7 @@ describe('bitstate search', () => {
     expect(shareWith(3)).toBeLessThan(shareWith(1) / 10)
   })
 
-  test('a violation that it finds is one', () => {
+  test('a violation that it finds is real', () => {
     const options = {
       nodeClass: VotesTwice,
       nodes: 3,

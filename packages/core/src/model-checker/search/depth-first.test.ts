@@ -77,7 +77,7 @@ const worlds: [string, ExploreOptions][] = [
   ]),
 ]
 
-describe('depth first, as many states as breadth first', () => {
+describe('depth-first search visits as many states as breadth-first', () => {
   test.for(worlds)('%s', ([, options]) => {
     const { verdict, complete, uniqueStates, generatedStates, sometimes } = explore(options)
     expect(verdict).toBe('held')
@@ -99,14 +99,14 @@ describe('depth first, as many states as breadth first', () => {
     }
   })
 
-  test('in pieces as in one', () => {
+  test('gives the same result when run incrementally', () => {
     const options = { ...voting, bounds: { timeouts: 2 } }
     const search = new DepthFirst(options)
     while (search.advance(7));
     expect(search.result()).toEqual(depthFirst(options))
   })
 
-  test('a bound of the states ends it, and nothing is claimed of the rest', () => {
+  test('a state limit ends it as inconclusive', () => {
     const { verdict, complete, uniqueStates } = depthFirst(
       inWorld('raft', 'two election timeouts', { states: 500 }),
     )
@@ -127,20 +127,17 @@ describe('a violation', () => {
       "Raft's two votes in a term",
       inWorld('raft+two-votes-in-a-term', 'two election timeouts', { timeouts: { election: 2 } }),
     ],
-  ] as [string, ExploreOptions][])(
-    '%s: its path can do without none of its steps',
-    ([, options]) => {
-      const { violation } = depthFirst(options)
-      const shortest = explore(options).violation
-      expect(violation?.property).toBe(shortest?.property)
-      const path = violation?.path ?? []
-      expect(path.length).toBeGreaterThanOrEqual(shortest?.path.length ?? 0)
-      expect(violation?.foundAfter).toBeGreaterThanOrEqual(path.length)
-      expect(replay(options, path).steps).toHaveLength(path.length)
-    },
-  )
+  ] as [string, ExploreOptions][])('%s: no step of its path can be removed', ([, options]) => {
+    const { violation } = depthFirst(options)
+    const shortest = explore(options).violation
+    expect(violation?.property).toBe(shortest?.property)
+    const path = violation?.path ?? []
+    expect(path.length).toBeGreaterThanOrEqual(shortest?.path.length ?? 0)
+    expect(violation?.foundAfter).toBeGreaterThanOrEqual(path.length)
+    expect(replay(options, path).steps).toHaveLength(path.length)
+  })
 
-  test('before the first state', () => {
+  test('before the initial state', () => {
     class ThrowsAtOnce extends Vote {
       override start(): void {
         throw new RangeError('no')
@@ -161,7 +158,7 @@ describe('a violation', () => {
   })
 })
 
-/** Keeps but some bits of each fingerprint. */
+/** Keeps only some bits of each fingerprint. */
 class Truncated implements Visited {
   readonly #table = new FingerprintTable(anyTime)
   readonly #bits: number
@@ -187,7 +184,7 @@ class Truncated implements Visited {
 }
 
 describe('fingerprints', () => {
-  test('of 64 bits: the probability that any state was passed over', () => {
+  test('of 64 bits: the probability that any state was missed', () => {
     const { certainty, uniqueStates } = depthFirst({ ...voting, bounds: { timeouts: 2 } })
     expect(certainty).toEqual({
       kind: 'hashed',
@@ -196,7 +193,7 @@ describe('fingerprints', () => {
     })
   })
 
-  test('of too few bits pass over as many states as the formula says', () => {
+  test('of too few bits miss as many states as the formula predicts', () => {
     const options = inWorld('paxos', 'one proposer, a crash, a message lost')
     const { uniqueStates } = explore(options)
     const bits = 22
@@ -219,8 +216,8 @@ test.for([
   expect(() => new DepthFirst(options)).toThrow(message)
 })
 
-describe('two searches that share what they have seen', () => {
-  test('see together what one sees, whichever of them has something to do', () => {
+describe('two searches that share a visited set', () => {
+  test('together visit the same states as one, however the work is split', () => {
     const options = inWorld('paxos', 'one proposer, a crash, a message lost')
     const alone = depthFirst(options)
     const visited = new FingerprintTable(anyTime)
@@ -247,7 +244,7 @@ describe('two searches that share what they have seen', () => {
     expect(tallies.every(({ exhausted }) => exhausted)).toBe(true)
   })
 
-  test('a way that leads nowhere is refused', () => {
+  test('a path that cannot be followed is rejected', () => {
     const search = new DepthFirst(
       { ...voting, bounds: { timeouts: 1 } },
       { visited: new FingerprintTable(anyTime), begins: false },

@@ -32,7 +32,7 @@ function inWorld(name: string, world: string): ExploreOptions {
 }
 
 describe('random walks', () => {
-  test('see a part of the states, and claim no more', () => {
+  test('visit some of the states, and claim no more', () => {
     const { uniqueStates } = explore(voting)
     const found = walked(voting, { seed: 1, steps: 60 })
     expect(found).toMatchObject({ verdict: 'inconclusive', complete: false })
@@ -41,13 +41,13 @@ describe('random walks', () => {
     expect(found.uniqueStates).toBeLessThan(uniqueStates)
   })
 
-  test('see every state in the end', () => {
+  test('eventually visit every state', () => {
     const { uniqueStates } = explore(voting)
     const found = walked(voting, { seed: 1, steps: 60_000 })
     expect(found).toMatchObject({ verdict: 'inconclusive', uniqueStates })
   })
 
-  test('are the same for the same seed, in pieces as in one, and others for another', () => {
+  test('depend only on the seed, even when run incrementally', () => {
     const options = inWorld('raft', 'an election, a write, a crash')
     const once = walked(options, { seed: 4, steps: 300 })
     const search = new Guided(options, { seed: 4, steps: 300 })
@@ -57,7 +57,7 @@ describe('random walks', () => {
     expect(other.generatedStates).not.toBe(once.generatedStates)
   })
 
-  test('end after so many events, and within the bounds of depth and states', () => {
+  test('respect the length, depth and state limits', () => {
     expect(walked(voting, { seed: 1, steps: 200, length: 3 }).depth).toBe(3)
     expect(
       walked({ ...voting, bounds: { timeouts: 3, depth: 4 } }, { seed: 1, steps: 500 }).depth,
@@ -67,10 +67,10 @@ describe('random walks', () => {
     expect(few.uniqueStates).toBeLessThan(50)
   })
 
-  test('do not follow what is outside the constraint', () => {
+  test('do not expand states outside the constraint', () => {
     const nobodyStands = (nodes: ReadonlyMap<number, Vote>) =>
       [...nodes.values()].every(({ role }) => role !== 'candidate')
-    // Each of the three may stand, and there it ends.
+    // Each of the three may become a candidate, and the constraint stops there.
     const found = walked(
       { ...voting, constraint: nobodyStands },
       {
@@ -93,7 +93,7 @@ describe('random walks', () => {
     expect(violation?.foundAfter).toBeGreaterThanOrEqual(path.length)
   })
 
-  test('that prefer what was not seen see more than those that do not', () => {
+  test('that prefer novelty visit more states than uniform ones', () => {
     const options = inWorld('raft', 'the first server stands, a write, a heartbeat')
     const seen = (prefer: 'unseen' | 'any') =>
       [1, 2, 3].map((seed) => walked(options, { seed, steps: 1_000, prefer }).uniqueStates)

@@ -31,7 +31,7 @@ describe('a counterexample', () => {
       nodes: [0, 2],
       message: 'nodes 0 and 2 are both elected',
     })
-    // Two stand, each is voted for, and each counts: none of the six can be left out.
+    // Two become candidates, each gets a vote, and each counts it: none of the six steps can be removed.
     expect(violation?.path.map(describeStep)).toEqual([
       "node 0's stand timer fires",
       'node 1 receives from 0: ask',
@@ -47,7 +47,7 @@ describe('a counterexample', () => {
     })
   })
 
-  test('is as short where ignored messages are consumed, but more is to be searched', () => {
+  test('is as short if ignored messages are consumed, but takes more states', () => {
     const kept = explore(options)
     const consumed = explore({ ...options, ignored: 'consumed' })
     expect(consumed.violation?.path).toHaveLength(kept.violation?.path.length ?? 0)
@@ -58,7 +58,7 @@ describe('a counterexample', () => {
     expect(explore(options)).toEqual(explore(options))
   })
 
-  test('can be replayed: what each step sent and said, and where it led', () => {
+  test('can be replayed, with the messages, outputs and state of each step', () => {
     const path = explore(options).violation?.path ?? []
     const { steps, nodes, applications } = replay(options, path)
     expect(steps.map(({ sent, outputs }) => [sent.length, outputs.length])).toEqual([
@@ -84,7 +84,7 @@ describe('a counterexample', () => {
 })
 
 describe('a protocol that throws', () => {
-  test('has broken an assertion of its own, and the path leads there', () => {
+  test('violates its own assertion, and the path leads there', () => {
     const options = { ...election, nodeClass: Throws }
     const { verdict, violation } = explore(options)
     expect(verdict).toBe('violated')
@@ -109,11 +109,11 @@ describe('a protocol that throws', () => {
 describe('a crash', () => {
   const bounds = { timeouts: 2, crashes: 1 }
 
-  test('spares what was recorded', () => {
+  test('keeps what was persisted', () => {
     expect(explore({ ...election, bounds })).toMatchObject({ verdict: 'held', complete: true })
   })
 
-  test('takes a vote that was only remembered, though its field is declared durable', () => {
+  test('loses a vote that was not persisted, although its field is declared durable', () => {
     const options = { ...election, nodeClass: ForgetsItsVote }
     expect(explore(options).verdict).toBe('held')
     const { violation } = explore({ ...options, bounds })
@@ -127,14 +127,14 @@ describe('a crash', () => {
     expect(violation?.path).toHaveLength(8)
   })
 
-  test('before the disk has a record takes what waits for it too, so that a vote is never given twice', () => {
+  test('before a sync also loses the messages that wait for it, so no node votes twice', () => {
     const held = explore({ ...election, bounds, disk: 'asynchronous' })
     expect(held).toMatchObject({ verdict: 'held', complete: true })
     // Whatever is sent while the disk is idle leaves at once: at most one more state a record and crash.
     expect(held.uniqueStates).toBeGreaterThan(explore({ ...election, bounds }).uniqueStates)
   })
 
-  test('finds out who sends eagerly what needed the disk', () => {
+  test('exposes an eager send that needed the disk', () => {
     const options = { ...election, bounds, nodeClass: GrantsTooEarly }
     expect(explore(options).verdict).toBe('held')
     const { violation } = explore({ ...options, disk: 'asynchronous' })
@@ -158,7 +158,7 @@ describe('bounds', () => {
     })
   })
 
-  test('by the name of a timer are the same as for all where there is one', () => {
+  test('per timer equal the total bound if there is only one timer', () => {
     const named = explore({ ...election, bounds: { timeouts: { stand: 2 } } })
     expect({ ...named, bounds: election.bounds }).toEqual(explore(election))
   })
@@ -167,9 +167,9 @@ describe('bounds', () => {
     expect(explore({ ...election, bounds: {} })).toMatchObject({ verdict: 'held', uniqueStates: 1 })
   })
 
-  test('that make no sense are refused, saying why', () => {
+  test('that are invalid are rejected with a reason', () => {
     expect(() => explore({ ...election, bounds: { timeouts: { rise: 1 } } })).toThrow(
-      new RangeError("bounds: 'rise' is no timer: the timers are stand"),
+      new RangeError("bounds: 'rise' is not a timer: the timers are stand"),
     )
     expect(() => explore({ ...election, bounds: { crashes: -1 } })).toThrow(
       new RangeError('bounds: crashes is -1: must be a natural number or Infinity'),
@@ -186,10 +186,10 @@ describe('bounds', () => {
   })
 })
 
-test('what lies outside the constraint is looked at, but not what follows', () => {
+test('a state outside the constraint is checked but not expanded', () => {
   const constraint = (nodes: ReadonlyMap<number, Vote>): boolean =>
     ![...nodes.values()].some(({ role }) => role === 'candidate')
-  // Each of the three may stand, and that is as far as it goes.
+  // Each of the three may become a candidate, and the constraint stops there.
   const { verdict, complete, uniqueStates } = explore({ ...election, constraint })
   expect({ verdict, complete, uniqueStates }).toEqual({
     verdict: 'held',
@@ -203,7 +203,7 @@ test('what lies outside the constraint is looked at, but not what follows', () =
   expect(explore({ ...election, constraint, invariants: [nobodyStands] }).verdict).toBe('violated')
 })
 
-test('what must hold where all is settled is looked at there alone', () => {
+test('settled invariants are checked only in quiescent states', () => {
   const allHaveVoted: Invariant<Vote> = {
     property: 'all have voted',
     broken: (nodes) => {
@@ -212,7 +212,7 @@ test('what must hold where all is settled is looked at there alone', () => {
     },
   }
   const started = { ...election, commands: [{ command: { kind: 'stand' }, node: 0 }], bounds: {} }
-  // Before anybody stands nothing is in flight: the first state is settled.
+  // Before any election nothing is in flight, so the initial state is quiescent.
   expect(explore({ ...started, settled: [allHaveVoted] }).violation?.path).toEqual([])
   const onceOneStands: Invariant<Vote> = {
     ...allHaveVoted,
@@ -264,7 +264,7 @@ describe('a settled opening', () => {
     }
   }
 
-  test('has delivered what the start sent, and what came of it', () => {
+  test('has delivered the startup messages and everything that they caused', () => {
     const { nodes } = replay({ ...election, nodeClass: StandsAtOnce, opening: 'settled' }, [])
     expect([...nodes.values()].map(({ role, votedFor }) => [role, votedFor])).toEqual([
       ['elected', 0],
@@ -277,7 +277,7 @@ describe('a settled opening', () => {
     expect(explore(options).uniqueStates).toBe(3 * 3 - 1)
   })
 
-  test('is refused where it never comes', () => {
+  test('is rejected if the nodes never settle', () => {
     class Echoes extends Vote {
       override start(): void {
         if (this.host.self === 0) this.broadcast({ kind: 'ask' })
@@ -305,7 +305,7 @@ describe('a settled opening', () => {
   })
 })
 
-test('an exploration goes on in pieces as it would in one', () => {
+test('an incremental exploration gives the same result', () => {
   const exploration = new Exploration(election)
   let pieces = 1
   while (exploration.advance(7)) pieces += 1
@@ -313,7 +313,7 @@ test('an exploration goes on in pieces as it would in one', () => {
   expect(pieces).toBe(Math.ceil(exploration.result().uniqueStates / 7))
 })
 
-test('random draws are explored one and all', () => {
+test('every random draw is explored', () => {
   const options = {
     nodeClass: GossipChain,
     nodes: 1,

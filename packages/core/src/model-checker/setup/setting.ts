@@ -67,13 +67,9 @@ export function settingOf<N extends AnyNode>(options: ExploreOptions<N>): Settin
   const invariants = options.invariants ?? protocol?.invariants
   if (!invariants) throw new RangeError('explore: give a protocol or invariants')
   checkCounts(options.nodes, commands)
-  const { timing = 'free' } = options
+  const { timing = 'free', attackers = [] } = options
   const twins = new Twins(options.twins ?? [], options.nodes)
-  const byzantine = new ByzantineNodes<N>(
-    options.twins ?? [],
-    options.attackers ?? [],
-    options.nodes,
-  )
+  const byzantine = new ByzantineNodes<N>(options.twins ?? [], attackers, options.nodes)
   const world = new SharedWorld(nodeClass, {
     nodes: options.nodes,
     byzantine: byzantine.nodes,

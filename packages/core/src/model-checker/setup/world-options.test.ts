@@ -9,7 +9,7 @@ import { worldOptions } from './world-options.ts'
 const two = { name: 'two proposers', nodes: 2, commands: [{ propose: 'a' }, { propose: 'b' }] }
 
 describe('a small world as data', () => {
-  test('decides an exploration: proposals, bounds, and what fields may reach', () => {
+  test('defines an exploration: proposals, bounds and state constraints', () => {
     const election = {
       name: 'elections',
       nodes: 3,
@@ -23,14 +23,14 @@ describe('a small world as data', () => {
     expect(within.uniqueStates).toBeGreaterThan(100)
   })
 
-  test('its clients sign where the protocol wants it, and ask every node where they are told to', () => {
+  test('has clients that sign if the protocol requires it, and submit to all nodes on request', () => {
     const world = { name: 'a request', nodes: 2, commands: [{ write: 'x', node: 'all' }] } as const
     const { commands } = worldOptions(pbft, world)
     expect(commands?.map(({ node }) => node)).toEqual([0, 1])
     expect(explore(worldOptions(pbft, world)).verdict).toBe('held')
   })
 
-  test('demands some properties alone, if it says which', () => {
+  test('checks only the properties that it names', () => {
     const { node } = variantNamed('raft+two-votes-in-a-term')
     const world = { name: 'two elections', nodes: 3, bounds: { timeouts: { election: 2 } } }
     const demanded = (...properties: string[]) =>
@@ -39,12 +39,12 @@ describe('a small world as data', () => {
       'election safety',
     )
     expect(demanded('election safety', 'validity')?.property).toBe('election safety')
-    // What a node makes sure of itself is demanded always.
+    // A node's own assertions are always checked.
     expect(demanded('quorum on disk', 'validity')?.property).toBe('assertion')
     expect(() => demanded('election safty')).toThrow("no property 'election safty' here")
   })
 
-  test('asks for nothing that the protocol does not have', () => {
+  test('is rejected if it names something that the protocol lacks', () => {
     expect(() => worldOptions(raft, two)).toThrow('Raft does not decide on proposals')
     const nothing = { ...two, commands: [{}] }
     expect(() => worldOptions(paxos, nothing)).toThrow(
@@ -56,7 +56,7 @@ describe('a small world as data', () => {
 })
 
 describe('twins', () => {
-  test('a node of which each other sees one copy says different things to them', () => {
+  test('a twin equivocates', () => {
     // Paxos trusts its nodes: one that answers as two gives two majorities of three.
     const world = {
       name: 'a twin',
@@ -76,7 +76,7 @@ describe('twins', () => {
     )
   })
 
-  test('must exist, once, and see others', () => {
+  test('must exist, be listed once, and not list itself', () => {
     const of = (...twins: { node: number; second: number[] }[]) =>
       explore(worldOptions(paxos, { ...two, twins }))
     expect(() => of({ node: 2, second: [] })).toThrow('must be 0 to 1')

@@ -11,7 +11,7 @@ function startOf(world: Partial<CheckWorld>) {
 }
 
 describe('a world may begin after an opening', () => {
-  test('in which timers fire, messages arrive and commands are put', () => {
+  test('in which timers fire, messages arrive and commands are submitted', () => {
     const opening = [
       { timeout: 'election', node: 0 },
       { settle: [0, 1] },
@@ -57,12 +57,12 @@ describe('a world may begin after an opening', () => {
 
   test.for([
     [{ timeout: 'heartbeat', node: 0 }, /opening: cannot happen: {"timeout":"heartbeat","node":0}/],
-    [{ timeout: 'elections', node: 0 }, /'elections' is no timer/],
+    [{ timeout: 'elections', node: 0 }, /'elections' is not a timer/],
     [{ timeout: 'election', node: 3 }, /opening: node 3: must be 0 to 2/],
     [{ put: 1 }, /opening: command 1: must be 0 to 0/],
     [{ deliver: [0, 1] }, /cannot happen: .*no message from node 0 to node 1 is in flight/],
     [{ restart: 0 }, /opening: cannot happen/],
-  ] as const)('but nothing that cannot happen: %j', ([event, message]) => {
+  ] as const)('but not with an event that is not enabled: %j', ([event, message]) => {
     expect(() => startOf({ opening: [event] })).toThrow(message)
   })
 
@@ -73,7 +73,7 @@ describe('a world may begin after an opening', () => {
     [[{ timeout: 'election' }], /opening\[0\] must be such as/],
     ['begun', /opening must be started, settled or a list, not 'begun'/],
     [[{ wait: 1 }], /opening\[0\] has 'wait', which is not known/],
-  ])('and nothing that a file cannot mean: %j', ([opening, message]) => {
+  ])('and not with a malformed event: %j', ([opening, message]) => {
     expect(() => worldFrom({ ...three, opening })).toThrow(message as RegExp)
   })
 })
@@ -97,12 +97,12 @@ describe('attackers', () => {
       ],
       /a node is listed more than once as a twin or an attacker/,
     ],
-  ] as const)('are nodes, each once', ([attackers, message]) => {
+  ] as const)('must exist and be listed once', ([attackers, message]) => {
     const options = worldOptions(byzantineGenerals, { ...attacked, attackers })
     expect(() => explore(options)).toThrow(message)
   })
 
-  test('may have crashed before, and then hear nothing, not even at once', () => {
+  test('may have crashed earlier, and then receive nothing', () => {
     const options = worldOptions(byzantineGenerals, {
       ...attacked,
       commands: [{ propose: 'attack', node: 0 }],
@@ -114,7 +114,7 @@ describe('attackers', () => {
     expect({ violation, complete }).toEqual({ violation: undefined, complete: true })
   })
 
-  test('may contradict themselves: what one throws breaks nothing', () => {
+  test('may throw without causing a violation', () => {
     class Throws extends byzantineGenerals.node {
       override relay(): void {
         throw new Error('a traitor is confused')
@@ -126,7 +126,7 @@ describe('attackers', () => {
     expect(explore({ ...options, nodeClass: Throws }).violation?.property).toBe('assertion')
   })
 
-  test('are not looked at', () => {
+  test('are ignored by properties', () => {
     const attackers = [{ node: 0, attack: 'two-orders' }]
     const world = { ...attacked, attackers, bounds: { timeouts: 'any' } } as const
     const seen = new Set<number>()
@@ -139,14 +139,16 @@ describe('attackers', () => {
 describe('in lockstep', () => {
   const world: CheckWorld = { name: 'rounds', nodes: 4, timing: 'lockstep' }
 
-  test('clocks do not stand still, and every message arrives', () => {
+  test('clocks advance, and every message arrives', () => {
     const options = (more: Partial<CheckWorld>) =>
       worldOptions(byzantineGenerals, { ...world, ...more })
-    expect(() => explore(options({ clock: 'still' }))).toThrow('in lockstep clocks do not stand')
+    expect(() => explore(options({ clock: 'still' }))).toThrow(
+      'lockstep does not work with the clock',
+    )
     expect(() => explore(options({ ignored: 'kept' }))).toThrow('in lockstep every message arrives')
   })
 
-  test('nobody is a round ahead of anybody', () => {
+  test('no node is a round ahead of another', () => {
     const options = worldOptions(byzantineGenerals, {
       ...world,
       commands: [{ propose: 'attack', node: 0 }],

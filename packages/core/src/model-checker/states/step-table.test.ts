@@ -15,7 +15,7 @@ function outcome(number: number, next: number, sent: number[], thrown?: string):
   return { number, invoked: undefined, next, sent, outputs: [], replies: [], drawn: [], thrown }
 }
 
-/** The outcomes at a offset of the table, as they were added. */
+/** The outcomes at an offset of the table, as they were added. */
 function read(table: StepTable, offset: number): (StepOutcome | 'threw')[] {
   const { words } = table
   let at = offset + 1

@@ -53,7 +53,7 @@ export class SymmetryCheck<N extends AnyNode> {
     }
   }
 
-  /** Called once the group is known. Checks the steps that led to the first state. */
+  /** Called once the group is known. Checks the steps that led to the initial state. */
   begin(): void {
     const early = this.#early ?? []
     this.#early = undefined

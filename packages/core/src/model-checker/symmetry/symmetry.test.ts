@@ -31,7 +31,7 @@ const bits = (...values: readonly number[]) => ({
 const firstRound = (nodes: ReadonlyMap<number, AnyNode>): boolean =>
   [...nodes.values()].every((node) => (node as unknown as BenOr).round <= 1)
 
-describe('the states of a world are as many as its orbits', () => {
+describe('the state count equals the number of orbits', () => {
   test.for<[string, ExploreOptions, readonly number[]]>([
     ['three candidates', { ...vote, nodes: 3, bounds: { timeouts: 3 } }, [0, 1, 2]],
     ['a crash', { ...vote, nodes: 3, bounds: { timeouts: 2, crashes: 1 } }, [0, 1, 2]],
@@ -122,7 +122,7 @@ describe('the group', () => {
     )
   })
 
-  test('is that of the nodes which start alike', () => {
+  test('permutes only nodes with the same initial state', () => {
     class FirstStarts extends Vote {
       override start(): void {
         if (this.host.self === 0) super.start()
@@ -266,7 +266,7 @@ function elected(renames: boolean): HistoryVariable<readonly number[]> {
   }
 }
 
-describe('a violation is found as soon, on a path of real nodes', () => {
+describe('a violation is found at the same depth, on a real path', () => {
   const secondNeverElected: Invariant<Vote> = {
     property: 'node 1 is never elected',
     broken: (nodes) =>

@@ -63,7 +63,7 @@ export class Symmetry<N extends AnyNode> implements PermutationGroup<N> {
     return this.permutations.length + 1
   }
 
-  /** Drops the permutations that change the first state, and checks the steps that led to that state. */
+  /** Drops the permutations that change the initial state, and checks the steps that led to that state. */
   begin(words: Int32Array, start: number, length: number): void {
     this.#makeRoom(length)
     const image = this.#image

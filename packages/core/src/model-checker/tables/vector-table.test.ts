@@ -14,7 +14,7 @@ function contentOf(table: VectorTable, id: number): number[] {
 
 const word = fc.oneof(fc.integer({ min: 0, max: 3 }), fc.integer())
 
-test('equal vectors have one id, others each their own, in the order of their coming', () => {
+test('equal vectors share an id, and new ones get ids in order', () => {
   fc.assert(
     fc.property(fc.array(fc.array(word, { maxLength: 5 }), { maxLength: 60 }), (vectors) => {
       const table = new VectorTable()
@@ -34,7 +34,7 @@ test('equal vectors have one id, others each their own, in the order of their co
   )
 })
 
-test('a table that has grown many times over still knows all', () => {
+test('a table keeps all vectors as it grows', () => {
   const table = new VectorTable()
   // More words than a chunk has, in vectors that do not divide it evenly.
   const vectors = Array.from({ length: 150_000 }, (_, i) => [
@@ -57,7 +57,7 @@ test('a table that has grown many times over still knows all', () => {
   })
 })
 
-test('says what it takes, and before it grows what it will take', () => {
+test('reports its size, and predicts it before growing', () => {
   const table = new VectorTable()
   let worst = 0
   for (let i = 0; i < 300_000; i += 50_000) {

@@ -3,12 +3,12 @@ import type { Exploration } from '../search/exploration.ts'
 import { stateTexts } from './state-text.ts'
 
 export interface EndsAndHistories {
-  /** The states in which nothing can happen any more, as text. */
+  /** The terminal states, as text. */
   readonly ends: readonly string[]
   readonly histories: readonly string[]
 }
 
-/** What no reduction may leave out of an exploration that has seen everything; in the order of the texts. */
+/** What a reduction must preserve from a complete exploration, sorted as text. */
 export function endsAndHistories<N extends AnyNode>(exploration: Exploration<N>): EndsAndHistories {
   const { uniqueStates } = exploration.result()
   const { setting, space } = exploration.graph()

@@ -1,7 +1,7 @@
 import type { NodeId } from '../../model/index.ts'
 import type { HistoryVariable } from '../index.ts'
 
-/** Who said what, in order: the history that tells the most apart. */
+/** Every output with its node, in order: the finest possible history. */
 export const everythingSaid: HistoryVariable<readonly (readonly [NodeId, string])[]> = {
   initial: [],
   observes: ({ outputs, replies }) => outputs.length + replies.length > 0,

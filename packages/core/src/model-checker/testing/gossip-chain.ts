@@ -14,8 +14,8 @@ const ChainMessage = union({ chain: { headers: list(bytes) } })
 const ChainRecord = union({ adopt: { headers: list(bytes) } })
 
 /**
- * The longest chain wins. Every node mines all the time, tells all of what it found, and drives its
- * state machine with the headers, undoing those that it gives up. A client may have a coin tossed.
+ * The longest chain wins. Every node always mines, broadcasts what it finds, and applies the headers to its
+ * state machine, undoing those that it abandons. A client may request a coin toss.
  */
 export class GossipChain extends machine({
   state: {

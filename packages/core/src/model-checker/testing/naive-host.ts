@@ -5,7 +5,7 @@ import { sha256 } from '../../model/sha256.ts'
 import { CommandList } from '../world/command-list.ts'
 import { type Letter, type NaiveNode, type NaiveWorld, text } from './naive-world.ts'
 
-/** What of an exploration a host has to know. */
+/** What a host needs to know about an exploration. */
 interface HostOptions {
   readonly nodeClass: AnyNodeClass
   readonly positions: 'renewed' | 'counted'

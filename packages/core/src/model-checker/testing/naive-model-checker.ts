@@ -20,9 +20,9 @@ import {
 } from './naive-world.ts'
 
 /**
- * A second explorer, as simple as possible, to compare counts with. It shares and remembers nothing. A
- * world is plain data: it is copied by encoding and decoding it, and compared with others as one long text.
- * Clocks stand still.
+ * A second model checker, as simple as possible, to compare counts with. It shares and caches nothing. A
+ * state is plain data: it is copied by encoding and decoding, and compared as one long string. Clocks do not
+ * advance.
  */
 export interface NaiveOptions {
   readonly nodeClass: AnyNodeClass
@@ -50,23 +50,23 @@ export interface NaiveCounts {
 }
 
 export function naiveExplore(options: NaiveOptions): NaiveCounts {
-  const explorer = new NaiveModelChecker(options)
-  const first = explorer.first()
-  const seen = new Set([explorer.key(first)])
+  const checker = new NaiveModelChecker(options)
+  const first = checker.first()
+  const seen = new Set([checker.key(first)])
   let level = [first]
   let generatedStates = 1
-  let violationDepth = explorer.broken(first) ? 0 : undefined
+  let violationDepth = checker.broken(first) ? 0 : undefined
   let depth = 0
   for (;;) {
     const next: NaiveWorld[] = []
     for (const world of level) {
-      for (const successor of explorer.successors(world)) {
+      for (const successor of checker.successors(world)) {
         generatedStates += 1
-        const key = explorer.key(successor)
+        const key = checker.key(successor)
         if (seen.has(key)) continue
         seen.add(key)
         next.push(successor)
-        if (explorer.broken(successor)) violationDepth ??= depth + 1
+        if (checker.broken(successor)) violationDepth ??= depth + 1
       }
     }
     if (next.length === 0)
@@ -202,7 +202,10 @@ class NaiveModelChecker {
     }
   }
 
-  /** Every way that a step of a node can go, by what it draws at random; first that in which each draw gives its first value. */
+  /**
+   * Every outcome of a step over its random draws, starting with the one in which each draw returns its first
+   * value.
+   */
   #step(world: NaiveWorld, id: NodeId, event: NaiveEvent): NaiveWorld[] {
     const { draws } = this.#options
     const results = new Map<string, NaiveWorld>()

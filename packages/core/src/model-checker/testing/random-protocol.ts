@@ -8,7 +8,7 @@ interface RandomTraits {
   readonly symmetric?: boolean
   /** Some steps throw. */
   readonly throws?: boolean
-  /** A message that has no energy left may still cause one other message, so that a run may go round for ever. */
+  /** A message that has no energy left may still cause one other message, so that a run may go round forever. */
   readonly forwards?: boolean
 }
 
@@ -36,9 +36,9 @@ type Event = 'start' | 'timeout' | 'propose' | 'receive'
 const events: readonly Event[] = ['start', 'timeout', 'propose', 'receive']
 
 /**
- * A protocol without sense. What a node does in each phase, at each event, is drawn from a seed. To a host
- * it is like any other protocol: it sends, arms timers late and cancels them, writes records, says what it
- * has decided, and ignores much. Its worlds are finite if the numbers of timeouts and crashes are.
+ * A random protocol: what a node does in each phase, at each event, is drawn from a seed. To a host it looks
+ * like any other protocol: it sends, arms and cancels timers, writes records, reports decisions, and ignores
+ * many events. Its state space is finite if timeouts and crashes are bounded.
  */
 export function randomProtocol({ seed, symmetric, throws, forwards }: RandomTraits): AnyNodeClass {
   class Senseless extends machine(schema) {

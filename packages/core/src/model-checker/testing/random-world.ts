@@ -7,8 +7,8 @@ import { randomProtocol } from './random-protocol.ts'
 const timeouts = [0, 1, 2, { early: 1, late: 1 }, { early: 1 }, { late: 2 }]
 
 /**
- * A small world of a protocol without sense, drawn from a seed: the number of nodes, commands, bounds,
- * disk, network, a twin, a history. Nothing is demanded of it.
+ * A small world of a random protocol, drawn from a seed: the number of nodes, commands, bounds, disk,
+ * network, a twin, a history. It has no properties.
  */
 export function randomWorld(seed: number, traits: { readonly symmetric?: boolean } = {}) {
   const random = new Random(seed)
@@ -16,7 +16,7 @@ export function randomWorld(seed: number, traits: { readonly symmetric?: boolean
   const oneIn = (count: number) => draw(count) === 0
   const symmetric = traits.symmetric ?? oneIn(3)
   const nodes = 2 + draw(3)
-  // What goes round for ever must not pile anything up.
+  // A cycle must not accumulate anything.
   const forwards = oneIn(4)
   const network = oneIn(6) ? 'set' : 'multiset'
   const isCyclic = forwards || network === 'set'

@@ -16,7 +16,7 @@ import { countOrbits } from './orbits.ts'
 import { isCalm, randomWorld } from './random-world.ts'
 
 const everything = Number.POSITIVE_INFINITY
-/** A world of more states is passed over. */
+/** Worlds with more states are skipped. */
 const maxStates = 500
 
 interface Explored {
@@ -60,7 +60,7 @@ const neverCalm: Invariant<AnyNode> = {
 }
 
 describe('in worlds drawn at random', () => {
-  test('partial order reduction leaves out no end, no history, no step and no error', () => {
+  test('partial-order reduction loses no terminal state, history, step or error', () => {
     let smaller = 0
     let threw = 0
     for (const { seed, options, exploration, result } of worldsOf(700)) {
@@ -74,7 +74,7 @@ describe('in worlds drawn at random', () => {
     expect(Math.min(smaller, threw)).toBeGreaterThan(30)
   })
 
-  test('symmetry counts the orbits, and finds what breaks in as many steps', () => {
+  test('symmetry reduction counts the orbits, and finds violations at the same depth', () => {
     let whole = 0
     let broken = 0
     const symmetric = (seed: number): ExploreOptions => ({
@@ -102,7 +102,7 @@ describe('in worlds drawn at random', () => {
     expect(Math.min(whole, broken)).toBeGreaterThan(20)
   })
 
-  test('depth first sees what breadth first sees, whatever the bound of the depth; what it finds replays', () => {
+  test('depth-first matches breadth-first at any depth bound, and its counterexamples replay', () => {
     const watched = (seed: number): ExploreOptions => ({
       ...randomWorld(seed),
       invariants: seed % 3 === 0 ? [neverCalm] : [],
@@ -130,7 +130,7 @@ describe('in worlds drawn at random', () => {
     expect(cut).toBeGreaterThan(30)
   })
 
-  test('searches that pass states over never say that anything is proved, and see no state that is none', () => {
+  test('lossy searches never claim a proof, and visit only reachable states', () => {
     let passedOver = 0
     for (const { seed, options, result } of worldsOf(300)) {
       if (result.violation) continue

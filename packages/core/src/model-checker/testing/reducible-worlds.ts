@@ -31,7 +31,7 @@ const model = (name: string, parameters = {}): ExploreOptions => {
 }
 export const world = (options: object): ExploreOptions => options as ExploreOptions
 
-/** Small worlds of which nothing is asked but what they say: in all of them orders may be left out. */
+/** Small worlds with only history properties, so that partial-order reduction applies to all of them. */
 export const reducibleWorlds: readonly [string, ExploreOptions][] = [
   ['three candidates', world({ ...vote, nodes: 3, bounds: { timeouts: 3 } })],
   ['timeouts at any time', world({ ...vote, nodes: 3, bounds: { timeouts: anyTime } })],

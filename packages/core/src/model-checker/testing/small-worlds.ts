@@ -1,19 +1,19 @@
 import type { AnyNode, CheckWorld, Mutant, Protocol } from '../../model/index.ts'
 import { checkLiveness, Exploration, explore, sampleWorld, worldOptions } from '../index.ts'
 
-/** What the exploration of a world comes to, in figures to compare. */
+/** The counts of an exploration, for comparison. */
 export interface WorldCounts {
   readonly uniqueStates: number
   readonly generatedStates: number
   readonly depth: number
 }
 
-/** Larger worlds are asked for safety alone: whether a goal is reached takes as long again. */
+/** Larger worlds are checked only for safety, because liveness doubles the time. */
 const maxStatesForLiveness = 400_000
 
 /**
- * Explores one of the protocol's worlds whole.
- * @throws Error where something is violated, or never reached in the end, or not everything was seen
+ * Explores one of the protocol's worlds in full.
+ * @throws Error if safety or liveness is violated, or the search is incomplete
  */
 export function exploreWorld<N extends AnyNode>(protocol: Protocol<N>, name: string): WorldCounts {
   const world = protocol.worlds?.find((known) => known.name === name)
@@ -39,7 +39,7 @@ export interface ShownBug {
 
 /**
  * The shortest counterexample of a planted bug.
- * @throws Error where no world shows it, or where the honest protocol breaks the same in as many steps
+ * @throws Error if no world shows it, or if the correct protocol violates the same property at that depth
  */
 export function shortestCounterexample<N extends AnyNode>(
   protocol: Protocol<N>,
@@ -75,8 +75,8 @@ export function propertyBrokenBy(
 }
 
 /**
- * How many steps lead to where a planted bug keeps the goal out of reach, in the first of the
- * protocol's worlds in which it does; undefined where none does.
+ * The depth at which a planted bug makes the goal unreachable, in the first of the protocol's worlds in which
+ * it does; undefined if there is none.
  */
 export function stepsToHopeless<N extends AnyNode>(
   protocol: Protocol<N>,

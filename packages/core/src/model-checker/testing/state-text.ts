@@ -12,9 +12,9 @@ import type { StateSpace } from '../states/state-space.ts'
 import { layoutOf } from '../world/state-layout.ts'
 
 /**
- * Returns a function that writes a state of the world out as text. The text has all that is in the state,
- * and does not depend on the order in which states were found. If a renaming is given, the nodes are
- * renumbered. Of the explorer's own reductions this uses nothing but the schema's renaming.
+ * Returns a function that formats a global state as text. The text covers the whole state, and does not
+ * depend on the order in which states were found. If a renaming is given, the nodes are renumbered. It shares
+ * nothing with the model checker's reductions except the schema's renaming.
  */
 export function stateTexts<N extends AnyNode>(
   setting: Setting<N>,

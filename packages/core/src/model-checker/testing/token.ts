@@ -1,6 +1,6 @@
 import { machine, oneOf, union } from '../../model/index.ts'
 
-/** Nodes hand a token to and fro for ever. Whoever has had it may, in its own time, find that it is done. */
+/** Nodes pass a token back and forth forever. A node that has had it may declare itself done at any time. */
 export class Token extends machine({
   state: { phase: oneOf('playing', 'done') },
   message: union({ token: {} }),
@@ -31,7 +31,7 @@ export class Token extends machine({
   }
 }
 
-/** Has never had enough. */
+/** Never declares itself done. */
 export class NeverDone extends Token {
   override timeout(_timer: 'enough'): void {
     this.host.setTimer('enough', 1)

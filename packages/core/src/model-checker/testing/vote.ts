@@ -2,9 +2,9 @@ import type { Invariant, NodeId } from '../../model/index.ts'
 import { durable, machine, nodeId, nodeSet, oneOf, option, union } from '../../model/index.ts'
 
 /**
- * One election, small enough to count by hand. A node whose timer fires, or whom a client asks,
- * stands for election: it votes for itself and asks the others. A node votes for the first to ask.
- * Whoever has the votes of a majority is elected.
+ * One election, small enough to count by hand. A node becomes a candidate when its timer fires or a client
+ * asks: it votes for itself and requests votes from the others. A node votes for the first to ask. A
+ * candidate with a majority is elected.
  */
 const voteSchema = {
   state: {
@@ -88,7 +88,7 @@ export class VotesTwice extends Vote {
   }
 }
 
-/** Remembers its vote, but writes nothing down. */
+/** Remembers its vote, but does not persist it. */
 export class ForgetsItsVote extends Vote {
   override vote(candidate: NodeId): void {
     this.votedFor = candidate
@@ -105,7 +105,7 @@ export class GrantsTooEarly extends Vote {
   }
 }
 
-/** Thanks whom it takes for its first supporter, though the order of insertion is no part of a set's value. */
+/** Thanks its first supporter, although insertion order is not part of a set's value. */
 export class ThanksTheFirst extends Vote {
   override receive(from: NodeId, message: { readonly kind: 'ask' | 'grant' }): void {
     const [first] = this.supporters
@@ -114,7 +114,7 @@ export class ThanksTheFirst extends Vote {
   }
 }
 
-/** Breaks an assertion of its own when two ask for its vote. */
+/** Fails an assertion when two nodes ask for its vote. */
 export class Throws extends Vote {
   override mayVoteFor(candidate: NodeId): boolean {
     if (this.votedFor !== undefined) throw new RangeError(`${candidate} asks too late`)

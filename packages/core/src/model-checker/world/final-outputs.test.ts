@@ -3,7 +3,7 @@ import { expect, test } from 'vitest'
 import type { Output } from '../../model/index.ts'
 import { finalOutputsHistory } from './final-outputs.ts'
 
-test('what nodes have said to be final is the same in every order, or broken in every order', () => {
+test('the history of final outputs is the same in every order, or violated in every order', () => {
   const outputs: fc.Arbitrary<Output> = fc.oneof(
     fc.record({
       kind: fc.constant('decided' as const),

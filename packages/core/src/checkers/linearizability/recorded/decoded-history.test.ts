@@ -230,10 +230,10 @@ describe('input that could be misread', () => {
     ],
     [
       '0 :invoke :write 1\nINFO core - 0 ok write 1',
-      'line 2: "INFO core - 0 ok write 1" is no event',
+      'line 2: "INFO core - 0 ok write 1" is not an event',
     ],
     ['0 :invoke :write 1\nINFO core - c1 :invoke :read nil', 'line 2: "INFO core - c1 :invoke'],
-    ['0 :invoke :write 1\nINFO core - 0 :ok', 'line 2: "INFO core - 0 :ok" is no event'],
+    ['0 :invoke :write 1\nINFO core - 0 :ok', 'line 2: "INFO core - 0 :ok" is not an event'],
     [
       '0 :invoke :write 1\n1 :invoke :cas [1 2 3]',
       'line 1: the write has 1; expected a key in front',

@@ -10,7 +10,7 @@ function plain(text: string): unknown {
 }
 
 describe('EDN', () => {
-  it('has nil, booleans, texts, numbers and names', () => {
+  it('has nil, booleans, strings, numbers and names', () => {
     const texts: [string, unknown][] = [
       ['nil', null],
       ['true', true],
@@ -40,7 +40,7 @@ describe('EDN', () => {
     for (const [text, value] of texts) expect(plain(text)).toEqual(value)
   })
 
-  it('has vectors, lists, sets, maps and tags, in each other', () => {
+  it('has nested vectors, lists, sets, maps and tags', () => {
     expect(plain('[1 (2 3), #{4}]')).toEqual([1, [2, 3], [4]])
     expect(plain('{:a 1, "b" {:c [nil]}}')).toEqual({ a: 1, b: { c: [null] } })
     expect(plain('#inst "2024-01-01"')).toBe('2024-01-01')
@@ -48,7 +48,7 @@ describe('EDN', () => {
     expect(plain('^{:line 3} [1]')).toEqual([1])
   })
 
-  it('skips white space, commas, comments, and what is to be discarded', () => {
+  it('skips white space, commas, comments and discarded values', () => {
     expect(plain(' , [1 ; one\n #_2 #_ #_ [3] 4 5 #_ {:a 1}]')).toEqual([1, 5])
   })
 
@@ -77,7 +77,7 @@ describe('EDN', () => {
     expect(new Set(different.map((text) => datumText(oneDatum(text)))).size).toBe(different.length)
   })
 
-  it('is refused where it is none, with the line and what is wrong', () => {
+  it('is rejected if malformed, with the line and the reason', () => {
     const complaints: [string, string][] = [
       ['', 'line 1 ends in the middle of a value'],
       ['\n\n[1 2', 'line 3 opens a [ that is never closed by ]'],
@@ -101,7 +101,7 @@ describe('EDN', () => {
     }
   })
 
-  it('comes back as it was written', () => {
+  it('survives a round trip', () => {
     const name = fc.stringMatching(/^[a-z][a-z0-9-]{0,5}$/)
     const { datum } = fc.letrec<{ datum: Datum }>((tie) => {
       const items = fc.array(tie('datum'), { maxLength: 4 })

@@ -103,7 +103,7 @@ function valueAt(
   if (own instanceof RangeError) throw new HistoryError(`line ${line} is nested too deeply`)
   const [position, lineWithin = 1] = / \(line (\d+) column \d+\)/.exec(own.message) ?? []
   const what = position === undefined ? own.message : own.message.replace(position, '')
-  throw new HistoryError(`line ${line + Number(lineWithin) - 1} is no JSON: ${what}`)
+  throw new HistoryError(`line ${line + Number(lineWithin) - 1} is not valid JSON: ${what}`)
 }
 
 /** The end of the object or array at an offset. For any other value, the next comma or bracket. */

@@ -70,7 +70,7 @@ describe('events of one process at equal times', () => {
 })
 
 describe('registers', () => {
-  it('hold values of every kind, and nothing at first', () => {
+  it('hold values of every kind, and start empty', () => {
     for (const value of ['3', '-1.5', '"3"', 'true', '[1,2]', '{"a":1}', '9007199254740993']) {
       expect(verdict(sequence('read null', `write ${value}`, `read ${value}`))).toBe('linearizable')
       expect(verdict(sequence(`write ${value}`, 'read null'))).toBe('violated')
@@ -85,7 +85,7 @@ describe('registers', () => {
     }
   })
 
-  it('may hold something at first', () => {
+  it('may have an initial value', () => {
     expect(verdict(sequence('read 0'))).toBe('violated')
     expect(verdict(sequence('read 0'), 'register', { initial: 0 })).toBe('linearizable')
   })
@@ -151,14 +151,14 @@ describe('swaps that failed', () => {
   const readFails = (rest: string) =>
     `${events('1 invoke read null')}\n{"process":1,"type":"fail","f":"read"${rest}}`
 
-  it('tell nothing where reads and writes fail without an error too', () => {
+  it('are ignored if reads and writes also fail without an error', () => {
     expect(verdict(`${text}\n${readFails('')}`)).toBe('linearizable')
     expect(verdict(`${text}\n${readFails(',"error":"timeout"')}`)).toBe('violated')
     const options = { failedSwapCompared: true }
     expect(verdict(`${text}\n${readFails('')}`, 'register', options)).toBe('violated')
   })
 
-  it('are counted where they tell something', () => {
+  it('are counted if they carry information', () => {
     const counted = (history: string) =>
       objectHistory('register', readHistory(history, 'jsonl')).failedSwaps
     expect(counted(text)).toBe(1)
@@ -169,14 +169,14 @@ describe('swaps that failed', () => {
 describe('reads of nil', () => {
   const text = sequence('write 1', 'read null', 'read 1')
 
-  it('found nothing, or may have found anything, as Knossos takes them', () => {
+  it('mean absent, or unknown as in Knossos', () => {
     expect(verdict(text)).toBe('violated')
     expect(verdict(text, 'register', { nilReadUnknown: true })).toBe('linearizable')
     const stale = sequence('write 1', 'write 2', 'read null', 'read 1')
     expect(verdict(stale, 'register', { nilReadUnknown: true })).toBe('violated')
   })
 
-  it('never make a register that was right look wrong, if they may have found anything', () => {
+  it('never make a correct history look wrong if they mean unknown', () => {
     const operation = fc.oneof(
       fc.record({ f: fc.constant('write'), value: fc.nat(4) }),
       fc.record({ f: fc.constant('read'), isKnown: fc.boolean() }),
@@ -210,7 +210,7 @@ describe('operations of the Go library porcupine', () => {
   const get = (value: string, call: number) =>
     operation({ Op: 0, Key: 'a', Value: '' }, { Value: value }, call, call + 1)
 
-  it('are those of a store, whose functions may be numbers, and which is empty at first', () => {
+  it('describe a store that starts empty, and whose functions may be numbers', () => {
     const put = operation({ Op: 1, Key: 'a', Value: 'x' }, { Value: '' }, 3, 4)
     const append = operation({ Op: 2, Key: 'a', Value: 'y' }, { Value: '' }, 5, 6)
     expect(verdict(`[${get('', 1)},${put},${append},${get('xy', 7)}]`)).toBe('linearizable')
@@ -230,7 +230,7 @@ describe('operations of the Go library porcupine', () => {
     expect(verdict([put, found({ value: '', err: 'ErrNoKey' }, 3)].join('\n'))).toBe('violated')
   })
 
-  it('are pending where the answer failed, or came at the end of time', () => {
+  it('are pending if the call failed or returned at the maximum time', () => {
     const lost = [
       operation({ Op: 1, Key: 'a', Value: 'x' }, { Err: 'ErrTimeout' }, 1, 2),
       operation({ Op: 1, Key: 'a', Value: 'x' }, null, 1, 9223372036854775807n),
@@ -273,7 +273,7 @@ describe('operations of the Go library porcupine', () => {
     expect(() => verdict(put.slice(0, -1))).toThrow('line 1 has a Go struct that does not end')
   })
 
-  it('are refused where they do not say what was done', () => {
+  it('are rejected if they name no function', () => {
     expect(() => verdict(operation({}, {}, 1, 2))).toThrow(
       'line 1: the "Input" is empty; Go writes only those fields of a struct that begin with a capital',
     )
@@ -286,7 +286,7 @@ describe('operations of the Go library porcupine', () => {
   })
 })
 
-describe('what would be taken for something else', () => {
+describe('input that would be misread', () => {
   const complaints: [string, string][] = [
     [
       '{:process 0, :type :invoke, :f :read}\n{:process 0, :type :ok, :f :read}',
@@ -323,7 +323,7 @@ describe('what would be taken for something else', () => {
     expect(() => verdict(text)).toThrow(HistoryError)
   })
 
-  it('is not an answer that says only that it was done', () => {
+  it('does not include a plain acknowledgement', () => {
     for (const answer of ['null', 'true', '"OK"', '""', '1']) {
       const text = events('0 invoke write 1', `0 ok write ${answer}`)
       expect(verdict(`${text}\n${sequence('read 1')}`)).toBe('linearizable')
@@ -336,7 +336,7 @@ describe('what would be taken for something else', () => {
 })
 
 describe('a key-value store', () => {
-  it('has nothing under a key at first, or the empty text, as the history demands', () => {
+  it('starts with absent keys or empty strings, as the history requires', () => {
     expect(verdict(sequence('get a/null', 'put a/"1"', 'get a/"1"'))).toBe('linearizable')
     expect(verdict(sequence('get a/""', 'put a/"1"', 'get a/"1"'))).toBe('linearizable')
     expect(verdict(sequence('get a/""', 'get a/null'))).toBe('violated')
@@ -404,7 +404,7 @@ describe('what an object does not have', () => {
   })
 })
 
-describe('a model of one’s own', () => {
+describe('a custom model', () => {
   it('gets the input and the output of porcupine as they are', () => {
     const seen: unknown[] = []
     const model = sequentialModel<number, OwnCommand, unknown>({

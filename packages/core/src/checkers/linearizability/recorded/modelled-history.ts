@@ -72,11 +72,11 @@ export function objectHistory(
   const options = zero === undefined ? given : { initial: zero, ...given }
   const operations = keyedOperations(history, (operation) => actionOf(kind, operation))
   const { failedSwapCompared = saysWhyItFailed(kind, history), nilReadUnknown = false } = options
-  const told = operations.flatMap((operation) =>
+  const informative = operations.flatMap((operation) =>
     known(kind, operation, { failedSwapCompared, isVersioned, ignored }),
   )
   // A read with an unknown result constrains nothing and changes nothing.
-  const all = nilReadUnknown ? told.filter((operation) => !foundNil(operation)) : told
+  const all = nilReadUnknown ? informative.filter((operation) => !foundNil(operation)) : told
   const unversioned = kind === 'register' ? registers : store
   const modelled = isVersioned
     ? versionedHistory(all, options.initial ?? null)
@@ -85,7 +85,7 @@ export function objectHistory(
   const failedSwaps = all.filter(
     ({ action, recorded }) => action === 'cas' && recorded.outcome === 'fail',
   ).length
-  const nilReads = told.filter(foundNil).length
+  const nilReads = informative.filter(foundNil).length
   return {
     ...(modelled as ModelledHistory<unknown, unknown>),
     model,

@@ -244,7 +244,7 @@ describe('other structs', () => {
 })
 
 describe('what Go prints', () => {
-  it('keeps values apart, and together, although it shows no types', () => {
+  it('distinguishes and matches values correctly, although it shows no types', () => {
     const text = fc.constantFrom('1', '01', '7', 'a', 'a ', ' a', 'a b', '-0', '0')
     fc.assert(
       fc.property(text, text, text, (written, expected, found) => {

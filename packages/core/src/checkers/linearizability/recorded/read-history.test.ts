@@ -4,7 +4,7 @@ import { HistoryError } from '../../history.ts'
 import { datumText } from './datum.ts'
 import { guessedFormat, type HistoryFormat, historyFormats, readHistory } from './read-history.ts'
 
-/** The operations of a text in short: who, what, from where to where, and what came of it. */
+/** Summarizes the operations of a text: process, function, call, return and outcome. */
 function short(text: string, format: HistoryFormat = guessedFormat(text)): string[] {
   return readHistory(text, format).operations.map((operation) => {
     const { process, f, key, value, call, return: end, outcome, result } = operation
@@ -34,7 +34,7 @@ describe('the log of a Jepsen test', () => {
     }
   })
 
-  it('has swaps, keys, texts, and errors behind values or in their place', () => {
+  it('has cas, keys, strings, and errors after or instead of values', () => {
     const log = `INFO  jepsen.util - 0\t:invoke\t:cas\t[3 [1 2]]
 INFO  jepsen.util - 1\t:invoke\t:write\t"a b"
 INFO  jepsen.util - 0\t:fail\t:cas\t[3 [1 2]]\t:not-found
@@ -51,7 +51,7 @@ INFO  jepsen.util - 2\t:fail\t:read\t:timed-out
     expect(operations.map(({ hasError }) => hasError)).toEqual([true, true, true])
   })
 
-  it('speaks of other things, and of a nemesis', () => {
+  it('may have unrelated lines and a nemesis', () => {
     const log = `INFO  jepsen.core - Worker 0 starting
 WARN  jepsen.core - Process 3 indeterminate
 java.net.SocketTimeoutException: Read timed out
@@ -69,7 +69,7 @@ INFO  jepsen.util - 0\t:ok\t:read\tnil
     ])
   })
 
-  it('has hints behind values, as other checkers want them', () => {
+  it('may have hints after values, as other checkers expect', () => {
     const log =
       'INFO  jepsen.util - 6 \t:invoke :write \t38 \t:hint 0\n6 \t:ok :write \t38 \t:hint 2\n'
     expect(short(log)).toEqual(['6: write 38 1-2 ok 38'])
@@ -80,7 +80,7 @@ INFO  jepsen.util - 0\t:ok\t:read\tnil
     expect(short(log)).toEqual(['0: write :a 1-2 ok :a', '1: read nil 3-4 ok :a'])
   })
 
-  it('has others than clients by any name', () => {
+  it('may have non-client processes with any name', () => {
     const { faults } = readHistory(
       '0 :invoke :read nil\n:clock-nemesis :info :bump {"n1" 3}',
       'jepsen',
@@ -88,7 +88,7 @@ INFO  jepsen.util - 0\t:ok\t:read\tnil
     expect(faults).toMatchObject([{ process: ':clock-nemesis', f: 'bump', line: 2 }])
   })
 
-  it('is refused at the first line that looks like an event and is none', () => {
+  it('is rejected at the first line that looks like an event but is invalid', () => {
     expect(() => readHistory('INFO  jepsen.util - 0\t:begin\t:read\tnil', 'jepsen')).toThrow(
       'line 1: "INFO  jepsen.util - 0\\t:begin\\t:read\\tnil" is not an event; expected a line such as "INFO  jepsen.util - 0\\t:invoke\\t:write\\t3"',
     )
@@ -110,7 +110,7 @@ describe('a history in EDN', () => {
     '{:process 1, :type :ok, :f :read, :value 3}',
   ]
 
-  it('has a map an event, or a vector or list of them', () => {
+  it('has one map per event, or a vector or list of them', () => {
     for (const text of [events.join('\n'), `[${events.join('\n ')}]`, `(${events.join(' ')})`]) {
       expect(short(text)).toEqual(writeAndRead)
     }
@@ -137,7 +137,7 @@ describe('a history in EDN', () => {
     expect(short(unnumbered.join('\n'))).toEqual(writeAndRead)
   })
 
-  it('is refused at the first map that is no event', () => {
+  it('is rejected at the first map that is not an event', () => {
     const complaints: [string, string][] = [
       ['{:type :invoke, :f :read}', 'line 1 has no :process; expected an event such as {'],
       ['{:process 0, :f :read}', 'line 1 has no :type; expected'],
@@ -153,9 +153,9 @@ describe('a history in EDN', () => {
       [`[${events[0]}]\n${events[2]}`, 'line 2 continues after the end of the history'],
       [
         `${events[0]}\n${events[0]}`,
-        'line 2: process 0 invokes write while its write of line 1 is open',
+        'line 2: process 0 invokes write while its write of line 1 is pending',
       ],
-      [events[2] as string, 'line 1: process 0 ends write and has no operation open'],
+      [events[2] as string, 'line 1: process 0 ends write and has no pending operation'],
       [
         events.map((event) => event.replace('{', '{:index 4, ')).join('\n'),
         'line 2 has the index 4, as has line 1: each event needs one of its own, or none',
@@ -185,7 +185,7 @@ describe('a history in EDN', () => {
 })
 
 describe('a process whose operation has an unknown outcome', () => {
-  it('leaves it pending, and may go on', () => {
+  it('leaves it pending, and may continue', () => {
     const text = `{:process 0, :type :invoke, :f :write, :value 1}
 {:process 0, :type :info, :f :write, :value 1}
 {:process 0, :type :invoke, :f :write, :value 2}`
@@ -201,7 +201,7 @@ describe('a history in JSON', () => {
     '{"process":1,"type":"ok","f":"read","value":3}',
   ]
 
-  it('has an object a line, or an array of them', () => {
+  it('has one object per line, or an array of them', () => {
     for (const text of [
       events.join('\n'),
       `\ufeff${events.join('\n\n')}\n`,
@@ -212,7 +212,7 @@ describe('a history in JSON', () => {
     }
   })
 
-  it('may go over as many lines as it likes, as jq and editors write it', () => {
+  it('may span lines, as jq and editors write it', () => {
     const objects = events.map((event) => JSON.parse(event))
     const pretty = objects.map((object) => JSON.stringify(object, null, 2))
     for (const text of [
@@ -228,7 +228,7 @@ describe('a history in JSON', () => {
       expect(short(text)).toEqual(writeAndRead)
     }
     const torn = `${pretty[0]}\n${pretty[1]?.replace('"f":', '"f"')}`
-    expect(() => short(torn)).toThrow('line 10 is no JSON: Expected')
+    expect(() => short(torn)).toThrow('line 10 is not valid JSON: Expected')
   })
 
   it('may have its names and types in any letter case, and numbers in quotes', () => {
@@ -296,15 +296,15 @@ describe('a history in JSON', () => {
     expect(short(text)).toEqual(['0: write 3 1- info nil'])
   })
 
-  it('says that times decide, where an end would come first', () => {
+  it('mentions that events are ordered by time if a completion comes first', () => {
     const text = `{"process":0,"type":"invoke","f":"write","value":3,"time":2}
 {"process":0,"type":"ok","f":"write","value":3,"time":1}`
     expect(() => short(text)).toThrow(
-      'an invoke comes first; events are in the order of their times',
+      'an invoke must come first; events are in the order of their times',
     )
   })
 
-  it('may have answers in a field of their own', () => {
+  it('may have results in a separate field', () => {
     const text = `{"process":0,"type":"invoke","f":"cas","value":[1,2]}
 {"process":0,"type":"ok","f":"cas","value":[1,2],"result":false}`
     expect(short(text)).toEqual(['0: cas [1 2] 1-2 ok false'])
@@ -318,11 +318,11 @@ describe('a history in JSON', () => {
     expect(() => readHistory(nemesis, 'jsonl')).toThrow('the history has no client operations')
   })
 
-  it('is refused at the first line that is none', () => {
+  it('is rejected at the first invalid line', () => {
     const complaints: [string, string][] = [
-      ['{"process":0', 'line 1 is no JSON: '],
+      ['{"process":0', 'line 1 is not valid JSON: '],
       [`${events[0]}\n[1]`, 'line 2 is not an object; expected {"process":0,"type":"invoke"'],
-      [`[${events[0]},\n\n 5]`, 'line 3 is no object'],
+      [`[${events[0]},\n\n 5]`, 'line 3 is not an object'],
       [`[${events[0]},`, 'line 1 ends before the history does, with ]'],
       [`[${events[0]}] []`, 'line 1 continues after the end of the history'],
       ['{"process":0,"f":"read"}', 'line 1 has neither "type" nor "call"'],
@@ -343,7 +343,7 @@ describe('a history in JSON', () => {
 })
 
 describe('the format', () => {
-  it('is guessed from the content, and not where there is none', () => {
+  it('is detected from the content, or else reported as unknown', () => {
     expect(guessedFormat('\n {"process":0}')).toBe('jsonl')
     expect(guessedFormat('[ {"process":0}]')).toBe('jsonl')
     expect(guessedFormat('```json\n{"process":0}\n```\n')).toBe('jsonl')
@@ -354,14 +354,14 @@ describe('the format', () => {
     expect(guessedFormat('[{:process 0 :type :invoke :f :read}]')).toBe('edn')
     expect(guessedFormat('[worker 0] INFO jepsen.util - 0 :invoke :read nil')).toBe('jepsen')
     expect(() => guessedFormat(' \n')).toThrow('the file is empty')
-    expect(() => guessedFormat('hello')).toThrow('this is no history')
+    expect(() => guessedFormat('hello')).toThrow('this is not a history')
     expect(() => guessedFormat("{'process': 0}")).toThrow('line 1 is a Python dict')
     expect(guessedFormat('[{ClientId:0 Input:{op:0}}]')).toBe('jsonl')
   })
 })
 
-describe('whatever a file has', () => {
-  it('is a history, or is refused', () => {
+describe('any file', () => {
+  it('is either parsed or rejected', () => {
     const piece = fc.constantFrom(
       '{',
       '}',

@@ -38,8 +38,8 @@ export function isLinearizable<Command, Result>(
 }
 
 /**
- * Whether `one` has to come before `other`: it returned before the other was called or, on the same
- * client, at that very time. What a client did in one instant is in the order of the list.
+ * Whether `one` must precede `other`: it returned before the other was called or, for the same client, at
+ * that very time. A client's operations at one time are in list order.
  */
 function precedes(
   one: Operation<unknown, unknown>,
@@ -52,7 +52,7 @@ function precedes(
   return isNext && (one.call < other.call || isListedFirst)
 }
 
-/** Whether `order` is possible and explains every result, and keeps the order of those that did not overlap. */
+/** Whether `order` is a linearization: every result is legal, and real time is respected. */
 export function explains<Command, Result>(
   order: readonly Operation<Command, Result>[],
   object: SequentialObject<Command, Result>,
@@ -68,7 +68,7 @@ export function explains<Command, Result>(
   })
 }
 
-/** The store itself, encoding and all. */
+/** The real store, including its encoding. */
 export class StoreObject implements SequentialObject<KeyValueCommand, KeyValueResult> {
   private readonly store = new KeyValueStore()
 
@@ -81,7 +81,7 @@ export class StoreObject implements SequentialObject<KeyValueCommand, KeyValueRe
   }
 }
 
-/** A register, at first never written. */
+/** A register that is initially unwritten. */
 export class RegisterObject implements SequentialObject<RegisterCommand, RegisterResult> {
   private readonly values: (string | undefined)[] = [undefined]
 
@@ -107,7 +107,7 @@ export class RegisterObject implements SequentialObject<RegisterCommand, Registe
   }
 }
 
-/** Keys that are absent at first, or the empty text, with get, put, append, delete and swap. */
+/** Keys that start absent or as the empty string, with get, put, append, delete and CAS. */
 export class AppendObject implements SequentialObject<KeyValueAction, KeyValueOutcome> {
   private readonly initialValue: string | undefined
   private readonly states: ReadonlyMap<string, string>[] = [new Map()]

@@ -1,9 +1,7 @@
 import type { RegisterCommand, RegisterResult } from '../register-model.ts'
 import { sequentialModel } from '../sequential-model.ts'
 
-/**
- * A register of which nothing is known but its steps, so that a search has to go through orders.
- */
+/** A register that offers only its steps, so that the checker has to search. */
 export const plainRegister = sequentialModel<string | null, RegisterCommand, RegisterResult>({
   initial: null,
   step(state, command, result, impossible) {

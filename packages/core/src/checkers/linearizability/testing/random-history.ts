@@ -15,7 +15,7 @@ export const registerCommands: fc.Arbitrary<RegisterCommand> = fc.oneof(
   }),
 )
 
-/** What becomes of an operation. Wrong: it is answered by a replica with another past. */
+/** The fate of an operation. A wrong one is answered by a replica with a different past. */
 const fates = ['answered', 'answered', 'wrong', 'wrong', 'late', 'lost'] as const
 
 /**
