@@ -11,9 +11,9 @@ import {
 export type SearchOutcome =
   /** `order` is a linearization: all completed operations and some pending ones, in sequence. */
   | { readonly kind: 'found'; readonly configurations: number; readonly order: readonly number[] }
-  /** `contradictedBy`: about when the last order was lost. */
+  /** No linearization exists. `contradictedBy` is a hint for the time of the violation. */
   | { readonly kind: 'none'; readonly configurations: number; readonly contradictedBy: number }
-  /** The search needs more than it is allowed. */
+  /** The search exceeded its limits. */
   | { readonly kind: 'limit'; readonly configurations: number; readonly limit: 'states' | 'bytes' }
 
 /** The resource limits of a search. */

@@ -8,14 +8,14 @@ import type { SequentialModel, Specification } from './model.ts'
 /** A command of the key-value store, or an append, which recorded histories of other stores have. */
 export type KeyValueAction =
   | KeyValueCommand
-  /** Puts `value` after the one that is there; absence counts as the empty text. */
+  /** Appends `value` to the current one. An absent value counts as the empty string. */
   | { readonly kind: 'append'; readonly key: string; readonly value: string }
 
 /** The result of a `KeyValueAction`. */
 export type KeyValueOutcome =
   | KeyValueResult
   | { readonly kind: 'append' }
-  /** Deleted, by a store that does not say whether there was something. */
+  /** A delete in a store that does not report whether the key existed. */
   | { readonly kind: 'delete'; readonly existed: undefined }
 
 export type KeyValueModel = SequentialModel<KeyValueAction, KeyValueOutcome>
@@ -76,7 +76,7 @@ function isOfOneKey(operations: History<KeyValueAction, KeyValueOutcome>): boole
   return operations.every(({ command }) => command.kind !== 'range' && command.key === first.key)
 }
 
-/** The list of `key`, which is empty at first. */
+/** The list of `key`, which starts empty. */
 function indexesOf(indexes: Map<string, number[]>, key: string): number[] {
   let own = indexes.get(key)
   if (own === undefined) {

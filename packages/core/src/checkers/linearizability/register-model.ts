@@ -5,9 +5,9 @@ import type { HistoryPart, SequentialModel } from './model.ts'
 /** A command for the single register or, with a key, for one of several. */
 export type RegisterCommand = { readonly key?: string } & (
   | { readonly kind: 'read' }
-  /** Undefined: as if it was never written. */
+  /** Writing undefined resets the register to unwritten. */
   | { readonly kind: 'write'; readonly value: string | undefined }
-  /** Writes `value` if the register holds `expected`; undefined: it was never written. */
+  /** Writes `value` if the register holds `expected`, where undefined means unwritten. */
   | {
       readonly kind: 'compareAndSwap'
       readonly expected: string | undefined

@@ -31,8 +31,7 @@ export interface ShortestViolation<Command, Result> {
 export type Certainty =
   | { readonly kind: 'exact' }
   /**
-   * Configurations were told apart by 64-bit hashes. `oddsOfCollision`: that two different ones had
-   * the same hash.
+   * Configurations were compared by 64-bit hashes. `oddsOfCollision` is the probability of a collision.
    */
   | { readonly kind: 'by hash'; readonly oddsOfCollision: number }
 

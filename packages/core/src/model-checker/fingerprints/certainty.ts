@@ -3,8 +3,7 @@ export type Certainty =
   /** States were compared in full, so none was mistaken for another. */
   | { readonly kind: 'exact' }
   /**
-   * States were told apart by a hash alone. Two states with the same hash count as one, and what follows
-   * the second was not seen.
+   * States were compared by fingerprint. After a collision, the second state is not expanded.
    */
   | {
       readonly kind: 'hashed'
@@ -13,7 +12,7 @@ export type Certainty =
       /** An upper bound on the probability that any state was missed. */
       readonly omissionProbability: number
     }
-  /** States were told apart by a few bits each in one array. Some states were missed, and so was what follows them. */
+  /** Bitstate hashing. Some states may have been missed, and with them their successors. */
   | {
       readonly kind: 'bitstate'
       /** The size of the bit array. */
@@ -28,7 +27,7 @@ export type Certainty =
       /** The expected fraction of reached states that were missed because of hash collisions. */
       readonly omittedShare: number
     }
-  /** Random walks: what was seen is a sample. */
+  /** Random walks: the visited states are a sample. */
   | {
       readonly kind: 'sampled'
       readonly seed: number

@@ -38,7 +38,7 @@ type StepEvent =
       readonly place: number
       readonly command: View
     }
-  /** `mine`: a miner finds a block. `sync`: the oldest record that was not durable becomes durable. `restart`: a node comes back. */
+  /** `mine`: a miner finds a block. `sync`: the oldest record that was not durable becomes durable. `restart`: a crashed node restarts. */
   | { readonly kind: 'mine' | 'sync' | 'restart'; readonly node: NodeId }
   | {
       readonly kind: 'crash'
