@@ -76,7 +76,7 @@ export function objectHistory(
     known(kind, operation, { failedSwapCompared, isVersioned, ignored }),
   )
   // A read with an unknown result constrains nothing and changes nothing.
-  const all = nilReadUnknown ? informative.filter((operation) => !foundNil(operation)) : told
+  const all = nilReadUnknown ? informative.filter((operation) => !foundNil(operation)) : informative
   const unversioned = kind === 'register' ? registers : store
   const modelled = isVersioned
     ? versionedHistory(all, options.initial ?? null)
