@@ -281,7 +281,7 @@ describe('quorate check', () => {
     [['check', '--model', 'abd-register', '--param', 'clients=99'], 'a whole number from 1 to 6'],
     [
       ['check', 'raft', '--timeouts', 'elecion=2'],
-      "'elecion' is no timer: the timers are election",
+      "'elecion' is not a timer: the timers are election",
     ],
     [['check', 'raft', '--timeouts', 'x'], "--timeouts 'x': give a number, or any"],
     [['check', 'raft', '--timeouts', 'election=1,'], 'write it like election=2,heartbeat=1'],

@@ -65,7 +65,7 @@ describe('quorate run flp', () => {
 
   test('refuses what it cannot show, in one line', async () => {
     const refused = async (...flags: string[]) => refusal(await quorate(...flp, ...flags))
-    expect(await refused('--protocol', 'ben-or')).toContain('Ben-Or tosses coins')
+    expect(await refused('--protocol', 'ben-or')).toContain('Ben-Or is randomized')
     expect(await refused('--protocol', 'raft')).toContain(
       'raft is not a single-decision consensus protocol',
     )

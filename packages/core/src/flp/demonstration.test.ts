@@ -201,7 +201,7 @@ describe('invalid options are rejected in one line', () => {
   test('a randomized protocol', () => {
     const message = 'Ben-Or is randomized, and the theorem is about deterministic protocols'
     expect(() => shown({ protocol: 'ben-or' })).toThrow(message)
-    expect(() => shown({ protocol: 'ben-or-byzantine' })).toThrow('tosses coins')
+    expect(() => shown({ protocol: 'ben-or-byzantine' })).toThrow('is randomized')
   })
 })
 

@@ -54,14 +54,14 @@ export class StepTable {
     local: number,
     event: LocalEvent,
     outcomes: readonly StepOutcome[],
-    leavesTrace: (outcome: StepOutcome) => boolean,
+    isVisible: (outcome: StepOutcome) => boolean,
   ): number {
     const offset = this.#end
     this.#write(outcomes.length)
     for (const outcome of outcomes) {
       this.#write(this.outcomes.push(outcome) - 1)
       this.#write(outcome.thrown === undefined ? outcome.next : threw)
-      this.#write(outcome.thrown === undefined && leavesTrace(outcome) ? 1 : 0)
+      this.#write(outcome.thrown === undefined && isVisible(outcome) ? 1 : 0)
       this.#write(outcome.sent.length)
       for (const envelope of outcome.sent) this.#write(envelope)
     }
