@@ -223,7 +223,7 @@ describe('quorate check', () => {
     expect(replayed.exitCode).toBe(1)
     expect(replayed.stdout).toContain('progress after 16 steps, and then 2 again and again')
     expect(replayed.stdout).toMatch(
-      /\n17 .*appendEntries.*\n(?: .*\n)*?.*the same steps come again/,
+      /\n17 .*appendEntries.*\n(?: .*\n)*?.*the steps from here on repeat/,
     )
     // Steps that do not lead back to the same state are refused.
     const found = JSON.parse(readFileSync(file, 'utf8'))
