@@ -109,7 +109,7 @@ async function sweep(subject: string, flags: Flags): Promise<number> {
         : `${path} has ${results.done} of ${plan.runs} runs`,
     )
     if (file.others > 0)
-      inform(`Not counted, because other code made them: ${pluralize(file.others, 'result')}`)
+      inform(`Ignoring ${pluralize(file.others, 'result')} from another version of the code`)
     const interrupted = await untilDone(plan, results, flags, program)
     file.close()
     const report = results.report()
