@@ -180,9 +180,9 @@ function reservations({ result, liveness, interrupted }: Searched): Reason[] {
     ...(bounds.depth === undefined ? [] : [`${pluralize(bounds.depth, 'event')} in a row`]),
     ...(bounds.states === undefined ? [] : [pluralize(bounds.states, 'state')]),
   ]
-  const within = limits.length === 0 ? '' : ` within ${limits.join(' and ')}`
+  const within = limits.length === 0 ? '' : ` (limit: ${limits.join(' and ')})`
   const rest = canProve(certainty)
-    ? `and the search is incomplete${endedBy === 'memory' ? ', because it reached the limit of --memory' : ''}`
+    ? `and the search is incomplete${endedBy === 'memory' ? ', because it reached the limit of --memory' : ': raise the limit, or make the world smaller'}`
     : `which proves nothing: ${certaintyText(certainty)}`
   return [{ verdict: 'inconclusive', because: `${seen}${within}, ${rest}` }]
 }

@@ -127,7 +127,7 @@ describe('quorate check', () => {
   test('is inconclusive if a bound ends the search before all was seen', async () => {
     const cut = await quorateJson('check', 'raft', '--timeouts', 'election=1', '--depth', '5')
     expect(cut).toMatchObject({ verdict: 'inconclusive', complete: false, depth: 5 })
-    expect(cut.because).toContain('within 5 events in a row')
+    expect(cut.because).toContain('(limit: 5 events in a row)')
     const { exitCode } = await quorate('check', 'raft', '--timeouts', 'election=1', '--depth', '5')
     expect(exitCode).toBe(3)
   })

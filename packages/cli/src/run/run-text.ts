@@ -113,7 +113,7 @@ function figures(report: RunReport, experiment: Experiment, columns: number): st
   const each =
     messagesPerDecision === null
       ? ''
-      : `, ${formatNumber(messagesPerDecision)} a ${answerOf(experiment).each}`
+      : `, ${formatNumber(messagesPerDecision)} per ${answerOf(experiment).each}`
   const speed =
     metrics.eventsPerSecond > 0 ? `, ${formatInteger(metrics.eventsPerSecond)} per second` : ''
   return [

@@ -125,7 +125,9 @@ describe('the diagram of a path', () => {
     }
     const path = explore(options).violation?.path ?? []
     const diagram = diagramOfPath({ title: '', nodes: 3, steps: replay(options, path).steps })
-    expect(momentWords(diagram, path.length)).toContain('× node 1 stops itself: 0 asks too late')
+    expect(momentWords(diagram, path.length)).toContain(
+      '× node 1 throws an exception: 0 asks too late',
+    )
   })
 
   test('marks the start of a cycle', () => {

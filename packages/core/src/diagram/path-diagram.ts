@@ -79,7 +79,7 @@ function addStep(builder: DiagramBuilder, replayed: ReplayedStep<AnyNode>): void
   const node = 'node' in step ? step.node : step.to
   for (const output of outputs) builder.mark(node, 'output', outputText(output, commandWords))
   for (const reply of replies) builder.mark(node, 'reply', replyText(reply))
-  if (thrown !== undefined) builder.mark(node, 'violation', `stops itself: ${thrown}`)
+  if (thrown !== undefined) builder.mark(node, 'violation', `throws an exception: ${thrown}`)
   for (const { from, to, message } of sent) {
     builder.send(from, to, JSON.stringify(message), wordsOf(message, commandWords))
   }

@@ -1,7 +1,7 @@
 import { catalogue } from '../protocols/catalogue.ts'
 import { storeBugs } from '../settings/store-bugs.ts'
 import { Experiment } from './experiment.ts'
-import { planOf } from './plan/plan.ts'
+import { planOf } from './plan/plan-of.ts'
 import type { RunReport } from './report.ts'
 import { campaignScenario } from './scenario/drawn-settings.ts'
 

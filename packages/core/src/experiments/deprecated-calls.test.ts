@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
 import { Experiment } from './experiment.ts'
-import { planOf } from './plan/plan.ts'
+import { planOf } from './plan/plan-of.ts'
 import { withDrawnSettings } from './scenario/drawn-settings.ts'
 import { shrink } from './shrinking/shrinking.ts'
 

@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest'
 import { hunt } from './campaign.ts'
 import { Experiment, type ExperimentOptions } from './experiment.ts'
-import { planOf } from './plan/plan.ts'
+import { planOf } from './plan/plan-of.ts'
 import type { RunReport } from './report.ts'
 import type { Scenario } from './scenario/scenario.ts'
 

@@ -22,7 +22,7 @@ import {
   progressBoundOf,
 } from './plan/derived-settings.ts'
 import type { Plan } from './plan/plan.ts'
-import { completePlan, type GivenPlan } from './plan/plan.ts'
+import { completePlan, type GivenPlan } from './plan/plan-of.ts'
 import { triggerWatcherOf } from './plan/run-triggers.ts'
 import { type ExperimentOptions, worldOptionsOf } from './plan/world-options.ts'
 import type { PropertyReport, RunReport } from './report.ts'

@@ -5,7 +5,7 @@ import { nakamoto } from '../protocols/nakamoto/nakamoto.protocol.ts'
 import { Nakamoto } from '../protocols/nakamoto/nakamoto.ts'
 import type { Disk } from '../simulator/node/disk.ts'
 import { Experiment, type ExperimentOptions } from './experiment.ts'
-import { planOf } from './plan/plan.ts'
+import { planOf } from './plan/plan-of.ts'
 import type { Scenario } from './scenario/scenario.ts'
 import { shrink } from './shrinking/shrinking.ts'
 

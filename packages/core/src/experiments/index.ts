@@ -16,7 +16,8 @@ export {
 } from './comparison/comparison.ts'
 export * from './deprecated.ts'
 export { Experiment, type ExperimentOptions } from './experiment.ts'
-export { type Plan, planOf } from './plan/plan.ts'
+export type { Plan } from './plan/plan.ts'
+export { planOf } from './plan/plan-of.ts'
 export { triggersOf } from './plan/run-triggers.ts'
 export {
   byteCount,

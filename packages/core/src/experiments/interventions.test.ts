@@ -3,7 +3,7 @@ import { catalogue } from '../protocols/catalogue.ts'
 import { faultKinds } from '../simulator/faults/fault-kinds.ts'
 import type { TraceEvent } from '../simulator/trace.ts'
 import { Experiment } from './experiment.ts'
-import { planOf } from './plan/plan.ts'
+import { planOf } from './plan/plan-of.ts'
 import type { Scenario } from './scenario/scenario.ts'
 import { shrink } from './shrinking/shrinking.ts'
 

@@ -1,7 +1,7 @@
 import { afterEach, expect, test, vi } from 'vitest'
 import { RecordFolding } from '../simulator/node/record-folding.ts'
 import { Experiment } from './experiment.ts'
-import { planOf } from './plan/plan.ts'
+import { planOf } from './plan/plan-of.ts'
 import type { Scenario } from './scenario/scenario.ts'
 
 afterEach(() => vi.restoreAllMocks())

@@ -1,5 +1,5 @@
 import { Experiment } from '../experiments/experiment.ts'
-import { planOf } from '../experiments/plan/plan.ts'
+import { planOf } from '../experiments/plan/plan-of.ts'
 import type { Verdict } from '../experiments/report.ts'
 import { ScenarioError } from '../experiments/scenario/scenario.ts'
 import { greatestOf, leastOf } from '../model/index.ts'

@@ -1,6 +1,5 @@
 import type { AnyNode, AnyNodeClass } from '../model/index.ts'
-import type { FieldObject } from '../model/schema/fields.ts'
-import type { Type } from '../model/schema/type.ts'
+import type { FieldObject, Type } from '../model/schema/type.ts'
 import type { RecordedChange } from './recording.ts'
 import { shownSizeOf, sizeText, valueText } from './value-text.ts'
 

@@ -101,9 +101,19 @@ export class LatencyHistogram {
     return this.maxMicros
   }
 
+  /** @deprecated Use `maxMicros`. */
+  set maximumMicros(value: Micros) {
+    this.maxMicros = value
+  }
+
   /** @deprecated Use `minMicros`. */
   get minimumMicros(): Micros {
     return this.minMicros
+  }
+
+  /** @deprecated Use `minMicros`. */
+  set minimumMicros(value: Micros) {
+    this.minMicros = value
   }
 }
 

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest'
 import { Experiment } from '../experiments/experiment.ts'
-import { planOf } from '../experiments/plan/plan.ts'
+import { planOf } from '../experiments/plan/plan-of.ts'
 import { shrink } from '../experiments/shrinking/shrinking.ts'
 import { machine, natural, union } from '../model/index.ts'
 import { explore, worldOptions } from '../model-checker/index.ts'

@@ -1,5 +1,5 @@
 import { campaignScenario } from '../../experiments/campaign.ts'
-import { planOf } from '../../experiments/plan/plan.ts'
+import { planOf } from '../../experiments/plan/plan-of.ts'
 import type { DefinedProtocol } from '../../model/index.ts'
 import type { ProtocolUnderTest } from './protocol-under-test.ts'
 

@@ -1,4 +1,4 @@
-import { planOf } from '../../experiments/plan/plan.ts'
+import { planOf } from '../../experiments/plan/plan-of.ts'
 import { completeProtocol } from '../../model/complete-protocol.ts'
 import {
   type AnyNodeClass,

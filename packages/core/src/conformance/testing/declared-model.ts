@@ -1,5 +1,5 @@
 import { Experiment } from '../../experiments/experiment.ts'
-import { planOf } from '../../experiments/plan/plan.ts'
+import { planOf } from '../../experiments/plan/plan-of.ts'
 import type { RunReport } from '../../experiments/report.ts'
 import type { Scenario } from '../../experiments/scenario/scenario.ts'
 import type { BrokenAssumption, DefinedProtocol } from '../../model/index.ts'

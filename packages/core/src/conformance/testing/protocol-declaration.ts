@@ -1,4 +1,4 @@
-import { planOf } from '../../experiments/plan/plan.ts'
+import { planOf } from '../../experiments/plan/plan-of.ts'
 import { propertiesKnown } from '../../experiments/verdict/properties.ts'
 import { decode, encode, parameterValues, type Type } from '../../model/index.ts'
 import type { ProtocolTest } from './protocol-conformance.ts'

@@ -5,7 +5,7 @@ import { Random } from '../../model/random.ts'
 import { Answers } from '../../simulator/workload/answers.ts'
 import type { KeyValueWorkload } from '../../simulator/workload/key-value.ts'
 import { Experiment } from '../experiment.ts'
-import { planOf } from '../plan/plan.ts'
+import { planOf } from '../plan/plan-of.ts'
 import type { Scenario } from '../scenario/scenario.ts'
 import { ClientHistoryCheck } from './client-history-check.ts'
 

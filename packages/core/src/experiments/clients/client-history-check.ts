@@ -1,7 +1,10 @@
 import type { ExactlyOnce } from '../../checkers/exactly-once.ts'
-import type { KeyValueWorkload } from '../../simulator/workload/key-value.ts'
 import type { PropertyReport } from '../report.ts'
-import { type SearchLimits, searchHistory } from './client-history-search.ts'
+import {
+  type ClientObservations,
+  type SearchLimits,
+  searchHistory,
+} from './client-history-search.ts'
 import { linearizability, undecided } from './linearizability-report.ts'
 
 /** About half a minute of work, and half a gigabyte. */
@@ -10,10 +13,6 @@ const defaultLimits: SearchLimits = {
   maxBytes: 1 << 29,
   maxSteps: 100_000_000,
 }
-
-/** The history that the clients of a run observed. `points` and `writes` may make the search unnecessary. */
-export type ClientObservations = Pick<KeyValueWorkload, 'history' | 'answers'> &
-  Partial<Pick<KeyValueWorkload, 'points' | 'writes'>>
 
 /**
  * Checks whether the client history of a run is linearizable, in slices of a few milliseconds.

@@ -13,9 +13,9 @@ import { unexplainedByLog } from '../../checkers/linearizability/log-order.ts'
 import { stepsPerSlice } from '../../checkers/linearizability/search.ts'
 import { answerText, commandText } from '../../checkers/operation-text.ts'
 import { formatDuration } from '../../simulator/faults/units.ts'
+import type { KeyValueWorkload } from '../../simulator/workload/key-value.ts'
 import { formatInteger, pluralize } from '../quantity.ts'
 import type { PropertyReport } from '../report.ts'
-import type { ClientObservations } from './client-history-check.ts'
 import { linearizability, undecided } from './linearizability-report.ts'
 
 /** The limits of the search: states and memory per key, and steps for all keys together. */
@@ -107,3 +107,7 @@ function reportOf(
     }
   }
 }
+
+/** The history that the clients of a run observed. `points` and `writes` may make the search unnecessary. */
+export type ClientObservations = Pick<KeyValueWorkload, 'history' | 'answers'> &
+  Partial<Pick<KeyValueWorkload, 'points' | 'writes'>>

@@ -2,7 +2,7 @@ import fc from 'fast-check'
 import { expect, test } from 'vitest'
 import type { Raft } from '../../protocols/raft/raft.ts'
 import { Experiment } from '../experiment.ts'
-import { planOf } from '../plan/plan.ts'
+import { planOf } from '../plan/plan-of.ts'
 import { formatScriptedRequest } from '../scenario/request-spec.ts'
 import { type Scenario, ScenarioError } from '../scenario/scenario.ts'
 

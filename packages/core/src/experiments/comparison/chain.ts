@@ -1,6 +1,6 @@
 import { Experiment } from '../experiment.ts'
 import { longestGap } from '../metrics/longest-gap.ts'
-import { planOf } from '../plan/plan.ts'
+import { planOf } from '../plan/plan-of.ts'
 import type { Verdict } from '../report.ts'
 import type { Scenario } from '../scenario/scenario.ts'
 import type { OutageResult } from './outage.ts'

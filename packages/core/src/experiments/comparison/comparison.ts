@@ -1,6 +1,6 @@
 import type { Protocol } from '../../model/index.ts'
 import { variantNamed } from '../../protocols/catalogue.ts'
-import { planOf } from '../plan/plan.ts'
+import { planOf } from '../plan/plan-of.ts'
 import type { Verdict } from '../report.ts'
 import { ScenarioError } from '../scenario/scenario.ts'
 import { type BlockCost, blockCostOf, chainOutage } from './chain.ts'

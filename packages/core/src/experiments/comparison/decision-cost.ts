@@ -1,7 +1,7 @@
 import type { Micros } from '../../model/index.ts'
 import { noCosts } from '../../simulator/node/costs.ts'
 import { Experiment } from '../experiment.ts'
-import { planOf } from '../plan/plan.ts'
+import { planOf } from '../plan/plan-of.ts'
 import type { Verdict } from '../report.ts'
 
 /**

@@ -1,7 +1,7 @@
 import { LatencyHistogram } from '../../simulator/latency-histogram.ts'
 import { Experiment } from '../experiment.ts'
 import { withWaiting } from '../metrics/client-latency.ts'
-import { planOf } from '../plan/plan.ts'
+import { planOf } from '../plan/plan-of.ts'
 import type { Verdict } from '../report.ts'
 
 /** The measurement starts after this time, when a leader is elected and the queues are in a steady state. */

@@ -1,7 +1,7 @@
 import type { Micros, NodeId, Protocol } from '../../model/index.ts'
 import { Experiment } from '../experiment.ts'
 import { longestGap } from '../metrics/longest-gap.ts'
-import { planOf } from '../plan/plan.ts'
+import { planOf } from '../plan/plan-of.ts'
 import type { Verdict } from '../report.ts'
 import type { Scenario } from '../scenario/scenario.ts'
 

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
 import { Experiment } from '../experiment.ts'
-import { planOf } from '../plan/plan.ts'
+import { planOf } from '../plan/plan-of.ts'
 import type { Scenario } from '../scenario/scenario.ts'
 
 const pbft = { protocol: 'pbft', nodes: 4, network: 'lan', clients: 2, thinkTime: '500ms', seed: 2 }

@@ -18,6 +18,7 @@ export function scriptOf(
   const triggers = needsTriggers ? triggerNamesOf(protocol, workload) : []
   const faultOf = (spec: string, known: readonly string[]) =>
     parseFault(spec, nodes, protocol.roles, node.schema.message.kinds, {
+      leaderRole: protocol.leader,
       triggers: known,
       hasMembership: protocol.membershipOf !== undefined,
     })

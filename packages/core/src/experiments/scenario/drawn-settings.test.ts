@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest'
 import { campaignVariants } from '../campaign.ts'
 import { faultsEndOf } from '../plan/derived-settings.ts'
-import { planOf } from '../plan/plan.ts'
+import { planOf } from '../plan/plan-of.ts'
 import { campaignScenario, withDrawnSettings } from './drawn-settings.ts'
 import type { Scenario } from './scenario.ts'
 

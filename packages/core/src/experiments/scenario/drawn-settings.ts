@@ -12,7 +12,8 @@ import {
   zones,
 } from '../../simulator/network/profiles.ts'
 import { defaultDelayBound } from '../../simulator/network/synchrony.ts'
-import { hasReads, type Plan, planOf } from '../plan/plan.ts'
+import type { Plan } from '../plan/plan.ts'
+import { hasReads, planOf } from '../plan/plan-of.ts'
 import { type Scenario, ScenarioError } from './scenario.ts'
 import { toleratesTriggeredChaos, withTriggeredChaos } from './triggered-chaos.ts'
 

@@ -55,7 +55,13 @@ function hasAtAsArgument(words: readonly string[]): boolean {
 function parseAskedNode(text: string, timing: Timing, { nodes, protocol }: RequestNames): Target {
   const hasTrigger = triggersIn(timing).length > 0
   const { roles } = protocol
-  const target = parseTarget(text, { nodes, roles, hasMembership: false, hasTrigger })
+  const target = parseTarget(text, {
+    nodes,
+    roles,
+    leaderRole: protocol.leader,
+    hasMembership: false,
+    hasTrigger,
+  })
   const isOneNode =
     target.kind === 'nodes'
       ? target.nodes.length === 1

@@ -4,8 +4,8 @@ import type { Step } from '../../simulator/steps/step.ts'
 import { formatStep } from '../../simulator/steps/step-spec.ts'
 import { scriptedClientsOf } from '../clients/clients.ts'
 import { type RecordedStep, recordedSteps } from './recorded-steps.ts'
+import type { FailingRun } from './reduction.ts'
 import { type Candidate, edited, fewest, type Reductions, type Search } from './reduction.ts'
-import type { FailingRun } from './shrinking.ts'
 import { categoriesOf, happensMicros, inOrder } from './step-categories.ts'
 
 /** Each round divides the chunk length by this. */

@@ -1,11 +1,12 @@
 import { greatestOf } from '../../model/index.ts'
 import { DeltaDebugger } from '../../shrinking/delta-debugging.ts'
 import { formatDuration } from '../../simulator/faults/units.ts'
+import type { Experiment } from '../experiment.ts'
 import { faultsEndOf, progressBoundOf } from '../plan/derived-settings.ts'
 import type { Plan } from '../plan/plan.ts'
+import type { PropertyReport } from '../report.ts'
 import type { Scenario } from '../scenario/scenario.ts'
 import { withoutEmptySettings } from './explicit-scenario.ts'
-import type { FailingRun } from './shrinking.ts'
 
 /** A run to try. */
 export interface Candidate {
@@ -76,4 +77,12 @@ export function* fewest<T>(
   const minimisation = new DeltaDebugger(list, smallest)
   while (!minimisation.over) minimisation.answer(yield withList(minimisation.candidate))
   yield* untilViolation(search)
+}
+
+/** A run that reproduced the violation. */
+export interface FailingRun {
+  readonly scenario: Scenario
+  readonly plan: Plan
+  readonly experiment: Experiment
+  readonly property: PropertyReport
 }

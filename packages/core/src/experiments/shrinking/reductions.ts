@@ -2,12 +2,13 @@ import { microsPerSecond } from '../../model/index.ts'
 import { DeltaDebugger } from '../../shrinking/delta-debugging.ts'
 import type { Fault } from '../../simulator/faults/fault.ts'
 import { formatFault } from '../../simulator/faults/fault-spec.ts'
-import { whyNotToWithhold } from '../plan/plan.ts'
+import { whyNotToWithhold } from '../plan/plan-of.ts'
 import type { Scenario } from '../scenario/scenario.ts'
 import { byzantineSpecs, explicitScenario } from './explicit-scenario.ts'
 import { withoutIdleClients } from './fewer-clients.ts'
 import { leastNamed, withoutNodes } from './fewer-nodes.ts'
 import { FewerSteps } from './fewer-steps.ts'
+import type { FailingRun } from './reduction.ts'
 import {
   type Candidate,
   edited,
@@ -19,7 +20,6 @@ import {
 } from './reduction.ts'
 import { ReseededRuns } from './reseeded-runs.ts'
 import { shorterLiveness } from './shorter-liveness.ts'
-import type { FailingRun } from './shrinking.ts'
 import { TimeTable } from './time-table.ts'
 
 /**

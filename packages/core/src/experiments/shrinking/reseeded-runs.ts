@@ -5,8 +5,7 @@ import { formatFault } from '../../simulator/faults/fault-spec.ts'
 import { formatDuration } from '../../simulator/faults/units.ts'
 import type { Plan } from '../plan/plan.ts'
 import type { Scenario } from '../scenario/scenario.ts'
-import type { Candidate } from './reduction.ts'
-import type { FailingRun } from './shrinking.ts'
+import type { Candidate, FailingRun } from './reduction.ts'
 
 /** The event limit of a trial is at least this. */
 const minTrialEvents = 100

@@ -1,5 +1,5 @@
+import type { FailingRun } from './reduction.ts'
 import { edited, lengthOf, type Reductions, type Search } from './reduction.ts'
-import type { FailingRun } from './shrinking.ts'
 
 /**
  * Shortens a run with a liveness violation. The run lasts only as long as is needed to show it, on a network

@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest'
 import { hunt } from '../campaign.ts'
 import { Experiment } from '../experiment.ts'
-import { planOf } from '../plan/plan.ts'
+import { planOf } from '../plan/plan-of.ts'
 import type { Scenario } from '../scenario/scenario.ts'
 import { explicitScenario } from './explicit-scenario.ts'
 import { withoutNodes } from './fewer-nodes.ts'

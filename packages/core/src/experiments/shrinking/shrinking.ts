@@ -1,10 +1,17 @@
 import { ProtocolError, protocolErrorText } from '../../model/protocol-error.ts'
 import { userProtocolNamed } from '../../user-protocols/registry.ts'
 import { Experiment } from '../experiment.ts'
-import { type Plan, planOf } from '../plan/plan.ts'
+import type { Plan } from '../plan/plan.ts'
+import { planOf } from '../plan/plan-of.ts'
 import type { PropertyReport } from '../report.ts'
 import { type Scenario, ScenarioError, scenarioSchema } from '../scenario/scenario.ts'
-import { type Candidate, lengthOf, type Reductions, type Search } from './reduction.ts'
+import {
+  type Candidate,
+  type FailingRun,
+  lengthOf,
+  type Reductions,
+  type Search,
+} from './reduction.ts'
 import { reductions } from './reductions.ts'
 import { type RunSize, sizeOf } from './run-size.ts'
 import { violatedIn } from './same-violation.ts'
@@ -50,14 +57,6 @@ export interface Shrunk {
   readonly tests: number
   /** The total number of their events. */
   readonly testedEvents: number
-}
-
-/** A run that reproduced the violation. */
-export interface FailingRun {
-  readonly scenario: Scenario
-  readonly plan: Plan
-  readonly experiment: Experiment
-  readonly property: PropertyReport
 }
 
 /**

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest'
 import { type StoreBug, storeBugs } from '../../settings/store-bugs.ts'
 import { campaignRun } from '../campaign.ts'
 import { Experiment } from '../experiment.ts'
-import { planOf } from '../plan/plan.ts'
+import { planOf } from '../plan/plan-of.ts'
 
 test.each(['raft', 'multi-paxos'])('the store keeps its promises in chaos on %s', (protocol) => {
   const plan = planOf({

@@ -4,7 +4,7 @@ import { transaction } from '../../machines/etcd/messages.ts'
 import type { StoreState } from '../../machines/etcd/snapshot.ts'
 import { EtcdStore } from '../../machines/etcd/store.ts'
 import { World } from '../../simulator/world.ts'
-import { planOf } from '../plan/plan.ts'
+import { planOf } from '../plan/plan-of.ts'
 import { worldOptionsOf } from '../plan/world-options.ts'
 import { StoreWorkload } from './store-workload.ts'
 

@@ -1,6 +1,6 @@
 import type { JsonShape } from '../../model/json-shape.ts'
 import { Experiment } from '../experiment.ts'
-import { planOf } from '../plan/plan.ts'
+import { planOf } from '../plan/plan-of.ts'
 import type { ChainReport, RunReport, Verdict } from '../report.ts'
 import type { Scenario } from '../scenario/scenario.ts'
 import { checkData } from '../scenario/scenario.ts'

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest'
 import { Experiment } from '../experiment.ts'
-import { planOf } from '../plan/plan.ts'
+import { planOf } from '../plan/plan-of.ts'
 import { replayCommand } from '../scenario/replay-command.ts'
 import { type RunRow, rowFrom, sweepRun } from './run-row.ts'
 import { shrunkRowFrom, shrunkRun } from './shrunk-row.ts'

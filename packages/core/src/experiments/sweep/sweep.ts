@@ -1,6 +1,6 @@
 import type { JsonShape } from '../../model/json-shape.ts'
 import { didYouMean } from '../../model/nearest-name.ts'
-import { planOf } from '../plan/plan.ts'
+import { planOf } from '../plan/plan-of.ts'
 import { formatInteger, pluralize } from '../quantity.ts'
 import { withDrawnSettings } from '../scenario/drawn-settings.ts'
 import {

@@ -4,7 +4,7 @@ import { encode, natural, text, Writer } from '../../model/index.ts'
 import { mixBytes } from '../../model/schema/hash.ts'
 import { Trace } from '../../simulator/trace.ts'
 import { Experiment } from '../experiment.ts'
-import { planOf } from '../plan/plan.ts'
+import { planOf } from '../plan/plan-of.ts'
 import { type Scenario, ScenarioError } from '../scenario/scenario.ts'
 import { decodeTraceFile, encodeTraceFile } from './trace-file.ts'
 

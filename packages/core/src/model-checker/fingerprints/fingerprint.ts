@@ -1,7 +1,6 @@
 import type { AnyNode } from '../../model/machine.ts'
-import type { FieldObject } from '../../model/schema/fields.ts'
 import { finish, mix } from '../../model/schema/hash.ts'
-import type { Type } from '../../model/schema/type.ts'
+import type { FieldObject, Type } from '../../model/schema/type.ts'
 import { Writer } from '../../model/schema/writer.ts'
 import { sha256 } from '../../model/sha256.ts'
 import type { ExploredNode } from '../node/explored-node.ts'

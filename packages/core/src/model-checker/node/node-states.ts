@@ -1,5 +1,5 @@
 import type { AnyNode, AnyNodeClass } from '../../model/machine.ts'
-import type { FieldObject } from '../../model/schema/fields.ts'
+import type { FieldObject } from '../../model/schema/type.ts'
 import { contentHash } from './content-hash.ts'
 import { type ApplicationState, applicationIdentity } from './explored-application.ts'
 import type { LocalEvent } from './local-event.ts'

@@ -2,9 +2,10 @@ import fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { compiledFields, type FieldCode } from './compiled-fields.ts'
 import { list, option } from './composites.ts'
-import { type FieldObject, FieldOperations } from './fields.ts'
+import { FieldOperations } from './fields.ts'
 import { Reader } from './reader.ts'
 import { int, natural, text } from './scalars.ts'
+import type { FieldObject } from './type.ts'
 import { Writer } from './writer.ts'
 
 // Names that the code uses itself, and a word of the language.

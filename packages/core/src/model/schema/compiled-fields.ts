@@ -1,9 +1,9 @@
-import type { FieldOperations } from './fields.ts'
+import type { FieldLoops } from './field-loops.ts'
 import type { Type } from './type.ts'
 
 /** The operations on a list of fields that hosts use most. */
 export type FieldCode = Pick<
-  FieldOperations,
+  FieldLoops,
   | 'write'
   | 'readInto'
   | 'size'

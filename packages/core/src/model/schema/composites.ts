@@ -1,15 +1,8 @@
 import { DecodeError } from './decode-error.ts'
-import {
-  type FieldObject,
-  FieldOperations,
-  type Fields,
-  type FieldValues,
-  type ImmutableFields,
-  type Measured,
-} from './fields.ts'
+import { FieldOperations, type Fields, type FieldValues, type ImmutableFields } from './fields.ts'
 import { mix } from './hash.ts'
 import { renameEach, unchanged } from './rename.ts'
-import type { Type } from './type.ts'
+import type { FieldObject, Measured, Type } from './type.ts'
 import { naturalSize } from './writer.ts'
 
 /**

@@ -1,7 +1,5 @@
-import type { FieldCode } from './compiled-fields.ts'
-import type { FieldObject, Measured } from './fields.ts'
 import type { Reader } from './reader.ts'
-import type { Type } from './type.ts'
+import type { FieldObject, Measured, Type } from './type.ts'
 import type { Writer } from './writer.ts'
 
 type Field = { readonly name: string } & Pick<
@@ -13,7 +11,7 @@ type Field = { readonly name: string } & Pick<
 const usesUntilHot = 50
 
 /** The operations on a list of fields, as plain loops. */
-export class FieldLoops implements FieldCode {
+export class FieldLoops {
   readonly #fields: readonly Field[]
   readonly #becameHot: () => void
   #uses = 0

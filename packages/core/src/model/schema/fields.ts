@@ -3,7 +3,7 @@ import type { FieldCode } from './compiled-fields.ts'
 import { FieldLoops } from './field-loops.ts'
 import type { Reader } from './reader.ts'
 import { type Renaming, unchanged } from './rename.ts'
-import type { Immutable, Type, View } from './type.ts'
+import type { FieldObject, Immutable, Measured, Type, View } from './type.ts'
 import type { Writer } from './writer.ts'
 
 /** Named fields in declaration order: the contents of a struct, a message, a record or a state. */
@@ -18,15 +18,6 @@ export type FieldValues<F extends Fields> = {
 /** The values of fields, read-only. */
 export type ImmutableFields<F extends Fields> = {
   readonly [K in keyof F]: F[K] extends Type<infer T> ? Immutable<T> : never
-}
-
-/** An object whose fields have declared types. */
-export type FieldObject = { [name: string]: unknown }
-
-/** A value's encoded size and its hash. */
-export interface Measured {
-  bytes: number
-  hash: number
 }
 
 /** The derived operations on a list of fields, for any object that has them. */

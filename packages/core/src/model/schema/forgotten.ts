@@ -1,6 +1,7 @@
-import type { FieldObject, FieldOperations } from './fields.ts'
+import type { FieldOperations } from './fields.ts'
 import { checkMatches } from './mismatch.ts'
 import { Reader } from './reader.ts'
+import type { FieldObject } from './type.ts'
 import { decode, encode, type Type } from './type.ts'
 import { Writer } from './writer.ts'
 

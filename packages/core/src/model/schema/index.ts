@@ -9,13 +9,7 @@ export {
   union,
 } from './composites.ts'
 export { DecodeError } from './decode-error.ts'
-export {
-  type FieldObject,
-  FieldOperations,
-  type Fields,
-  type FieldValues,
-  type Measured,
-} from './fields.ts'
+export { FieldOperations, type Fields, type FieldValues } from './fields.ts'
 export { checkNoFieldForgotten, checkNothingForgotten, ForgottenPart } from './forgotten.ts'
 export { finish, mix, mixBytes, mixNumber, mixText } from './hash.ts'
 export { Reader } from './reader.ts'
@@ -33,5 +27,14 @@ export {
   text,
 } from './scalars.ts'
 export { durable, immutable, type SharedType, type SharedValue, shared } from './shared.ts'
-export { decode, encode, type Immutable, type Infer, type Type, type View } from './type.ts'
+export {
+  decode,
+  encode,
+  type FieldObject,
+  type Immutable,
+  type Infer,
+  type Measured,
+  type Type,
+  type View,
+} from './type.ts'
 export { naturalSize, Writer } from './writer.ts'

@@ -1,6 +1,6 @@
-import { type FieldObject, FieldOperations, type Fields, type ImmutableFields } from './fields.ts'
+import { FieldOperations, type Fields, type ImmutableFields } from './fields.ts'
 import { unchanged } from './rename.ts'
-import type { SharedMark, Type, View } from './type.ts'
+import type { FieldObject, SharedMark, Type, View } from './type.ts'
 
 /** An immutable value that any number of nodes, messages and records hold by reference. */
 export type SharedValue<F extends Fields> = ImmutableFields<F> & SharedMark

@@ -120,3 +120,12 @@ export function decode<T>(type: Type<T>, bytes: Uint8Array): T {
     throw new DecodeError(`${reader.left} bytes after the end of a ${type.name}`)
   return value
 }
+
+/** An object whose fields have declared types. */
+export type FieldObject = { [name: string]: unknown }
+
+/** A value's encoded size and its hash. */
+export interface Measured {
+  bytes: number
+  hash: number
+}

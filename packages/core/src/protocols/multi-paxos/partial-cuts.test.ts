@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
 import { Experiment } from '../../experiments/experiment.ts'
-import { planOf } from '../../experiments/plan/plan.ts'
+import { planOf } from '../../experiments/plan/plan-of.ts'
 
 const cutAtMicros = 5_000_000
 const endMicros = 25_000_000

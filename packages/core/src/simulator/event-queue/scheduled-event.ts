@@ -45,6 +45,11 @@ export class ScheduledEvent {
   get heapPlace(): number {
     return this.heapIndex
   }
+
+  /** @deprecated Use `heapIndex`. */
+  set heapPlace(value: number) {
+    this.heapIndex = value
+  }
 }
 
 export function comesBefore(one: ScheduledEvent, other: ScheduledEvent): boolean {

@@ -27,6 +27,11 @@ export class FastPathDriver {
     this.#taken = new Array<undefined>(world.options.nodes).fill(undefined)
   }
 
+  /** @deprecated Use `fastPath`. */
+  get standIn(): FastPath<AnyNode> {
+    return this.fastPath
+  }
+
   /** Delivers a message now. */
   deliver(hostIndex: number, from: NodeId, packet: Packet): void {
     const world = this.#world

@@ -1,7 +1,7 @@
 import type { Micros, NodeId } from '../../model/index.ts'
 import type { MessageName } from '../in-flight/message-name.ts'
 import type { CutId } from '../network/link.ts'
-import type { TriggerChain } from '../triggers/timing.ts'
+import type { TriggerChain } from '../triggers/chain-spec.ts'
 import type { TriggerWatcher } from '../triggers/trigger-watcher.ts'
 import type { World } from '../world.ts'
 import { resetConnections } from './connection-reset.ts'

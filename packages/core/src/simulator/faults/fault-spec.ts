@@ -33,7 +33,7 @@ export function isMomentary({ kind }: FaultAction): boolean {
  * @param nodes the number of nodes
  * @param roles the protocol's roles, which may be targets
  * @param messages the protocol's message kinds (default: any)
- * @param run the triggers that the fault may wait for, and whether the protocol has configurations
+ * @param run the triggers that the fault may wait for, whether the protocol has configurations, and its leader's role
  * @throws RangeError with a one-line message that says what is wrong, where, and how to fix it
  */
 export function parseFault(
@@ -41,7 +41,11 @@ export function parseFault(
   nodes: number,
   roles: readonly string[],
   messages?: readonly string[],
-  run: { readonly triggers?: readonly string[]; readonly hasMembership?: boolean } = {},
+  run: {
+    readonly triggers?: readonly string[]
+    readonly hasMembership?: boolean
+    readonly leaderRole?: string | undefined
+  } = {},
 ): Fault {
   try {
     const match = /^([a-z-]+)(?::(.*))?@([^@+]+)(?:\+([^@]+))?$/.exec(spec)
@@ -62,7 +66,13 @@ export function parseFault(
       )
     const timing = parseTiming(at as string, isMessageFault(named) ? [] : (run.triggers ?? []))
     const hasTrigger = triggersIn(timing).length > 0
-    const names = { nodes, roles, hasMembership: run.hasMembership ?? false, hasTrigger }
+    const names = {
+      nodes,
+      roles,
+      leaderRole: run.leaderRole,
+      hasMembership: run.hasMembership ?? false,
+      hasTrigger,
+    }
     const action = isMessageFault(named)
       ? { kind: named, message: parseMessage(what ?? '', nodes, messages, form) }
       : parseAction(named, what ?? '', names, form)

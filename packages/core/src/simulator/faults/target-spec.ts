@@ -6,6 +6,8 @@ import type { MemberGroup, Side, Target } from './fault.ts'
 export interface TargetNames {
   readonly nodes: number
   readonly roles: readonly string[]
+  /** The role that `leader` also stands for, such as PBFT's `primary`. */
+  readonly leaderRole?: string | undefined
   /** The protocol has configurations, so voters and learners are targets. */
   readonly hasMembership: boolean
   /** The fault waits for a trigger, so `it` is a target. */
@@ -16,8 +18,7 @@ const memberGroups: readonly MemberGroup[] = ['old-voters', 'new-voters', 'learn
 const drawnTargets = ['majority', 'minority', 'all', 'random', 'some', 'non-leader'] as const
 
 /** The possible targets, for error messages. */
-const targetForms =
-  'node numbers such as 0,2, a role such as leader, quorum, minority, all or random'
+const targetForms = 'node numbers such as 0,2, quorum, minority, all, random or a role'
 
 /** @throws RangeError with a one-line message that says how to fix the input */
 export function parseTarget(text: string, names: TargetNames): Target {
@@ -26,6 +27,7 @@ export function parseTarget(text: string, names: TargetNames): Target {
   // A majority is a quorum in every protocol that counts votes.
   if (text === 'quorum') return { kind: 'majority' }
   if (roles.includes(text)) return { kind: 'role', role: text }
+  if (text === 'leader' && names.leaderRole) return { kind: 'role', role: names.leaderRole }
   const drawn = drawnTargets.find((kind) => kind === text)
   if (drawn) return { kind: drawn }
   if (text === 'it' && hasTrigger) return { kind: 'it' }

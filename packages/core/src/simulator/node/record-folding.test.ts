@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
 import { Experiment } from '../../experiments/experiment.ts'
-import { planOf } from '../../experiments/plan/plan.ts'
+import { planOf } from '../../experiments/plan/plan-of.ts'
 
 test('a node that crashes after very many records comes back as it was, though its disk keeps few', () => {
   const experiment = new Experiment(

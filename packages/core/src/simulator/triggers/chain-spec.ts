@@ -1,6 +1,6 @@
+import type { Micros } from '../../model/index.ts'
 import { didYouMean } from '../../model/nearest-name.ts'
 import { formatDuration, parseDuration } from '../faults/units.ts'
-import type { TriggerChain, TriggerWait } from './timing.ts'
 
 const repeatPrefix = 'every:'
 const sameNodePrefix = 'it:'
@@ -54,4 +54,20 @@ export function formatChain(chain: TriggerChain): string {
       : `${wait.isSameNode ? sameNodePrefix : ''}${wait.trigger}`,
   )
   return `${chain.repeats ? repeatPrefix : ''}${links.join(',')}`
+}
+
+/** One element of a chain: a trigger to wait for, or a delay. */
+export type Wait = TriggerWait | Micros
+
+export interface TriggerWait {
+  readonly trigger: string
+  /** Only the node that fired the previous trigger counts: `restarted,it:elected`. */
+  readonly isSameNode: boolean
+}
+
+/** What a fault or a request waits for, in order: `2s,elected,5ms`. */
+export interface TriggerChain {
+  readonly waits: readonly Wait[]
+  /** The chain starts again each time it has ended: `every:elected`. */
+  readonly repeats: boolean
 }

@@ -1,22 +1,6 @@
 import type { Micros } from '../../model/index.ts'
 import { formatDuration, parseDuration } from '../faults/units.ts'
-import { formatChain, parseChain } from './chain-spec.ts'
-
-/** One element of a chain: a trigger to wait for, or a delay. */
-export type Wait = TriggerWait | Micros
-
-export interface TriggerWait {
-  readonly trigger: string
-  /** Only the node that fired the previous trigger counts: `restarted,it:elected`. */
-  readonly isSameNode: boolean
-}
-
-/** What a fault or a request waits for, in order: `2s,elected,5ms`. */
-export interface TriggerChain {
-  readonly waits: readonly Wait[]
-  /** The chain starts again each time it has ended: `every:elected`. */
-  readonly repeats: boolean
-}
+import { formatChain, parseChain, type TriggerChain } from './chain-spec.ts'
 
 /** When a fault is injected or a request is sent: at a fixed time, or at the end of a chain. */
 export interface Timing {

@@ -1,6 +1,6 @@
 import type { AnyNode, Checker, NodeId, Output, Protocol, Trigger } from '../../model/index.ts'
 import type { World } from '../world.ts'
-import type { TriggerChain } from './timing.ts'
+import type { TriggerChain } from './chain-spec.ts'
 import { receivedTrigger, stateTriggersOf, wroteTrigger } from './trigger-list.ts'
 
 /**

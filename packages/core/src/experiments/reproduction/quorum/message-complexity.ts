@@ -1,7 +1,7 @@
 import { addAll } from '../../../model/index.ts'
 import { decisionCostOf } from '../../comparison/decision-cost.ts'
 import { Experiment } from '../../experiment.ts'
-import { planOf } from '../../plan/plan.ts'
+import { planOf } from '../../plan/plan-of.ts'
 import type { Effort, Reproduction, Row } from '../reproduction.ts'
 import { exponentOf } from './exponent.ts'
 

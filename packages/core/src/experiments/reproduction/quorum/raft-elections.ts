@@ -1,7 +1,7 @@
 import type { Micros } from '../../../model/index.ts'
 import { Random } from '../../../model/random.ts'
 import { Experiment } from '../../experiment.ts'
-import { planOf } from '../../plan/plan.ts'
+import { planOf } from '../../plan/plan-of.ts'
 import type { Reproduction, Row } from '../reproduction.ts'
 
 /**

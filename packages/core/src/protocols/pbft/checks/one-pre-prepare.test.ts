@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
 import { Experiment } from '../../../experiments/experiment.ts'
-import { planOf } from '../../../experiments/plan/plan.ts'
+import { planOf } from '../../../experiments/plan/plan-of.ts'
 import { Pbft } from '../pbft.ts'
 
 class ForgetsWhatItAssigned extends Pbft {

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
 import { Experiment } from '../../../experiments/experiment.ts'
-import { planOf } from '../../../experiments/plan/plan.ts'
+import { planOf } from '../../../experiments/plan/plan-of.ts'
 import type { NewViewContent } from '../new-view-content.ts'
 import type { PreparedCertificate } from '../pbft.messages.ts'
 import { Pbft } from '../pbft.ts'

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
 import { Experiment } from '../../../experiments/experiment.ts'
-import { planOf } from '../../../experiments/plan/plan.ts'
+import { planOf } from '../../../experiments/plan/plan-of.ts'
 import { campaignScenario } from '../../../experiments/scenario/drawn-settings.ts'
 import type { NodeId, RequestId } from '../../../model/index.ts'
 import { Configuration, type RaftCommand, type RaftMessage } from '../raft.messages.ts'

@@ -3,7 +3,7 @@ import { catalogue } from '../../protocols/catalogue.ts'
 import { Experiment } from '../experiment.ts'
 import { type Scenario, ScenarioError, scenarioFrom } from '../scenario/scenario.ts'
 import { progressBoundOf } from './derived-settings.ts'
-import { planOf } from './plan.ts'
+import { planOf } from './plan-of.ts'
 
 /** The error for data that is no scenario, which must be one line. */
 function refusal(data: unknown): string {
@@ -339,4 +339,9 @@ describe('a plan', () => {
     expect(planOf(joint).membershipChanges).toBe(true)
     expect(planOf({ ...joint, membershipChanges: false }).membershipChanges).toBe(false)
   })
+})
+
+test('a fault may target the leader whatever the protocol calls that role', () => {
+  const faultsOf = (spec: string) => planOf({ protocol: 'pbft', faults: [spec] }).faults
+  expect(faultsOf('crash:leader@1s+1s')).toEqual(faultsOf('crash:primary@1s+1s'))
 })

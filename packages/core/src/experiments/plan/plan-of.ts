@@ -1,0 +1,333 @@
+import {
+  type Micros,
+  microsPerSecond,
+  type NodeId,
+  type ParameterValues,
+  type Protocol,
+  parameterValues,
+} from '../../model/index.ts'
+import { didYouMean } from '../../model/nearest-name.ts'
+import { variantNamed } from '../../protocols/catalogue.ts'
+import type { ByzantineStrategy } from '../../simulator/adversary.ts'
+import { maxMicros, parseDuration } from '../../simulator/faults/units.ts'
+import {
+  type NetworkProfile,
+  parseNetwork,
+  profileNamed,
+} from '../../simulator/network/profiles.ts'
+import { defaultDelayBound, type Synchrony } from '../../simulator/network/synchrony.ts'
+import type { Passing } from '../../simulator/network/transmission.ts'
+import { defaultCosts, noCosts } from '../../simulator/node/costs.ts'
+import { type DiskModel, defaultDisk, instantDisk } from '../../simulator/node/disk.ts'
+import type { Step } from '../../simulator/steps/step.ts'
+import { formatStep, parseStep } from '../../simulator/steps/step-spec.ts'
+import { defineProtocol, type ProtocolDeclaration } from '../../user-protocols/define-protocol.ts'
+import { userProtocolNamed } from '../../user-protocols/registry.ts'
+import { clientsOf } from '../clients/clients.ts'
+import { checkFaults, drawByzantine, parseByzantine } from '../scenario/byzantine-spec.ts'
+import { commandOf, parseRequest } from '../scenario/request-text.ts'
+import { type Scenario, ScenarioError, scenarioFrom, within } from '../scenario/scenario.ts'
+import { propertiesKnown } from '../verdict/properties.ts'
+import type { Plan, WorkloadName } from './plan.ts'
+import { scriptOf } from './plan-script.ts'
+
+/** A scenario that has the declaration of a user's protocol instead of a name. */
+export interface UserScenario extends Omit<Scenario, 'protocol'> {
+  readonly protocol: ProtocolDeclaration
+}
+
+function named(scenario: Scenario | UserScenario): Scenario {
+  const { protocol } = scenario
+  if (typeof protocol !== 'object') return scenario as Scenario
+  const isKnown = userProtocolNamed(protocol.name) === protocol
+  return { ...scenario, protocol: (isKnown ? protocol : defineProtocol(protocol)).name }
+}
+
+/**
+ * Validates a scenario, and fills in its defaults.
+ * @throws ScenarioError with a one-line message that says what is wrong, where, and how to fix it
+ */
+export function planOf(wanted: Scenario | UserScenario): Plan {
+  const given = within('', () => named(wanted))
+  scenarioFrom(given)
+  const { protocol, mutant, node } = within('', () => variantNamed(given.protocol))
+  const scenario: Scenario = { ...(mutant?.scenario as Partial<Scenario> | undefined), ...given }
+  const nodes = scenario.nodes ?? protocol.defaultNodes
+  const chain = protocol.shape === 'chain'
+  const network = within('', () => networkOf(scenario, protocol))
+  const parameters = within('', () => {
+    const given = { ...mutant?.parameters, ...scenario.parameters }
+    const values = parameterValues(protocol.node.schema.parameters, {
+      ...(chain ? blockParameters(network) : {}),
+      ...protocol.defaultParameters?.(nodes, defaultDelayBound(network), given),
+      ...given,
+    })
+    protocol.checkParameters?.(values, nodes, scenario.allowExcessFaults ?? false)
+    return values
+  })
+  const workload = workloadOf(scenario, protocol)
+  const plan: Plan = {
+    scenario,
+    protocol,
+    mutant,
+    node,
+    seed: scenario.seed ?? 1,
+    nodes,
+    network,
+    synchrony: within('synchrony: ', () => synchronyOf(scenario.synchrony, protocol)),
+    ...scriptOf(scenario, { protocol, node, nodes, workload }),
+    chaos: scenario.chaos ?? false,
+    byzantine: within('', () => byzantineOf(scenario, nodes, protocol)),
+    endMicros: within('for: ', () => endOf(scenario, protocol, parameters)),
+    until: scenario.until,
+    workload,
+    clients: workload === 'none' ? 0 : (scenario.clients ?? defaultClients(workload, nodes)),
+    thinkMicros: within('thinkTime: ', () =>
+      scenario.thinkTime === undefined ? undefined : parseDuration(scenario.thinkTime),
+    ),
+    operationsPerSecond: within('rate: ', () => rateOf(scenario, workload)),
+    readShare: within('reads: ', () => readShareOf(scenario, workload)),
+    ...within('variedRequests: ', () => variedRequestsOf(scenario, workload)),
+    parameters,
+    passing: (scenario.passing ?? 'reference') as Passing,
+    disk: within('disk: ', () => diskOf(scenario.disk ?? 'default')),
+    // A miner's work is hashing, which is simulated as a lottery. All other costs are included in the
+    // network's latencies.
+    costs: chain ? noCosts : defaultCosts,
+    hashShares: within('hashPower: ', () => hashSharesOf(scenario.hashPower, nodes, protocol)),
+    membershipChanges: within('membershipChanges: ', () => membershipChangesOf(scenario, protocol)),
+    steps: undefined,
+  }
+  if (scenario.steps) return planWithSteps(plan, scenario.steps)
+  within('expect.property: ', () => checkExpectedProperty(plan))
+  return plan
+}
+
+function networkOf({ network }: Scenario, { shape }: Protocol): NetworkProfile {
+  const chain = shape === 'chain'
+  const profile =
+    typeof network === 'object'
+      ? parseNetwork(network)
+      : profileNamed(network ?? (chain ? 'bitcoin' : 'lan'))
+  // Voting protocols need a full mesh. A sparse graph is enough only for gossip.
+  const votes = shape === 'decision' || shape === 'log'
+  return votes ? { ...profile, topology: { kind: 'mesh' } } : profile
+}
+
+function planWithSteps(plan: Plan, specs: readonly string[]): Plan {
+  if (plan.chaos)
+    throw new ScenarioError(
+      'steps: listed steps cannot be combined with chaos: give one of the two',
+    )
+  if (plan.requests)
+    throw new ScenarioError('requests: steps list every request of a run: give one of the two')
+  const why = whyNotToWithhold(plan)
+  if (why !== undefined) throw new ScenarioError(`steps: ${why}: leave them out`)
+  const { schema } = plan.node
+  const attackTimers = plan.protocol.attacks.flatMap(({ node }) => node.schema.timers)
+  const names = {
+    nodes: plan.nodes,
+    clients: clientsOf(plan),
+    messages: schema.message.kinds,
+    timers: [...new Set([...schema.timers, ...attackTimers])],
+  }
+  const steps = specs.map((spec) => within('', () => parseStep(spec, names)))
+  for (const step of steps) {
+    if (step.kind === 'ask') within(`step '${formatStep(step)}': `, () => checkCommand(step, plan))
+  }
+  const listed = { ...plan, steps }
+  within('expect.property: ', () => checkExpectedProperty(listed))
+  return listed
+}
+
+function checkCommand(
+  { command }: Extract<Step, { readonly kind: 'ask' }>,
+  { protocol }: Plan,
+): void {
+  if (commandOf(parseRequest(command), protocol.requests) === undefined)
+    throw new RangeError(`${protocol.title} has no such command`)
+}
+
+/**
+ * Why a protocol's runs cannot be given as steps: withholding a message or a timeout would break its
+ * assumptions. Undefined if they can.
+ */
+export function whyNotToWithhold({
+  protocol,
+  workload,
+}: Pick<Plan, 'protocol'> & Partial<Plan>): string | undefined {
+  if (workload === 'store') return 'steps cannot list the watches and leases of the workload store'
+  if (protocol.synchrony === 'synchronous' || protocol.longestOutageMicros)
+    return `${protocol.title} needs every message to arrive in time, but steps withhold those that they do not list`
+  return undefined
+}
+
+/** The measured block sizes of a network, as parameters of a chain protocol. */
+function blockParameters({ blocks }: NetworkProfile): { [name: string]: number } {
+  if (!blocks) return {}
+  const { blockIntervalSeconds, ...sizes } = blocks
+  return { ...sizes, targetSpacingSeconds: blockIntervalSeconds }
+}
+
+function workloadOf(scenario: Scenario, protocol: Protocol): WorkloadName {
+  const { write, read, propose, pay } = protocol.requests
+  const possible: WorkloadName[] = ['none']
+  if (pay) possible.unshift('payments')
+  if (propose) possible.unshift('proposals')
+  // Its watches and leases trust one node, the leader above all.
+  const hasTrustedLeader =
+    protocol.shape === 'log' && protocol.leader !== undefined && !protocol.clients
+  if (write && read && hasTrustedLeader) possible.unshift('store')
+  if (write && read) possible.unshift('key-value')
+  const defaultWorkload = possible.find((name) => name !== 'payments') as WorkloadName
+  const workload = (scenario.workload?.split('+')[0] ?? defaultWorkload) as WorkloadName
+  if (!possible.includes(workload)) {
+    throw new ScenarioError(
+      `workload: ${protocol.title} has no '${workload}': it has ${possible.join(', ')}`,
+    )
+  }
+  return workload
+}
+
+function defaultClients(workload: WorkloadName, nodes: number): number {
+  switch (workload) {
+    case 'proposals':
+      return nodes
+    case 'payments':
+      return 3
+    case 'key-value':
+    case 'store':
+      return 5
+    case 'none':
+      return 0
+  }
+}
+
+function byzantineOf(
+  scenario: Scenario,
+  nodes: number,
+  protocol: Protocol,
+): ReadonlyMap<NodeId, ByzantineStrategy> {
+  const { byzantine, chaos = false, allowExcessFaults = false } = scenario
+  if (byzantine === undefined)
+    return chaos ? drawByzantine(scenario.seed ?? 1, nodes, protocol) : new Map()
+  const strategies = parseByzantine(byzantine, nodes, protocol)
+  checkFaults(strategies, nodes, protocol, allowExcessFaults)
+  return strategies
+}
+
+function synchronyOf(text: string | undefined, protocol: Protocol): Synchrony {
+  if (text === undefined) {
+    // A chain's timing assumption is different: delays are short compared with the block interval.
+    const bounded = protocol.shape !== 'chain' && protocol.synchrony === 'synchronous'
+    return bounded ? { kind: 'synchronous' } : { kind: 'measured' }
+  }
+  if (text === 'sync') return { kind: 'synchronous' }
+  if (text === 'async') return { kind: 'asynchronous' }
+  const match = /^partial:(.+)$/.exec(text)
+  if (!match) throw new RangeError(`'${text}' is not a synchrony: write sync, partial:5s or async`)
+  return { kind: 'partial', gstMicros: parseDuration(match[1] as string) }
+}
+
+function diskOf(text: string): DiskModel {
+  // oxlint-disable-next-line vocabulary/no-retired-words -- scenario files of 0.2.0 have this value
+  if (text === 'default' || text === 'usual') return defaultDisk
+  if (text === 'none') return instantDisk
+  if (!/^\d/.test(text))
+    throw new RangeError(
+      `'${text}' is not a disk model: write default, none, or the duration of an fsync such as 2ms`,
+    )
+  return { ...defaultDisk, syncMicros: parseDuration(text) }
+}
+
+/** The default length of a run: twenty seconds of a log, or a hundred blocks of a chain. */
+function endOf(scenario: Scenario, protocol: Protocol, parameters: ParameterValues): Micros {
+  if (scenario.for !== undefined) {
+    const micros = parseDuration(scenario.for)
+    if (micros === 0)
+      throw new RangeError(`'${scenario.for}' is not a valid duration: write one such as 60s`)
+    return micros
+  }
+  const spacing = parameters.targetSpacingSeconds
+  if (protocol.shape === 'chain' && spacing !== undefined) {
+    // With `until` the run ends by itself. This limit leaves time for a slow start and an unlucky seed.
+    const blocks = scenario.until === undefined ? 100 : scenario.until * 5 + 50
+    return Math.min(maxMicros, Math.round(blocks * spacing * microsPerSecond))
+  }
+  return (scenario.until === undefined ? 20 : 3600) * microsPerSecond
+}
+
+function hashSharesOf(
+  shares: readonly number[] | undefined,
+  nodes: number,
+  protocol: Protocol,
+): number[] {
+  if (!shares) return new Array<number>(nodes).fill(1 / nodes)
+  if (!protocol.initialHashesPerSecond)
+    throw new RangeError(`${protocol.title} does not mine: leave it out`)
+  if (shares.length !== nodes) {
+    const count = shares.length === 1 ? '1 share' : `${shares.length} shares`
+    throw new RangeError(`${count} for ${nodes} nodes: give one for each node`)
+  }
+  const sum = shares.reduce((total, share) => total + share, 0)
+  if (!(sum > 0 && sum <= Number.MAX_VALUE))
+    throw new RangeError('the shares are all zero, or too large: write them such as 3,1,1')
+  return shares.map((share) => share / sum)
+}
+
+function rateOf({ rate, thinkTime }: Scenario, workload: WorkloadName): number | undefined {
+  if (rate === undefined) return undefined
+  if (workload !== 'key-value') throw new RangeError(`'${workload}' has no rate: leave it out`)
+  if (thinkTime !== undefined)
+    throw new RangeError('an open-loop rate has no thinkTime: give one of the two')
+  return rate
+}
+
+/** Whether the clients of a workload read. Its name may carry a planted bug, as in `store+BUG`. */
+export function hasReads(workload: string): boolean {
+  return /^(?:key-value|store)(?:\+|$)/.test(workload)
+}
+
+function readShareOf({ reads }: Scenario, workload: WorkloadName): number | undefined {
+  if (reads !== undefined && !hasReads(workload))
+    throw new RangeError(`'${workload}' has no reads: leave it out`)
+  return reads
+}
+
+function variedRequestsOf(
+  { variedRequests }: Scenario,
+  workload: WorkloadName,
+): Pick<Plan, 'variedRequests'> {
+  if (!variedRequests) return {}
+  if (!hasReads(workload)) throw new RangeError(`'${workload}' has no reads: leave it out`)
+  return { variedRequests }
+}
+
+function membershipChangesOf({ membershipChanges = false }: Scenario, protocol: Protocol): boolean {
+  if (membershipChanges && !protocol.requests.configure && !protocol.requests.transfer)
+    throw new RangeError(`${protocol.title} has fixed members: leave it out`)
+  return membershipChanges
+}
+
+function checkExpectedProperty(plan: Plan): void {
+  const property = plan.scenario.expect?.property
+  if (property === undefined) return
+  const known = propertiesKnown(plan)
+  if (!known.includes(property))
+    throw new RangeError(
+      `there is no '${property}': this run has ${known.join(', ')}${didYouMean(property, known)}`,
+    )
+}
+
+/** The fields that were added to `Plan` after its first release, with neutral values. */
+const laterFields = { timedInterventions: [] } as const satisfies Partial<Plan>
+
+type LaterField = keyof typeof laterFields
+
+/** A plan as a program may have built it by hand, for this version or an earlier one. */
+export type GivenPlan = Omit<Plan, LaterField> & Partial<Pick<Plan, LaterField>>
+
+export function completePlan(given: GivenPlan): Plan {
+  const isComplete = Object.keys(laterFields).every((field) => field in given)
+  return isComplete ? (given as Plan) : { ...laterFields, ...given }
+}
