@@ -46,6 +46,10 @@ const counts = [
     { uniqueStates: 87_608, generatedStates: 123_737, depth: 19 },
   ],
   [
+    'a read at a deposed leader, while a reply to an earlier heartbeat is in flight',
+    { uniqueStates: 3_728, generatedStates: 12_099, depth: 14 },
+  ],
+  [
     'a leader restarts from its snapshot and is asked for a read',
     { uniqueStates: 2_657, generatedStates: 4_047, depth: 21 },
   ],

@@ -144,6 +144,21 @@ export const multiPaxosWorlds: readonly CheckWorld[] = [
     only: [{ field: 'leaderAlive', is: [false], nodes: [0] }],
   },
   {
+    name: 'a read at a deposed leader, while a reply to an earlier heartbeat is in flight',
+    nodes: 3,
+    commands: [
+      { write: 'a', node: 1 },
+      { read: true, node: 0 },
+    ],
+    opening: [
+      ...firstLeader,
+      { timeout: 'heartbeat', node: 0 },
+      { deliver: [0, 2] },
+      ...timeouts(2, 1, 1),
+      settled(1, 2),
+    ],
+  },
+  {
     name: 'a leader restarts from its snapshot and is asked for a read',
     liveness: true,
     nodes: 2,

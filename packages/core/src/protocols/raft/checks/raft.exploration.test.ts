@@ -91,6 +91,10 @@ const counts = [
     'a write at a new leader, and a read at any server',
     { uniqueStates: 18_852, generatedStates: 53_487, depth: 20 },
   ],
+  [
+    'a read at a deposed leader, while a reply to an earlier heartbeat is in flight',
+    { uniqueStates: 86_980, generatedStates: 268_383, depth: 25 },
+  ],
   ['a lease read during an election', { uniqueStates: 7_055, generatedStates: 18_239, depth: 27 }],
   [
     'a lease read while a candidate asks a voter that may restart',

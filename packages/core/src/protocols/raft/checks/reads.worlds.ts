@@ -57,6 +57,20 @@ export const readWorlds: readonly CheckWorld[] = [
     opening: [...firstLeader, { put: 0 }, { settle: 'all' }, ...successor(1, 2)],
   },
   {
+    name: 'a read at a deposed leader, while a reply to an earlier heartbeat is in flight',
+    nodes: 3,
+    commands: [
+      { write: 'a', node: 1 },
+      { read: true, node: 0 },
+    ],
+    opening: [
+      ...firstLeader,
+      { timeout: 'heartbeat', node: 0 },
+      { deliver: [0, 2] },
+      ...successor(1, 2),
+    ],
+  },
+  {
     name: 'a lease read during an election',
     nodes: 3,
     ...leaseClocks,
