@@ -289,6 +289,7 @@ export const pbftMutants: readonly Mutant<Pbft>[] = [
       'prepared certificates agree',
       'committed certificates agree',
       'state-machine safety',
+      'phases are in order',
       'assertion',
     ],
     node: IgnoresWatermarks,

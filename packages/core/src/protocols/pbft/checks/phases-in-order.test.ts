@@ -8,14 +8,14 @@ const enter = (view: number): PbftRecord => ({
   kind: 'newView',
   newView: NewView({ view, viewChanges: [], prePrepares: [], signature }),
 })
-const accept = (view: number): PbftRecord => ({
+const accept = (view: number, sequence = 1): PbftRecord => ({
   kind: 'prePrepare',
-  prePrepare: PrePrepare({ view, sequence: 1, digest: nullDigest, signature }),
+  prePrepare: PrePrepare({ view, sequence, digest: nullDigest, signature }),
   batch: nullBatch,
 })
 
 function violationOf(...records: PbftRecord[]): string | undefined {
-  const checker = new PhasesInOrder({ nodes: [0] })
+  const checker = new PhasesInOrder({ nodes: [0], parameters: { logWindow: 4 } })
   for (const [event, record] of records.entries())
     checker.recorded(0, record, { event, timeMicros: 0 })
   checker.finished()
@@ -29,6 +29,13 @@ test('a replica may enter a later view with or without a view change of its own'
 test('a replica must not accept a pre-prepare during a view change', () => {
   expect(violationOf(leave(1), accept(1))).toBe(
     'node 0 accepted a pre-prepare of view 1 while it was changing to view 1',
+  )
+})
+
+test('a replica must not accept a pre-prepare above its high watermark', () => {
+  expect(violationOf(accept(0, 4))).toBeUndefined()
+  expect(violationOf(accept(0, 5))).toBe(
+    'node 0 accepted sequence number 5, above its high watermark 4',
   )
 })
 

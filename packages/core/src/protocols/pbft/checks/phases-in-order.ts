@@ -9,16 +9,21 @@ type ViewState = Pick<Pbft, 'view' | 'changing'>
 
 /**
  * A correct replica enters views in increasing order, accepts pre-prepares only in the view that it
- * has entered, and votes to commit only what it has prepared (§4.2, §4.4), also across restarts. A
- * step out of order does harm only if Byzantine replicas exploit it at once, which few runs arrange.
+ * has entered and up to its high watermark, and votes to commit only what it has prepared (§4.2 to §4.4),
+ * also across restarts. A step out of order does harm only if Byzantine replicas exploit it at once,
+ * which few runs arrange.
  */
 export class PhasesInOrder extends DeferredChecker implements Checker<Pbft> {
   readonly property = property
   /** By replica, according to its records; undefined while it is down. */
   private readonly views: (ViewState | undefined)[]
+  private readonly lowWatermarks: number[]
+  private readonly logWindow: number
 
-  constructor({ nodes }: Pick<CheckerContext, 'nodes'>) {
+  constructor({ nodes, parameters }: Pick<CheckerContext, 'nodes' | 'parameters'>) {
     super()
+    this.lowWatermarks = nodes.map(() => 0)
+    this.logWindow = parameters.logWindow as number
     this.views = nodes.map(() => ({ view: 0, changing: false }))
   }
 
@@ -29,6 +34,16 @@ export class PhasesInOrder extends DeferredChecker implements Checker<Pbft> {
       const state = `${before.changing ? 'changing to' : 'in'} view ${before.view}`
       this.report(`node ${id} ${step} while it was ${state}`, [id], event)
     }
+    const high = (this.lowWatermarks[id] as number) + this.logWindow
+    if (before && record.kind === 'prePrepare' && record.prePrepare.sequence > high) {
+      const { sequence } = record.prePrepare
+      this.report(
+        `node ${id} accepted sequence number ${sequence}, above its high watermark ${high}`,
+        [id],
+        event,
+      )
+    }
+    if (record.kind === 'stable') this.lowWatermarks[id] = record.certificate.sequence
     if (record.kind === 'viewChange') this.views[id] = { view: record.view, changing: true }
     if (record.kind === 'newView') this.views[id] = { view: record.newView.view, changing: false }
   }
@@ -39,6 +54,7 @@ export class PhasesInOrder extends DeferredChecker implements Checker<Pbft> {
 
   restarted(id: NodeId, replica: Pbft, { event }: Moment): void {
     this.views[id] = { view: replica.view, changing: replica.changing }
+    this.lowWatermarks[id] = replica.lowWatermark
     const message = violationAt(id, replica)
     if (message) this.report(message, [id], event)
   }
