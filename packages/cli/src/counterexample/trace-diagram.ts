@@ -7,7 +7,7 @@ import {
   selectRange,
   WatchedRun,
 } from '@quorate/core/diagram'
-import { planOf, type RecordedRun, type RunReport, formatInteger } from '@quorate/core/experiments'
+import { formatInteger, planOf, type RecordedRun, type RunReport } from '@quorate/core/experiments'
 import { exitCodeOf, exitCodes, UsageError } from '../exit-codes.ts'
 import { compared, partUpTo, replayed, wholeOf } from '../run/recorded-run.ts'
 import { runToEnd, toVerdict } from '../run/run-to-end.ts'

@@ -16,7 +16,11 @@ const values = fc.record({
   class: fc.array(fc.integer()),
 })
 
-function resultsOf(operations: FieldCode, value: FieldObject, other: FieldObject): unknown[] {
+function resultsOf(
+  operations: FieldCode | FieldOperations,
+  value: FieldObject,
+  other: FieldObject,
+): unknown[] {
   const writer = new Writer()
   operations.write(writer, value)
   const reader = () => new Reader(writer.finish())

@@ -96,7 +96,6 @@ export const dlsMutants: readonly Mutant<Dls>[] = [
     node: LocksInMemory,
   },
   {
-    // oxlint-disable-next-line vocabulary/no-retired-words -- a name that users type
     name: 'proper-by-hearsay',
     bug: 'a value is proper as soon as one other processor claims it, which is the rule for crash faults (algorithm 1)',
     breaks: ['validity'],

@@ -64,7 +64,6 @@ export const nakamotoAttacks: readonly Attack<Nakamoto>[] = [
     inChaos: false,
   },
   {
-    // oxlint-disable-next-line vocabulary/no-retired-words -- a name that users type
     name: 'unlawful-blocks',
     what: 'mines blocks that violate one rule by the smallest margin',
     node: InvalidBlocks,

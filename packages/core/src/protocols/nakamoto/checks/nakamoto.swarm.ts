@@ -10,7 +10,6 @@ const attacks = [
   'time-warp',
   'mutated-copies',
   'malleated-payments',
-  // oxlint-disable-next-line vocabulary/no-retired-words -- a name that users type
   'unlawful-blocks',
 ] as const
 
