@@ -10,7 +10,7 @@ import { ifPresent, realBlock } from './testing/reference-data.ts'
 import { blockOf } from './testing/sample-blocks.ts'
 import { Transaction } from './transaction.ts'
 
-/** The block, or the decoding error's message. Any other error fails the test. */
+/** Decodes a block, or returns the decoding error's message. Any other error fails the test. */
 function tryDecode(bytes: Uint8Array): Block | string {
   try {
     return decodeBlock(bytes)
@@ -26,7 +26,7 @@ describe.skipIf(realBlock === undefined)(`block 830,000 ${ifPresent}`, () => {
   const medianTime = 1_707_900_000
   const decoded = (): Block => decodeBlock(bytes)
 
-  test('is decoded, and encodes to the same bytes again', () => {
+  test('round-trips through the codec', () => {
     const block = decoded()
     expect(block.id).toBe('000000000000000000011d55599ed27d7efca05f5849b755319c89eb2cffbc1f')
     expect(block.transactions).toHaveLength(1_851)
@@ -35,19 +35,19 @@ describe.skipIf(realBlock === undefined)(`block 830,000 ${ifPresent}`, () => {
     expect(Buffer.compare(encodeBlock(block), bytes)).toBe(0)
   })
 
-  test('obeys every rule of a block, merkle root and witness commitment among them', () => {
+  test('passes every block check, including the merkle root and witness commitment', () => {
     const block = decoded()
     expect(block.merkle).toEqual({ root: block.header.merkleRoot, mutated: false })
     expect(checkBlock(block, mainnet)).toBeUndefined()
     expect(checkBlockInContext(block, height, medianTime, mainnet)).toBeUndefined()
   })
 
-  test('does not fit another height', () => {
+  test('is invalid at another height', () => {
     const broken = checkBlockInContext(decoded(), height + 1, medianTime, mainnet)
     expect(broken?.rule).toBe('coinbase-height')
   })
 
-  test('has another merkle root with any transaction changed, left out, or twice', () => {
+  test('has a different merkle root if any transaction is changed, omitted or duplicated', () => {
     const { header, transactions } = decoded()
     const { version, inputs, outputs, lockTime } = transactions[700] as Transaction
     const changed = new Transaction({ version, inputs, outputs, lockTime: lockTime + 1 })
@@ -61,7 +61,7 @@ describe.skipIf(realBlock === undefined)(`block 830,000 ${ifPresent}`, () => {
     }
   })
 
-  test('shows a changed witness, which no merkle root of its own covers', () => {
+  test('detects a changed witness, which the merkle root does not cover', () => {
     const { header, transactions } = decoded()
     const index = transactions.findIndex((transaction, i) => i > 0 && transaction.hasWitness)
     const { version, inputs, outputs, lockTime } = transactions[index] as Transaction
@@ -75,7 +75,7 @@ describe.skipIf(realBlock === undefined)(`block 830,000 ${ifPresent}`, () => {
     })
   })
 
-  test('is rejected wherever it is cut off', () => {
+  test('is rejected if truncated at any point', () => {
     fc.assert(
       fc.property(fc.nat(bytes.length - 1), (length) => {
         expect(typeof tryDecode(bytes.subarray(0, length))).toBe('string')
@@ -90,7 +90,7 @@ describe('the codec', () => {
     .array(anyTransaction, { maxLength: 5 })
     .map((transactions) => blockOf(transactions.map((fields) => new Transaction(fields))))
 
-  test('what is encoded is decoded as it was', () => {
+  test('round-trips any block', () => {
     fc.assert(
       fc.property(anyBlock, (block) => {
         const bytes = encodeBlock(block)
@@ -104,12 +104,12 @@ describe('the codec', () => {
     )
   })
 
-  test('a count of transactions that cannot be there is rejected before anything is allocated', () => {
+  test('rejects an impossible transaction count before allocating', () => {
     const bytes = Uint8Array.of(...encodeBlock(mainnet.genesis).subarray(0, 80), 0xfe, 0, 0, 0, 1)
     expect(tryDecode(bytes)).toBe('a count of 16777216 in the 0 bytes that are left')
   })
 
-  test('whatever comes in, it is rejected or encodes to the same bytes again', () => {
+  test('rejects arbitrary input, or re-encodes it to the same bytes', () => {
     let accepted = 0
     const hostile = fc.oneof(
       damaged(encodeBlock(mainnet.genesis)),

@@ -4,11 +4,11 @@ import { chains, fast, mainnet, regtest, testnet4 } from './chain-parameters.ts'
 import { decodeCompact, encodeCompact } from './difficulty.ts'
 
 describe.each(chains.map((chain) => [chain.name, chain] as const))('%s', (_, chain) => {
-  test('its genesis block obeys the rules, work included', () => {
+  test('has a valid genesis block, including its proof of work', () => {
     expect(checkBlock(chain.genesis, chain)).toBeUndefined()
   })
 
-  test('the compact form of its limit is the limit, cut off', () => {
+  test('has a compact limit equal to the truncated limit', () => {
     expect(encodeCompact(chain.limit)).toBe(chain.limitBits)
     expect(decodeCompact(chain.limitBits).value <= chain.limit).toBe(true)
   })
@@ -25,7 +25,7 @@ test.each([
   expect(chains.find((chain) => chain.name === name)?.genesis.id).toBe(id)
 })
 
-test('no two chains can be taken for each other', () => {
+test('no two chains can be confused', () => {
   for (const key of ['name', 'magic', 'defaultPort'] as const) {
     expect(new Set(chains.map((chain) => chain[key])).size, key).toBe(chains.length)
   }

@@ -78,7 +78,7 @@ const bitcoin = {
 
 const alwaysActive: ActivationHeights = { bip34: 1, bip65: 1, bip66: 1, csv: 1, segwit: 1 }
 
-const theTimes = 'The Times 03/Jan/2009 Chancellor on brink of second bailout for banks'
+const genesisHeadline = 'The Times 03/Jan/2009 Chancellor on brink of second bailout for banks'
 const satoshisKey = fromHex(
   '04678afdb0fe5548271967f1a67130b7105cd6a828e03909a67962e0ea1f61deb6' +
     '49f6bc3f4cef38c4f35504e51ec112de5c384df7ba0b8d578a4c702b6bf11d5f',
@@ -90,7 +90,7 @@ export const mainnet: ChainParameters = {
   name: 'mainnet',
   magic: 0xd9b4bef9,
   defaultPort: 8333,
-  genesis: genesisBlock(theTimes, satoshisKey, 1_231_006_505, 0x1d00ffff, 2_083_236_893),
+  genesis: genesisBlock(genesisHeadline, satoshisKey, 1_231_006_505, 0x1d00ffff, 2_083_236_893),
   activation: { bip34: 227_931, bip65: 388_381, bip66: 363_725, csv: 419_328, segwit: 481_824 },
   overwriteExceptions: [
     '00000000000a4d0a398161ffc163c503763b1f4360639393e0e4c8e300e0caec', // 91,842
@@ -104,7 +104,7 @@ export const testnet3: ChainParameters = {
   name: 'testnet3',
   magic: 0x0709110b,
   defaultPort: 18333,
-  genesis: genesisBlock(theTimes, satoshisKey, 1_296_688_602, 0x1d00ffff, 414_098_458),
+  genesis: genesisBlock(genesisHeadline, satoshisKey, 1_296_688_602, 0x1d00ffff, 414_098_458),
   minimumDifficultyGapSeconds: 1_200,
   activation: { bip34: 21_111, bip65: 581_885, bip66: 330_776, csv: 770_112, segwit: 834_624 },
 }
@@ -134,7 +134,7 @@ export const signet: ChainParameters = {
   name: 'signet',
   magic: 0x40cf030a,
   defaultPort: 38333,
-  genesis: genesisBlock(theTimes, satoshisKey, 1_598_918_400, 0x1e0377ae, 52_613_770),
+  genesis: genesisBlock(genesisHeadline, satoshisKey, 1_598_918_400, 0x1e0377ae, 52_613_770),
   limit: 0x377aen << 216n,
   limitBits: 0x1e0377ae,
   activation: alwaysActive,
@@ -146,7 +146,7 @@ export const regtest: ChainParameters = {
   name: 'regtest',
   magic: 0xdab5bffa,
   defaultPort: 18444,
-  genesis: genesisBlock(theTimes, satoshisKey, 1_296_688_602, 0x207fffff, 2),
+  genesis: genesisBlock(genesisHeadline, satoshisKey, 1_296_688_602, 0x207fffff, 2),
   limit: (1n << 255n) - 1n,
   limitBits: 0x207fffff,
   retargets: false,

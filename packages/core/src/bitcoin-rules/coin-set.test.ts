@@ -11,7 +11,7 @@ const coinOf = (value: number): Coin => ({
   coinbase: false,
 })
 
-/** A change that spends some of these coins, and creates as many as asked under names never seen before. */
+/** Builds a change that spends some of these coins, and creates the given number under fresh outpoints. */
 function changeOf(coins: Coins, spend: readonly number[], create: number, unique: string) {
   const names = [...coins.keys()]
   const spent = [...new Set(spend.map((index) => names[index % names.length]))].filter(
@@ -25,8 +25,8 @@ function changeOf(coins: Coins, spend: readonly number[], create: number, unique
   }
 }
 
-describe('sets of coins', () => {
-  test('are what maps of their own would be, whichever is asked in whatever order', () => {
+describe('coin sets', () => {
+  test('behave like independent maps, in any order of access', () => {
     const step = fc.record({
       from: fc.nat(),
       spend: fc.array(fc.nat(), { maxLength: 3 }),
@@ -87,28 +87,28 @@ describe('sets of coins', () => {
     created: ['c:0'],
     createdCoins: [coinOf(3)],
   }
-  const rich = empty.after(earn) as CoinSet
-  const poor = rich.after(spend) as CoinSet
+  const afterEarning = empty.after(earn) as CoinSet
+  const afterSpending = afterEarning.after(spend) as CoinSet
 
-  test('undone in full are the very sets of before', () => {
-    expect(poor.undo(spend, [['a:0', spend.spentCoins[0] as Coin]])).toBe(rich)
-    expect(rich.undo(earn, [])).toBe(empty)
+  test('are restored to the same objects by a full undo', () => {
+    expect(afterSpending.undo(spend, [['a:0', spend.spentCoins[0] as Coin]])).toBe(afterEarning)
+    expect(afterEarning.undo(earn, [])).toBe(empty)
   })
 
-  test('undone in part lack what was forgotten', () => {
-    const forgetful = poor.undo(spend, [])
+  test('lack the forgotten coins after a partial undo', () => {
+    const forgetful = afterSpending.undo(spend, [])
     expect([...forgetful.table.keys()]).toEqual(['b:0'])
     expect(forgetful.size).toBe(1)
-    expect([...rich.table.keys()].sort()).toEqual(['a:0', 'b:0'])
+    expect([...afterEarning.table.keys()].sort()).toEqual(['a:0', 'b:0'])
   })
 
-  test('name the first coin that is to be spent and is not there', () => {
-    expect(poor.after({ ...spend, spent: ['b:0', 'a:0'], created: [], createdCoins: [] })).toBe(
-      'a:0',
-    )
+  test('report the first missing coin of a spend', () => {
+    expect(
+      afterSpending.after({ ...spend, spent: ['b:0', 'a:0'], created: [], createdCoins: [] }),
+    ).toBe('a:0')
   })
 
-  test('cannot undo what was not done', () => {
-    expect(() => rich.undo(spend, [])).toThrow('cannot undo: c:0 is not unspent')
+  test('cannot undo a change that was not applied', () => {
+    expect(() => afterEarning.undo(spend, [])).toThrow('cannot undo: c:0 is not unspent')
   })
 })

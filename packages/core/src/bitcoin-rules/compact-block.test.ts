@@ -29,7 +29,7 @@ const blockWith = (payments: number): Block =>
 const complete = (block: Block): Reconstruction => ({ kind: 'complete', block })
 
 describe('a compact block', () => {
-  test('is put together from the transactions at hand, whatever else is there', () => {
+  test('is reconstructed from known transactions, ignoring unrelated ones', () => {
     fc.assert(
       fc.property(fc.nat(40), fc.nat(40), (payments, others) => {
         const block = blockWith(payments)
@@ -106,7 +106,7 @@ describe('a compact block', () => {
 describe.skipIf(realBlock === undefined)(`block 830,000 ${ifPresent}`, () => {
   const block = realBlock === undefined ? undefined : decodeBlock(realBlock)
 
-  test('goes over the wire in a hundredth of its size and comes out the same', () => {
+  test('round-trips over the wire at a hundredth of its size', () => {
     if (block === undefined) throw new Error('no block')
     const bytes = encodeCompactBlock(compactBlockOf(block, nonce))
     expect(bytes.length).toBeLessThan(block.size / 100)
@@ -125,7 +125,7 @@ describe('the codec', () => {
     return { header, nonce, shortIds: shortIds.toSpliced(2, 1), prefilled: [...prefilled, extra] }
   }
 
-  test('what is encoded is decoded as it was', () => {
+  test('round-trips any compact block', () => {
     expect(decodeCompactBlock(encodeCompactBlock(sample()))).toEqual(sample())
     const { transactions } = blockWith(4)
     const result = reconstruct(
@@ -144,7 +144,7 @@ describe('the codec', () => {
     )
   })
 
-  test('whatever comes in, it is rejected or encodes to the same bytes again', () => {
+  test('rejects arbitrary input, or re-encodes it to the same bytes', () => {
     let accepted = 0
     fc.assert(
       fc.property(damaged(encodeCompactBlock(sample())), (bytes) => {

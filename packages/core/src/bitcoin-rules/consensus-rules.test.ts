@@ -35,7 +35,7 @@ const median = 1_300_000_000
 const coinbase = coinbaseAt(1, [payTo(1, fifty)])
 const plain = payment([{ outpoint: `${'1'.repeat(64)}:0`, by: 1 }], [payTo(2, 1)])
 
-/** Headers one every ten minutes, the last at time `end`. */
+/** Builds headers ten minutes apart, the last at time `end`. */
 const history = (height: number, end: number, bits: number): HeaderHistory => ({
   firstHeight: 0,
   timeAt: (at) => end - 600 * (height - at),
@@ -71,7 +71,7 @@ const block = (...transactions: Transaction[]): Broken => checkBlock(blockOf(tra
 const placed = (transactions: Transaction[]): Broken =>
   checkBlockInContext(blockOf(transactions), 1, median, chain)
 
-// Money: at height 200 there are coins of owner 1 from block 150, and the coinbase of block 150.
+// At height 200, the UTXO set holds coins of owner 1 from block 150, and the coinbase of block 150.
 const [old, young] = [`${'a'.repeat(64)}:0`, `${'b'.repeat(64)}:0`]
 const { lockingScript } = payTo(1, 0)
 const coins = (): Coins =>
@@ -94,7 +94,7 @@ const reward = coinbaseAt(200, [payTo(9, subsidy)])
 const spending = (outpoint: string, value: number, sequence = finalSequence): Transaction =>
   payment([{ outpoint, by: 1 }], [payTo(2, value)], { inputs: [input(outpoint, { sequence })] })
 
-/** A block whose coinbase has this witness, and commits to the witnesses of all, or to something else. */
+/** Builds a block whose coinbase has this witness, and either the correct witness commitment or another one. */
 function witnessed(
   witness: Uint8Array[],
   commits: 'rightly' | 'wrongly' | 'twice' | 'not',
@@ -110,7 +110,7 @@ function witnessed(
   const build = (commitment: Uint8Array): Block => {
     const commitTo = (hash: Uint8Array) => ({ value: 0, lockingScript: commitmentScript(hash) })
     const outputs = [payTo(1, fifty), commitTo(commitment)]
-    // What is no longer the last commitment may be wrong.
+    // Only the last commitment has to be correct.
     if (commits === 'twice') outputs.splice(1, 0, commitTo(new Uint8Array(32)))
     const first = new Transaction({
       version: 1,
@@ -125,7 +125,7 @@ function witnessed(
   return checkBlockInContext(build(commits === 'wrongly' ? wrong : right), 1, median, chain)
 }
 
-/** As long as two hashes of a merkle tree side by side. */
+/** The same length as two concatenated merkle hashes. */
 const ofSixtyFourBytes = new Transaction({
   version: 1,
   inputs: [input(old)],
@@ -141,8 +141,8 @@ const padded = (bytes: number): Transaction =>
     lockTime: 0,
   })
 
-/** For each rule of the consensus rules, something that breaks it and nothing that comes before it. */
-const breaches: { readonly [rule in RuleName]: () => Broken } = {
+/** For each consensus rule, an input that violates it and no rule that is checked earlier. */
+const violatingInputs: { readonly [rule in RuleName]: () => Broken } = {
   'target-range': () => checkHeader(withFields(regtest.genesis.header, { bits: 0 }), regtest),
   'proof-of-work': () => checkHeader(withFields(mainnet.genesis.header, { nonce: 1 }), mainnet),
   'previous-block': () =>
@@ -218,10 +218,10 @@ const breaches: { readonly [rule in RuleName]: () => Broken } = {
   script: () =>
     checkScripts(plain, [payTo(1, 1)], () => ({ inputIndex: 0, reason: 'EVAL_FALSE' }), new Set()),
   'unspent-overwrite': () => {
-    const there = coins()
+    const utxos = coins()
     const { lockingScript: script, value } = payTo(9, subsidy)
-    there.set(`${reward.id}:0`, { value, lockingScript: script, height: 100, coinbase: true })
-    const result = connectBlock(there, blockOf([reward]), context)
+    utxos.set(`${reward.id}:0`, { value, lockingScript: script, height: 100, coinbase: true })
+    const result = connectBlock(utxos, blockOf([reward]), context)
     return result.kind === 'violation' ? result : undefined
   },
   'coinbase-value': () => connect(coinbaseAt(200, [payTo(9, subsidy + 1)])),
@@ -229,9 +229,9 @@ const breaches: { readonly [rule in RuleName]: () => Broken } = {
 
 describe('the consensus rules', () => {
   test.each(Object.entries(consensusRules))(
-    '%s can be broken, and reports its own name',
+    '%s can be violated, and is reported by name',
     (name, rule) => {
-      const broken = breaches[name as RuleName]()
+      const broken = violatingInputs[name as RuleName]()
       expect(broken?.rule).toBe(name)
       expect(broken).toMatchObject({
         kind: 'violation',
@@ -243,7 +243,7 @@ describe('the consensus rules', () => {
     },
   )
 
-  test('only what the observer is too early for, or what does not fit its header, may yet be valid', () => {
+  test('only a block from the future, or a body that does not match its header, may later be valid', () => {
     const passing = Object.entries(consensusRules).filter(
       ([, rule]) => rule.remembered !== 'for ever',
     )
@@ -259,8 +259,8 @@ describe('the consensus rules', () => {
   })
 })
 
-describe('what is within the consensus rules', () => {
-  test('a header at the very edge of every rule', () => {
+describe('valid edge cases', () => {
+  test('a header at the boundary of every rule', () => {
     expect(inContext({ time: median - 600 * 6 + 1 })).toBeUndefined()
     expect(inContext({}, median - 7_200)).toBeUndefined()
     expect(firstOfPeriod(median - 1_200)).toBeUndefined()
@@ -273,7 +273,7 @@ describe('what is within the consensus rules', () => {
     [363_725, 3],
     [388_380, 3],
     [388_381, 4],
-  ])('from height %d on a block of mainnet needs version %d', (height, min) => {
+  ])('from height %d, a mainnet block needs version %d', (height, min) => {
     const check = (version: number): Broken =>
       checkHeaderInContext(
         { version, time: median, bits: 0x1d00ffff },
@@ -287,7 +287,7 @@ describe('what is within the consensus rules', () => {
     if (min > 1) expect(check(-1)?.rule).toBe('header-version')
   })
 
-  test('a block with the most signature operations, and one with the most coins', () => {
+  test('a block with the maximum sigop count, and one with the maximum amount', () => {
     const outputs = [{ value: 0, lockingScript: new Uint8Array(19_999).fill(0xac) }]
     const { version, inputs, lockTime } = plain
     const checks = new Transaction({ version, inputs, outputs, lockTime })
@@ -311,7 +311,7 @@ describe('what is within the consensus rules', () => {
     expect(first === undefined).toBe(allowed)
   })
 
-  test('witnesses that are committed to, in whichever output commits last', () => {
+  test('the last witness commitment in the coinbase counts', () => {
     const reserved = new Uint8Array(32).fill(5)
     expect(witnessed([reserved], 'rightly')).toBeUndefined()
     expect(witnessed([reserved], 'twice')).toBeUndefined()
@@ -319,7 +319,7 @@ describe('what is within the consensus rules', () => {
     expect(witnessed([], 'rightly')?.rule).toBe('witness-reserved-value')
   })
 
-  test('before witnesses are active nothing commits to them', () => {
+  test('no witness commitment is needed before segwit activates', () => {
     const before = { ...chain, activation: { ...chain.activation, segwit: 2 } }
     const wrong = { value: 0, lockingScript: commitmentScript(new Uint8Array(32)) }
     const early = blockOf([coinbaseAt(1, [payTo(1, fifty), wrong])])
@@ -362,7 +362,7 @@ describe('what is within the consensus rules', () => {
   })
 })
 
-describe('a loose transaction', () => {
+describe('a transaction outside a block', () => {
   const check = (transaction: Transaction, at = context) =>
     checkTransaction(coins(), transaction, at)
 
@@ -386,11 +386,11 @@ describe('a loose transaction', () => {
         inputs: [input(old, { sequence: 0 })],
       }),
     ],
-  ])('is refused where it breaks %s', (rule, transaction) => {
+  ])('is rejected if it violates %s', (rule, transaction) => {
     expect(check(transaction)).toMatchObject({ kind: 'violation', rule })
   })
 
-  test('may be signed by anyone where signatures are skipped', () => {
+  test('may be signed by anyone if signature checks are skipped', () => {
     const stolen = payment([{ outpoint: old, by: 2 }], [payTo(2, 1)])
     expect(check(stolen, { ...context, signatures: 'skip' }).kind).toBe('accepted')
   })

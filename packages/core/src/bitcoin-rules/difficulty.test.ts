@@ -13,7 +13,7 @@ import {
 import { nullIdentifier } from './identifier.ts'
 
 const anyBits = fc.integer({ min: 0, max: 0xffff_ffff })
-/** Numbers of every length up to 256 bits, as likely as each other. */
+/** Numbers of up to 256 bits, with every length equally likely. */
 const anyTarget = fc
   .tuple(fc.bigInt({ min: 1n, max: (1n << 256n) - 1n }), fc.nat(255))
   .map(([value, shift]) => value >> BigInt(shift))
@@ -39,12 +39,12 @@ describe('the compact form of targets', () => {
     [0x04123456, 0x12345600n, 0x04123456],
     [0x05009234, 0x92340000n, 0x05009234],
     [0x20123456, 0x123456n << 232n, 0x20123456],
-  ])('%#: nBits %d is a number that is written so', (bits, value, rewritten) => {
+  ])('%#: nBits %d decodes and re-encodes as expected', (bits, value, rewritten) => {
     expect(decodeCompact(bits)).toEqual({ value, negative: false, overflow: false })
     expect(encodeCompact(value)).toBe(rewritten)
   })
 
-  test('a mantissa that would look negative moves a byte lower', () => {
+  test('a mantissa with the sign bit set is shifted by one byte', () => {
     expect(encodeCompact(0x80n)).toBe(0x02008000)
     expect(decodeCompact(0x02008000).value).toBe(0x80n)
   })
@@ -72,7 +72,7 @@ describe('the compact form of targets', () => {
     expect(decodeCompact(bits).overflow).toBe(overflow)
   })
 
-  test('what is written is read as the number, cut off below its highest bits', () => {
+  test('a round trip keeps only the most significant bits', () => {
     fc.assert(
       fc.property(anyTarget, (target) => {
         const bits = encodeCompact(target)
@@ -86,7 +86,7 @@ describe('the compact form of targets', () => {
     )
   })
 
-  test('what has no 256 bits has no compact form', () => {
+  test('a number that does not fit in 256 bits has no compact form', () => {
     expect(() => encodeCompact(-1n)).toThrow(RangeError)
     expect(() => encodeCompact(1n << 256n)).toThrow(RangeError)
   })
@@ -98,7 +98,7 @@ describe('the range of targets', () => {
     [0x00123456, 'the target of nBits 00123456 is zero'],
     [0xff123456, 'the target of nBits ff123456 overflows 256 bits'],
     [0x1d010000, 'the target of nBits 1d010000 is above the limit of this chain'],
-  ])('%#: nBits %d is refused', (bits, message) => {
+  ])('%#: nBits %d is rejected', (bits, message) => {
     expect(checkTargetRange(bits, mainnet.limit)).toMatchObject({ rule: 'target-range', message })
   })
 
@@ -113,16 +113,16 @@ describe('the range of targets', () => {
 })
 
 describe('work', () => {
-  test('a block of the first difficulty took 2^32 hashes and a few', () => {
+  test('a block of difficulty 1 takes slightly more than 2^32 hashes', () => {
     expect(workOf(0x1d00ffff)).toBe(0x1_0001_0001n)
     expect(workOf(0x207fffff)).toBe(2n)
   })
 
-  test('what is no target is no work', () => {
+  test('an invalid target has no work', () => {
     for (const bits of [0, 0x04923456, 0xff123456]) expect(workOf(bits), showBits(bits)).toBe(0n)
   })
 
-  test('it is 2^256 shared out among as many hashes as meet the target', () => {
+  test('is 2^256 divided by the number of hashes that meet the target', () => {
     fc.assert(
       fc.property(anyTarget, (target) => {
         const { value } = decodeCompact(encodeCompact(target))
@@ -136,7 +136,7 @@ describe('work', () => {
 })
 
 describe('meeting a target', () => {
-  test('an identifier meets a target exactly if it is not larger as a number', () => {
+  test('a hash meets a target if and only if it is not numerically larger', () => {
     fc.assert(
       fc.property(anyBits, anyTarget, (bits, number) => {
         const { value, negative, overflow } = decodeCompact(bits)
@@ -153,13 +153,13 @@ describe('meeting a target', () => {
     expect(meetsTarget(above, 0x1d00ffff)).toBe(false)
   })
 
-  test('nothing meets a target of nothing', () => {
+  test('no hash meets a zero target', () => {
     expect(meetsTarget(nullIdentifier, 0)).toBe(false)
     expect(meetsTarget(nullIdentifier, 0xff123456)).toBe(false)
   })
 })
 
-test('limits of the chains are as many ones as they have bits', () => {
+test('the proof-of-work limit of each chain has all of its bits set', () => {
   expect(mainnet.limit).toBe(onesOfLength(224))
   expect(regtest.limit).toBe(onesOfLength(255))
 })

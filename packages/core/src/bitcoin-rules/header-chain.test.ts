@@ -28,7 +28,7 @@ describe.skipIf(realHeaders === undefined)(`the real headers ${ifPresent}`, () =
   const headerAt = (i: number) =>
     decodeHeader(headers.subarray(i * headerBytes, (i + 1) * headerBytes))
 
-  test('obey every rule, over two retargets', () => {
+  test('are valid across two retargets', () => {
     const { verified, violation, tip, work } = verify(headers)
     expect(violation).toBeUndefined()
     expect(verified).toBe(4_033)
@@ -61,7 +61,7 @@ describe.skipIf(realHeaders === undefined)(`the real headers ${ifPresent}`, () =
     return verifyHeaderChain(two, start, mainnet, forever)
   }
 
-  test('break a rule if a bit is flipped in any one of them', () => {
+  test('are invalid if a bit is flipped in any one of them', () => {
     // Over all headers, every position in a header is flipped six times.
     for (let index = 0; index < count; index += 1) {
       const two = headers.slice(index * headerBytes, (index + 2) * headerBytes)
@@ -73,7 +73,7 @@ describe.skipIf(realHeaders === undefined)(`the real headers ${ifPresent}`, () =
     }
   })
 
-  test('break a rule at the flipped header when the whole chain is verified', () => {
+  test('fail at the flipped header when the whole chain is verified', () => {
     fc.assert(
       fc.property(fc.nat(8 * headers.length - 1), (bit) => {
         const index = Math.floor(bit / 8 / headerBytes)
@@ -87,7 +87,7 @@ describe.skipIf(realHeaders === undefined)(`the real headers ${ifPresent}`, () =
     )
   })
 
-  test('break the proof of work if a bit of the last is flipped', () => {
+  test('fail the proof of work if a bit of the last one is flipped', () => {
     const last = (count - 1) * headerBytes
     const bytes = headers.slice(last - headerBytes)
     for (let bit = 0; bit < 8 * headerBytes; bit += 1) {
@@ -151,7 +151,7 @@ describe('a chain of headers', () => {
     })
   })
 
-  test('of no headers verifies nothing', () => {
+  test('verifies nothing if it is empty', () => {
     expect(verify(new Uint8Array(0))).toEqual({
       verified: 0,
       work: 0n,
@@ -169,14 +169,14 @@ describe('a chain of headers', () => {
     })
   })
 
-  test('is told where it breaks', () => {
+  test('reports the first invalid header', () => {
     const { violation, verified, tip } = verify(flipped(bytes, 8 * (20 * headerBytes + 10)))
     expect(verified).toBe(20)
     expect(tip).toBe(chain[19]?.id)
     expect(violation?.message).toMatch(/^height 20: /)
   })
 
-  test('breaks where a header is left out, or two change places', () => {
+  test('is invalid if a header is omitted, or two are swapped', () => {
     const without = concat(chain.filter((_, i) => i !== 12))
     expect(verify(without)).toMatchObject({ verified: 12, violation: { rule: 'previous-block' } })
     const swapped = [...chain]
@@ -187,7 +187,7 @@ describe('a chain of headers', () => {
     })
   })
 
-  test('breaks where it runs ahead of the clock, for the time being', () => {
+  test('is temporarily invalid if it is too far ahead of the clock', () => {
     const { time } = chain[25] as BlockHeader
     const { verified, violation } = verify(bytes, time - regtest.futureLimitSeconds - 1)
     expect(verified).toBe(25)
@@ -195,17 +195,17 @@ describe('a chain of headers', () => {
     expect(verify(bytes, time - regtest.futureLimitSeconds).verified).toBe(26)
   })
 
-  test('needs no work where the host judges it', () => {
+  test('needs no proof of work if the host checks it', () => {
     const idle = withFields(chain[30] as BlockHeader, { time: 2_000_000_000 })
-    const unworked = Array.from({ length: 40 }, (_, nonce) => withFields(idle, { nonce }))
-    const bad = unworked.find((h) => h.id > `8${'0'.repeat(63)}`) as typeof idle
+    const unmined = Array.from({ length: 40 }, (_, nonce) => withFields(idle, { nonce }))
+    const bad = unmined.find((h) => h.id > `8${'0'.repeat(63)}`) as typeof idle
     const with31 = concat([...chain.slice(0, 30), bad])
     expect(verify(with31).violation?.rule).toBe('proof-of-work')
     const trusting = verifyHeaderChain(with31, genesis, withoutHashing(regtest), forever)
     expect(trusting.violation).toBeUndefined()
   })
 
-  test('is made of whole headers', () => {
+  test('must consist of whole headers', () => {
     expect(() => verify(bytes.subarray(1))).toThrow(
       '2479 bytes are no whole number of headers of 80',
     )
@@ -233,7 +233,7 @@ describe('a start within a period', () => {
     return verifyHeaderChain(concat(headers), start, withoutHashing(chain), forever)
   }
 
-  test('the difficulty stays within the period', () => {
+  test('the difficulty is constant within the period', () => {
     expect(verify([hard, hard, hard + 1], 5, 600)).toMatchObject({
       verified: 2,
       violation: { rule: 'difficulty' },
@@ -247,7 +247,7 @@ describe('a start within a period', () => {
     expect([next(value / 5n), next(value * 5n)]).toEqual([1, 1])
   })
 
-  test('on a test network nothing is asked until the difficulty has been seen', () => {
+  test('on a test network the difficulty is not checked until it is known', () => {
     const easy = testnet3.limitBits
     expect(verify([easy, hard, hard, easy], 5, 600, testnet3)).toMatchObject({
       verified: 3,

@@ -13,7 +13,7 @@ function branch(length: number, parent?: HeaderLink, from = 0): HeaderLink {
   return tip as HeaderLink
 }
 
-test('any header of the branch is found, in any order of asking', () => {
+test('finds any header of the branch, in any order of lookups', () => {
   const tip = branch(50)
   fc.assert(
     fc.property(fc.array(fc.nat(49)), (heights) => {
@@ -26,7 +26,7 @@ test('any header of the branch is found, in any order of asking', () => {
   )
 })
 
-test('what is beyond the tip or before the first header is an error', () => {
+test('throws for a height beyond the tip or before the first header', () => {
   const history = new LinkedHistory(branch(5, undefined, 10), 10)
   expect(history.firstHeight).toBe(10)
   expect(() => history.timeAt(15)).toThrow('no header of height 15 on the branch of height 14')

@@ -29,10 +29,10 @@ const contextAt = (height: number): LedgerContext => ({
   signatures: verify,
 })
 
-/** Everything in the coins, in an order that does not depend on how they came in. */
+/** Lists all coins, in an order that does not depend on insertion order. */
 const sorted = (coins: Coins) => [...coins].sort(([a], [b]) => (a < b ? -1 : 1))
 
-/** What a fuzzed block should look like; the numbers pick among what there is. */
+/** The plan for a fuzzed block. Its numbers select among the available coins. */
 interface Plan {
   readonly payments: readonly {
     readonly pick: number
@@ -49,7 +49,7 @@ const anyPlan: fc.Arbitrary<Plan> = fc.record({
   claim: fc.integer({ min: 0, max: 100 }),
 })
 
-/** A valid block at this height by the plan: payments that spend older coins, or each other's. */
+/** Builds a valid block at this height from the plan. Its payments spend older coins, or each other's outputs. */
 function blockBy(plan: Plan, coins: Coins, height: number): Block {
   const spendable = sorted(coins)
     .filter(([, coin]) => !coin.coinbase || height - coin.height >= chain.coinbaseMaturity)
@@ -86,7 +86,7 @@ function connect(coins: Coins, block: Block, height: number): BlockUndo {
   return result.undo
 }
 
-/** The coins after these plans, one block each. */
+/** Returns the UTXO set after these plans, one block each. */
 function ledgerBy(plans: readonly Plan[]): { coins: Coins; height: number } {
   const coins: Coins = new Map()
   plans.forEach((plan, i) => {
@@ -98,7 +98,7 @@ function ledgerBy(plans: readonly Plan[]): { coins: Coins; height: number } {
 describe('connecting and disconnecting', () => {
   const anyPlans = fc.array(anyPlan, { minLength: 1, maxLength: 12 })
 
-  test('disconnecting restores exactly what was there before, block by block', () => {
+  test('disconnecting restores the previous state exactly, block by block', () => {
     let spends = 0
     fc.assert(
       fc.property(anyPlans, (plans) => {
@@ -120,7 +120,7 @@ describe('connecting and disconnecting', () => {
     expect(spends).toBeGreaterThan(100)
   })
 
-  test('money is conserved: there is as much as was created, less what was burnt or not claimed', () => {
+  test('money is conserved: the total is the amount created, less the amount burnt or unclaimed', () => {
     fc.assert(
       fc.property(anyPlans, (plans) => {
         const coins: Coins = new Map()
@@ -139,7 +139,7 @@ describe('connecting and disconnecting', () => {
     )
   })
 
-  test('a block that breaks a rule leaves the coins as they were, whatever came before it', () => {
+  test('an invalid block leaves the UTXO set unchanged, whatever preceded it', () => {
     const fault = fc.constantFrom('double-spend', 'coin-exists', 'coinbase-value', 'signature')
     let tried = 0
     fc.assert(
@@ -169,7 +169,7 @@ describe('connecting and disconnecting', () => {
     expect(tried).toBeGreaterThan(100)
   })
 
-  test('a transaction by itself is applied and reverted in the same way', () => {
+  test('a single transaction is applied and reverted in the same way', () => {
     fc.assert(
       fc.property(anyPlans, anyPlan, (plans, plan) => {
         const { coins, height } = ledgerBy(plans)
@@ -191,7 +191,7 @@ describe('connecting and disconnecting', () => {
     )
   })
 
-  test('undoing what is not the last block is an error', () => {
+  test('disconnecting any block but the last is an error', () => {
     const coins: Coins = new Map()
     const block = blockBy({ payments: [], claim: 100 }, coins, 1)
     const undo = connect(coins, block, 1)
@@ -208,7 +208,7 @@ describe('connecting and disconnecting', () => {
 const spendAgain = ({ spends }: Transaction): Transaction =>
   payment([{ outpoint: spends[0] as string, by: 0 }], [burn(0)])
 
-/** The same payment signed by one who owns nothing. */
+/** The same payment, signed by a key that owns nothing. */
 const stolen = ({ spends, outputs }: Transaction): Transaction =>
   payment([{ outpoint: spends[0] as string, by: 200 }], outputs)
 
@@ -217,7 +217,7 @@ describe('blocks that repeat a txid', () => {
   const first = blockOf([coinbase])
   const second = blockOf([coinbase], { nonce: 1 })
 
-  test('are rejected as long as anything of the first is unspent', () => {
+  test('are rejected while any output of the first transaction is unspent', () => {
     const coins: Coins = new Map()
     connect(coins, first, 1)
     const result = connectBlock(coins, second, contextAt(2))
@@ -226,7 +226,7 @@ describe('blocks that repeat a txid', () => {
     expect(connectBlock(coins, second, contextAt(2)).kind).toBe('connected')
   })
 
-  test('were let through twice in 2010: the older coins are lost, and come back by disconnecting', () => {
+  test('were accepted twice in 2010: the older coins are overwritten, and restored on disconnection', () => {
     const coins: Coins = new Map()
     connect(coins, first, 1)
     const before = sorted(coins)
@@ -240,7 +240,7 @@ describe('blocks that repeat a txid', () => {
     expect(sorted(coins)).toEqual(before)
   })
 
-  test('of mainnet are the two that are known', () => {
+  test('are allowed on mainnet only in the two known cases', () => {
     expect(mainnet.overwriteExceptions).toEqual([
       '00000000000a4d0a398161ffc163c503763b1f4360639393e0e4c8e300e0caec',
       '00000000000743f190a18c5577a3c2d2a1f610ae9601ac046a38084ccb7cd721',
@@ -257,7 +257,7 @@ describe.skipIf(firstBlocks === undefined)(`the first blocks of mainnet ${ifUnpa
     at += 8 + length
   }
 
-  test('obey every rule from the genesis block on, and no money is made out of nothing', () => {
+  test('are valid from the genesis block on, and conserve money', () => {
     const coins: Coins = new Map()
     let tip: HeaderLink = { header: mainnet.genesis.header, height: 0, parent: undefined }
     const undos: BlockUndo[] = []
@@ -295,7 +295,7 @@ describe.skipIf(firstBlocks === undefined)(`the first blocks of mainnet ${ifUnpa
     expect(coins.size).toBe(0)
   })
 
-  test('cannot be connected where the coins that they spend are not', () => {
+  test('cannot be connected if the coins that they spend are missing', () => {
     const block = blocks[169] as Block
     const result = connectBlock(new Map(), block, {
       parameters: mainnet,

@@ -2,7 +2,7 @@ import fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { locatorHeights, maxLocator } from './locator.ts'
 
-test('ten heights one by one, then steps that double, then the genesis block', () => {
+test('lists ten consecutive heights, then doubling steps, then the genesis block', () => {
   expect(locatorHeights(100)).toEqual([
     100, 99, 98, 97, 96, 95, 94, 93, 92, 91, 90, 88, 84, 76, 60, 28, 0,
   ])

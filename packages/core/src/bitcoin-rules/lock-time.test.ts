@@ -19,12 +19,12 @@ describe('a lock time', () => {
     expect(isFinal(locked(499_999_999), 499_999_999, 2_000_000_000)).toBe(false)
   })
 
-  test('from there on is the last second', () => {
+  test('from 500,000,000 on is the last such second', () => {
     expect(isFinal(locked(500_000_000), 600_000_000, 500_000_000)).toBe(false)
     expect(isFinal(locked(500_000_000), 1, 500_000_001)).toBe(true)
   })
 
-  test('of zero, or with none but final inputs, locks nothing', () => {
+  test('has no effect if it is zero or all inputs are final', () => {
     expect(isFinal(locked(0), 0, 0)).toBe(true)
     expect(isFinal(locked(100, finalSequence), 1, 0)).toBe(true)
     expect(isFinal(locked(100, finalSequence - 1), 1, 0)).toBe(false)
@@ -32,12 +32,12 @@ describe('a lock time', () => {
 })
 
 describe('a sequence number', () => {
-  // The median time at each height is ten seconds a block.
+  // The median time grows by ten seconds per block.
   const medianTimeAt = (height: number): number => 10 * height
   const oldEnough = (sequence: number, coinHeight: number, height: number): boolean =>
     isOldEnough(input(coin, { sequence }), coinHeight, height, medianTimeAt)
 
-  test('asks for this many blocks on top of the coin', () => {
+  test('requires that many blocks on top of the coin', () => {
     expect(oldEnough(5, 100, 104)).toBe(false)
     expect(oldEnough(5, 100, 105)).toBe(true)
     expect(oldEnough(0, 100, 100)).toBe(true)
@@ -50,13 +50,13 @@ describe('a sequence number', () => {
     expect(oldEnough(0x0040_0000, 0, 1)).toBe(true)
   })
 
-  test('counts in its lowest 16 bits alone', () => {
+  test('uses only its lowest 16 bits as the value', () => {
     expect(oldEnough(0x0001_0005, 100, 105)).toBe(true)
     expect(oldEnough(0x0000_ffff, 100, 65_634)).toBe(false)
     expect(oldEnough(0x0000_ffff, 100, 65_635)).toBe(true)
   })
 
-  test('with its highest bit set asks for nothing', () => {
+  test('is disabled by its highest bit', () => {
     expect(oldEnough(0x8000_ffff, 100, 100)).toBe(true)
     expect(oldEnough(finalSequence, 100, 100)).toBe(true)
   })

@@ -12,7 +12,7 @@ test('the median is over eleven blocks, whatever their order', () => {
   expect(medianTimePast(historyOf(times), 13)).toBe(60)
 })
 
-test('at the start of the chain it is over as many as there are, the later of two middle ones', () => {
+test('near genesis it uses the available blocks, and takes the later of two middle values', () => {
   const times = [5, 3, 8, 1]
   expect(medianTimePast(historyOf(times), 0)).toBe(5)
   expect(medianTimePast(historyOf(times), 1)).toBe(5)
@@ -31,7 +31,7 @@ test('it is the middle of the sorted times', () => {
   )
 })
 
-test('where the first times are not known, it is no later than with them', () => {
+test('with the oldest timestamps unknown, it is no later than the true median', () => {
   fc.assert(
     fc.property(
       fc.array(fourBytes, { minLength: 12, maxLength: 30 }),

@@ -4,7 +4,7 @@ import { describe, expect, test } from 'vitest'
 import { nullIdentifier } from './identifier.ts'
 import { merkleBranch, merkleRoot, rootOfBranch } from './merkle.ts'
 
-/** The definition, by node:crypto and on hexadecimal text: what the fast one must agree with. */
+/** A reference implementation with node:crypto and hex strings, to compare the fast one with. */
 function rootByDefinition(leaves: readonly string[]): string {
   let level = leaves.map((leaf) => Buffer.from(leaf, 'hex').reverse())
   while (level.length > 1) {
@@ -24,12 +24,12 @@ const distinctLeaves = fc
   .map((names) => names.map(leaf))
 
 describe('the merkle root', () => {
-  test('no leaves have the null root, one is its own', () => {
+  test('is null for no leaves, and the leaf itself for one', () => {
     expect(merkleRoot([])).toEqual({ root: nullIdentifier, mutated: false })
     expect(merkleRoot([leaf(7)])).toEqual({ root: leaf(7), mutated: false })
   })
 
-  test('it is the one of block 170, the first with a payment', () => {
+  test('matches that of block 170, the first with a payment', () => {
     const coinbase = 'b1fea52486ce0c62bb442b530a3f0132b826c74e473d1f2c220bfa78111c5082'
     const payment = 'f4184fc596403b9d638783cf57adfe4c75c605f6356fbc91338530e9831e9e16'
     expect(merkleRoot([coinbase, payment])).toEqual({
@@ -38,7 +38,7 @@ describe('the merkle root', () => {
     })
   })
 
-  test('distinct leaves have the root that the definition gives, and are not called mutated', () => {
+  test('matches the definition for distinct leaves, and reports no mutation', () => {
     fc.assert(
       fc.property(distinctLeaves, (leaves) => {
         expect(merkleRoot(leaves)).toEqual({ root: rootByDefinition(leaves), mutated: false })
@@ -46,8 +46,8 @@ describe('the merkle root', () => {
     )
   })
 
-  test('repeating the end of a list that leaves a level odd keeps the root, and shows (CVE-2012-2459)', () => {
-    // At some level the list is an odd number of whole nodes: the last is repeated, or its leaves are.
+  test('is unchanged by duplicating the end of an odd level, which is detected (CVE-2012-2459)', () => {
+    // Some level has an odd number of nodes. Duplicate the last node, or its leaves.
     const list = fc.tuple(fc.nat(4), fc.integer({ min: 1, max: 4 })).map(([level, half]) => {
       const width = 2 ** level
       return { width, leaves: Array.from({ length: width * (2 * half + 1) }, (_, i) => leaf(i)) }
@@ -60,7 +60,7 @@ describe('the merkle root', () => {
     )
   })
 
-  test('the mutations known from the report are recognised', () => {
+  test('detects the mutations from the vulnerability report', () => {
     const [a, b, c, d, e, f] = [1, 2, 3, 4, 5, 6].map(leaf) as [
       string,
       string,
@@ -79,7 +79,7 @@ describe('the merkle root', () => {
     same([a, b, c, d, e], [a, b, c, d, e, e, e, e])
   })
 
-  test('equal leaves that are no siblings are no mutation', () => {
+  test('reports no mutation for equal leaves that are not siblings', () => {
     expect(merkleRoot([leaf(1), leaf(2), leaf(2), leaf(3)]).mutated).toBe(false)
     expect(merkleRoot([leaf(1), leaf(2), leaf(2)]).mutated).toBe(false)
   })
@@ -105,7 +105,7 @@ describe('a merkle branch', () => {
     expect(rootOfBranch(leaf(3), 3, branch)).not.toBe(root)
   })
 
-  test('there is none for a leaf that is not there', () => {
+  test('does not exist for a missing leaf', () => {
     expect(() => merkleBranch([leaf(1)], 1)).toThrow(new RangeError('no leaf 1 among 1'))
     expect(() => merkleBranch([leaf(1)], 0.5)).toThrow(RangeError)
   })

@@ -17,7 +17,7 @@ describe('a scriptPubKey', () => {
     expect(() => lockTo(new Uint8Array(256))).toThrow(RangeError)
   })
 
-  test('of the oldest form of Bitcoin is read in the same way', () => {
+  test('in the oldest Bitcoin form is parsed in the same way', () => {
     const script = mainnet.genesis.transactions[0]?.outputs[0]?.lockingScript as Uint8Array
     expect(ownerOf(script)).toHaveLength(65)
   })
@@ -37,7 +37,7 @@ describe('a scriptPubKey', () => {
     expect(ownerOf(fromHex(script))).toBeUndefined()
   })
 
-  test('of any bytes has an owner only if locking to that owner gives the same bytes', () => {
+  test('has an owner only if locking to that owner reproduces its bytes', () => {
     fc.assert(
       fc.property(fc.uint8Array({ maxLength: 100 }), (script) => {
         const found = ownerOf(script)
@@ -69,11 +69,11 @@ describe('a signature', () => {
     ['it is pushed in a longer way', Uint8Array.of(0x4c, ...good)],
     ['it is cut off', good.subarray(0, good.length - 1)],
     ['it is another', good.with(5, (good[5] as number) ^ 1)],
-  ])('does not unlock where %s', (_, script) => {
+  ])('does not unlock a coin if %s', (_, script) => {
     expect(isSignedByOwner(transaction(script), 0, payTo(1, 5), verify)).toBe(false)
   })
 
-  test('does not unlock what is not locked in our form', () => {
+  test('does not unlock a script of another form', () => {
     const coin = { value: 5, lockingScript: Uint8Array.of(0x51) }
     expect(isSignedByOwner(transaction(good), 0, coin, () => true)).toBe(false)
   })

@@ -10,7 +10,7 @@ interface Known {
   bits: number
 }
 
-/** Headers by height; asking for one that is not there is an error. */
+/** Headers by height. Looking up a missing one is an error. */
 function history(known: { [height: number]: Known }): HeaderHistory {
   const at = (height: number): Known => {
     const header = known[height]
@@ -27,11 +27,11 @@ describe('the retarget', () => {
     [1_231_006_505, 1_233_061_996, 0x1d00ffff, 0x1d00ffff],
     [1_279_008_237, 1_279_297_671, 0x1c05a3f4, 0x1c0168fd],
     [1_263_163_443, 1_269_211_443, 0x1c387f6f, 0x1d00e1fd],
-  ])('from times %d and %d and nBits %d comes %d', (first, last, bits, next) => {
+  ])('times %d and %d with nBits %d give %d', (first, last, bits, next) => {
     expect(retarget(bits, first, last, mainnet)).toBe(next)
   })
 
-  test('it is the old target scaled by time, within a factor of four, and never above the limit', () => {
+  test('scales the old target by the timespan, within a factor of four and up to the limit', () => {
     const bitsBelowLimit = fc
       .tuple(fc.integer({ min: 4, max: 0x1c }), fc.integer({ min: 0x8000, max: 0x7fffff }))
       .map(([exponent, mantissa]) => ((exponent << 24) | mantissa) >>> 0)
@@ -55,7 +55,7 @@ describe('the retarget', () => {
     )
   })
 
-  test('it comes at heights divisible by 2,016 alone, from the first and the last block before', () => {
+  test('happens only at heights divisible by 2,016, using the first and last block of the period', () => {
     const bits = 0x1b0404cb
     const blocks = history({
       0: { time: 0, bits: 0x1d00ffff },
@@ -67,7 +67,7 @@ describe('the retarget', () => {
     expect(requiredBits(blocks, 2_017, 0, mainnet)).toBe(bits)
   })
 
-  test('a simulated chain adjusts every 36 blocks towards ten seconds a block', () => {
+  test('a simulated chain adjusts every 36 blocks towards ten seconds per block', () => {
     const bits = 0x1f00ffff
     const target = decodeCompact(bits).value
     const blocks = history({ 0: { time: 0, bits }, 35: { time: 180, bits } })
@@ -93,17 +93,17 @@ describe('the test networks', () => {
     4035: { time: 15_000, bits: min },
   })
 
-  test('more than twenty minutes after its parent a block of testnet3 may be of the least difficulty', () => {
+  test('a testnet3 block more than twenty minutes after its parent may have the minimum difficulty', () => {
     expect(requiredBits(afterGaps, 4_036, 16_200, testnet3)).toBe(real)
     expect(requiredBits(afterGaps, 4_036, 16_201, testnet3)).toBe(min)
   })
 
-  test('the next block is as difficult as the last that did not make use of a gap', () => {
+  test('the next block returns to the difficulty of the last regular block', () => {
     expect(requiredBits(afterGaps, 4_036, 15_001, testnet3)).toBe(real)
     expect(requiredBits(afterGaps, 4_035, 13_001, testnet3)).toBe(real)
   })
 
-  test('the search for it goes no further back than the beginning of the period', () => {
+  test('the search for that block stops at the beginning of the period', () => {
     const blocks = history({
       4031: { time: 9_000, bits: real },
       4032: { time: 10_000, bits: min },
@@ -112,7 +112,7 @@ describe('the test networks', () => {
     expect(requiredBits(blocks, 4_034, 12_001, testnet3)).toBe(min)
   })
 
-  test('testnet3 adjusts from the last block, and forgets the difficulty if that made use of a gap', () => {
+  test('testnet3 retargets from the last block, even if that has the minimum difficulty', () => {
     const blocks = history({
       2016: { time: 0, bits: real },
       4031: { time: 1_209_600, bits: min },

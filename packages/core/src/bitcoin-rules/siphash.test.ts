@@ -12,7 +12,7 @@ function hashText(key: SipKey, bytes: Uint8Array): string {
   return toHex(digest)
 }
 
-// Of the reference implementation: the hash of the bytes 00 01 02 ..., one more each time.
+// The reference implementation's vectors: the hashes of ever longer prefixes of 00 01 02 ...
 test.each([
   [0, '310e0edd47db6f72'],
   [1, 'fd67dc93c539f874'],
@@ -25,12 +25,12 @@ test.each([
   [8, '6224939a79f5f593'],
   [9, 'b0e4a90bdf82009e'],
   [15, 'e545be4961ca29a1'],
-])('the hash of %d bytes is the published one', (length, digest) => {
+])('the hash of %d bytes matches the published vector', (length, digest) => {
   const bytes = Uint8Array.from({ length }, (_, i) => i)
   expect(hashText(referenceKey, bytes)).toBe(digest)
 })
 
-/** SipHash-2-4 as its paper gives it, on numbers of 64 bits. */
+/** SipHash-2-4 as defined in its paper, on 64-bit numbers. */
 function byThePaper(key: SipKey, bytes: Uint8Array): bigint {
   const wrap = (x: bigint): bigint => BigInt.asUintN(64, x)
   const rotate = (x: bigint, bits: bigint): bigint => wrap(x << bits) | (x >> (64n - bits))
@@ -71,7 +71,7 @@ function byThePaper(key: SipKey, bytes: Uint8Array): bigint {
   return v0 ^ v1 ^ v2 ^ v3
 }
 
-test('any bytes under any key have the hash that the paper gives', () => {
+test('matches the definition in the paper for any input and key', () => {
   const word = fc.integer({ min: 0, max: 0xffff_ffff })
   fc.assert(
     fc.property(

@@ -25,7 +25,7 @@ test('regtest halves every 150 blocks', () => {
   expect(subsidyAt(150, regtest)).toBe(2_500_000_000)
 })
 
-test('the sum over all blocks of mainnet is the known one, a little under 21 million coins', () => {
+test('the total mainnet supply is the known value, just under 21 million coins', () => {
   // Bitcoin Core's subsidy test counts the genesis block's 50 coins too.
   expect(maxSupplyAt(7_000_000, mainnet) + subsidyAt(0, mainnet)).toBe(2_099_999_997_690_000)
   expect(maxSupplyAt(100_000_000, mainnet)).toBeLessThan(maxMoney)

@@ -72,7 +72,7 @@ describe('real transactions', () => {
   })
 })
 
-/** The transaction, or the decoding error's message. Any other error fails the test. */
+/** Decodes a transaction, or returns the decoding error's message. Any other error fails the test. */
 function tryDecode(bytes: Uint8Array): Transaction | string {
   try {
     return decodeTransaction(bytes)
@@ -83,7 +83,7 @@ function tryDecode(bytes: Uint8Array): Transaction | string {
 }
 
 describe('the codec', () => {
-  test('what is encoded is decoded as it was', () => {
+  test('round-trips any transaction', () => {
     fc.assert(
       fc.property(anyTransaction, (fields) => {
         const bytes = encodeTransaction(fields)
@@ -106,11 +106,11 @@ describe('the codec', () => {
     ['01000000' + 'ffffffffffffffffff', 'a count of 18446744073709552000, above 33554432'],
     [`0100000005${'00'.repeat(100)}`, 'a count of 5 in the 100 bytes that are left'],
     ['01000000' + '00' + '00' + '00000000' + '77', '1 bytes after the end of a transaction'],
-  ])('the bytes %s are refused: %s', (bytes, message) => {
+  ])('the bytes %s are rejected: %s', (bytes, message) => {
     expect(tryDecode(fromHex(bytes))).toBe(message)
   })
 
-  test('an amount beyond all numbers that are exact is rejected', () => {
+  test('rejects an amount that is not a safe integer', () => {
     const bytes = firstPayment.slice()
     const value = bytes.length - 4 - 67 - 1 - 8
     bytes.fill(0xff, value, value + 8)
@@ -126,7 +126,7 @@ describe('the codec', () => {
     expect(encodeTransaction(transaction)).toEqual(bytes)
   })
 
-  test('whatever comes in, it is rejected or encodes to the same bytes again', () => {
+  test('rejects arbitrary input, or re-encodes it to the same bytes', () => {
     let accepted = 0
     const hostile = fc.oneof(
       damaged(firstPayment),

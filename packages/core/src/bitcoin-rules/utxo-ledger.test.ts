@@ -11,7 +11,7 @@ import { LedgerAnswer, LedgerCommand, LedgerQuestion, LedgerResult } from './utx
 const chain = withoutHashing(fast)
 const subsidy = chain.initialSubsidy
 
-/** A ledger spoken to in commands and questions instead of bytes. */
+/** Wraps a ledger, so that tests pass commands and queries instead of bytes. */
 class Client {
   readonly ledger = new UtxoLedger(fast, verify)
   height = 0
@@ -61,7 +61,7 @@ describe('the ledger', () => {
     expect(client.ask({ kind: 'supply' })).toEqual(amount(0))
   })
 
-  test('pays with blocks, whose coinbases take the fees', () => {
+  test('accepts blocks, whose coinbases collect the fees', () => {
     const { client, coins } = funded()
     const spend = payment([{ outpoint: coins[0] as string, by: 1 }], [payTo(2, subsidy - 100)])
     client.mine(3, [spend], 100)
@@ -78,13 +78,13 @@ describe('the ledger', () => {
     })
   })
 
-  test('pays with single transactions, whose fees are burnt', () => {
+  test('accepts single transactions, whose fees are burnt', () => {
     const { client, coins } = funded()
     expect(client.pay(coins[0] as string, 1, 2, subsidy - 5)).toEqual({ kind: 'applied', fee: 5 })
     expect(client.ask({ kind: 'supply' })).toEqual(amount(6 * subsidy - 5))
   })
 
-  test('rejects what breaks a rule, by the name of the rule, and changes nothing', () => {
+  test('rejects an invalid command with the name of the rule, and changes nothing', () => {
     const { client, coins } = funded()
     const before = client.ledger.snapshot()
     const [first, , , , , sixth] = coins as [string, string, string, string, string, string]
@@ -106,7 +106,7 @@ describe('the ledger', () => {
     expect(client.ledger.snapshot()).toEqual(before)
   })
 
-  test('answers what is malformed, and never throws', () => {
+  test('replies to malformed commands, and never throws', () => {
     const { client } = funded()
     const before = client.ledger.snapshot()
     fc.assert(
@@ -122,12 +122,12 @@ describe('the ledger', () => {
 })
 
 describe('undo', () => {
-  test('takes back one command a call, whatever it did', () => {
+  test('reverts one command per call, whatever its effect', () => {
     const { client, coins } = funded()
     const snapshots: Uint8Array[] = []
     const commands = [
       () => client.pay(coins[0] as string, 1, 2, 10),
-      () => client.pay(coins[0] as string, 1, 2, 10), // refused: it is spent
+      () => client.pay(coins[0] as string, 1, 2, 10), // rejected: already spent
       () => client.mine(4),
       () => client.ledger.apply(Uint8Array.of(9)), // malformed
       () => client.pay(coins[1] as string, 1, 3, 10),
@@ -142,7 +142,7 @@ describe('undo', () => {
     }
   })
 
-  test('reaches as far back as was not forgotten', () => {
+  test('reverts every command whose undo data is still kept', () => {
     const { client } = funded()
     client.ledger.forgetUndo(10)
     client.ledger.forgetUndo(2)
@@ -154,7 +154,7 @@ describe('undo', () => {
 })
 
 describe('snapshots', () => {
-  test('are the same for the same state, however it came about', () => {
+  test('are equal for equal states, whatever their history', () => {
     const one = funded()
     const two = funded()
     const [a, b] = one.coins as [string, string]
@@ -165,7 +165,7 @@ describe('snapshots', () => {
     expect(one.client.ledger.snapshot()).toEqual(two.client.ledger.snapshot())
   })
 
-  test('bring the whole state to another ledger, which goes on from there', () => {
+  test('transfer the whole state to another ledger, which continues from there', () => {
     const { client, coins } = funded()
     const other = new Client()
     other.mine(5)
@@ -180,7 +180,7 @@ describe('snapshots', () => {
     expect(other.ledger.snapshot()).toEqual(client.ledger.snapshot())
   })
 
-  test('that are malformed are rejected, and change nothing', () => {
+  test('are rejected if malformed, and change nothing', () => {
     const { client } = funded()
     const before = client.ledger.snapshot()
     expect(() => client.ledger.restore(before.subarray(1))).toThrow(DecodeError)
@@ -189,7 +189,7 @@ describe('snapshots', () => {
   })
 })
 
-test('no sequence of commands makes money out of nothing', () => {
+test('every sequence of commands conserves money', () => {
   const anyStep = fc.record({ from: fc.nat(20), by: fc.nat(3), to: fc.nat(3), value: fc.nat(60) })
   fc.assert(
     fc.property(fc.array(fc.oneof(anyStep, fc.constant(undefined)), { maxLength: 30 }), (steps) => {

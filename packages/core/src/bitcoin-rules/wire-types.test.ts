@@ -18,7 +18,7 @@ const anyBlock = fc
   .array(anyTransaction, { minLength: 1, maxLength: 3 })
   .map((transactions) => blockOf(transactions.map((fields) => new Transaction(fields))))
 
-test('a message carries headers, transactions and blocks in their own bytes', () => {
+test('a message carries headers, transactions and blocks in their wire encoding', () => {
   fc.assert(
     fc.property(anyBlock, (block) => {
       const messages: Message[] = [
@@ -37,14 +37,14 @@ test('a message carries headers, transactions and blocks in their own bytes', ()
   )
 })
 
-test('what a message holds is a block again, its methods too', () => {
+test('a block decoded from a message has its methods', () => {
   const message: Message = decode(Message, encode(Message, { kind: 'block', block: blockOf([]) }))
   if (message.kind !== 'block') throw new Error(message.kind)
   const block: Block = message.block
   expect(block.id).toBe(blockOf([]).id)
 })
 
-test('different values are different, and look different', () => {
+test('different values are unequal, and print differently', () => {
   const [one, two] = [blockOf([]), blockOf([], { nonce: 1 })]
   expect(blockType.equal(one, two)).toBe(false)
   expect(blockType.hash(0, one)).not.toBe(blockType.hash(0, two))

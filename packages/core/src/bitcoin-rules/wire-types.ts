@@ -52,7 +52,7 @@ export const blockType: Type<Block> = wireType('block', encodeBlock, decodeBlock
   }),
 })
 
-/** Values are compared by their bytes, and told apart by 32 bits of their identifiers. */
+/** Values are compared by their bytes, and distinguished by 32 bits of their identifiers. */
 function wireType<T>(
   name: string,
   encode: (value: T) => Uint8Array,

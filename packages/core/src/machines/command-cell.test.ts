@@ -2,7 +2,7 @@ import { expect, test } from 'vitest'
 import { batchCell, commandCell } from './command-cell.ts'
 import { encodeCommand, type KeyValueCommand } from './key-value-command.ts'
 
-test('a command fits into a cell of a drawn log', () => {
+test('a command fits into a cell of a log diagram', () => {
   const commands: KeyValueCommand[] = [
     { kind: 'put', key: 'k2', value: 'v5' },
     { kind: 'put', key: 'colour', value: 'violet' },
@@ -16,7 +16,7 @@ test('a command fits into a cell of a drawn log', () => {
   expect(commandCell(new Uint8Array([255, 0, 0]))).toBe('3 B')
 })
 
-test('of commands that belong together, the cell has the first', () => {
+test('the cell of a group of commands shows the first', () => {
   const bodies = ['v5', 'v6'].map((value) => ({
     body: encodeCommand({ kind: 'put', key: 'k2', value }),
   }))

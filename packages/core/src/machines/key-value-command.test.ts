@@ -54,7 +54,7 @@ const results: fc.Arbitrary<KeyValueResult> = fc.oneof(
   fc.record({ kind: fc.constant('error' as const), reason: text }),
 )
 
-/** Bytes that are nearly an encoding: one cut, prolonged, or changed in places. */
+/** Nearly valid encodings: truncated, extended, or with some bytes changed. */
 function nearly(encodings: fc.Arbitrary<Uint8Array>): fc.Arbitrary<Uint8Array> {
   const length = fc.constantFrom(0, 0, 0, 0, 0, -3, -1, 1, 2)
   const changes = fc.array(fc.tuple(fc.nat(), fc.integer({ min: 0, max: 255 })), { maxLength: 2 })
@@ -66,7 +66,7 @@ function nearly(encodings: fc.Arbitrary<Uint8Array>): fc.Arbitrary<Uint8Array> {
   })
 }
 
-/** Decodes hostile bytes: what is refused must be refused with the one error type. */
+/** Decodes malformed bytes. Every rejection must use the same error type. */
 function attempt<Value>(
   decode: (bytes: Uint8Array) => Value,
   bytes: Uint8Array,
@@ -80,7 +80,7 @@ function attempt<Value>(
 }
 
 describe('the encoding of key-value commands and results', () => {
-  it('gives back every command', () => {
+  it('round-trips every command', () => {
     fc.assert(
       fc.property(commands, (command) => {
         expect(decodeCommand(encodeCommand(command))).toEqual(command)
@@ -89,7 +89,7 @@ describe('the encoding of key-value commands and results', () => {
     )
   })
 
-  it('gives back every result', () => {
+  it('round-trips every result', () => {
     fc.assert(
       fc.property(results, (result) => {
         expect(decodeResult(encodeResult(result))).toEqual(result)
@@ -98,7 +98,7 @@ describe('the encoding of key-value commands and results', () => {
     )
   })
 
-  it('refuses hostile commands with one error, and encodes what it accepts to the same bytes', () => {
+  it('rejects malformed commands with one error type, and re-encodes valid ones to the same bytes', () => {
     let accepted = 0
     let refused = 0
     fc.assert(
@@ -117,7 +117,7 @@ describe('the encoding of key-value commands and results', () => {
     expect(refused).toBeGreaterThan(500)
   })
 
-  it('refuses hostile results with one error, and encodes what it accepts to the same bytes', () => {
+  it('rejects malformed results with one error type, and re-encodes valid ones to the same bytes', () => {
     let accepted = 0
     fc.assert(
       fc.property(nearly(results.map(encodeResult)), (bytes) => {
@@ -131,13 +131,13 @@ describe('the encoding of key-value commands and results', () => {
     expect(accepted).toBeGreaterThan(500)
   })
 
-  it('is compact: a put takes its texts and three bytes more', () => {
+  it('is compact: a put has three bytes of overhead', () => {
     expect([...encodeCommand({ kind: 'put', key: 'k', value: 'ab' })]).toEqual([
       2, 1, 107, 2, 97, 98,
     ])
   })
 
-  it('tells an absent expected value from an empty one', () => {
+  it('distinguishes an absent expected value from an empty one', () => {
     const base = { kind: 'compareAndSwap', key: 'k', value: 'v' } as const
     const absent = encodeCommand({ ...base, expected: undefined })
     const empty = encodeCommand({ ...base, expected: '' })
@@ -146,7 +146,7 @@ describe('the encoding of key-value commands and results', () => {
     expect(decodeCommand(empty)).toEqual({ ...base, expected: '' })
   })
 
-  it('allows keys and values up to their limits in bytes and no longer, both ways', () => {
+  it('enforces the size limits of keys and values when encoding and decoding', () => {
     const key = 'é'.repeat(maxKeyBytes / 2)
     const value = 'v'.repeat(maxValueBytes)
     const command = { kind: 'put', key, value } as const
@@ -162,20 +162,20 @@ describe('the encoding of key-value commands and results', () => {
     expect(() => decodeCommand(long)).toThrow('length of the key is 4097; the limit is 4096')
   })
 
-  it('refuses a range limit of zero, a fraction, or too many', () => {
+  it('rejects a range limit that is zero, fractional or too large', () => {
     for (const limit of [0, -1, 1.5, Number.NaN, maxRangeLimit + 1]) {
       expect(() => encodeCommand({ kind: 'range', prefix: '', limit })).toThrow(KeyValueFormatError)
     }
     expect(() => decodeCommand(Uint8Array.of(5, 0, 0))).toThrow('limit is 0; expected 1 to 10000')
   })
 
-  it('refuses text without an encoding', () => {
+  it('rejects text that cannot be encoded', () => {
     expect(() => encodeCommand({ kind: 'get', key: '\ud800' })).toThrow(KeyValueFormatError)
     expect(() => decodeCommand(Uint8Array.of(1, 1, 0xff))).toThrow(KeyValueFormatError)
     expect(() => decodeCommand(Uint8Array.of(2, 1, 97, 1, 0xff))).toThrow(KeyValueFormatError)
   })
 
-  it('refuses range results whose keys do not ascend', () => {
+  it('rejects range results whose keys do not ascend', () => {
     for (const keys of ['ba', 'aa']) {
       const list = [...keys].map((key) => ({ key, value: '' }))
       const bytes = encodeResult({ kind: 'range', entries: list, more: false })
@@ -183,8 +183,8 @@ describe('the encoding of key-value commands and results', () => {
     }
   })
 
-  it('says what is wrong with malformed bytes', () => {
-    const complaints: [number[], string][] = [
+  it('reports what is wrong with malformed bytes', () => {
+    const expectedErrors: [number[], string][] = [
       [[], 'ends before its kind'],
       [[9], '9 is no kind of command; expected 1 to 5'],
       [[1], 'ends before its length of the key'],
@@ -193,16 +193,16 @@ describe('the encoding of key-value commands and results', () => {
       [[1, 1, 97, 98], '1 bytes too many'],
       [[4, 0, 2, 0, 0], 'presence of the expected value is 2; expected 0 or 1'],
     ]
-    for (const [bytes, complaint] of complaints) {
+    for (const [bytes, complaint] of expectedErrors) {
       expect(() => decodeCommand(Uint8Array.from(bytes))).toThrow(complaint)
     }
   })
 })
 
-describe('numbers of the encoding', () => {
+describe('encoded numbers', () => {
   const largest = 2 ** 31 - 1
 
-  it('come back from as many bytes as were counted', () => {
+  it('round-trip in the computed number of bytes', () => {
     const numbers = fc.oneof(
       fc.integer({ min: 0, max: largest }),
       fc.constantFrom(0, 127, 128, 2 ** 14 - 1, 2 ** 14, 2 ** 21, 2 ** 28 - 1, 2 ** 28, largest),
@@ -216,7 +216,7 @@ describe('numbers of the encoding', () => {
     )
   })
 
-  it('are refused above 31 bits and in padded forms', () => {
+  it('are rejected above 31 bits and in padded forms', () => {
     for (const bytes of [
       [0xff, 0xff, 0xff, 0xff, 0x08],
       [0xff, 0xff, 0xff, 0xff, 0xff, 0x01],
@@ -229,7 +229,7 @@ describe('numbers of the encoding', () => {
     }
   })
 
-  it('must fill what was planned', () => {
+  it('must fill the allocated buffer', () => {
     const writer = new FieldWriter(2)
     writer.byte(1)
     expect(() => writer.finish()).toThrow('wrote 1 bytes where 2 were planned')

@@ -7,7 +7,7 @@ function sorted(keys: Iterable<string>): string[] {
 }
 
 describe('sorted keys', () => {
-  it('hold what a sorted set holds, from any start, whatever is added and removed', () => {
+  it('match a sorted set, from any start key, after any insertions and removals', () => {
     const key = fc.string({
       unit: fc.constantFrom('a', 'b', '\ue000', '\ud83d\ude00'),
       maxLength: 4,
@@ -36,10 +36,10 @@ describe('sorted keys', () => {
     )
   })
 
-  it('stay sorted through splits and the loss of whole chunks', () => {
+  it('stay sorted when chunks are split or removed', () => {
     const keys = new SortedKeys()
     const expected = new Set<string>()
-    // 7919 is prime to 5000: every number once, out of order.
+    // 7919 is coprime to 5000, so this yields every number once, out of order.
     for (let index = 0; index < 5000; index++) {
       const key = `key ${(index * 7919) % 5000}`
       keys.add(key)
@@ -55,7 +55,7 @@ describe('sorted keys', () => {
     expect([...keys.from(middle)]).toEqual(sorted(expected).slice(150))
   })
 
-  it('can be made of many keys at once', () => {
+  it('can be built from many keys at once', () => {
     for (const count of [0, 1, 256, 257, 2000]) {
       const all = sorted(Array.from({ length: count }, (_, index) => `key ${index}`))
       const keys = SortedKeys.of(all)

@@ -9,7 +9,7 @@ import {
 import { KeyValueFormatError, maxRangeBytes, maxValueBytes } from './key-value-encoding.ts'
 import { KeyValueStore } from './key-value-store.ts'
 
-/** Few keys and values, so that commands meet. */
+/** Few keys and values, so that commands conflict. */
 const key = fc.constantFrom('', 'a', 'ab', 'abc', 'b', 'é', '😀')
 const value = fc.constantFrom('', '1', '2', 'long '.repeat(20))
 
@@ -36,7 +36,7 @@ const commandBytes = fc.oneof(
   { weight: 1, arbitrary: malformed },
 )
 
-/** What the commands mean, said a second time and as plainly as possible. */
+/** A minimal reference model of the commands. */
 function executeOnMap(entries: Map<string, string>, command: KeyValueCommand): KeyValueResult {
   const current = 'key' in command ? entries.get(command.key) : undefined
   switch (command.kind) {
@@ -82,7 +82,7 @@ function storeOf(entries: Record<string, string>): KeyValueStore {
 }
 
 describe('the key-value store', () => {
-  it('answers as a plain map does', () => {
+  it('behaves like a plain map', () => {
     fc.assert(
       fc.property(fc.array(commands, { maxLength: 60 }), (list) => {
         const store = new KeyValueStore()
@@ -99,7 +99,7 @@ describe('the key-value store', () => {
     )
   })
 
-  it('answers malformed commands with an error and goes on', () => {
+  it('returns an error for a malformed command, and continues', () => {
     const store = storeOf({ a: '1' })
     const before = store.snapshot()
     expect(decodeResult(store.apply(Uint8Array.of(99)))).toEqual({
@@ -147,7 +147,7 @@ describe('the key-value store', () => {
     expect(query(store, { kind: 'get', key: 'a' })).toEqual({ kind: 'get', value: 'kept' })
   })
 
-  it('ends a range answer before it grows too large', () => {
+  it('truncates a range result before it grows too large', () => {
     const count = maxRangeBytes / maxValueBytes
     const large = 'v'.repeat(maxValueBytes)
     const store = storeOf({ 'p/0': 'small' })
@@ -163,7 +163,7 @@ describe('the key-value store', () => {
 })
 
 describe('snapshots of the key-value store', () => {
-  it('are equal for equal states, however these came about', () => {
+  it('are equal for equal states, whatever their history', () => {
     const one = storeOf({ a: '1', b: '2', c: '3' })
     const other = storeOf({ c: '3', x: '9', b: '1', a: '1' })
     apply(other, { kind: 'delete', key: 'x' })
@@ -172,7 +172,7 @@ describe('snapshots of the key-value store', () => {
     expect(other.snapshot()).toEqual(one.snapshot())
   })
 
-  it('restore the state: same snapshot, same answers from then on', () => {
+  it('restore the state: the same snapshot, and the same results afterwards', () => {
     fc.assert(
       fc.property(
         fc.array(commandBytes, { maxLength: 30 }),
@@ -191,13 +191,13 @@ describe('snapshots of the key-value store', () => {
     )
   })
 
-  it('leave no way back beyond them', () => {
+  it('discard the undo history when restored', () => {
     const store = storeOf({ a: '1' })
     store.restore(store.snapshot())
     expect(() => store.undo()).toThrow('no command left that can be undone')
   })
 
-  it('are refused when damaged, and the store stays as it was', () => {
+  it('are rejected if corrupt, and leave the store unchanged', () => {
     const snapshot = storeOf({ a: '1', b: '2' }).snapshot()
     const store = storeOf({ kept: 'yes' })
     const before = store.snapshot()
@@ -236,7 +236,7 @@ describe('undo in the key-value store', () => {
     )
   })
 
-  it('goes back and forth as a chain does that rolls back and adopts other commands', () => {
+  it('supports repeated rollbacks and new commands, as in a chain reorg', () => {
     const step = fc.oneof(commandBytes, fc.constant('undo' as const))
     fc.assert(
       fc.property(fc.array(step, { maxLength: 60 }), (steps) => {
@@ -261,7 +261,7 @@ describe('undo in the key-value store', () => {
     )
   })
 
-  it('reaches as deep as was kept and no deeper', () => {
+  it('reverts only as many commands as were kept', () => {
     fc.assert(
       fc.property(fc.nat(40), fc.nat(50), fc.nat(50), (count, depth, later) => {
         const store = new KeyValueStore()
@@ -277,7 +277,7 @@ describe('undo in the key-value store', () => {
     expect(() => new KeyValueStore().forgetUndo(-1)).toThrow(RangeError)
   })
 
-  it('still works after a long run that forgot as it went', () => {
+  it('still works after a long run that kept discarding undo data', () => {
     const store = new KeyValueStore()
     const snapshots: Uint8Array[] = []
     for (let index = 0; index < 500; index++) {

@@ -19,7 +19,7 @@ const commands = fc.oneof(
 )
 
 describe('commands shared by replicas', () => {
-  it('change nothing of what a store answers and holds', () => {
+  it('do not change the results or contents of a store', () => {
     fc.assert(
       fc.property(fc.array(commands, { maxLength: 60 }), (list) => {
         const shared = new SharedCommands()
@@ -34,7 +34,7 @@ describe('commands shared by replicas', () => {
     )
   })
 
-  it('are decoded once for the same bytes, and each by itself where two end alike', () => {
+  it('are decoded once for the same bytes, and separately if they only end alike', () => {
     const shared = new SharedCommands()
     const one = encodeCommand({ kind: 'put', key: 'a', value: 'same end' })
     const other = encodeCommand({ kind: 'put', key: 'b', value: 'same end' })
@@ -44,7 +44,7 @@ describe('commands shared by replicas', () => {
     expect(shared.decode(one)).toEqual(decoded)
   })
 
-  it('are refused as often as they are malformed', () => {
+  it('are rejected every time if they are malformed', () => {
     const shared = new SharedCommands()
     for (const bytes of [new Uint8Array(0), Uint8Array.of(9, 1, 1)]) {
       for (let time = 0; time < 2; time++) {

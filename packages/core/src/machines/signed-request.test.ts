@@ -18,7 +18,7 @@ const content = fc.record({
 })
 
 describe('a signed request', () => {
-  test('is valid for its own client, number and body alone', () => {
+  test('is valid only for its own client, number and body', () => {
     fc.assert(
       fc.property(content, content, (asked, told) => {
         const signature = signatures.sign(
@@ -32,7 +32,7 @@ describe('a signed request', () => {
     )
   })
 
-  test('is not one that a node has signed', () => {
+  test('is not valid with the signature of a node', () => {
     const request = { client: 0, sequence: 1, body: new Uint8Array(1) }
     const signature = signatures.sign(0, signedRequest(request, request.body))
     expect(isSignedByClient(host, Request({ ...request, signature }))).toBe(false)

@@ -66,7 +66,7 @@ const cases: readonly [Protocol, AnyNodeClass, string][] = [
   [hotstuff as Protocol, AlwaysFirstHotStuff, 'leaders take turns'],
 ]
 
-describe('a quorum that is one too small, and a leader that stays, are found', () => {
+describe('a quorum that is one too small, and a leader that never rotates, are detected', () => {
   test.each(cases.map(([protocol, node, property]) => ({ protocol, node, property })))(
     'by chaos: $protocol.title, $property',
     ({ protocol, node, property }) => {

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest'
 import { catalogue, loadProtocol, protocolNames } from './index.ts'
 
-test('every protocol of the catalogue can be loaded by itself', async () => {
+test('every protocol of the catalogue can be loaded separately', async () => {
   expect(protocolNames).toEqual(catalogue.map(({ name }) => name))
   const loaded = await Promise.all(protocolNames.map((name) => loadProtocol(name)))
   expect(loaded).toEqual(catalogue)

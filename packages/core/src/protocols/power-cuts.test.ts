@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest'
 import { Experiment, planOf } from '../experiments/index.ts'
 
-/** All nodes lose power after this many milliseconds, and again a little later; disks take five to write. */
+/** All nodes lose power after this many milliseconds, and again a little later. A disk write takes 5 ms. */
 function cutAfter(protocol: string, nodes: number, ms: number) {
   const plan = planOf({
     protocol,

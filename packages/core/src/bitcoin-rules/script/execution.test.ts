@@ -2,7 +2,7 @@ import fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { Conditions } from './execution.ts'
 
-test('conditions answer as a list of them would', () => {
+test('the condition stack behaves like a list of booleans', () => {
   const step = fc.constantFrom('enter taken', 'enter skipped', 'turn', 'leave')
   fc.assert(
     fc.property(fc.array(step, { maxLength: 60 }), (steps) => {

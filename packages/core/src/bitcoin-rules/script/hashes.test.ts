@@ -6,7 +6,7 @@ import { ripemd160, sha1 } from './hashes.ts'
 test.each([
   ['sha1', sha1],
   ['ripemd160', ripemd160],
-] as const)('%s gives the digests of node:crypto', (name, hash) => {
+] as const)('%s returns the same digests as node:crypto', (name, hash) => {
   fc.assert(
     fc.property(fc.uint8Array({ maxLength: 200 }), (bytes) => {
       expect(Buffer.from(hash(bytes))).toEqual(createHash(name).update(bytes).digest())

@@ -5,7 +5,7 @@ import { instructionAt, instructionsOf, isPushOnly, withoutInstruction } from '.
 
 describe('instructions', () => {
   test.each(['05', '4c', '4c01', '4d0100', '4d01', '4e01000000', '4effffffff00'])(
-    'the script %s is cut off',
+    'the script %s is truncated',
     (script) => {
       expect(instructionAt(fromHex(script), 0)).toBeUndefined()
     },
@@ -21,7 +21,7 @@ describe('instructions', () => {
     expect(instructionAt(fromHex(script), 0)).toMatchObject({ data, end })
   })
 
-  test('any bytes are read without a gap', () => {
+  test('arbitrary bytes are parsed without gaps', () => {
     fc.assert(
       fc.property(fc.uint8Array({ maxLength: 300 }), (script) => {
         let offset = 0
@@ -42,13 +42,13 @@ describe('instructions', () => {
     ['50', true],
     ['61', false],
     ['05aa', false],
-  ])('%s only pushes: %s', (script, expected) => {
+  ])('%s is push-only: %s', (script, expected) => {
     expect(isPushOnly(fromHex(script))).toBe(expected)
   })
 })
 
-describe('taking an instruction out', () => {
-  // Those of Bitcoin Core's script_FindAndDelete.
+describe('removing an instruction', () => {
+  // The vectors of Bitcoin Core's script_FindAndDelete test.
   test.each([
     ['5152', '', '5152'],
     ['515253', '52', '5153'],
@@ -70,7 +70,7 @@ describe('taking an instruction out', () => {
     expect(toHex(withoutInstruction(fromHex(script), fromHex(removed)))).toBe(left)
   })
 
-  test('what has nothing to take out is the same object', () => {
+  test('returns the same object if there is nothing to remove', () => {
     const script = fromHex('5152ac05aa')
     expect(withoutInstruction(script, fromHex('ab'))).toBe(script)
   })

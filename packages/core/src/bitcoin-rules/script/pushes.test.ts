@@ -23,7 +23,7 @@ describe('pushes', () => {
     expect(toHex(pushOfHeight(height))).toBe(script)
   })
 
-  test('bytes are pushed so that they are found again', () => {
+  test('pushed bytes can be read back', () => {
     fc.assert(
       fc.property(fc.uint8Array({ maxLength: 600 }), (bytes) => {
         const script = pushOf(bytes)
@@ -48,7 +48,7 @@ describe('pushes', () => {
     [0x4d, '22'.repeat(76), false],
     [0x4d, '22'.repeat(256), true],
     [0x4e, '22'.repeat(256), false],
-  ])('is the instruction %d the shortest that pushes %s: %s', (opcode, data, shortest) => {
+  ])('instruction %d is the minimal push of %s: %s', (opcode, data, shortest) => {
     expect(isShortestPush(opcode, fromHex(data))).toBe(shortest)
   })
 })

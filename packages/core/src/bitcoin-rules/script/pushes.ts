@@ -3,7 +3,7 @@ import { encodeNumber } from './script-number.ts'
 
 const maxPush = 0xffff
 
-/** The script that pushes these bytes, the shortest there is but for single small numbers. */
+/** The script that pushes these bytes, with the shortest encoding except for single small numbers. */
 export function pushOf(bytes: Uint8Array): Uint8Array {
   const { length } = bytes
   if (length > maxPush) {

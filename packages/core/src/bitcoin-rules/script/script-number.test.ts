@@ -3,7 +3,7 @@ import { describe, expect, test } from 'vitest'
 import { fromHex, toHex } from '../../model/hex.ts'
 import { decodeNumber, encodeNumber, isTrue } from './script-number.ts'
 
-describe('numbers of Script', () => {
+describe('Script numbers', () => {
   test.each([
     [0, ''],
     [-0, ''],
@@ -16,11 +16,11 @@ describe('numbers of Script', () => {
     [-255, 'ff80'],
     [2_147_483_647, 'ffffff7f'],
     [-2_147_483_648, '0000008080'],
-  ])('%d is written as %s', (value, bytes) => {
+  ])('%d is encoded as %s', (value, bytes) => {
     expect(toHex(encodeNumber(value))).toBe(bytes)
   })
 
-  test('what is written is read again, and is the shortest', () => {
+  test('the encoding round-trips, and is minimal', () => {
     fc.assert(
       fc.property(fc.integer({ min: -(2 ** 39) + 1, max: 2 ** 39 - 1 }), (value) => {
         expect(decodeNumber(encodeNumber(value), true, 5)).toBe(value)
@@ -28,7 +28,7 @@ describe('numbers of Script', () => {
     )
   })
 
-  test.each(['00', '80', '0100', '0180', 'ff7f00'])('%s is longer than it need be', (bytes) => {
+  test.each(['00', '80', '0100', '0180', 'ff7f00'])('%s is not minimally encoded', (bytes) => {
     expect(() => decodeNumber(fromHex(bytes), true)).toThrow('UNKNOWN_ERROR')
     expect(() => decodeNumber(fromHex(bytes), false)).not.toThrow()
   })

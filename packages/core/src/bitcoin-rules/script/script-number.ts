@@ -2,7 +2,7 @@ import { fail } from './script-errors.ts'
 
 /**
  * Numbers on the stack: little-endian, as few bytes as will do, and the highest bit of the last byte is
- * the sign. Zero is no byte at all. Operands have up to four bytes; results may have five.
+ * the sign. Zero is the empty string. Operands have up to four bytes; results may have five.
  */
 
 const signBit = 0x80
@@ -13,7 +13,7 @@ const defaultBytes = 4
 export function encodeNumber(value: number): Uint8Array {
   const bytes: number[] = []
   for (let rest = Math.abs(value); rest > 0; rest = Math.floor(rest / 256)) bytes.push(rest % 256)
-  // Where a digit takes the highest bit, the sign needs a byte of its own.
+  // If the magnitude uses the highest bit, the sign needs an extra byte.
   if ((bytes.at(-1) ?? 0) >= signBit) bytes.push(0)
   if (value < 0) bytes.push((bytes.pop() as number) | signBit)
   return Uint8Array.from(bytes)
@@ -35,7 +35,7 @@ export function decodeNumber(bytes: Uint8Array, minimal: boolean, maxBytes = def
   return isNegative(bytes) && value !== 0 ? -value : value
 }
 
-/** Whether an item counts as true: any byte is set, but for the sign of a zero. */
+/** Whether an item counts as true: any byte is set, except for the sign bit of a negative zero. */
 export function isTrue(item: Uint8Array): boolean {
   const last = item.length - 1
   return item.some((byte, i) => byte !== 0 && !(i === last && byte === signBit))

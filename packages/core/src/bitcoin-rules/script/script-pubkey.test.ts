@@ -2,7 +2,7 @@ import { expect, test } from 'vitest'
 import { fromHex } from '../../model/hex.ts'
 import { isPayToScriptHash, isUnspendable, witnessProgramOf } from './script-pubkey.ts'
 
-test('what begins with OP_RETURN or is too long can never be spent', () => {
+test('a script that begins with OP_RETURN or is too long is unspendable', () => {
   expect(isUnspendable(fromHex('6a'))).toBe(true)
   expect(isUnspendable(fromHex('6a0401020304'))).toBe(true)
   expect(isUnspendable(new Uint8Array(10_001))).toBe(true)
@@ -10,7 +10,7 @@ test('what begins with OP_RETURN or is too long can never be spent', () => {
   expect(isUnspendable(new Uint8Array(0))).toBe(false)
 })
 
-test('pay to script hash is one form alone', () => {
+test('pay to script hash has exactly one form', () => {
   const hash = 'aa'.repeat(20)
   expect(isPayToScriptHash(fromHex(`a914${hash}87`))).toBe(true)
   expect(isPayToScriptHash(fromHex(`a94c14${hash}87`))).toBe(false)
@@ -34,6 +34,6 @@ test.each([
   '50020102',
   '61020102',
   '0003010203ac',
-])('%s is no witness program', (script) => {
+])('%s is not a witness program', (script) => {
   expect(witnessProgramOf(fromHex(script))).toBeUndefined()
 })

@@ -8,7 +8,7 @@ const one = '00'.repeat(31)
 const strict = new Set<ScriptFlag>(['DERSIG'])
 
 describe('signatures', () => {
-  test('what is strict DER is read as what it says', () => {
+  test('strict DER is parsed correctly', () => {
     const number = fc.uint8Array({ minLength: 1, maxLength: 31 }).filter(([first = 0]) => first > 0)
     fc.assert(
       fc.property(number, number, (r, s) => {
@@ -32,7 +32,7 @@ describe('signatures', () => {
     ['a long form of a length', '300702810101020102'],
     ['zeros before a length', '300902840000000101020102'],
     ['bytes that follow', '3006020101020102ffff'],
-  ])('%s is read, as in old blocks, and is not strict', (_, der) => {
+  ])('%s is parsed, as in old blocks, but is not strict DER', (_, der) => {
     expect(toHex(readSignature(fromHex(der)) ?? new Uint8Array(0))).toBe(`${one}01${one}02`)
     expect(() => checkSignatureEncoding(fromHex(`${der}01`), strict)).toThrow('SIG_DER')
   })
@@ -45,16 +45,16 @@ describe('signatures', () => {
     '300602010102',
     '30060301010201',
     '30060201010205ff',
-  ])('%s is no signature', (der) => {
+  ])('%s is not a signature', (der) => {
     expect(readSignature(fromHex(der))).toBeUndefined()
   })
 
-  test('a number that the curve does not have makes no signature', () => {
+  test('a number out of range for the curve is not a valid signature', () => {
     const order = 'fffffffffffffffffffffffffffffffebaaedce6af48a03bbfd25e8cd0364141'
     expect(readSignature(fromHex(`3026022101${order}020101`))).toBeUndefined()
   })
 
-  test('any bytes are read or refused', () => {
+  test('arbitrary bytes are parsed or rejected', () => {
     fc.assert(
       fc.property(fc.uint8Array({ maxLength: 80 }), (bytes) => {
         const der = Uint8Array.of(0x30, bytes.length, 2, ...bytes)
@@ -64,7 +64,7 @@ describe('signatures', () => {
   })
 })
 
-test('a key that says whether y is odd, and gives y in full, must be right', () => {
+test('the parity prefix of a hybrid key must match its y coordinate', () => {
   const x = '11'.repeat(32)
   const even = `${'22'.repeat(31)}20`
   const odd = `${'22'.repeat(31)}21`

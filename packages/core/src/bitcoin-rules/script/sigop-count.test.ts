@@ -11,7 +11,7 @@ const hash20 = 'aa'.repeat(20)
 const hash32 = 'bb'.repeat(32)
 const coin = `${'1'.repeat(64)}:0`
 
-/** What it costs to spend a coin of this script. */
+/** Returns the sigop cost of spending a coin with this script. */
 function cost(scriptPubKey: string, scriptSig: string, witness: readonly string[] = []) {
   const transaction = new Transaction({
     version: 2,
@@ -26,12 +26,12 @@ function cost(scriptPubKey: string, scriptSig: string, witness: readonly string[
   )
 }
 
-describe('the signature operations that show only in the coins', () => {
+describe('signature operations that depend on the spent coins', () => {
   test('a redeem script: each counts four, a multisig as its keys', () => {
     expect(cost(`a914${hash20}87`, `00${'4c69'}${twoOfThree}`)).toBe(12)
   })
 
-  test('a script that is not push-only is no redeem script', () => {
+  test('a script that is not push-only has no redeem script', () => {
     expect(cost(`a914${hash20}87`, `61${'4c69'}${twoOfThree}`)).toBe(0)
   })
 
@@ -54,16 +54,16 @@ describe('signature operations', () => {
     ['acadac', 3],
     ['ae', 20],
     ['af', 20],
-    ['5221aabbae', 0], // within a push that is cut off
+    ['5221aabbae', 0], // inside a truncated push
     ['02acac', 0],
     ['4c02acacac', 1],
     ['ac05acac', 1],
     [`76a914${'00'.repeat(20)}88ac`, 1],
-  ])('the script %s names %d', (script, count) => {
+  ])('the script %s has %d', (script, count) => {
     expect(countSignatureOperations(fromHex(script))).toBe(count)
   })
 
-  test('are counted in any bytes at all', () => {
+  test('are counted in arbitrary bytes', () => {
     fc.assert(
       fc.property(fc.uint8Array({ maxLength: 500 }), (script) => {
         const count = countSignatureOperations(script)

@@ -11,7 +11,7 @@ const anyIdentifier: fc.Arbitrary<Identifier> = fc
 
 const script = fc.uint8Array({ maxLength: 300 })
 
-/** Transactions of any shape that has an encoding, most of them against every rule. */
+/** Arbitrary encodable transactions, most of them invalid. */
 export const anyTransaction: fc.Arbitrary<TransactionFields> = fc.record({
   version: anyUint32,
   inputs: fc.array(
@@ -30,7 +30,7 @@ export const anyTransaction: fc.Arbitrary<TransactionFields> = fc.record({
   lockTime: anyUint32,
 })
 
-/** Good bytes with a few of them changed, cut off or inserted: what a careless or hostile peer sends. */
+/** Valid bytes with a few changed, removed or inserted, as a faulty or malicious peer might send them. */
 export function damaged(good: Uint8Array): fc.Arbitrary<Uint8Array> {
   const change = fc.tuple(fc.nat(good.length - 1), fc.integer({ min: 0, max: 255 }))
   return fc

@@ -27,7 +27,7 @@ function read(file: string): Uint8Array | undefined {
   return existsSync(path) ? new Uint8Array(readFileSync(path)) : undefined
 }
 
-/** Node.js knows no bzip2, so the system's is asked, or Python's. */
+/** Node.js has no bzip2 support, so this uses the system's bzip2, or Python's. */
 function unpack(file: string): Uint8Array | undefined {
   const path = join(folder, file)
   if (!existsSync(path)) return undefined

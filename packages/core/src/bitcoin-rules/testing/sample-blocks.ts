@@ -60,7 +60,7 @@ export function input(outpoint: string, fields: Partial<TransactionInput> = {}):
   }
 }
 
-/** A transaction that spends these coins, each signed by the owner of that name. */
+/** Builds a transaction that spends these coins, each signed by the given owner. */
 export function payment(
   spends: readonly { readonly outpoint: string; readonly by: number }[],
   outputs: readonly TransactionOutput[],
@@ -78,7 +78,7 @@ export function payment(
   })
 }
 
-/** A block of these transactions, with no work done. */
+/** Builds a block of these transactions, without proof of work. */
 export function blockOf(
   transactions: readonly Transaction[],
   header: Partial<HeaderFields> = {},
@@ -97,7 +97,7 @@ export function blockOf(
   )
 }
 
-/** The same header with a nonce that gives it work enough: two tries on regtest, on average. */
+/** Finds a nonce that makes the header meet its target. On regtest this takes two tries on average. */
 export function mined(header: BlockHeader): BlockHeader {
   for (let nonce = 0; ; nonce += 1) {
     const tried = withFields(header, { nonce })

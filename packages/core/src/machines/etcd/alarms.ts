@@ -15,7 +15,7 @@ export const alarmRequest = message({
 })
 export const alarmResponse = message({ header, alarms: list(nested(2, alarmMember)) })
 
-/** The alarms that members have raised. They stay until somebody disarms them. */
+/** The alarms that members have raised. They stay until a client disarms them. */
 export class Alarms {
   raised: readonly Alarm[] = []
 

@@ -20,7 +20,7 @@ type Compared = Pick<
   'createRevision' | 'modRevision' | 'version' | 'lease' | 'compareValue'
 >
 
-/** What a key that does not exist is compared as. */
+/** The value that a comparison uses for a missing key. */
 const absent: Compared = {
   createRevision: 0,
   modRevision: 0,

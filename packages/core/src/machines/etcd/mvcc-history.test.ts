@@ -7,11 +7,11 @@ import { EtcdStore } from './store.ts'
 type Plain = Pick<KeyValue, 'key' | 'modRevision' | 'value'>
 
 const keys = Array.from({ length: 60 }, (_, number) => `key ${number}`)
-const told = (change: Plain | undefined) =>
+const describeChange = (change: Plain | undefined) =>
   change &&
   `${change.key} at ${change.modRevision}: ${change.value.length}, ${change.value.slice(-9)}`
 
-/** A store, and beside it a plain list of all its changes. There an empty value is a deletion. */
+/** A store, and a plain list of all its changes as a model. In the list, an empty value is a deletion. */
 class Both {
   readonly store = new EtcdStore()
   readonly all: Plain[] = []
@@ -59,14 +59,14 @@ test.each([1, 2, 3])('many chunks agree with a plain list through compactions, s
     const { compacted } = history
     const revision = readable()
     for (const key of keys)
-      expect(told(history.at(key, revision))).toBe(told(both.at(key, revision)))
-    expect(Array.from(history.from(revision), told)).toEqual(
-      all.filter((one) => one.modRevision >= revision).map(told),
+      expect(describeChange(history.at(key, revision))).toBe(describeChange(both.at(key, revision)))
+    expect(Array.from(history.from(revision), describeChange)).toEqual(
+      all.filter((one) => one.modRevision >= revision).map(describeChange),
     )
-    expect(Array.from(history.kept(), told)).toEqual(
+    expect(Array.from(history.kept(), describeChange)).toEqual(
       all
         .filter((one) => one.modRevision >= compacted || one === both.at(one.key, compacted))
-        .map(told),
+        .map(describeChange),
     )
   }
   for (const key of keys) both.change(key, '')

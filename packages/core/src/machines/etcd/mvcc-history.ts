@@ -108,7 +108,7 @@ export class MvccHistory {
     return this.changes.get(before, key)
   }
 
-  /** What a key was at a revision; undefined if it did not exist. */
+  /** Returns a key's version at a revision, or undefined if it did not exist. */
   at(key: string, revision: number): Change | undefined {
     let change = this.latest(key)
     while (change !== undefined && change.modRevision > revision) change = this.before(change)

@@ -15,7 +15,7 @@ const commands = fc.array(
     ),
 )
 
-test('pieces show the store as it was, and restore it however they are cut', () => {
+test('chunks capture the store at one moment, and restore it however they are split', () => {
   fc.assert(
     fc.property(commands, commands, fc.integer({ min: 1, max: 30 }), (before, meanwhile, size) => {
       const store = new EtcdStore()
@@ -56,7 +56,7 @@ test('old data gives the same store, whether it comes from a snapshot or from th
   )
 })
 
-test('a snapshot of format 2 opens', () => {
+test('a snapshot of format 2 can be restored', () => {
   const store = new EtcdStore()
   store.restore(
     Uint8Array.from([

@@ -64,7 +64,7 @@ function* readingGroups(
   }
 }
 
-/** What a snapshot holds. */
+/** The contents of a snapshot. */
 export interface StoreState {
   readonly history: MvccHistory
   readonly leases: Leases

@@ -23,7 +23,7 @@ function run(store: EtcdStore, call: number, type: Message<unknown>, request: ob
   return decodeAnswer(store.apply(encodeCall({ call, request: type.encode(request) }))).body
 }
 
-test('a request that touches too many keys is refused whole, and pages of the same range are served', () => {
+test('a request that touches too many keys is rejected, but the same range can be paginated', () => {
   const store = new EtcdStore()
   for (let key = 0; key <= maxKeysPerRequest; key += 1) store.write(String(1e6 + key), '')
   run(store, calls.put, putRequest, { key: 'last' })
@@ -40,7 +40,7 @@ test('a request that touches too many keys is refused whole, and pages of the sa
   expect(page).toMatchObject({ count: maxKeysPerRequest + 1, more: true })
 })
 
-test('a transaction cannot blow up its answer by reading its own put again and again', () => {
+test('a transaction cannot inflate its response by repeatedly reading its own put', () => {
   const reads = Array.from({ length: 100 }, () => ({ requestRange: { key: 'a' } }))
   const success = [{ requestPut: { key: 'a', value: 'x'.repeat(400_000) } }, ...reads]
   expect(byteString(run(new EtcdStore(), calls.transaction, transaction, { success }))).toContain(
@@ -48,7 +48,7 @@ test('a transaction cannot blow up its answer by reading its own put again and a
   )
 })
 
-test('long values that are compared, and old versions that are passed, count as work', () => {
+test('comparing long values and skipping old versions count as work', () => {
   const store = new EtcdStore()
   const value = 'x'.repeat(20_000)
   for (let key = 0; key < 100; key += 1) store.write(`long ${key}`, value)
@@ -69,7 +69,7 @@ test('long values that are compared, and old versions that are passed, count as 
   ])
 })
 
-test('an expired lease is not renewed, and only the latest clock can end it', () => {
+test('an expired lease is not renewed, and only the latest clock can revoke it', () => {
   const store = new EtcdStore()
   const clock = new LeaseClock()
   run(store, calls.leaseGrant, leaseGrantRequest, { ID: 7n, TTL: 2 })
@@ -114,7 +114,7 @@ test('the previous value of an event is that of the revision before, as in etcd'
   expect(events).toMatchObject([{ prevKv: { value: 'old' } }, { prevKv: { value: 'old' } }])
 })
 
-test('numbers of any size are read as they were written', () => {
+test('numbers of any size round-trip', () => {
   fc.assert(
     fc.property(
       fc.bigInt(-(1n << 63n), (1n << 63n) - 1n),

@@ -74,7 +74,7 @@ const is = (key: string, value: string): Compare => ({
 })
 
 describe('revisions', () => {
-  test('each change makes one, a deletion of nothing none', () => {
+  test('each change creates a revision, and an empty delete does not', () => {
     const store = new EtcdStore()
     expect(store.revision).toBe(1)
     expect(put(store, 'a', '1').revision).toBe(2)
@@ -90,7 +90,7 @@ describe('revisions', () => {
     expect(read(store, { key: 'a' }).kvs[0]).toMatchObject({ createRevision: 5, version: 1 })
   })
 
-  test('the past is read as it was, until it is compacted', () => {
+  test('past revisions are readable until they are compacted', () => {
     const store = new EtcdStore()
     put(store, 'a', '1')
     put(store, 'b', '2')
@@ -110,7 +110,7 @@ describe('revisions', () => {
     )
   })
 
-  test('a range counts all, and returns as many as are asked for, in any order', () => {
+  test('a range counts all keys, and returns up to the limit, in any sort order', () => {
     const store = new EtcdStore()
     for (const [index, key] of ['d', 'b', 'c', 'a'].entries()) put(store, `k${key}`, `${index}`)
     const prefix = { key: 'k', rangeEnd: 'l' }
@@ -135,7 +135,7 @@ describe('a transaction', () => {
     failure: Operation[] = [],
   ) => ask(store, 'transaction', transaction.encode({ compare, success, failure }))
 
-  test('does one of two lists, as one revision', () => {
+  test('executes one of its two branches, as one revision', () => {
     const store = new EtcdStore()
     put(store, 'a', '1')
     const answer = run(
@@ -155,7 +155,7 @@ describe('a transaction', () => {
     expect(values(store, everything)).toEqual(['b=2', 'c=3'])
   })
 
-  test('that is refused has changed nothing', () => {
+  test('changes nothing if it is rejected', () => {
     const store = new EtcdStore()
     const withoutLease = {
       ...no,
@@ -172,7 +172,7 @@ describe('a transaction', () => {
   })
 })
 
-test('a lease takes its keys with it, in one revision', () => {
+test('the keys of a lease are deleted with it, in one revision', () => {
   const store = new EtcdStore()
   const id = 2n ** 62n + 1n
   ask(store, 'leaseGrant', leaseGrantRequest.encode({ ID: id, TTL: 10 }))
@@ -187,7 +187,7 @@ test('a lease takes its keys with it, in one revision', () => {
   expect(reason(put(store, 'a', '', { lease: id }))).toContain('requested lease not found')
 })
 
-test('any bytes are answered, and change nothing if they are no request', () => {
+test('arbitrary bytes get a response, and change nothing unless they are a request', () => {
   fc.assert(
     fc.property(fc.uint8Array({ maxLength: 60 }), (command) => {
       const store = new EtcdStore()
@@ -204,7 +204,7 @@ const step = fc.oneof(
   fc.record({ kind: fc.constant('compact' as const), back: fc.nat(5) }),
 )
 
-test('what can be read is what was there, and a copy from a snapshot is the same store', () => {
+test('reads match the history, and a store restored from a snapshot is identical', () => {
   fc.assert(
     fc.property(fc.array(step, { maxLength: 60 }), fc.nat(60), (steps, early) => {
       const store = new EtcdStore()
@@ -212,7 +212,7 @@ test('what can be read is what was there, and a copy from a snapshot is the same
       let compacted = 0
       let taken: { readonly int64: Uint8Array; readonly pieces: Iterable<Uint8Array> } | undefined
       for (const [index, { kind, ...rest }] of steps.entries()) {
-        // Pieces that are read later hold what was there when they were asked for.
+        // Chunks that are read later still hold the state from the time of the snapshot.
         if (index === early) taken = { int64: store.snapshot(), pieces: store.pieces() }
         const content = new Map(past.get(store.revision))
         if (kind === 'compact') {
@@ -246,7 +246,7 @@ test('what can be read is what was there, and a copy from a snapshot is the same
   )
 })
 
-test('what a compaction makes superfluous is cleared with later changes', () => {
+test('compacted versions are removed during later changes', () => {
   const store = new EtcdStore()
   for (let round = 0; round < 5_000; round += 1) put(store, `${round % 10}`, `${round}`)
   ask(store, 'compact', compactionRequest.encode({ revision: store.revision }))

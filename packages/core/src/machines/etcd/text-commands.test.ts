@@ -20,7 +20,7 @@ const command: fc.Arbitrary<KeyValueCommand> = fc.oneof(
 )
 const reading: KeyValueCommand = { kind: 'range', prefix: '', limit: 100 }
 
-test('the commands of the key-value store are answered as it does, from an old snapshot on too', () => {
+test('key-value store commands get the same results, also after restoring an old snapshot', () => {
   fc.assert(
     fc.property(fc.array(command, { maxLength: 40 }), limit, (commands, moment) => {
       const old = new KeyValueStore()

@@ -9,7 +9,7 @@ import {
 import { byteValues, KeyValueFormatError, maxRangeBytes } from '../key-value-encoding.ts'
 import { byteString, bytesOf } from './protobuf.ts'
 
-/** What these commands need of a store. Keys and values are byte strings. */
+/** The store interface that these commands use. Keys and values are byte strings. */
 export interface TextStore {
   /** Why the store refuses this kind of command now; undefined if it accepts it. */
   objectionTo(kind: KeyValueCommand['kind']): string | undefined

@@ -39,15 +39,15 @@ function decisions(steps: readonly { readonly outputs: readonly Output[] }[]): s
     .map((output) => (output.kind === 'decided' ? `${bitIn(output.value)}` : output.kind))
 }
 
-describe('in every order of messages, Ben-Or', () => {
-  test('decides what all propose, in the first round', () => {
+describe('in every message order, Ben-Or', () => {
+  test('decides a unanimous value in the first round', () => {
     const decided = ({ decided, decidedRound }: BenOr) => decided === '1' && decidedRound === 1
     const result = explore({
       protocol: benOr,
       nodes: 3,
       commands: proposals('111'),
       constraint: (nodes) => ![...nodes.values()].every(decided),
-      // Where no message can change anything any more, all have decided, or somebody was never asked.
+      // In a state that no message can change, either all nodes have decided or one was never asked to propose.
       settled: [
         {
           property: 'termination',
@@ -121,7 +121,7 @@ describe('step by step', () => {
     expect(replay(options, path(0.75)).nodes.get(1)).toMatchObject({ round: 2, value: '1' })
   })
 
-  test('what comes before its round waits for it', () => {
+  test('a message for a later round is buffered', () => {
     const { nodes } = replay(options, [
       propose(1, '1'),
       propose(2, '1'),
@@ -137,7 +137,7 @@ describe('step by step', () => {
     expect(nodes.get(0)).toMatchObject({ round: 1, phase: 'proposal', proposed: '1' })
   })
 
-  test('a value other than 0 and 1 is refused, and a late request gets the decision', () => {
+  test('a value other than 0 and 1 is rejected, and a late request gets the decision', () => {
     const odd = { kind: 'propose', value: Uint8Array.of(0x32) }
     const asked = [...proposals('111'), { node: 0, command: odd }, ...proposals('0')]
     const { steps, nodes } = replay({ ...options, commands: asked, ignored: 'consumed' }, [
@@ -158,12 +158,12 @@ describe('step by step', () => {
 
 describe('with one Byzantine node of six', () => {
   const options = { protocol: byzantineBenOr, nodes: 6, commands: proposals('011101'), draws }
-  const everybody = [0, 1, 2, 3, 4, 5]
-  const begun = everybody.map((node) => propose(node, node === 0 || node === 4 ? '0' : '1'))
+  const allNodes = [0, 1, 2, 3, 4, 5]
+  const begun = allNodes.map((node) => propose(node, node === 0 || node === 4 ? '0' : '1'))
 
-  /** All but `left`, whose messages come late, report to `to`. */
+  /** All nodes except `left`, whose messages are delayed, report to `to`. */
   function reports(to: number, left: number): Step[] {
-    const from = everybody.filter((node) => node !== to && node !== left)
+    const from = allNodes.filter((node) => node !== to && node !== left)
     return from.map((node) => report(node, to, 1, node === 0 || node === 4 ? '0' : '1'))
   }
 
@@ -176,16 +176,16 @@ describe('with one Byzantine node of six', () => {
 
   test('one proposal is not adopted, and two are not enough to decide', () => {
     const after = (proposers: readonly number[]) => {
-      const hearing = proposers.flatMap((node) => reports(node, 4))
-      const others = everybody.slice(1, 5).filter((node) => !proposers.includes(node))
+      const proposerReports = proposers.flatMap((node) => reports(node, 4))
+      const others = allNodes.slice(1, 5).filter((node) => !proposers.includes(node))
       // The rest see three reports of 1 among five, and propose nothing.
-      const doubting = others.flatMap((node) => reports(node, proposers[0] as number))
-      const proposals = everybody
+      const otherReports = others.flatMap((node) => reports(node, proposers[0] as number))
+      const proposals = allNodes
         .slice(1, 5)
         .map((from) => proposal(from, 0, 1, proposers.includes(from) ? '1' : null))
       const last = proposals.pop() as Step
       const drawn = proposers.length < 2 ? { drawn: [0] } : {}
-      const path = [...begun, ...reports(0, 1), ...hearing, ...doubting, ...proposals]
+      const path = [...begun, ...reports(0, 1), ...proposerReports, ...otherReports, ...proposals]
       return replay(options, [...path, { ...last, ...drawn }]).nodes.get(0)
     }
     expect(after([1])).toMatchObject({ round: 2, value: '0', decided: undefined })

@@ -7,7 +7,7 @@
  *             nodes reported it, and no honest node proposes another value
  *   step 3a   to adopt v takes t + 1 proposals of it: one of them is honest
  *   step 3b   to decide v takes more than (n + t)/2 proposals of it: take away the t faulty senders, and
- *             the t nodes that somebody else does not wait for, and more than t are left, for n > 5t
+ *             the t nodes that another node does not wait for, and more than t are left, for n > 5t
  */
 
 import { BenOr } from './ben-or.ts'

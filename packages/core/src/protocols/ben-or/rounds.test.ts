@@ -2,7 +2,7 @@ import { describe, expect, test } from 'vitest'
 import { Experiment, planOf } from '../../experiments/index.ts'
 import type { BenOr } from './ben-or.ts'
 
-/** The mean of the last round in which anybody decides, over many asynchronous runs. */
+/** Returns the last round in which any node decides, averaged over many asynchronous runs. */
 function meanRounds(nodes: number, commonCoin: number): number {
   const seeds = 100
   let sum = 0
@@ -17,7 +17,7 @@ function meanRounds(nodes: number, commonCoin: number): number {
   return sum / seeds
 }
 
-describe('the rounds until all have decided', () => {
+describe('the rounds until all nodes have decided', () => {
   const sizes = [3, 7, 11, 15]
 
   test('grow with the number of nodes, with independent coins', () => {

@@ -38,7 +38,7 @@ import {
   Writer,
 } from '../../model/index.ts'
 
-/** What a general may be ordered to do. */
+/** The possible orders. */
 export const Order = oneOf('retreat', 'attack')
 export type Order = Infer<typeof Order>
 export const orders: readonly Order[] = ['retreat', 'attack']
@@ -75,7 +75,7 @@ export type GeneralsCommand = Infer<typeof GeneralsCommand>
 const state = {
   /** Counted from 0, by this general's own clock. */
   round: natural,
-  /** What the commander was asked to order. */
+  /** The order that the commander was asked to give. */
   order: option(Order),
   decision: option(Order),
   /** A client's request, answered once this general has decided. */
@@ -402,7 +402,7 @@ export function orderOf(value: Uint8Array): Order | undefined {
   return orders.find((order) => equalBytes(orderBytes(order), value))
 }
 
-/** What a traitor says instead. */
+/** Returns the order that a traitor sends instead. */
 export function opposite(order: Order): Order {
   return order === 'attack' ? 'retreat' : 'attack'
 }

@@ -8,13 +8,13 @@ const propose = (text: string) =>
   ({ kind: 'propose', value: Uint8Array.from(text, (letter) => letter.charCodeAt(0)) }) as const
 
 function outcomeOf(text: string, general: number): Outcome | undefined {
-  const army = new Lockstep(OralGenerals, { nodes: 4, m: 1 })
-  army.generals[general]?.propose(propose(text), { client: 5, sequence: 1 })
-  return army.replies[0]?.outcome
+  const lockstep = new Lockstep(OralGenerals, { nodes: 4, m: 1 })
+  lockstep.generals[general]?.propose(propose(text), { client: 5, sequence: 1 })
+  return lockstep.replies[0]?.outcome
 }
 
-describe('who gives orders', () => {
-  test('the commander alone, and orders that there are', () => {
+describe('giving orders', () => {
+  test('only the commander gives orders, and only valid ones', () => {
     const refused = { kind: 'refused', leader: 0 }
     expect(outcomeOf('attack', 2)).toEqual({ ...refused, reason: 'not the commander' })
     expect(outcomeOf('advance', 0)).toEqual({ ...refused, reason: 'no order: retreat or attack' })
@@ -22,32 +22,32 @@ describe('who gives orders', () => {
   })
 
   test('the first order stands, and a later request gets the decision', () => {
-    const army = new Lockstep(OralGenerals, { nodes: 4, m: 1 })
-    const [commander] = army.generals
+    const lockstep = new Lockstep(OralGenerals, { nodes: 4, m: 1 })
+    const [commander] = lockstep.generals
     commander?.propose(propose('attack'), { client: 0, sequence: 1 })
     commander?.propose(propose('retreat'), { client: 0, sequence: 1 })
     for (let round = 0; round <= 2; round += 1) commander?.timeout('round')
     commander?.propose(propose('retreat'), { client: 7, sequence: 1 })
     const done = { kind: 'done', result: orderBytes('attack') }
-    expect(army.replies).toEqual([
+    expect(lockstep.replies).toEqual([
       { request: { client: 0, sequence: 1 }, outcome: done },
       { request: { client: 7, sequence: 1 }, outcome: done },
     ])
-    expect(army.sent.map(({ to }) => to)).toEqual([1, 2, 3])
+    expect(lockstep.sent.map(({ to }) => to)).toEqual([1, 2, 3])
   })
 
-  test('an order that comes after round 0 comes too late: none was sent', () => {
-    const army = new Lockstep(OralGenerals, { nodes: 4, m: 1 })
-    const [commander] = army.generals
+  test('an order that arrives after round 0 counts as not sent', () => {
+    const lockstep = new Lockstep(OralGenerals, { nodes: 4, m: 1 })
+    const [commander] = lockstep.generals
     commander?.timeout('round')
     commander?.propose(propose('attack'), { client: 0, sequence: 1 })
     for (let round = 1; round <= 2; round += 1) commander?.timeout('round')
-    expect(army.sent).toEqual([])
+    expect(lockstep.sent).toEqual([])
     const done = { kind: 'done', result: orderBytes('retreat') }
-    expect(army.replies).toEqual([{ request: { client: 0, sequence: 1 }, outcome: done }])
+    expect(lockstep.replies).toEqual([{ request: { client: 0, sequence: 1 }, outcome: done }])
   })
 
-  test('orders are their texts', () => {
+  test('orders are represented by their text', () => {
     expect(orderOf(orderBytes('attack'))).toBe('attack')
     expect(orderOf(orderBytes('retreat'))).toBe('retreat')
     expect(orderOf(Uint8Array.of(0xff))).toBeUndefined()
@@ -56,7 +56,7 @@ describe('who gives orders', () => {
 
 describe('the default length of a round', () => {
   test.each([0, 1, 3, 20])(
-    'brings a message through in every round, with %i traitors and clocks far apart',
+    'lets a message arrive in every round, with %i traitors and maximum clock drift',
     (traitors) => {
       const boundMicros = 40_000
       const roundMicros = roundFor(boundMicros, traitors, 0, 0) * 1_000

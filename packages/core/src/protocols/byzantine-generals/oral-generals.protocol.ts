@@ -22,7 +22,7 @@ const maxMessages = 1_000_000
 /** How many messages reach a lieutenant in the last round: (n - 2)(n - 3)...(n - m - 1). */
 function lastRoundMessages(nodes: number, traitors: number): number {
   let messages = 1
-  for (let hands = 1; hands <= traitors; hands += 1) messages *= nodes - 1 - hands
+  for (let hops = 1; hops <= traitors; hops += 1) messages *= nodes - 1 - hops
   return Math.min(messages, maxMessages)
 }
 

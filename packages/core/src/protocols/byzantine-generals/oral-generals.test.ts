@@ -3,7 +3,7 @@ import { describe, expect, test } from 'vitest'
 import { OralGenerals, type Order, opposite, orders } from './byzantine-generals.ts'
 import { type Lie, Lockstep } from './testing/lockstep.ts'
 
-/** A traitor's choices, one for each message that it should send: say so, say the opposite, or nothing. */
+/** A traitor's choice for each message that it should send: send it, send the opposite, or send nothing. */
 const choices = ['same', 'opposite', 'nothing'] as const
 
 function lying(list: readonly (typeof choices)[number][]): Lie {
@@ -15,7 +15,7 @@ function lying(list: readonly (typeof choices)[number][]): Lie {
   }
 }
 
-/** Every list of this many choices. */
+/** Enumerates all lists of this many choices. */
 function allLists(length: number): (typeof choices)[number][][] {
   if (length === 0) return [[]]
   return allLists(length - 1).flatMap((list) => choices.map((choice) => [...list, choice]))
@@ -31,7 +31,7 @@ function obeyedBy(
   return new Lockstep(OralGenerals, { nodes, m, traitors, lie: lying(list) }).run(order).obeyed
 }
 
-/** IC1, and IC2 where the commander is loyal. */
+/** Checks IC1, and also IC2 if the commander is loyal. */
 function isConsistent(
   obeyed: readonly Order[],
   traitors: readonly number[],
@@ -47,22 +47,19 @@ describe('OM(m)', () => {
     [7, 2],
     [10, 3],
     [6, 0],
-  ])(
-    'of %i generals passes orders on %i times, in as many messages as the paper counts',
-    (nodes, m) => {
-      const { sent, obeyed } = new Lockstep(OralGenerals, { nodes, m }).run('attack')
-      let messages = 0
-      for (let hands = 1, last = 1; hands <= m + 1; hands += 1) {
-        last *= nodes - hands
-        messages += last
-      }
-      expect(sent).toHaveLength(messages)
-      expect(obeyed).toEqual(new Array(nodes - 1).fill('attack'))
-    },
-  )
+  ])('with %i generals relays orders %i times, with the message count of the paper', (nodes, m) => {
+    const { sent, obeyed } = new Lockstep(OralGenerals, { nodes, m }).run('attack')
+    let messages = 0
+    for (let hops = 1, last = 1; hops <= m + 1; hops += 1) {
+      last *= nodes - hops
+      messages += last
+    }
+    expect(sent).toHaveLength(messages)
+    expect(obeyed).toEqual(new Array(nodes - 1).fill('attack'))
+  })
 
   test.each(orders)(
-    'keeps IC1 and IC2 for every way in which one of four can lie, the order being %s',
+    'satisfies IC1 and IC2 for every behaviour of one traitor among four, with the order %s',
     (order) => {
       for (const traitor of [0, 1]) {
         const messages = traitor === 0 ? 3 : 2
@@ -74,7 +71,7 @@ describe('OM(m)', () => {
     },
   )
 
-  test('keeps them whatever two of seven say to whom', () => {
+  test('satisfies them for any behaviour of two traitors among seven', () => {
     fc.assert(
       fc.property(
         fc.subarray([0, 1, 2, 3, 4, 5, 6], { minLength: 2, maxLength: 2 }),
@@ -87,14 +84,14 @@ describe('OM(m)', () => {
     )
   })
 
-  test('cannot keep them among three, of whom one lies: to lieutenant 1 figures 1 and 2 look alike', () => {
+  test('fails with one traitor among three: lieutenant 1 cannot distinguish figures 1 and 2', () => {
     const loyalCommander = obeyedBy(3, 1, [2], 'attack', ['opposite'])
     const traitorousCommander = obeyedBy(3, 1, [0], 'attack', ['same', 'opposite'])
     expect(loyalCommander[0]).toBe(traitorousCommander[0])
     expect(loyalCommander).toEqual(['retreat'])
   })
 
-  test('breaks for n = 3m in some way of lying', () => {
+  test('fails for n = 3m with some traitor behaviour', () => {
     const isBroken = (list: readonly (typeof choices)[number][]): boolean =>
       !isConsistent(obeyedBy(6, 2, [4, 5], 'attack', list), [4, 5], 'attack')
     expect(isBroken(['opposite'])).toBe(true)
@@ -113,7 +110,7 @@ describe('a lieutenant', () => {
     expect(told.obeyed).toEqual(['attack', 'attack'])
   })
 
-  test('takes what comes after its round as not sent', () => {
+  test('treats a late message as not sent', () => {
     const { generals } = new Lockstep(OralGenerals, { nodes: 4, m: 1 })
     const lieutenant = generals[1] as OralGenerals
     lieutenant.timeout('round')
@@ -124,7 +121,7 @@ describe('a lieutenant', () => {
     expect(lieutenant.heardAlong([0, 2])).toBe('attack')
   })
 
-  test('retreats where the commander gave no order', () => {
+  test('retreats if the commander gave no order', () => {
     const { generals, obeyed } = new Lockstep(OralGenerals, { nodes: 4, m: 1 }).run(undefined)
     expect(obeyed).toEqual(['retreat', 'retreat', 'retreat'])
     expect(generals[0]?.decision).toBe('retreat')

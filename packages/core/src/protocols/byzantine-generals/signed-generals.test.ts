@@ -12,11 +12,11 @@ import { type Lie, Lockstep } from './testing/lockstep.ts'
 
 type Written = Message<'written'>
 
-function army(nodes: number, m: number, traitors: readonly number[] = [], lie?: Lie) {
+function createLockstep(nodes: number, m: number, traitors: readonly number[] = [], lie?: Lie) {
   return new Lockstep(SignedGenerals, { nodes, m, traitors, ...(lie && { lie }) })
 }
 
-/** The order under the names of these generals, in this order. */
+/** Builds the order, signed by these generals in turn. */
 function signed(
   { generals }: Lockstep<SignedGenerals>,
   order: Written['order'],
@@ -31,23 +31,23 @@ function signed(
 }
 
 describe('SM(m)', () => {
-  test('of a loyal commander takes one message a lieutenant, and each passes it on once', () => {
-    const { sent, obeyed } = army(5, 3).run('attack')
+  test('with a loyal commander sends one message per lieutenant, and each relays it once', () => {
+    const { sent, obeyed } = createLockstep(5, 3).run('attack')
     expect(sent).toHaveLength(4 + 4 * 3)
     expect(obeyed).toEqual(['attack', 'attack', 'attack', 'attack'])
   })
 
-  test('keeps IC1 among three of whom the commander signs two orders (figure 5)', () => {
-    const camp = army(3, 1)
-    const [, one, two] = camp.generals
-    one?.receive(0, signed(camp, 'attack', [0]))
-    two?.receive(0, signed(camp, 'retreat', [0]))
-    camp.run(undefined)
+  test('satisfies IC1 among three when the commander signs two orders (figure 5)', () => {
+    const lockstep = createLockstep(3, 1)
+    const [, one, two] = lockstep.generals
+    one?.receive(0, signed(lockstep, 'attack', [0]))
+    two?.receive(0, signed(lockstep, 'retreat', [0]))
+    lockstep.run(undefined)
     expect(one?.seen).toEqual(new Set(['attack', 'retreat']))
-    expect(camp.obeyed).toEqual(['retreat', 'retreat'])
+    expect(lockstep.obeyed).toEqual(['retreat', 'retreat'])
   })
 
-  test('keeps IC1 and IC2 whomever traitors tell, and whatever the commander signs', () => {
+  test('satisfies IC1 and IC2 whatever traitors relay, and whatever the commander signs', () => {
     fc.assert(
       fc.property(
         fc.subarray([0, 1, 2, 3, 4], { maxLength: 3 }),
@@ -55,13 +55,18 @@ describe('SM(m)', () => {
         fc.array(fc.constantFrom('same', 'other', 'nothing'), { minLength: 1, maxLength: 20 }),
         (traitors, order, list) => {
           let next = 0
-          const camp: Lockstep<SignedGenerals> = army(5, 3, traitors, ({ from, message }) => {
-            const choice = list[next++ % list.length]
-            if (choice === 'nothing') return undefined
-            const isOther = choice === 'other' && from === 0
-            return isOther ? signed(camp, opposite(order), [0]) : message
-          })
-          const { obeyed } = camp.run(order)
+          const lockstep: Lockstep<SignedGenerals> = createLockstep(
+            5,
+            3,
+            traitors,
+            ({ from, message }) => {
+              const choice = list[next++ % list.length]
+              if (choice === 'nothing') return undefined
+              const isOther = choice === 'other' && from === 0
+              return isOther ? signed(lockstep, opposite(order), [0]) : message
+            },
+          )
+          const { obeyed } = lockstep.run(order)
           const same = new Set(obeyed).size <= 1
           return same && (traitors.includes(0) || obeyed.every((obey) => obey === order))
         },
@@ -71,30 +76,30 @@ describe('SM(m)', () => {
   })
 })
 
-describe('a lieutenant counts', () => {
-  const camp = army(5, 3)
-  const genuine = signed(camp, 'attack', [0, 2])
+describe('a lieutenant accepts', () => {
+  const lockstep = createLockstep(5, 3)
+  const genuine = signed(lockstep, 'attack', [0, 2])
   const [commander, second] = genuine.chain as [Written['chain'][0], Written['chain'][0]]
   const shown = (message: GeneralsMessage, from: number, rounds = 0): boolean => {
-    const lieutenant = army(5, 3).generals[1] as SignedGenerals
+    const lieutenant = createLockstep(5, 3).generals[1] as SignedGenerals
     for (let round = 0; round < rounds; round += 1) lieutenant.timeout('round')
     lieutenant.receive(from, message)
     return lieutenant.seen.has('attack')
   }
 
-  test('an order under the names of all whom it passed', () => {
+  test('an order signed by every general that relayed it', () => {
     expect(shown(genuine, 2)).toBe(true)
   })
 
   test.each<[string, Written, number]>([
     ['nobody has signed', { ...genuine, chain: [] }, 2],
-    ['the commander has not signed', signed(camp, 'attack', [2]), 2],
+    ['the commander has not signed', signed(lockstep, 'attack', [2]), 2],
     ['the sender has not signed', genuine, 3],
-    ['somebody has signed twice', signed(camp, 'attack', [0, 2, 2]), 2],
-    ['the lieutenant has signed itself', signed(camp, 'attack', [0, 1, 2]), 2],
+    ['somebody has signed twice', signed(lockstep, 'attack', [0, 2, 2]), 2],
+    ['the lieutenant has signed itself', signed(lockstep, 'attack', [0, 1, 2]), 2],
     [
       'the commander signed another',
-      { ...genuine, chain: signed(camp, 'retreat', [0, 2]).chain },
+      { ...genuine, chain: signed(lockstep, 'retreat', [0, 2]).chain },
       2,
     ],
     [
@@ -103,13 +108,13 @@ describe('a lieutenant counts', () => {
       2,
     ],
     ['names have changed places', { ...genuine, chain: [second, commander] }, 0],
-  ])('no order where %s', (_, message, from) => {
+  ])('no order if %s', (_, message, from) => {
     expect(shown(message, from)).toBe(false)
   })
 
-  test('an order under two names until round 2 ends, and not after it', () => {
+  test('an order with two signatures only until round 2 ends', () => {
     expect(shown(genuine, 2, 2)).toBe(true)
     expect(shown(genuine, 2, 3)).toBe(false)
-    expect(shown(signed(camp, 'attack', [0, 2, 3]), 3, 3)).toBe(true)
+    expect(shown(signed(lockstep, 'attack', [0, 2, 3]), 3, 3)).toBe(true)
   })
 })

@@ -19,7 +19,7 @@ function started(): ScriptedRounds {
 const claim = (one: Claim, tick: Claim[] = []): DlsMessage => ({ kind: 'claim', claim: one, tick })
 
 describe('the distributed clock', () => {
-  test('begins with the initial value, or with the others', () => {
+  test('starts with the initial value, or when the others start', () => {
     const rounds = new ScriptedRounds(4)
     expect(rounds.processors.map(({ round }) => round)).toEqual([0, 0, 0, 0])
     rounds.propose('a', 'a').deliver()
@@ -36,7 +36,7 @@ describe('the distributed clock', () => {
     expect(rounds.timers).toEqual(new Set([2]))
   })
 
-  test('moves on when t + 1 claim a later round, and not for t', () => {
+  test('advances when t + 1 processors claim a later round, but not when t do', () => {
     const rounds = started()
     rounds.endRound(0).deliver()
     expect(rounds.processors.map(({ round }) => round)).toEqual([1, 1, 1, 1])
@@ -67,12 +67,12 @@ describe('the distributed clock', () => {
     rounds.untilRound(6, (sent) => isClock(sent) && sent.to !== 3)
     expect(rounds.processor(3).round).toBe(1)
     rounds.endRound(0)
-    const told = rounds.sent.find(({ to }) => to === 3) as Sent
-    rounds.processor(3).receive(0, told.message)
+    const tickMessage = rounds.sent.find(({ to }) => to === 3) as Sent
+    rounds.processor(3).receive(0, tickMessage.message)
     expect(rounds.processor(3).round).toBe(rounds.processor(0).round)
   })
 
-  test('passes the tick on, so that nobody can be the only one to know of a round', () => {
+  test('relays the tick, so that no processor is alone in knowing of a round', () => {
     const rounds = started()
     rounds.processor(1).receive(3, claim(claimOf(rounds, 3, 2)))
     rounds.processor(1).receive(2, claim(claimOf(rounds, 2, 2)))
@@ -90,12 +90,12 @@ describe('the distributed clock', () => {
 })
 
 describe('a message of the algorithm', () => {
-  test('counts in its round', () => {
+  test('is processed in its round', () => {
     const rounds = new ScriptedRounds(4).propose('a', 'a', 'a', 'a').deliver()
     expect(rounds.processor(0).lists.size).toBe(4)
   })
 
-  test('counts for nothing where it comes after its round', () => {
+  test('is ignored if it arrives after its round', () => {
     const rounds = new ScriptedRounds(4).propose('a', 'a', 'a', 'a')
     const { sent } = rounds
     rounds.sent = []
@@ -104,7 +104,7 @@ describe('a message of the algorithm', () => {
     expect(rounds.processor(0).lists.size).toBe(1)
   })
 
-  test('waits for its round where it comes before it, and only the latest of its kind', () => {
+  test('is buffered if it arrives early, keeping only the latest of its kind', () => {
     const rounds = new ScriptedRounds(4).propose(undefined, 'a', 'a', 'a')
     rounds.sent.push(...rounds.sent)
     rounds.deliver()

@@ -56,23 +56,23 @@ export function claimNextRound(processor: Dls): void {
 }
 
 export function onClaim(processor: Dls, { claim, tick }: Message<'claim'>): void {
-  noteTick(processor, tick)
-  noteClaim(processor, claim)
+  recordTick(processor, tick)
+  recordClaim(processor, claim)
   advance(processor)
 }
 
 export function onTick(processor: Dls, { tick }: Message<'tick'>): void {
-  noteTick(processor, tick)
+  recordTick(processor, tick)
   advance(processor)
 }
 
 /** Claims that prove no later round than the current one are not worth verifying. */
-function noteTick(processor: Dls, tick: readonly Claim[]): void {
+function recordTick(processor: Dls, tick: readonly Claim[]): void {
   const newer = tick.filter(({ round }) => round > processor.round)
-  if (newer.length > processor.faulty) for (const claim of newer) noteClaim(processor, claim)
+  if (newer.length > processor.faulty) for (const claim of newer) recordClaim(processor, claim)
 }
 
-function noteClaim({ host, round, claims }: Dls, claim: Claim): void {
+function recordClaim({ host, round, claims }: Dls, claim: Claim): void {
   const known = claims.get(claim.node)
   if (claim.round <= round || (known !== undefined && claim.round <= known.round)) return
   if (!host.verify(claim.node, claimText(claim), claim.signature)) return

@@ -23,23 +23,23 @@ describe('a phase', () => {
     expect(rounds.decided).toEqual(new Map([[0, 'a']]))
   })
 
-  test('goes by without one where fewer than 2t + 1 have locked the value', () => {
+  test('ends without a decision if fewer than 2t + 1 have locked the value', () => {
     const rounds = new ScriptedRounds(4).propose('a', 'a', 'a', 'a').untilRound(1)
     rounds.untilRound(3, passesTo(0, 1))
     expect(rounds.processor(0).acknowledged.size).toBe(2)
     expect(rounds.decided.size).toBe(0)
   })
 
-  test('has no proposal where fewer than N - t lists have come', () => {
+  test('has no proposal if fewer than N - t lists have arrived', () => {
     const rounds = new ScriptedRounds(4).propose('a', 'a', 'a', 'a')
     rounds.untilRound(2, ({ from, message }) => message.kind !== 'list' || from === 1)
     expect(rounds.processor(0).proposal).toBeUndefined()
     expect(rounds.processors.flatMap(({ locks }) => locks)).toEqual([])
   })
 
-  test('keeps to the value that an earlier one may have decided', () => {
+  test('keeps the value that an earlier phase may have decided', () => {
     const rounds = new ScriptedRounds(4).propose('a', 'b', 'c', 'd')
-    // Everybody learns that any value is proper, and nobody hears of a lock.
+    // Every processor learns that any value is proper, and none receives a lock.
     rounds.untilRound(4, ({ message }) => message.kind !== 'lock')
     // In phase 2 processors 1 to 3 lock 'b'; its coordinator decides, and falls silent.
     rounds.untilRound(
@@ -51,7 +51,7 @@ describe('a phase', () => {
     expect(rounds.decided.get(2)).toBe('b')
   })
 
-  test('counts the lock of the coordinator once its disk has it', () => {
+  test('counts the coordinator’s lock once it is on disk', () => {
     const rounds = new ScriptedRounds(4).propose('a', 'a', 'a', 'a').untilRound(2)
     const zero = rounds.processor(0)
     zero.acknowledged.clear()
@@ -66,7 +66,7 @@ describe('a phase', () => {
 describe('the basic round model', () => {
   const nodes = 4
 
-  test('ends in one decision within N + 1 phases of GST, whatever was lost before it, of whichever N - t are correct', () => {
+  test('decides within N + 1 phases of GST, despite earlier losses, for any N - t correct processors', () => {
     fc.assert(
       fc.property(
         fc.integer({ min: 1, max: 24 }),
@@ -124,16 +124,16 @@ describe('a decision', () => {
     const rounds = new ScriptedRounds(4).propose('a', 'a', 'a', 'a')
     const one = rounds.processor(1)
     for (let i = 0; i < 3; i += 1) one.receive(3, decide(announcementBy(rounds, 3, 'z')))
-    const said = announcementBy(rounds, 3, 'z')
-    one.receive(3, decide(said, said))
-    one.receive(3, decide(said, announcementBy(rounds, 2, 'z', 3)))
-    one.receive(3, decide(said, announcementBy(rounds, 2, 'y')))
+    const announcement = announcementBy(rounds, 3, 'z')
+    one.receive(3, decide(announcement, announcement))
+    one.receive(3, decide(announcement, announcementBy(rounds, 2, 'z', 3)))
+    one.receive(3, decide(announcement, announcementBy(rounds, 2, 'y')))
     expect(rounds.decided.size).toBe(0)
     one.receive(2, decide(announcementBy(rounds, 2, 'z')))
     expect(rounds.decided).toEqual(new Map([[1, 'z']]))
   })
 
-  test('is proved to whoever missed it, even if another value was announced there before', () => {
+  test('is proved to a processor that missed it, even if another value was announced there before', () => {
     const rounds = new ScriptedRounds(4).propose('a', 'a', 'a', 'a')
     rounds.processor(0).receive(3, decide(announcementBy(rounds, 3, 'z')))
     rounds
@@ -151,7 +151,7 @@ describe('a decision', () => {
     expect(rounds.sent).toEqual([])
   })
 
-  test('answers those who asked, and whoever asks later', () => {
+  test('is returned to pending and later requests', () => {
     const rounds = new ScriptedRounds(4).propose('a', 'a', 'a', 'a').untilRound(8)
     const done = { kind: 'done', result: valueNamed('a') }
     expect(rounds.replies).toHaveLength(4)

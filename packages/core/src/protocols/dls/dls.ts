@@ -50,7 +50,7 @@ import { coordinatorOf, phaseOf, stepOf } from './phase.ts'
 /** A value that is proposed and decided: any bytes. */
 export type Value = Uint8Array
 
-/** What a processor attaches to its messages: its initial value and its PROPER set. */
+/** The data that a processor attaches to its messages: its initial value and its PROPER set. */
 export const Standing = shared('Standing', {
   initial: option(bytes),
   /** PROPER, if it is not all of V. */
@@ -292,7 +292,7 @@ export class Dls extends machine({
     }
   }
 
-  // ── Round 4k - 3: each processor tells the coordinator what is acceptable and proper. ──
+  // ── Round 4k - 3: each processor sends its acceptable, proper values to the coordinator. ──
 
   private sendList(): void {
     const list = this.acceptableList()
@@ -386,9 +386,9 @@ export class Dls extends machine({
   }
 
   isProven({ value, phase, proof }: Lock): boolean {
-    const sayers = new Set(proof.map(({ node }) => node))
+    const signers = new Set(proof.map(({ node }) => node))
     return (
-      sayers.size === proof.length &&
+      signers.size === proof.length &&
       proof.length >= this.listsNeeded &&
       proof.every((list) => list.phase === phase && supports(list, value) && this.hasSigned(list))
     )
@@ -531,12 +531,12 @@ export class Dls extends machine({
     const signature = host.sign(announcementText({ value }))
     const announcement = Announcement({ node: host.self, value, signature })
     this.broadcast({ kind: 'decide', announcements: [announcement] })
-    this.note(announcement)
+    this.recordAnnouncement(announcement)
   }
 
   private onDecide(announcements: readonly Announcement[]): void {
     if (this.halted || !announcements.every((each) => this.hasAnnounced(each))) return
-    if (announcements.length === 1) this.note(announcements[0] as Announcement)
+    if (announcements.length === 1) this.recordAnnouncement(announcements[0] as Announcement)
     else if (this.isProof(announcements)) this.halt(announcements)
   }
 
@@ -545,7 +545,7 @@ export class Dls extends machine({
     return this.host.verify(node, announcementText(announcement), signature)
   }
 
-  private note(announcement: Announcement): void {
+  private recordAnnouncement(announcement: Announcement): void {
     this.announcements.set(announcement.node, announcement)
     const alike = [...this.announcements.values()]
       .filter(({ value }) => equalBytes(value, announcement.value))
@@ -556,10 +556,10 @@ export class Dls extends machine({
   /** t + 1 matching announcements, of which at least one is from a correct processor. */
   isProof(announcements: readonly Announcement[]): boolean {
     const [first] = announcements
-    const sayers = new Set(announcements.map(({ node }) => node))
+    const signers = new Set(announcements.map(({ node }) => node))
     return (
       first !== undefined &&
-      sayers.size > this.faulty &&
+      signers.size > this.faulty &&
       announcements.every(({ value }) => equalBytes(value, first.value))
     )
   }
@@ -571,7 +571,7 @@ export class Dls extends machine({
     this.broadcast({ kind: 'decide', announcements: this.proof })
   }
 
-  /** Nothing is left to do but to tell others the decision. */
+  /** Whether the processor has halted, and only sends its decision to others. */
   get halted(): boolean {
     return this.proof.length > 0
   }

@@ -11,7 +11,7 @@ interface Forged {
   readonly listSigner?: number
 }
 
-/** A lock as the coordinator of the phase would make it, but for what a test does otherwise. */
+/** Builds a lock as the coordinator of the phase would, except for the test's overrides. */
 function lockOn(rounds: ScriptedRounds, text: string, phase: number, forged: Forged = {}): Lock {
   const value = valueNamed(text)
   const proof = (forged.sayers ?? [0, 1, 2]).map((node) => {
@@ -50,12 +50,12 @@ describe('a lock', () => {
     ['they listed it in another phase', { listedPhase: 1 }],
     ['they did not sign their lists', { listSigner: 3 }],
     ['another than the coordinator signed it', { signer: 0 }],
-  ])('is not where %s', (_, forged) => {
+  ])('is invalid if %s', (_, forged) => {
     const rounds = holding()
     expect(rounds.processor(3).isValidLock(lockOn(rounds, 'a', 2, forged))).toBe(false)
   })
 
-  test('makes all other values unacceptable; two locks make all so', () => {
+  test('makes all other values unacceptable, and two locks make every value unacceptable', () => {
     const rounds = holding(['a', 1])
     const three = rounds.processor(3)
     expect(three.isAcceptable(valueNamed('a'))).toBe(true)
@@ -66,7 +66,7 @@ describe('a lock', () => {
     expect(three.acceptableList().values).toEqual([])
   })
 
-  test('takes the place of an earlier one on the same value', () => {
+  test('replaces an earlier lock on the same value', () => {
     expect(heldBy(holding(['a', 1], ['b', 2], ['a', 3]))).toEqual([
       ['b', 2],
       ['a', 3],
@@ -77,13 +77,16 @@ describe('a lock', () => {
     ['of an earlier phase', 1, ['a']],
     ['of the same phase', 2, []],
     ['of a later phase', 3, []],
-  ])('is released for one on another value %s or not: phase %i', (_, phase, left) => {
-    const rounds = holding(['a', 2])
-    rounds.processor(3).releaseFor(lockOn(rounds, 'b', phase))
-    expect(heldBy(rounds).map(([text]) => text)).toEqual(left)
-  })
+  ])(
+    'is released by a lock on another value %s only if that is at least as recent (phase %i)',
+    (_, phase, left) => {
+      const rounds = holding(['a', 2])
+      rounds.processor(3).releaseFor(lockOn(rounds, 'b', phase))
+      expect(heldBy(rounds).map(([text]) => text)).toEqual(left)
+    },
+  )
 
-  test('is released for no lock on the same value, and for none that is not valid', () => {
+  test('is not released by a lock on the same value, or by an invalid lock', () => {
     const rounds = holding(['a', 2])
     rounds.processor(3).releaseFor(lockOn(rounds, 'a', 3))
     rounds.processor(3).releaseFor(lockOn(rounds, 'b', 3, { sayers: [0, 1] }))

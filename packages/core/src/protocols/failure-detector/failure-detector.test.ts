@@ -32,7 +32,7 @@ describe('the eventually perfect detector', () => {
     expect(run.report(0).verdict).toBe('held')
   })
 
-  test('takes a mistake back, and gives more time, until there are no more mistakes', () => {
+  test('withdraws a wrong suspicion and increases the timeout, until it is accurate', () => {
     const parameters = { timeoutTicks: 1 }
     const run = ran({ protocol: 'failure-detector', nodes: 2, parameters })
     const [first, second] = [...nodesOf(run).values()]
@@ -44,7 +44,7 @@ describe('the eventually perfect detector', () => {
     expect(run.report(0).verdict).toBe('held')
   })
 
-  test('trusts each other again when a partition heals', () => {
+  test('restores trust when a partition heals', () => {
     const faults = ['partition:0,1|2,3,4@3s+3s']
     const scenario = { protocol: 'failure-detector', faults } as const
     const during = new Experiment(planOf(scenario))
@@ -55,7 +55,7 @@ describe('the eventually perfect detector', () => {
     expect(run.report(0).verdict).toBe('held')
   })
 
-  test('is right in the end whatever an adversary did before the network was stable', () => {
+  test('is eventually accurate, whatever an adversary did before GST', () => {
     for (const seed of [1, 2, 3, 4, 5]) {
       const scenario = { protocol: 'failure-detector', network: 'wan', seed } as const
       expect(reportOf({ ...scenario, synchrony: 'partial:8s', for: '25s' }).verdict).toBe('held')
@@ -75,28 +75,28 @@ describe('the verdict is inconclusive if the run cannot show a property', () => 
     return [report.verdict, report.because]
   }
 
-  test('where somebody crashed a moment before the end', () => {
+  test('if a process crashed just before the end', () => {
     expect(because({ faults: ['crash:1@19950ms'] })).toEqual([
       'inconclusive',
       'strong completeness: the run ended too soon after node 1 crashed: node 0 does not suspect it yet',
     ])
   })
 
-  test('where the network was settled a moment before the end', () => {
+  test('if the network stabilised just before the end', () => {
     expect(because({ faults: ['isolate:2@18s+1995ms'] })).toEqual([
       'inconclusive',
       expect.stringMatching(/^eventual strong accuracy: the run ended too soon: node \d may still/),
     ])
   })
 
-  test('where the network still has a fault at the end', () => {
+  test('if the network still has a fault at the end', () => {
     expect(because({ faults: ['isolate:2@5s'] })).toEqual([
       'inconclusive',
       'eventual strong accuracy: the network still has a fault at the end',
     ])
   })
 
-  test('and a paused process is neither crashed nor to be believed', () => {
+  test('but not if a process is only paused', () => {
     expect(because({ faults: ['pause:2@5s'] })).toEqual(['held', undefined])
   })
 })
@@ -115,7 +115,7 @@ describe('the perfect detector', () => {
     }
   })
 
-  test('would be wrong with a time-out that is shorter by what Δ takes', () => {
+  test('is inaccurate if its timeout does not allow for Δ', () => {
     const scenario = { protocol: 'perfect-failure-detector', network: 'wan', nodes: 10 } as const
     const plan = planOf(scenario)
     expect(plan.parameters.timeoutTicks).toBe(certainTimeoutTicks(5, 658_000, 20_000))
@@ -123,14 +123,14 @@ describe('the perfect detector', () => {
     expect(short.because).toMatch(/^strong accuracy: node \d suspects node \d, which has not/)
   })
 
-  test('cannot be had without the bound: one message later than Δ is enough', () => {
+  test('needs the delay bound: one message later than Δ violates accuracy', () => {
     const faults = ['delay:500ms@3s+100ms']
     const { verdict } = reportOf({ protocol: 'perfect-failure-detector', faults })
     expect(verdict).toBe('violated')
     expect(reportOf({ protocol: 'failure-detector', faults }).verdict).toBe('held')
   })
 
-  test('refuses a time-out that no heartbeat can keep', () => {
+  test('rejects a timeout that no heartbeat can meet', () => {
     const parameters = { heartbeatTicks: 20 }
     expect(() => planOf({ protocol: 'perfect-failure-detector', parameters })).toThrow(
       'timeoutTicks is 8: it must be more than heartbeatTicks, 20 ticks, by more than Δ',

@@ -23,7 +23,7 @@ describe('a certificate', () => {
     expect(isOne(votesOf(cluster, [0, 1]))).toBe(false)
   })
 
-  test('counts nobody twice, in whatever order', () => {
+  test('counts no signer twice, in any order', () => {
     expect(isOne(votesOf(cluster, [0, 1, 1]))).toBe(false)
     expect(isOne(votesOf(cluster, [1, 0, 1]))).toBe(false)
   })
@@ -38,14 +38,14 @@ describe('a certificate', () => {
     expect(node.isCertificate(other)).toBe(false)
   })
 
-  test('holds nobody’s signature under another name, nor that of somebody unknown', () => {
+  test('must not contain a misattributed signature, or one from an unknown node', () => {
     const [first, second, third] = votesOf(cluster, [0, 1, 2])
     const stolen = { node: 3, signature: third?.signature ?? block }
     expect(isOne([first, second, stolen] as Signatures)).toBe(false)
     expect(isOne([first, second, { node: 4, signature: block }] as Signatures)).toBe(false)
   })
 
-  test('is not made of signatures of another kind', () => {
+  test('must not contain signatures of another message type', () => {
     const signatures = [0, 1, 2].map((signer) => ({
       node: signer,
       signature: cluster.node(signer).signed({ kind: 'newView', view: 5 }),
@@ -55,7 +55,7 @@ describe('a certificate', () => {
     expect(node.isTimeoutCertificate(TimeoutCertificate({ view: 6, signatures }))).toBe(false)
   })
 
-  test('needs no votes in view 0, where there is one block alone', () => {
+  test('needs no votes in view 0, which has only one block', () => {
     expect(isOne([], 0)).toBe(false)
     expect(node.isCertificate(node.genericQC)).toBe(true)
   })

@@ -5,8 +5,8 @@ import { hotStuffAttacks } from './checks/hotstuff.attacks.ts'
 import type { HotStuff } from './hotstuff.ts'
 import { ScriptedCluster } from './testing/scripted-cluster.ts'
 
-// No committed entry is lost when all nodes die at once: first after every message of a short run, then
-// by power cuts one after the other, in a simulation with disks and Byzantine nodes.
+// No committed entry is lost when all nodes crash at once. The first tests crash them after every message of a
+// short run. The others use repeated power cuts in a simulation with disks and Byzantine nodes.
 
 /** Delivers messages and syncs disks in random order, for this many steps. */
 function run(cluster: ScriptedCluster, steps: number, random: Random): void {
@@ -28,7 +28,7 @@ function finish(cluster: ScriptedCluster): void {
   throw new Error('the cluster does not come to rest')
 }
 
-/** Returns what each node had committed when the power went, and what each has in the end. */
+/** Returns each node's committed entries at the power cut and at the end. */
 function cutAfter(steps: number, random: Random): { before: string[]; after: string[] } {
   const cluster = new ScriptedCluster({ autoSync: false, parameters: { checkpointBlocks: 4 } })
   for (const [index, line] of [...'abcdef'].entries()) {
@@ -48,12 +48,12 @@ function cutAfter(steps: number, random: Random): { before: string[]; after: str
   return { before, after: cluster.nodes.map((id) => cluster.journal(id)) }
 }
 
-describe('when the power goes', () => {
+describe('after a power cut', () => {
   test('after any number of messages, with disks in any state, all that was committed is recovered', () => {
     const random = new Random(1)
     let lines = 0
     for (let steps = 0; steps < 240; steps += 1) {
-      for (let draw = 0; draw < 4; draw += 1) {
+      for (let rng = 0; rng < 4; rng += 1) {
         const { before, after } = cutAfter(steps, random)
         const [journal = ''] = after
         expect(after).toEqual(Array(4).fill(journal))
@@ -64,12 +64,12 @@ describe('when the power goes', () => {
         }
       }
     }
-    // The cuts did come while lines were committed.
+    // Check that the power cuts happened while entries were being committed.
     expect(lines).toBeGreaterThan(1_000)
   })
 })
 
-/** All nodes lose their power again and again, at times and for times that the seed draws. */
+/** All nodes lose power repeatedly. The seed determines when and for how long. */
 function powerCuts(seed: number): { readonly faults: string[]; readonly lastMs: number } {
   const random = new Random(seed)
   const faults: string[] = []
@@ -87,7 +87,7 @@ function powerCuts(seed: number): { readonly faults: string[]; readonly lastMs: 
 function runWithCuts(settings: Scenario, seed: number) {
   const { faults, lastMs } = powerCuts(seed)
   const plan = planOf({ seed, faults, for: '4s', thinkTime: '1ms', ...settings })
-  // A planted bug that writes nothing down would be seen by this alone.
+  // This check alone would detect a planted bug that persists nothing.
   const experiment = new Experiment(plan, { verifyFold: plan.mutant === undefined })
   const { world } = experiment
   let highest = 0
@@ -106,7 +106,7 @@ function runWithCuts(settings: Scenario, seed: number) {
   return { report: experiment.report(0), byTheLastCut, inTheEnd }
 }
 
-describe('when the power of all nodes goes twenty times', () => {
+describe('after twenty power cuts of all nodes', () => {
   const parameters = { checkpointBlocks: 10, maxRequestsPerBlock: 2 }
   const seeds = process.env.QUORATE_LONG_TESTS ? 5 : 1
 
@@ -122,7 +122,7 @@ describe('when the power of all nodes goes twenty times', () => {
   })
 
   test.each(hotStuffAttacks.map(({ name }) => name))(
-    'nothing is lost where one of them %s',
+    'nothing is lost if one of them %s',
     (name) => {
       for (let seed = 1; seed <= seeds; seed += 1) {
         const scenario: Scenario = { protocol: 'hotstuff', byzantine: [`0=${name}`], parameters }
@@ -134,7 +134,7 @@ describe('when the power of all nodes goes twenty times', () => {
     },
   )
 
-  test.each(['vote-not-persisted', 'lock-not-persisted'])('%s is seen', (mutant) => {
+  test.each(['vote-not-persisted', 'lock-not-persisted'])('%s is detected', (mutant) => {
     const seen = [1, 2, 3, 4, 5].map((seed) => {
       const protocol = `hotstuff+${mutant}`
       return runWithCuts({ protocol, parameters }, seed).report.because?.split(':')[0]

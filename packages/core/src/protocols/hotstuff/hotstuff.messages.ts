@@ -66,7 +66,7 @@ export const Block = shared('Block', {
 })
 export type Block = Infer<typeof Block>
 
-/** What a checkpoint's `content` encodes. `index`: how many entries led to it. */
+/** The decoded `content` of a checkpoint. `index` is the number of entries that it covers. */
 export const CheckpointContent = struct({ index: natural, sessions: Sessions, machine: bytes })
 
 /** The state after a block, signed by n − f nodes. It replaces the branch up to that block. */

@@ -5,13 +5,13 @@ import { Block, Certificate, type HotStuffMessage, type Message } from './hotstu
 import type { HotStuff } from './hotstuff.ts'
 import { among, ofKind, ScriptedCluster } from './testing/scripted-cluster.ts'
 
-/** A block without requests, in any view, by whoever leads it. */
+/** Builds an empty block for any view, proposed by that view's leader. */
 function leaf(node: HotStuff, view: number, justify: Certificate): Block {
   const content = { view, height: node.heightOf(justify) + 1, justify, requests: [] }
   return Block({ id: node.idOf(content), ...content })
 }
 
-/** A certificate as n − f votes make it. */
+/** Builds a certificate from n − f votes. */
 function certificateOf(cluster: ScriptedCluster, { view, id }: Block): Certificate {
   const voters = cluster.nodes.slice(0, cluster.node(0).quorum)
   const votes = voters.map((node) => ({
@@ -32,7 +32,7 @@ function votesOf(cluster: ScriptedCluster, from: NodeId): number[] {
 const generic = (block: Block): HotStuffMessage => ({ kind: 'generic', block, timeout: undefined })
 
 describe('in the normal case', () => {
-  test('a request is executed by everybody once three blocks in a row are certified', () => {
+  test('a request is executed by every node once three consecutive blocks are certified', () => {
     const cluster = new ScriptedCluster()
     cluster.write('a', { client: 1, sequence: 1 })
     cluster.deliverAll(({ message }) => message.kind !== 'generic' || message.block.view <= 3)
@@ -43,16 +43,16 @@ describe('in the normal case', () => {
     expect(cluster.replies.map(({ node }) => node)).toEqual([0, 1, 2, 3])
   })
 
-  test('four blocks are sent for one request, and then nobody sends or waits any more', () => {
+  test('one request takes four blocks, and then all nodes are idle', () => {
     const cluster = new ScriptedCluster()
     cluster.write('a', { client: 1, sequence: 1 })
-    // Each block goes to three others, and as many vote for it by message.
+    // Each block is sent to three other nodes, and three votes are sent for it.
     expect(cluster.deliverAll()).toBe(4 * (3 + 3))
     expect(cluster.hosts.flatMap(({ timers }) => [...timers.keys()])).toEqual([])
     expect(cluster.nodes.map((id) => cluster.node(id).curView)).toEqual([4, 5, 4, 4])
   })
 
-  test('messages grow with the number of nodes, and no faster', () => {
+  test('the message count is linear in the number of nodes', () => {
     const messages = [4, 16, 64].map((nodes) => {
       const cluster = new ScriptedCluster({ nodes })
       cluster.write('a', { client: 1, sequence: 1 })
@@ -61,7 +61,7 @@ describe('in the normal case', () => {
     expect(messages).toEqual([8, 8, 8])
   })
 
-  test('requests that come while blocks are under way ride on those', () => {
+  test('requests that arrive while blocks are in flight join the next blocks', () => {
     const cluster = new ScriptedCluster()
     for (let client = 1; client <= 9; client += 1) {
       cluster.write(`c${client}`, { client, sequence: 1 })
@@ -73,7 +73,7 @@ describe('in the normal case', () => {
     expect(cluster.node(0).executed.height).toBeLessThan(4 * 9)
   })
 
-  test('the committed entries carry the view of their block and count up', () => {
+  test('committed entries carry the view of their block, and have increasing indexes', () => {
     const cluster = new ScriptedCluster()
     cluster.write('a', { client: 1, sequence: 1 })
     cluster.deliverAll()
@@ -115,14 +115,14 @@ describe('a node', () => {
     expect(votesOf(cluster, 3)).toEqual([1])
   })
 
-  test('votes for nobody but the leader of the view', () => {
+  test('votes only for the leader of the view', () => {
     const cluster = new ScriptedCluster()
     const node = cluster.node(3)
     cluster.receive(2, 3, generic(leaf(node, 1, node.genericQC)))
     expect(votesOf(cluster, 3)).toEqual([])
   })
 
-  test('refuses a block that conflicts with its lock, if nothing newer justifies it', () => {
+  test('rejects a block that conflicts with its lock, unless a newer certificate justifies it', () => {
     const cluster = locked()
     const node = cluster.node(3)
     const root = Certificate({ view: 0, block: new Uint8Array(32), votes: [] })
@@ -132,7 +132,7 @@ describe('a node', () => {
     expect(votesOf(cluster, 3)).toEqual([])
   })
 
-  test('votes against its lock where a certificate is newer than that: the liveness rule', () => {
+  test('votes against its lock if the certificate is newer: the liveness rule', () => {
     const cluster = locked()
     const node = cluster.node(3)
     const root = Certificate({ view: 0, block: new Uint8Array(32), votes: [] })
@@ -144,7 +144,7 @@ describe('a node', () => {
     expect(votesOf(cluster, 3)).toEqual([5])
   })
 
-  test('does not commit where a view without a block lies between', () => {
+  test('does not commit across a view without a block', () => {
     const cluster = new ScriptedCluster()
     const node = cluster.node(0)
     let justify = node.genericQC
@@ -158,11 +158,11 @@ describe('a node', () => {
     const sixth = leaf(node, 6, justify)
     node.accept(sixth)
     node.onCertificate(certificateOf(cluster, sixth))
-    // Views 4, 5 and 6 decide, and with them all that is below.
+    // Views 4, 5 and 6 form a three-chain, which also commits all ancestors.
     expect(node.executed).toMatchObject({ view: 4, height: 3 })
   })
 
-  test('stops itself rather than commit what conflicts with what it has committed', () => {
+  test('halts rather than commit a block that conflicts with a committed one', () => {
     const cluster = locked()
     cluster.deliverAll()
     const node = cluster.node(0)
@@ -179,7 +179,7 @@ describe('a node', () => {
   })
 })
 
-describe('what is on disk', () => {
+describe('durable state', () => {
   test('keeps a restarted node from voting twice in a view', () => {
     const cluster = new ScriptedCluster({ autoSync: false })
     const block = leaf(cluster.node(3), 1, cluster.node(3).genericQC)
@@ -195,7 +195,7 @@ describe('what is on disk', () => {
     expect(votesOf(cluster, 3)).toEqual([1])
   })
 
-  test('keeps it from voting for another block, though that one was certified and took the place of its own', () => {
+  test('keeps it from voting for another block, even a certified one that replaced its own', () => {
     const cluster = new ScriptedCluster()
     const node = cluster.node(3)
     const block = leaf(node, 1, node.genericQC)
@@ -212,12 +212,12 @@ describe('what is on disk', () => {
     cluster.drop()
     cluster.write('a', { client: 1, sequence: 1 }, [3])
     cluster.timeout(3)
-    const said = cluster.inFlight.find(ofKind('newView'))?.message as Message<'newView'>
-    expect(said.view).toBe(1)
-    expect(said.vote?.block).toEqual(block.id)
+    const newViewMessage = cluster.inFlight.find(ofKind('newView'))?.message as Message<'newView'>
+    expect(newViewMessage.view).toBe(1)
+    expect(newViewMessage.vote?.block).toEqual(block.id)
   })
 
-  test('is all that a cluster needs whose nodes die at once', () => {
+  test('is enough to recover from a simultaneous crash of all nodes', () => {
     const cluster = new ScriptedCluster()
     cluster.write('a', { client: 1, sequence: 1 })
     cluster.deliverAll(({ message }) => message.kind !== 'generic' || message.block.view <= 3)
@@ -234,14 +234,14 @@ describe('what is on disk', () => {
     expect(cluster.nodes.map((id) => cluster.journal(id))).toEqual(['a b', 'a b', 'a b', 'a b'])
   })
 
-  test('counts before a leader counts its own vote', () => {
+  test('is written before a leader counts its own vote', () => {
     const cluster = new ScriptedCluster({ autoSync: false })
     cluster.write('a', { client: 1, sequence: 1 })
     for (const id of [0, 1, 3]) cluster.sync(id)
     cluster.deliverAll(ofKind('generic'))
     for (const id of [0, 1]) cluster.sync(id)
     cluster.deliverAll(among([0, 1, 2]))
-    // Two votes are here, and its own, which is not written yet.
+    // The leader has two votes from others, and its own, which is not on disk yet.
     expect(cluster.node(2).genericQC.view).toBe(0)
     cluster.sync(2)
     expect(cluster.node(2).genericQC.view).toBe(1)

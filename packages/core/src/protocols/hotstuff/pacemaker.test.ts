@@ -8,7 +8,7 @@ function timeoutAll(cluster: ScriptedCluster, nodes: readonly number[]): void {
 }
 
 describe('nodes', () => {
-  test('wait for nothing while no request waits', () => {
+  test('set no timer while no request is pending', () => {
     const cluster = new ScriptedCluster()
     expect(cluster.hosts.map(({ timers }) => timers.size)).toEqual([0, 0, 0, 0])
     cluster.write('a', first, [3])
@@ -27,7 +27,7 @@ describe('nodes', () => {
     expect([0, 2, 3].map((id) => cluster.node(id).curView)).toEqual([2, 2, 2])
     expect(cluster.node(0).timeoutCertificate?.view).toBe(1)
     cluster.deliverAll()
-    // The leader of view 2 proposes, and 3 and 0 after it; the votes of view 4 go to one that is down.
+    // Node 2 proposes in view 2, then nodes 3 and 0. The votes of view 4 go to a node that is down.
     timeoutAll(cluster, [0, 2, 3])
     cluster.deliverAll()
     expect([0, 2, 3].map((id) => cluster.journal(id))).toEqual(['a', 'a', 'a'])
@@ -71,7 +71,7 @@ describe('nodes', () => {
   test('reveal their votes when they time out, so that a leader cannot withhold a certificate', () => {
     const cluster = new ScriptedCluster()
     cluster.write('a', first)
-    // All votes of view 1 are with node 2, which says nothing.
+    // All votes of view 1 went to node 2, which is silent.
     cluster.deliverAll(({ message }) => message.kind !== 'generic' || message.block.view === 1)
     cluster.drop()
     cluster.crash(2)
@@ -80,7 +80,7 @@ describe('nodes', () => {
     expect([0, 1, 3].map((id) => cluster.node(id).genericQC.view)).toEqual([1, 1, 1])
   })
 
-  test('commit though every fourth leader is silent, since three in a row are not', () => {
+  test('commit even if every fourth leader is silent, because three consecutive ones are not', () => {
     const cluster = new ScriptedCluster()
     cluster.crash(0)
     for (let client = 1; client <= 5; client += 1) {

@@ -10,7 +10,7 @@ describe('a quorum', () => {
     expect([1, 3, 4, 6, 7].map(maximumFaulty)).toEqual([0, 0, 1, 1, 2])
   })
 
-  test('can be had without the faulty nodes, and shares a correct one with every other', () => {
+  test('can be formed without the faulty nodes, and shares a correct node with every other quorum', () => {
     fc.assert(
       fc.property(sizes, (nodes) => {
         const faulty = maximumFaulty(nodes)

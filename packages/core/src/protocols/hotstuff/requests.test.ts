@@ -3,7 +3,7 @@ import { decode, encode, text } from '../../model/index.ts'
 import { ScriptedCluster } from './testing/scripted-cluster.ts'
 
 describe('a request', () => {
-  test('that is repeated is answered from the session, and not run again', () => {
+  test('is answered from the session if repeated, and not executed again', () => {
     const cluster = new ScriptedCluster()
     cluster.write('a', { client: 1, sequence: 1 })
     cluster.deliverAll()
@@ -15,7 +15,7 @@ describe('a request', () => {
     expect(cluster.journal(2)).toBe('a')
   })
 
-  test('that its client did not sign is refused', () => {
+  test('is rejected if its client did not sign it', () => {
     const cluster = new ScriptedCluster()
     const body = encode(text, 'a')
     cluster.ask(2, { client: 1, sequence: 1 }, body, new Uint8Array(12))
@@ -26,7 +26,7 @@ describe('a request', () => {
     expect(cluster.node(2).isBusy).toBe(false)
   })
 
-  test('of an expired session is refused by every node', () => {
+  test('of an expired session is rejected by every node', () => {
     const cluster = new ScriptedCluster()
     cluster.write('a', { client: 1, sequence: 2 })
     cluster.deliverAll()
@@ -37,14 +37,14 @@ describe('a request', () => {
     expect(cluster.node(0).isBusy).toBe(false)
   })
 
-  test('waits its turn where blocks are small', () => {
+  test('is queued if the block is full', () => {
     const cluster = new ScriptedCluster({ parameters: { maxRequestsPerBlock: 1 } })
     for (const client of [7, 3, 5]) cluster.write(`c${client}`, { client, sequence: 1 })
     cluster.deliverAll()
     expect(cluster.nodes.map((id) => cluster.journal(id))).toEqual(Array(4).fill('c7 c3 c5'))
   })
 
-  test('is ignored by a node that knows of too many', () => {
+  test('is ignored by a node with too many pending requests', () => {
     const cluster = new ScriptedCluster({ parameters: { maxPendingRequests: 2 } })
     for (const client of [1, 2, 3]) cluster.write(`c${client}`, { client, sequence: 1 }, [3])
     expect(cluster.node(3).pending.size).toBe(2)

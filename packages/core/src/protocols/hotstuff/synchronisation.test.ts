@@ -2,7 +2,7 @@ import { describe, expect, test } from 'vitest'
 import { Checkpoint, type Message, type Signatures } from './hotstuff.messages.ts'
 import { among, type InFlight, ofKind, ScriptedCluster } from './testing/scripted-cluster.ts'
 
-/** Nodes 0 to 2 commit these lines while node 3 hears nothing. */
+/** Nodes 0 to 2 commit these lines while node 3 receives nothing. */
 function without3(cluster: ScriptedCluster, lines: number, firstClient = 1): void {
   for (let i = 0; i < lines; i += 1) {
     const client = firstClient + i
@@ -19,7 +19,7 @@ function without3(cluster: ScriptedCluster, lines: number, firstClient = 1): voi
 
 describe('a node that missed blocks', () => {
   test.each([1, 2, 64])(
-    'fetches them, %d at a time, when it hears of a certificate',
+    'fetches them, %d at a time, when it receives a certificate',
     (maxBlocksPerReply) => {
       const cluster = new ScriptedCluster({ parameters: { maxBlocksPerReply } })
       without3(cluster, 4)
@@ -37,7 +37,7 @@ describe('a node that missed blocks', () => {
     },
   )
 
-  test('asks another node when the first one does not answer', () => {
+  test('asks another node when the first one does not reply', () => {
     const cluster = new ScriptedCluster()
     without3(cluster, 1)
     const { genericQC: justify } = cluster.node(0)
@@ -51,7 +51,7 @@ describe('a node that missed blocks', () => {
     expect(new Set(asked)).toEqual(new Set([0, 1, 2]))
   })
 
-  test('takes no block whose hash is not the one that was certified', () => {
+  test('rejects a block whose hash is not the certified one', () => {
     const cluster = new ScriptedCluster()
     without3(cluster, 1)
     cluster.receive(0, 3, { kind: 'sync', justify: cluster.node(0).genericQC, timeout: undefined })
@@ -68,8 +68,8 @@ describe('a node that missed blocks', () => {
   })
 })
 
-describe('a leader whose votes come before the blocks that they are for', () => {
-  /** Node 3 has the votes for the block of view 2, which it leads after; the blocks are in flight. */
+describe('a leader that receives votes before their blocks', () => {
+  /** Node 3, the next leader, has the votes for the block of view 2. The blocks are still in flight. */
   function ahead(): { cluster: ScriptedCluster; late: InFlight[] } {
     const cluster = new ScriptedCluster()
     cluster.write('a', { client: 1, sequence: 1 })
@@ -83,7 +83,7 @@ describe('a leader whose votes come before the blocks that they are for', () => 
     ['forwards', 0, 1],
     ['backwards', 1, 0],
   ] as const)(
-    'takes them when they come at last, %s, and need not be answered',
+    'accepts the blocks when they arrive, %s, without needing a reply',
     (_, first, second) => {
       const { cluster, late } = ahead()
       cluster.drop()
@@ -99,10 +99,10 @@ describe('a leader whose votes come before the blocks that they are for', () => 
     },
   )
 
-  test('loses no certificate that it makes while it fetches what an older one is for', () => {
+  test('keeps a new certificate while it fetches the block of an older one', () => {
     const cluster = new ScriptedCluster()
     cluster.write('a', { client: 1, sequence: 1 })
-    // Node 3 hears of view 1 by a certificate alone, and is not answered.
+    // Node 3 learns of view 1 only from a certificate, and gets no reply to its request.
     const isFor3 = ({ to }: InFlight) => to === 3
     cluster.deliverAll(
       ({ to, message }) => to !== 3 && (message.kind !== 'generic' || message.block.view < 3),
@@ -111,7 +111,7 @@ describe('a leader whose votes come before the blocks that they are for', () => 
     expect(genericQC.view).toBe(1)
     cluster.receive(2, 3, { kind: 'sync', justify: genericQC, timeout: undefined })
     expect(cluster.node(3).wanted?.view).toBe(1)
-    // The votes for view 2 make a certificate, which nobody else has.
+    // The votes for view 2 form a certificate that no other node has.
     while (cluster.deliver((inFlight) => isFor3(inFlight) && inFlight.message.kind === 'vote'));
     expect(cluster.node(3).curView).toBe(3)
     cluster.drop(isFor3)
@@ -126,7 +126,7 @@ describe('a leader whose votes come before the blocks that they are for', () => 
 describe('checkpoints', () => {
   const parameters = { checkpointBlocks: 4 }
 
-  test('are told again to a node that got there after the others, and heard of it too early', () => {
+  test('are sent again to a lagging node that received them too early', () => {
     const cluster = new ScriptedCluster({ parameters })
     const lastVote = ({ from, message }: InFlight) =>
       from === 0 && message.kind === 'checkpointVote'
@@ -136,7 +136,7 @@ describe('checkpoints', () => {
         (inFlight) => !lastVote(inFlight) && !(inFlight.to === 0 && ofKind('stable')(inFlight)),
       )
     }
-    // What came to node 0 before it could use it is gone.
+    // Node 0 has dropped the messages that arrived before it could use them.
     cluster.drop(ofKind('stable'))
     const { height } = cluster.node(1).checkpoint
     expect(height).toBeGreaterThan(0)
@@ -145,7 +145,7 @@ describe('checkpoints', () => {
     expect(cluster.node(0).checkpoint.height).toBe(height)
   })
 
-  test('keep trees and disks from growing', () => {
+  test('bound the size of the block tree and the disk', () => {
     const cluster = new ScriptedCluster({ parameters })
     const sizes: number[] = []
     for (let sequence = 1; sequence <= 40; sequence += 1) {
@@ -158,7 +158,7 @@ describe('checkpoints', () => {
     expect(cluster.node(2).checkpoint.votes.length).toBeGreaterThanOrEqual(3)
   })
 
-  test('are handed to a node that is so far behind that its blocks are not kept any more', () => {
+  test('are transferred to a node whose missing blocks have been discarded', () => {
     const cluster = new ScriptedCluster({ parameters })
     without3(cluster, 8)
     expect(cluster.node(0).checkpoint.height).toBeGreaterThan(4)
@@ -192,7 +192,7 @@ describe('checkpoints', () => {
     expect(node.executed.height).toBe(height)
   })
 
-  test('are what a restarted node begins with', () => {
+  test('are the starting point of a restarted node', () => {
     const cluster = new ScriptedCluster({ parameters })
     for (let sequence = 1; sequence <= 9; sequence += 1) {
       cluster.write(`${sequence}`, { client: 1, sequence })

@@ -6,7 +6,7 @@ import type { HotStuff } from './hotstuff.ts'
 
 // Block synchronisation, or catch-up (section 4.2 of the paper asks for it, and leaves it out). Only certified
 // blocks are fetched: n − f nodes voted for each, so at least f + 1 correct ones hold it and all its
-// ancestors, and hashes tell whether what they send is right.
+// ancestors, and hashes verify the blocks that they send.
 
 /** The maximum number of blocks waiting for a parent. There is one per view, and a fetch takes a few views. */
 const maxWaiting = 16
@@ -136,9 +136,9 @@ function releaseWaiting(node: HotStuff): void {
   const views = [...waiting.keys()].sort((left, right) => left - right)
   for (const view of views) {
     const block = waiting.get(view) as Block
-    const isHere = node.holds(block.justify)
+    const holdsJustified = node.holds(block.justify)
     // The others wait for a branch that was certified since, or belong to an abandoned one.
-    if (isHere || block.justify.view <= node.genericQC.view) waiting.delete(view)
-    if (isHere) node.parentArrived(block)
+    if (holdsJustified || block.justify.view <= node.genericQC.view) waiting.delete(view)
+    if (holdsJustified) node.parentArrived(block)
   }
 }

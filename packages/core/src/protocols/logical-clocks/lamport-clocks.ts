@@ -2,7 +2,7 @@
  * Logical clocks, as in Leslie Lamport, "Time, Clocks, and the Ordering of Events in a Distributed
  * System" (Communications of the ACM 21(7), 1978).
  *
- * Model: concurrent processes without a common clock take steps at times of their own and send messages,
+ * Model: concurrent processes without a common clock take steps independently and send messages,
  * which may be lost, duplicated, delayed and reordered. Processes crash and recover from their disks; there
  * are no Byzantine faults. Any number may crash. Nothing depends on time.
  *
@@ -13,9 +13,9 @@
  *
  * by two rules: IR1, a clock ticks between any two events of its process; IR2, a message carries the
  * timestamp of its send event, and its receipt is stamped later than that. The converse does not hold: two
- * timestamps do not tell whether their events are ordered or concurrent. Vector clocks do.
+ * timestamps do not show whether their events are ordered or concurrent. Vector clocks do.
  *
- * The paper has no crashes. Here an event has happened once it is on disk, with its stamp, and no
+ * The paper has no crashes. Here an event has happened once it is on disk, with its timestamp, and no
  * message leaves before. So a crash undoes only what nobody has heard of, and a clock never goes back
  * behind a timestamp that anybody has seen.
  */
@@ -46,7 +46,7 @@ const LamportMessage = union({
 })
 export type LamportMessage = Infer<typeof LamportMessage>
 
-/** The events of a process, each with its stamp. An event that is not on disk has not happened. */
+/** The events of a process, each with its timestamp. An event that is not on disk has not happened. */
 const LamportRecord = union({
   internal: { stamp: natural },
   send: { to: nodeId, stamp: natural },
@@ -57,7 +57,7 @@ type LamportRecord = Infer<typeof LamportRecord>
 
 const schema = {
   state: {
-    /** C_i: the stamp of the latest event. */
+    /** C_i: the timestamp of the latest event. */
     clock: durable(natural),
     /** How many events the process has had. */
     events: durable(natural),

@@ -11,7 +11,7 @@ import { LamportClocks } from './lamport-clocks.ts'
 import { vectorClocks } from './vector-clocks.protocol.ts'
 import { VectorClocks, vectorLess } from './vector-clocks.ts'
 
-/** A run with other properties than the protocol's own. */
+/** Runs the protocol with other properties than its own. */
 function properties(scenario: Scenario, checkers: (context: CheckerContext) => Checker<never>[]) {
   const plan = planOf(scenario)
   const protocol = { ...plan.protocol, checkers } as unknown as Protocol
@@ -21,7 +21,7 @@ function properties(scenario: Scenario, checkers: (context: CheckerContext) => C
 describe('the clock condition', () => {
   const scenario = { protocol: 'lamport-clocks', chaos: true, for: '2s' } as const
 
-  test('does not hold the other way round: concurrent events have ordered stamps', () => {
+  test('has no converse: concurrent events have ordered timestamps', () => {
     const strong = properties(scenario, ({ nodes }) => {
       const history = new ObservedHistory<number>(nodes.length)
       const less = (a: number, b: number) => a < b
@@ -37,7 +37,7 @@ describe('the clock condition', () => {
       ['strong clock condition', false],
     ])
     expect(strong[2]?.witness?.message).toMatch(
-      /^event \d+ of node \d did not happen before event \d+ of node \d, and its stamp \d+ is less than \d+$/,
+      /^event \d+ of node \d did not happen before event \d+ of node \d, and its timestamp \d+ is less than \d+$/,
     )
   })
 
@@ -64,21 +64,22 @@ test.for([
   expect(vectorLess(u, v)).toBe(less)
 })
 
-/** Every order of a few steps of two processes, one of which may crash, and whose disks take their time. */
+/** Explores every interleaving of a few steps of two processes with slow disks, one of which may crash. */
 function everyOrder<N extends AnyNode>(protocol: Protocol<N>, nodeClass: Protocol<N>['node']) {
   return explore({
     protocol,
     nodeClass,
     nodes: 2,
-    // The first draw is a send where it is below the share, the second the peer: 0 and 0.9 are both.
+    // The first random number selects a send if it is below the send rate, and the second selects the peer. 0
+    // and 0.9 cover both cases.
     draws: [0, 0.9],
     bounds: { timeouts: 3, crashes: 1, losses: 1, duplications: 1 },
     disk: 'asynchronous',
   })
 }
 
-describe('in every order of the steps of two processes', () => {
-  test('nobody hears of a stamp that is not on disk', () => {
+describe('in every interleaving of two processes', () => {
+  test('no process receives a timestamp that is not on disk', () => {
     expect(everyOrder(lamportClocks, LamportClocks)).toMatchObject({
       verdict: 'held',
       complete: true,

@@ -3,7 +3,7 @@
  * Ordering" (Australian Computer Science Conference, 1988), and Friedemann Mattern, "Virtual Time and
  * Global States of Distributed Systems" (Workshop on Parallel and Distributed Algorithms, 1989).
  *
- * Model: as for Lamport's clocks. Processes take steps at times of their own and send messages, which may be
+ * Model: as for Lamport's clocks. Processes take steps independently and send messages, which may be
  * lost, duplicated, delayed and reordered; processes crash and recover from their disks; there are no
  * Byzantine faults. Any number may crash. Nothing depends on time.
  *
@@ -15,7 +15,7 @@
  * and two events are concurrent if neither timestamp is less than the other. The price is one number
  * for each process in every message, and it cannot be less (Charron-Bost 1991).
  *
- * The papers have no crashes. Here an event has happened once it is on disk, with its stamp, and no
+ * The papers have no crashes. Here an event has happened once it is on disk, with its timestamp, and no
  * message leaves before. So a crash undoes only what nobody has counted.
  */
 
@@ -48,7 +48,7 @@ export type VectorMessage = Infer<typeof VectorMessage>
 const Relation = oneOf('before', 'after', 'concurrent')
 export type Relation = Infer<typeof Relation>
 
-/** The events of a process, each with its stamp. An event that is not on disk has not happened. */
+/** The events of a process, each with its timestamp. An event that is not on disk has not happened. */
 const VectorRecord = union({
   internal: { stamp: Vector },
   send: { to: nodeId, stamp: Vector },
@@ -62,7 +62,7 @@ export type VectorRecord = Infer<typeof VectorRecord>
 
 const schema = {
   state: {
-    /** The stamp of the latest event; empty before the first. */
+    /** The timestamp of the latest event; empty before the first. */
     clock: durable(Vector),
     /** How many events the process has had. */
     events: durable(natural),
@@ -120,7 +120,7 @@ export class VectorClocks extends machine(schema) {
     return this.ticked(this.merged(sent))
   }
 
-  /** The supremum of the clock and a stamp: in each entry the larger. */
+  /** The supremum of the clock and a timestamp: their element-wise maximum. */
   merged(sent: readonly number[]): number[] {
     return this.now.map((count, process) => Math.max(count, sent[process] as number))
   }

@@ -20,7 +20,7 @@ const actions = {
 } as const
 type Action = keyof typeof actions
 
-/** A run in which everything happens in any order, and timers fire at any time. */
+/** A run in which events happen in any order, and timers fire at any time. */
 class Schedule {
   readonly world: MultiPaxosScript
   private readonly random: Random
@@ -30,17 +30,17 @@ class Schedule {
 
   constructor(seed: number, node: AnyNodeClass<MultiPaxos> = multiPaxos.node) {
     this.random = new Random(seed)
-    const draw = (bound: number) => 1 + this.random.below(bound)
+    const random = (bound: number) => 1 + this.random.below(bound)
     this.world = new MultiPaxosScript({
       node,
       parameters: {
-        snapshotSlots: draw(20),
+        snapshotSlots: random(20),
         trailingSlots: this.random.below(5),
-        maxSlotsPerAccept: draw(3),
-        maxAcceptsInFlight: draw(3),
-        maxSlotsAsked: draw(4),
-        snapshotPieceBytes: 8 + draw(64),
-        maxSnapshotBytesAsked: 8 + draw(200),
+        maxSlotsPerAccept: random(3),
+        maxAcceptsInFlight: random(3),
+        maxSlotsAsked: random(4),
+        snapshotPieceBytes: 8 + random(64),
+        maxSnapshotBytesAsked: 8 + random(200),
       },
     })
     this.weights = (Object.entries(actions) as [Action, number][]).map(([action, weight]) => [
@@ -91,7 +91,7 @@ class Schedule {
     }
   }
 
-  /** A client's next write, or the same again until it is answered. */
+  /** Sends a client's next write, or retries the current one until it gets a reply. */
   private write(node: number): void {
     const client = this.random.below(this.sequences.length)
     const replyTo = this.world.replyTo(client, this.sequences[client] ?? 0)

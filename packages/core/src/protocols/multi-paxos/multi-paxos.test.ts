@@ -16,7 +16,7 @@ describe('under a stable leader', () => {
     expect(world.journal(0)).toBe('a')
   })
 
-  test('the others learn with the next message what is chosen', () => {
+  test('the others learn the chosen values with the next message', () => {
     const world = new MultiPaxosScript()
     world.elect(0)
     world.write(0, 'a', 1, 1)
@@ -42,7 +42,7 @@ describe('under a stable leader', () => {
     expect(world.journal(0)).toBe('1 2 3 4 5')
   })
 
-  test('more than its window is refused', () => {
+  test('writes beyond the window are rejected', () => {
     const world = new MultiPaxosScript({ parameters: { window: 2 } })
     world.elect(0)
     for (let i = 1; i <= 3; i += 1) world.write(0, `${i}`, i, 1)
@@ -81,8 +81,8 @@ describe('under a stable leader', () => {
   })
 })
 
-describe('slots that are missing', () => {
-  test('are accepted in any order; the first gap is asked for, and nothing is executed beyond it', () => {
+describe('missing slots', () => {
+  test('are accepted in any order; the first gap is requested, and nothing is executed beyond it', () => {
     const world = new MultiPaxosScript()
     world.elect(0)
     for (let i = 1; i <= 3; i += 1) world.write(0, `${i}`, i, 1)
@@ -98,7 +98,7 @@ describe('slots that are missing', () => {
     expect(world.journal(1)).toBe('1 2 3')
   })
 
-  test('are noticed at the end of the log by a heartbeat', () => {
+  test('are detected at the end of the log by a heartbeat', () => {
     const world = new MultiPaxosScript()
     world.elect(0)
     world.write(0, 'a', 1, 1)
@@ -108,7 +108,7 @@ describe('slots that are missing', () => {
     expect(world.journal(2)).toBe('a')
   })
 
-  test('that were compacted come as a snapshot, in chunks, with the sessions', () => {
+  test('arrive as a chunked snapshot, with the sessions, if they were compacted', () => {
     const parameters = {
       snapshotSlots: 4,
       trailingSlots: 0,
@@ -160,7 +160,7 @@ describe('slots that are missing', () => {
 })
 
 describe('a new leader', () => {
-  test('takes over what may have been chosen, and fills the gaps with no-ops', () => {
+  test('recovers values that may have been chosen, and fills the gaps with no-ops', () => {
     const world = new MultiPaxosScript()
     world.elect(0)
     for (let i = 1; i <= 3; i += 1) world.write(0, `${i}`, i, 1)
@@ -197,7 +197,7 @@ describe('a new leader', () => {
     expect(world.journal(0)).toBe('new')
   })
 
-  test('proposes in its own ballot before anything counts, though a majority holds it', () => {
+  test('proposes a value again in its own ballot, even if a majority holds it', () => {
     const world = new MultiPaxosScript()
     world.elect(0)
     world.write(0, 'a', 1, 1)
@@ -213,7 +213,7 @@ describe('a new leader', () => {
     expect(world.journal(1)).toBe('a')
   })
 
-  test('answers reads only when it has executed what it took over', () => {
+  test('serves reads only after it has executed the recovered slots', () => {
     const world = new MultiPaxosScript()
     world.elect(0)
     world.write(0, 'a', 1, 1)
@@ -251,7 +251,7 @@ describe('a new leader', () => {
   })
 })
 
-describe('leaders that meet', () => {
+describe('competing leaders', () => {
   test('leader stickiness: while a leader is alive, no acceptor promises to another', () => {
     const world = new MultiPaxosScript()
     world.elect(0)
@@ -260,7 +260,7 @@ describe('leaders that meet', () => {
     world.timeout(2, 'leader')
     world.deliver()
     expect(world.node(1).promised).not.toBe(world.node(2).ballot)
-    // What node 2 has promised to itself keeps it from accepting: so the leader goes above it.
+    // Node 2's promise to itself keeps it from accepting, so the leader moves to a higher ballot.
     world.write(0, 'a', 1, 1)
     world.deliver()
     expect(world.node(0).role).toBe('leader')
@@ -271,7 +271,7 @@ describe('leaders that meet', () => {
     expect(world.replyTo(1, 1)).toBe('1')
   })
 
-  test('a leader that was replaced steps down when it hears of it, and answers no reads meanwhile', () => {
+  test('a deposed leader steps down when it finds out, and serves no reads meanwhile', () => {
     const world = new MultiPaxosScript()
     world.elect(0)
     world.elect(1, [1, 2])
@@ -298,7 +298,7 @@ describe('leaders that meet', () => {
 })
 
 describe('when all nodes have crashed', () => {
-  test('each runs again what it knew to be chosen, and the next leader recovers the rest', () => {
+  test('each re-executes the values that it knew to be chosen, and the next leader recovers the rest', () => {
     const world = new MultiPaxosScript({ parameters: { snapshotSlots: 3, trailingSlots: 0 } })
     world.elect(0)
     for (let i = 1; i <= 5; i += 1) {
@@ -316,7 +316,7 @@ describe('when all nodes have crashed', () => {
     expect(world.journal(1)).toBe('1 2 3 4 5 6')
   })
 
-  test('a node alone chooses by itself', () => {
+  test('a single node chooses values by itself', () => {
     const world = new MultiPaxosScript({ nodes: 1, parameters: { maxAcceptsInFlight: 1 } })
     world.timeout(0, 'leader')
     for (let i = 1; i <= 3; i += 1) world.write(0, `${i}`, i, 1)

@@ -7,7 +7,7 @@ const endMicros = 25_000_000
 /** Three times the maximum leader timeout, with the default parameters. */
 const maxPauseMicros = 6_000_000
 
-/** Nothing passes between these any more, from the fifth second on. */
+/** The links between these nodes are cut from the fifth second on. */
 const apart = (...pairs: readonly [number, string][]) =>
   pairs.map(([node, others]) => `cut:${node}>${others}@5s`)
 
@@ -48,16 +48,16 @@ function worstPauseMicros(protocol: string, seed: number, faults: readonly strin
   const count = world.onOutput
   let last = cutAtMicros
   let longest = 0
-  const note = () => {
+  const recordGap = () => {
     longest = Math.max(longest, world.nowMicros - last)
     last = Math.max(last, world.nowMicros)
   }
   world.onOutput = (node, output) => {
     count?.(node, output)
-    if (output.kind === 'committed') note()
+    if (output.kind === 'committed') recordGap()
   }
   experiment.complete()
-  note()
+  recordGap()
   expect(world.nowMicros).toBe(endMicros)
   expect(world.violation).toBeUndefined()
   return longest

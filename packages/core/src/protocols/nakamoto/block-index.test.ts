@@ -23,7 +23,7 @@ function ancestorByParents(entry: BlockEntry, height: number): BlockEntry {
   return at
 }
 
-test('an ancestor found by skips is the one found by parents', () => {
+test('skip pointers and parent pointers find the same ancestor', () => {
   const tip = extend(genesis, 300, 1)
   fc.assert(
     fc.property(fc.nat(300), fc.nat(300), (a, b) => {
@@ -38,7 +38,7 @@ test('an ancestor is found in few steps', () => {
   const tip = extend(genesis, 5_000, 1)
   let steps = 0
   let at = tip
-  // Every hop of `ancestor` leads to a skip or to a parent: the same walk, counted.
+  // Repeats the walk of `ancestor` along skip and parent pointers, and counts the hops.
   while (at.height > 7) {
     const skip = at.skip as BlockEntry
     at = skip.height >= 7 ? skip : (at.parent as BlockEntry)
@@ -48,7 +48,7 @@ test('an ancestor is found in few steps', () => {
   expect(steps).toBeLessThan(60)
 })
 
-test('two branches part where they were forked', () => {
+test('two branches diverge at their fork point', () => {
   fc.assert(
     fc.property(fc.nat(60), fc.nat(60), fc.nat(60), (common, left, right) => {
       const fork = extend(genesis, common, 1)

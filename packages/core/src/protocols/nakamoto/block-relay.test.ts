@@ -8,7 +8,7 @@ import type { NakamotoMessage } from './nakamoto.messages.ts'
 import { forgeBranch, forgePayment } from './testing/forged-blocks.ts'
 import { type NetworkOptions, ScriptedNetwork } from './testing/scripted-network.ts'
 
-/** A network in which every node has the same few blocks, and the kinds of all messages since. */
+/** Creates a network in which every node has the same few blocks, and records the kinds of later messages. */
 function started(options: NetworkOptions) {
   const network = new ScriptedNetwork(options)
   network.mineChain(0, 8)
@@ -26,7 +26,7 @@ function started(options: NetworkOptions) {
 }
 
 describe('announcements', () => {
-  test('a block is announced by its header, asked for, and sent in compact form', () => {
+  test('a block is announced by its header, requested, and sent in compact form', () => {
     const { network, kinds, mineNext } = started({ nodes: 2 })
     mineNext(0)
     network.deliverAll()
@@ -68,7 +68,7 @@ describe('announcements', () => {
     expect(network.node(2).tip.id).toBe(branch[1]?.id)
   })
 
-  test('whoever is still catching up announces nothing', () => {
+  test('a node that is still catching up announces nothing', () => {
     const { network, seen } = started({ nodes: 3 })
     network.crash(2)
     network.mineChain(0, 40)
@@ -80,7 +80,7 @@ describe('announcements', () => {
     expect(announced.length).toBeLessThanOrEqual(2)
   })
 
-  test('the miner of a block waits for its disk, and relays do not', () => {
+  test('the miner of a block waits for its disk, and relaying nodes do not', () => {
     const { network, seen, mineNext } = started({
       nodes: 3,
       linked: (a, b) => Math.abs(a - b) === 1,
@@ -97,7 +97,7 @@ describe('announcements', () => {
 })
 
 describe('pushing (BIP152, high bandwidth)', () => {
-  test('a peer that was first is asked to push, and its next block comes unasked', () => {
+  test('the first peer to deliver a block is asked to push, and sends its next block unsolicited', () => {
     const { network, kinds, mineNext } = started({ nodes: 2, parameters: { pushingPeers: 3 } })
     expect(network.node(0).pushTo).toEqual([1])
     mineNext(0)
@@ -105,7 +105,7 @@ describe('pushing (BIP152, high bandwidth)', () => {
     expect(kinds()).toEqual(['compactBlock'])
   })
 
-  test('no more than three peers push: the one least recently of use is dismissed', () => {
+  test('at most three peers push: the least recently useful one is dropped', () => {
     const { network, mineNext } = started({ nodes: 6, parameters: { pushingPeers: 3 } })
     for (const miner of [1, 2, 3, 4]) {
       mineNext(miner)
@@ -140,7 +140,7 @@ describe('compact blocks', () => {
     network.receive({ from, to, message: { kind: 'compactBlock', compact, padding: 0 } })
   }
 
-  test('a block is put together from the mempool', () => {
+  test('a block is reconstructed from the mempool', () => {
     const { network, kinds } = started({ nodes: 2 })
     const transactions = payments(network, 2)
     for (const transaction of transactions) network.node(1).acceptTransaction(transaction)
@@ -165,7 +165,7 @@ describe('compact blocks', () => {
     expect(new Set(names).size).toBe(3)
   })
 
-  test('transactions that lack are asked for', () => {
+  test('missing transactions are requested', () => {
     const { network, kinds } = started({ nodes: 2 })
     const transactions = payments(network, 3)
     network.node(1).acceptTransaction(transactions[1] as Transaction)
@@ -179,7 +179,7 @@ describe('compact blocks', () => {
     expect(network.node(1).requests.size).toBe(0)
   })
 
-  test('where what is sent does not fit, the whole block is asked for', () => {
+  test('the full block is requested if reconstruction fails', () => {
     const { network, seen } = started({ nodes: 2 })
     const transactions = payments(network, 2)
     const block = blockWith(network, transactions)
@@ -199,7 +199,7 @@ describe('compact blocks', () => {
     expect(network.node(1).misbehaving).toEqual([])
   })
 
-  test('an answer that never comes is asked of somebody else', () => {
+  test('an unanswered request is sent to another peer', () => {
     const { network } = started({ nodes: 3 })
     const transactions = payments(network, 1)
     const block = blockWith(network, transactions)
@@ -214,7 +214,7 @@ describe('compact blocks', () => {
   })
 })
 
-test('whoever asks for more transactions than a block has, or for one that it has not, is ignored', () => {
+test('a peer that requests too many transactions, or one that the block lacks, is ignored', () => {
   for (const indexes of [[1], [0, 0]]) {
     const { network } = started({ nodes: 2 })
     const block = network.node(0).tip.id
@@ -230,14 +230,14 @@ describe('the size of simulated blocks', () => {
       'padding' in message ? [[message.kind, message.padding]] : [],
     )
 
-  test('a compact block weighs what it stands for, and nothing more if all was at hand', () => {
+  test('a compact block has its simulated size, and costs nothing more if no transaction is missing', () => {
     const { network, seen, mineNext } = started({ nodes: 2, parameters: bitcoin })
     mineNext(0)
     network.deliverAll()
     expect(paddingOf(seen)).toEqual([['compactBlock', 18_000]])
   })
 
-  test('the rest follows if it was not', () => {
+  test('missing transactions are sent afterwards', () => {
     const parameters = { ...bitcoin, compactBlockUsage: 0 }
     const { network, seen, mineNext } = started({ nodes: 2, parameters })
     mineNext(0)
@@ -249,7 +249,7 @@ describe('the size of simulated blocks', () => {
     expect(network.tips()).toHaveLength(1)
   })
 
-  test('whole blocks weigh what they stand for', () => {
+  test('full blocks have their simulated size', () => {
     const { network, seen } = started({ nodes: 2, parameters: bitcoin })
     network.crash(1)
     network.mineChain(0, 3)

@@ -26,8 +26,8 @@ import type { Nakamoto } from './nakamoto.ts'
 import {
   disarmRequestTimer,
   expectBlock,
-  notePeerHas,
   peerOf,
+  recordPeerHas,
   refuse,
   settleRequest,
 } from './peer-state.ts'
@@ -161,7 +161,7 @@ export function receiveBlock(node: Nakamoto, from: NodeId, { block }: Message<'b
 function acceptHeaderOf(node: Nakamoto, from: NodeId, header: BlockHeader): BlockEntry | undefined {
   const known = node.entryOf(header.id)
   if (known !== undefined && node.isStored(known)) {
-    notePeerHas(node, from, known)
+    recordPeerHas(node, from, known)
     return undefined
   }
   if (known === undefined && !node.isKnown(header.previous)) {
@@ -170,7 +170,7 @@ function acceptHeaderOf(node: Nakamoto, from: NodeId, header: BlockHeader): Bloc
   }
   const entry = known ?? acceptHeader(node, header)
   if (entry instanceof BlockEntry) {
-    notePeerHas(node, from, entry)
+    recordPeerHas(node, from, entry)
     return entry
   }
   refuse(node, from, entry)

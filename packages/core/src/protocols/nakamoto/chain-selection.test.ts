@@ -7,7 +7,7 @@ import type { Nakamoto } from './nakamoto.ts'
 import { forgeBranch, forgePayment } from './testing/forged-blocks.ts'
 import { ScriptedNetwork } from './testing/scripted-network.ts'
 
-/** One node and a peer of it that only the test speaks for. */
+/** Creates one node, and a fake peer that the test controls. */
 function alone(parameters?: { readonly [name: string]: number }) {
   const network = new ScriptedNetwork({ nodes: 2, parameters: { miners: 1, ...parameters } })
   network.deliverAll()
@@ -15,7 +15,7 @@ function alone(parameters?: { readonly [name: string]: number }) {
   network.pass = ({ from, to, message }) => (to === 1 ? undefined : { from, to, message })
   const node = network.node(0)
   const give = (...blocks: readonly Block[]) => {
-    // Announced first, so that what is worth it is asked for.
+    // Announce the blocks first, so that the node requests those with enough work.
     const headers = blocks.map(({ header }) => header).sort((left, right) => left.time - right.time)
     network.receive({ from: 1, to: 0, message: { kind: 'headers', headers } })
     for (const block of blocks) {
@@ -28,8 +28,8 @@ function alone(parameters?: { readonly [name: string]: number }) {
 
 const ids = (blocks: readonly Block[]): Identifier[] => blocks.map(({ id }) => id)
 
-describe('the choice of chain', () => {
-  test('more work wins, and all that it takes is undone and done', () => {
+describe('chain selection', () => {
+  test('the chain with more work wins, and blocks are disconnected and connected as needed', () => {
     const { network, node, give, genesis } = alone()
     const short = forgeBranch(network, genesis, [{}, {}])
     const long = forgeBranch(network, genesis, [{ salt: 1 }, { salt: 1 }, { salt: 1 }])
@@ -49,7 +49,7 @@ describe('the choice of chain', () => {
     })
   })
 
-  test('among equals the first to arrive stays', () => {
+  test('in a tie the first chain to arrive stays active', () => {
     const { network, node, give, genesis } = alone()
     const [first] = forgeBranch(network, genesis, [{ salt: 1 }]) as [Block]
     const [second] = forgeBranch(network, genesis, [{ salt: 2 }]) as [Block]
@@ -58,7 +58,7 @@ describe('the choice of chain', () => {
     expect(node.blocks).toHaveLength(2)
   })
 
-  test('of two equals the one that was active before a crash is active after it, though it arrived later', () => {
+  test('in a tie the chain that was active before a crash stays active, even if it arrived later', () => {
     const { network, give, genesis } = alone()
     const [first] = forgeBranch(network, genesis, [{ salt: 1 }]) as [Block]
     const [second] = forgeBranch(network, genesis, [{ salt: 2 }]) as [Block]
@@ -85,7 +85,7 @@ describe('the choice of chain', () => {
     expect(network.node(0).activeChain).toEqual(node.activeChain)
   })
 
-  test('after a crash chain, coins and undo are those of before', () => {
+  test('the chain, UTXO set and undo data survive a crash', () => {
     const { network, node, give, genesis } = alone()
     const long = forgeBranch(network, genesis, [{ salt: 1 }, { salt: 1 }, { salt: 1 }])
     give(...forgeBranch(network, genesis, [{}, {}]), ...long)
@@ -106,7 +106,7 @@ describe('the choice of chain', () => {
     expect(again.coins.size).toBe(4)
   })
 
-  test('a block that came before its parent waits for it', () => {
+  test('a block that arrives before its parent waits for it', () => {
     const { network, node, give, genesis } = alone()
     const [first, second, third] = forgeBranch(network, genesis, [{}, {}, {}]) as [
       Block,
@@ -139,7 +139,7 @@ describe('invalid blocks', () => {
     return { ...made, base, coin, parent: node.tip }
   }
 
-  test('one in the middle of a better branch: the node returns to where it was, and so for all that is built on it', () => {
+  test('an invalid block within a better branch restores the old tip, and invalidates its descendants', () => {
     const { network, node, give, parent, coin } = withMoney()
     const before = [...node.activeChain]
     const thief = forgePayment(network, 1, [coin], [{ to: 1, value: 1 }])
@@ -150,7 +150,7 @@ describe('invalid blocks', () => {
       { salt: 4 },
     ])
     const money = new Map(node.coins.table)
-    // The branch comes back to front, so that it is tried as a whole.
+    // The branch arrives in reverse order, so that it is connected as a whole.
     network.receive({
       from: 1,
       to: 0,
@@ -163,7 +163,7 @@ describe('invalid blocks', () => {
     expect(node.misbehaving).toEqual([1])
   })
 
-  test('the blocks before the invalid one count, if they are the best that is left', () => {
+  test('the blocks before the invalid one are adopted if they are the best remaining chain', () => {
     const { network, node, give, parent, coin } = withMoney()
     const thief = forgePayment(network, 1, [coin], [{ to: 1, value: 1 }])
     const branch = forgeBranch(network, parent.ancestor(4), [
@@ -183,7 +183,7 @@ describe('invalid blocks', () => {
     expect(node.bestHeader).toBe(branch[2]?.id)
   })
 
-  test('a block on an invalid one is rejected, also after a crash', () => {
+  test('a child of an invalid block is rejected, also after a crash', () => {
     const { network, give, parent, coin } = withMoney()
     const thief = forgePayment(network, 1, [coin], [{ to: 1, value: 1 }])
     const [bad, child] = forgeBranch(network, parent, [{ transactions: [thief] }, {}]) as [
@@ -213,8 +213,8 @@ describe('invalid blocks', () => {
     const { network, node, give, parent } = withMoney()
     const nothing = { id: '00'.repeat(32), index: 3 }
     const spend = forgePayment(network, 0, [nothing], [{ to: 1, value: 1 }])
-    const wish = extra === 1 ? { extra } : { transactions: [spend] }
-    const [bad] = forgeBranch(network, parent, [wish]) as [Block]
+    const blockContent = extra === 1 ? { extra } : { transactions: [spend] }
+    const [bad] = forgeBranch(network, parent, [blockContent]) as [Block]
     give(bad)
     expect(node.tip.id).toBe(parent.id)
     expect(node.marks.get(bad.id)).toBe('invalid')
@@ -239,7 +239,7 @@ describe('invalid blocks', () => {
     expect(node.marks.get(again.id)).toBe('invalid')
   })
 
-  test('a mutated copy says nothing about the block: the honest copy is adopted (CVE-2012-2459)', () => {
+  test('a mutated copy does not invalidate the block: the honest copy is adopted (CVE-2012-2459)', () => {
     const { network, node, give, base, parent } = withMoney()
     const coinAt = (i: number) => ({ id: base[i]?.transactions[0]?.id as Identifier, index: 0 })
     const payments = [0, 1].map((i) => forgePayment(network, 0, [coinAt(i)], [{ to: 1, value: 7 }]))
@@ -268,8 +268,8 @@ describe('invalid blocks', () => {
   })
 })
 
-describe('invalid by order', () => {
-  test('the next best chain is taken, and given back for the better one when it is reconsidered', () => {
+describe('invalidating a block on request', () => {
+  test('the next best chain is adopted, until the block is reconsidered', () => {
     const { network, node, give, genesis } = alone()
     const short = forgeBranch(network, genesis, [{}, {}])
     const long = forgeBranch(network, genesis, [{ salt: 1 }, { salt: 1 }, { salt: 1 }])
@@ -286,7 +286,7 @@ describe('invalid by order', () => {
     expect(node.marks.size).toBe(0)
   })
 
-  test('peers that hold on to the block are not blamed', () => {
+  test('peers that keep the block are not penalised', () => {
     const { network, node, give, genesis } = alone()
     const branch = forgeBranch(network, genesis, [{}, {}, {}])
     give(...branch.slice(0, 2))
@@ -299,7 +299,7 @@ describe('invalid by order', () => {
     expect(node.tip.id).toBe(branch[2]?.id)
   })
 
-  test('a block that nobody knows, and the genesis block, cannot be judged', () => {
+  test('an unknown block and the genesis block cannot be invalidated', () => {
     const { network, node } = alone()
     for (const block of ['no block', node.tip.id]) {
       expect(network.ask(0, { kind: 'invalidate', block })?.kind).toBe('refused')
@@ -308,7 +308,7 @@ describe('invalid by order', () => {
   })
 })
 
-test('a node whose host forgets all that it shares behaves the same', () => {
+test('a node behaves the same if its host caches nothing', () => {
   const tips = (arenas: 'own' | 'shared' | 'forgetful', encoded: boolean) => {
     const network = new ScriptedNetwork({ nodes: 3, arenas, encoded })
     network.mineChain(0, 8)
@@ -329,7 +329,7 @@ test('a node whose host forgets all that it shares behaves the same', () => {
   expect(tips('shared', true)).toEqual(right)
 })
 
-test('a fork of one block is settled by the next', () => {
+test('a fork of one block is resolved by the next block', () => {
   const network = new ScriptedNetwork({ nodes: 2 })
   network.deliverAll()
   network.now += 10_000_000

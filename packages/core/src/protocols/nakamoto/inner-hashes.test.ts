@@ -6,18 +6,18 @@ import { forgeBranch, forgePayment } from './testing/forged-blocks.ts'
 import { ScriptedNetwork } from './testing/scripted-network.ts'
 
 /**
- * Two hashes side by side read as a transaction if the first says that there is one input, and the
- * second that its script has 13 bytes, and that there are no outputs.
+ * Two concatenated hashes parse as a transaction if the first encodes one input, and the second encodes a
+ * 13-byte script and no outputs.
  */
 const suitsFirst = (id: Identifier) => hashOf(id)[4] === 1
 const suitsSecond = (id: Identifier) => hashOf(id)[9] === 13 && hashOf(id)[27] === 0
 
-/** A good block of two transactions whose ids, side by side, read as one. */
+/** Builds a valid block of two transactions whose concatenated txids parse as a transaction. */
 function ambiguousBlock(network: ScriptedNetwork): Block {
   const { tip, activeChain } = network.node(0)
   const coinbase = network.block(activeChain[1] as Identifier).transactions[0]
   const coin = { id: coinbase?.id as Identifier, index: 0 }
-  // Not far from here is one that suits; from anywhere else one is found in some 60,000 steps.
+  // A suitable value is close to this start. From any other start, the search takes about 60,000 steps.
   for (let value = 4_999_918_700; ; value -= 1) {
     const payment = forgePayment(network, 0, [coin], [{ to: 3, value }])
     if (!suitsSecond(payment.id)) continue
@@ -28,7 +28,7 @@ function ambiguousBlock(network: ScriptedNetwork): Block {
   }
 }
 
-test('a body made of the hashes of the merkle tree harms nobody but its sender', () => {
+test('a body made of inner merkle hashes harms only its sender', () => {
   const network = new ScriptedNetwork({ nodes: 4, encoded: true })
   network.mineChain(0, 10)
   const good = ambiguousBlock(network)

@@ -10,7 +10,7 @@ import { ScriptedNetwork } from './testing/scripted-network.ts'
 const subsidy = 5_000_000_000
 
 /** Node 0 with its own coins, and a second node that receives only what a test sends. */
-function rich(parameters?: { readonly [name: string]: number }) {
+function fundedNetwork(parameters?: { readonly [name: string]: number }) {
   const network = new ScriptedNetwork({ nodes: 3, parameters: { miners: 1, ...parameters } })
   network.mineChain(0, 10)
   const node = network.node(0)
@@ -38,9 +38,9 @@ function rich(parameters?: { readonly [name: string]: number }) {
   return { network, node, pay, follow, give, pooled, idsOf, coinbaseOf }
 }
 
-describe('what enters', () => {
-  test('a payment that could be in the next block, and one that builds on it', () => {
-    const { node, pay, follow, pooled, idsOf } = rich()
+describe('admission', () => {
+  test('accepts a payment that is valid in the next block, and its child', () => {
+    const { node, pay, follow, pooled, idsOf } = fundedNetwork()
     const first = pay(1)
     const second = follow(first, 1)
     expect(node.acceptTransaction(first)).toBeUndefined()
@@ -49,15 +49,15 @@ describe('what enters', () => {
     expect(node.poolBytes).toBe(transactionSize(first) + transactionSize(second))
   })
 
-  test('not a second spender of a coin, whatever it pays', () => {
-    const { node, pay, pooled, idsOf } = rich()
+  test('rejects a second spend of a coin, whatever its fee', () => {
+    const { node, pay, pooled, idsOf } = fundedNetwork()
     const first = pay(1, 1_000)
     node.acceptTransaction(first)
     expect(node.acceptTransaction(pay(1, 9_000_000))).toMatchObject({ rule: 'double-spend' })
     expect(pooled()).toEqual(idsOf(first))
   })
 
-  test.for<[string, string, (made: ReturnType<typeof rich>) => Transaction]>([
+  test.for<[string, string, (made: ReturnType<typeof fundedNetwork>) => Transaction]>([
     ['no coin', 'coin-exists', ({ pay, follow }) => follow(pay(1), 1)],
     ['a coinbase that is too young', 'coinbase-maturity', ({ pay }) => pay(8)],
     ['more than there is', 'value-conserved', ({ pay }) => pay(1, -1)],
@@ -66,14 +66,14 @@ describe('what enters', () => {
       'signature',
       ({ network, coinbaseOf }) => forgePayment(network, 1, [coinbaseOf(1)], [{ to: 1, value: 1 }]),
     ],
-  ])('not one that spends %s', ([, rule, make]) => {
-    const made = rich()
+  ])('rejects a payment that spends %s', ([, rule, make]) => {
+    const made = fundedNetwork()
     expect(made.node.acceptTransaction(make(made))).toMatchObject({ rule })
     expect(made.node.pool.size).toBe(0)
   })
 
-  test('not one that builds on too many', () => {
-    const { node, pay, follow } = rich()
+  test('rejects a payment with too many ancestors', () => {
+    const { node, pay, follow } = fundedNetwork()
     let last = pay(1)
     for (let i = 0; i < 25; i += 1) {
       expect(node.acceptTransaction(last)).toBeUndefined()
@@ -83,8 +83,8 @@ describe('what enters', () => {
   })
 
   test('the size limit evicts the lowest fee rate, with its descendants', () => {
-    const size = transactionSize(rich().pay(1))
-    const { node, pay, follow, pooled, idsOf } = rich({ mempoolBytes: 3 * size })
+    const size = transactionSize(fundedNetwork().pay(1))
+    const { node, pay, follow, pooled, idsOf } = fundedNetwork({ mempoolBytes: 3 * size })
     const [cheap, fair, dear] = [pay(1, 100), pay(2, 300), pay(3, 500)]
     const child = follow(cheap, 1, 200)
     for (const transaction of [cheap, child, fair]) node.acceptTransaction(transaction)
@@ -96,9 +96,9 @@ describe('what enters', () => {
   })
 })
 
-describe('what leaves', () => {
-  test('what a block holds, and what conflicts with it, with all that builds on that', () => {
-    const { network, node, pay, follow, give, pooled, idsOf } = rich()
+describe('removal', () => {
+  test('a block removes its transactions, their conflicts, and the descendants of those', () => {
+    const { network, node, pay, follow, give, pooled, idsOf } = fundedNetwork()
     const [held, conflict, other] = [pay(1), pay(2, 2_000), pay(3)]
     const child = follow(conflict, 1)
     for (const transaction of [held, conflict, child, other]) node.acceptTransaction(transaction)
@@ -108,7 +108,7 @@ describe('what leaves', () => {
   })
 
   test('a child stays when its parent is in a block', () => {
-    const { network, node, pay, follow, give, pooled, idsOf } = rich()
+    const { network, node, pay, follow, give, pooled, idsOf } = fundedNetwork()
     const parent = pay(1)
     const child = follow(parent, 1)
     node.acceptTransaction(parent)
@@ -120,7 +120,7 @@ describe('what leaves', () => {
 
 describe('after a reorg', () => {
   test('the transactions of the stale branch return to the mempool', () => {
-    const { network, node, pay, follow, give, pooled, idsOf } = rich()
+    const { network, node, pay, follow, give, pooled, idsOf } = fundedNetwork()
     const parent = pay(1)
     const child = follow(parent, 1)
     const grandchild = follow(child, 1)
@@ -141,8 +141,8 @@ describe('after a reorg', () => {
     ).toEqual([parent.id, child.id, grandchild.id])
   })
 
-  test('what the new branch holds does not, nor what conflicts with it', () => {
-    const { network, node, pay, follow, give, pooled } = rich()
+  test('transactions that are in the new branch, or conflict with it, do not return', () => {
+    const { network, node, pay, follow, give, pooled } = fundedNetwork()
     const [both, left, right] = [pay(1), pay(2, 1_000), pay(2, 3_000)]
     const onLeft = follow(left, 1)
     const before = node.tip
@@ -152,10 +152,10 @@ describe('after a reorg', () => {
     expect(pooled()).toEqual([])
   })
 
-  test('what spends a coinbase of the lost branch goes, and what is too young again', () => {
-    const { network, node, pay, give, pooled, follow } = rich()
+  test('spends of a stale coinbase, or of one that is immature again, are removed', () => {
+    const { network, node, pay, give, pooled, follow } = fundedNetwork()
     const before = node.tip
-    // Five blocks on, the first coinbase of the lost branch may be spent.
+    // Five blocks later, the first coinbase of the stale branch is mature.
     const lost = forgeBranch(
       network,
       before,

@@ -7,7 +7,7 @@ import { ScriptedNetwork } from './testing/scripted-network.ts'
 const pay = { kind: 'pay', to: 1, amount: 1_000, fee: 700 } as const
 
 describe('a candidate', () => {
-  test('builds on the tip, and obeys all rules but that of work', () => {
+  test('builds on the tip, and satisfies every rule except proof of work', () => {
     const network = new ScriptedNetwork({ nodes: 2 })
     network.mineChain(0, 8)
     network.ask(0, pay)
@@ -26,13 +26,13 @@ describe('a candidate', () => {
     expect(payment?.id).toBe([...node.pool.keys()][0])
   })
 
-  test('never is like another, even of the same second', () => {
+  test('is unique, even within one second', () => {
     const network = new ScriptedNetwork({ nodes: 2 })
     const roots = [0, 0, 0, 1, 1].map((id) => decodeHeader(network.node(id).template()).merkleRoot)
     expect(new Set(roots).size).toBe(5)
   })
 
-  test('is later than the median of those before it, though the clock is behind', () => {
+  test('is later than the median time past, even if the clock is behind', () => {
     const network = new ScriptedNetwork({ nodes: 1, linked: () => false })
     network.mineChain(0, 12)
     network.host(0).clockOffset = -100_000_000
@@ -42,7 +42,7 @@ describe('a candidate', () => {
     expect(network.node(0).tip.height).toBe(13)
   })
 
-  test('is not earlier than BIP94 allows at the beginning of a period, though the clock is behind', () => {
+  test('is not earlier than BIP94 allows at the beginning of a period, even if the clock is behind', () => {
     const network = new ScriptedNetwork({
       nodes: 1,
       linked: () => false,
@@ -71,8 +71,8 @@ describe('a candidate', () => {
   })
 })
 
-describe('the work', () => {
-  test('starts at the difficulty that the next block must have, and again at every tip', () => {
+describe('mining', () => {
+  test('starts at the difficulty of the next block, and restarts at every new tip', () => {
     const network = new ScriptedNetwork({ nodes: 1, linked: () => false })
     const bits = network.node(0).tip.header.bits
     expect(network.host(0).difficulty).toBe(bits)
@@ -89,7 +89,7 @@ describe('the work', () => {
     expect(network.node(0).tip.work > 18n * (network.node(0).tip.ancestor(1).work / 10n)).toBe(true)
   })
 
-  test('is done by the first nodes alone, where not all mine', () => {
+  test('runs only on the first nodes if not all nodes are miners', () => {
     const network = new ScriptedNetwork({ nodes: 3, parameters: { miners: 2 } })
     expect(network.hosts.map(({ difficulty }) => difficulty !== undefined)).toEqual([
       true,
@@ -98,7 +98,7 @@ describe('the work', () => {
     ])
   })
 
-  test('on a candidate that lacks a payment starts over after a while', () => {
+  test('restarts after a while if the candidate lacks a payment', () => {
     const network = new ScriptedNetwork({ nodes: 2 })
     network.mineChain(0, 8)
     const node = network.node(0)
@@ -113,7 +113,7 @@ describe('the work', () => {
     expect(node.template()).not.toEqual(before)
   })
 
-  test('found too late, for a candidate of before, comes to nothing', () => {
+  test('discards a solution for an outdated candidate', () => {
     const network = new ScriptedNetwork({ nodes: 1, linked: () => false })
     const node = network.node(0)
     const old = network.work(decodeHeader(node.template()))
@@ -126,7 +126,7 @@ describe('the work', () => {
     expect(old.previous).not.toBe(tip.id)
   })
 
-  test('is reported as mined, then as adopted', () => {
+  test('reports a block as mined, then as adopted', () => {
     const network = new ScriptedNetwork({ nodes: 1, linked: () => false })
     network.now += 10_000_000
     const block = network.mine(0)
@@ -138,7 +138,7 @@ describe('the work', () => {
 })
 
 describe('regtest', () => {
-  test('mines at its easiest difficulty, blocks of one second apart from each other', () => {
+  test('mines at the minimum difficulty, with blocks one second apart', () => {
     const parameters = { chain: 1, targetSpacingSeconds: 600 }
     const network = new ScriptedNetwork({ nodes: 2, parameters })
     network.deliverAll()

@@ -10,7 +10,7 @@ import type { Nakamoto } from './nakamoto.ts'
 import { RandomSchedule } from './testing/random-schedule.ts'
 import { ScriptedNetwork } from './testing/scripted-network.ts'
 
-/** What is broken now, if anything. */
+/** Returns the current violations, if any. */
 function broken(nodes: ReadonlyMap<NodeId, Nakamoto>): string[] {
   return nakamotoInvariants.flatMap((invariant) => {
     const found = invariant.broken(nodes)
@@ -18,8 +18,8 @@ function broken(nodes: ReadonlyMap<NodeId, Nakamoto>): string[] {
   })
 }
 
-describe('whatever happens, in whatever order', () => {
-  test('durable fields are the fold of the records, invariants hold, and in the end all agree', () => {
+describe('under any schedule', () => {
+  test('durable fields equal the fold of the records, invariants hold, and all nodes converge', () => {
     fc.assert(
       fc.property(
         fc.nat(),
@@ -40,7 +40,7 @@ describe('whatever happens, in whatever order', () => {
     )
   })
 
-  test('all coins come back by undo: disconnecting a whole chain leaves nothing', () => {
+  test('disconnecting a whole chain leaves an empty UTXO set', () => {
     fc.assert(
       fc.property(fc.nat(), (seed) => {
         const schedule = new RandomSchedule({ seed, nodes: 3, arenas: 'shared', encoded: false })
@@ -61,7 +61,7 @@ describe('whatever happens, in whatever order', () => {
   })
 })
 
-test('passing messages by reference, frozen or through their codec is the same', () => {
+test('messages behave the same whether passed by reference, frozen or encoded', () => {
   const hashes = ['reference', 'frozen', 'encoded'].map((passing) => {
     const experiment = new Experiment(
       planOf({
@@ -84,7 +84,7 @@ test('passing messages by reference, frozen or through their codec is the same',
   expect(new Set(hashes).size).toBe(1)
 })
 
-test('a state that was encoded and decoded goes on as before', () => {
+test('a state behaves the same after encoding and decoding', () => {
   const network = new ScriptedNetwork({ nodes: 3 })
   network.mineChain(0, 8)
   network.ask(0, { kind: 'pay', to: 1, amount: 5, fee: 5 })
@@ -98,7 +98,7 @@ test('a state that was encoded and decoded goes on as before', () => {
   expect(Object.keys(view)).toContain('activeChain')
 })
 
-test('every message and record that passes has one encoding', () => {
+test('every message and record has exactly one encoding', () => {
   const network = new ScriptedNetwork({ nodes: 3, parameters: { pushingPeers: 3 } })
   const kinds = new Set<string>()
   network.pass = (envelope) => {
@@ -132,14 +132,14 @@ test('every message and record that passes has one encoding', () => {
   }
 })
 
-describe('the declaration', () => {
-  test('the expected hashes of a difficulty are the inverse of the chance of one', () => {
+describe('the protocol definition', () => {
+  test('the expected number of hashes is the inverse of the success probability of one', () => {
     expect(expectedHashes(0x1d00ffff)).toBe(4_295_032_833)
     expect(expectedHashes(0x207fffff)).toBe(2)
     expect(expectedHashes(0x1f00ffff)).toBe(65_537)
   })
 
-  test('the hash power to start with finds a block in every target spacing', () => {
+  test('the initial hash power finds one block per target spacing', () => {
     const parameters = parameterValues(nakamotoParameters, { chain: 2, targetSpacingSeconds: 600 })
     expect(initialHashesPerSecond(parameters)).toBeCloseTo(4_295_032_833 / 600, 3)
   })

@@ -248,8 +248,8 @@ export class Nakamoto extends BlockStore {
   acceptTransaction(transaction: Transaction): MempoolRejection | undefined {
     if (isInMempool(this, transaction)) return undefined
     const conflicts = conflictsOf(this, transaction)
-    const barred = checkConflicts(this, transaction, conflicts)
-    if (barred !== undefined) return barred
+    const conflictRejection = checkConflicts(this, transaction, conflicts)
+    if (conflictRejection !== undefined) return conflictRejection
     const accepted = checkTransaction(
       { get: (outpoint) => spendable(this, outpoint) },
       transaction,

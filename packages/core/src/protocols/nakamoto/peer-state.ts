@@ -90,7 +90,7 @@ export function bestOf(node: Nakamoto, peer: NodeId): BlockEntry {
 }
 
 /** A peer has shown that it has this block. */
-export function notePeerHas(node: Nakamoto, peer: NodeId, entry: BlockEntry): void {
+export function recordPeerHas(node: Nakamoto, peer: NodeId, entry: BlockEntry): void {
   const index = node.host.peers.indexOf(peer)
   const best = node.peerBest[index]
   if (best === entry.id) return

@@ -82,7 +82,7 @@ const withWitness = (transaction: Transaction, witness: Uint8Array): Transaction
   })
 
 describe('blocks', () => {
-  test('pay to any script, and commit to witnesses, whether there are any or not', () => {
+  test('pay to any script, and always have a witness commitment', () => {
     const { network, mine, coins } = realChain()
     const payTo = Uint8Array.of(0, 20, ...new Uint8Array(20))
     const plain = mine({ payTo })
@@ -94,7 +94,7 @@ describe('blocks', () => {
     expect(network.tips()).toEqual([block.id])
   })
 
-  test('hold the transactions that were asked for, in this order, and nobody gets their fees', () => {
+  test('contain the requested transactions in order, and leave their fees unclaimed', () => {
     const { node, mine, coins } = realChain()
     const [first, second, third] = coins as [Outpoint, Outpoint, Outpoint]
     const waiting = spend([third], 5_000)
@@ -123,7 +123,7 @@ describe('blocks', () => {
 })
 
 describe('scripts decide who may spend', () => {
-  test('in the mempool, with the reason of Bitcoin Core', () => {
+  test('in the mempool, with the reject reason of Bitcoin Core', () => {
     const { node, coins } = realChain()
     const [coin] = coins as [Outpoint]
     expect(node.acceptTransaction(spend([coin], 10, Uint8Array.of(1)))).toMatchObject({
@@ -199,7 +199,7 @@ describe('replacement by fee', () => {
   })
 })
 
-describe('peers come and go', () => {
+describe('peers that connect and disconnect', () => {
   test('the next peer in a slot is not ignored, and is sent the tip', () => {
     const { network, node, mine } = realChain()
     node.ignore(1)
@@ -211,7 +211,7 @@ describe('peers come and go', () => {
     expect(network.node(1).tip.id).toBe(block.id)
   })
 
-  test('what a peer owed when it left is asked of another', () => {
+  test('requests to a disconnected peer are sent to another', () => {
     const network = new ScriptedNetwork({
       nodes: 3,
       classOf: () => OnRealChain,
@@ -221,7 +221,7 @@ describe('peers come and go', () => {
     network.pass = ({ from, to, message }) => (to === 2 ? undefined : { from, to, message })
     network.mineChain(0, 3)
     const { header } = network.node(0).tip
-    // Both others speak of the same block, and the first that was asked for headers says nothing.
+    // Both peers announce the same block, and the first one that was asked for headers does not reply.
     network.pass = (envelope) => (envelope.to === 1 ? undefined : envelope)
     for (const from of [1, 0]) {
       network.receive({ from, to: 2, message: { kind: 'headers', headers: [header] } })

@@ -58,13 +58,13 @@ describe('catching up', () => {
     expect(headersMessages).toBeLessThan(20)
     const shares = [0, 1, 2].map((peer) => asked.get(peer) ?? 0)
     expect(shares.reduce((sum, share) => sum + share)).toBe(5_000)
-    // One peer was asked for headers; the others showed by their tips that they have the blocks too.
+    // One peer was asked for headers. The tips of the others show that they have the blocks too.
     for (const share of shares) expect(share).toBeGreaterThan(500)
     const { requests, headers, early } = network.node(3)
     expect([requests.size, headers.size, early.size]).toEqual([0, 0, 0])
   })
 
-  test('a fork is followed though it has more headers than one message holds', () => {
+  test('a fork is followed even if its headers do not fit in one message', () => {
     const network = new ScriptedNetwork({
       nodes: 2,
       arenas: 'shared',
@@ -88,7 +88,7 @@ describe('catching up', () => {
     expect(network.node(1).activeTip).toBe(network.node(0).activeTip)
   })
 
-  test('no more headers are held than allowed, and all blocks come nevertheless', () => {
+  test('the header limit is respected, and all blocks still arrive', () => {
     const parameters = { headersAhead: 2_000 }
     const network = new ScriptedNetwork({
       nodes: 2,
@@ -112,7 +112,7 @@ describe('catching up', () => {
   test.for([
     ['the one that knows less', 1],
     ['the one that knows more', 0],
-  ] as const)('it does not matter who greets whom: %s alone says hello', ([, greeter]) => {
+  ] as const)('either side may start the handshake: only %s sends hello', ([, greeter]) => {
     const network = new ScriptedNetwork({ nodes: 2 })
     split(network, [0], [1])
     network.mineChain(0, 20)
@@ -124,7 +124,7 @@ describe('catching up', () => {
     expect(network.node(1).activeChain).toEqual(network.node(0).activeChain)
   })
 
-  test('a peer that answers nothing is not asked again while another has the blocks', () => {
+  test('an unresponsive peer is not asked again while another has the blocks', () => {
     const network = new ScriptedNetwork({ nodes: 3 })
     network.deliverAll()
     network.crash(2)
@@ -133,7 +133,7 @@ describe('catching up', () => {
     network.pass = (envelope) => {
       const { from, to, message } = envelope
       if (message.kind === 'getData') asked.push(to)
-      // Node 0 speaks of its blocks and never sends one.
+      // Node 0 announces its blocks and never sends one.
       return from === 0 && (message.kind === 'block' || message.kind === 'compactBlock')
         ? undefined
         : envelope
@@ -150,7 +150,7 @@ describe('catching up', () => {
     expect(network.node(2).tip.height).toBe(103)
   })
 
-  test('headers that get lost are asked for again', () => {
+  test('lost headers are requested again', () => {
     const network = new ScriptedNetwork({ nodes: 3 })
     split(network, [0, 1], [2])
     network.mineChain(0, 50)
@@ -168,7 +168,7 @@ describe('catching up', () => {
     expect(network.node(2).tip.height).toBe(51)
   })
 
-  test('a peer that has not what it spoke of is not asked for it until it speaks again', () => {
+  test('a peer that lacks a block it announced is not asked again until its next announcement', () => {
     const network = new ScriptedNetwork({ nodes: 2, parameters: { miners: 0 } })
     network.deliverAll()
     network.now = 1_000_000_000
@@ -188,7 +188,7 @@ describe('catching up', () => {
 })
 
 describe('a clock that is behind', () => {
-  // The last ten blocks are from the future of node 1: its rules allow 120 s.
+  // The last ten blocks are too far in the future for node 1, whose rules allow 120 s.
   const behindMicros = -220_000_000
   const lag = 10
 
@@ -199,7 +199,7 @@ describe('a clock that is behind', () => {
     return network
   }
 
-  test('cuts nobody off: the node follows the chain up to where its future begins', () => {
+  test('disconnects no peer: the node follows the chain up to its future-time limit', () => {
     const network = behind()
     network.mineChain(0, 60)
     expect(network.node(1).tip.height).toBe(72 - lag)
@@ -208,7 +208,7 @@ describe('a clock that is behind', () => {
     expect(network.node(1).tip.height).toBe(132 - lag)
   })
 
-  test('may show a time before its beginning, and what is expected by then is kept like any', () => {
+  test('may be negative, and deadlines still work', () => {
     const network = new ScriptedNetwork({ nodes: 2 })
     network.host(1).clockOffset = -100_000_000
     network.mine(0)
@@ -221,7 +221,7 @@ describe('a clock that is behind', () => {
     )
   })
 
-  test('once it is right again, the node has the rest without a new block', () => {
+  test('once it is corrected, the node catches up without a new block', () => {
     const network = behind()
     network.mineChain(0, 60)
     network.host(1).clockOffset = 0
@@ -244,7 +244,7 @@ describe('after a partition', () => {
     expect(network.node(0).activeChain).toContain(network.node(2).activeChain[9])
   })
 
-  test('nodes agree though nobody finds another block', () => {
+  test('nodes converge even if no further block is found', () => {
     const network = new ScriptedNetwork({ nodes: 5 })
     network.mineChain(0, 3)
     split(network, [0, 1], [2, 3, 4])
@@ -257,7 +257,7 @@ describe('after a partition', () => {
     expect(network.tips()).toEqual([network.node(2).tip.id])
   })
 
-  test('nodes agree over a graph, where no two sides are linked everywhere', () => {
+  test('nodes converge over a graph in which the two sides are not fully connected', () => {
     const ring = (left: NodeId, right: NodeId) => [1, 5].includes(Math.abs(left - right))
     const network = new ScriptedNetwork({ nodes: 6, linked: ring })
     network.mineChain(0, 2)
@@ -305,7 +305,7 @@ describe('peers that misbehave', () => {
     expect(node.headers.size).toBe(0)
   })
 
-  test('a locator or a list longer than allowed', () => {
+  test('an oversized locator or list is rejected', () => {
     const id = 'ab'.repeat(32)
     const many = (count: number) => Array.from({ length: count }, () => id)
     const messages: NakamotoMessage[] = [
@@ -322,7 +322,7 @@ describe('peers that misbehave', () => {
     }
   })
 
-  test('what an ignored peer was asked for is asked of another', () => {
+  test('requests to an ignored peer are sent to another', () => {
     const { network, node } = listener()
     const [block] = forgeBranch(network, node.tip, [{}]) as [Block]
     const sent: Envelope[] = []
@@ -340,7 +340,7 @@ describe('peers that misbehave', () => {
     expect(asked).toEqual([1, 2])
   })
 
-  test('a block of less work, or far ahead, is not stored unless it was asked for', () => {
+  test('a block with less work, or far ahead, is not stored unless it was requested', () => {
     const { network, node, say } = listener()
     const main = forgeBranch(network, node.tip, [{}, {}]) as [Block, Block]
     for (const block of main) say({ kind: 'block', block, padding: 0 })
@@ -351,7 +351,7 @@ describe('peers that misbehave', () => {
     expect(node.misbehaving).toEqual([])
   })
 
-  test('headers whose blocks are withheld do not keep a node from passing others on', () => {
+  test('headers whose blocks are withheld do not keep a node from relaying others', () => {
     const network = new ScriptedNetwork({ nodes: 3, linked: (a, b) => Math.abs(a - b) === 1 })
     network.deliverAll()
     const withheld = forgeBranch(network, network.node(1).tip, [{}, {}, {}])
@@ -362,7 +362,7 @@ describe('peers that misbehave', () => {
     expect(network.node(2).tip.id).toBe(network.node(0).tip.id)
   })
 
-  test('somebody who is no peer is not listened to', () => {
+  test('messages from a node that is not a peer are ignored', () => {
     const network = new ScriptedNetwork({ nodes: 3, linked: (a, b) => a + b !== 2 })
     network.deliverAll()
     network.now = 1_000_000_000
@@ -371,7 +371,7 @@ describe('peers that misbehave', () => {
     expect(network.node(0).tip.height).toBe(0)
   })
 
-  test('headers of side branches are forgotten where there are too many', () => {
+  test('headers of side branches are evicted if there are too many', () => {
     const { network, node } = listener()
     const main = forgeBranch(
       network,
@@ -396,7 +396,7 @@ describe('peers that misbehave', () => {
   })
 })
 
-test('a node that restarts is asked again for what it was asked before', () => {
+test('pending requests are sent again to a node that restarts', () => {
   const network = new ScriptedNetwork({ nodes: 2, parameters: { miners: 1 } })
   network.deliverAll()
   network.now += 10_000_000

@@ -22,8 +22,8 @@ import {
   disarmRequestTimer,
   expectBlock,
   forgetPeer,
-  notePeerHas,
   peerOf,
+  recordPeerHas,
   refuse,
   releaseBlocks,
   settleRequest,
@@ -67,7 +67,7 @@ export function receiveHeaders(
   if (first === undefined) return finishHeaders(node, from)
   const known = node.entryOf(first.id)
   if (headers.length === 1 && known !== undefined && node.isStored(known)) {
-    return notePeerHas(node, from, known)
+    return recordPeerHas(node, from, known)
   }
   if (headers.length > maxHeaders) return node.ignore(from)
   if (known === undefined && !node.isKnown(first.previous)) {
@@ -77,7 +77,7 @@ export function receiveHeaders(
     return
   }
   const { end, broken } = node.acceptHeaders(headers)
-  if (end !== undefined) notePeerHas(node, from, end)
+  if (end !== undefined) recordPeerHas(node, from, end)
   if (broken !== undefined) refuse(node, from, broken)
   if (headers.length === maxHeaders && broken === undefined) requestMoreHeaders(node, from, end)
   else if (node.headersRequest !== undefined) finishHeaders(node, from)
@@ -152,7 +152,7 @@ function finishHeaders(node: Nakamoto, from: NodeId): void {
     if (claimed === undefined) requestHeaders(node, id)
     else {
       other.claimed = nullIdentifier
-      notePeerHas(node, id, claimed)
+      recordPeerHas(node, id, claimed)
       fetchFrom(node, id)
     }
   }
@@ -172,7 +172,7 @@ export function receiveGetHeaders(
     common = entry
     break
   }
-  notePeerHas(node, from, common)
+  recordPeerHas(node, from, common)
   const headers: BlockHeader[] = []
   const end = Math.min(node.tip.height, common.height + maxHeaders)
   for (let height = common.height + 1; height <= end; height += 1) {

@@ -5,7 +5,7 @@ import { withWitness } from './checks/attacks/malleated-payments.ts'
 import { forgePayment } from './testing/forged-blocks.ts'
 import { ScriptedNetwork } from './testing/scripted-network.ts'
 
-describe('a payment to which somebody added a witness', () => {
+describe('a payment with an added witness', () => {
   function started() {
     const network = new ScriptedNetwork({ nodes: 4, encoded: true })
     network.mineChain(0, 10)
@@ -17,7 +17,7 @@ describe('a payment to which somebody added a witness', () => {
     return { network, good, bad }
   }
 
-  test('is rejected when a client hands it in, waiting and confirmed alike', () => {
+  test('is rejected when a client submits it, whether the original is pending or confirmed', () => {
     const { network, good, bad } = started()
     const submit = (transaction: Transaction) =>
       network.ask(2, { kind: 'submit', transaction: encodeTransaction(transaction) })
@@ -31,7 +31,7 @@ describe('a payment to which somebody added a witness', () => {
     expect(network.node(2).payments.size).toBe(1)
   })
 
-  test('costs its sender the peers, and nobody the good one, which another still sends', () => {
+  test('gets its sender ignored, and does not block the original from another peer', () => {
     const { network, good, bad } = started()
     const victim = network.node(1)
     for (const from of [3, 0]) {

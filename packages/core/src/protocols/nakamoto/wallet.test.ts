@@ -11,7 +11,7 @@ const subsidy = 5_000_000_000
 const pay = { kind: 'pay', to: 1, amount: 1_000_000, fee: 500 } as const
 
 /** Two nodes, the first of which has mined coins that it may spend. */
-function rich(parameters?: { readonly [name: string]: number }) {
+function fundedNetwork(parameters?: { readonly [name: string]: number }) {
   const network = new ScriptedNetwork({ nodes: 2, parameters: { ...parameters } })
   network.mineChain(0, 8)
   return network
@@ -30,7 +30,7 @@ function balanceOf(network: ScriptedNetwork, asked: NodeId, owner: NodeId): Bala
 
 describe('a payment', () => {
   test('is answered once its block has six confirmations, with that block', () => {
-    const network = rich()
+    const network = fundedNetwork()
     const request = network.newRequest()
     expect(network.ask(0, pay, request)).toBeUndefined()
     network.deliverAll()
@@ -45,8 +45,8 @@ describe('a payment', () => {
     expect(balanceOf(network, 1, 0)).toEqual({ satoshis: 8 * subsidy - 500 - 1_000_000, coins: 8 })
   })
 
-  test('spends the oldest coins, and only those that are mature and free', () => {
-    const network = rich()
+  test('spends the oldest coins that are mature and not reserved', () => {
+    const network = fundedNetwork()
     network.ask(0, { ...pay, amount: 2 * subsidy })
     const [payment] = [...network.node(0).pool.values()]
     const coinbases = network
@@ -54,7 +54,7 @@ describe('a payment', () => {
       .activeChain.slice(1)
       .map((id) => network.block(id).transactions[0]?.creates[0])
     expect(payment?.transaction.spends).toEqual(coinbases.slice(0, 3))
-    // Of eight coinbases four are mature at height 9, and three of those are taken.
+    // Four of eight coinbases are mature at height 9, and three of those are reserved.
     expect(network.ask(0, { ...pay, amount: 2 * subsidy })).toEqual({
       kind: 'refused',
       reason: `not enough mature coins for ${2 * subsidy} satoshis and a fee of 500`,
@@ -68,14 +68,14 @@ describe('a payment', () => {
     ['to nobody', { ...pay, to: 7 }],
     ['of nothing', { ...pay, amount: 0 }],
     ['of more than there is', { ...pay, amount: 9 * subsidy }],
-  ] as const)('%s is refused', ([, command]) => {
-    const network = rich()
+  ] as const)('%s is rejected', ([, command]) => {
+    const network = fundedNetwork()
     expect(network.ask(0, command)?.kind).toBe('refused')
     expect(network.node(0).payments.size).toBe(0)
   })
 
-  test('asked for again pays once: before it is final, after it, and after a crash', () => {
-    const network = rich()
+  test('is made once if retried: before it is final, after that, and after a crash', () => {
+    const network = fundedNetwork()
     const request = network.newRequest()
     network.ask(0, pay, request)
     network.ask(0, pay, request)
@@ -96,12 +96,12 @@ describe('a payment', () => {
     expect(balanceOf(network, 0, 1).satoshis).toBe(12 * subsidy + 500 + 1_000_000)
   })
 
-  test('is not seen by anybody before it is bound to its request on disk', () => {
-    const network = rich()
+  test('is not relayed before it is bound to its request on disk', () => {
+    const network = fundedNetwork()
     network.host(0).diskStuck = true
     network.ask(0, pay)
     expect(network.inFlight).toHaveLength(0)
-    // Not even in a block of the payer's own.
+    // It is not even in a block that the payer mines.
     network.now += 10_000_000
     network.mine(0)
     expect(network.inFlight).toHaveLength(0)
@@ -109,8 +109,8 @@ describe('a payment', () => {
     expect(network.host(0).records.some(({ kind }) => kind === 'payment')).toBe(false)
   })
 
-  test('that was in a block of a lost branch is put into another', () => {
-    const network = rich()
+  test('is mined again if its block becomes stale', () => {
+    const network = fundedNetwork()
     const request = network.newRequest()
     network.ask(0, pay, request)
     network.pass = () => undefined
@@ -121,7 +121,7 @@ describe('a payment', () => {
     network.mineChain(1, 1)
     expect([...network.node(0).confirmedAt.values()]).toEqual([0])
     network.mineChain(1, 7)
-    // On its way to height 11 the payer names the payment to its peers again: the next block has it.
+    // Before height 11 the payer announces the payment again, so the next block contains it.
     expect(receiptOf(network.answer(request)).height).toBe(12)
   })
 
@@ -150,8 +150,8 @@ describe('a payment', () => {
     expect(network.ask(0, pay, request)?.kind).toBe('refused')
   })
 
-  test('that peers lost is announced to them again', () => {
-    const network = rich()
+  test('is announced again to peers that lost it', () => {
+    const network = fundedNetwork()
     const request = network.newRequest()
     network.ask(0, pay, request)
     network.inFlight.length = 0
@@ -161,8 +161,8 @@ describe('a payment', () => {
     expect(receiptOf(network.answer(request)).height).toBe(11)
   })
 
-  test('that was asked of a wallet which restarts is paid without asking again', () => {
-    const network = rich()
+  test('completes without a retry if the wallet restarts', () => {
+    const network = fundedNetwork()
     network.ask(0, pay)
     network.crash(0)
     network.inFlight.length = 0
@@ -181,7 +181,7 @@ describe('a submitted transaction', () => {
   }
 
   test('is relayed, and answered once it is final', () => {
-    const network = rich()
+    const network = fundedNetwork()
     const request = network.newRequest()
     const transaction = encodeTransaction(signed(network, subsidy))
     network.ask(1, { kind: 'submit', transaction }, request)
@@ -197,15 +197,15 @@ describe('a submitted transaction', () => {
       (network: ScriptedNetwork) => encodeTransaction(signed(network, subsidy + 1)),
       /pays out/,
     ],
-  ] as const)('is refused: %s', ([, make, reason]) => {
-    const network = rich()
+  ] as const)('is rejected: %s', ([, make, reason]) => {
+    const network = fundedNetwork()
     const outcome = network.ask(0, { kind: 'submit', transaction: make(network) })
     expect(outcome?.kind === 'refused' && outcome.reason).toMatch(reason)
   })
 })
 
 test('the tip is returned on request', () => {
-  const network = rich()
+  const network = fundedNetwork()
   expect(receiptOf(network.ask(1, { kind: 'tip' }))).toEqual({
     block: network.node(1).tip.id,
     height: 8,

@@ -173,12 +173,12 @@ export function updatePayments(node: Nakamoto, before: BlockEntry, fork: BlockEn
       node.unconfirmed.set(transaction.id, transaction)
     }
   }
-  noteConfirmed(node, fork.height + 1)
+  recordConfirmed(node, fork.height + 1)
   for (const key of [...node.waiting.keys()].sort()) answerIfFinal(node, key)
   if (node.tip.height % rebroadcastInterval === 0) rebroadcast(node)
 }
 
-function noteConfirmed(node: Nakamoto, fromHeight: number): void {
+function recordConfirmed(node: Nakamoto, fromHeight: number): void {
   for (let height = fromHeight; height < node.activeChain.length; height += 1) {
     const block = node.blockOf(node.activeChain[height] as Identifier)
     for (const { id } of block?.transactions ?? []) {
@@ -192,7 +192,7 @@ function noteConfirmed(node: Nakamoto, fromHeight: number): void {
 /** Finds earlier payments on the active chain at startup. */
 export function watchPayments(node: Nakamoto): void {
   for (const payment of node.payments.values()) watchFor(node, payment)
-  if (node.payments.size > 0) noteConfirmed(node, 1)
+  if (node.payments.size > 0) recordConfirmed(node, 1)
 }
 
 /** From now on the node keeps track of where this transaction is on the chain. */

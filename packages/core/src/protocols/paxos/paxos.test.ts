@@ -19,8 +19,8 @@ function decisions(world: PaxosScript): (number | undefined)[] {
 
 const kinds = ({ inFlight }: PaxosScript): string[] => inFlight.map(({ message }) => message.kind)
 
-describe('one proposer, nothing goes wrong', () => {
-  test('phase 1a, 1b, 2a, 2b: and every learner knows two delays after phase 2 began', () => {
+describe('one proposer, no faults', () => {
+  test('runs phases 1a, 1b, 2a and 2b, and every learner decides two delays after phase 2 begins', () => {
     const world = script()
     propose(world, 0, 7)
     expect(kinds(world)).toEqual(['prepare', 'prepare'])
@@ -34,7 +34,7 @@ describe('one proposer, nothing goes wrong', () => {
     expect(world.inFlight).toEqual([])
   })
 
-  test('its client is told what was decided, also when it asks again', () => {
+  test('returns the decision to its client, also on a retry', () => {
     const world = script()
     propose(world, 0, 7)
     world.deliver()
@@ -46,7 +46,7 @@ describe('one proposer, nothing goes wrong', () => {
     expect(world.answer(0)).toEqual({ kind: 'done', result: Uint8Array.of(7) })
   })
 
-  test('a node alone decides by itself, once its disk holds the acceptance', () => {
+  test('a single node decides by itself, once its acceptance is on disk', () => {
     const world = script({ nodes: 1, autoSync: false })
     propose(world, 0, 7)
     expect(decisions(world)).toEqual([undefined])
@@ -54,7 +54,7 @@ describe('one proposer, nothing goes wrong', () => {
     expect(decisions(world)).toEqual([7])
   })
 
-  test('nodes beyond the given number of proposers take no proposals', () => {
+  test('nodes beyond the given number of proposers reject proposals', () => {
     const world = script({ parameters: { proposers: 1 } })
     propose(world, 1, 7)
     expect(world.answer(1)).toMatchObject({ kind: 'refused', reason: 'takes no proposals' })
@@ -62,8 +62,8 @@ describe('one proposer, nothing goes wrong', () => {
   })
 })
 
-describe('a ballot that meets another', () => {
-  test('takes over the value that an acceptor of its majority has accepted (P2c)', () => {
+describe('a competing ballot', () => {
+  test('adopts the value that an acceptor of its majority has accepted (P2c)', () => {
     const world = script()
     propose(world, 0, 1)
     world.deliver(({ message }) => message.kind !== 'accept' && message.kind !== 'accepted')
@@ -76,7 +76,7 @@ describe('a ballot that meets another', () => {
     expect(world.answer(2)).toEqual({ kind: 'done', result: Uint8Array.of(1) })
   })
 
-  test('is free where nobody of its majority has accepted anything', () => {
+  test('may propose any value if no acceptor of its majority has accepted one', () => {
     const world = script()
     propose(world, 0, 1)
     world.deliver(({ message }) => message.kind !== 'accept' && message.kind !== 'accepted')
@@ -87,7 +87,7 @@ describe('a ballot that meets another', () => {
     expect(decisions(world)).toEqual([2, 2])
   })
 
-  test('takes the value of the highest-numbered proposal where there are several', () => {
+  test('adopts the value of the highest-numbered proposal if there are several', () => {
     const world = script({ nodes: 5 })
     const promised = (proposer: number, acceptors: number[]): void => {
       world.deliver(
@@ -112,7 +112,7 @@ describe('a ballot that meets another', () => {
     expect(decisions(world)).toEqual([2, 2, 2])
   })
 
-  test('is abandoned, and its proposer tries again above it', () => {
+  test('is abandoned, and its proposer retries with a higher one', () => {
     const world = script()
     propose(world, 0, 1)
     world.deliver(({ message }) => message.kind === 'prepare')
@@ -126,7 +126,7 @@ describe('a ballot that meets another', () => {
     expect(decisions(world)).toEqual([1, 1, 1])
   })
 
-  test('is told so by acceptors that have promised more', () => {
+  test('is rejected by acceptors that have promised a higher ballot', () => {
     const world = script()
     propose(world, 0, 1)
     const late = world.drop()
@@ -138,7 +138,7 @@ describe('a ballot that meets another', () => {
     expect(world.node(0).highestSeen).toBe(world.node(1).ballot)
   })
 
-  test('is told the decision by those that know it', () => {
+  test('receives the decision from nodes that know it', () => {
     const world = script()
     propose(world, 0, 1)
     const late = world.drop()
@@ -152,8 +152,8 @@ describe('a ballot that meets another', () => {
   })
 })
 
-describe('what disks hold', () => {
-  test('a promise is not told before it is written, and not forgotten after', () => {
+describe('durability', () => {
+  test('a promise is not sent before it is on disk, and survives a crash', () => {
     const world = script({ autoSync: false })
     propose(world, 0, 1)
     expect(kinds(world)).toEqual([])
@@ -174,7 +174,7 @@ describe('what disks hold', () => {
       world.sync(id)
       world.deliver(among([0, 1]))
     }
-    // Node 0 has accepted on disk, node 1 in memory: together they are no majority yet.
+    // Node 0 has accepted on disk and node 1 only in memory, so they are not yet a majority.
     expect(world.node(1).accepted?.value[0]).toBe(1)
     expect(decisions(world)).toEqual([undefined, undefined, undefined])
     world.sync(1)
@@ -182,7 +182,7 @@ describe('what disks hold', () => {
     expect(decisions(world).slice(0, 2)).toEqual([1, 1])
   })
 
-  test('a proposer that restarts takes another ballot', () => {
+  test('a restarted proposer uses a new ballot', () => {
     const world = script()
     propose(world, 0, 1)
     const { ballot } = world.node(0)
@@ -199,16 +199,16 @@ describe('what disks hold', () => {
     world.deliver()
     world.crash(2)
     world.restart(2)
-    const said = world.outputs.filter(({ node }) => node === 2).map(({ output }) => output)
-    expect(said).toEqual([
+    const nodeOutputs = world.outputs.filter(({ node }) => node === 2).map(({ output }) => output)
+    expect(nodeOutputs).toEqual([
       { kind: 'decided', value: Uint8Array.of(1) },
       { kind: 'decided', value: Uint8Array.of(1) },
     ])
   })
 })
 
-describe('what was lost', () => {
-  test('a learner that heard nothing asks, and is told', () => {
+describe('lost messages', () => {
+  test('a learner that received nothing asks for the decision, and gets it', () => {
     const world = script()
     propose(world, 0, 1)
     world.deliver(({ to }) => to !== 2)
@@ -220,7 +220,7 @@ describe('what was lost', () => {
     expect(world.timers(2)).toEqual([])
   })
 
-  test('learners find out from the acceptors what was chosen though no message of it arrived', () => {
+  test('learners recover the chosen value from the acceptors, even if all its messages were lost', () => {
     const world = script()
     propose(world, 0, 1)
     world.deliver(({ message }) => message.kind !== 'accepted')
@@ -234,7 +234,7 @@ describe('what was lost', () => {
     expect(decisions(world)).toEqual([1, 1])
   })
 
-  test('a proposer whose ballot has been silent for too long begins another', () => {
+  test('a proposer whose ballot times out begins another', () => {
     const world = script()
     propose(world, 0, 1)
     world.drop()

@@ -55,7 +55,7 @@ const PaxosMessage = union({
 export type PaxosMessage = Infer<typeof PaxosMessage>
 type Message<K extends PaxosMessage['kind']> = Extract<PaxosMessage, { kind: K }>
 
-/** What an acceptor must remember across crashes (§2.5), and what a learner has learned. */
+/** The durable state of an acceptor (§2.5), and the decision of a learner. */
 const PaxosRecord = union({
   promise: { ballot: natural },
   acceptance: { proposal: Proposal },

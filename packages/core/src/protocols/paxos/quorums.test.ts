@@ -9,7 +9,7 @@ describe.for([
   [paxos.title, (nodes: number) => new Script({ node: paxos.node, nodes })],
   [multiPaxos.title, (nodes: number) => new MultiPaxosScript({ nodes })],
 ] as const)('%s', ([, script]) => {
-  test('any two majorities share a node, and no fewer nodes are enough for that', () => {
+  test('any two majorities intersect, and smaller sets need not', () => {
     for (let nodes = 1; nodes <= 50; nodes += 1) {
       const { majority } = script(nodes).node(0)
       expect(2 * majority).toBeGreaterThan(nodes)
@@ -17,7 +17,7 @@ describe.for([
     }
   })
 
-  test('the next ballot is above all that the node knows of, and tells whose it is', () => {
+  test('the next ballot exceeds all known ballots, and identifies its proposer', () => {
     fc.assert(
       fc.property(
         fc.integer({ min: 1, max: 50 }),

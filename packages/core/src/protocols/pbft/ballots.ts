@@ -7,10 +7,10 @@ import type { Pbft } from './pbft.ts'
 export function ballotsFor(replica: Pbft, sequence: number): Ballots {
   let ballots = replica.ballots.get(sequence)
   if (ballots === undefined) {
-    const nobody = new Array<Ballot | undefined>(replica.host.nodes.length).fill(undefined)
+    const noVotes = new Array<Ballot | undefined>(replica.host.nodes.length).fill(undefined)
     ballots = {
-      prepares: nobody,
-      commits: nobody.slice(),
+      prepares: noVotes,
+      commits: noVotes.slice(),
       matchingPrepares: 0,
       matchingCommits: 0,
     }

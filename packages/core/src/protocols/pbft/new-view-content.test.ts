@@ -30,12 +30,12 @@ function viewChange(
 }
 
 describe('a new view begins', () => {
-  test('with nothing where nothing was prepared', () => {
+  test('empty if nothing was prepared', () => {
     const content = newViewContent([viewChange(0, 0), viewChange(1, 0), viewChange(2, 0)])
     expect(content).toEqual({ low: 0, stable: undefined, digests: [] })
   })
 
-  test('after the latest stable checkpoint that anybody proves', () => {
+  test('after the latest stable checkpoint that any replica proves', () => {
     const { low, digests } = newViewContent([
       viewChange(0, 2, prepared(1, 3, a), prepared(1, 4, a), prepared(1, 5, b)),
       viewChange(1, 4),
@@ -44,14 +44,14 @@ describe('a new view begins', () => {
     expect({ low, digests }).toEqual({ low: 4, digests: [b] })
   })
 
-  test('with what was prepared in the highest view, whoever proves it and in whatever order', () => {
+  test('with the batches prepared in the highest view, in any order of view changes', () => {
     const older = viewChange(0, 0, prepared(3, 1, a))
     const newer = viewChange(1, 0, prepared(5, 1, b))
     expect(newViewContent([older, newer]).digests).toEqual([b])
     expect(newViewContent([newer, older]).digests).toEqual([b])
   })
 
-  test('with null requests in the gaps, so that what follows can be executed', () => {
+  test('with null requests in the gaps, so that later batches can be executed', () => {
     const { digests } = newViewContent([
       viewChange(0, 0, prepared(1, 2, a)),
       viewChange(1, 0, prepared(1, 4, b)),

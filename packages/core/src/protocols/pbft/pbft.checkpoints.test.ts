@@ -26,7 +26,7 @@ describe('a checkpoint', () => {
     expect(replicas.node(0).stable?.checkpoints.map(({ replica }) => replica)).toEqual([0, 1, 2])
   })
 
-  test('makes the log before it superfluous', () => {
+  test('allows the log before it to be discarded', () => {
     const replicas = new ScriptedReplicas({ parameters })
     run(replicas, 1, 5)
     for (const id of replicas.nodes) {
@@ -38,7 +38,7 @@ describe('a checkpoint', () => {
     }
   })
 
-  test('that is not stable holds the primary back at H', () => {
+  test('that is not stable blocks the primary at H', () => {
     const replicas = new ScriptedReplicas({ parameters })
     for (let sequence = 1; sequence <= 6; sequence += 1) {
       replicas.askAll(`${sequence}`, 1, sequence)
@@ -71,7 +71,7 @@ describe('a checkpoint', () => {
     expect(replicas.node(0).lowWatermark).toBe(0)
   })
 
-  test('of one replica takes no more memory than a window has room for', () => {
+  test('uses at most one window of memory for the votes of each replica', () => {
     const replicas = new ScriptedReplicas({ parameters })
     for (let sequence = 2; sequence <= 200; sequence += 2) {
       const digest = new Uint8Array(32)
@@ -83,7 +83,7 @@ describe('a checkpoint', () => {
     expect(replicas.node(0).checkpointVotes.at(-1)?.sequence).toBe(200)
   })
 
-  test('brings a replica back to where it was after a crash, and the log after it the rest of the way', () => {
+  test('restores a replica after a crash, together with the log after it', () => {
     const replicas = new ScriptedReplicas({ parameters })
     run(replicas, 1, 5)
     replicas.crash(2)

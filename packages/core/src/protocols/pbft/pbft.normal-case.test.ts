@@ -17,7 +17,7 @@ const accepted = (replicas: ScriptedReplicas, id: NodeId) =>
   replicas.node(id).log.get(1)?.prePrepare !== undefined
 
 describe('in the normal case', () => {
-  test('a request goes through three phases, and every replica executes it and answers', () => {
+  test('a request goes through three phases, and every replica executes it and replies', () => {
     const replicas = new ScriptedReplicas()
     replicas.askAll('a', 1, 1)
     replicas.deliverAll()
@@ -42,7 +42,7 @@ describe('in the normal case', () => {
     }
   })
 
-  test('a replica is prepared with the pre-prepare and 2f prepares, its own among them', () => {
+  test('a replica is prepared with the pre-prepare and 2f prepares, including its own', () => {
     const replicas = new ScriptedReplicas()
     replicas.ask(0, 'a', 1, 1)
     replicas.deliverAll(ofKind('prePrepare'))
@@ -54,7 +54,7 @@ describe('in the normal case', () => {
     expect(replicas.node(1).committedLocal(1)).toBe(false)
   })
 
-  test('the primary counts 2f prepares of backups: its pre-prepare is no prepare', () => {
+  test('the primary needs 2f prepares from backups: its pre-prepare is not a prepare', () => {
     const replicas = new ScriptedReplicas()
     replicas.ask(0, 'a', 1, 1)
     replicas.deliverAll(ofKind('prePrepare'))
@@ -64,7 +64,7 @@ describe('in the normal case', () => {
     expect(replicas.node(0).prepared(1)).toBe(true)
   })
 
-  test('votes that come before their pre-prepare count', () => {
+  test('votes that arrive before their pre-prepare count', () => {
     const replicas = new ScriptedReplicas()
     replicas.ask(0, 'a', 1, 1)
     const late = replicas.drop(({ to, message }) => to === 3 && message.kind === 'prePrepare')
@@ -74,7 +74,7 @@ describe('in the normal case', () => {
     expect(replicas.node(3).executed).toBe(1)
   })
 
-  test('a message that comes twice changes nothing', () => {
+  test('a duplicate message changes nothing', () => {
     const replicas = new ScriptedReplicas()
     replicas.ask(0, 'a', 1, 1)
     replicas.deliverAll(ofKind('prePrepare'))
@@ -85,7 +85,7 @@ describe('in the normal case', () => {
     expect(replicas.node(0).prepared(1)).toBe(false)
   })
 
-  test('requests gather into a batch while as many batches as may be are in flight', () => {
+  test('requests are batched while the maximum number of batches is in flight', () => {
     const replicas = new ScriptedReplicas({ parameters: { maxInFlight: 1, maxBatch: 3 } })
     for (let client = 1; client <= 5; client += 1) replicas.ask(0, `${client}`, client, 1)
     replicas.deliverAll()
@@ -108,7 +108,7 @@ describe('in the normal case', () => {
     expect(replicas.answers(1, 1).size).toBe(4)
   })
 
-  test('a client that never stops asking for something else takes the memory of one request', () => {
+  test('a client that keeps sending new requests uses the memory of one request', () => {
     const replicas = new ScriptedReplicas()
     replicas.ask(0, 'first', 1, 1)
     for (let sequence = 1; sequence <= 1_000; sequence += 1) {
@@ -121,7 +121,7 @@ describe('in the normal case', () => {
     }
   })
 
-  test('one replica alone needs nobody', () => {
+  test('a single replica commits by itself', () => {
     const replicas = new ScriptedReplicas({ nodes: 1 })
     replicas.ask(0, 'a', 1, 1)
     expect(replicas.ran(0)).toEqual(['a'])
@@ -139,7 +139,7 @@ describe('a replica’s own vote', () => {
     for (const id of [1, 2]) replicas.sync(id)
     replicas.deliverAll(({ to, message }) => to === 1 && message.kind === 'prepare')
     expect(replicas.node(1).log.get(1)?.prepared).toBeDefined()
-    // Two others' commits are in flight; with its own it would have a quorum.
+    // Two commits from other replicas are in flight. With its own, it would have a quorum.
     replicas.deliverAll(({ to, message }) => to !== 3 && message.kind === 'prepare')
     for (const id of [0, 2]) replicas.sync(id)
     replicas.deliverAll(({ to, message }) => to === 1 && message.kind === 'commit')
@@ -149,7 +149,7 @@ describe('a replica’s own vote', () => {
   })
 })
 
-describe('a backup refuses', () => {
+describe('a backup rejects', () => {
   test('a second pre-prepare for the same view and sequence number', () => {
     const replicas = new ScriptedReplicas()
     replicas.ask(0, 'a', 1, 1)
@@ -167,7 +167,7 @@ describe('a backup refuses', () => {
     expect(replicas.node(1).log.get(1)?.prePrepare?.digest).toEqual(first.prePrepare.digest)
   })
 
-  test('a batch that does not have the digest', () => {
+  test('a batch that does not match the digest', () => {
     const replicas = new ScriptedReplicas()
     replicas.ask(0, 'a', 1, 1)
     const message = prePrepareFrom(replicas)
@@ -175,7 +175,7 @@ describe('a backup refuses', () => {
     expect(accepted(replicas, 1)).toBe(false)
   })
 
-  test('a pre-prepare that somebody else has signed', () => {
+  test('a pre-prepare that the primary did not sign', () => {
     const replicas = new ScriptedReplicas()
     replicas.ask(0, 'a', 1, 1)
     const { batch, prePrepare } = prePrepareFrom(replicas)
@@ -207,7 +207,7 @@ describe('a backup refuses', () => {
   })
 })
 
-test('a flood of votes, view changes and parts of states from one replica takes no more memory than a window has room for', () => {
+test('a flood of votes, view changes and state parts from one replica uses at most one window of memory', () => {
   const replicas = new ScriptedReplicas({ parameters: { checkpointInterval: 2, logWindow: 4 } })
   const byzantineNode = replicas.node(3)
   const digest = new Uint8Array(32)

@@ -20,7 +20,7 @@ test('a fast network gets a short view-change timeout, unless the user sets one'
   const slow = defaultPbftParameters(4, 600_000, {})
   expect(slow.viewChangeTimeoutMs).toBeGreaterThan(2_400)
   expect(fast.viewChangeTimeoutMs).toBeLessThan(slow.viewChangeTimeoutMs / 5)
-  // What a primary missed can be passed on to it, and lost once, before it is given up.
+  // There is time to forward a request that the primary missed, and to retry once, before the timeout.
   for (const { statusMs, viewChangeTimeoutMs } of [fast, slow]) {
     expect(4 * statusMs).toBeLessThan(viewChangeTimeoutMs)
   }

@@ -10,7 +10,7 @@
  *
  * This file follows the paper: requests (§4.1), pre-prepare, prepare, commit and execution (§4.2),
  * checkpoints (§4.3), view changes and new views (§4.4). What the paper takes for granted, or leaves to
- * the thesis, has files of its own:
+ * the thesis, is in separate files:
  *   log              durable state: the view, the log between the watermarks, the stable checkpoint
  *   ballots          the prepares and commits received, and how many match
  *   proofs           signatures, and the certificates made of them

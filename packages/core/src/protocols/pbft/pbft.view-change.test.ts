@@ -10,7 +10,7 @@ import {
 } from './pbft.messages.ts'
 import { among, ofKind, ScriptedReplicas } from './testing/scripted-replicas.ts'
 
-/** Replica 0, the primary of view 0, knows nothing of what clients asked of the others. */
+/** Replica 0, the primary of view 0, has not received the requests that the others have. */
 function unserved(): ScriptedReplicas {
   const replicas = new ScriptedReplicas()
   for (const id of [1, 2, 3]) replicas.ask(id, 'a', 1, 1)
@@ -22,7 +22,7 @@ const deadline = (replicas: ScriptedReplicas, id: NodeId) =>
   replicas.host(id).timers.get('viewChange')
 
 describe('a backup', () => {
-  test('leaves the view when a request it has waits too long', () => {
+  test('leaves the view when a pending request times out', () => {
     const replicas = unserved()
     replicas.timeout(1, 'viewChange')
     expect(replicas.node(1).view).toBe(1)
@@ -30,7 +30,7 @@ describe('a backup', () => {
     expect(replicas.inFlight.filter(ofKind('viewChange')).length).toBe(3)
   })
 
-  test('has no timer while nothing waits', () => {
+  test('has no timer while no request is pending', () => {
     const replicas = new ScriptedReplicas()
     expect(deadline(replicas, 1)).toBeUndefined()
     replicas.askAll('a', 1, 1)
@@ -49,7 +49,7 @@ describe('a backup', () => {
     expect(deadline(replicas, 1)).toBe(first)
   })
 
-  test('joins f + 1 others that have left, in the smallest of their views, and not f', () => {
+  test('joins a view change of f + 1 others, in the smallest of their views, but not one of f', () => {
     const replicas = unserved()
     replicas.timeout(1, 'viewChange')
     replicas.deliverAll()
@@ -59,7 +59,7 @@ describe('a backup', () => {
     expect(views(replicas)).toEqual([1, 1, 1, 0])
   })
 
-  test('waits for the new view only once a quorum wants it, and then twice as long each time', () => {
+  test('starts the new-view timer only once a quorum has joined, and doubles it each time', () => {
     const replicas = unserved()
     const wait = () => (deadline(replicas, 3) ?? replicas.now) - replicas.now
     expect(wait()).toBe(2_000_000)
@@ -83,10 +83,10 @@ describe('a backup', () => {
     expect((deadline(replicas, 2) ?? 0) - replicas.now).toBe(2_000_000)
   })
 
-  test('also continues if others in the quorum left the view before it heard of it', () => {
+  test('also continues if others in the quorum left the view before it learned of that view', () => {
     const replicas = unserved()
     for (const id of [1, 2, 3]) replicas.timeout(id, 'viewChange')
-    // Replica 3 alone hears a quorum, and gives up; what it said of view 1 is lost permanently.
+    // Only replica 3 receives a quorum, and it times out. Its messages for view 1 are lost permanently.
     replicas.deliverAll(({ to }) => to === 3)
     replicas.drop()
     replicas.timeout(3, 'viewChange')
@@ -97,10 +97,10 @@ describe('a backup', () => {
 })
 
 describe('a new view', () => {
-  test('proposes again what was prepared, so that it is not lost', () => {
+  test('proposes prepared batches again, so that they are not lost', () => {
     const replicas = new ScriptedReplicas()
     replicas.askAll('a', 1, 1)
-    // Replica 1 alone gets to commit it, and executes it.
+    // Only replica 1 commits and executes it.
     replicas.deliverAll(ofKind('prePrepare', 'prepare'))
     replicas.deliverAll(({ to, message }) => to === 1 && message.kind === 'commit')
     expect(replicas.ran(1)).toEqual(['a'])
@@ -114,7 +114,7 @@ describe('a new view', () => {
     }
   })
 
-  test('fills a gap with a null request, which makes no entry', () => {
+  test('fills a gap with a null request, which creates no entry', () => {
     const replicas = new ScriptedReplicas()
     replicas.askAll('a', 1, 1)
     replicas.drop()
@@ -128,7 +128,7 @@ describe('a new view', () => {
     const committed = replicas.outputs.flatMap(({ node, output }) =>
       node === 2 && output.kind === 'committed' ? [[output.index, output.applied]] : [],
     )
-    // What waits is proposed again, though it may be in flight: the session runs it once.
+    // A pending request is proposed again even if it is in flight. The session executes it only once.
     expect(committed).toEqual([
       [1, true],
       [2, true],
@@ -136,7 +136,7 @@ describe('a new view', () => {
     ])
   })
 
-  test('is refused where it is not what follows from its view changes', () => {
+  test('is rejected if it does not follow from its view changes', () => {
     const replicas = new ScriptedReplicas()
     replicas.askAll('a', 1, 1)
     replicas.deliverAll(ofKind('prePrepare', 'prepare'))
@@ -161,7 +161,7 @@ describe('a new view', () => {
     expect(offer({})).toBe(false)
   })
 
-  test('is not begun with a view change that claims what it cannot prove', () => {
+  test('does not use a view change with an unproven claim', () => {
     const replicas = new ScriptedReplicas()
     replicas.askAll('a', 1, 1)
     replicas.deliverAll(ofKind('prePrepare', 'prepare'))
@@ -186,7 +186,7 @@ describe('a new view', () => {
     expect(offer([first, second])).toBe(true)
   })
 
-  test('orders nothing below the checkpoint that it begins with', () => {
+  test('orders nothing below its starting checkpoint', () => {
     const replicas = new ScriptedReplicas({ parameters: { checkpointInterval: 2, logWindow: 4 } })
     for (const sequence of [1, 2]) {
       replicas.askAll(`${sequence}`, 1, sequence)

@@ -6,7 +6,7 @@ import type { PbftMessage } from './pbft.messages.ts'
 import type { Pbft } from './pbft.ts'
 import { among, ofKind, ScriptedReplicas } from './testing/scripted-replicas.ts'
 
-/** Disks that lag: each message that arrives lets one replica's disk catch up, in turn. */
+/** Slow disks: each delivered message syncs one replica's disk, in turn. */
 function lagging(node?: typeof Pbft): ScriptedReplicas {
   return new ScriptedReplicas({
     ...(node && { node }),
@@ -54,7 +54,7 @@ const scripts: { readonly [what: string]: (replicas: ScriptedReplicas) => void }
       replicas.deliverAll(ofKind('prePrepare', 'prepare'))
     }
     for (const id of replicas.nodes) replicas.sync(id)
-    // Replica 1 alone executes what it has heard the commits of.
+    // Only replica 1 receives the commits and executes the batch.
     replicas.deliverAll(({ to, message }) => to === 1 && message.kind === 'commit')
     replicas.drop()
     for (const id of [1, 2, 3]) {
@@ -75,16 +75,16 @@ const scripts: { readonly [what: string]: (replicas: ScriptedReplicas) => void }
 type After = 'the view is left' | 'the view goes on'
 
 /** All replicas crash and restart, and their first messages are lost. */
-function kill(replicas: ScriptedReplicas, death: number, after: After): void {
+function kill(replicas: ScriptedReplicas, powerCut: number, after: After): void {
   for (const id of replicas.nodes) replicas.crash(id)
   replicas.drop()
   for (const id of replicas.nodes) replicas.restart(id)
   replicas.drop()
   if (after === 'the view goes on') {
-    replicas.askAll(`4.${death}`, 4, death)
+    replicas.askAll(`4.${powerCut}`, 4, powerCut)
     return
   }
-  for (const id of [1, 2, 3]) replicas.ask(id, `4.${death}`, 4, death)
+  for (const id of [1, 2, 3]) replicas.ask(id, `4.${powerCut}`, 4, powerCut)
   for (const id of [1, 2, 3]) {
     if (replicas.host(id).timers.has('viewChange')) replicas.timeout(id, 'viewChange')
   }
@@ -95,10 +95,10 @@ function cut(replicas: ScriptedReplicas, what: string, before: number, after: Af
   scripts[what]?.(replicas)
   const cutIn: (string | undefined)[] = []
   const executed: string[][] = []
-  for (const death of [1, 2]) {
-    cutIn.push(steps(replicas, death === 1 ? before : (before * 7) % 31).at(-1))
+  for (const powerCut of [1, 2]) {
+    cutIn.push(steps(replicas, powerCut === 1 ? before : (before * 7) % 31).at(-1))
     for (const id of replicas.nodes) executed.push(replicas.ran(id))
-    kill(replicas, death, after)
+    kill(replicas, powerCut, after)
   }
   replicas.letTimePass(3_000)
   replicas.askAll('last', 9, 1)
@@ -106,7 +106,7 @@ function cut(replicas: ScriptedReplicas, what: string, before: number, after: Af
   return { cutIn, executed }
 }
 
-/** Every cut there is, up to `longest` steps into the script. */
+/** Enumerates every power cut, up to `longest` steps into the script. */
 function* cuts(what: string, longest: number, node?: typeof Pbft) {
   for (const after of ['the view is left', 'the view goes on'] as const) {
     for (let before = 0; before <= longest; before += 1) {
@@ -138,7 +138,7 @@ describe('a simultaneous crash of all replicas, at any step, loses nothing that 
   test.each([
     ['acceptance-not-persisted', 'the normal case'],
     ['prepared-not-persisted', 'a view change'],
-  ])('and shows what is lost with %s in %s', (name, what) => {
+  ])('data loss is detected with %s in %s', (name, what) => {
     const mutant = pbftMutants.find((known) => known.name === name)
     let broken = false
     for (const { replicas, fall } of cuts(what, 80, mutant?.node as unknown as typeof Pbft)) {

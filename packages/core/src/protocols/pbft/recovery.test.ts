@@ -28,7 +28,7 @@ describe('kill -9 of all replicas', () => {
     for (const id of replicas.nodes) expect(replicas.ran(id)).toEqual(['a', 'b'])
   })
 
-  test('at any moment, with disks that lag, undoes nothing that anybody has executed', () => {
+  test('at any moment, with slow disks, undoes nothing that any replica has executed', () => {
     fc.assert(
       fc.property(fc.nat(2 ** 31), (seed) => {
         const random = new Random(seed)
@@ -45,7 +45,7 @@ describe('kill -9 of all replicas', () => {
           for (const id of replicas.living.keys()) {
             for (const client of [1, 2, 3]) replicas.ask(id, `${client}.${round}`, client, round)
           }
-          for (let step = random.below(150); step > 0; step -= 1) shake(replicas, random)
+          for (let step = random.below(150); step > 0; step -= 1) takeRandomStep(replicas, random)
           for (const id of replicas.nodes) replicas.crash(id)
           replicas.drop()
           for (const id of replicas.nodes) replicas.restart(id)
@@ -61,8 +61,8 @@ describe('kill -9 of all replicas', () => {
   })
 })
 
-/** Something happens somewhere: a message arrives or is lost, a disk syncs, a timer goes off. */
-function shake(replicas: ScriptedReplicas, random: Random): void {
+/** Takes one random step: delivers or drops a message, syncs a disk, or fires a timer. */
+function takeRandomStep(replicas: ScriptedReplicas, random: Random): void {
   const id = random.below(replicas.nodes.length)
   const kind = random.weighted([20, 2, 8, 0.5, 0.5])
   if (kind === 0) replicas.deliver(({ to }) => to === id)

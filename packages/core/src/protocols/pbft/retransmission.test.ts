@@ -2,14 +2,14 @@ import { describe, expect, test } from 'vitest'
 import type { PbftMessage } from './pbft.messages.ts'
 import { among, ofKind, ScriptedReplicas } from './testing/scripted-replicas.ts'
 
-/** Asks for what is missing, two ticks of each replica: one to see that nothing moves, one to say so. */
+/** Triggers retransmission. Each replica needs two ticks: one to detect the stall, and one to report it. */
 function ticks(replicas: ScriptedReplicas): void {
   for (let tick = 0; tick < 2; tick += 1) {
     for (const id of replicas.living.keys()) replicas.timeout(id, 'status')
   }
 }
 
-describe('what was lost is sent again:', () => {
+describe('retransmission recovers', () => {
   const kinds: PbftMessage['kind'][] = ['prePrepare', 'prepare', 'commit', 'checkpoint']
   test.each(kinds)('every %s', (kind) => {
     const replicas = new ScriptedReplicas({ parameters: { checkpointInterval: 1, logWindow: 2 } })
@@ -49,7 +49,7 @@ describe('what was lost is sent again:', () => {
     }
   })
 
-  test('what is committed, with its proof, to one that heard nothing of it', () => {
+  test('committed batches, with their proofs, for a replica that missed them', () => {
     const replicas = new ScriptedReplicas()
     for (let sequence = 1; sequence <= 100; sequence += 1) {
       for (const id of [0, 1, 2]) replicas.ask(id, `${sequence}`, 1, sequence)
@@ -77,7 +77,7 @@ describe('what was lost is sent again:', () => {
   })
 })
 
-test('a certificate that proves nothing is not taken', () => {
+test('an invalid certificate is rejected', () => {
   const replicas = new ScriptedReplicas()
   for (const id of [0, 1, 2]) replicas.ask(id, 'a', 1, 1)
   replicas.deliverAll(among([0, 1, 2]))
@@ -98,7 +98,7 @@ test('a certificate that proves nothing is not taken', () => {
   expect(hand({})).toBe(1)
 })
 
-test('a replica asks all others in turn, and is not left to those that are silent', () => {
+test('a replica asks all others in turn, so silent replicas cannot block it', () => {
   const replicas = new ScriptedReplicas({ nodes: 11 })
   const behind = 10
   const up = replicas.nodes.filter((id) => id !== behind)

@@ -29,7 +29,7 @@ function expectCaughtUp(replicas: ScriptedReplicas): void {
 const attack = (name: string) =>
   pbftAttacks.find((known) => known.name === name)?.node as unknown as typeof Pbft
 
-describe('a replica that was left behind', () => {
+describe('a lagging replica', () => {
   test('fetches the state of the stable checkpoint in parts, and what is committed after it', () => {
     const replicas = leftBehind()
     const parts = new Set<number>()
@@ -39,12 +39,14 @@ describe('a replica that was left behind', () => {
     }
     expect(parts.size).toBeGreaterThan(2)
     expectCaughtUp(replicas)
-    const said = replicas.outputs.filter(({ node }) => node === 3).map(({ output }) => output)
-    expect(said.map(({ kind }) => kind)).toEqual(['restored', 'committed', 'committed'])
-    expect(said[0]).toEqual({ kind: 'restored', index: 8, term: 0 })
+    const nodeOutputs = replicas.outputs
+      .filter(({ node }) => node === 3)
+      .map(({ output }) => output)
+    expect(nodeOutputs.map(({ kind }) => kind)).toEqual(['restored', 'committed', 'committed'])
+    expect(nodeOutputs[0]).toEqual({ kind: 'restored', index: 8, term: 0 })
   })
 
-  test('keeps what it fetched over a crash', () => {
+  test('keeps the fetched state across a crash', () => {
     const replicas = leftBehind()
     replicas.fireStatus(3)
     replicas.deliverAll()
@@ -62,7 +64,7 @@ describe('a replica that was left behind', () => {
     expectCaughtUp(replicas)
   })
 
-  test('asks another where the one asked is silent', () => {
+  test('asks another replica if the first is silent', () => {
     const replicas = leftBehind()
     replicas.fireStatus(3)
     const source = (): NodeId | undefined => replicas.node(3).transfer?.source
@@ -92,7 +94,7 @@ describe('a replica that was left behind', () => {
     expect(replicas.node(3).executed).toBe(12)
   })
 
-  test('takes part in the view that it leads, when it has fetched the state on which that rests', () => {
+  test('participates in the view that it leads, once it has fetched the starting state', () => {
     const replicas = new ScriptedReplicas({ parameters })
     const up = [0, 2, 3]
     for (let sequence = 1; sequence <= 10; sequence += 1) {
@@ -100,7 +102,7 @@ describe('a replica that was left behind', () => {
       replicas.deliverAll(among(up))
       replicas.drop()
     }
-    // 11 is prepared everywhere but at replica 1, and committed nowhere.
+    // Request 11 is prepared everywhere except at replica 1, and committed nowhere.
     for (const id of up) replicas.ask(id, '11', 1, 11)
     replicas.deliverAll((sent) => among(up)(sent) && sent.message.kind !== 'commit')
     replicas.drop()
@@ -135,7 +137,7 @@ describe('a replica that was left behind', () => {
     expect(ordered()?.view).toBe(1)
   })
 
-  test('stops fetching what it has executed by itself', () => {
+  test('stops fetching once it has executed that far by itself', () => {
     const replicas = new ScriptedReplicas({ parameters })
     const lost: { from: NodeId; to: NodeId; message: PbftMessage }[] = []
     for (let sequence = 1; sequence <= 4; sequence += 1) {

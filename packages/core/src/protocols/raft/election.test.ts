@@ -20,7 +20,7 @@ describe('leader election (§3.4)', () => {
     expect(cluster.node(0).commitIndex).toBe(1)
   })
 
-  test('a candidate asks for no vote before its own is on disk (§3.8)', () => {
+  test('a candidate requests no votes before its own is on disk (§3.8)', () => {
     const cluster = new ScriptedCluster({ nodes: 3, autoSync: false })
     cluster.timeout(0, 'election')
     cluster.deliverAll()
@@ -33,7 +33,7 @@ describe('leader election (§3.4)', () => {
     ])
   })
 
-  test('a vote is on disk before the candidate hears of it, and outlives a crash (§3.8)', () => {
+  test('a vote is on disk before it is sent, and survives a crash (§3.8)', () => {
     const cluster = new ScriptedCluster({ nodes: 3, autoSync: false })
     cluster.timeout(0, 'election')
     cluster.deliverAll()
@@ -74,7 +74,7 @@ describe('leader election (§3.4)', () => {
     expect(cluster.node(3).currentTerm).toBe(2)
   })
 
-  test('a higher term makes a leader and a candidate followers (figure 3.1)', () => {
+  test('a leader or candidate that sees a higher term becomes a follower (figure 3.1)', () => {
     const cluster = new ScriptedCluster({ nodes: 3 })
     cluster.elect(0)
     cluster.drop()
@@ -152,7 +152,7 @@ describe('pre-vote (§9.6)', () => {
 })
 
 describe('leader stickiness (§4.2.3)', () => {
-  test('a server that heard its leader within the minimum election timeout ignores candidates of any term', () => {
+  test('a server that heard from its leader within the minimum election timeout ignores candidates of any term', () => {
     const cluster = new ScriptedCluster({ nodes: 3 })
     cluster.elect(0)
     const request = {
@@ -183,7 +183,7 @@ describe('leader stickiness (§4.2.3)', () => {
 })
 
 describe('CheckQuorum (§6.2)', () => {
-  test('a leader that hears no majority for an election timeout steps down', () => {
+  test('a leader that hears from no majority for an election timeout steps down', () => {
     const cluster = new ScriptedCluster({ nodes: 3 })
     cluster.elect(0)
     cluster.timeout(0, 'quorum')

@@ -47,7 +47,7 @@ describe('membership changes by joint consensus (§4.3)', () => {
     expect(on.answer(1, 1)).toBe('1')
   })
 
-  test('while two configurations are joined, neither majority alone commits (figure 4.8)', () => {
+  test('in joint consensus, neither majority alone commits (figure 4.8)', () => {
     const on = cluster(3)
     configure(on, [0, 3, 4])
     on.deliverUntil(() => on.node(0).isJoint)
@@ -87,7 +87,7 @@ describe('membership changes by joint consensus (§4.3)', () => {
     expect(on.node(1).commitIndex).toBe(on.node(1).lastIndex)
   })
 
-  test('one change at a time', () => {
+  test('only one change is in progress at a time', () => {
     const on = cluster(3)
     configure(on, [0, 1])
     configure(on, [0, 2], [], 2)
@@ -98,7 +98,7 @@ describe('membership changes by joint consensus (§4.3)', () => {
     [[], [], 'no voters'],
     [[0, 9], [], 'unknown node'],
     [[0, 1], [1], 'a node named twice'],
-  ])('voters %j with learners %j are refused: %s', (voters, learners, reason) => {
+  ])('voters %j with learners %j are rejected: %s', (voters, learners, reason) => {
     const on = cluster(3)
     configure(on, voters, learners)
     expect(on.answer(5, 1)).toBe(reason)
@@ -160,7 +160,7 @@ describe('learners (§4.2.1)', () => {
     expect(on.answer(5, 1)).toBe('')
   })
 
-  test('rounds of catching up go on until one takes no longer than an election timeout', () => {
+  test('catch-up rounds continue until one takes no longer than an election timeout', () => {
     const on = cluster(3)
     configure(on, [0, 1, 2, 3])
     on.deliverAll(among([0, 1, 2]))
@@ -229,7 +229,7 @@ describe('removed servers', () => {
   })
 })
 
-test('of two address books with one version the first counts, and a snapshot keeps it', () => {
+test('the first of two address books with the same version wins, and survives in a snapshot', () => {
   const cluster = new ScriptedCluster({ nodes: 3, parameters: { snapshotEntries: 1 } })
   cluster.elect(0)
   for (const client of [1, 2]) {

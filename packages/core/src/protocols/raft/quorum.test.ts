@@ -2,7 +2,7 @@ import fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { hasMajority, majorityOf, majorityReached } from './quorum.ts'
 
-test('any two majorities share a voter, and none is larger than it must be', () => {
+test('any two majorities share a voter, and majorities are minimal', () => {
   for (let voters = 1; voters <= 100; voters += 1) {
     expect(2 * majorityOf(voters)).toBeGreaterThan(voters)
     expect(2 * (majorityOf(voters) - 1)).toBeLessThanOrEqual(voters)

@@ -4,7 +4,7 @@ import { raftParameters } from './raft.parameters.ts'
 import { raft } from './raft.protocol.ts'
 import { ScriptedCluster } from './testing/scripted-cluster.ts'
 
-test('every initial value of a parameter is within its own limits', () => {
+test('every parameter’s default is within its limits', () => {
   const initial = parameterValues(raftParameters)
   expect(parameterValues(raftParameters, initial)).toEqual(initial)
 })
@@ -30,13 +30,13 @@ test('roles follow from a server’s state, and learners from the configuration'
 test('a workload’s requests map to Raft commands', () => {
   const { command } = raft.node.schema
   const body = Uint8Array.of(1)
-  for (const wish of [
+  for (const requested of [
     raft.requests.write?.(body),
     raft.requests.read?.(body, true),
     raft.requests.read?.(body, false),
     raft.requests.configure?.([0, 1], [2]),
     raft.requests.transfer?.(undefined),
   ]) {
-    expect(command.size(wish as never)).toBeGreaterThan(0)
+    expect(command.size(requested as never)).toBeGreaterThan(0)
   }
 })

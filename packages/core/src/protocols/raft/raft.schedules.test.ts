@@ -12,7 +12,7 @@ function holdsAndRecovers(options: ScheduleOptions): void {
 
 const seed = fc.nat(2 ** 31)
 
-describe('messages lost, repeated and reordered, servers cut off and crashed, disks that lag', () => {
+describe('with lost, duplicated and reordered messages, partitions, crashes and slow disks', () => {
   test('three servers stay safe, and recover', () => {
     fc.assert(
       fc.property(seed, (seed) => holdsAndRecovers({ seed, steps: 2_000 })),

@@ -12,7 +12,7 @@ function cluster(): ScriptedCluster {
 const kinds = (sent: readonly InFlight[]): string[] => sent.map(({ message }) => message.kind)
 
 describe('ReadIndex (§6.4)', () => {
-  test('a leader answers after a round of heartbeats, and writes nothing', () => {
+  test('a leader serves a read after a round of heartbeats, and writes nothing', () => {
     const on = cluster()
     const records = on.host(0).records.length
     on.read(0, 9, 1)
@@ -22,7 +22,7 @@ describe('ReadIndex (§6.4)', () => {
     expect(on.host(0).records.length).toBe(records)
   })
 
-  test('answers to a round that began before the read do not count', () => {
+  test('replies to a round that began before the read do not count', () => {
     const on = cluster()
     on.timeout(0, 'heartbeat')
     on.deliver(({ to }) => to === 1)
@@ -32,7 +32,7 @@ describe('ReadIndex (§6.4)', () => {
     expect(on.answer(9, 1)).toBeUndefined()
   })
 
-  test('a leader that was deposed without knowing it does not answer', () => {
+  test('a leader that was deposed without knowing it does not serve the read', () => {
     const on = cluster()
     on.elect(1, [1, 2])
     on.write(1, 'b', 2, 1)
@@ -56,10 +56,10 @@ describe('ReadIndex (§6.4)', () => {
     expect(on.answer(9, 10)).toBe('a')
   })
 
-  test('a new leader answers no read before it has committed in its own term', () => {
+  test('a new leader serves no read before it has committed in its own term', () => {
     const on = cluster()
     on.write(0, 'b', 1, 2)
-    // Both followers have it, and the leader tells its client, but not the followers.
+    // Both followers have the entry. The leader replies to its client, but has not sent them the commit index.
     on.deliverAll()
     expect(on.answer(1, 2)).toBe('2')
     on.endStickiness(1)
@@ -74,7 +74,7 @@ describe('ReadIndex (§6.4)', () => {
     expect(on.answer(9, 1)).toBe('a b')
   })
 
-  test('a follower asks the leader for the read index, waits until it is applied, and answers itself', () => {
+  test('a follower asks the leader for the read index, waits until it is applied, and serves the read', () => {
     const on = cluster()
     expect(on.journal(2)).toBe('')
     on.read(2, 9, 1)
@@ -130,7 +130,7 @@ describe('ReadIndex (§6.4)', () => {
     expect(on.node(2).reads[0]?.index).toBeUndefined()
   })
 
-  test('without a leader a read is refused, and so are those that wait when the leader is gone', () => {
+  test('without a leader, new and pending reads are rejected', () => {
     const on = new ScriptedCluster({ nodes: 3 })
     on.read(1, 9, 1)
     expect(on.answer(9, 1)).toBe('no leader')
@@ -143,8 +143,8 @@ describe('ReadIndex (§6.4)', () => {
   })
 })
 
-describe('reads by lease (§6.4.1)', () => {
-  test('while its lease lasts, a leader answers at once', () => {
+describe('lease reads (§6.4.1)', () => {
+  test('while its lease is valid, a leader serves reads at once', () => {
     const on = cluster()
     on.heartbeat(0)
     on.read(0, 9, 1, 'lease')
@@ -166,7 +166,7 @@ describe('reads by lease (§6.4.1)', () => {
     expect(on.answer(9, 2)).toBe('a')
   })
 
-  test('the lease counts from the beginning of the round, not from its answers', () => {
+  test('the lease counts from the beginning of the round, not from its replies', () => {
     const on = cluster()
     on.now += 2_000_000
     on.timeout(0, 'heartbeat')

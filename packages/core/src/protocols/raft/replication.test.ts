@@ -75,7 +75,7 @@ describe('log replication (§3.5)', () => {
     expect(cluster.answer(7, 1)).toBe('1')
   })
 
-  test('two followers can commit what the leader has not yet on its own disk (§10.2.1)', () => {
+  test('two followers can commit an entry that is not yet on the leader’s disk (§10.2.1)', () => {
     const cluster = new ScriptedCluster({ nodes: 3, autoSync: false })
     cluster.timeout(0, 'election')
     for (let rounds = 0; rounds < 6; rounds += 1) {
@@ -123,7 +123,7 @@ describe('log replication (§3.5)', () => {
     const cluster = new ScriptedCluster({ nodes: 3 })
     cluster.elect(0)
     cluster.drop()
-    // The leader is cut off and piles up entries that nobody gets.
+    // The leader is partitioned, and accumulates entries that no follower receives.
     for (let i = 1; i <= 50; i += 1) cluster.write(0, 'lost', 1, i)
     cluster.drop()
     cluster.timeout(0, 'quorum')
@@ -197,7 +197,7 @@ describe('commitment of earlier terms (§3.6.2)', () => {
 })
 
 describe('flow control (§10.2)', () => {
-  test('AppendEntries are pipelined: more leave before the first is answered', () => {
+  test('AppendEntries are pipelined: more are sent before the first is acknowledged', () => {
     const cluster = new ScriptedCluster({ nodes: 3 })
     cluster.elect(0)
     for (let i = 1; i <= 3; i += 1) cluster.write(0, `${i}`, 1, i)
@@ -239,7 +239,7 @@ describe('flow control (§10.2)', () => {
     expect(sent[0]).toBe(sent[1])
   })
 
-  test('a lost AppendEntries is noticed by the next, and repeated', () => {
+  test('a lost AppendEntries is detected by the next, and resent', () => {
     const cluster = new ScriptedCluster({ nodes: 3 })
     cluster.elect(0)
     cluster.write(0, 'a', 1, 1)
@@ -249,7 +249,7 @@ describe('flow control (§10.2)', () => {
     expect(cluster.journal(0)).toBe('a b')
   })
 
-  test('a lost AppendEntries with nothing after it is noticed by a heartbeat', () => {
+  test('a lost final AppendEntries is detected by a heartbeat', () => {
     const cluster = new ScriptedCluster({ nodes: 3, parameters: { maxAppendsInFlight: 1 } })
     cluster.elect(0)
     cluster.write(0, 'a', 1, 1)
@@ -259,7 +259,7 @@ describe('flow control (§10.2)', () => {
     expect(cluster.journal(1)).toBe('a')
   })
 
-  test('a follower that never answers is sent its entries once, and then heartbeats alone', () => {
+  test('a follower that never replies is sent its entries once, and then only heartbeats', () => {
     const cluster = new ScriptedCluster({ nodes: 3 })
     cluster.crash(2)
     cluster.elect(0, [0, 1])
@@ -308,7 +308,7 @@ describe('flow control (§10.2)', () => {
     expect(cluster.journal(2)).toBe(cluster.journal(0))
   })
 
-  test('a leader with too many uncommitted entries refuses more', () => {
+  test('a leader with too many uncommitted entries rejects more', () => {
     const cluster = new ScriptedCluster({ nodes: 3, parameters: { maxUncommittedEntries: 2 } })
     cluster.elect(0)
     for (let i = 1; i <= 3; i += 1) cluster.write(0, 'x', i, 1)
@@ -320,7 +320,7 @@ describe('flow control (§10.2)', () => {
   })
 })
 
-test('a server that is not the leader refuses, and names the leader that it knows', () => {
+test('a server that is not the leader rejects a request, with a leader hint', () => {
   const cluster = new ScriptedCluster({ nodes: 3 })
   cluster.write(1, 'a', 1, 1)
   expect(cluster.replies.at(-1)?.outcome).toEqual({
@@ -337,7 +337,7 @@ test('a server that is not the leader refuses, and names the leader that it know
   })
 })
 
-test('a deposed leader answers a request once it learns that the entry was committed, and never refuses it', () => {
+test('a deposed leader replies once it learns that the entry was committed, and never rejects the request', () => {
   const cluster = new ScriptedCluster({ nodes: 3 })
   cluster.elect(0)
   cluster.write(0, 'a', 1, 1)

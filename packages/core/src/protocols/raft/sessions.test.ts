@@ -14,7 +14,7 @@ function write(on: ScriptedCluster, client: number, sequence: number): string | 
 }
 
 describe('client sessions (§6.3)', () => {
-  test('a retry is answered as the first time, and runs once', () => {
+  test('a retry gets the original reply, and runs once', () => {
     const on = cluster()
     expect(write(on, 7, 1)).toBe('1')
     expect(write(on, 8, 1)).toBe('2')
@@ -45,7 +45,7 @@ describe('client sessions (§6.3)', () => {
     expect(on.journal(1)).toBe('7.1')
   })
 
-  test('a request before the latest of its session is neither run nor answered', () => {
+  test('a request older than the latest of its session is neither run nor answered', () => {
     const on = cluster()
     write(on, 7, 1)
     write(on, 7, 2)
@@ -78,14 +78,14 @@ describe('client sessions (§6.3)', () => {
     for (const id of on.nodes) expect(new Set(on.node(id).sessions.keys())).toEqual(new Set([1, 3]))
   })
 
-  test('a request of an expired session is refused, because it may be a retry', () => {
+  test('a request of an expired session is rejected, because it may be a retry', () => {
     const on = cluster({ maxSessions: 2 })
     for (const client of [1, 2, 3]) write(on, client, 1)
     expect(write(on, 1, 2)).toBe('session expired')
     expect(on.journal(0)).toBe('1.1 2.1 3.1')
   })
 
-  test('a first request opens its session anew when that has expired: no retry may be so late', () => {
+  test('a first request reopens its expired session, because no retry may be that late', () => {
     const on = cluster({ maxSessions: 2 })
     for (const client of [1, 2, 3]) write(on, client, 1)
     expect(write(on, 1, 1)).toBe('4')

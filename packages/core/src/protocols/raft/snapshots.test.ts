@@ -5,7 +5,7 @@ import { among, type InFlight, ScriptedCluster } from './testing/scripted-cluste
 const isPiece = ({ message }: InFlight): boolean => message.kind === 'installSnapshot'
 const pieceOf = ({ message }: InFlight) => message as Message<'installSnapshot'>
 
-/** Server 2 is cut off while the others write so much that what it lacks is gone from their logs. */
+/** Server 2 is partitioned while the others write so much that they compact the entries it lacks. */
 function leftBehind(parameters: { readonly [name: string]: number } = {}): ScriptedCluster {
   const cluster = new ScriptedCluster({
     nodes: 3,
@@ -23,7 +23,7 @@ function leftBehind(parameters: { readonly [name: string]: number } = {}): Scrip
 const journal = Array.from({ length: 20 }, (_, i) => `${i + 1}`).join(' ')
 
 describe('log compaction (§5.1)', () => {
-  test('a server discards what its snapshot holds', () => {
+  test('a server discards the entries that its snapshot covers', () => {
     const cluster = leftBehind()
     expect(cluster.node(0).snapshotIndex).toBe(20)
     expect(cluster.node(0).discardedIndex).toBe(20)
@@ -110,7 +110,7 @@ describe('InstallSnapshot (§5.1, figure 5.3)', () => {
     expect(pieces).toBe(Math.ceil((length as number) / 16))
   })
 
-  test('a follower that restarts half way begins again, and gets it all', () => {
+  test('a follower that restarts during the transfer receives the whole snapshot again', () => {
     const cluster = leftBehind({ maxBytesInFlight: 16 })
     cluster.timeout(0, 'heartbeat')
     cluster.deliverUntil(() => (cluster.node(2).arrivingSnapshot?.received ?? 0) >= 48)
@@ -159,7 +159,7 @@ describe('InstallSnapshot (§5.1, figure 5.3)', () => {
     expect(cluster.journal(2)).toBe(cluster.journal(0))
   })
 
-  test('a snapshot of what a follower has committed already changes nothing', () => {
+  test('a snapshot of entries that a follower has already committed changes nothing', () => {
     const cluster = leftBehind()
     cluster.timeout(0, 'heartbeat')
     cluster.deliverUntil(() => cluster.inFlight.some(isPiece))

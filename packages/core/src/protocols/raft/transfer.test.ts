@@ -43,7 +43,7 @@ describe('leadership transfer (§3.10)', () => {
     expect(on.leader).toBe(2)
   })
 
-  test('meanwhile the leader takes no requests', () => {
+  test('the leader accepts no requests during the transfer', () => {
     const on = cluster()
     transfer(on, 2)
     on.write(0, 'a', 1, 1)

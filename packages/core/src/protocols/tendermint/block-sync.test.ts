@@ -33,7 +33,7 @@ describe('a validator that is behind', () => {
     expect(world.journal(3)).toBe(lines(40))
   })
 
-  test('gets a snapshot where its peers have dropped those blocks, and the rest as blocks', () => {
+  test('gets a snapshot if its peers have discarded those blocks, and the rest as blocks', () => {
     const world = behind(23, { snapshotBlocks: 5, trailingBlocks: 1 })
     expect(world.node(0).discarded).toBe(19)
     world.deliverAll()
@@ -46,7 +46,7 @@ describe('a validator that is behind', () => {
     expect(world.node(3).sessions).toEqual(world.node(0).sessions)
   })
 
-  test('takes part again at once, and after another crash has what it was given', () => {
+  test('participates again at once, and keeps the fetched data across another crash', () => {
     const world = behind(23, { snapshotBlocks: 5, trailingBlocks: 1 })
     world.deliverAll()
     world.crash(3)
@@ -64,7 +64,7 @@ describe('a validator that is behind', () => {
     expect(world.journal(3)).toBe(lines(24))
   })
 
-  test('that was idle asks as soon as it hears of a later height', () => {
+  test('requests blocks as soon as it learns of a later height, even if it was idle', () => {
     const world = new ScriptedValidators()
     world.write('a', { client: 1, sequence: 1 }, [0, 1, 2])
     world.deliverAll(among(0, 1, 2))
@@ -100,7 +100,7 @@ describe('a snapshot', () => {
     }
   })
 
-  test('answers those who wait for a request that has run in it', () => {
+  test('completes the pending requests that it covers', () => {
     const world = behind(8, { snapshotBlocks: 5, trailingBlocks: 0 })
     const held = world.drop()
     world.write('6', { client: 1, sequence: 6 }, [3])
@@ -116,16 +116,16 @@ describe('a snapshot', () => {
 test('a peer that claims a false height does not keep a validator from asking the others', () => {
   const world = behind(3)
   world.drop()
-  const boast = world.vote('prevote', 2, 1_000_000, 0)
-  world.receive(3, 2, { kind: 'vote', vote: boast })
+  const falseClaim = world.vote('prevote', 2, 1_000_000, 0)
+  world.receive(3, 2, { kind: 'vote', vote: falseClaim })
   world.drop()
   world.receive(3, 0, { kind: 'vote', vote: world.vote('prevote', 0, 3, 0) })
   world.deliverAll()
   expect(world.journal(3)).toBe(lines(3))
 })
 
-describe('nothing is believed', () => {
-  test('of a decision without the certificate of just this block', () => {
+describe('a validator ignores', () => {
+  test('a decision without a certificate for exactly that block', () => {
     const world = behind(3)
     world.drop()
     const [right, next] = world.node(0).commits as [Commit, Commit]
@@ -146,7 +146,7 @@ describe('nothing is believed', () => {
     expect(world.node(3).height).toBe(1)
   })
 
-  test('of a snapshot that is not the one whose hash the next block carries', () => {
+  test('a snapshot whose hash differs from the one in the next block', () => {
     const world = behind(7, { snapshotBlocks: 5, trailingBlocks: 0 })
     world.drop()
     const { snapshot } = world.node(0)
@@ -154,8 +154,12 @@ describe('nothing is believed', () => {
     const commit = world.node(0).commitAt(snapshot.height)
     const { height, index, lastBlock, content } = snapshot
     const { machine } = decode(SnapshotContent, content)
-    const robbed = encode(SnapshotContent, { sessions: new Map(), machine })
-    for (const wrong of [{ index: 9 }, { content: robbed }, { lastBlock: Uint8Array.of(1) }]) {
+    const withoutSessions = encode(SnapshotContent, { sessions: new Map(), machine })
+    for (const wrong of [
+      { index: 9 },
+      { content: withoutSessions },
+      { lastBlock: Uint8Array.of(1) },
+    ]) {
       const forged = Snapshot({ height, index, lastBlock, content, ...wrong })
       world.receive(3, 0, { kind: 'snapshot', snapshot: forged, commit })
       expect(world.node(3).height).toBe(0)
@@ -164,7 +168,7 @@ describe('nothing is believed', () => {
     expect(world.node(3).height).toBe(6)
   })
 
-  test('twice: what is known already is passed over', () => {
+  test('data that it already has', () => {
     const world = behind(2)
     world.deliverAll()
     const { commits } = world.node(0)

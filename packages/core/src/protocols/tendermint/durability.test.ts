@@ -2,7 +2,8 @@ import { describe, expect, test } from 'vitest'
 import { HeightAgreement } from './checks/height-agreement.ts'
 import { ScriptedValidators } from './testing/scripted-validators.ts'
 
-// Validator 3 is real, and its disk holds nothing before the script says so; the others are puppets.
+// Validator 3 runs the protocol, and its disk syncs only when the script tells it to. The script plays the
+// others.
 
 const real = 3
 
@@ -17,7 +18,7 @@ function aboutToDecide() {
   return { agreement, world, block }
 }
 
-describe('a vote of its own', () => {
+describe('a validator’s own vote', () => {
   test('locks nothing before it is on disk', () => {
     const { world } = aboutToDecide()
     expect(world.node(real).lockedRound).toBe(-1)
@@ -25,7 +26,7 @@ describe('a vote of its own', () => {
     expect(world.node(real).lockedRound).toBe(0)
   })
 
-  test('decides nothing before it is on disk, and nobody is answered', () => {
+  test('decides nothing before it is on disk, and no client gets a reply', () => {
     const { world, block } = aboutToDecide()
     world.sync(real)
     world.votes(real, 'precommit', [0, 1], 0, block)
@@ -36,7 +37,7 @@ describe('a vote of its own', () => {
     expect(world.replies.length).toBe(1)
   })
 
-  test('that a crash took away has done no harm: another block may be decided', () => {
+  test('is harmless if lost in a crash: another block may be decided', () => {
     const { agreement, world, block } = aboutToDecide()
     world.sync(real)
     world.votes(real, 'precommit', [0, 1], 0, block)
@@ -54,7 +55,7 @@ describe('a vote of its own', () => {
     expect(agreement.violation).toBeUndefined()
   })
 
-  test('counts when it is on disk though its round is over, and not at a later height', () => {
+  test('counts once it is on disk, even after its round, but not at a later height', () => {
     const { world, block } = aboutToDecide()
     world.votes(real, 'precommit', [0, 1, 2], 1)
     expect(world.node(real).round).toBe(1)

@@ -13,7 +13,7 @@ function sendStatus(world: ScriptedValidators, id: number): void {
   world.timeout(id, 'status')
 }
 
-describe('what a validator lacks is retransmitted when it sends its status', () => {
+describe('missing messages are retransmitted when a validator sends its status', () => {
   test.each(['proposal', 'vote'] as const)('a lost %s', (kind) => {
     const world = new ScriptedValidators()
     world.write('a', { client: 1, sequence: 1 })
@@ -27,7 +27,7 @@ describe('what a validator lacks is retransmitted when it sends its status', () 
     expect(world.journal(3)).toBe('a')
   })
 
-  test('everything, where the network lost everything at every step', () => {
+  test('all messages, if the network lost everything at every step', () => {
     const world = new ScriptedValidators()
     world.write('a', { client: 1, sequence: 1 })
     for (let step = 0; step < 20 && world.node(0).height === 0; step += 1) {
@@ -38,7 +38,7 @@ describe('what a validator lacks is retransmitted when it sends its status', () 
     expect(world.nodes.map((id) => world.journal(id))).toEqual(['a', 'a', 'a', 'a'])
   })
 
-  test('but an idle validator is told only that there is more, and asks for it', () => {
+  test('an idle validator is only notified that it is behind, and requests the rest', () => {
     const world = new ScriptedValidators()
     world.write('a', { client: 1, sequence: 1 }, [0, 1, 2])
     world.drop(({ to }) => to === 3)
@@ -78,7 +78,7 @@ test('equivocating voters cannot hide a polka from validators that saw their oth
   const [v, w] = [world.block('v', 2), world.block('w', 2, 2)]
   world.crash(0)
   world.crash(1)
-  // Validators 0 and 1 (one too many, to make it short) prevote v before 2, and w before 3.
+  // Validators 0 and 1 (more than f, to keep the test short) send validator 2 a prevote for v, and 3 one for w.
   for (const id of [2, 3]) world.receive(id, 0, world.proposal(v, 0))
   world.votes(2, 'prevote', [0, 1], 0, v)
   world.votes(3, 'prevote', [0, 1], 0, w)

@@ -2,7 +2,7 @@ import { describe, expect, test } from 'vitest'
 import { linesOf, ScriptedValidators } from './testing/scripted-validators.ts'
 
 describe('a height begins', () => {
-  test('not before there is something to commit: an idle system sends nothing but its heights, now and then', () => {
+  test('only when there is something to commit: an idle system sends only an occasional status', () => {
     const world = new ScriptedValidators()
     for (const id of world.nodes) world.timeout(id, 'status')
     expect(new Set(world.inFlight.map(({ message }) => message.kind))).toEqual(new Set(['status']))
@@ -11,7 +11,7 @@ describe('a height begins', () => {
     expect(world.host(0).timers.get('status')).toBe(5_000_000)
   })
 
-  test('with the first request, and the next with those that came meanwhile', () => {
+  test('with the first request, and the next height with those that arrived meanwhile', () => {
     const world = new ScriptedValidators()
     world.write('a', { client: 1, sequence: 1 })
     world.write('b', { client: 2, sequence: 1 })
@@ -22,7 +22,7 @@ describe('a height begins', () => {
     expect(world.node(0).step).toBe('newHeight')
   })
 
-  test('with a message of somebody who knows of a request, though this validator does not', () => {
+  test('with a message from a peer that has a request, even if this validator has none', () => {
     const world = new ScriptedValidators()
     world.write('a', { client: 1, sequence: 1 }, [2])
     world.timeout(2, 'propose')
@@ -43,7 +43,7 @@ describe('a height begins', () => {
   })
 })
 
-test('what comes for the next height waits until this one is decided', () => {
+test('messages for the next height are buffered until this one is decided', () => {
   const world = new ScriptedValidators()
   world.write('a', { client: 1, sequence: 1 })
   const isLate = ({ to, message }: (typeof world.inFlight)[number]) =>
@@ -67,7 +67,7 @@ describe('after a crash', () => {
     return { world, block }
   }
 
-  test('a validator is where it was, and bound by its lock', () => {
+  test('a validator resumes where it was, and keeps its lock', () => {
     const { world, block } = locked()
     world.crash(3)
     world.start(3)
@@ -109,7 +109,7 @@ describe('after a crash', () => {
     expect(world.node(0).step).toBe('prevote')
   })
 
-  test('it runs its blocks again, and answers nobody', () => {
+  test('it re-executes its blocks, and sends no replies', () => {
     const world = new ScriptedValidators()
     world.write('a', { client: 1, sequence: 1 })
     world.deliverAll()

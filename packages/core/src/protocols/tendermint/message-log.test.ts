@@ -12,13 +12,13 @@ function started() {
 }
 
 describe('votes', () => {
-  test('count once, however often they come', () => {
+  test('count once, even if duplicated', () => {
     const { world, first, node } = started()
     for (let time = 0; time < 3; time += 1) world.votes(real, 'precommit', [1], 0, first)
     expect(node.roundAt(0).precommits.power).toBe(1)
   })
 
-  test('count only with the signature of their voter, for just what they say', () => {
+  test('count only with their voter’s signature over their exact content', () => {
     const { world, first, node } = started()
     const vote = world.vote('prevote', 1, 0, 0, first)
     const { type, height, round, id, voter, signature } = vote
@@ -50,7 +50,7 @@ describe('votes', () => {
     expect([...node.rounds.keys()]).toEqual([0, 1, 2, 3, 1_000])
   })
 
-  test('of f+1 in a round however far ahead take a validator there, whatever they said of others before', () => {
+  test('from f+1 validators in any later round move a validator to it, despite their earlier votes', () => {
     const { world, node } = started()
     for (const [voter, rounds] of [
       [0, [5, 6, 900]],
@@ -65,7 +65,7 @@ describe('votes', () => {
     expect(node.round).toBe(900)
   })
 
-  test('of 2f+1 together count however far ahead', () => {
+  test('count as a set of 2f+1, however far ahead', () => {
     const { world, first, node } = started()
     world.votes(real, 'prevote', [0, 1], 5)
     world.votes(real, 'prevote', [0, 1], 6)
@@ -110,7 +110,7 @@ describe('evidence', () => {
     expect(node.evidence.size).toBe(0)
   })
 
-  test('survives a crash, and one piece is enough', () => {
+  test('survives a crash, and only one piece is kept per validator', () => {
     const { world, first, second } = started()
     world.votes(real, 'prevote', [1], 0, first)
     world.votes(real, 'prevote', [1], 0, second)
@@ -124,7 +124,7 @@ describe('evidence', () => {
 })
 
 describe('a second proposal', () => {
-  test('is taken where 2f+1 have voted for it, so that an equivocating proposer stops nobody', () => {
+  test('is accepted if 2f+1 have voted for it, so that an equivocating proposer cannot block progress', () => {
     const { world, first, second, node } = started()
     world.receive(real, 0, world.proposal(first, 0))
     world.votes(real, 'prevote', [0, 1, 2], 0, second)
@@ -135,7 +135,7 @@ describe('a second proposal', () => {
 })
 
 describe('a certificate', () => {
-  test('counts as a whole, though some of its voters were first heard to vote otherwise', () => {
+  test('counts as a whole, even if different votes from some of its signers arrived first', () => {
     const { world, first, second, node } = started()
     world.receive(real, 0, world.proposal(second, 0))
     world.votes(real, 'prevote', [0, 1], 0, first)
@@ -152,7 +152,7 @@ describe('a certificate', () => {
     expect([...node.evidence.keys()]).toEqual([0, 1])
   })
 
-  test('proves nothing with too few signatures, one twice, or one that is wrong', () => {
+  test('is invalid with too few signatures, a duplicate or a wrong one', () => {
     const { world, first, node } = started()
     const signed = (voter: number) => ({
       voter,
@@ -167,7 +167,7 @@ describe('a certificate', () => {
   })
 })
 
-test('votes weigh by power: a validator with two of seven votes makes a quorum with three others', () => {
+test('votes are weighted by power: a validator with two of seven votes forms a quorum with three others', () => {
   const world = new ScriptedValidators({ nodes: 6, parameters: { heaviestWeight: 2 } })
   const block = world.block('v', 5)
   const node = world.node(5)

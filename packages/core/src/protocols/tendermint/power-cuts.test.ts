@@ -8,7 +8,7 @@ import { VoteDurability } from './checks/vote-durability.ts'
 import { Tendermint } from './tendermint.ts'
 import { ScriptedValidators, type TendermintTimer } from './testing/scripted-validators.ts'
 
-/** Something that happens; the number says to whom, or which. */
+/** One step of a schedule. The number selects the validator or the message. */
 type Step = readonly [
   kind: 'deliver' | 'sync' | 'write' | 'timeout' | 'crash' | 'crash all',
   n: number,
@@ -26,7 +26,7 @@ const step: fc.Arbitrary<Step> = fc.tuple(
   fc.nat(),
 )
 
-/** Validators with slow disks, among whom things happen in whatever order. */
+/** Validators with slow disks, driven by an arbitrary schedule. */
 class RandomlyScheduledValidators {
   readonly checkers = [
     new HeightAgreement(),
@@ -76,14 +76,14 @@ class RandomlyScheduledValidators {
     if (timer !== undefined) this.world.timeout(id, timer as TendermintTimer)
   }
 
-  /** Of what the disk has not acknowledged a part may be there all the same. */
+  /** Some of the records that the disk has not acknowledged may survive anyway. */
   private cutPower(id: number, n: number): void {
     const { durable, records } = this.world.host(id)
     this.world.crash(id, durable + (n % (records.length - durable + 1)))
     this.world.start(id)
   }
 
-  /** Everything arrives, and timers go off, until all have decided the same. */
+  /** Delivers all messages and fires timers until all validators have the same decisions. */
   heal(): void {
     const { world } = this
     for (let time = 0; time < 40; time += 1) {
@@ -111,8 +111,8 @@ class RandomlyScheduledValidators {
     const lost = world.outputs.flatMap(({ node, output }) => {
       if (output.kind !== 'committed') return []
       const line = decode(text, output.command)
-      const there = journals.every((journal) => journal[output.index - 1] === line)
-      return there ? [] : [`entry ${output.index} of validator ${node}: ${line}`]
+      const isInAllJournals = journals.every((journal) => journal[output.index - 1] === line)
+      return isInAllJournals ? [] : [`entry ${output.index} of validator ${node}: ${line}`]
     })
     const undone = journals.filter((journal) => !journal.includes(`${this.written}`))
     return [...violations, ...lost, ...undone.map((journal) => `stuck: ${journal.join(' ')}`)]
@@ -122,11 +122,11 @@ class RandomlyScheduledValidators {
 const steps = fc.array(step, { minLength: 200, maxLength: 600, size: 'max' })
 
 function faultsAfter(story: readonly Step[], protocol: typeof Tendermint): string[] {
-  const storm = new RandomlyScheduledValidators(protocol)
-  for (const taken of story) storm.take(taken)
-  storm.take(['write', 0])
-  storm.heal()
-  return storm.faults()
+  const scheduled = new RandomlyScheduledValidators(protocol)
+  for (const taken of story) scheduled.take(taken)
+  scheduled.take(['write', 0])
+  scheduled.heal()
+  return scheduled.faults()
 }
 
 /** The first failure in 150 random schedules, if any. */
@@ -147,7 +147,7 @@ test('a power cut at one validator or at all of them loses nothing that was comm
 test.each([
   ['own-vote-counted-early', 'restarted without the'],
   ['vote-not-persisted', 'restarted without the'],
-])('of %s it would be found', (name, fault) => {
+])('the data loss of %s is detected', (name, fault) => {
   const planted = tendermintMutants.find((mutant) => mutant.name === name)
   expect(found(planted?.node as typeof Tendermint).join()).toContain(fault)
 })

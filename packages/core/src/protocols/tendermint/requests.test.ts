@@ -21,7 +21,7 @@ describe('a request', () => {
     expect(answersTo(world)).toEqual(['1', '1', '1', '1'])
   })
 
-  test('that comes again is answered again, and not run again', () => {
+  test('is answered again if repeated, but not executed again', () => {
     const world = new ScriptedValidators()
     world.write('a', asked)
     world.deliverAll()
@@ -30,7 +30,7 @@ describe('a request', () => {
     expect(world.inFlight).toEqual([])
   })
 
-  test('that a proposer puts into two blocks runs in one', () => {
+  test('is executed once if a proposer puts it into two blocks', () => {
     const world = new ScriptedValidators()
     world.write('a', asked)
     world.deliverAll()
@@ -47,7 +47,7 @@ describe('a request', () => {
     ])
   })
 
-  test('without its client’s signature is refused', () => {
+  test('without its client’s signature is rejected', () => {
     const world = new ScriptedValidators()
     const { body } = world.request('a', asked)
     const { signature } = world.request('b', asked)
@@ -56,7 +56,7 @@ describe('a request', () => {
     expect(world.node(0).step).toBe('newHeight')
   })
 
-  test('is refused where too many wait', () => {
+  test('is rejected if too many are pending', () => {
     const world = new ScriptedValidators({ parameters: { maxPendingRequests: 2 } })
     for (let client = 1; client <= 3; client += 1) {
       world.write(`${client}`, { client, sequence: 1 }, [3])
@@ -64,7 +64,7 @@ describe('a request', () => {
     expect(answersTo(world)).toEqual(['too many in flight'])
   })
 
-  test('of a session that nobody remembers is refused once it is committed', () => {
+  test('of an expired session is rejected once it is committed', () => {
     const world = new ScriptedValidators()
     world.write('a', { client: 1, sequence: 7 })
     world.deliverAll()
@@ -86,7 +86,7 @@ test('a block holds the oldest requests, and no more than the limit', () => {
   expect(linesOf(world.node(3).getValue())).toBe('9 4')
 })
 
-test('entries are numbered through all blocks, and carry the height of theirs', () => {
+test('entries are numbered across blocks, and carry the height of their block', () => {
   const world = new ScriptedValidators()
   world.write('a', asked)
   world.write('b', { client: 2, sequence: 1 })

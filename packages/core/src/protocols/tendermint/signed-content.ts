@@ -10,7 +10,7 @@ const SignedContent = union({
   precommit: votedFor,
 })
 
-/** What a proposer signs: its value by its id. */
+/** The content that a proposer signs. It includes the value's id, not the value. */
 export function signedProposal(
   { height, round, validRound }: Pick<Proposal, 'height' | 'round' | 'validRound'>,
   id: Uint8Array,
@@ -18,7 +18,7 @@ export function signedProposal(
   return encode(SignedContent, { kind: 'proposal', height, round, id, validRound })
 }
 
-/** What a voter signs. */
+/** The content that a voter signs. */
 export function signedVote({
   type,
   height,

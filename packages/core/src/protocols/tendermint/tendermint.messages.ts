@@ -70,7 +70,7 @@ export type Certificate = Infer<typeof Certificate>
 export const Commit = shared('Commit', { block: Block, certificate: Certificate })
 export type Commit = Infer<typeof Commit>
 
-/** What a snapshot's `content` encodes. */
+/** The decoded `content` of a snapshot. */
 export const SnapshotContent = struct({ sessions: Sessions, machine: bytes })
 
 /**

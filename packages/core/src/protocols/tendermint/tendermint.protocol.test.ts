@@ -4,7 +4,7 @@ import { tendermintParameters } from './tendermint.parameters.ts'
 import { tendermint } from './tendermint.protocol.ts'
 import { ScriptedValidators } from './testing/scripted-validators.ts'
 
-test('statuses of an idle validator are no more frequent than of one that is stuck', () => {
+test('an idle validator sends its status no more often than a stalled one', () => {
   const given = parameterValues(tendermintParameters, { statusMs: 500, idleStatusMs: 499 })
   expect(() => tendermint.checkParameters?.(given, 4, false)).toThrow(
     'idleStatusMs is 499: it must be at least statusMs, 500 ms',
@@ -13,7 +13,7 @@ test('statuses of an idle validator are no more frequent than of one that is stu
   expect(() => tendermint.checkParameters?.(defaults, 4, false)).not.toThrow()
 })
 
-test('timeouts follow the network’s bound, and go together with what is asked for', () => {
+test('timeouts follow the network’s bound, and stay consistent with the user’s settings', () => {
   const times = (boundMs: number, given = {}) =>
     tendermint.defaultParameters?.(4, boundMs * 1_000, given)
   expect(times(1)).toMatchObject({ timeoutProposeMs: 42, timeoutDeltaMs: 42, statusMs: 83 })

@@ -3,8 +3,8 @@ import { Request } from '../../machines/signed-request.ts'
 import { Block } from './tendermint.messages.ts'
 import { idOf, ScriptedValidators } from './testing/scripted-validators.ts'
 
-// Height 0 of four validators; round r is proposed by validator r. Validator 3 is real in most of
-// these tests, and the others are puppets: what they say, the script says in their name.
+// Height 0 with four validators, where validator r proposes in round r. In most of these tests only validator 3
+// runs the protocol, and the script sends messages on behalf of the others.
 
 const real = 3
 
@@ -35,7 +35,7 @@ function locked() {
 }
 
 describe('StartRound (lines 11 to 21)', () => {
-  test('the proposer proposes what clients asked for; the others await it for a time', () => {
+  test('the proposer proposes the pending requests, and the others wait with a timeout', () => {
     const world = new ScriptedValidators()
     world.write('a', { client: 1, sequence: 1 })
     const proposals = world.inFlight.filter(({ message }) => message.kind === 'proposal')
@@ -74,14 +74,14 @@ describe('StartRound (lines 11 to 21)', () => {
 })
 
 describe('a new proposal (lines 22 to 27)', () => {
-  test('is prevoted where there is no lock (line 24)', () => {
+  test('is prevoted if there is no lock (line 24)', () => {
     const { world, first, prevotes, node } = started()
     world.receive(real, 0, world.proposal(first, 0))
     expect(prevotes()).toEqual(['0 v'])
     expect(node.step).toBe('prevote')
   })
 
-  test('is refused where another block is locked, and prevoted where it is the locked one (line 23)', () => {
+  test('is rejected if another block is locked, and prevoted if it is the locked one (line 23)', () => {
     const other = locked()
     other.world.receive(real, 1, other.world.proposal(other.second, 1))
     expect(other.prevotes()).toEqual(['0 v', '1 nil'])
@@ -120,7 +120,7 @@ describe('a proposal with a polka of an earlier round (lines 28 to 33)', () => {
 
   test('does not unlock one whose lock is later (line 29)', () => {
     const { world, first, second, prevotes, node } = started()
-    // Both have a polka: that takes Byzantine voters, who prevote twice; the lock is of round 1.
+    // Both values have a polka, which requires Byzantine voters that prevote twice. The lock is from round 1.
     world.votes(real, 'prevote', [0, 1, 2], 0, second)
     world.votes(real, 'prevote', [0, 1], 1, first)
     world.receive(real, 1, world.proposal(first, 1))
@@ -139,7 +139,7 @@ describe('a proposal with a polka of an earlier round (lines 28 to 33)', () => {
 })
 
 describe('prevotes', () => {
-  test('of 2f+1 that disagree start a timeout (line 34), at whose end nil is precommitted (line 61)', () => {
+  test('from 2f+1 that disagree start a timeout (line 34), after which nil is precommitted (line 61)', () => {
     const { world, first, precommits, node } = started()
     world.receive(real, 0, world.proposal(first, 0))
     world.votes(real, 'prevote', [0], 0, first)
@@ -151,7 +151,7 @@ describe('prevotes', () => {
     expect(node.lockedRound).toBe(-1)
   })
 
-  test('of 2f+1 for the proposal lock it, and it is precommitted (line 36)', () => {
+  test('from 2f+1 for the proposal lock it, and it is precommitted (line 36)', () => {
     const { world, first, precommits, node } = started()
     world.receive(real, 0, world.proposal(first, 0))
     world.votes(real, 'prevote', [0, 1], 0, first)
@@ -160,7 +160,7 @@ describe('prevotes', () => {
     expect(node.validPolka?.signatures.map(({ voter }) => voter)).toEqual([0, 1, 3])
   })
 
-  test('of 2f+1 that come after the precommit make the block valid, and do not lock it (line 42)', () => {
+  test('from 2f+1 that arrive after the precommit make the block valid, but do not lock it (line 42)', () => {
     const { world, first, precommits, node } = started()
     world.receive(real, 0, world.proposal(first, 0))
     world.votes(real, 'prevote', [0], 0)
@@ -171,7 +171,7 @@ describe('prevotes', () => {
     expect([node.lockedRound, node.validRound]).toEqual([-1, 0])
   })
 
-  test('of 2f+1 for nil are answered by a precommit of nil (line 44)', () => {
+  test('from 2f+1 for nil cause a precommit of nil (line 44)', () => {
     const { world, first, precommits } = started()
     world.receive(real, 0, world.proposal(first, 0))
     world.votes(real, 'prevote', [0, 1, 2], 0)
@@ -180,7 +180,7 @@ describe('prevotes', () => {
 })
 
 describe('precommits', () => {
-  test('of 2f+1 that disagree start a timeout (line 47), at whose end the next round begins (line 65)', () => {
+  test('from 2f+1 that disagree start a timeout (line 47), after which the next round begins (line 65)', () => {
     const { world, first, node } = started()
     world.votes(real, 'precommit', [0, 1], 0)
     expect(world.host(real).timers.has('precommit')).toBe(false)
@@ -189,7 +189,7 @@ describe('precommits', () => {
     expect([node.round, node.step]).toEqual([1, 'propose'])
   })
 
-  test('of 2f+1 for a proposal decide it, in whatever round they were (line 49)', () => {
+  test('from 2f+1 for a proposal decide it, in any round (line 49)', () => {
     const { world, first, node } = started()
     world.startRound(real, 2)
     world.votes(real, 'precommit', [0, 1, 2], 0, first)
@@ -217,7 +217,7 @@ describe('precommits', () => {
 })
 
 describe('a later round', () => {
-  test('begins with messages of f+1 in it, and not of f (line 55)', () => {
+  test('begins on messages from f+1 validators in that round, but not from f (line 55)', () => {
     const { world, first, node } = started()
     world.receive(real, 0, world.proposal(first, 0))
     world.votes(real, 'prevote', [1], 5)
@@ -235,7 +235,7 @@ describe('a later round', () => {
   })
 })
 
-test('without a proposal in time nil is prevoted (line 57)', () => {
+test('nil is prevoted if the proposal times out (line 57)', () => {
   const { world, prevotes } = started()
   world.write('a', { client: 1, sequence: 1 }, [real])
   world.timeout(real, 'propose')
@@ -253,7 +253,7 @@ test('a value that had a polka is proposed again, with its round (lines 15 and 1
   expect(proposal && idOf(proposal.value)).toEqual(idOf(first))
 })
 
-test('a proposer that repeats a value shows its polka, so that nobody waits for gossip', () => {
+test('a proposer that repeats a value sends its polka, so that no validator waits for gossip', () => {
   const world = new ScriptedValidators()
   const block = world.block('v', 1)
   // Validator 1 alone sees 2f+1 prevotes in round 0.
@@ -265,12 +265,13 @@ test('a proposer that repeats a value shows its polka, so that nobody waits for 
   expect(world.nodes.map((id) => world.journal(id))).toEqual(['v', 'v', 'v', 'v'])
 })
 
-test('the scenario that validValue is for: one validator is locked alone, and all go on', () => {
+test('validValue preserves progress when only one validator is locked', () => {
   const world = new ScriptedValidators()
   const block = world.block('v', 1)
   const correct = [1, 2, 3]
   world.crash(0)
-  // The proposal reaches validators 1 and 2, and the prevote of validator 0, which then is silent, 1 alone.
+  // The proposal reaches validators 1 and 2. The prevote of validator 0 reaches only 1, and then 0 falls
+  // silent.
   for (const id of [1, 2]) world.receive(id, 0, world.proposal(block, 0))
   world.votes(1, 'prevote', [0], 0, block)
   world.deliverAll()
@@ -279,8 +280,8 @@ test('the scenario that validValue is for: one validator is locked alone, and al
   for (const id of [2, 3]) world.timeout(id, 'prevote')
   world.deliverAll()
   expect(correct.map((id) => world.node(id).lockedRound)).toEqual([0, -1, -1])
-  // Gossip brings the others the polka, too late to lock in round 0; line 28 needs it in round 1,
-  // where the proposer shows it in vain.
+  // Gossip delivers the polka to the others, too late to lock in round 0. Line 28 needs it in round 1, where
+  // the proposer sends it to no effect.
   for (const id of correct) world.timeout(id, 'precommit')
   world.drop(({ message }) => message.kind === 'certificate')
   world.deliverAll()
@@ -297,7 +298,7 @@ test('the scenario that validValue is for: one validator is locked alone, and al
   expect(correct.map((id) => world.journal(id))).toEqual(['v', 'v', 'v'])
 })
 
-test('a validator never signs two votes where one is due', () => {
+test('a validator never signs two votes for one step', () => {
   const { world, first, node } = started()
   world.receive(real, 0, world.proposal(first, 0))
   expect(() => node.vote('prevote', undefined)).toThrow('would prevote twice in height 0, round 0')

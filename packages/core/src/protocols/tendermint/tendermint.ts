@@ -44,7 +44,7 @@ import { proposerRotation } from './voting-power.ts'
  * nobody's report of an earlier round.
  *
  * After the algorithm come the message log that its rules look at, valid(v), height changes, and the event
- * handlers. What the paper takes for granted has files of its own: durable state (ledger.ts), quorums and
+ * handlers. What the paper takes for granted is in separate files: durable state (ledger.ts), quorums and
  * proposer rotation (voting-power.ts), clients' requests (requests.ts), execution (execution.ts,
  * snapshots.ts), and retransmission and catch-up (gossip.ts, block-sync.ts).
  */

@@ -7,7 +7,7 @@ test('a quorum is the 2f+1 of the paper where n = 3f+1', () => {
   expect([1, 4, 7, 10, 100].map(maximumFaulty)).toEqual([0, 1, 2, 3, 33])
 })
 
-test('for any power two quorums share a correct vote, and the correct ones alone are a quorum', () => {
+test('for any total power two quorums share a correct vote, and the correct validators form a quorum', () => {
   for (let power = 1; power <= 1_000; power += 1) {
     const faulty = maximumFaulty(power)
     const quorum = quorumOf(power)
@@ -19,11 +19,11 @@ test('for any power two quorums share a correct vote, and the correct ones alone
 describe('proposers take turns', () => {
   const powers = fc.array(fc.integer({ min: 1, max: 20 }), { minLength: 1, maxLength: 12 })
 
-  test('round robin where all have the same power', () => {
+  test('round robin if all have the same power', () => {
     expect(proposerRotation([1, 1, 1, 1])).toEqual([0, 1, 2, 3])
   })
 
-  test('each as often as it has power', () => {
+  test('in proportion to their power', () => {
     fc.assert(
       fc.property(powers, (given) => {
         const rotation = proposerRotation(given)
@@ -33,7 +33,7 @@ describe('proposers take turns', () => {
     )
   })
 
-  test('spread out: in no stretch of turns has one more than its share by two', () => {
+  test('evenly: in no sequence of turns does one exceed its share by two', () => {
     fc.assert(
       fc.property(powers, (given) => {
         const rotation = proposerRotation(given)
@@ -49,7 +49,7 @@ describe('proposers take turns', () => {
     )
   })
 
-  test('after a cycle the queue is where it began, so that the turns repeat', () => {
+  test('after a cycle the queue returns to its initial state, so the turns repeat', () => {
     const twice = proposerRotation([3, 1, 2])
     expect(twice).toEqual([0, 2, 0, 1, 2, 0])
   })

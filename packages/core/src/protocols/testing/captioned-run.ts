@@ -14,7 +14,7 @@ import type {
 export class CaptionedRun {
   /** The captions in their order, each with the time from which it was true. */
   readonly captions: (Caption & { readonly atMicros: Micros })[] = []
-  /** For each kind of message that arrived, what the first one said. */
+  /** The summary of the first delivered message of each kind. */
   readonly messages: Map<string, MessageSummary> = new Map()
   readonly experiment: Experiment
   private readonly presentation: Presentation
@@ -36,7 +36,7 @@ export class CaptionedRun {
     this.listen()
   }
 
-  /** Goes on until a time, or else to the end of the run. */
+  /** Runs until the given time, or to the end of the run. */
   until(durationMs = Number.POSITIVE_INFINITY): this {
     const { experiment } = this
     while (!experiment.isOver && experiment.world.nowMicros < durationMs * 1000) {
@@ -78,7 +78,7 @@ export class CaptionedRun {
     }
   }
 
-  /** What is true now, in one line. */
+  /** The current caption, in one line. */
   get now(): string {
     const { title, reason } = this.captions.at(-1) as Caption
     return `${title} ${reason}`

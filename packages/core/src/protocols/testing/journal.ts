@@ -12,7 +12,7 @@ export class Journal implements StateMachine {
     return encode(text, `${this.written.length}`)
   }
 
-  /** Returns all commands, with spaces between, whatever the question. */
+  /** Returns all commands, separated by spaces, for any query. */
   query(_question: Uint8Array): Uint8Array {
     return encode(text, this.written.join(' '))
   }

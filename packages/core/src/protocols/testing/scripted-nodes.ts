@@ -26,15 +26,15 @@ interface Replied {
   readonly outcome: Outcome
 }
 
-/** Messages between these nodes. */
+/** Matches messages between these nodes. */
 export function among(nodes: readonly NodeId[]): (sent: MessageInFlight<unknown>) => boolean {
   return ({ from, to }) => nodes.includes(from) && nodes.includes(to)
 }
 
 /**
- * Nodes to which nothing happens by itself: a script delivers or drops messages, fires timers, syncs
- * disks, crashes and restarts nodes. Messages pass through their codec and are frozen. A protocol's
- * own script boots the nodes, once it knows what they are made of.
+ * Nodes driven by a script, which delivers or drops messages, fires timers, syncs disks, and crashes and
+ * restarts nodes. Messages pass through their codec and are frozen. Each protocol's script starts the nodes,
+ * once it can construct them.
  */
 export abstract class ScriptedNodes<
   Node extends ProtocolNode<Message, Record, never, Timer>,
@@ -120,7 +120,7 @@ export abstract class ScriptedNodes<
     this.step(id, (node) => node.start())
   }
 
-  /** Lets the disk take everything, or the records up to `position`. */
+  /** Makes all records durable, or those up to `position`. */
   sync(id: NodeId, position: LogPosition = this.host(id).records.length): void {
     const host = this.host(id)
     if (position <= host.durable) return
@@ -166,7 +166,7 @@ export abstract class ScriptedNodes<
     return sent
   }
 
-  /** Gives a message to its receiver, if it is up, whether or not it is still in flight. */
+  /** Delivers a message to its receiver, if that is up, whether or not the message is still in flight. */
   hand({ from, to, message }: MessageInFlight<Message>): void {
     if (this.host(to).node !== undefined) this.step(to, (node) => node.receive(from, message))
   }

@@ -3,34 +3,34 @@ import type { Random } from '../../../model/random.ts'
 
 /**
  * Swarm settings for one chaos run: mostly asynchronous. Even numbers of nodes
- * matter: with them more proposals arrive than a decision needs, and half of the nodes is no majority.
+ * matter: with them more proposals arrive than a decision needs, and half of the nodes is not a majority.
  */
 export function benOrSwarmSettings(
-  draw: Random,
+  random: Random,
   settled?: SettledSettings,
 ): { readonly [setting: string]: unknown } {
-  return { nodes: draw.pick([3, 4, 4, 5, 6, 7]), ...settings(draw, settled) }
+  return { nodes: random.pick([3, 4, 4, 5, 6, 7]), ...settings(random, settled) }
 }
 
 /** The same for the Byzantine protocol, in which fewer than one node in five is faulty. */
 export function byzantineBenOrSwarmSettings(
-  draw: Random,
+  random: Random,
   settled?: SettledSettings,
 ): { readonly [setting: string]: unknown } {
-  return { nodes: draw.pick([6, 7, 8, 11, 11, 12]), ...settings(draw, settled) }
+  return { nodes: random.pick([6, 7, 8, 11, 11, 12]), ...settings(random, settled) }
 }
 
 function settings(
-  draw: Random,
+  random: Random,
   settled?: SettledSettings,
 ): { readonly [setting: string]: unknown } {
-  const { network } = { network: draw.pick(['lan', 'zones', 'wan']), ...settled }
+  const { network } = { network: random.pick(['lan', 'zones', 'wan']), ...settled }
   // On a wide-area network, an unbounded delay may well outlast the minute that a run has.
-  const asynchronous = network !== 'wan' && draw.bernoulli(0.8)
+  const asynchronous = network !== 'wan' && random.bernoulli(0.8)
   return {
     network,
     ...(asynchronous ? { synchrony: 'async' } : {}),
     for: network === 'wan' ? '4s' : '200ms',
-    parameters: { commonCoin: draw.bernoulli(0.3) ? 1 : 0, coinSeed: draw.below(1_000_000) },
+    parameters: { commonCoin: random.bernoulli(0.3) ? 1 : 0, coinSeed: random.below(1_000_000) },
   }
 }

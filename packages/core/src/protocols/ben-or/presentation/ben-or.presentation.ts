@@ -56,7 +56,7 @@ function votes(node: BenOr): VotesSummary[] {
         {
           name: 'report',
           speakers: [],
-          said: saidIn(arrived?.reports),
+          said: valuesIn(arrived?.reports),
           needed,
           outcome:
             phase === 'report'
@@ -68,7 +68,7 @@ function votes(node: BenOr): VotesSummary[] {
         {
           name: 'propose',
           speakers: [],
-          said: saidIn(arrived?.proposals),
+          said: valuesIn(arrived?.proposals),
           needed,
           outcome: undefined,
         },
@@ -85,10 +85,10 @@ function votes(node: BenOr): VotesSummary[] {
   ]
 }
 
-function saidIn(tally: Tally | undefined): string[] {
+function valuesIn(tally: Tally | undefined): string[] {
   if (tally === undefined) return []
-  const said = bits.flatMap((bit) => new Array<string>(countOf(tally, bit)).fill(bit))
-  return [...said, ...new Array<string>(tally.senders.size - said.length).fill('?')]
+  const talliedBits = bits.flatMap((bit) => new Array<string>(countOf(tally, bit)).fill(bit))
+  return [...talliedBits, ...new Array<string>(tally.senders.size - talliedBits.length).fill('?')]
 }
 
 function caption(nodes: ReadonlyMap<NodeId, BenOr>, { byzantine }: FaultState): Caption {

@@ -40,10 +40,10 @@ const signedCounts = [
   ],
 ] satisfies [string, WorldCounts][]
 
-describe('oral messages, whatever a traitor says, in every order', () => {
+describe('oral messages, for every traitor behaviour and interleaving', () => {
   testWorlds(byzantineGenerals, oralCounts)
 
-  test('of three generals one may not be a traitor', () => {
+  test('three generals cannot tolerate one traitor', () => {
     const [, , byzantineNode] = oralWorlds
     if (!byzantineNode) throw new Error('no such world')
     const three = { ...byzantineNode, nodes: 3, attackers: [{ node: 2, attack: 'says-anything' }] }
@@ -55,7 +55,7 @@ describe('oral messages, whatever a traitor says, in every order', () => {
     expect(violation?.path).toHaveLength(13)
   })
 
-  test('rounds that end before their messages come are no rounds', () => {
+  test('the protocol fails if rounds end before their messages arrive', () => {
     const [loyal] = oralWorlds
     if (!loyal) throw new Error('no such world')
     const { violation } = explore(worldOptions(byzantineGenerals, { ...loyal, timing: 'free' }))
@@ -63,7 +63,7 @@ describe('oral messages, whatever a traitor says, in every order', () => {
   })
 })
 
-describe('signed messages, whatever traitors sign, in every order', () => {
+describe('signed messages, for every traitor behaviour and interleaving', () => {
   testWorlds(signedGenerals, signedCounts)
 })
 

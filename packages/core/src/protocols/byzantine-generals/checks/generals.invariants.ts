@@ -27,7 +27,10 @@ function conflictIn(decided: readonly (readonly [NodeId, Generals])[]) {
   const [first] = decided
   const other = decided.find(([, { decision }]) => decision !== first?.[1].decision)
   if (!first || !other) return undefined
-  const said = ([id, { decision }]: readonly [NodeId, Generals]) =>
+  const describeDecision = ([id, { decision }]: readonly [NodeId, Generals]) =>
     `${id === commander ? 'the commander' : `lieutenant ${id}`} obeys '${decision}'`
-  return { nodes: [first[0], other[0]], message: `${said(first)}, and ${said(other)}` }
+  return {
+    nodes: [first[0], other[0]],
+    message: `${describeDecision(first)}, and ${describeDecision(other)}`,
+  }
 }

@@ -6,24 +6,24 @@ import type { Random } from '../../../model/random.ts'
  * traitors.
  */
 export function oralSwarmSettings(
-  draw: Random,
+  random: Random,
   settled?: SettledSettings,
 ): { readonly [setting: string]: unknown } {
-  return { nodes: draw.pick([4, 4, 5, 6, 7, 7, 8]), ...near(draw, settled) }
+  return { nodes: random.pick([4, 4, 5, 6, 7, 7, 8]), ...near(random, settled) }
 }
 
 export function signedSwarmSettings(
-  draw: Random,
+  random: Random,
   settled?: SettledSettings,
 ): { readonly [setting: string]: unknown } {
-  return { nodes: draw.pick([3, 4, 4, 5, 6, 7]), ...near(draw, settled) }
+  return { nodes: random.pick([3, 4, 4, 5, 6, 7]), ...near(random, settled) }
 }
 
 function near(
-  draw: Random,
+  random: Random,
   settled?: SettledSettings,
 ): { readonly network: string; readonly for: string } {
-  const { network } = { network: draw.pick(['lan', 'zones', 'wan']), ...settled }
+  const { network } = { network: random.pick(['lan', 'zones', 'wan']), ...settled }
   // Faults strike in the first part of a run, which is to be about as long as all rounds together.
   return { network, for: network === 'wan' ? '10s' : '200ms' }
 }

@@ -30,17 +30,17 @@ abstract class Interactive implements Checker<Generals> {
     const inOrder = [one, other].sort((left, right) => left.event - right.event)
     this.violation = {
       property: this.property,
-      message: `${this.said(one)}, and ${this.said(other)}`,
+      message: `${this.describeOrder(one)}, and ${this.describeOrder(other)}`,
       nodes: inOrder.map(({ node }) => node),
       events: inOrder.map(({ event }) => event),
     }
   }
 
-  private said({ node, order }: Obeyed): string {
-    const what = readUtf8(order, 0, order.length)
+  private describeOrder({ node, order }: Obeyed): string {
+    const orderText = readUtf8(order, 0, order.length)
     return node === commander
-      ? `the loyal commander ordered '${what}'`
-      : `loyal lieutenant ${node} obeyed '${what}'`
+      ? `the loyal commander ordered '${orderText}'`
+      : `loyal lieutenant ${node} obeyed '${orderText}'`
   }
 }
 

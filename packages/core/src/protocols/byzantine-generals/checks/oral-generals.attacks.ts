@@ -14,8 +14,8 @@ class TellsTwoOrders extends OralGenerals {
   override say(path: RelayPath, order: Order): void {
     for (const to of this.host.peers) {
       if (path.includes(to)) continue
-      const told = to <= this.host.nodes.length / 2 ? order : opposite(order)
-      this.host.send(to, { kind: 'oral', path, order: told })
+      const sentOrder = to <= this.host.nodes.length / 2 ? order : opposite(order)
+      this.host.send(to, { kind: 'oral', path, order: sentOrder })
     }
   }
 }

@@ -17,10 +17,10 @@ interface Sent {
   readonly message: GeneralsMessage
 }
 
-/** What a traitor makes of a message that it should send: the same, another, or none. */
+/** A traitor's behaviour: it returns the message unchanged, a different message, or none. */
 export type Lie = (sent: Sent) => GeneralsMessage | undefined
 
-/** Generals whose rounds are the loop of a test: all that is sent in a round arrives in the next. */
+/** Runs generals in lockstep: every message that is sent in one round arrives in the next. */
 export class Lockstep<G extends Generals> {
   readonly generals: readonly G[]
   readonly replies: { readonly request: RequestId; readonly outcome: Outcome }[] = []
@@ -47,7 +47,7 @@ export class Lockstep<G extends Generals> {
     for (const general of this.generals) general.start()
   }
 
-  /** From the commander's order to the decisions of all. */
+  /** Runs from the commander's order until all generals have decided. */
   run(order: Order | undefined): this {
     const [commander] = this.generals
     const request = { client: 0, sequence: 1 }
@@ -62,7 +62,7 @@ export class Lockstep<G extends Generals> {
     return this
   }
 
-  /** What the loyal lieutenants obey. */
+  /** Returns the orders that the loyal lieutenants obey. */
   get obeyed(): Order[] {
     return this.generals.flatMap(({ decision, host, isCommander }) =>
       isCommander || this.traitors.has(host.self) || !decision ? [] : [decision],
@@ -81,10 +81,10 @@ export class Lockstep<G extends Generals> {
       arena: new Map(),
       send: (to, message) => {
         const sent = { from: self, to, message }
-        const said = this.traitors.has(self) ? this.lie(sent) : message
-        if (said === undefined) return
-        GeneralsMessage.freeze(said)
-        this.sent.push({ ...sent, message: said })
+        const outgoing = this.traitors.has(self) ? this.lie(sent) : message
+        if (outgoing === undefined) return
+        GeneralsMessage.freeze(outgoing)
+        this.sent.push({ ...sent, message: outgoing })
       },
       setTimer: () => {},
       output: () => {},

@@ -6,19 +6,19 @@ import type { Random } from '../../../model/random.ts'
  * so that phases fail in every way before one succeeds.
  */
 export function dlsSwarmSettings(
-  draw: Random,
+  random: Random,
   settled?: SettledSettings,
 ): { readonly [setting: string]: unknown } {
-  const { network } = { network: draw.pick(['lan', 'zones', 'wan']), ...settled }
-  const far = network === 'wan'
-  const tooShort = draw.bernoulli(0.4)
+  const { network } = { network: random.pick(['lan', 'zones', 'wan']), ...settled }
+  const isWan = network === 'wan'
+  const tooShort = random.bernoulli(0.4)
   return {
-    nodes: draw.pick([4, 4, 4, 5, 7]),
+    nodes: random.pick([4, 4, 4, 5, 7]),
     network,
-    for: far ? '30s' : '4s',
-    ...(draw.bernoulli(0.3) ? { synchrony: far ? 'partial:8s' : 'partial:1s' } : {}),
+    for: isWan ? '30s' : '4s',
+    ...(random.bernoulli(0.3) ? { synchrony: isWan ? 'partial:8s' : 'partial:1s' } : {}),
     parameters: tooShort
-      ? { roundMs: far ? 100 : 5, roundGrowthMs: far ? 50 : 3 }
-      : { roundMs: far ? 700 : 40, roundGrowthMs: far ? 10 : 1 },
+      ? { roundMs: isWan ? 100 : 5, roundGrowthMs: isWan ? 50 : 3 }
+      : { roundMs: isWan ? 700 : 40, roundGrowthMs: isWan ? 10 : 1 },
   }
 }

@@ -17,7 +17,7 @@ export interface Sent {
   readonly message: DlsMessage
 }
 
-/** Processors whose messages arrive, and whose rounds end, when a test says so. */
+/** Scripted processors: the test decides when messages arrive and when rounds end. */
 export class ScriptedRounds {
   readonly processors: readonly Dls[]
   readonly decided = new Map<NodeId, string>()
@@ -55,7 +55,7 @@ export class ScriptedRounds {
     return this
   }
 
-  /** Delivers all that was sent and all that comes of it, where the test lets it pass. */
+  /** Delivers the messages that pass the test's filter, including those that they cause. */
   deliver(passes: (sent: Sent) => boolean = () => true): this {
     for (let sent = this.sent.shift(); sent; sent = this.sent.shift()) {
       if (passes(sent)) this.processor(sent.to).receive(sent.from, sent.message)
@@ -64,7 +64,7 @@ export class ScriptedRounds {
     return this
   }
 
-  /** The round is over for these processors: what they then send waits to be delivered. */
+  /** Ends the round for these processors. The messages that they then send are not yet delivered. */
   endRound(...ids: NodeId[]): this {
     for (const id of ids.length > 0 ? ids : this.processors.keys()) {
       if (!this.processor(id).halted) this.processor(id).timeout('round')
@@ -86,7 +86,7 @@ export class ScriptedRounds {
     return this
   }
 
-  /** The disks have all that was recorded. */
+  /** Makes all records durable. */
   sync(): void {
     for (const [id, processor] of this.processors.entries())
       processor.durable(this.records[id] as number)

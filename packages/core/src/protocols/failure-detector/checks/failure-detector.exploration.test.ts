@@ -39,18 +39,18 @@ const perfectCounts = [
   ],
 ] satisfies [string, WorldCounts][]
 
-describe('◊P suspects those who crashed, and nobody else, in the end, in every interleaving', () => {
+describe('◊P eventually suspects exactly the crashed processes, in every interleaving', () => {
   testWorlds(failureDetector, counts)
 })
 
-describe('P is never wrong where messages come in time, in every interleaving', () => {
+describe('P is accurate if messages are timely, in every interleaving', () => {
   testWorlds(perfectFailureDetector, perfectCounts)
 
   test.for([
     ['bound-forgotten', 11],
     ['suspected-until-heard', 0],
   ] as const)(
-    'unless its time-out is too short, or it begins with suspicion: %s',
+    'P is inaccurate if its timeout is too short, or it starts out suspecting: %s',
     ([name, steps]) => {
       const found = shortestCounterexample(perfectFailureDetector, name)
       expect(found).toEqual({ property: 'strong accuracy', steps })
@@ -58,8 +58,8 @@ describe('P is never wrong where messages come in time, in every interleaving', 
   )
 })
 
-// Not among them: timeouts that never grow, with which suspicions come and go forever: what is reached
-// now and then counts as reached.
+// Not included: timeouts that never grow. Suspicions then come and go forever, and the liveness check accepts a
+// goal that is reached repeatedly.
 describe('a planted bug keeps the detector from becoming accurate', () => {
   test.for([
     ['never-trusts-again', 10],

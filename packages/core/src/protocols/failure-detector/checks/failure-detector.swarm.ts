@@ -4,26 +4,26 @@ import type { Random } from '../../../model/random.ts'
  * Swarm settings for one chaos run. In many runs the initial timeout is too short and has to grow. Enough
  * time remains after the faults to check the detector's eventual properties.
  */
-export function detectorSwarmSettings(draw: Random): { readonly [setting: string]: unknown } {
+export function detectorSwarmSettings(random: Random): { readonly [setting: string]: unknown } {
   return {
-    nodes: draw.pick([2, 3, 4, 5, 7]),
-    network: draw.pick(['lan', 'zones', 'wan']),
-    ...(draw.bernoulli(0.3) ? { synchrony: 'partial:6s' } : {}),
+    nodes: random.pick([2, 3, 4, 5, 7]),
+    network: random.pick(['lan', 'zones', 'wan']),
+    ...(random.bernoulli(0.3) ? { synchrony: 'partial:6s' } : {}),
     for: '20s',
     parameters: {
-      tickMs: draw.pick([10, 20, 40]),
-      timeoutTicks: draw.pick([1, 3, 8, 30]),
+      tickMs: random.pick([10, 20, 40]),
+      timeoutTicks: random.pick([1, 3, 8, 30]),
     },
   }
 }
 
 /** The same for a synchronous network, whose bound determines the timeout. */
-export function perfectDetectorSwarmSettings(draw: Random): {
+export function perfectDetectorSwarmSettings(random: Random): {
   readonly [setting: string]: unknown
 } {
   return {
-    nodes: draw.pick([2, 3, 4, 5, 7]),
-    network: draw.pick(['lan', 'zones', 'wan']),
+    nodes: random.pick([2, 3, 4, 5, 7]),
+    network: random.pick(['lan', 'zones', 'wan']),
     for: '20s',
   }
 }

@@ -29,9 +29,9 @@ export class CommittedBranch implements Checker<HotStuff> {
     const { height, view } = node.executed
     if (height === seen) return
     this.heights[id] = height
-    this.note(id, height, node.executed.block, moment)
+    this.recordCommit(id, height, node.executed.block, moment)
     for (let block = node.tree.get(view); block !== undefined && block.height > seen; ) {
-      this.note(id, block.height, block.id, moment)
+      this.recordCommit(id, block.height, block.id, moment)
       block = node.blockOf(block.justify)
     }
   }
@@ -41,7 +41,7 @@ export class CommittedBranch implements Checker<HotStuff> {
     this.heights[id] = 0
   }
 
-  private note(id: NodeId, height: number, block: Uint8Array, moment: Moment): void {
+  private recordCommit(id: NodeId, height: number, block: Uint8Array, moment: Moment): void {
     const first = this.first[height]
     if (first === undefined) {
       this.first[height] = { block, node: id, event: moment.event }

@@ -30,8 +30,8 @@ describe('HotStuff, every interleaving', () => {
   testWorlds(hotstuff, counts)
 })
 
-// Not among them: locks, commits by three in a row and votes in memory, which take several views of four
-// nodes; and what only keeps it from going on.
+// Not included: bugs in locks, in the three-chain rule and in vote durability, which need several views of four
+// nodes; and bugs that only prevent progress.
 describe('a planted bug of HotStuff is found by a shortest counterexample', () => {
   testShortestCounterexamples(hotstuff, [
     ['requests-on-trust', 'validity', 15],

@@ -7,7 +7,7 @@ import { hotStuffCheckers, hotStuffInvariants } from './hotstuff.invariants.ts'
 
 const other = new Uint8Array(32).fill(9)
 
-/** Everybody has committed two requests. */
+/** Every node has committed two requests. */
 function busyCluster(): ScriptedCluster {
   const cluster = new ScriptedCluster()
   for (const sequence of [1, 2]) {
@@ -21,7 +21,7 @@ function invariant(property: string): Invariant<HotStuff> {
   return hotStuffInvariants.find((known) => known.property === property) as Invariant<HotStuff>
 }
 
-/** Shows the checkers all nodes, one after the other. */
+/** Passes each node to the checkers in turn. */
 function look(checkers: readonly Checker<HotStuff>[], nodes: ReadonlyMap<NodeId, HotStuff>): void {
   for (const checker of checkers) {
     for (const [id, node] of nodes) checker.stepped?.(id, node, { event: id, timeMicros: 0 })
@@ -36,7 +36,7 @@ function freshCheckers(): Checker<HotStuff>[] {
   return hotStuffCheckers({ nodes: [0, 1, 2, 3], parameters: {}, byzantine: new Set() })
 }
 
-test('nothing is broken in a run without faults', () => {
+test('no invariant is violated in a run without faults', () => {
   const { living } = busyCluster()
   const checkers = freshCheckers()
   look(checkers, living)
@@ -44,7 +44,7 @@ test('nothing is broken in a run without faults', () => {
   expect(hotStuffInvariants.flatMap(({ broken }) => broken(living) ?? [])).toEqual([])
 })
 
-describe('it is seen', () => {
+describe('a violation is detected', () => {
   test('when two blocks of one view are certified', () => {
     const { living } = busyCluster()
     const node = living.get(2) as HotStuff
@@ -76,7 +76,7 @@ describe('it is seen', () => {
     expect(invariant('no lock is above the highest certificate').broken(living)?.nodes).toEqual([3])
   })
 
-  test('when a node forgets a vote that counted, or the lock that went with it', () => {
+  test('when a node forgets a counted vote, or its lock', () => {
     for (const forget of [
       (node: HotStuff) => {
         node.votedView = 0

@@ -6,23 +6,23 @@ import type { Random } from '../../../model/random.ts'
  * views fail. Some take frequent checkpoints, so that a node that was away needs a state transfer.
  */
 export function hotStuffSwarmSettings(
-  draw: Random,
+  random: Random,
   settled?: SettledSettings,
 ): { readonly [setting: string]: unknown } {
-  const { network } = { network: draw.pick(['lan', 'zones', 'wan']), ...settled }
-  const far = network === 'wan'
+  const { network } = { network: random.pick(['lan', 'zones', 'wan']), ...settled }
+  const isWan = network === 'wan'
   return {
-    nodes: draw.pick([4, 4, 4, 5, 7]),
+    nodes: random.pick([4, 4, 4, 5, 7]),
     network,
-    for: far ? '16s' : '6s',
-    clients: draw.pick([2, 3, 5]),
-    thinkTime: far ? '1ms' : draw.pick(['2ms', '20ms', '50ms']),
+    for: isWan ? '16s' : '6s',
+    clients: random.pick([2, 3, 5]),
+    thinkTime: isWan ? '1ms' : random.pick(['2ms', '20ms', '50ms']),
     parameters: {
-      viewTimeoutMs: far ? draw.pick([300, 600]) : draw.pick([10, 50, 150]),
-      fetchTimeoutMs: far ? 300 : 30,
-      maxRequestsPerBlock: draw.pick([1, 2, 256]),
-      maxBlocksPerReply: draw.pick([1, 4, 64]),
-      checkpointBlocks: draw.pick([5, 50, 1_000]),
+      viewTimeoutMs: isWan ? random.pick([300, 600]) : random.pick([10, 50, 150]),
+      fetchTimeoutMs: isWan ? 300 : 30,
+      maxRequestsPerBlock: random.pick([1, 2, 256]),
+      maxBlocksPerReply: random.pick([1, 4, 64]),
+      checkpointBlocks: random.pick([5, 50, 1_000]),
     },
   }
 }

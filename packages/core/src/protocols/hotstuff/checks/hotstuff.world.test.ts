@@ -13,7 +13,7 @@ test('under chaos and with Byzantine nodes, HotStuff keeps every property, and m
   }
 })
 
-test('where f of ten leaders are silent and the network was long broken, timeouts stay short enough', () => {
+test('timeouts stay short enough with f of ten leaders silent, after a long network outage', () => {
   const { verdict, because } = runOf({
     protocol: 'hotstuff',
     nodes: 10,
@@ -52,7 +52,7 @@ describe('the default timeouts', () => {
     ['lan', '200ms'],
     ['zones', '500ms'],
     ['wan', '5s'],
-  ])('let no view of a correct leader end too early on %s', (network, duration) => {
+  ])('end no view of a correct leader too early on %s', (network, duration) => {
     for (let seed = 5; seed <= 9; seed += 1) {
       const plan = planOf({ protocol: 'hotstuff', network, seed, for: duration })
       const experiment = new Experiment(plan).complete()

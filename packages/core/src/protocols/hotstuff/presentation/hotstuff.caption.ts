@@ -23,34 +23,34 @@ export function hotStuffCaption(nodes: ReadonlyMap<NodeId, HotStuff>, faults: Fa
   }
   const { quorum, host } = first[1]
   const enough = `${numberInWords(quorum)} of ${numberInWords(host.nodes.length)}`
-  const able = living.filter(
+  const withQuorum = living.filter(
     ([id]) => !paused.includes(id) && reachableFrom(id, faults).length >= quorum,
   )
-  if (able.length === 0) {
+  if (withQuorum.length === 0) {
     return {
       title: 'No quorum is reachable.',
       reason: `A block needs the votes of ${enough} nodes, and no node can reach that many.`,
     }
   }
-  const view = greatestOf(able.map(([, node]) => node.curView))
-  const isGivenUp = able.some(([, node]) => node.curView === view && node.interrupted)
-  if (isGivenUp) return givenUp(view, able, enough, faults)
-  return twoBlocks(view, able, byzantine) ?? steady(able[0] as Replica, faults)
+  const view = greatestOf(withQuorum.map(([, node]) => node.curView))
+  const isGivenUp = withQuorum.some(([, node]) => node.curView === view && node.interrupted)
+  if (isGivenUp) return givenUp(view, withQuorum, enough, faults)
+  return twoBlocks(view, withQuorum, byzantine) ?? steady(withQuorum[0] as Replica, faults)
 }
 
 function givenUp(
   view: number,
-  able: readonly Replica[],
+  withQuorum: readonly Replica[],
   enough: string,
   { down, byzantine }: FaultState,
 ): Caption {
-  const [, any] = able[0] as Replica
+  const [, any] = withQuorum[0] as Replica
   const leader = any.leaderOf(view)
   const next = any.leaderOf(view + 1)
   const state = (id: NodeId) =>
     down.includes(id) ? 'is down' : byzantine.includes(id) ? 'is Byzantine' : 'was too slow'
   // The votes for a block go to the next leader alone.
-  const hasBlock = able.some(([, node]) => node.tree.has(view))
+  const hasBlock = withQuorum.some(([, node]) => node.tree.has(view))
   const why = hasBlock
     ? `The votes for its block went to node ${next}, which ${state(next)}.`
     : `Its leader, node ${leader}, ${state(leader)}.`
@@ -66,10 +66,10 @@ const lastTurns = 8
 /** The caption for a leader that equivocated in one of its recent turns. */
 function twoBlocks(
   present: number,
-  able: readonly Replica[],
+  withQuorum: readonly Replica[],
   byzantine: readonly NodeId[],
 ): Caption | undefined {
-  const [, any] = able[0] as Replica
+  const [, any] = withQuorum[0] as Replica
   for (
     let view = present;
     view > Math.max(0, present - lastTurns * any.host.nodes.length);
@@ -78,14 +78,14 @@ function twoBlocks(
     const leader = any.leaderOf(view)
     if (!byzantine.includes(leader)) continue
     const sides = new Map<string, NodeId[]>()
-    for (const [id, node] of able) {
+    for (const [id, node] of withQuorum) {
       const block = node.tree.get(view)
       if (block === undefined) break
       sides.set(hashName(block.id), [...(sides.get(hashName(block.id)) ?? []), id])
     }
     const [one, other] = [...sides.values()].sort((left, right) => right.length - left.length)
     if (one === undefined || other === undefined) continue
-    if (one.length + other.length < able.length) continue
+    if (one.length + other.length < withQuorum.length) continue
     const canWin = [one, other].filter(
       (side) => side.length + byzantine.length >= any.quorum,
     ).length

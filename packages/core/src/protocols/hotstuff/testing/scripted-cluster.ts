@@ -26,11 +26,11 @@ export interface ScriptOptions {
   readonly nodes?: number
   readonly node?: typeof HotStuff
   readonly parameters?: { readonly [name: string]: number }
-  /** False: disks take what is written when the script says so. */
+  /** If false, disks sync only when the script tells them to. */
   readonly autoSync?: boolean
 }
 
-/** Messages of these kinds. */
+/** Matches messages of these kinds. */
 export const ofKind =
   (...kinds: HotStuffMessage['kind'][]): ((sent: InFlight) => boolean) =>
   ({ message }) =>
@@ -63,12 +63,12 @@ export class ScriptedCluster extends ScriptedNodes<
     return new (this.options.node ?? HotStuff)(host, given)
   }
 
-  /** What the machine of a node has run. */
+  /** Returns the commands that a node's state machine has applied. */
   journal(id: NodeId): string {
     return decode(text, this.host(id).application.query(new Uint8Array(0)))
   }
 
-  /** After a crash. */
+  /** Restarts a node after a crash. */
   start(id: NodeId): void {
     this.boot(id)
   }

@@ -2,7 +2,7 @@ import type { Checker, Moment, NodeId, Violation } from '../../../model/index.ts
 import type { ObservedEvent, ObservedHistory } from './observed-history.ts'
 
 /**
- * The Clock Condition: if a → b then a's stamp is less than b's (Lamport 1978, p. 560). Less is
+ * The Clock Condition: if a → b then a's timestamp is less than b's (Lamport 1978, p. 560). Less is
  * transitive, so it is enough that each event is stamped later than the one before it in its process
  * (C1), and each receipt later than the send (C2).
  */
@@ -42,7 +42,7 @@ export class ClockCondition<Stamp> implements Checker {
   }
 }
 
-/** A stamp as it is shown: `17`, or `(3, 0, 5)`. */
+/** Formats a timestamp: `17`, or `(3, 0, 5)`. */
 export function stampText(stamp: unknown): string {
   return Array.isArray(stamp) ? `(${stamp.join(', ')})` : String(stamp)
 }

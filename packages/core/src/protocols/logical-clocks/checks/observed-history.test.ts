@@ -4,7 +4,7 @@ import { happenedBefore, type ObservedEvent, ObservedHistory } from './observed-
 
 const nodes = 3
 
-/** What a process does next: an internal event, a send, or the receipt of one of the sends there were. */
+/** A process's next step: an internal event, a send, or the receipt of an earlier send. */
 const steps = fc.array(
   fc.record({
     node: fc.nat({ max: nodes - 1 }),
@@ -14,10 +14,10 @@ const steps = fc.array(
   { maxLength: 30 },
 )
 
-type Drawn = typeof steps extends fc.Arbitrary<infer T> ? T : never
+type GeneratedSteps = typeof steps extends fc.Arbitrary<infer T> ? T : never
 
-/** The history of these steps, and its events in the order in which they happened. */
-function historyOf(drawn: Drawn): {
+/** Returns the history of these steps, and its events in the order in which they happened. */
+function historyOf(drawn: GeneratedSteps): {
   readonly history: ObservedHistory<number>
   readonly events: ObservedEvent<number>[]
 } {
@@ -39,7 +39,7 @@ function historyOf(drawn: Drawn): {
   return { history, events }
 }
 
-/** By the definition: the same process and earlier, or the send of what was received, or through another. */
+/** Happened-before by its definition: process order, a send and its receipt, or transitivity. */
 function isBefore(a: ObservedEvent<number>, b: ObservedEvent<number>, all: (typeof a)[]): boolean {
   if (b.sending === a || (a.node === b.node && a.number < b.number)) return true
   return all.some(
@@ -50,7 +50,7 @@ function isBefore(a: ObservedEvent<number>, b: ObservedEvent<number>, all: (type
   )
 }
 
-test('happened before is the transitive closure of processes and messages', () => {
+test('happened-before is the transitive closure of process order and messages', () => {
   fc.assert(
     fc.property(steps, (drawn) => {
       const { history, events } = historyOf(drawn)
@@ -72,7 +72,7 @@ describe('a crash', () => {
   const moment = (event: number) => ({ event, timeMicros: event })
   const internal = { kind: 'internal', stamp: 0 } as const
 
-  test('undoes what nobody has heard of', () => {
+  test('undoes events that no other process knows of', () => {
     const history = new ObservedHistory<number>(2)
     for (const event of [1, 2, 3]) history.add(0, internal, moment(event))
     expect(history.returned(0, 1)).toBeUndefined()
@@ -81,7 +81,7 @@ describe('a crash', () => {
     expect(history.latestOf(0)).toMatchObject({ number: 2, runEvent: 4 })
   })
 
-  test('that loses what another has heard of is told, also where it was heard through a third', () => {
+  test('is reported if it loses an event that another process knows of, even indirectly', () => {
     const history = new ObservedHistory<number>(3)
     for (const event of [1, 2, 3]) history.add(0, internal, moment(event))
     history.add(1, { kind: 'receive', from: 0, number: 2, stamp: 0 }, moment(4))

@@ -5,8 +5,8 @@ import type { ObservedEvent, ObservedHistory } from './observed-history.ts'
 /**
  * The strong clock condition: a → b if and only if V(a) < V(b) (Fidge 1988, Mattern 1989).
  *
- * "Only if" is the Clock Condition, which has a checker of its own. This one checks "if": where a did not
- * happen before b, a's stamp is not less than b's. Stamps grow along a process. So of each process only the
+ * "Only if" is the Clock Condition, which has a separate checker. This one checks "if": where a did not
+ * happen before b, a's timestamp is not less than b's. Timestamps grow along a process. So of each process only the
  * first event that is not in b's past is compared with b: it stands for all later ones. If it has not
  * happened yet, it is compared when it does, with the last event of b's process.
  */
@@ -32,7 +32,7 @@ export class StrongClockCondition<Stamp> implements Checker {
     }
   }
 
-  /** Given that a did not happen before b, its stamp must not be less than b's. */
+  /** Given that a did not happen before b, its timestamp must not be less than b's. */
   private check(a: ObservedEvent<Stamp> | undefined, b: ObservedEvent<Stamp> | undefined): void {
     if (!a || !b || this.violation || !this.less(a.stamp, b.stamp)) return
     const [first, second] = [a, b].sort((left, right) => left.runEvent - right.runEvent)

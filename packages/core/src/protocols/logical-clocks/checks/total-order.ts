@@ -2,7 +2,7 @@ import type { Checker, Moment, NodeId, Violation } from '../../../model/index.ts
 import type { LamportClocks, StampedEvent } from '../lamport-clocks.ts'
 
 /**
- * Total order: every process puts the events that it knows of in the one order ⇒, by stamps and then
+ * Total order: every process puts the events that it knows of in the one order ⇒, by timestamps and then
  * by processes (Lamport 1978, p. 561). So any two that know the same two events agree on them.
  */
 export class TotalOrder implements Checker<LamportClocks> {

@@ -21,8 +21,8 @@ describe('Vector clocks, every interleaving', () => {
   testWorlds(vectorClocks, counts)
 })
 
-// Not among them: stamps that are copied or wrongly compared, which no moment shows: it takes the order of
-// the run.
+// Not included: timestamps that are copied or wrongly compared. No single state shows those bugs; they need the
+// order of a whole run.
 describe('a planted bug of Vector clocks is found by a shortest counterexample', () => {
   testShortestCounterexamples(vectorClocks, [
     ['no-maximum-on-receipt', 'clock condition', 2],

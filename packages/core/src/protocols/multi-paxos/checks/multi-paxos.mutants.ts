@@ -132,7 +132,7 @@ const partitions: readonly string[] = Array.from({ length: 6 }, (_, i) => {
  * A leader is partitioned with values that only it has accepted. When it returns, its successor crashes, and
  * it may lead again.
  */
-const comebacks: readonly string[] = Array.from({ length: 12 }, (_, i) => [
+const leaderRestarts: readonly string[] = Array.from({ length: 12 }, (_, i) => [
   `isolate:leader@${1_000 * (i + 1)}ms+500ms`,
   `crash:leader@${1_000 * (i + 1) + 502}ms+300ms`,
 ]).flat()
@@ -150,7 +150,7 @@ const lostTails: readonly string[] = [
   ]).flat(),
 ]
 
-/** Two candidates that take over from each other, each with a write of its own, and a crash. */
+/** Two candidates that take over from each other, each with a different write, and a crash. */
 const twoCandidates: CheckWorld = {
   name: 'two candidates, three elections, a crash',
   nodes: 3,
@@ -203,7 +203,7 @@ export const multiPaxosMutants: readonly Mutant<MultiPaxos>[] = [
     breaks: ['state-machine safety', 'exactly once', 'linearizability', 'assertion'],
     node: TakesTheLowestBallot,
     parameters: { leaderTimeoutMs: 150, leaderSpreadMs: 150, heartbeatMs: 30 },
-    scenario: { network: 'lan', nodes: 3, for: '16s', thinkTime: '20ms', faults: comebacks },
+    scenario: { network: 'lan', nodes: 3, for: '16s', thinkTime: '20ms', faults: leaderRestarts },
     world: { ...twoCandidates, bounds: { timeouts: { leader: 3 } } },
   },
   {

@@ -21,11 +21,11 @@ test('under chaos, Multi-Paxos keeps every property, and makes progress once the
 })
 
 describe('in the steady state', () => {
-  const messagesAWrite = (nodes: number): number => {
+  const messagesPerWrite = (nodes: number): number => {
     const { metrics } = run({
       protocol: 'multi-paxos',
       nodes,
-      // Open, so that every client acts at its own time, and writes do not share messages.
+      // An open-loop workload, so that clients act independently and writes do not share messages.
       rate: 100,
       for: '20s',
       parameters: { heartbeatMs: 900 },
@@ -33,8 +33,8 @@ describe('in the steady state', () => {
     return metrics.messagesPerDecision ?? 0
   }
 
-  test('messages grow with the number of nodes, and no faster', () => {
-    const [five, nine, seventeen] = [5, 9, 17].map(messagesAWrite) as [number, number, number]
+  test('the message count is linear in the number of nodes', () => {
+    const [five, nine, seventeen] = [5, 9, 17].map(messagesPerWrite) as [number, number, number]
     expect(nine / five).toBeCloseTo(2, 0)
     expect(seventeen / nine).toBeCloseTo(2, 0)
   })

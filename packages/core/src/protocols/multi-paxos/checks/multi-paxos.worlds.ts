@@ -44,7 +44,7 @@ export const leaderAgain: CheckWorld = {
 /** Node 0 leads, and every node follows it. */
 const firstLeader: readonly OpeningEvent[] = [...timeouts(0), { settle: 'all' }]
 
-/** Node 0 has had its first write chosen, and has not told the others yet. Node 1 asks node 2 for a promise. */
+/** Node 0 has had its first write chosen, and has not notified the others yet. Node 1 asks node 2 for a promise. */
 const takeOver: readonly OpeningEvent[] = [
   ...firstLeader,
   { put: 0 },

@@ -3,7 +3,7 @@ import { CaptionedRun } from '../../testing/captioned-run.ts'
 import type { MultiPaxos } from '../multi-paxos.ts'
 import { multiPaxosPresentation } from './multi-paxos.presentation.ts'
 
-test('a caption stays for as long as it is true', () => {
+test('a caption is shown for as long as it is true', () => {
   const run = new CaptionedRun({
     protocol: 'multi-paxos',
     nodes: 5,

@@ -45,8 +45,8 @@ function summary(node: MultiPaxos): NodeSummary {
 
 /** The nodes that acknowledged one of the leader's recent heartbeat rounds. */
 function answering({ acknowledgedRound, round, host }: MultiPaxos): NodeId[] {
-  const lately = Math.max(1, round - 2)
-  return host.nodes.filter((id) => (acknowledgedRound[id] ?? 0) >= lately)
+  const recentRound = Math.max(1, round - 2)
+  return host.nodes.filter((id) => (acknowledgedRound[id] ?? 0) >= recentRound)
 }
 
 function log(node: MultiPaxos): LogSummary {

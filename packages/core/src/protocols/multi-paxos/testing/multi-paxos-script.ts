@@ -12,7 +12,7 @@ export class MultiPaxosScript extends Script<MultiPaxos, MultiPaxosMessage> {
     super({ node: multiPaxos.node, nodes: 3, application: () => new Journal(), ...options })
   }
 
-  /** Lets the leader timeouts of `within` pass, and `id` run phase 1 among them. */
+  /** Expires the leader timeouts of the nodes in `within`, and lets `id` run phase 1 among them. */
   elect(id: NodeId, within: readonly NodeId[] = [0, 1, 2]): void {
     for (const other of within) if (this.node(other).leaderAlive) this.timeout(other, 'leader')
     this.timeout(id, 'leader')
@@ -45,7 +45,7 @@ export class MultiPaxosScript extends Script<MultiPaxos, MultiPaxosMessage> {
     return decode(text, this.node(id).host.application.query(new Uint8Array(0)))
   }
 
-  /** The values that the log of `id` holds, `-` for a gap and `no-op` for what fills one. */
+  /** Returns the values in the log of `id`, with `-` for a gap and `no-op` for a filled gap. */
   log(id: NodeId): string[] {
     return this.node(id).log.map((pvalue) => {
       if (pvalue === undefined) return '-'
@@ -54,7 +54,7 @@ export class MultiPaxosScript extends Script<MultiPaxos, MultiPaxosMessage> {
   }
 }
 
-/** Messages of phase 2 that carry this slot. */
+/** Matches phase 2 messages that carry this slot. */
 export function carries(slot: number): (sent: Sent) => boolean {
   return ({ message }) =>
     isAccept(message) && message.slot <= slot && slot < message.slot + message.pvalues.length

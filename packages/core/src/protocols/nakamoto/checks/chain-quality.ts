@@ -4,13 +4,13 @@ import type { NakamotoRecord } from '../nakamoto.messages.ts'
 import type { Nakamoto } from '../nakamoto.ts'
 import { ownerNode } from '../node-owner.ts'
 
-/** Fewer blocks than this say nothing about a miner. */
+/** A miner with fewer blocks than this is not checked, because the sample is too small. */
 const minBlocks = 40
 /** The minimum fraction of a miner's blocks in the best chain, relative to that fraction for all miners. */
-const minPart = 1 / 3
-/** A shorter chain says nothing about attackers. */
-const minForAttackers = 100
-/** A deeper reorg indicates a long partition, which says nothing about miners. */
+const minRelativeShare = 1 / 3
+/** The attackers' share is not checked in a shorter chain, because the sample is too small. */
+const minChainLength = 100
+/** A deeper reorg indicates a long partition, in which honest miners lose blocks legitimately. */
 const maxReorgDepth = 10
 
 /**
@@ -31,9 +31,9 @@ export class ChainQuality implements Checker<Nakamoto> {
   /** Cached, because every record needs it and reading a set's size costs a call. */
   private readonly hasAttackers: boolean
   private readonly miners = new Map<Identifier, NodeId>()
-  /** Blocks that attackers found, as far as an honest node has them. */
-  private readonly attackers = new Set<Identifier>()
-  private deepest = 0
+  /** The blocks mined by attackers that have reached an honest node. */
+  private readonly attackerBlocks = new Set<Identifier>()
+  private deepestReorg = 0
 
   constructor(byzantine: ReadonlySet<NodeId>) {
     this.byzantine = byzantine
@@ -41,20 +41,21 @@ export class ChainQuality implements Checker<Nakamoto> {
   }
 
   recorded(_node: NodeId, record: unknown): void {
-    if (this.hasAttackers) this.noteMiner(record as NakamotoRecord)
+    if (this.hasAttackers) this.recordMiner(record as NakamotoRecord)
   }
 
-  private noteMiner(known: NakamotoRecord): void {
-    if (known.kind !== 'block') return
-    const reward = known.block.transactions[0]?.outputs[0]
+  private recordMiner(record: NakamotoRecord): void {
+    if (record.kind !== 'block') return
+    const reward = record.block.transactions[0]?.outputs[0]
     if (reward !== undefined && this.byzantine.has(ownerNode(reward.lockingScript))) {
-      this.attackers.add(known.block.id)
+      this.attackerBlocks.add(record.block.id)
     }
   }
 
   output(node: NodeId, output: Output): void {
     if (output.kind === 'mined') this.miners.set(output.block, node)
-    if (output.kind === 'adopted') this.deepest = Math.max(this.deepest, output.disconnected)
+    if (output.kind === 'adopted')
+      this.deepestReorg = Math.max(this.deepestReorg, output.disconnected)
   }
 
   finished(nodes: ReadonlyMap<NodeId, Nakamoto>, moment: Moment): void {
@@ -64,14 +65,14 @@ export class ChainQuality implements Checker<Nakamoto> {
     }
     const chain = best?.activeChain ?? []
     this.countAttackers(chain, moment)
-    if (this.deepest <= maxReorgDepth) this.compareMiners(new Set(chain), moment)
+    if (this.deepestReorg <= maxReorgDepth) this.compareMiners(new Set(chain), moment)
   }
 
   private countAttackers(chain: readonly Identifier[], moment: Moment): void {
     const height = chain.length - 1
     let count = 0
-    for (const id of chain) if (this.attackers.has(id)) count += 1
-    if (height < minForAttackers || count <= height / 2) return
+    for (const id of chain) if (this.attackerBlocks.has(id)) count += 1
+    if (height < minChainLength || count <= height / 2) return
     this.violation = {
       property: this.property,
       message: `of the ${height} blocks of the best chain ${count} are the attackers'`,
@@ -82,20 +83,20 @@ export class ChainQuality implements Checker<Nakamoto> {
 
   private compareMiners(kept: ReadonlySet<Identifier>, moment: Moment): void {
     const found = new Map<NodeId, { mined: number; kept: number }>()
-    let keptOfAll = 0
+    let totalKept = 0
     for (const [id, miner] of this.miners) {
       const count = found.get(miner) ?? { mined: 0, kept: 0 }
       count.mined += 1
       if (kept.has(id)) {
         count.kept += 1
-        keptOfAll += 1
+        totalKept += 1
       }
       found.set(miner, count)
     }
-    const share = keptOfAll / this.miners.size
+    const share = totalKept / this.miners.size
     for (const [miner, count] of found) {
-      if (count.mined < minBlocks || count.kept >= count.mined * share * minPart) continue
-      const all = `${keptOfAll} of all ${this.miners.size}`
+      if (count.mined < minBlocks || count.kept >= count.mined * share * minRelativeShare) continue
+      const all = `${totalKept} of all ${this.miners.size}`
       this.violation ??= {
         property: this.property,
         message: `of the ${count.mined} blocks that node ${miner} found ${count.kept} are in the best chain, and of all ${all}`,

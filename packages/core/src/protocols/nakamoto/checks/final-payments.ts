@@ -78,13 +78,13 @@ export class FinalPayments implements Checker<Nakamoto> {
     for (const payment of this.final.values()) {
       const { block, height } = payment.receipt
       for (const [id, node] of nodes) {
-        const there = node.activeChain[height]
+        const blockAtHeight = node.activeChain[height]
         const settled = height <= node.tip.height - this.confirmations + 1
-        if (!settled || there === undefined || there === block) continue
+        if (!settled || blockAtHeight === undefined || blockAtHeight === block) continue
         this.report(
           [payment],
           moment,
-          `${describe(payment)}, but node ${id} has ${brief(there)} there`,
+          `${describe(payment)}, but node ${id} has ${brief(blockAtHeight)} there`,
         )
       }
     }

@@ -13,16 +13,16 @@ function chanceOf(atLeast: number, expected: number): number {
 }
 
 test.each([1, 2, 6, 20])(
-  'in an outage hardly ever as many as %i blocks are found, where so many confirm',
+  'an outage hardly ever lasts %i blocks, if that is the number of confirmations',
   (confirmations) => {
     const chance = chanceOf(confirmations, longestOutageSpacings(confirmations))
     expect(chance).toBeLessThan(1e-6)
-    // Not so short either that chaos would try nothing.
+    // The outage must not be so short that chaos tests nothing.
     expect(chance).toBeGreaterThan(1e-9)
   },
 )
 
-test('more confirmations bear a longer outage', () => {
+test('more confirmations tolerate a longer outage', () => {
   expect(longestOutageSpacings(6)).toBeCloseTo(0.22, 2)
   expect(longestOutageSpacings(20)).toBeCloseTo(3.69, 2)
 })

@@ -3,7 +3,7 @@ import type { NakamotoRecord } from '../nakamoto.messages.ts'
 import type { Nakamoto } from '../nakamoto.ts'
 import { type AuditedBlock, brief, type ChainAuditor } from './chain-auditor.ts'
 
-/** What one node has stored, according to its records. */
+/** The data that one node has stored, according to its records. */
 interface Holding {
   /** The end of its active chain. */
   tip: AuditedBlock

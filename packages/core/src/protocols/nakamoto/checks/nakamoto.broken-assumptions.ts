@@ -3,7 +3,7 @@ import type { BrokenAssumption } from '../../../model/index.ts'
 /** Constant difficulty and no finality, so that only the shares of hash power matter. */
 const onlyShares = { chain: 1, targetSpacingSeconds: 10, confirmations: 10_000 } as const
 
-/** What fails just outside the model's assumptions of an honest majority and a timely network. */
+/** Scenarios that fail just outside the model's assumptions of an honest majority and a timely network. */
 export const nakamotoBrokenAssumptions: readonly BrokenAssumption[] = [
   {
     name: 'an attacker with most of the hash power',

@@ -17,12 +17,12 @@ const counts = [
   ['three nodes, two blocks', { uniqueStates: 34645, generatedStates: 86446, depth: 20 }],
 ] satisfies [string, WorldCounts][]
 
-describe('Nakamoto, every order of events', () => {
+describe('Nakamoto, every interleaving', () => {
   testWorlds(nakamoto, counts)
 })
 
-// Not among them: what takes payments, more blocks than fit, clocks that differ, or an attack.
-describe('a planted bug of Nakamoto is found by a shortest way', () => {
+// Not included: bugs that need payments, more blocks than the world has, clock skew, or an attack.
+describe('a planted bug of Nakamoto is found by a shortest counterexample', () => {
   testShortestCounterexamples(nakamoto, [
     ['median-time-ignored', 'conservation of money', 1],
     ['lost-reward-kept', 'conservation of money', 9],

@@ -10,7 +10,7 @@ import { forgeBranch, forgePayment } from '../testing/forged-blocks.ts'
 import { ScriptedNetwork } from '../testing/scripted-network.ts'
 import { nakamotoCheckers, nakamotoInvariants } from './nakamoto.invariants.ts'
 
-/** Fresh checkers, and events with running numbers, ten seconds apart. */
+/** Fresh checkers, and consecutively numbered events, ten seconds apart. */
 function watching(network: ScriptedNetwork, attackers: readonly NodeId[] = []) {
   const nodes = network.hosts.map(({ self }) => self)
   const byzantine = new Set(attackers)
@@ -59,18 +59,18 @@ function watching(network: ScriptedNetwork, attackers: readonly NodeId[] = []) {
 }
 
 /** Passes every record and output so far to the checkers. */
-function tellAll(network: ScriptedNetwork, watch: ReturnType<typeof watching>): void {
+function replayToCheckers(network: ScriptedNetwork, watch: ReturnType<typeof watching>): void {
   for (const { self, records } of network.hosts) {
-    let told = 0
-    const tellRecords = (until: number) => {
-      for (; told < until; told += 1) watch.recorded(self, records[told])
+    let replayed = 0
+    const replayRecords = (until: number) => {
+      for (; replayed < until; replayed += 1) watch.recorded(self, records[replayed])
     }
     for (const { node, output, records: before } of network.outputs) {
       if (node !== self) continue
-      tellRecords(before)
+      replayRecords(before)
       watch.output(node, output)
     }
-    tellRecords(records.length)
+    replayRecords(records.length)
   }
 }
 
@@ -81,9 +81,9 @@ function withChain(nodes: number, blocks: number) {
   return { network, watch }
 }
 
-test('an honest run breaks nothing', () => {
+test('an honest run violates no property', () => {
   const { network, watch } = withChain(3, 12)
-  tellAll(network, watch)
+  replayToCheckers(network, watch)
   watch.finished()
   expect(watch.broken()).toEqual([])
 })
@@ -118,7 +118,7 @@ describe('validity', () => {
 
   test.for(rules)('a node that adopts a block with %s is reported', ([, message, make]) => {
     const { network, watch } = withChain(2, 8)
-    tellAll(network, watch)
+    replayToCheckers(network, watch)
     watch.recorded(1, { kind: 'block', block: make(network, network.node(0).tip), active: true })
     const [[property, said] = []] = watch.broken()
     expect(property).toBe('validity')
@@ -126,9 +126,9 @@ describe('validity', () => {
     expect(said).toMatch(message)
   })
 
-  test('what is built on an invalid block is invalid too', () => {
+  test('descendants of an invalid block are invalid too', () => {
     const { network, watch } = withChain(2, 2)
-    tellAll(network, watch)
+    replayToCheckers(network, watch)
     const [bad, child] = forgeBranch(network, network.node(0).tip, [{ extra: 1 }, {}]) as [
       Block,
       Block,
@@ -142,7 +142,7 @@ describe('validity', () => {
 
   test('a valid block that is marked invalid is reported, unless a client invalidated it', () => {
     const { network, watch } = withChain(2, 2)
-    tellAll(network, watch)
+    replayToCheckers(network, watch)
     const block = network.node(0).tip.id
     watch.recorded(1, { kind: 'mark', block, as: 'invalid by order' })
     expect(watch.broken()).toEqual([])
@@ -153,12 +153,12 @@ describe('validity', () => {
   })
 })
 
-describe('validity of what a miner finds', () => {
+describe('validity of mined blocks', () => {
   const found = (block: Block) => ({ kind: 'mined', block: block.id, height: 3 }) as const
 
-  test('a miner that does not take its own block is reported', () => {
+  test('a miner that does not adopt its own block is reported', () => {
     const { network, watch } = withChain(2, 2)
-    tellAll(network, watch)
+    replayToCheckers(network, watch)
     const [good, other] = forgeBranch(network, network.node(0).tip, [{}, {}]) as [Block, Block]
     watch.output(1, found(good))
     watch.recorded(1, { kind: 'block', block: good, active: true })
@@ -168,9 +168,9 @@ describe('validity of what a miner finds', () => {
     expect(watch.broken()[0]?.[1]).toMatch(/^node 1 found block …\w+ of height 3, and refuses it/)
   })
 
-  test('a crash excuses it', () => {
+  test('a miner that crashed is not reported', () => {
     const { network, watch } = withChain(2, 2)
-    tellAll(network, watch)
+    replayToCheckers(network, watch)
     watch.output(1, found(forgeBranch(network, network.node(0).tip, [{}])[0] as Block))
     watch.crashed(1)
     watch.finished()
@@ -178,11 +178,11 @@ describe('validity of what a miner finds', () => {
   })
 })
 
-test('a correct node that another shuns is reported, an attacker is not', () => {
+test('ignoring a correct peer is reported, and ignoring an attacker is not', () => {
   const { network } = withChain(3, 2)
   network.node(0).shun(1)
   const watch = watching(network, [1])
-  tellAll(network, watch)
+  replayToCheckers(network, watch)
   watch.finished()
   expect(watch.broken()).toEqual([])
   network.node(0).shun(2)
@@ -198,7 +198,7 @@ test('a wallet that lacks a coin of its chain, or has one too many, is reported'
     (wallet: Map<string, Coin>) => wallet.set('nowhere:0', [...wallet.values()][0] as Coin),
   ]) {
     const { network, watch } = withChain(2, 3)
-    tellAll(network, watch)
+    replayToCheckers(network, watch)
     change(network.node(0).ownCoins as Map<string, Coin>)
     watch.finished()
     expect(watch.broken()).toEqual([['conservation of money', expect.stringContaining('wallet')]])
@@ -240,7 +240,7 @@ describe('common prefix', () => {
     )
   })
 
-  test('a fork that ends before the final blocks is forgotten', () => {
+  test('a fork that ends before the final blocks is ignored', () => {
     const watch = watchingTwo()
     const left = chain('a', 5)
     const right = [...left.slice(0, 2), ...chain('b', 3)]
@@ -252,9 +252,9 @@ describe('common prefix', () => {
     expect(watch.broken()).toEqual([])
   })
 
-  test('a node that crashed may come back with less, but not with something else', () => {
+  test('a crashed node may restart with a shorter chain, but not with a different one', () => {
     const { network, watch } = withChain(2, 8)
-    tellAll(network, watch)
+    replayToCheckers(network, watch)
     watch.crashed(1)
     network.crash(1)
     network.host(1).records.length = 3
@@ -274,9 +274,9 @@ describe('common prefix', () => {
 })
 
 describe('most work', () => {
-  test('a node that stays on less work is reported when the next block comes, or at the end', () => {
+  test('a node that stays on a chain with less work is reported at the next block, or at the end', () => {
     const { network, watch } = withChain(2, 3)
-    tellAll(network, watch)
+    replayToCheckers(network, watch)
     const branch = forgeBranch(network, network.node(0).tip.ancestor(2), [{ salt: 1 }, { salt: 1 }])
     for (const block of branch) watch.recorded(1, { kind: 'block', block, active: false })
     expect(watch.broken()).toEqual([])
@@ -289,9 +289,9 @@ describe('most work', () => {
     ])
   })
 
-  test('not if it was ordered to, nor if that branch is invalid', () => {
+  test('it is not reported if a client invalidated the better branch, or that branch is invalid', () => {
     const { network, watch } = withChain(2, 3)
-    tellAll(network, watch)
+    replayToCheckers(network, watch)
     const parent = network.node(0).tip.ancestor(2)
     const bad = forgeBranch(network, parent, [{ salt: 1, extra: 1 }, { salt: 1 }])
     for (const block of bad) watch.recorded(0, { kind: 'block', block, active: false })
@@ -304,7 +304,7 @@ describe('most work', () => {
 })
 
 describe('money', () => {
-  test('a coin that is gone, or is another than its chain made, is reported', () => {
+  test('a coin that is missing, or differs from the one that its chain created, is reported', () => {
     for (const tamper of [
       (coins: Map<string, Coin>, [name]: [string, Coin]) => coins.delete(name),
       (coins: Map<string, Coin>, [name, coin]: [string, Coin]) =>
@@ -315,7 +315,7 @@ describe('money', () => {
       },
     ]) {
       const { network, watch } = withChain(2, 4)
-      tellAll(network, watch)
+      replayToCheckers(network, watch)
       const coins = new Map(network.node(1).coins.table)
       tamper(coins, [...coins][1] as [string, Coin])
       network.node(1).coins = CoinSet.of(coins)
@@ -336,7 +336,7 @@ describe('final payments', () => {
     const [first, second] = [1, 2].map((value) =>
       forgePayment(network, 0, [coin], [{ to: 1, value }]),
     ) as [ReturnType<typeof forgePayment>, ReturnType<typeof forgePayment>]
-    tellAll(network, watch)
+    replayToCheckers(network, watch)
     const parent = network.node(0).tip
     const blocks = [first, second].map(
       (transaction) => forgeBranch(network, parent, [{ transactions: [transaction] }])[0] as Block,
@@ -347,7 +347,7 @@ describe('final payments', () => {
     return { network, watch, said, first, second, blocks: blocks as [Block, Block] }
   }
 
-  test('two that spend one coin', () => {
+  test('two payments that spend the same coin are reported', () => {
     const { watch, said, first, second, blocks } = paid()
     watch.recorded(0, { kind: 'payment', request: '0/1', transaction: first })
     watch.recorded(1, { kind: 'payment', request: '0/2', transaction: second })
@@ -357,14 +357,14 @@ describe('final payments', () => {
     expect(said()).toMatch(/both spend [0-9a-f]{64}:0$/)
   })
 
-  test('one that is not in the block that the client was told', () => {
+  test('a payment that is not in the block named in its reply is reported', () => {
     const { watch, said, first, blocks } = paid()
     watch.recorded(0, { kind: 'payment', request: '0/1', transaction: first })
     watch.replied(0, 1, { block: blocks[1].id, height: 9 })
     expect(said()).toMatch(/which does not contain it$/)
   })
 
-  test('one whose block is in no chain at the end', () => {
+  test('a payment whose block ends up in no chain is reported', () => {
     const { network, watch, said, first, blocks } = paid()
     watch.recorded(0, { kind: 'payment', request: '0/1', transaction: first })
     watch.replied(0, 1, { block: blocks[0].id, height: 9 })
@@ -394,7 +394,7 @@ describe('liveness', () => {
     network.pass = ({ from, to, message }) =>
       from === 2 || to === 2 ? undefined : { from, to, message }
     network.mineChain(0, 8)
-    tellAll(network, watch)
+    replayToCheckers(network, watch)
     watch.restarted(2)
     watch.finished(100_000_000)
     expect(watch.broken()).toEqual([])
@@ -426,11 +426,11 @@ describe('liveness', () => {
   test.each([
     [52, 48, false],
     [48, 52, true],
-  ])('%d blocks of honest nodes and %d of an attacker: broken is %s', (honest, own, isBroken) => {
+  ])('%d honest blocks and %d attacker blocks: violation is %s', (honest, own, isBroken) => {
     const network = new ScriptedNetwork({ nodes: 2, verifyFold: false })
     network.mineChain(0, honest)
     network.mineChain(1, own)
-    // Nothing that the attacker does is shown: its blocks are known from the honest node's chain.
+    // The checkers do not observe the attacker. They learn its blocks from the honest node's chain.
     const watch = watching(network, [1])
     for (const record of network.host(0).records) watch.recorded(0, record)
     watch.finished()
@@ -440,7 +440,7 @@ describe('liveness', () => {
     )
   })
 
-  test('a short chain says nothing about attackers', () => {
+  test('a chain that is too short is not checked for attacker blocks', () => {
     const network = new ScriptedNetwork({ nodes: 2 })
     network.mineChain(1, 20)
     const watch = watching(network, [1])
@@ -450,20 +450,20 @@ describe('liveness', () => {
   })
 })
 
-describe('at every moment', () => {
+describe('the state invariants', () => {
   const broken = (network: ScriptedNetwork) => {
     const nodes = new Map(network.living.map((node) => [node.host.self, node]))
     return nakamotoInvariants.filter((one) => one.broken(nodes)).map(({ property }) => property)
   }
 
-  test('invariants hold, and see what is tampered with', () => {
+  test('hold, and detect corrupted state', () => {
     const { network } = withChain(2, 8)
     expect(broken(network)).toEqual([])
     network.node(0).coins = CoinSet.of(new Map())
     expect(broken(network)).toEqual(['conservation of money'])
   })
 
-  test('chains that differ below their last five blocks', () => {
+  test('detect chains that differ below their last five blocks', () => {
     const network = new ScriptedNetwork({ nodes: 2 })
     network.pass = () => undefined
     network.mineChain(0, 6)
@@ -471,7 +471,7 @@ describe('at every moment', () => {
     expect(broken(network)).toEqual(['common prefix'])
   })
 
-  test('a tip with less work than another block that is there', () => {
+  test('detect a tip with less work than another known block', () => {
     const { network } = withChain(2, 3)
     const node = network.node(0)
     node.disconnect(node.tip)

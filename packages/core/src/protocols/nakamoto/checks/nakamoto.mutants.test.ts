@@ -15,7 +15,7 @@ function verdictOf(scenario: Scenario) {
 
 const seeds = [1, 2]
 
-/** Those that bring a scenario show in it without chaos; the others are the campaign's. */
+/** Bugs that have their own scenario appear in it without chaos. The campaign finds the others. */
 const staged = nakamotoMutants.filter(({ scenario }) => scenario !== undefined)
 
 describe.each(staged)('$name', ({ name, breaks, parameters, scenario }) => {
@@ -25,7 +25,7 @@ describe.each(staged)('$name', ({ name, breaks, parameters, scenario }) => {
     expect(breaks).toContain(broken[0])
   })
 
-  test.each(seeds)('is not what breaks: without it all holds with seed %i', (seed) => {
+  test.each(seeds)('is the only cause: without it every property holds with seed %i', (seed) => {
     const hints = scenario as Partial<Scenario> | undefined
     const honest = { protocol: 'nakamoto', seed, ...hints, ...(parameters && { parameters }) }
     expect(verdictOf(honest)).toEqual({ verdict: 'held', broken: [] })
@@ -33,7 +33,7 @@ describe.each(staged)('$name', ({ name, breaks, parameters, scenario }) => {
 })
 
 describe('mutated copies', () => {
-  test('harm nobody but their sender, which all ignore from then on', () => {
+  test('harm only their sender, which all nodes then ignore', () => {
     const network = new ScriptedNetwork({
       nodes: 5,
       classOf: (node) => (node === 0 ? MutatedCopies : Nakamoto),
@@ -41,7 +41,7 @@ describe('mutated copies', () => {
     network.mineChain(1, 10)
     for (const fee of [1, 2]) network.ask(1, { kind: 'pay', to: 2, amount: 1_000, fee })
     network.deliverAll()
-    // Two payments and a coinbase: node 0 passes the block on with the second payment twice.
+    // Two payments and a coinbase: node 0 relays the block with the second payment duplicated.
     network.mineChain(0, 1)
     network.mineChain(2, 3)
     const honest = [1, 2, 3, 4].map((id) => network.node(id))
@@ -52,7 +52,7 @@ describe('mutated copies', () => {
     }
   })
 
-  test('have the hash and the merkle root of the block, where that is possible', () => {
+  test('have the same hash and merkle root as the block, if that is possible', () => {
     const network = new ScriptedNetwork({ nodes: 1, linked: () => false })
     network.mineChain(0, 12)
     const node = network.node(0)
@@ -68,7 +68,7 @@ describe('mutated copies', () => {
       })
       const block = forgeBranch(network, node.tip, [{ transactions }])[0]
       const copy = block && mutatedCopy(block)
-      // One, two and four transactions fill their tree.
+      // One, two and four transactions form a complete tree.
       expect(copy === undefined, `${payments}`).toBe([0, 1, 3].includes(payments))
       if (copy === undefined) continue
       expect(copy.id).toBe(block?.id)

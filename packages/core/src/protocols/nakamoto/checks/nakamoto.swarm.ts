@@ -21,33 +21,33 @@ const attacks = [
  * power.
  */
 export function nakamotoSwarmSettings(
-  draw: Random,
+  random: Random,
   settled?: SettledSettings,
 ): { readonly [setting: string]: unknown } {
-  const targetSpacingSeconds = draw.pick([5, 10, 30])
-  const { nodes } = { nodes: draw.pick([3, 4, 6, 8]), ...settled }
-  const isRegtest = draw.bernoulli(0.25)
+  const targetSpacingSeconds = random.pick([5, 10, 30])
+  const { nodes } = { nodes: random.pick([3, 4, 6, 8]), ...settled }
+  const isRegtest = random.bernoulli(0.25)
   const settings = {
     nodes,
-    network: draw.pick(['lan', 'wan', 'bitcoin']),
+    network: random.pick(['lan', 'wan', 'bitcoin']),
     for: `${(isRegtest ? 200 : 120) * targetSpacingSeconds}s`,
     workload: 'payments',
-    clients: draw.pick([1, 2, 3]),
+    clients: random.pick([1, 2, 3]),
     parameters: {
       chain: isRegtest ? 1 : 0,
       targetSpacingSeconds,
       blockBytes: 0,
       compactBlockBytes: 0,
       confirmations: 20,
-      timewarpGraceSeconds: draw.pick([-1, 0]),
+      timewarpGraceSeconds: random.pick([-1, 0]),
     },
   }
   // An attacker needs a majority against it.
-  if (nodes < 3 || !draw.bernoulli(0.5)) return settings
+  if (nodes < 3 || !random.bernoulli(0.5)) return settings
   const honest = Array.from({ length: nodes - 1 }, () => 9)
   return {
     ...settings,
-    byzantine: [`${nodes - 1}=${draw.pick(attacks)}`],
+    byzantine: [`${nodes - 1}=${random.pick(attacks)}`],
     hashPower: [...honest, nodes - 1],
     parameters: { ...settings.parameters, attackGamma: 0.5, attackConfirmations: 2 },
   }

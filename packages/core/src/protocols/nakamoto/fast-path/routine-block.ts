@@ -59,7 +59,7 @@ export function routineBlockOf(
   }
 }
 
-/** Does this message complete the block? The class makes a message of its own for that. */
+/** Does this message complete the block? The class sends a separate message for that. */
 export function isRestOf({ entry }: RoutineBlock, message: NakamotoMessage): boolean {
   return message.kind === 'blockTransactions' && message.block === entry.id
 }

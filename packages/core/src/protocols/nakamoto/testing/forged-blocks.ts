@@ -17,14 +17,14 @@ export interface ForgedBlock {
   readonly bits: number
   /** Transactions after the coinbase. */
   readonly transactions?: readonly Transaction[]
-  /** Satoshis more than the subsidy. */
+  /** The satoshis claimed in excess of the subsidy. */
   readonly extra?: number
   readonly miner?: NodeId
-  /** Makes blocks differ that are alike otherwise. */
+  /** Distinguishes otherwise identical blocks. */
   readonly salt?: number
 }
 
-/** A block with work done for it, made of whatever a test wants in it. */
+/** Builds a block with valid proof of work and arbitrary contents. */
 function forgeBlock(network: ScriptedNetwork, forged: ForgedBlock): Block {
   const { height, previous, time, bits, miner = 0, salt = 0 } = forged
   const { chain } = network.host(0).index
@@ -56,7 +56,7 @@ function forgeBlock(network: ScriptedNetwork, forged: ForgedBlock): Block {
   return new Block(network.work(header), transactions)
 }
 
-/** A branch of blocks without payments on top of a block that all nodes have. */
+/** Builds a branch of empty blocks on top of a block that all nodes have. */
 export function forgeBranch(
   network: ScriptedNetwork,
   parent: { readonly id: Identifier; readonly height: number; readonly header: BlockHeader },
@@ -81,7 +81,7 @@ export function forgeBranch(
   return branch
 }
 
-/** A payment that its owner signed. */
+/** Builds a payment signed by its owner. */
 export function forgePayment(
   network: ScriptedNetwork,
   owner: NodeId,

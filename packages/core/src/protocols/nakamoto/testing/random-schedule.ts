@@ -18,7 +18,7 @@ const weights = {
 } as const
 type Event = keyof typeof weights
 
-/** A network in which anything may happen at any time, drawn from a seed; then it heals. */
+/** Runs a random schedule of events and faults from a seed, and then heals the network. */
 export class RandomSchedule {
   readonly network: ScriptedNetwork
   private readonly random: Random
@@ -26,7 +26,7 @@ export class RandomSchedule {
   constructor(options: NetworkOptions & { readonly seed: number }) {
     this.random = new Random(options.seed).split('schedule')
     this.network = new ScriptedNetwork({
-      // Two confirmations, since forks of any length may happen; they are not what is tested here.
+      // Only two confirmations: forks of any length may happen, and finality is not tested here.
       parameters: { confirmations: 1_000, pushingPeers: this.random.below(4) },
       ...options,
     })
@@ -80,7 +80,7 @@ export class RandomSchedule {
     }
   }
 
-  /** Any message that is on its way, not only the oldest. */
+  /** Deliver any message in flight, not only the oldest. */
   private deliver(): void {
     const { inFlight } = this.network
     if (inFlight.length === 0) return
@@ -107,7 +107,7 @@ export class RandomSchedule {
     }
   }
 
-  /** All nodes are up, all disks move, nothing is held against any block, and time passes. */
+  /** Restarts all nodes, resumes all disks, reconsiders invalidated blocks, and lets time pass. */
   heal(): void {
     const { network } = this
     for (const host of network.hosts) {

@@ -19,14 +19,14 @@ import type { ScriptedNetwork } from './scripted-network.ts'
 
 export type TimerName = 'request' | 'resync' | 'refresh'
 
-/** The host of one node of a `ScriptedNetwork`. Its disk is as fast as the test wants it. */
+/** The host of one node of a `ScriptedNetwork`. The test controls when its disk syncs. */
 export class ScriptedHost implements Host<NakamotoMessage, NakamotoRecord, TimerName> {
   readonly self: NodeId
   readonly nodes: readonly NodeId[]
   readonly peers: readonly NodeId[]
   readonly arena: Map<string, unknown>
   readonly timers: Map<TimerName, Micros> = new Map()
-  /** What is on disk, or on its way there. */
+  /** The records that are on disk or being written. */
   readonly records: NakamotoRecord[] = []
   durable: LogPosition = 0
   /** While true nothing reaches the disk. */
@@ -67,7 +67,10 @@ export class ScriptedHost implements Host<NakamotoMessage, NakamotoRecord, Timer
     throw new Error('a chain keeps its own ledger')
   }
 
-  /** @param nodeClass what to run; a second copy takes the records alone, and has to have the same durable fields */
+  /**
+   * @param nodeClass the protocol to run. A second instance only replays the records, and must have the same
+   * durable fields.
+   */
   boot(nodeClass: typeof Nakamoto): void {
     this.node = new nodeClass(this, this.parameters)
     this.shadow = new nodeClass(this, this.parameters)
@@ -94,7 +97,7 @@ export class ScriptedHost implements Host<NakamotoMessage, NakamotoRecord, Timer
     throw new Error(`node ${this.self} changed ${fields} without a record`)
   }
 
-  /** Everything that was recorded reaches the disk, and what waited for it leaves. */
+  /** Makes all records durable, and sends the messages that were held for them. */
   sync(): void {
     if (this.diskStuck || this.durable === this.records.length) return
     this.durable = this.records.length

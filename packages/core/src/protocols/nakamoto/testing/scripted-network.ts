@@ -35,7 +35,7 @@ export interface NetworkOptions {
   readonly classOf?: (node: NodeId) => typeof Nakamoto
   /** Which nodes are linked (default: all). */
   readonly linked?: (left: NodeId, right: NodeId) => boolean
-  /** One arena for all nodes, as in a simulation; one each, as in a cluster; or none that lasts. */
+  /** One shared arena, as in a simulation; one per node, as in a cluster; or none that persists. */
   readonly arenas?: 'shared' | 'own' | 'forgetful'
   /** Compare the durable fields with a replay of the records after every step (default: true). */
   readonly verifyFold?: boolean
@@ -109,9 +109,9 @@ export class ScriptedNetwork {
     return this.hosts[id] as ScriptedHost
   }
 
-  // What happens to nodes.
+  // Node lifecycle.
 
-  /** Starts a node from what its disk holds. */
+  /** Starts a node from the records on its disk. */
   start(id: NodeId): void {
     const host = this.host(id)
     host.boot(this.options.classOf?.(id) ?? Nakamoto)
@@ -147,7 +147,7 @@ export class ScriptedNetwork {
     }
   }
 
-  /** Lets time pass: timers fire in order, and what they send arrives at once. */
+  /** Advances time. Timers fire in order, and the messages that they send arrive at once. */
   advance(micros: Micros): void {
     const end = this.now + micros
     for (;;) {
@@ -175,7 +175,7 @@ export class ScriptedNetwork {
     return next
   }
 
-  /** A client asks a node; its answer, if it comes at once. */
+  /** Sends a client request to a node, and returns the reply if it is immediate. */
   ask(id: NodeId, command: NakamotoCommand, request = this.newRequest()): Outcome | undefined {
     this.step(this.host(id), (node) => node.propose(command, request))
     return this.answer(request)
@@ -186,16 +186,16 @@ export class ScriptedNetwork {
     return { client: 0, sequence: this.sequence }
   }
 
-  /** The latest answer to a request. */
+  /** Returns the latest reply to a request. */
   answer({ client, sequence }: RequestId): Outcome | undefined {
     return this.replies.findLast(
       ({ request }) => request.client === client && request.sequence === sequence,
     )?.outcome
   }
 
-  // Work.
+  // Mining.
 
-  /** A node finds the block it works on, and has it sent out. Returns its id. */
+  /** Lets a node find the block that it is mining, and announce it. Returns the block's id. */
   mine(id: NodeId): Identifier {
     const host = this.host(id)
     if (host.difficulty === undefined) throw new Error(`node ${id} does not mine`)
@@ -206,7 +206,7 @@ export class ScriptedNetwork {
     return this.node(id).tip.id
   }
 
-  /** Mines some blocks in a row, a target spacing apart, each known to all before the next. */
+  /** Mines consecutive blocks, one target spacing apart. Each reaches all nodes before the next is mined. */
   mineChain(id: NodeId, blocks: number): void {
     for (let i = 0; i < blocks; i += 1) {
       this.now += 10_000_000
@@ -223,7 +223,7 @@ export class ScriptedNetwork {
     return header
   }
 
-  /** Does the work for a header that somebody made up. */
+  /** Finds a valid nonce for a forged header. */
   work(header: BlockHeader): BlockHeader {
     this.nonce += 1
     const worked = new BlockHeader({ ...fieldsOf(header), nonce: this.nonce })
@@ -235,7 +235,7 @@ export class ScriptedNetwork {
     return this.worked.get(id) === bits
   }
 
-  // What hosts ask for; see ScriptedHost.
+  // Callbacks from the hosts; see ScriptedHost.
 
   transmit(from: NodeId, to: NodeId, message: NakamotoMessage): void {
     const passed = this.options.encoded
@@ -244,9 +244,9 @@ export class ScriptedNetwork {
     this.inFlight.push({ from, to, message: passed })
   }
 
-  // Looking at the outcome.
+  // Inspection.
 
-  /** The ids of the tips of all living nodes, each once. */
+  /** Returns the distinct tip ids of all running nodes. */
   tips(): Identifier[] {
     return [...new Set(this.living.map((node) => node.tip.id))]
   }

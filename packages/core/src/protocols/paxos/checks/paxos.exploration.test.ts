@@ -32,7 +32,7 @@ const counts = [
   ['two proposers', { uniqueStates: 1_810_302, generatedStates: 5_742_747, depth: 21 }],
 ] satisfies [string, WorldCounts][]
 
-describe('Paxos decides one value, and in the end, in every interleaving', () => {
+describe('Paxos eventually decides exactly one value, in every interleaving', () => {
   testWorlds(paxos, counts)
 
   testInsertionOrder(paxos, 'one proposer, a crash, a message lost')

@@ -62,7 +62,7 @@ class NotifiesBeforeWriting extends Paxos {
 }
 
 /** Random nodes restart repeatedly while ballots are running. */
-const blackouts: readonly string[] = Array.from(
+const outages: readonly string[] = Array.from(
   { length: 12 },
   (_, i) => `crash:random@${40 + 170 * i}ms+60ms`,
 )
@@ -144,7 +144,7 @@ export const paxosMutants: readonly Mutant<Paxos>[] = [
     bug: 'an acceptor notifies learners before its acceptance is on disk (§2.5)',
     breaks: ['quorum on disk', 'acceptances kept', 'agreement', 'assertion'],
     node: NotifiesBeforeWriting,
-    scenario: { disk: '20ms', faults: blackouts },
+    scenario: { disk: '20ms', faults: outages },
     world: {
       name: 'one proposer, disks that take their time',
       nodes: 3,

@@ -36,12 +36,12 @@ test('a distinguished proposer decides in four message delays: two phases of two
   const beganMicros = world.nowMicros
   while (experiment.decisions < 5 && !experiment.advance(1));
   expect(Math.floor((world.nowMicros - beganMicros) / 10_000)).toBe(4)
-  // Prepare, promise, accept; and every acceptor tells every learner.
+  // Prepare, promise, accept; then every acceptor notifies every learner.
   const others = 4
   expect(experiment.report(0).metrics.messages).toBe(3 * others + 5 * others)
 })
 
-describe('two proposers that hear of each other after equal times', () => {
+describe('two proposers with symmetric message delays', () => {
   const duel = (backoffMs: number): Scenario => ({
     protocol: 'paxos',
     nodes: 3,

@@ -151,8 +151,8 @@ function afterDecision(
   faults: FaultState,
 ): Caption {
   const title = `Decided: ${value}.`
-  const knowing = living.filter(([, node]) => node.decision !== undefined).map(([id]) => id)
-  if (knowing.length === living.length) {
+  const decidedNodes = living.filter(([, node]) => node.decision !== undefined).map(([id]) => id)
+  if (decidedNodes.length === living.length) {
     const down = faults.down.length === 0 ? 'Every node knows it' : 'Every node that is up knows it'
     return { title, reason: `${down}, and it never changes again.` }
   }
@@ -160,8 +160,8 @@ function afterDecision(
     .map(([id]) => id)
     .filter(
       (id) =>
-        !knowing.includes(id) &&
-        !reachableFrom(id, faults).some((other) => knowing.includes(other)),
+        !decidedNodes.includes(id) &&
+        !reachableFrom(id, faults).some((other) => decidedNodes.includes(other)),
     )
   return cutOff.length === 0
     ? { title, reason: 'A majority has accepted it. The others are about to learn of it.' }

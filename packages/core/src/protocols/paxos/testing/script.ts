@@ -24,7 +24,7 @@ export interface ScriptOptions<N extends AnyNode> {
   readonly node: AnyNodeClass<N>
   readonly nodes: number
   readonly parameters?: { readonly [name: string]: number }
-  /** Whether every step's records are on disk when the step ends; the default. */
+  /** Whether every step's records are on disk when the step ends (default: true). */
   readonly autoSync?: boolean
   readonly application?: () => StateMachine
 }
@@ -40,14 +40,14 @@ interface NodeEntry<N> {
 }
 
 /**
- * A few nodes to which nothing happens by itself: a script delivers or drops messages, fires timers,
- * lets disks write, crashes nodes and brings them back. Messages pass through their codec, frozen.
+ * A few nodes driven by a script, which delivers or drops messages, fires timers, syncs disks, and crashes and
+ * restarts nodes. Messages pass through their codec and are frozen.
  */
 export class Script<N extends AnyNode, M extends { readonly kind: string }> {
   readonly inFlight: InFlight<M>[] = []
   readonly replies: { readonly request: RequestId; readonly outcome: Outcome }[] = []
   readonly outputs: { readonly node: NodeId; readonly output: Output }[] = []
-  /** What `host.random` gives. */
+  /** The value that `host.random` returns. */
   draw = 0
   now = 1_000_000
   private readonly options: ScriptOptions<N>
@@ -116,7 +116,7 @@ export class Script<N extends AnyNode, M extends { readonly kind: string }> {
     this.step(id, (node) => node.start())
   }
 
-  /** Lets the disk take all that was written. */
+  /** Makes all records durable. */
   sync(id: NodeId): void {
     const entry = this.entryOf(id)
     if (entry.durable === entry.records.length) return
@@ -125,7 +125,7 @@ export class Script<N extends AnyNode, M extends { readonly kind: string }> {
     this.step(id, (node) => node.durable(entry.durable))
   }
 
-  /** Delivers what passes, and what follows from it, until nothing passes. */
+  /** Delivers matching messages, including those that they cause, until none is left. */
   deliver(passes: (sent: InFlight<M>) => boolean = () => true): void {
     for (let delivered = 0; delivered < 100_000; delivered += 1) {
       const index = this.inFlight.findIndex(passes)
@@ -136,12 +136,12 @@ export class Script<N extends AnyNode, M extends { readonly kind: string }> {
     throw new Error('the messages never end')
   }
 
-  /** Gives a message to its addressee, if it is up, whether or not it is still in flight. */
+  /** Delivers a message to its receiver, if that is up, whether or not the message is still in flight. */
   hand({ from, to, message }: InFlight<M>): void {
     if (this.entryOf(to).node !== undefined) this.step(to, (node) => node.receive(from, message))
   }
 
-  /** Takes away the messages that pass: lost, or to be handed over later. */
+  /** Removes the matching messages. They are lost, unless the script delivers them later. */
   drop(passes: (sent: InFlight<M>) => boolean = () => true): InFlight<M>[] {
     const lost = this.inFlight.filter(passes)
     const kept = this.inFlight.filter((sent) => !passes(sent))
@@ -149,7 +149,7 @@ export class Script<N extends AnyNode, M extends { readonly kind: string }> {
     return lost
   }
 
-  /** The latest answer to a client's request. */
+  /** Returns the latest reply to a client's request. */
   answer(client: number, sequence = 1): Outcome | undefined {
     return this.replies.findLast(
       ({ request }) => request.client === client && request.sequence === sequence,
@@ -208,7 +208,7 @@ export class Script<N extends AnyNode, M extends { readonly kind: string }> {
   }
 }
 
-/** Messages between these nodes. */
+/** Matches messages between these nodes. */
 export function among(nodes: readonly NodeId[]): (sent: InFlight<unknown>) => boolean {
   return ({ from, to }) => nodes.includes(from) && nodes.includes(to)
 }

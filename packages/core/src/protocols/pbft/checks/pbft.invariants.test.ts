@@ -9,7 +9,7 @@ const b = Uint8Array.of(2)
 
 const signedBy = (...replicas: number[]) => replicas.map((replica) => ({ replica, signature }))
 
-/** Of four replicas, of which the first three have said so. */
+/** A certificate signed by the first three of four replicas. */
 const prepared = (view: number, sequence: number, digest: Uint8Array, signers = [0, 1, 2]) =>
   PreparedCertificate({
     prePrepare: PrePrepare({ view, sequence, digest, signature }),
@@ -18,7 +18,7 @@ const prepared = (view: number, sequence: number, digest: Uint8Array, signers = 
 const committed = (view: number, sequence: number, digest: Uint8Array, signers = [0, 1, 2]) =>
   CommittedCertificate({ view, sequence, digest, commits: signedBy(...signers) })
 
-/** What the checkers and the invariants say of these records at replicas 0 and 1. */
+/** Returns the violations that the checkers and invariants report for these records at replicas 0 and 1. */
 function broken(
   left: ReturnType<typeof prepared> | ReturnType<typeof committed>,
   right: ReturnType<typeof prepared> | ReturnType<typeof committed>,
@@ -53,13 +53,13 @@ describe('certificates', () => {
     expect(broken(prepared(1, 1, a), prepared(2, 1, b))).toEqual([[], []])
   })
 
-  test('that prove a commitment must be for one batch in all views', () => {
+  test('that prove a commit must be for one batch in all views', () => {
     const names = ['committed certificates agree']
     expect(broken(committed(1, 1, a), committed(2, 1, b))).toEqual([names, names])
     expect(broken(committed(1, 1, a), committed(2, 1, a))).toEqual([[], []])
   })
 
-  test('of a later view must be for what is committed, whichever was known first', () => {
+  test('of a later view must be for the committed batch, whichever was observed first', () => {
     const names = ['later views keep what is committed']
     expect(broken(committed(1, 1, a), prepared(2, 1, b))).toEqual([names, names])
     expect(broken(prepared(2, 1, b), committed(1, 1, a))).toEqual([names, names])

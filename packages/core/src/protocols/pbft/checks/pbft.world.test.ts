@@ -19,8 +19,8 @@ describe('under chaos, PBFT', () => {
   })
 })
 
-describe('kill -9 of all replicas, again and again, with slow disks', () => {
-  test('loses nothing that was committed, where a replica that forgets what it prepared does', () => {
+describe('repeated kill -9 of all replicas, with slow disks', () => {
+  test('loses nothing that was committed, unless replicas forget what they prepared', () => {
     for (let seed = 1; seed <= 20; seed += 1) {
       const { scenario, parameters } = powerCuts
       const { verdict, properties, metrics } = chaos(seed, { ...scenario, parameters })
@@ -35,7 +35,7 @@ describe('kill -9 of all replicas, again and again, with slow disks', () => {
   })
 })
 
-describe('among replicas that follow it PBFT', () => {
+describe('with only correct replicas, PBFT', () => {
   test('decides in three message delays and two more for the client', () => {
     const network = {
       name: 'even',

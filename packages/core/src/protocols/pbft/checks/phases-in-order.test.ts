@@ -22,7 +22,7 @@ function violationOf(...records: PbftRecord[]): string | undefined {
   return checker.violation?.message
 }
 
-test('a replica may enter a later view with or without a view change of its own', () => {
+test('a replica may enter a later view with or without sending a view change', () => {
   expect(violationOf(accept(0), leave(1), enter(1), accept(1), enter(3))).toBeUndefined()
 })
 

@@ -35,10 +35,10 @@ test('a correct view change is complete', () => {
   expect(messageOf(Pbft)).toBeUndefined()
 })
 
-test('a view change that leaves out a prepared batch is seen', () => {
+test('a view change that omits a prepared batch is detected', () => {
   expect(messageOf(OmitsExecuted)).toContain('leaves out sequence number 1')
 })
 
-test('a new view that drops a reported batch is seen', () => {
+test('a new view that drops a reported batch is detected', () => {
   expect(messageOf(OrdersNothingAgain)).toContain('does not keep the batch')
 })

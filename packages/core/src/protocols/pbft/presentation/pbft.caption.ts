@@ -23,23 +23,23 @@ export function pbftCaption(nodes: ReadonlyMap<NodeId, Pbft>, faults: FaultState
   }
   const { quorum, host } = first[1]
   const enough = `${numberInWords(quorum)} of ${numberInWords(host.nodes.length)}`
-  const able = living.filter(
+  const withQuorum = living.filter(
     ([id]) => !faults.paused.includes(id) && reachableFrom(id, faults).length >= quorum,
   )
-  if (able.length === 0) {
+  if (withQuorum.length === 0) {
     return {
       title: 'No quorum is reachable.',
       reason: `Nothing is executed without the votes of ${enough} replicas, and no node can reach that many.`,
     }
   }
-  const settled = able.filter(([, node]) => !node.changing)
+  const settled = withQuorum.filter(([, node]) => !node.changing)
   const view = greatestOf(
     settled.map(([, node]) => node.view),
     -1,
   )
   const members = settled.filter(([, node]) => node.view === view)
-  const leaving = able.filter(([, node]) => node.changing && node.view > view)
-  if (leaving.length > 0) return viewChange(leaving, able, enough, faults)
+  const leaving = withQuorum.filter(([, node]) => node.changing && node.view > view)
+  if (leaving.length > 0) return viewChange(leaving, withQuorum, enough, faults)
   const equivocation = twoProposals(members, faults)
   if (equivocation) return equivocation
   const [, any] = members[0] as Replica
@@ -48,7 +48,7 @@ export function pbftCaption(nodes: ReadonlyMap<NodeId, Pbft>, faults: FaultState
 
 function viewChange(
   leaving: readonly Replica[],
-  able: readonly Replica[],
+  withQuorum: readonly Replica[],
   enough: string,
   { byzantine, down }: FaultState,
 ): Caption {
@@ -57,7 +57,7 @@ function viewChange(
   const [, first] = asking[0] as Replica
   const primary = first.primaryOf(view)
   const before = first.primaryOf(view - 1)
-  if (asking.length + byzantine.length < first.quorum && asking.length < able.length) {
+  if (asking.length + byzantine.length < first.quorum && asking.length < withQuorum.length) {
     const blame = down.includes(before) ? 'is down' : 'took too long'
     return {
       title: `${capitalize(replicas(asking))} ${asking.length === 1 ? 'requests' : 'request'} a view change.`,

@@ -35,7 +35,7 @@ export interface ReplicasOptions {
   /** The class of all others. */
   readonly node?: typeof Pbft
   readonly accomplices?: readonly NodeId[]
-  /** Whether every step's records are on disk when the step ends; the default. */
+  /** Whether every step's records are on disk when the step ends (default: true). */
   readonly autoSync?: boolean
   readonly checkers?: readonly Checker<Pbft>[]
 }
@@ -69,17 +69,17 @@ export class ScriptedReplicas extends ScriptedNodes<Pbft, PbftMessage, PbftRecor
   // ── Callbacks from the hosts. ──
 
   recorded(node: NodeId, record: PbftRecord): void {
-    this.tell(node, (checker) => checker.recorded?.(node, record, this.moment))
+    this.notify(node, (checker) => checker.recorded?.(node, record, this.moment))
   }
 
   override output(node: NodeId, output: Output): void {
     super.output(node, output)
-    this.tell(node, (checker) => checker.output?.(node, output, this.moment))
+    this.notify(node, (checker) => checker.output?.(node, output, this.moment))
   }
 
   /** Byzantine nodes are not shown to checkers. */
-  private tell(node: NodeId, tell: (checker: Checker<Pbft>) => void): void {
-    if (!this.accomplices.includes(node)) this.options.checkers?.forEach(tell)
+  private notify(node: NodeId, notify: (checker: Checker<Pbft>) => void): void {
+    if (!this.accomplices.includes(node)) this.options.checkers?.forEach(notify)
   }
 
   private get moment(): { event: number; timeMicros: Micros } {
@@ -99,14 +99,14 @@ export class ScriptedReplicas extends ScriptedNodes<Pbft, PbftMessage, PbftRecor
 
   override crash(id: NodeId): void {
     super.crash(id)
-    this.tell(id, (checker) => checker.crashed?.(id, this.moment))
+    this.notify(id, (checker) => checker.crashed?.(id, this.moment))
   }
 
   restart(id: NodeId): void {
     this.boot(id)
   }
 
-  /** A client asks one replica. */
+  /** Sends a client request to one replica. */
   ask(id: NodeId, body: string, client: number, sequence: number): void {
     const request = { client, sequence }
     const encoded = encode(text, body)
@@ -115,7 +115,7 @@ export class ScriptedReplicas extends ScriptedNodes<Pbft, PbftMessage, PbftRecor
     this.step(id, (node) => node.propose({ kind: 'request', body: encoded, signature }, request))
   }
 
-  /** A client asks all replicas that are up. */
+  /** Sends a client request to all replicas that are up. */
   askAll(body: string, client: number, sequence: number): void {
     for (const id of this.living.keys()) this.ask(id, body, client, sequence)
   }
@@ -137,7 +137,7 @@ export class ScriptedReplicas extends ScriptedNodes<Pbft, PbftMessage, PbftRecor
     this.now = end
   }
 
-  // ── What scripts look at. ──
+  // ── Inspection. ──
 
   /** The commands that the state machine of `id` has applied. */
   ran(id: NodeId): string[] {
@@ -152,7 +152,7 @@ export class ScriptedReplicas extends ScriptedNodes<Pbft, PbftMessage, PbftRecor
     while (!said()) this.timeout(id, 'status')
   }
 
-  /** What the replicas told a client: by node, the text of the result or the reason of a refusal. */
+  /** Returns each replica's reply to a client: the text of the result, or the reason for a rejection. */
   answers(client: number, sequence: number): Map<NodeId, string> {
     const answers = new Map<NodeId, string>()
     for (const { node, request, outcome } of this.replies) {
@@ -163,7 +163,7 @@ export class ScriptedReplicas extends ScriptedNodes<Pbft, PbftMessage, PbftRecor
   }
 }
 
-/** Messages of this kind. */
+/** Matches messages of this kind. */
 export function ofKind(...kinds: readonly PbftMessage['kind'][]): (sent: InFlight) => boolean {
   return ({ message }) => kinds.includes(message.kind)
 }

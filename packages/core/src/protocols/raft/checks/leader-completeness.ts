@@ -17,16 +17,16 @@ export class LeaderCompleteness implements Checker<Raft> {
   private readonly committed = new FirstSeen(2)
   private lastCommitted = 0
   /** The indexes first committed in the current step. */
-  private readonly news: { readonly index: number; readonly term: number }[] = []
+  private readonly newlyCommitted: { readonly index: number; readonly term: number }[] = []
   private readonly led: number[] = []
 
   output(_id: NodeId, output: Output): void {
     if (output.kind !== 'committed' || output.index <= this.lastCommitted) return
-    this.news.push(output)
+    this.newlyCommitted.push(output)
   }
 
   stepped(id: NodeId, node: Raft, moment: Moment): void {
-    if (this.news.length > 0) this.remember(id, node, moment)
+    if (this.newlyCommitted.length > 0) this.remember(id, node, moment)
     if (node.role === 'leader' && this.led[id] !== node.currentTerm) this.elected(id, node, moment)
   }
 
@@ -42,13 +42,13 @@ export class LeaderCompleteness implements Checker<Raft> {
   }
 
   private remember(id: NodeId, node: Raft, moment: Moment): void {
-    for (const { index, term } of this.news) {
+    for (const { index, term } of this.newlyCommitted) {
       this.committed.note(index, id, moment.event)
       this.committed.noteFact(index, termFact, term)
       this.committed.noteFact(index, committedInFact, node.currentTerm)
       this.lastCommitted = Math.max(this.lastCommitted, index)
     }
-    while (this.news.length > 0) this.news.pop()
+    while (this.newlyCommitted.length > 0) this.newlyCommitted.pop()
   }
 
   private report(id: NodeId, node: Raft, index: number, moment: Moment): void {

@@ -25,7 +25,7 @@ interface Seen {
  * Log matching: if two logs contain an entry with the same index and term, then the logs are
  * identical in all entries up through it (dissertation, figure 3.2).
  *
- * Checked as it is proved, by induction: whoever appends the entry of an index and term appends the
+ * Checked as it is proved, by induction: any server that appends the entry of an index and term appends the
  * same entry, after one of the same term. The whole history counts, crashed servers included.
  */
 export class LogMatching implements Checker<Raft> {

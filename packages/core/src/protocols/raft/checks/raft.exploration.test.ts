@@ -179,9 +179,9 @@ describe('Raft with three servers, every interleaving', () => {
 
 describe('a planted bug of Raft is found by a shortest counterexample', () => {
   testShortestCounterexamples(raft, [
-    // Each candidate: a timeout, a pre-vote asked and granted, a vote asked and granted.
+    // Each candidate needs a timeout, a pre-vote request and reply, and a vote request and reply.
     ['two-votes-in-a-term', 'election safety', 2 * 5],
-    // Beside the ten events of two elections: a crash, a restart, and the timeout that ends the
+    // In addition to the ten events of two elections: a crash, a restart, and the timeout that ends the
     // restarted server's leader stickiness.
     ['vote-not-persisted', 'election safety', 2 * 5 + 3],
     ['stale-log-elected', 'leader completeness', 14],
@@ -198,7 +198,7 @@ describe('a planted bug of Raft is found by a shortest counterexample', () => {
     ['consistency-check-skipped', 'what is counted is written', 6],
     ['longer-log-elected', 'leader completeness', 9],
     ['truncated-entries-counted', 'what is counted is written', 7],
-    // The leader leads again, and the old answer arrives.
+    // The leader is elected again, and the old reply arrives.
     ['earlier-terms-counted', 'what is counted is written', 1],
   ])
 

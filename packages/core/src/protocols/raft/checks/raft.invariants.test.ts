@@ -48,7 +48,7 @@ describe('the state invariants', () => {
     }
   })
 
-  test('two leaders of one term break election safety; of two terms they do not', () => {
+  test('two leaders in one term violate election safety, and in different terms they do not', () => {
     const nodes = servers([inTerm(3)], [inTerm(3)])
     for (const node of nodes.values()) node.role = 'leader'
     expect(broken(nodes)).toEqual(['election safety'])
@@ -57,12 +57,12 @@ describe('the state invariants', () => {
     expect(broken(apart)).toEqual([])
   })
 
-  test('an equal entry after unequal ones breaks log matching', () => {
+  test('an equal entry after unequal ones violates log matching', () => {
     expect(broken(servers([log(1, 1, 3)], [log(1, 2, 3)]))).toEqual(['log matching'])
     expect(broken(servers([log(1, 1, 3)], [log(1, 1, 4)]))).toEqual([])
   })
 
-  test('different committed entries break the agreement of committed prefixes', () => {
+  test('different committed entries violate the agreement of committed prefixes', () => {
     const nodes = servers([log(1, 1)], [log(1, 2)])
     for (const node of nodes.values()) node.commitIndex = 2
     expect(broken(nodes)).toEqual([
@@ -72,7 +72,7 @@ describe('the state invariants', () => {
     ])
   })
 
-  test('a leader that counts a server for an entry of another term breaks what is counted', () => {
+  test('a leader that counts a replica with an entry of another term violates an invariant', () => {
     const nodes = servers([inTerm(3), log(1, 3)], [inTerm(3), log(1, 2)])
     const leader = nodes.get(0) as Raft
     leader.role = 'leader'
@@ -84,7 +84,7 @@ describe('the state invariants', () => {
     expect(broken(nodes)).toEqual(['what is counted is written'])
   })
 
-  test('a leader without what another has committed breaks leader completeness', () => {
+  test('a leader that lacks a committed entry violates leader completeness', () => {
     const nodes = servers([inTerm(3), log(1, 3)], [inTerm(2), log(1, 2)])
     const [leader, other] = [nodes.get(0) as Raft, nodes.get(1) as Raft]
     leader.role = 'leader'
@@ -102,7 +102,7 @@ describe('the state invariants', () => {
 describe('the checkers of a run', () => {
   const nodeWith = (...records: RaftRecord[]): Raft => servers(records, []).get(0) as Raft
 
-  function tell(checker: Checker<Raft>, id: number, node: Raft, record?: RaftRecord): void {
+  function notify(checker: Checker<Raft>, id: number, node: Raft, record?: RaftRecord): void {
     if (record !== undefined) checker.recorded?.(id, record, moment)
     checker.stepped?.(id, node, moment)
   }
@@ -111,26 +111,26 @@ describe('the checkers of a run', () => {
     const checker = new ElectionSafety()
     const leader = nodeWith(inTerm(3))
     leader.role = 'leader'
-    tell(checker, 0, leader)
+    notify(checker, 0, leader)
     leader.role = 'follower'
-    tell(checker, 0, leader)
+    notify(checker, 0, leader)
     expect(checker.violation).toBeUndefined()
     const other = nodeWith(inTerm(3))
     other.role = 'leader'
-    tell(checker, 1, other)
+    notify(checker, 1, other)
     expect(checker.violation?.nodes).toEqual([0, 1])
   })
 
-  test('log matching sees an entry that was appended elsewhere after another one', () => {
+  test('log matching detects an entry with different predecessors on two servers', () => {
     const checker = new LogMatching()
-    tell(checker, 0, nodeWith(log(1, 2)), log(1, 2))
-    tell(checker, 1, nodeWith(log(1, 3)), log(1, 3))
+    notify(checker, 0, nodeWith(log(1, 2)), log(1, 2))
+    notify(checker, 1, nodeWith(log(1, 3)), log(1, 3))
     expect(checker.violation).toBeUndefined()
-    tell(checker, 2, nodeWith(log(2, 2)), log(2, 2))
+    notify(checker, 2, nodeWith(log(2, 2)), log(2, 2))
     expect(checker.violation?.property).toBe('log matching')
   })
 
-  test('log matching sees two entries of one index and term', () => {
+  test('log matching detects two different entries with the same index and term', () => {
     const checker = new LogMatching()
     const write = (body: number): RaftRecord => ({
       kind: 'append',
@@ -146,12 +146,12 @@ describe('the checkers of a run', () => {
         }),
       ],
     })
-    tell(checker, 0, nodeWith(write(1)), write(1))
-    tell(checker, 1, nodeWith(write(2)), write(2))
+    notify(checker, 0, nodeWith(write(1)), write(1))
+    notify(checker, 1, nodeWith(write(2)), write(2))
     expect(checker.violation?.nodes).toEqual([0, 1])
   })
 
-  test('leader completeness asks of a leader what earlier terms committed, and no more', () => {
+  test('leader completeness requires only the entries committed in earlier terms', () => {
     const committed = (checker: LeaderCompleteness, index: number, term: number, node: Raft) => {
       const command = new Uint8Array(0)
       checker.output(0, {
@@ -211,7 +211,7 @@ describe('the checkers of a run', () => {
     ])
   })
 
-  test('one lease: nobody is elected while another trusts its own', () => {
+  test('one lease: no server is elected while another holds a valid lease', () => {
     const cluster = new ScriptedCluster({ nodes: 3 })
     const checker = new OneLease()
     const look = () => {
@@ -225,7 +225,8 @@ describe('the checkers of a run', () => {
     look()
     expect(checker.violation).toBeUndefined()
     cluster.heartbeat(1, [1, 2])
-    // The first leader hears nobody, steps down, and votes for another: only real timers would prevent that.
+    // The first leader hears from no server, steps down, and votes for another. Only real timers would prevent
+    // that.
     for (let i = 0; i < 2; i += 1) cluster.timeout(0, 'quorum')
     cluster.elect(2, [0, 2])
     look()
@@ -234,7 +235,7 @@ describe('the checkers of a run', () => {
     )
   })
 
-  test('a leader may count of a server what its disk has had, of the same term', () => {
+  test('a leader may count only entries of the same term that were on a server’s disk', () => {
     const leader = nodeWith(inTerm(2), log(1, 2))
     leader.role = 'leader'
     leader.members = [0, 1]
@@ -243,10 +244,10 @@ describe('the checkers of a run', () => {
       [log(1, 1), true],
     ] as const) {
       const holders = new Holders()
-      const noting = new QuorumOnDisk(holders, { byzantine: new Set() })
+      const quorumOnDisk = new QuorumOnDisk(holders, { byzantine: new Set() })
       const checker = new CountedIsWritten(holders, { byzantine: new Set() })
-      noting.written(0, log(1, 2))
-      noting.written(1, written)
+      quorumOnDisk.written(0, log(1, 2))
+      quorumOnDisk.written(1, written)
       leader.matchIndex = [2, 0]
       checker.stepped(0, leader, moment)
       leader.matchIndex = [2, 2]
@@ -255,19 +256,19 @@ describe('the checkers of a run', () => {
     }
   })
 
-  test('vote durability sees a counted vote forgotten by a restart, and one given twice', () => {
+  test('vote durability detects a counted vote lost in a restart, and a double vote', () => {
     const candidate = nodeWith(inTerm(4, 0))
     candidate.role = 'candidate'
     candidate.votes.add(2)
     const forgotten = new VoteDurability()
-    tell(forgotten, 0, candidate)
+    notify(forgotten, 0, candidate)
     forgotten.restarted(2, nodeWith(inTerm(4, 0)), moment)
     expect(forgotten.violation).toBeUndefined()
     forgotten.restarted(2, nodeWith(inTerm(3)), moment)
     expect(forgotten.violation?.nodes).toEqual([2, 0])
     const twice = new VoteDurability()
-    tell(twice, 0, candidate)
-    tell(twice, 2, nodeWith(inTerm(4, 1)))
+    notify(twice, 0, candidate)
+    notify(twice, 2, nodeWith(inTerm(4, 1)))
     expect(twice.violation?.message).toBe(
       'node 2 voted for node 0 in term 4, and has voted for node 1 in that term',
     )

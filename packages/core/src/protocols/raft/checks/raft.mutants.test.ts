@@ -19,7 +19,7 @@ function mutantNamed(name: string): Mutant<Raft> {
   return mutant
 }
 
-/** What the checkers say of a script, run by the planted bug, and by Raft itself. */
+/** Runs a script with the planted bug and with Raft itself, and returns the checkers' violations. */
 function verdicts(
   name: string,
   options: ClusterOptions,
@@ -55,7 +55,7 @@ describe('the checkers catch each planted bug, and Raft itself passes', () => {
     expect(raft).toBeUndefined()
   })
 
-  test('commit-beyond-append: a heartbeat that matches nothing, and a tail that nobody else has', () => {
+  test('commit-beyond-append: a heartbeat that matches nothing, and an unreplicated log suffix', () => {
     const [bug, raft] = verdicts(
       'commit-beyond-append',
       { nodes: 3, parameters: { snapshotEntries: 4, trailingEntries: 0, snapshotChunkBytes: 8 } },
@@ -78,7 +78,7 @@ describe('the checkers catch each planted bug, and Raft itself passes', () => {
     expect(raft).toBeUndefined()
   })
 
-  test('unwritten-entries-counted: the leader crashes with what only one other disk has', () => {
+  test('unwritten-entries-counted: the leader crashes when only one other disk has the entry', () => {
     const [bug, raft] = verdicts(
       'unwritten-entries-counted',
       { nodes: 3, autoSync: false },
@@ -110,7 +110,7 @@ describe('the checkers catch each planted bug, and Raft itself passes', () => {
     expect(raft).toBeUndefined()
   })
 
-  test('lease-too-long: another leader is elected while the old one answers by its lease', () => {
+  test('lease-too-long: another leader is elected while the old one serves lease reads', () => {
     const [bug, raft] = verdicts('lease-too-long', { nodes: 3 }, (cluster, past) => {
       cluster.elect(0)
       cluster.heartbeat(0)
@@ -130,7 +130,7 @@ describe('the checkers catch each planted bug, and Raft itself passes', () => {
 
 describe('random schedules find', () => {
   const scripted = ['commit-earlier-term', 'commit-beyond-append', 'lease-too-long']
-  // This one only waits forever, which breaks no safety property: the exploration finds it.
+  // This bug only blocks progress, which violates no safety property. The model checker finds it.
   const harmless = ['never-steps-back']
   // In these schedules no clock runs, so nothing is late, and no lease ends.
   const timed = [
@@ -139,14 +139,14 @@ describe('random schedules find', () => {
     'loyalty-forgotten',
     'lease-kept-in-transfer',
   ]
-  const seldom = [
+  const rarelyFound = [
     'unwritten-entries-counted',
     'earlier-terms-counted',
     'longer-log-elected',
     'snapshots-mixed',
     'snapshot-forgets-members',
   ]
-  const rare = [...scripted, ...harmless, ...timed, ...seldom]
+  const rare = [...scripted, ...harmless, ...timed, ...rarelyFound]
   test.each(
     raftMutants.filter(({ name }) => !rare.includes(name)).map((mutant) => [mutant.name, mutant]),
   )('%s', (_name, mutant) => {

@@ -6,7 +6,7 @@ import type { NodeId, RequestId } from '../../../model/index.ts'
 import { Configuration, type RaftCommand, type RaftMessage } from '../raft.messages.ts'
 import { Raft } from '../raft.ts'
 
-// These bugs bring no settings of their own, unlike planted bugs: chaos alone must find them.
+// Unlike planted bugs, these bugs have no dedicated settings, so chaos alone must find them.
 
 /** Single-server changes as published in 2014, without the fix of 2015. */
 class ChangesBeforeCommittingInTerm extends Raft {

@@ -18,7 +18,7 @@ describe('under chaos, Raft', () => {
     }
   })
 
-  test('does the same whether messages pass by reference, frozen or encoded', () => {
+  test('behaves the same whether messages pass by reference, frozen or encoded', () => {
     for (const seed of seeds.slice(0, 5)) {
       const { traceHash } = chaos(seed)
       expect(chaos(seed, 'frozen').traceHash).toBe(traceHash)

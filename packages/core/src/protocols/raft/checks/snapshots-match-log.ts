@@ -34,7 +34,7 @@ export class SnapshotsMatchLog extends DeferredChecker implements Checker {
     for (let i = 0; i < record.entries.length; i++) {
       const entry = record.entries[i]
       if (entry?.content.kind === 'configuration')
-        this.note(record.index + i, entry.term, entry.content.configuration)
+        this.recordConfiguration(record.index + i, entry.term, entry.content.configuration)
     }
   }
 
@@ -43,7 +43,7 @@ export class SnapshotsMatchLog extends DeferredChecker implements Checker {
       this.commit(output.index, output.term)
   }
 
-  private note(index: number, term: number, configuration: Configuration): void {
+  private recordConfiguration(index: number, term: number, configuration: Configuration): void {
     if (index <= this.commitIndex) return
     this.appended.set(index, (this.appended.get(index) ?? new Map()).set(term, configuration))
   }

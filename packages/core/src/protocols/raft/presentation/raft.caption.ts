@@ -26,7 +26,7 @@ export function raftCaption(nodes: ReadonlyMap<NodeId, Raft>, faults: FaultState
 function honestCaption(living: readonly Server[], faults: FaultState): Caption {
   if (living.length === 0)
     return { title: 'Every server is down.', reason: 'What was committed is safe on their disks.' }
-  const awake = living.filter(([id]) => !faults.paused.includes(id))
+  const unpaused = living.filter(([id]) => !faults.paused.includes(id))
   const reachesQuorum = ([id, { configuration }]: Server) =>
     !faults.paused.includes(id) && isQuorum(configuration, new Set(reachableFrom(id, faults)))
   const leaders = living
@@ -35,21 +35,22 @@ function honestCaption(living: readonly Server[], faults: FaultState): Caption {
   const leader = leaders.find(reachesQuorum)
   const other = leaders.find((server) => server !== leader)
   if (leader) return other ? twoLeaders(leader, other, faults) : oneLeader(leader, faults)
-  const able = awake.filter(reachesQuorum)
-  const standing = election(able)
+  const withQuorum = unpaused.filter(reachesQuorum)
+  const standing = election(withQuorum)
   if (standing) {
     return other
       ? { ...standing, reason: `${standing.reason} ${stranded(other, faults)}` }
       : standing
   }
   if (other) {
-    const next = able.length > 0 ? ' The others will soon time out and elect a new leader.' : ''
+    const next =
+      withQuorum.length > 0 ? ' The others will soon time out and elect a new leader.' : ''
     const title = faults.paused.includes(other[0])
       ? 'The leader is paused.'
       : 'The leader has lost its majority.'
     return { title, reason: `${stranded(other, faults)}${next}` }
   }
-  return able.length > 0 ? nobodyLeads(able) : noMajority(living)
+  return withQuorum.length > 0 ? nobodyLeads(withQuorum) : noMajority(living)
 }
 
 function twoLeaders(leader: Server, other: Server, faults: FaultState): Caption {
@@ -118,8 +119,8 @@ function underLeader(id: NodeId, leader: Raft, faults: FaultState): string {
     : `It continues without ${servers(missing)}: ${enough} are enough.`
 }
 
-function election(able: readonly Server[]): Caption | undefined {
-  const candidates = able.filter(([, { role }]) => role === 'candidate')
+function election(withQuorum: readonly Server[]): Caption | undefined {
+  const candidates = withQuorum.filter(([, { role }]) => role === 'candidate')
   const [first] = candidates
   if (first && candidates.length > 1) {
     return {
@@ -132,7 +133,7 @@ function election(able: readonly Server[]): Caption | undefined {
     const reason = `It needs ${votes(first)} to become leader.`
     return { title: `Server ${id} asks for votes in term ${currentTerm}.`, reason }
   }
-  const asking = able.filter(([, { role }]) => role === 'preCandidate')
+  const asking = withQuorum.filter(([, { role }]) => role === 'preCandidate')
   if (asking.length === 0) return undefined
   const alone = asking.length === 1
   return {
@@ -147,8 +148,8 @@ function votes([, { configuration }]: Server): string {
   return `${numberInWords(majorityOf(voters.length))} of ${numberInWords(voters.length)} votes`
 }
 
-function nobodyLeads(able: readonly Server[]): Caption {
-  const isNew = able.every(([, { currentTerm }]) => currentTerm === 0)
+function nobodyLeads(withQuorum: readonly Server[]): Caption {
+  const isNew = withQuorum.every(([, { currentTerm }]) => currentTerm === 0)
   return {
     title: isNew ? 'Nobody leads yet.' : 'Nobody leads.',
     reason: 'Each server waits for a random time. The first to time out becomes a candidate.',

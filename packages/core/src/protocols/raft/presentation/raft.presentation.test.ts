@@ -89,11 +89,13 @@ test('the captions report a paused leader, a Byzantine server and a cluster that
   )
 })
 
-test('each message says in a line what its sender does', () => {
-  const say = (message: RaftMessage) => raftPresentation.message(message).text
+test('each message has a one-line summary', () => {
+  const summaryOf = (message: RaftMessage) => raftPresentation.message(message).text
   const vote = { lastLogIndex: 4, lastLogTerm: 1, transfer: false }
-  expect(say({ kind: 'requestVote', term: 2, ...vote })).toBe('asks for a vote in term 2')
-  expect(say({ kind: 'requestVoteReply', term: 2, granted: true })).toBe('votes for it in term 2')
+  expect(summaryOf({ kind: 'requestVote', term: 2, ...vote })).toBe('asks for a vote in term 2')
+  expect(summaryOf({ kind: 'requestVoteReply', term: 2, granted: true })).toBe(
+    'votes for it in term 2',
+  )
   const append = { term: 2, prevLogIndex: 4, prevLogTerm: 1, leaderCommit: 4, round: 1 }
   const entry = Entry({ term: 2, content: { kind: 'noOp' } })
   const beat = raftPresentation.message({ kind: 'appendEntries', ...append, entries: [] })

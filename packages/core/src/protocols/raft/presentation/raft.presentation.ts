@@ -49,8 +49,8 @@ function summary(node: Raft): NodeSummary {
 
 /** The nodes that acknowledged one of the leader's recent heartbeat rounds. */
 function answering({ acknowledgedRound, members, round }: Raft): NodeId[] {
-  const lately = Math.max(1, round - 2)
-  return members.filter((id) => (acknowledgedRound[id] ?? 0) >= lately)
+  const recentRound = Math.max(1, round - 2)
+  return members.filter((id) => (acknowledgedRound[id] ?? 0) >= recentRound)
 }
 
 function log(node: Raft): LogSummary {

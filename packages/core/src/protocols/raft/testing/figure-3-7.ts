@@ -8,7 +8,7 @@ export const S5 = 4
 
 const noAppend = ({ message }: InFlight): boolean => message.kind !== 'appendEntries'
 
-/** The servers, as the figure numbers them, need this many entries an AppendEntries. */
+/** The figure's scenario needs this limit on the entries per AppendEntries. */
 export const figure37Parameters = { maxEntriesPerAppend: 1 }
 
 /** (a) S1 leads term 1, and replicates an entry to S2 alone. */
@@ -33,7 +33,7 @@ export function partC(cluster: ScriptedCluster): void {
   cluster.crash(S5)
   cluster.restart(S1)
   for (const id of [S1, S2, S3, S4]) cluster.endStickiness(id)
-  // The first attempt tells it of term 2, in the answer of S3.
+  // In its first attempt it learns of term 2 from the reply of S3.
   for (let attempt = 0; attempt < 2; attempt += 1) {
     cluster.timeout(S1, 'election')
     cluster.deliverAll((sent) => among([S1, S2, S3])(sent) && noAppend(sent))

@@ -10,8 +10,8 @@ import {
 } from '../../../model/index.ts'
 
 /**
- * Linearizability of a journal, which tells how many writes it holds: an operation that begins after
- * another was answered must see at least what that one saw, and a write one more.
+ * Checks linearizability for a journal, whose replies give its number of writes. An operation that begins after
+ * another has completed must see at least as many writes, and a write must see one more.
  */
 export class JournalLinearizability implements Checker {
   readonly property = 'linearizability'

@@ -57,13 +57,13 @@ interface Client {
 }
 
 const clients = 4
-/** Reads and changes of the configuration need no sessions: they have clients of their own. */
+/** Reads and configuration changes need no sessions, so they use separate clients. */
 const readers = 1_000_000
 const administrator = 2_000_000
 
 /**
- * A run in which everything happens in any order: the asynchronous model. No clock moves, so timers
- * fire whenever the schedule chooses, and leases are not valid.
+ * A run in the asynchronous model, where events happen in any order. Clocks do not advance, so timers fire
+ * whenever the schedule chooses, and leases are not valid.
  */
 export class RandomSchedule {
   readonly cluster: ScriptedCluster
@@ -74,7 +74,7 @@ export class RandomSchedule {
   private readonly clients: Client[] = []
   private readonly cut = new Set<NodeId>()
   private readonly inOrder: boolean
-  private readonly calm: number
+  private readonly leaderStability: number
   private readonly past: JournalLinearizability
   private readonly checkers: readonly Checker<Raft>[]
   private asked = 0
@@ -86,11 +86,11 @@ export class RandomSchedule {
     const nodes = options.nodes ?? 3
     this.past = new JournalLinearizability()
     const parameters = {
-      snapshotEntries: 1 + this.draw(30),
-      trailingEntries: this.draw(10),
-      snapshotChunkBytes: 8 + this.draw(64),
-      maxEntriesPerAppend: 1 + this.draw(4),
-      maxAppendsInFlight: 1 + this.draw(4),
+      snapshotEntries: 1 + this.randomBelow(30),
+      trailingEntries: this.randomBelow(10),
+      snapshotChunkBytes: 8 + this.randomBelow(64),
+      maxEntriesPerAppend: 1 + this.randomBelow(4),
+      maxAppendsInFlight: 1 + this.randomBelow(4),
       ...(options.fewSessions && { maxSessions: 2 }),
       ...options.parameters,
     }
@@ -112,8 +112,8 @@ export class RandomSchedule {
       seed: options.seed,
       ...(options.node && { node: options.node }),
     })
-    this.inOrder = this.draw(2) === 0
-    this.calm = 1 + this.draw(30)
+    this.inOrder = this.randomBelow(2) === 0
+    this.leaderStability = 1 + this.randomBelow(30)
     for (let client = 0; client < clients; client += 1)
       this.clients.push({ session: client, sequence: 0 })
     this.weights = (Object.entries(actions) as [Action, number][])
@@ -125,15 +125,15 @@ export class RandomSchedule {
     this.total = this.weights.reduce((sum, [, weight]) => sum + weight, 0)
   }
 
-  private draw(bound: number): number {
+  private randomBelow(bound: number): number {
     return Math.floor(this.random.next() * bound)
   }
 
   private pick<T>(values: readonly T[]): T | undefined {
-    return values[this.draw(values.length)]
+    return values[this.randomBelow(values.length)]
   }
 
-  /** Runs all steps, or up to the first violation. A server that throws has broken its own assertion. */
+  /** Runs all steps, or up to the first violation. A server that throws has failed one of its assertions. */
   run(): this {
     try {
       for (let step = 0; step < this.options.steps && this.violation === undefined; step += 1) {
@@ -172,7 +172,7 @@ export class RandomSchedule {
         return this.deliver()
       case 'drop':
         if (cluster.inFlight.length > 0)
-          cluster.inFlight.splice(this.draw(cluster.inFlight.length), 1)
+          cluster.inFlight.splice(this.randomBelow(cluster.inFlight.length), 1)
         return
       case 'repeat': {
         const sent = this.pick(cluster.inFlight)
@@ -208,7 +208,7 @@ export class RandomSchedule {
   private deliver(): void {
     const { inFlight } = this.cluster
     if (inFlight.length === 0) return
-    const index = this.inOrder ? 0 : this.draw(Math.min(inFlight.length, 20))
+    const index = this.inOrder ? 0 : this.randomBelow(Math.min(inFlight.length, 20))
     if (this.isCut(inFlight[index] as InFlight)) inFlight.splice(index, 1)
     else this.cluster.deliverAt(index)
   }
@@ -217,24 +217,29 @@ export class RandomSchedule {
     const timers = [...this.cluster.host(node).timers.keys()].sort()
     const timer = this.pick(timers)
     if (timer === undefined) return
-    // With too many elections and checks of the quorum there would be no time for anything else.
-    const unsettling = timer === 'election' || timer === 'quorum'
-    if (unsettling && this.cluster.leader !== undefined && this.draw(this.calm) > 0) return
+    // Too many elections and quorum checks would leave no time for anything else.
+    const disruptive = timer === 'election' || timer === 'quorum'
+    if (
+      disruptive &&
+      this.cluster.leader !== undefined &&
+      this.randomBelow(this.leaderStability) > 0
+    )
+      return
     this.cluster.timeout(node, timer as RaftTimer)
   }
 
   private sync(node: NodeId): void {
     const { records, durable } = this.cluster.host(node)
     if (durable < records.length) {
-      this.cluster.sync(node, durable + 1 + this.draw(records.length - durable))
+      this.cluster.sync(node, durable + 1 + this.randomBelow(records.length - durable))
     }
   }
 
   private ask(action: 'write' | 'read' | 'configure' | 'transfer', drawn: NodeId): void {
     const { cluster } = this
-    const id = this.draw(clients)
+    const id = this.randomBelow(clients)
     const leader = cluster.leader
-    const node = leader !== undefined && this.draw(3) > 0 ? leader : drawn
+    const node = leader !== undefined && this.randomBelow(3) > 0 ? leader : drawn
     switch (action) {
       case 'write':
         return this.write(this.clients[id] as Client, node)
@@ -245,9 +250,9 @@ export class RandomSchedule {
         return cluster.read(node, request.client, request.sequence)
       }
       case 'configure': {
-        const voters = cluster.nodes.filter(() => this.draw(3) > 0)
+        const voters = cluster.nodes.filter(() => this.randomBelow(3) > 0)
         const learners = cluster.nodes.filter(
-          (other) => !voters.includes(other) && this.draw(2) > 0,
+          (other) => !voters.includes(other) && this.randomBelow(2) > 0,
         )
         this.asked += 1
         const request = { client: administrator + 1, sequence: this.asked }
@@ -263,7 +268,7 @@ export class RandomSchedule {
     }
   }
 
-  /** The client's next write, or the same again until it is answered. */
+  /** Sends the client's next write, or retries the current one until it gets a reply. */
   private write(client: Client, node: NodeId): void {
     const { cluster } = this
     const answered = cluster.answer(client.session, client.sequence)

@@ -32,7 +32,7 @@ export interface ClusterOptions {
   readonly nodes: number
   readonly parameters?: { readonly [name: string]: number }
   readonly node?: typeof Raft
-  /** Whether every step's records are on disk when the step ends; the default. */
+  /** Whether every step's records are on disk when the step ends (default: true). */
   readonly autoSync?: boolean
   readonly checkers?: readonly Checker<Raft>[]
   readonly seed?: number
@@ -132,7 +132,7 @@ export class ScriptedCluster extends ScriptedNodes<Raft, RaftMessage, RaftRecord
   private verifyFold(id: NodeId): void {
     const fold = this.folds[id] as Raft
     const { durable } = Raft.state
-    // A planted bug may be that it changes a durable field without a record.
+    // A planted bug may change a durable field without a record.
     if (this.options.node !== undefined) return
     if (durable.equal(this.node(id) as never, fold as never)) return
     const fields = durable.differing(this.node(id) as never, fold as never)
@@ -207,7 +207,7 @@ export class ScriptedCluster extends ScriptedNodes<Raft, RaftMessage, RaftRecord
     if (this.host(id).node?.leaderAlive) this.timeout(id, 'election')
   }
 
-  /** A heartbeat of `leader`, all its messages among `within` and what follows from them. */
+  /** Sends a heartbeat from `leader`, and delivers all resulting messages among `within`. */
   heartbeat(leader: NodeId, within: readonly NodeId[] = this.nodes): void {
     this.timeout(leader, 'heartbeat')
     this.deliverAll(among(within))

@@ -105,7 +105,7 @@ class Equivocates extends Accomplice {
 }
 
 /**
- * The attack that locks prevent: one correct validator decides in round 0, and the others go on. The
+ * The attack that locks prevent: one correct validator decides in round 0, and the others continue. The
  * block goes to f+1 of them, just enough for a polka. One of these is shown the precommits that it needs
  * to decide; the others are shown precommits of nil. In later rounds the attacker votes for whatever is
  * proposed. In its own turn it proposes another block, and claims a polka that never happened.
@@ -174,7 +174,7 @@ class LeavesOneDecided extends Accomplice {
 
 /**
  * The attack that validValue prevents: f+1 correct validators are locked, the others are not, and
- * nothing is decided. The attacker falls silent, so every correct validator is needed to go on.
+ * nothing is decided. The attacker falls silent, so every correct validator is needed for progress.
  */
 class LeavesSomeLocked extends LeavesOneDecided {
   override shownDecision(): readonly NodeId[] {

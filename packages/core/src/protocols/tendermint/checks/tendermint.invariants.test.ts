@@ -6,7 +6,10 @@ import { tendermintInvariants } from './tendermint.invariants.ts'
 import { Validity } from './validity.ts'
 import { VoteDurability } from './vote-durability.ts'
 
-/** Validators 0 and 1 are Byzantine: 2f+1 votes of theirs and of one other decide another block on each side. */
+/**
+ * Validators 0 and 1 are Byzantine. With one correct validator each time, they get two different blocks
+ * decided.
+ */
 function forked(world: ScriptedValidators): void {
   const [v, w] = [world.block('v', 2), world.block('w', 2, 2)]
   for (const [id, block] of [
@@ -26,7 +29,7 @@ const broken = (world: ScriptedValidators) =>
   })
 
 describe('two decisions at one height', () => {
-  test('are seen by the invariants, which hold before', () => {
+  test('are detected by the invariants, which hold until then', () => {
     const world = new ScriptedValidators()
     expect(broken(world)).toEqual([])
     forked(world)
@@ -36,7 +39,7 @@ describe('two decisions at one height', () => {
     ])
   })
 
-  test('are seen by the checker of agreement, also where one of the two has crashed', () => {
+  test('are detected by the agreement checker, even if one validator has crashed', () => {
     const agreement = new HeightAgreement()
     const world = new ScriptedValidators({ checkers: [agreement] })
     forked(world)
@@ -47,7 +50,7 @@ describe('two decisions at one height', () => {
     })
   })
 
-  test('are seen in one validator’s view before it decides', () => {
+  test('are detected in one validator’s view before it decides', () => {
     const world = new ScriptedValidators()
     const [v, w] = [world.block('v', 3), world.block('w', 3, 2)]
     world.votes(3, 'precommit', [0, 1, 2], 0, v)
@@ -67,14 +70,14 @@ describe('accountability', () => {
     return accountability.violation
   }
 
-  test('is broken by evidence against a validator that follows the protocol', () => {
+  test('is violated by evidence against a correct validator', () => {
     expect(withCulprits()).toMatchObject({
       message: 'node 3 holds two prevotes of node 1 in height 0, round 0',
       nodes: [1, 3],
     })
   })
 
-  test('is what evidence against Byzantine validators is for', () => {
+  test('allows evidence against Byzantine validators', () => {
     expect(withCulprits(1)).toBeUndefined()
   })
 })
@@ -119,7 +122,7 @@ describe('validity', () => {
     ({ kind: 'committed', index: 1, term: 0, command, request, applied: true }) as const
   const [a, b] = [Uint8Array.of(1), Uint8Array.of(2)]
 
-  test('holds where what is committed is what was asked for, in whatever order that is seen', () => {
+  test('holds if the committed requests were submitted, in any order of observation', () => {
     const validity = new Validity()
     validity.output(0, committed(a), moment)
     validity.proposed(1, asked(a), request, moment)
@@ -127,7 +130,7 @@ describe('validity', () => {
     expect(validity.violation).toBeUndefined()
   })
 
-  test('is broken where something else is committed in the name of a client', () => {
+  test('is violated if a forged request is committed', () => {
     const validity = new Validity()
     validity.proposed(1, asked(a), request, moment)
     validity.output(0, committed(b), moment)

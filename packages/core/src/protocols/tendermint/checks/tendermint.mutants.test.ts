@@ -8,13 +8,13 @@ describe.each(tendermintMutants.map((mutant) => [mutant.name, mutant] as const))
   (name, mutant) => {
     const variant = `tendermint+${name}`
 
-    test('is found by a campaign, by a property that it breaks', () => {
+    test('is found by a campaign, through a property that it violates', () => {
       const { found } = hunt(variant, 60)
       const broken = found?.properties.filter(({ witness }) => witness !== undefined)
       expect(mutant.breaks).toContain(broken?.[0]?.name)
     })
 
-    test('is all that is wrong: Tendermint itself holds in the same world', () => {
+    test('is the only cause: Tendermint itself passes in the same world', () => {
       for (const seed of [1, 2, 3]) {
         const scenario = { ...campaignScenario(variant, seed), protocol: 'tendermint' }
         const experiment = new Experiment(planOf(scenario)).complete()

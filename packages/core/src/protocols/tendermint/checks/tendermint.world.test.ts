@@ -13,7 +13,7 @@ describe('under chaos and with Byzantine validators, Tendermint', () => {
     }
   })
 
-  test('keeps them too where the messages of a round come in the wrong order', () => {
+  test('keeps every property when the messages of a round are reordered', () => {
     const scenario = { protocol: 'tendermint', faults: ['reorder:50%@0s', 'duplicate:20%@0s'] }
     expect(runOf({ ...scenario, for: '1s' }).verdict).toBe('held')
   })
@@ -30,8 +30,8 @@ describe('no committed entry is lost', () => {
     ['all at once, while one of them is Byzantine', ['3=leaves-one-decided']],
     ['all at once, while one of them equivocates', ['0=equivocates']],
   ])('when validators crash and restart 150 times, %s', (_, byzantine) => {
-    const rhythms = process.env.QUORATE_LONG_TESTS ? [61, 67, 71, 83, 97] : [67]
-    for (const [seed, everyMs] of rhythms.entries()) {
+    const crashPeriods = process.env.QUORATE_LONG_TESTS ? [61, 67, 71, 83, 97] : [67]
+    for (const [seed, everyMs] of crashPeriods.entries()) {
       const faults = powerCuts(everyMs)
       const world = { protocol: 'tendermint', seed, disk: '3ms', faults, byzantine, parameters }
       const { verdict, because, metrics } = runOf({ ...world, for: '30s', clients: 3 })
@@ -55,7 +55,7 @@ test('the messages per decision grow quadratically with the number of validators
   }
 })
 
-test('with a silent validator among four, the rounds that it should lead end by timeout, and the next decide', () => {
+test('with one silent validator of four, its rounds time out, and the following rounds decide', () => {
   const { verdict, metrics } = runOf({
     protocol: 'tendermint',
     byzantine: ['1=silent'],

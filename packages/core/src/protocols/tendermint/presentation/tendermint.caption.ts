@@ -28,31 +28,34 @@ export function tendermintCaption(
     }
   }
   const enough = enoughVotes(first[1])
-  const able = living.filter(
+  const withQuorum = living.filter(
     ([id, node]) => !paused.includes(id) && reachesQuorum(node, reachableFrom(id, faults)),
   )
-  if (able.length === 0) {
+  if (withQuorum.length === 0) {
     return {
       title: 'No quorum is reachable.',
       reason: `A block needs the votes of ${enough}, and no node can reach that many. The validators wait, so no wrong block is decided.`,
     }
   }
-  const height = greatestOf(able.map(([, node]) => node.height))
-  const there = able.filter(([, node]) => node.height === height && node.step !== 'newHeight')
+  const height = greatestOf(withQuorum.map(([, node]) => node.height))
+  const atHeight = withQuorum.filter(
+    ([, node]) => node.height === height && node.step !== 'newHeight',
+  )
   const round = greatestOf(
-    there.map(([, node]) => node.round),
+    atHeight.map(([, node]) => node.round),
     -1,
   )
-  const present = there.filter(([, node]) => node.round === round)
+  const present = atHeight.filter(([, node]) => node.round === round)
   const [active] = present
-  if (active === undefined) return steady(able, enough, faults)
+  if (active === undefined) return steady(withQuorum, enough, faults)
   const proposer = active[1].proposer(height, round)
-  const equivocation = present.length === able.length && twoProposals(present, proposer, faults)
+  const equivocation =
+    present.length === withQuorum.length && twoProposals(present, proposer, faults)
   if (equivocation) return equivocation
   return (
-    laterRound(there, round, proposer, enough, faults) ??
+    laterRound(atHeight, round, proposer, enough, faults) ??
     missingProposer(proposer, active[1], faults) ??
-    steady(able, enough, faults)
+    steady(withQuorum, enough, faults)
   )
 }
 
@@ -98,14 +101,14 @@ function twoProposals(
 }
 
 function laterRound(
-  there: readonly Validator[],
+  atHeight: readonly Validator[],
   round: number,
   proposer: NodeId,
   enough: string,
   { down, byzantine }: FaultState,
 ): Caption | undefined {
   if (round === 0) return undefined
-  const isLocked = there.some(([, node]) => {
+  const isLocked = atHeight.some(([, node]) => {
     const first = node.rounds.get(node.round)?.proposals[0]
     const hasOldLock = node.lockedRound >= 0 && node.lockedRound < round
     return hasOldLock || (first !== undefined && first.proposal.validRound >= 0)
@@ -116,7 +119,7 @@ function laterRound(
       reason: `In an earlier round ${enough} voted for it, so it may have been decided. A validator that saw this votes for no other block, unless a later quorum does.`,
     }
   }
-  const [, any] = there[0] as Validator
+  const [, any] = atHeight[0] as Validator
   const before = any.proposer(any.height, round - 1)
   const fault = down.includes(before)
     ? 'is down'
@@ -153,14 +156,14 @@ function missingProposer(
   )
 }
 
-function steady(able: readonly Validator[], enough: string, faults: FaultState): Caption {
-  const [, any] = able[0] as Validator
+function steady(withQuorum: readonly Validator[], enough: string, faults: FaultState): Caption {
+  const [, any] = withQuorum[0] as Validator
   const { down, byzantine } = faults
   const title = 'The validators decide block after block.'
   if (byzantine.length > 0) {
     // Two conflicting signed votes or proposals are evidence that anyone can verify.
     const isCaught = byzantine.every((byzantineNode) =>
-      able.some(([, node]) => node.evidence.has(byzantineNode)),
+      withQuorum.some(([, node]) => node.evidence.has(byzantineNode)),
     )
     const one = isCaught ? 'was caught equivocating' : 'is Byzantine'
     const more = isCaught ? 'were caught equivocating' : 'are Byzantine'

@@ -41,25 +41,25 @@ export interface ScriptOptions {
   readonly nodes?: number
   readonly parameters?: { readonly [name: string]: number }
   readonly checkers?: readonly Checker<Tendermint>[]
-  /** The protocol, or a planted bug of it. */
+  /** The protocol, or a variant with a planted bug. */
   readonly protocol?: typeof Tendermint
-  /** Disks that take no time (the default), or that hold a record only when the script says so. */
+  /** Whether disks sync at once (the default), or only when the script tells them to. */
   readonly disks?: 'instant' | 'slow'
 }
 
-/** Messages between these alone. */
+/** Matches only messages between these validators. */
 export const among = (...nodes: readonly NodeId[]): ((sent: InFlight) => boolean) =>
   amongNodes(nodes)
 
 const noBytes = new Uint8Array(0)
 const noMoment = { event: 0, timeMicros: 0 }
 
-/** The id of a block, as validators work it out. */
+/** Computes the id of a block, as validators do. */
 export function idOf(block: Block): Uint8Array {
   return sha256(encode(Block, block))
 }
 
-/** Scripted validators, whose clocks stand still. A script can also speak in their name: then they are puppets. */
+/** Scripted validators, whose clocks stand still. A script can also send messages on behalf of a validator. */
 export class ScriptedValidators extends ScriptedNodes<
   Tendermint,
   TendermintMessage,
@@ -91,9 +91,9 @@ export class ScriptedValidators extends ScriptedNodes<
     for (const checker of this.options.checkers ?? []) checker.recorded?.(node, record, noMoment)
   }
 
-  // ── What a script looks at. ──
+  // ── Inspection. ──
 
-  /** What the machine of a validator has run. */
+  /** Returns the commands that a validator's state machine has applied. */
   journal(id: NodeId): string {
     return decode(text, this.host(id).application.query(noBytes))
   }
@@ -114,7 +114,7 @@ export class ScriptedValidators extends ScriptedNodes<
 
   // ── Steps. ──
 
-  /** After a crash. */
+  /** Restarts a validator after a crash. */
   start(id: NodeId): void {
     this.boot(id)
     for (const checker of this.options.checkers ?? []) {
@@ -145,7 +145,7 @@ export class ScriptedValidators extends ScriptedNodes<
     this.step(to, (node) => node.receive(from, message))
   }
 
-  // ── In the name of clients and validators. ──
+  // ── On behalf of clients and validators. ──
 
   request(line: string, { client, sequence }: RequestId): Request {
     const body = encode(text, line)
@@ -156,14 +156,14 @@ export class ScriptedValidators extends ScriptedNodes<
     return Request({ client, sequence, body, signature })
   }
 
-  /** A block with this one line, for the height where a validator is. */
+  /** Builds a block with this one line, for a validator's current height. */
   block(line: string, at: NodeId, client = 1): Block {
     const { height, lastBlock, stateHash } = this.node(at)
     const request = this.request(line, { client, sequence: 1 })
     return Block({ height, previous: lastBlock, stateHash, requests: [request] })
   }
 
-  /** A proposal in the name of the proposer of its round, where no other is named. */
+  /** Sends a proposal, by default on behalf of the proposer of its round. */
   proposal(
     value: Block,
     round: number,
@@ -184,7 +184,7 @@ export class ScriptedValidators extends ScriptedNodes<
     return Vote({ type, height, round, id, voter, signature })
   }
 
-  /** Votes of some for a block or nil, at the height where the receiver is. */
+  /** Sends votes from these validators for a block or nil, at the receiver's current height. */
   votes(to: NodeId, type: VoteType, voters: readonly NodeId[], round: number, block?: Block): void {
     for (const voter of voters) {
       const vote = this.vote(type, voter, this.node(to).height, round, block)

@@ -26,7 +26,7 @@ function attackedBy(
   })
 }
 
-/** Some node finds blocks, ten seconds apart. Messages arrive unless `quiet`. */
+/** A node finds blocks, ten seconds apart. Messages are delivered unless `quiet` is set. */
 function mine(network: ScriptedNetwork, node: number, blocks = 1, quiet = false): void {
   for (let i = 0; i < blocks; i += 1) {
     network.now += 10_000_000
@@ -39,20 +39,20 @@ function mine(network: ScriptedNetwork, node: number, blocks = 1, quiet = false)
 const heights = (network: ScriptedNetwork) => network.living.map(({ tip }) => tip.height)
 
 describe('selfish mining', () => {
-  test('keeps what it finds, and shows it when only one block of its lead is left', () => {
+  test('withholds its blocks, and publishes them when its lead drops to one', () => {
     const network = attackedBy(SelfishMining)
     mine(network, 0, 3)
     expect(heights(network)).toEqual([0, 0, 0])
     mine(network, 1)
     expect(heights(network)).toEqual([1, 1, 1])
     mine(network, 1)
-    // The pool had three, others two: it shows all, and theirs are void.
+    // The pool had three blocks and the others two. It publishes all three, and theirs become stale.
     expect(heights(network)).toEqual([3, 3, 3])
     expect(network.tips()).toHaveLength(1)
     expect((network.node(0) as SelfishMining).secret).toEqual([])
   })
 
-  test('takes the block of another where it has none', () => {
+  test('adopts an honest block if it has no private block', () => {
     const network = attackedBy(SelfishMining)
     mine(network, 1)
     expect(heights(network)).toEqual([1, 1, 1])
@@ -66,7 +66,7 @@ describe('selfish mining', () => {
     const attacker = network.node(0) as SelfishMining
     expect(attacker.race).toBe('active')
     expect(attacker.shown).toBe(1)
-    // Node 1 keeps its own; who has seen which first is for the network to say.
+    // Node 1 keeps its own block. The network determines which block the others see first.
     mine(network, 0)
     expect(heights(network)).toEqual([2, 2, 2])
     expect(network.tips()).toHaveLength(1)
@@ -97,7 +97,7 @@ describe('selfish mining', () => {
     expect((network.node(0) as SelfishMining).secret).toEqual([])
   })
 
-  test('forgets its secrets in a crash, and goes on with what is public', () => {
+  test('loses its private blocks in a crash, and continues on the public chain', () => {
     const network = attackedBy(SelfishMining)
     mine(network, 1, 2)
     mine(network, 0, 2)
@@ -118,7 +118,7 @@ describe('selfish mining', () => {
 })
 
 describe('optimal selfish mining', () => {
-  test('goes on one block behind, where its policy says so', () => {
+  test('keeps mining one block behind, if its policy prescribes that', () => {
     const parameters = { attackHashShare: 0.45, attackTruncation: 10 }
     const network = attackedBy(OptimalSelfishMining, { parameters })
     mine(network, 0)
@@ -144,14 +144,14 @@ describe('double spend', () => {
     return { network, attacker }
   }
 
-  test('mines like anybody until it has a coin', () => {
+  test('mines honestly until it has a coin', () => {
     const network = attackedBy(DoubleSpend, { parameters })
     mine(network, 0, 2)
     expect(heights(network)).toEqual([2, 2, 2])
     expect((network.node(0) as DoubleSpend).attacking).toBe(false)
   })
 
-  test('pays the merchant once it is one block ahead, and void is the payment with two confirmations', () => {
+  test('pays the merchant once it is one block ahead, and reverses the payment after two confirmations', () => {
     const { network, attacker } = prepared()
     expect(attacker.sent).toBe(false)
     mine(network, 0)
@@ -167,7 +167,7 @@ describe('double spend', () => {
     expect(network.node(1).pool.has(payment?.id ?? '')).toBe(false)
   })
 
-  test('waits for the merchant, however far it is ahead', () => {
+  test('waits for the merchant, however far ahead it is', () => {
     const { network, attacker } = prepared()
     mine(network, 0, 5)
     expect(heights(network)).toEqual([6, 6, 6])
@@ -176,7 +176,7 @@ describe('double spend', () => {
     expect(heights(network)).toEqual([11, 11, 11])
   })
 
-  test('begins again where another finds a block before it is ahead', () => {
+  test('restarts if another node finds a block before it is ahead', () => {
     const { network, attacker } = prepared()
     const { payment } = attacker
     mine(network, 1)
@@ -197,7 +197,7 @@ describe('double spend', () => {
     expect(attacker.secret).toEqual([])
   })
 
-  test('is of the same coin, and nobody else can have signed it', () => {
+  test('spends the same coin, and only the attacker can have signed it', () => {
     const { attacker, network } = prepared()
     expect(attacker.payment?.spends).toEqual(attacker.refund?.spends)
     expect(attacker.payment?.id).not.toBe(attacker.refund?.id)
@@ -212,7 +212,7 @@ describe('eclipse', () => {
   const linked = (left: number, right: number) =>
     (left !== 3 && right !== 3) || left === 0 || right === 0
 
-  test('shows the victim a payment that nobody else has, and in the end the public chain', () => {
+  test('shows the victim a payment that no other node has, and finally the public chain', () => {
     const network = attackedBy(Eclipse, { nodes: 4, parameters, linked })
     mine(network, 0)
     mine(network, 1, 5)
@@ -224,7 +224,7 @@ describe('eclipse', () => {
     mine(network, 1, 3)
     expect(heights(network)).toEqual([9, 9, 9, 5])
     mine(network, 0)
-    // The payment is in the branch that the victim alone has, the refund in everybody else's.
+    // The payment is in the victim's branch, and the refund is in the public branch.
     expect(network.node(3).confirmedHeight(payment)).toBe(6)
     expect(network.node(1).confirmedHeight(payment)).toBe(0)
     expect(network.node(1).confirmedHeight(refund)).toBe(6)
@@ -237,7 +237,7 @@ describe('eclipse', () => {
   })
 })
 
-test('block withholding publishes nothing of what it finds', () => {
+test('block withholding publishes none of its blocks', () => {
   const network = attackedBy(BlockWithholding)
   mine(network, 0, 3)
   expect(heights(network)).toEqual([0, 0, 0])
@@ -248,7 +248,7 @@ test('block withholding publishes nothing of what it finds', () => {
 })
 
 describe('time warp', () => {
-  /** The difficulties of the periods of a chain of node 0's alone, one block every ten seconds. */
+  /** Returns the difficulty of each period of a chain that node 0 mines alone, one block every ten seconds. */
   function bitsOfPeriods(attack: typeof Nakamoto, parameters = {}): number[] {
     const network = attackedBy(attack, { nodes: 2, parameters })
     mine(network, 0, 36 * 6)
@@ -264,7 +264,7 @@ describe('time warp', () => {
     return target(bits.at(-1) as number) / target(bits[0] as number)
   }
 
-  test('makes blocks easier and easier at a constant pace, which honest blocks do not', () => {
+  test('keeps lowering the difficulty at a constant block rate, unlike honest mining', () => {
     expect(easier(bitsOfPeriods(Nakamoto))).toBeCloseTo(1, 0)
     expect(easier(bitsOfPeriods(TimeWarp))).toBeGreaterThan(20)
   })

@@ -5,7 +5,7 @@ import { offer, relayOwn } from '../../transaction-relay.ts'
 import { chooseCoins, signedPayment } from '../../wallet.ts'
 import { SecretBranch } from './secret-branch.ts'
 
-/** What the merchant is paid, in satoshis. */
+/** The payment to the merchant, in satoshis. */
 const price = 1_000
 
 /**
@@ -32,10 +32,10 @@ export class ConflictingPayments extends withFields(SecretBranch, {
   prepare(): void {
     const coins = chooseCoins(this, price)
     if (coins === undefined) return
-    let worth = 0
-    for (const [, { value }] of coins) worth += value
+    let totalValue = 0
+    for (const [, { value }] of coins) totalValue += value
     this.payment = signedPayment(this, coins, this.merchant, price, 0)
-    this.refund = signedPayment(this, coins, this.host.self, worth, 0)
+    this.refund = signedPayment(this, coins, this.host.self, totalValue, 0)
     this.ready()
   }
 

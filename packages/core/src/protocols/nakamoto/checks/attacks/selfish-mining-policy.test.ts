@@ -9,15 +9,15 @@ function eyalSirer(a: number, gamma: number): number {
   return won / (1 - a * (1 + (2 - a) * a))
 }
 
-describe('the best policy', () => {
-  test('mines honestly where selfish mining does not pay', () => {
+describe('the optimal policy', () => {
+  test('mines honestly if selfish mining is not profitable', () => {
     const policy = optimalSelfishMining({ ...model, hashShare: 0.3 })
     expect(policy.revenue).toBeCloseTo(0.3, 5)
     expect(policy.action(0, 1, 'relevant')).toBe('adopt')
     expect(policy.action(1, 0, 'irrelevant')).toBe('override')
   })
 
-  test('earns more than Eyal and Sirer once that pays, and more with a larger γ', () => {
+  test('earns more than the strategy of Eyal and Sirer once that is profitable, and more with a larger γ', () => {
     for (const hashShare of [0.35, 0.4]) {
       const { revenue } = optimalSelfishMining({ ...model, hashShare })
       expect(revenue).toBeGreaterThan(eyalSirer(hashShare, 0))
@@ -27,7 +27,7 @@ describe('the best policy', () => {
     }
   })
 
-  test('keeps a lead, ties when it can, and takes a block that is ahead of it', () => {
+  test('keeps a lead, matches when it can, and adopts a chain that is ahead', () => {
     const policy = optimalSelfishMining({ ...model, hashShare: 0.4 })
     expect(policy.action(1, 0, 'irrelevant')).toBe('wait')
     expect(policy.action(1, 1, 'relevant')).toBe('match')
@@ -35,18 +35,18 @@ describe('the best policy', () => {
     expect(policy.action(2, 1, 'relevant')).toBe('override')
   })
 
-  test('does not give up one block behind, where Eyal and Sirer do', () => {
+  test('does not give up one block behind, unlike the strategy of Eyal and Sirer', () => {
     const policy = optimalSelfishMining({ ...model, hashShare: 0.45 })
     expect(policy.action(1, 2, 'relevant')).toBe('wait')
   })
 
-  test('ends branches longer than it knows of', () => {
+  test('resolves forks that exceed its truncation length', () => {
     const policy = optimalSelfishMining({ ...model, hashShare: 0.4 })
     expect(policy.action(25, 3, 'relevant')).toBe('override')
     expect(policy.action(3, 25, 'relevant')).toBe('adopt')
   })
 
-  test('gains from ties that are decided by lot, below the quarter that is said to be safe', () => {
+  test('profits from random tie-breaking below the supposedly safe threshold of a quarter', () => {
     const half = { hashShare: 0.24, gamma: 0.5, truncation: 20 }
     expect(optimalSelfishMining({ ...half, ties: 'first seen' }).revenue).toBeCloseTo(0.24, 5)
     expect(optimalSelfishMining({ ...half, ties: 'uniform' }).revenue).toBeGreaterThan(0.242)

@@ -124,7 +124,7 @@ class AverageReward {
       this.weigh(Math.floor(index / width), index % width)
       let best = adopt
       for (let action = adopt + 1; action < selfishActions.length; action += 1) {
-        if (this.worthOf(action, race) > this.worthOf(best, race)) best = action
+        if (this.actionValue(action, race) > this.actionValue(best, race)) best = action
       }
       actions[state] = best
     }
@@ -141,10 +141,10 @@ class AverageReward {
         this.weigh(own, others)
         for (let race = 0; race < raceCount; race += 1) {
           const best = Math.max(
-            this.worthOf(adopt, race),
-            this.worthOf(override, race),
-            this.worthOf(match, race),
-            this.worthOf(wait, race),
+            this.actionValue(adopt, race),
+            this.actionValue(override, race),
+            this.actionValue(match, race),
+            this.actionValue(wait, race),
           )
           const change = best - (values[state] as number)
           if (change < min) min = change
@@ -162,7 +162,7 @@ class AverageReward {
     return { least: min, most: max }
   }
 
-  private worthOf(action: number, race: number): number {
+  private actionValue(action: number, race: number): number {
     if (action === wait && race === active) return this.worth[match] as number
     if (action === match && !this.mayMatch(race)) return Number.NEGATIVE_INFINITY
     return this.worth[action] as number

@@ -74,7 +74,7 @@ function createsMoney({ inputs }: Transaction): boolean {
   )
 }
 
-/** The number that a script pushes first: small ones are instructions of their own, others bytes, lowest first. */
+/** The number that a script pushes first: small numbers have dedicated opcodes, and others are little-endian. */
 function heightIn(script: Uint8Array): number {
   const first = script[0] as number
   if (first > 0x50 && first <= 0x60) return first - 0x50

@@ -53,7 +53,7 @@ function placed(time: number, bits: number, parent: Placed | undefined): Placed 
 }
 
 describe('headers', () => {
-  /** The last header of a period of which only the first and the last are there. */
+  /** Returns the last header of a period in which only the first and the last header exist. */
   function lastOfPeriod(firstTime: number, time: number, bits: number): LinkedHeader {
     const { header } = mainnet.genesis
     const fields = { ...header, version: 1, previous: '', merkleRoot: '', nonce: 0, bits }
@@ -67,13 +67,13 @@ describe('headers', () => {
     [1_279_008_237, 1_279_297_671, 0x1c05a3f4, 0x1c0168fd],
     [1_263_163_443, 1_269_211_443, 0x1c387f6f, 0x1d00e1fd],
   ])(
-    'a period from %i to %i at %i leads to the difficulty that Bitcoin has',
+    'a period from %i to %i at %i gives the same difficulty as in Bitcoin',
     (first, last, bits, next) => {
       expect(bitsAfter(lastOfPeriod(first, last, bits), mainnet)).toBe(next)
     },
   )
 
-  test('targets and work are those of the rules', () => {
+  test('targets and work match the consensus rules', () => {
     fc.assert(
       fc.property(fc.bigInt({ min: 1n, max: 2n ** 255n - 1n }), (target) => {
         const bits = bitsOf(target)
@@ -84,7 +84,7 @@ describe('headers', () => {
     )
   })
 
-  test('rules and specification agree on headers, at the edges of every rule', () => {
+  test('the rules and the specification agree on headers, at the boundary of every rule', () => {
     const chain = { ...fast, retargetInterval: 12, timewarpGraceSeconds: 5 }
     const edge = fc.constantFrom(-1, 0, 1)
     const steps = fc.array(fc.integer({ min: -15, max: 60 }), { minLength: 1, maxLength: 40 })
@@ -118,7 +118,7 @@ describe('headers', () => {
     expect(good).toBeGreaterThan(50)
   })
 
-  test.runIf(realHeaders)(`two periods of mainnet keep all of it ${ifPresent}`, () => {
+  test.runIf(realHeaders)(`two mainnet periods satisfy the specification ${ifPresent}`, () => {
     const bytes = realHeaders as Uint8Array
     let parent: LinkedHeader | undefined
     let checked = 0
@@ -139,21 +139,21 @@ describe('headers', () => {
 })
 
 describe('bodies', () => {
-  test('the merkle root is that of the rules, for any number of transactions', () => {
+  test('the merkle root matches the consensus rules, for any number of transactions', () => {
     const ids = Array.from({ length: 20 }, (_, i) => coinbaseAt(i, []).id)
     for (let count = 0; count <= ids.length; count += 1) {
       expect(merkleRootOf(ids.slice(0, count))).toBe(merkleRoot(ids.slice(0, count)).root)
     }
   })
 
-  test.runIf(realBlock)(`a block of mainnet has its own root, and no other ${ifPresent}`, () => {
+  test.runIf(realBlock)(`a mainnet block matches only its own merkle root ${ifPresent}`, () => {
     const { header, transactions } = decodeBlock(realBlock as Uint8Array)
     expect(merkleRootOf(transactions.map(({ id }) => id))).toBe(header.merkleRoot)
     const fewer = new Block(header, transactions.slice(1))
     expect(faultOfBody(fewer, 830_000, header.time, mainnet)).toMatch(/merkle root/)
   })
 
-  test('heights are read as they are pushed', () => {
+  test('pushed heights are read back correctly', () => {
     for (const height of [1, 16, 17, 127, 128, 255, 256, 32_768, 830_000]) {
       const right = blockOf([coinbaseAt(height, [payTo(1, 1)])])
       expect(faultOfBody(right, height, 0, fast)).toBeUndefined()
@@ -163,16 +163,19 @@ describe('bodies', () => {
 })
 
 describe('money', () => {
-  test.each([fast, regtest, mainnet])('the subsidy of $name is that of the rules', (chain) => {
-    for (let halvings = 0; halvings < 70; halvings += 1) {
-      for (const offset of [-1, 0, 1]) {
-        const height = Math.max(0, halvings * chain.halvingInterval + offset)
-        expect(subsidyOf(height, chain)).toBe(subsidyAt(height, chain))
+  test.each([fast, regtest, mainnet])(
+    'the subsidy of $name matches the consensus rules',
+    (chain) => {
+      for (let halvings = 0; halvings < 70; halvings += 1) {
+        for (const offset of [-1, 0, 1]) {
+          const height = Math.max(0, halvings * chain.halvingInterval + offset)
+          expect(subsidyOf(height, chain)).toBe(subsidyAt(height, chain))
+        }
       }
-    }
-  })
+    },
+  )
 
-  test('rules and specification agree on money, at the edges of every rule', () => {
+  test('the rules and the specification agree on money, at the boundary of every rule', () => {
     const height = 100
     const { lockingScript } = payTo(1, 0)
     const edge = fc.constantFrom(-1, 0, 0, 0, 1)
@@ -214,7 +217,7 @@ describe('money', () => {
     expect(good).toBeGreaterThan(50)
   })
 
-  test('coins that a block creates and spends itself leave no trace but the fee', () => {
+  test('coins that are created and spent in one block affect only the fee', () => {
     const first = coinbaseAt(10, [payTo(1, fast.initialSubsidy + 300)])
     const old = `${'a'.repeat(64)}:0`
     const coins = new Map([[old, { value: 1_000, height: 1, coinbase: true }]])
