@@ -141,7 +141,7 @@ describe('the causal order of a run', () => {
     expect(new Set(answered.keys())).toEqual(new Set([0, 1]))
   })
 
-  test('is the same run whether causes are recorded or not', () => {
+  test('recording causes does not change the run', () => {
     for (const protocol of ['raft', 'nakamoto', 'vector-clocks']) {
       const plan = planOf({
         ...campaignScenario(protocol, 2),
@@ -153,7 +153,7 @@ describe('the causal order of a run', () => {
     }
   })
 
-  test('is refused for a run that was not recorded', () => {
+  test('is rejected for a run that was not recorded', () => {
     const { world } = new Experiment(planOf({ protocol: 'raft', for: '1s' }), { recordTrace: true })
     expect(() => causalOrderOf(world)).toThrow('the run was not recorded')
   })

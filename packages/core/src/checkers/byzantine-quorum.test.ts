@@ -30,7 +30,7 @@ test.each([
   [6, 4, 3],
   [7, 5, 4],
   [100, 67, 66],
-])('of %d nodes %d are a quorum, and %d are not', (all, enough, tooFew) => {
+])('with %d nodes, %d form a quorum and %d do not', (all, enough, tooFew) => {
   expect(isByzantineQuorum(enough, all)).toBe(true)
   expect(isByzantineQuorum(tooFew, all)).toBe(false)
 })

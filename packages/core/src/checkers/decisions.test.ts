@@ -25,7 +25,7 @@ function told<C extends Checker>(checker: C, ...happenings: Happening[]): C {
 }
 
 describe('agreement', () => {
-  test('holds while all decide the same', () => {
+  test('holds while all nodes decide the same value', () => {
     const { violation } = told(new Agreement(), ['decided', 0, 'a'], ['decided', 1, 'a'])
     expect(violation).toBeUndefined()
   })

@@ -35,7 +35,7 @@ test('a request that runs at two indices is a violation that names the nodes and
   })
 })
 
-test('a repetition that the machine skipped is no violation, nor is an entry without a client', () => {
+test('a repetition that the machine skipped is not a violation, nor is an entry without a client', () => {
   expect(told([0, 3, 1, 7], [0, 5, 1, 7, false]).violation).toBeUndefined()
   const checker = told([0, 3, 1, 7])
   const own: Output = {

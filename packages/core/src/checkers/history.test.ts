@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest'
 import { checkHistory, HistoryError, HistoryRecorder } from './history.ts'
 
-describe('the recorder of a history', () => {
+describe('the history recorder', () => {
   it('keeps completed and pending operations, and drops refused ones', () => {
     const recorder = new HistoryRecorder<string, number>()
     const first = recorder.call(0, 10, 'a')
@@ -27,10 +27,10 @@ describe('the recorder of a history', () => {
   })
 })
 
-describe('the check of a history', () => {
+describe('the history check', () => {
   const operation = { client: 0, call: 1, return: 2, command: 'a', result: 1 }
 
-  it('accepts times that are equal', () => {
+  it('accepts equal timestamps', () => {
     expect(() => checkHistory([operation, { ...operation, call: 2 }])).not.toThrow()
   })
 

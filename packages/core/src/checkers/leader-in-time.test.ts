@@ -20,7 +20,7 @@ function verdict(
   return checker.violation?.message
 }
 
-test('a node starts an election, and soon leads', () => {
+test('holds if an election soon produces a leader', () => {
   expect(
     verdict([
       [1, 0, 'stands'],
@@ -29,7 +29,7 @@ test('a node starts an election, and soon leads', () => {
   ).toBeUndefined()
 })
 
-test('a leader that stops leading is followed by another in time', () => {
+test('holds if a leader that steps down is replaced in time', () => {
   const led = [
     [1, 0, 'leads'],
     [50, 0, 'crashed'],

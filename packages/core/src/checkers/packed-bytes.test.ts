@@ -2,7 +2,7 @@ import { expect, test } from 'vitest'
 import { Random } from '../model/random.ts'
 import { PackedBytes } from './packed-bytes.ts'
 
-test('bytes are recognised by their number, whatever their length', () => {
+test('byte strings of any length are recognized by their number', () => {
   const random = new Random(1)
   const packed = new PackedBytes()
   const all = [0, 1, 65_536, 70_000, 3, 40_000, 40_000].map((length) =>

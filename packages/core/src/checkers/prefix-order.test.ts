@@ -22,7 +22,7 @@ function told(...outputs: (Output | 'crash')[]): PrefixOrder {
   return checker
 }
 
-test('a log without gaps is in order, from wherever it begins, and across snapshots', () => {
+test('accepts a log without gaps, from any first index and across snapshots', () => {
   expect(told(committed(1), committed(2), committed(3)).violation).toBeUndefined()
   expect(told(committed(6), restored(9), committed(10), restored(30)).violation).toBeUndefined()
   expect(told(restored(9), committed(10)).violation).toBeUndefined()

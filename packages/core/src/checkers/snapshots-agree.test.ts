@@ -11,7 +11,7 @@ function verdict(...snapshots: readonly (Snapshot | undefined)[]): string | unde
 
 const state = (after: number, ...bytes: number[]) => ({ after, content: Uint8Array.from(bytes) })
 
-test('states after the same entries must be the same', () => {
+test('replicas that applied the same entries must have the same state', () => {
   expect(verdict(state(4, 1), state(4, 1), undefined, state(8, 2))).toBeUndefined()
   expect(verdict(state(4, 1), state(8, 2), state(4, 3))).toBe(
     'nodes 0 and 2 keep different states after 4',

@@ -20,13 +20,13 @@ function told(...outputs: [node: number, output: Output][]): StateMachineSafety 
   return checker
 }
 
-test('nodes that commit the same entries at the same indices are safe, in whatever order they come', () => {
+test('accepts the same entries at the same indices, in any order', () => {
   const one = committed(1, 1, 5)
   const two = committed(2, 1, 6)
   expect(told([0, one], [0, two], [1, one], [2, two], [1, two]).violation).toBeUndefined()
 })
 
-test('another command at an index is a violation that names both nodes and both events', () => {
+test('a different command at an index is a violation that names both nodes and both events', () => {
   expect(
     told([0, committed(1, 1, 5)], [2, committed(2, 1, 5)], [1, committed(2, 1, 6)]).violation,
   ).toEqual({
@@ -37,17 +37,17 @@ test('another command at an index is a violation that names both nodes and both 
   })
 })
 
-test('another term at an index is a violation too, though the command is the same', () => {
+test('a different term at an index is a violation, even with the same command', () => {
   expect(told([0, committed(1, 1, 5)], [1, committed(1, 2, 5)]).violation?.nodes).toEqual([0, 1])
 })
 
-test('another request at an index is a violation, though the command is the same', () => {
+test('a different request at an index is a violation, even with the same command', () => {
   const of = (client: number) => ({ ...committed(1, 1, 5), request: { client, sequence: 1 } })
   expect(told([0, of(7)], [1, of(7)]).violation).toBeUndefined()
   expect(told([0, of(7)], [1, of(8)]).violation?.nodes).toEqual([0, 1])
 })
 
-test('entries of a protocol that leaves the term out are the same', () => {
+test('entries without a term compare equal', () => {
   const entry = committed(1, undefined as never, 5)
   expect(told([0, entry], [1, entry]).violation).toBeUndefined()
 })

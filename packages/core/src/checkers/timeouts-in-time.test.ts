@@ -21,7 +21,7 @@ function verdict(
 
 const tooLong = 'node 0 waited for 5.00 s once the faults were over, though its timeout is 1.00 s'
 
-test('a wait that ends in time, or because the node waits for something else, is not too long', () => {
+test('accepts a wait that ends in time, or is replaced by another wait', () => {
   expect(
     verdict([
       [1, 'a'],
@@ -31,7 +31,7 @@ test('a wait that ends in time, or because the node waits for something else, is
   ).toBeUndefined()
 })
 
-test('a wait that lasts too long is found, whether it ends or not', () => {
+test('detects a wait that lasts too long, whether or not it ends', () => {
   expect(
     verdict([
       [1, 'a'],
@@ -41,7 +41,7 @@ test('a wait that lasts too long is found, whether it ends or not', () => {
   expect(verdict([[95, 'a']])).toBe(tooLong)
 })
 
-test('only what comes after the faults counts', () => {
+test('counts only the time after the faults end', () => {
   expect(verdict([[1, 'a']], { settled: 97 })).toBeUndefined()
   expect(verdict([[1, 'a']], { settled: 95 })).toBe(tooLong)
 })

@@ -14,7 +14,7 @@ async function failuresOf(host: (typeof breakages)[number]['host']): Promise<str
   return failed
 }
 
-describe('the conformance suite sees a host that', () => {
+describe('the conformance suite detects a host that', () => {
   for (const { name, seenBy, host } of breakages) {
     it(name, async () => {
       const failed = await failuresOf(host)
@@ -24,7 +24,7 @@ describe('the conformance suite sees a host that', () => {
 })
 
 describe('every test of the conformance suite', () => {
-  it('has a broken host that it sees', () => {
+  it('detects at least one broken host', () => {
     const seen = new Set(breakages.flatMap(({ seenBy }) => seenBy))
     expect(dutyTests.map(({ name }) => name).filter((name) => !seen.has(name))).toEqual([])
   })

@@ -48,7 +48,7 @@ const sameRuns =
   'keeps its durable fields the fold of its records, and runs alike by reference, frozen and encoded'
 const decodes = 'decodes hostile bytes to a DecodeError or to what encodes to the same bytes'
 
-describe('the suite sees a protocol that', () => {
+describe('the suite detects a protocol that', () => {
   it('changes a durable field without a record', () => {
     class Forgetful extends Census {
       override timeout(timer: 'period'): void {
@@ -87,7 +87,7 @@ describe('the suite sees a protocol that', () => {
     expect(failuresOf(censusUnderTest({}, Rewriter))[sameRuns]).toMatch(/read only/)
   })
 
-  it('sends what its codec does not decode to the same value', () => {
+  it('sends a message that does not survive a codec round trip', () => {
     const rounded = immutable<number>({
       ...natural,
       name: 'rounded',
@@ -117,7 +117,7 @@ describe('the suite sees a protocol that', () => {
     expect(failures[sameRuns]).toMatch(/the schema forgets message.counted/)
   })
 
-  it('decodes bytes that no message is encoded as', () => {
+  it('decodes bytes that are not the encoding of any message', () => {
     const rounded = immutable<number>({
       ...natural,
       name: 'rounded',
@@ -150,7 +150,7 @@ describe('the suite sees a protocol that', () => {
     expect(failures[decodes]).toMatch(/is encoded again as/)
   })
 
-  it('has a decoder that throws something else', () => {
+  it('has a decoder that throws the wrong type of error', () => {
     const fragile = immutable<number>({
       ...natural,
       name: 'fragile',
@@ -216,7 +216,7 @@ describe('the suite sees a protocol that', () => {
     ).toBe('nothing was recorded')
   })
 
-  it('has a role that it does not declare, or narrates more or less than one sentence', () => {
+  it('has an undeclared role, or a caption that is not exactly one sentence', () => {
     const telling = 'has a role and one sentence for every moment'
     const failure = (changes: Parameters<typeof censusUnderTest>[0]): string | undefined =>
       failuresOf(censusUnderTest(changes))[telling]
@@ -233,7 +233,7 @@ describe('the suite sees a protocol that', () => {
     expect(failure({ narrate: meddling })).toMatch(/states after a look at them/)
   })
 
-  it('declares what is impossible', () => {
+  it('has an invalid declaration', () => {
     const twice = [census.mutants[0], census.mutants[0]] as never
     const wrong: { readonly [test: string]: Parameters<typeof censusUnderTest>[0][] } = {
       'describes itself': [{ name: 'The Census' }, { summary: 'No sentence' }, { faults: '' }],

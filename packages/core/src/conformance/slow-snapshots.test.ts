@@ -15,7 +15,7 @@ const slow = {
 const seeds = process.env.QUORATE_LONG_TESTS ? 200 : 5
 
 test.for(Object.entries(slow))(
-  '%s keeps its promises in chaos while snapshots take time',
+  '%s is correct under chaos with slow snapshots',
   ([name, parameters]) => {
     for (let seed = 1; seed <= seeds; seed += 1) {
       const scenario = campaignScenario(name, seed)

@@ -8,7 +8,7 @@ import { electionPath, raftPath } from './testing/sample-diagrams.ts'
 describe('the diagram of a path', () => {
   const diagram = electionPath()
 
-  test('begins with the start, and has a moment for each step', () => {
+  test('has one moment for the initial state and one per step', () => {
     expect(diagram.moments.map(({ number }) => number)).toEqual([0, 1, 2, 3, 4, 5, 6, 7, 8, 9, 10])
     expect(diagram.lanes.map(({ name }) => name)).toEqual(['node 0', 'node 1', 'node 2'])
     const kinds = diagram.moments.map(({ marks }) =>
@@ -45,7 +45,7 @@ describe('the diagram of a path', () => {
     ])
   })
 
-  test('says in words what happens, what is sent, and what is broken', () => {
+  test('describes events, messages and the violation in text', () => {
     expect(momentWords(diagram, 1)).toEqual([
       'node 0 times out (stand)',
       'node 0 sends ask to 1, 2',
@@ -63,7 +63,7 @@ describe('the diagram of a path', () => {
     ])
   })
 
-  test('of Raft has as many arrows as messages were sent, each delivered one in order', () => {
+  test('of Raft has one arrow per message, with deliveries in order', () => {
     const raft = raftPath()
     const delivered = raft.arrows.filter(({ fate }) => fate === 'delivered')
     expect(delivered).toHaveLength(raft.moments.length - 1 - 2)
@@ -76,7 +76,7 @@ describe('the diagram of a path', () => {
     )
   })
 
-  test('delivers the first sent of messages that look alike', () => {
+  test('delivers the oldest of several identical messages first', () => {
     const options = {
       nodeClass: VotesTwice,
       nodes: 2,

@@ -24,7 +24,7 @@ describe('the diagram of a run', () => {
   })
   const events = Array.from({ length: trace.length }, (_, event) => trace.at(event))
 
-  test('has exactly one arrow for every message that arrived or was lost, request and reply', () => {
+  test('has exactly one arrow per request, reply and delivered or lost message', () => {
     for (const [kind, fate] of [
       ['deliver', 'delivered'],
       ['lost', 'lost'],
@@ -41,7 +41,7 @@ describe('the diagram of a run', () => {
     }
   })
 
-  test('sends every message where its cause is, and never after it ends', () => {
+  test('starts every arrow at its cause, and never after its end', () => {
     for (const { ended = 0, sent, label } of diagram.arrows) {
       const { number } = diagram.moments[ended] ?? { number: 0 }
       const cause = causes?.of(number)
@@ -51,7 +51,7 @@ describe('the diagram of a run', () => {
     }
   })
 
-  test('knows the copies that the network made', () => {
+  test('shows messages that the network duplicated', () => {
     const copies = diagram.arrows.filter(({ copy }) => copy)
     expect(copies.length).toBeGreaterThan(0)
     for (const { ended = 0, sent, fromLane, toLane, label } of copies) {
@@ -97,7 +97,7 @@ describe('the diagram of a run', () => {
     expect(omitted).toMatch(/^\d+ of \d+ events: those that may have caused the last\.$/)
   })
 
-  test('of too many events has the last ones, and says so', () => {
+  test('with too many events shows the last ones, and reports the cut', () => {
     const { moments, omitted, arrows } = diagramOfRun(experiment, {
       shown: { kind: 'range', from: 0, to: 99 },
       maxEvents: 30,
@@ -115,7 +115,7 @@ describe('the diagram of a run', () => {
     expect(plain).toEqual(diagramOfRun(experiment, { shown }))
   })
 
-  test('of events that do not exist is refused', () => {
+  test('of events that do not exist is rejected', () => {
     const beyond = { shown: { kind: 'range', from: 0, to: last + 1 } } as const
     expect(() => diagramOfRun(experiment, beyond)).toThrow(
       new RangeError(`no event ${last + 1}: the run has ${last + 1}`),

@@ -56,7 +56,7 @@ describe.each(samples)('the layout of %s', (_, diagram) => {
     }
   })
 
-  test('has rows that follow each other, each with room for its words', () => {
+  test('has consecutive rows, each with room for its text', () => {
     const { moments } = layoutDiagram(diagram, 880)
     let bottom = 0
     for (const { row, lines, y } of moments) {
@@ -70,7 +70,7 @@ describe.each(samples)('the layout of %s', (_, diagram) => {
     }
   })
 
-  test('puts the marks of one lane below each other, each beside its words', () => {
+  test('stacks the marks of a lane, each beside its text', () => {
     const { moments } = layoutDiagram(diagram, 880)
     for (const [index, { marks }] of diagram.moments.entries()) {
       const { markYs = [], row } = moments[index] ?? {}
@@ -96,7 +96,7 @@ describe.each(samples)('the layout of %s', (_, diagram) => {
     }
   })
 
-  test('becomes well-formed markup, and says everything in words', () => {
+  test('renders as well-formed markup with a full text description', () => {
     const svg = svgDiagram(diagram)
     const open: string[] = []
     for (const [, slash, name = ''] of svg.matchAll(/<(\/?)([a-z]+)[^>]*>/g)) {
@@ -118,7 +118,7 @@ describe.each(samples)('the layout of %s', (_, diagram) => {
 })
 
 describe('a drawing', () => {
-  test('shows by shape what it shows by colour', () => {
+  test('never relies on colour alone', () => {
     const svg = svgDiagram(electionPath())
     // A box with a cross in it for what is violated, a cross for what is lost, a ring for who is back.
     expect(svg.match(/<rect class="violation"/g)).toHaveLength(2)

@@ -9,7 +9,7 @@ const widths = [20, 40, 60, 80, 120, 200, Number.POSITIVE_INFINITY]
 const lettersIn = (text: string) => text.replace(/[^A-Za-z0-9]+/g, '')
 
 describe('a diagram as text', () => {
-  test('has a row for each step, with its marks and its arrow, and in words what happens', () => {
+  test('has one row per step, with its marks, arrow and description', () => {
     expect(textDiagram(electionPath(), { columns: 80 }).join('\n')).toBe(
       `
       0     1     2

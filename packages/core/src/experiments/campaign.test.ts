@@ -6,14 +6,14 @@ const variants = campaignVariants()
 const honest = variants.filter(({ planted }) => !planted).map(({ variant }) => variant)
 const planted = variants.filter((known) => known.planted).map(({ variant }) => variant)
 
-test('a seed draws the same scenario each time, and seeds differ', () => {
+test('a seed always generates the same scenario, and different seeds generate different ones', () => {
   for (const variant of honest) {
     expect(campaignScenario(variant, 1)).toEqual(campaignScenario(variant, 1))
     expect(campaignScenario(variant, 2)).not.toEqual({ ...campaignScenario(variant, 1), seed: 2 })
   }
 })
 
-test.each(honest)('%s holds through chaos, whatever the seed draws', (variant) => {
+test.each(honest)('%s holds under chaos for every seed', (variant) => {
   for (let seed = 1; seed <= 20; seed++) {
     const { verdict, because, replay, metrics } = campaignRun(variant, seed)
     expect(verdict, `${because}: ${replay}`).toBe('held')
@@ -23,7 +23,7 @@ test.each(honest)('%s holds through chaos, whatever the seed draws', (variant) =
 
 // One of each protocol: `testing/planted-bugs.campaign.ts` has all.
 test.each(firstOfEach(planted))(
-  '%s is found, by a property that it is known to break',
+  '%s is detected as a violation of an expected property',
   (variant) => {
     checkHunt(variant)
   },

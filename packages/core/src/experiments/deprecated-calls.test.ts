@@ -21,12 +21,12 @@ test('the network isolates a single node, and lists the neighbours of each', () 
   expect(network.connected(1, 0)).toBe(true)
 })
 
-test('the observers know the time', () => {
+test('observers can read the time', () => {
   const { world } = new Experiment(plan).complete()
   expect(world.observers.nowMicros).toBe(2_000_000)
 })
 
-test('the wheel counts what is pending, and shows the event that it popped', () => {
+test('the wheel counts pending events, and exposes the last popped event', () => {
   const { wheel } = new Experiment(plan).world
   const before = wheel.pending
   const timer = wheel.addTimer(90, 1, 2, 3, 'timer')

@@ -30,7 +30,7 @@ describe('a run', () => {
   test.each([
     ['raft', chaotic],
     ['nakamoto', chain],
-  ])('of %s is the same again, and another with another seed', (_, scenario) => {
+  ])('of %s is deterministic, and differs between seeds', (_, scenario) => {
     const report = run(scenario)
     expect(report.metrics.faults).toBeGreaterThan(0)
     expect(report.metrics.decisions).toBeGreaterThan(10)
@@ -38,7 +38,7 @@ describe('a run', () => {
     expect(run({ ...scenario, seed: 5 }).traceHash).not.toBe(report.traceHash)
   })
 
-  test('does not depend on how it is cut into slices, with interventions or without', () => {
+  test('does not depend on slicing, with or without interventions', () => {
     const interventions = [
       { event: 0, fault: 'delay:5ms@0s+500ms' },
       { event: 700, fault: 'crash:leader@0s+200ms' },
@@ -70,7 +70,7 @@ describe('a run', () => {
     expect(verified.traceHash).toBe(plain.traceHash)
   })
 
-  test('draws its faults separately: one more fault leaves everything before it as it was', () => {
+  test('uses a separate random stream per fault, so adding a fault changes nothing before it', () => {
     const record = (faults: string[]) => {
       const experiment = new Experiment(planOf({ ...quiet, faults }), { recordTrace: true })
       while (!experiment.advance(1e9));
@@ -83,7 +83,7 @@ describe('a run', () => {
     expect(faulty.at(same)).toMatchObject({ kind: 'fault', timeMicros: 2_000_000 })
   })
 
-  test('ends once it has as many decisions as were asked for', () => {
+  test('ends after the requested number of decisions', () => {
     const report = run({ ...quiet, until: 37, for: '60s' })
     expect(report).toMatchObject({ verdict: 'held', metrics: { decisions: 37 } })
     const blocks = run({ ...chain, chaos: false, until: 12 })
@@ -134,7 +134,7 @@ describe('a report', () => {
     expect(metrics).toMatchObject({ decisions: 0, messagesPerDecision: null, latencyMs: null })
   })
 
-  test('of a protocol that decides once says what was decided, and ends when every client knows', () => {
+  test('of a single-decree protocol gives the decision, and ends when every client has learned it', () => {
     for (const protocol of ['paxos', 'ben-or', 'byzantine-generals', 'dls']) {
       const report = run({ protocol })
       const nodes = Array.from({ length: report.nodes }, (_, node) => node)
@@ -146,7 +146,7 @@ describe('a report', () => {
     expect(run(quiet).decided).toBeUndefined()
   })
 
-  test('has every value that was decided, and by whom, where agreement is broken', () => {
+  test('lists each decided value and its nodes if agreement is violated', () => {
     const { decided, properties } = run({
       protocol: 'dls',
       nodes: 6,
@@ -195,7 +195,7 @@ describe('the latency of a run', () => {
   const outage = (changes: Partial<Scenario>) =>
     run({ protocol: 'raft', nodes: 3, clients: 2, ...changes }).metrics
 
-  test('includes operations that timed out, and the report says how many gave up', () => {
+  test('includes operations that timed out, and the report counts them', () => {
     const { latencyMs, givenUp } = outage({
       thinkTime: '50ms',
       for: '60s',
@@ -216,7 +216,7 @@ describe('the latency of a run', () => {
     expect(due.latencyMs?.p50).toBeGreaterThan(10)
   })
 
-  test('is that of the answers if all goes well', () => {
+  test('equals the reply latency if nothing fails', () => {
     expect(outage({ for: '10s', thinkTime: '50ms', seed: 2 })).toMatchObject({
       givenUp: 0,
       stillWaiting: 0,
@@ -261,7 +261,7 @@ describe('a verdict is inconclusive', () => {
     }
   })
 
-  test('if there are fewer decisions than were asked for', () => {
+  test('if there are fewer decisions than requested', () => {
     const report = run({ ...quiet, until: 1_000_000 })
     expect(report.verdict).toBe('inconclusive')
     expect(report.because).toMatch(/^the run ended after \d+ of 1000000 decisions$/)
@@ -290,7 +290,7 @@ describe('a verdict is inconclusive', () => {
     expect(whole.report(0).verdict).toBe('held')
   })
 
-  test('while the run has not come to its end: it was interrupted', () => {
+  test('if the run was interrupted', () => {
     const experiment = new Experiment(planOf({ ...quiet, until: 5_000 }))
     experiment.advance(500)
     const report = experiment.report(0)
@@ -301,7 +301,7 @@ describe('a verdict is inconclusive', () => {
 })
 
 describe('progress', () => {
-  test('that does not come within its bound is a violation', () => {
+  test('is violated if it exceeds its time bound', () => {
     // Elections never succeed: a candidate waits far less than a message takes.
     const report = run({
       protocol: 'raft',
@@ -317,7 +317,7 @@ describe('progress', () => {
     )
   })
 
-  test('of a chaos run is waited for beyond its end', () => {
+  test('is awaited beyond the end of a chaos run', () => {
     const ends = [1, 2, 3, 4, 5, 6, 7, 8].map((seed) => {
       const report = run({ ...quiet, nodes: 5, network: 'wan', chaos: true, for: '800ms', seed })
       expect(report.verdict).toBe('held')
@@ -337,11 +337,11 @@ describe('progress', () => {
   })
 })
 
-describe('what a scenario expects', () => {
+describe('the expectation of a scenario', () => {
   const expecting = (expected: NonNullable<Scenario['expect']>, changes: Partial<Scenario> = {}) =>
     run({ ...quiet, ...changes, expect: expected }).asExpected
 
-  test('is the verdict, and of the property if it names one', () => {
+  test('applies to the verdict, and to the property if it names one', () => {
     expect(expecting({ verdict: 'held' })).toBe(true)
     expect(expecting({ verdict: 'held', property: 'log matching' })).toBe(true)
     expect(expecting({ verdict: 'held', property: 'assertion' })).toBe(true)

@@ -110,13 +110,13 @@ const settings: { readonly [name: string]: Partial<Scenario> } = {
   ),
 }
 
-describe('a run is the same as if the class handled every message', () => {
+describe('the fast path gives the same run as the protocol class', () => {
   test.each(Object.entries(settings))('with %s', (_name, setting) => {
     const seeds = process.env.QUORATE_LONG_TESTS ? 40 : 1
     for (let seed = 1; seed <= seeds; seed++) compare(scenarioWith({ ...setting, seed }))
   })
 
-  test('in what diagrams are made from', () => {
+  test('in the data for diagrams', () => {
     const recorded = (fastPath: boolean) => {
       const told: unknown[] = []
       const { world } = new Experiment(planOf(scenarioWith({ nodes: 6 })), {
@@ -175,7 +175,7 @@ describe('a run is the same as if the class handled every message', () => {
   })
 })
 
-describe('the class handles', () => {
+describe('the protocol class handles', () => {
   function shareOfClass(protocol: string, options: ExperimentOptions = {}): number {
     const receive = vi.spyOn(Nakamoto.prototype, 'receive')
     const { world } = new Experiment(
@@ -200,11 +200,11 @@ describe('the class handles', () => {
     expect(handled(100)).toBe(handled(Number.POSITIVE_INFINITY))
   })
 
-  test('every message where that is asked for', () => {
+  test('every message if the fast path is off', () => {
     expect(shareOfClass('nakamoto', { fastPath: false })).toBeGreaterThan(0.99)
   })
 
-  test('every message where it has a planted bug', () => {
+  test('every message if it has a planted bug', () => {
     expect(shareOfClass(`nakamoto+${nakamoto.mutants[0]?.name}`)).toBeGreaterThan(0.99)
   })
 })

@@ -31,7 +31,7 @@ function heard(...interventions: string[]): number[] {
 }
 
 describe('a message in flight', () => {
-  test('arrives by itself, once', () => {
+  test('arrives once without an intervention', () => {
     expect(heard()).toEqual([1_326_375])
   })
 
@@ -43,7 +43,7 @@ describe('a message in flight', () => {
     expect(heard(`deliver:${request}@1300ms`)).toEqual([1_300_000])
   })
 
-  test('hold: arrives this much later', () => {
+  test('hold: arrives later by the given delay', () => {
     expect(heard(`hold:${request}@1300ms+50ms`)).toEqual([1_376_375])
   })
 
@@ -93,7 +93,7 @@ function before(micros: number, experiment: Experiment): TraceEvent[] {
   return eventsOf(experiment).filter(({ timeMicros }) => timeMicros < micros)
 }
 
-describe('an intervention leaves everything before it as it was', () => {
+describe('an intervention changes nothing before it', () => {
   const calm = { protocol: 'raft', nodes: 5, for: '2s', clients: 1, thinkTime: '100ms' }
   // Chaos heals after 60% of a run. The second time is after that.
   const runs = [calm, { ...calm, chaos: true, seed: 4 }].map(run)
@@ -139,7 +139,7 @@ describe('a node that turns Byzantine', () => {
   const original = run(honest)
 
   test.each(['silent', 'delayed:20ms', 'twins', 'corrupting:100%', 'equivocates'])(
-    '%s: all before is as it was, and then it lies',
+    '%s: the run is unchanged until then, and the node is Byzantine afterwards',
     (strategy) => {
       const lies = run({ ...honest, byzantine: [`0=${strategy}@100001us`] })
       expect(before(100_001, lies)).toEqual(before(100_001, original))

@@ -89,7 +89,7 @@ describe('a triggered fault', () => {
     ['partition:rest|rest@5s', "'rest' is named twice"],
     ['partition:0,leader|0@5s', 'node 0 is in two groups'],
     ['drop:1>0:requestVote@1s@elected', "'elected' is not a time"],
-  ])('%s is refused', (fault, message) => {
+  ])('%s is rejected', (fault, message) => {
     expect(() => planOf({ ...raft, faults: [fault] })).toThrow(message)
   })
 
@@ -128,7 +128,7 @@ describe('the sides of a partition', () => {
     ])
   })
 
-  test('take each node once, and `rest` last', () => {
+  test('contain each node once, and resolve `rest` last', () => {
     const [injection] = run({ ...raft, faults: ['partition:rest|3,random@1s+1s'] }).faults.injected
     const [rest = [], pair = []] =
       injection?.action.kind === 'partition' ? injection.action.groups : []
@@ -137,14 +137,14 @@ describe('the sides of a partition', () => {
   })
 
   test.each(['partition:it,some|rest@every:1s,elected,it:committed+1s', 'cut:rest>0,learners@2s'])(
-    'are written as they are read: %s',
+    'survive a round trip through text: %s',
     (fault) => {
       expect(planOf({ ...raft, faults: [fault] }).faults.map(formatFault)).toEqual([fault])
     },
   )
 })
 
-test('a reset loses what a new leader has sent, which a partition alone lets through', () => {
+test('a reset drops a new leader’s messages, which a partition alone would deliver', () => {
   const appendsDelivered = (faults: string[]) => {
     const experiment = run({ ...raft, faults })
     const { atMicros, action } = experiment.faults.injected[0] as InjectedFault

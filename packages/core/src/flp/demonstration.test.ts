@@ -72,7 +72,7 @@ function longestWait({ steps }: Replay<AnyNode>, from: number): number {
   return Math.max(longest, ...sent.map(({ at }) => steps.length - Math.max(at, from)))
 }
 
-describe('the theorem, shown on Paxos', () => {
+describe('the FLP theorem on Paxos', () => {
   const report = shown({ protocol: 'paxos', steps: 150 })
   const proposals = report.initial[report.start ?? 0]?.proposals ?? []
   const path = report.stages.flatMap(({ before, event }) => [...before, ...(event ? [event] : [])])
@@ -93,7 +93,7 @@ describe('the theorem, shown on Paxos', () => {
     expect(report.initial[report.start ?? 0]?.valency).toBe('bivalent')
   })
 
-  test('there is a schedule that decides nothing, though nobody crashes', () => {
+  test('finds a schedule that never decides, without any crash', () => {
     expect(path.length).toBeGreaterThanOrEqual(150)
     expect(report.schedule?.steps).toBe(path.length)
     expect(decisions(again(report, proposals, path))).toEqual([])
@@ -102,7 +102,7 @@ describe('the theorem, shown on Paxos', () => {
     for (const steps of taken) expect(steps).toBeGreaterThan(40)
   })
 
-  test('every message is received in its turn', () => {
+  test('the schedule is fair: every message is received in turn', () => {
     const waited = longestWait(again(report, proposals, path), proposals.length)
     expect(report.schedule?.longestWaitSteps).toBe(waited)
     expect(waited).toBeLessThan(60)
@@ -121,7 +121,7 @@ describe('the theorem, shown on Paxos', () => {
     }
   })
 
-  test('it decides where delays are bounded', () => {
+  test('decides if delays are bounded', () => {
     expect(report.bounded).toMatchObject({ verdict: 'held', decisions: 3 })
   })
 
@@ -142,7 +142,7 @@ test('the same seed gives the same report', () => {
 })
 
 test.runIf(process.env.QUORATE_LONG_TESTS)(
-  'DLS is kept from deciding as well, and decides where delays are bounded',
+  'DLS is also kept from deciding, and decides if delays are bounded',
   () => {
     const report = shown({ protocol: 'dls', steps: 30 })
     expect(report).toMatchObject({ verdict: 'held', nodes: 4, bounded: { verdict: 'held' } })
@@ -155,7 +155,7 @@ test.runIf(process.env.QUORATE_LONG_TESTS)(
   },
 )
 
-describe('where the theorem does not apply', () => {
+describe('protocols to which the theorem does not apply', () => {
   test('a protocol that tolerates no crash has no bivalent initial configuration', () => {
     const demonstration = new FlpDemonstration({
       ...flpSettings({ protocol: 'paxos' }),
@@ -186,7 +186,7 @@ describe('where the theorem does not apply', () => {
   })
 })
 
-describe('invalid options are rejected in one line', () => {
+describe('invalid options get a one-line error', () => {
   test.each([
     [{ protocol: 'nothing' }, /^unknown protocol 'nothing': the protocols are /],
     [{ protocol: 'raft' }, /^raft is not a single-decision consensus protocol: choose one/],

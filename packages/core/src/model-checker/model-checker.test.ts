@@ -8,7 +8,7 @@ import { atMostOneElected, Vote } from './testing/vote.ts'
 const anyTime = Number.POSITIVE_INFINITY
 const vote = { nodeClass: Vote, invariants: [atMostOneElected] }
 
-test('an election of two nodes has the states counted by hand', () => {
+test('a two-node election has the state count computed by hand', () => {
   // With I idle, C candidate, V voted (v once its timer has fired too), E elected, and A, G for what
   // is in flight: II; CI+A and its mirror image; CC+AA; and of each side CV+G, Cv+G, EV, Ev.
   const kept = explore({ ...vote, nodes: 2, bounds: { timeouts: anyTime } })
@@ -91,7 +91,7 @@ const worlds: [string, Omit<NaiveOptions, 'ignored'>][] = [
 
 for (const ignored of ['kept', 'consumed'] as const) {
   test.for(worlds)(
-    `%s, ignored messages ${ignored}: as many states as when counted naively`,
+    `%s, ignored messages ${ignored}: the state count matches a naive search`,
     ([, world]) => {
       const counted = explore(optionsOf({ ...world, ignored }))
       const { uniqueStates, generatedStates, depth } = naiveExplore({ ...world, ignored })

@@ -100,7 +100,7 @@ describe('Nakamoto: two blocks, found by any miners at any moments, every order 
     expect(explore({ ...options, containers: 'reversed' })).toEqual(explore(options))
   })
 
-  test('as many states as when counted naively, by nodes that share nothing', () => {
+  test('the state count matches a naive search whose nodes share nothing', () => {
     const { uniqueStates, generatedStates, depth } = naiveExplore({
       nodeClass: nakamoto.node,
       nodes: 2,

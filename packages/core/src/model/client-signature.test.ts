@@ -3,7 +3,7 @@ import { expect, test } from 'vitest'
 import { clientSigner, signedRequest } from './client-signature.ts'
 import { equalBytes } from './schema/index.ts'
 
-test('no two requests are signed as the same bytes', () => {
+test('different requests have different signed bytes', () => {
   const request = fc.record({ client: fc.nat(), sequence: fc.nat() })
   const body = fc.uint8Array({ maxLength: 20 })
   fc.assert(
@@ -17,7 +17,7 @@ test('no two requests are signed as the same bytes', () => {
   )
 })
 
-test('no client signs as a node does', () => {
+test('client signatures are distinct from node signatures', () => {
   fc.assert(
     fc.property(fc.nat(), (client) => {
       expect(clientSigner(client)).toBeLessThan(0)

@@ -13,7 +13,7 @@ const many = { numRuns: 20_000 }
 
 // The engine's own functions are within one unit in the last place of the true value, so that a
 // bound here is the bound that the documentation states, plus one.
-describe('exact mathematics', () => {
+describe('deterministic math functions', () => {
   test('ln agrees with Math.log over all magnitudes, and near 1', () => {
     const nearOne = fc.double({ min: 0.5, max: 2, noNaN: true })
     fc.assert(
@@ -48,7 +48,7 @@ describe('exact mathematics', () => {
     )
   })
 
-  test('powers of whole numbers that have an exact result have it', () => {
+  test('integer powers are exact if the result is representable', () => {
     for (const [x, y] of [
       [2, 10],
       [10, 3],
@@ -61,7 +61,7 @@ describe('exact mathematics', () => {
     }
   })
 
-  test('special values are those of the standard functions', () => {
+  test('special values match the standard functions', () => {
     const special = [
       0,
       -0,
@@ -97,7 +97,7 @@ describe('exact mathematics', () => {
 
   // What another engine must print too: the reason for this file. The bits were checked once against
   // the same sums in 45 decimal digits.
-  test('some results, bit for bit', () => {
+  test('known results match bit for bit', () => {
     expect([
       ln(10),
       ln(0.1),

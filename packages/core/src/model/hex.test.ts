@@ -2,7 +2,7 @@ import fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { fromHex, toHex } from './hex.ts'
 
-test('bytes turn into the digits that Node.js writes, and back', () => {
+test('encodes and decodes hex as Node.js does', () => {
   fc.assert(
     fc.property(fc.uint8Array({ maxLength: 2_500, size: 'max' }), (bytes) => {
       expect(toHex(bytes)).toBe(Buffer.from(bytes).toString('hex'))
@@ -12,13 +12,13 @@ test('bytes turn into the digits that Node.js writes, and back', () => {
   )
 })
 
-test('an odd number of digits is refused', () => {
+test('an odd number of digits is rejected', () => {
   expect(() => fromHex('abc')).toThrow(
     new RangeError('3 hexadecimal digits are no whole number of bytes'),
   )
 })
 
-test('anything but a hexadecimal digit is refused, with its place', () => {
+test('a character that is not a hex digit is rejected with its position', () => {
   expect(() => fromHex('00fg')).toThrow(
     new RangeError("'g' at place 3 is no hexadecimal digit (0 to 9, a to f)"),
   )

@@ -1,16 +1,16 @@
 import { describe, expect, test } from 'vitest'
 import { addAll, greatestOf, leastOf } from './long-lists.ts'
 
-describe('lists that are longer than a stack', () => {
+describe('lists that are too long to spread as arguments', () => {
   const length = 500_000
   const numbers = Array.from({ length }, (_, i) => (i * 7_919) % length)
 
-  test('have a greatest and a least number', () => {
+  test('have a maximum and a minimum', () => {
     expect([leastOf(numbers), greatestOf(numbers)]).toEqual([0, length - 1])
     expect(greatestOf(numbers, length)).toBe(length)
   })
 
-  test('can be added to others', () => {
+  test('can be appended to other lists', () => {
     const list = [-1]
     addAll(list, numbers)
     expect(list).toHaveLength(length + 1)
@@ -18,6 +18,6 @@ describe('lists that are longer than a stack', () => {
   })
 })
 
-test('of no numbers there is no greatest and no least', () => {
+test('an empty list has no maximum or minimum', () => {
   expect([greatestOf([]), greatestOf([], 3), leastOf([])]).toEqual([-Infinity, 3, Infinity])
 })

@@ -95,7 +95,7 @@ function notingHost(): { readonly host: Host<never, never, never>; readonly call
 const newElection = (host = notingHost().host): Election =>
   new Election(host as never, parameterValues(schema.parameters))
 
-describe('a class made from a schema', () => {
+describe('a node class generated from a schema', () => {
   it('has the declared fields as plain fields, with their initial values', () => {
     const node = newElection()
     expect(Object.keys(node)).toEqual(['host', 'parameters', ...Object.keys(schema.state)])
@@ -107,13 +107,13 @@ describe('a class made from a schema', () => {
     expect(newElection().votes.size).toBe(0)
   })
 
-  it('carries its schema, for hosts', () => {
+  it('exposes its schema to hosts', () => {
     expect(Election.schema).toBe(schema)
     const anyClass: AnyNodeClass<Election> = Election
     expect(anyClass.schema.timers).toEqual(['election', 'heartbeat'])
   })
 
-  it('cannot be given another field, neither by assignment nor by declaration', () => {
+  it('rejects undeclared fields, whether assigned or declared in a subclass', () => {
     const node = newElection()
     expect(() => {
       ;(node as unknown as FieldObject).extra = 1
@@ -143,7 +143,7 @@ describe('a class made from a schema', () => {
     expect(calls).toEqual([['persist', record]])
   })
 
-  it('broadcasts to its peers in their order, one message to all', () => {
+  it('broadcasts one message to all peers, in order', () => {
     const { host, calls } = notingHost()
     const message: Message = { kind: 'ask', term: 1 }
     newElection(host).broadcast(message)
@@ -153,7 +153,7 @@ describe('a class made from a schema', () => {
     ])
   })
 
-  it('does nothing of its own accord when records are durable, and refuses to mine', () => {
+  it('by default ignores durability notifications, and throws if asked to mine', () => {
     const { host, calls } = notingHost()
     const node = newElection(host)
     node.durable(3)
@@ -162,7 +162,7 @@ describe('a class made from a schema', () => {
     expect(() => node.mined(new Uint8Array(80))).toThrow('this protocol does not mine')
   })
 
-  it('refuses fields that would hide a method, by name', () => {
+  it('rejects a field that would shadow a method, and names it', () => {
     for (const name of ['durable', 'record', 'host', 'parameters', 'start', 'template']) {
       expect(() => machine({ ...schema, state: { [name]: natural } })).toThrow(
         `state.${name}: a node has a member of that name already`,
@@ -170,14 +170,14 @@ describe('a class made from a schema', () => {
     }
   })
 
-  it('refuses a timer that is declared twice', () => {
+  it('rejects a timer that is declared twice', () => {
     expect(() => machine({ ...schema, timers: ['election', 'election'] })).toThrow(
       'timers: election is declared twice',
     )
   })
 })
 
-describe('the operations on a state', () => {
+describe('state operations', () => {
   const fieldsOf = (node: Election): FieldObject => node as unknown as FieldObject
 
   function busyElection(): Election {
@@ -190,7 +190,7 @@ describe('the operations on a state', () => {
     return node
   }
 
-  it('copy a state into another node, which then shares nothing with the first', () => {
+  it('deep-copy a state into another node', () => {
     const node = busyElection()
     const copy = newElection()
     Election.state.copyInto(fieldsOf(node), fieldsOf(copy))
@@ -203,7 +203,7 @@ describe('the operations on a state', () => {
     expect(Election.state.differing(fieldsOf(node), fieldsOf(copy))).toEqual(['votes', 'flows'])
   })
 
-  it('see every field, and neither the host nor the parameters', () => {
+  it('cover every field, but not the host or the parameters', () => {
     const node = busyElection()
     const hash = Election.state.hash(0, fieldsOf(node))
     const changes: ((changed: Election) => void)[] = [
@@ -223,7 +223,7 @@ describe('the operations on a state', () => {
     }
   })
 
-  it('know the durable fields', () => {
+  it('identify the durable fields', () => {
     expect(Election.state.names).toEqual(Object.keys(schema.state))
     expect(Election.state.durable.names).toEqual(['term', 'votedFor'])
     const node = busyElection()
@@ -233,7 +233,7 @@ describe('the operations on a state', () => {
     expect(Election.state.equal(fieldsOf(node), fieldsOf(restarted))).toBe(false)
   })
 
-  it('show a state as JSON', () => {
+  it('convert a state to JSON', () => {
     const view = Election.state.view(fieldsOf(busyElection()))
     expect(JSON.parse(JSON.stringify(view))).toEqual({
       term: 3,
@@ -292,16 +292,16 @@ class Incomplete extends machine(schema) {
 // @ts-expect-error: so it is no class for a host
 export const incomplete: AnyNodeClass = Incomplete
 
-describe('the values of parameters', () => {
+describe('parameter values', () => {
   const { parameters } = schema
 
-  it('are the initial ones, and those that were given instead', () => {
+  it('are the defaults unless overridden', () => {
     expect(parameterValues(parameters)).toEqual({ timeoutMs: 150, fanout: 3 })
     expect(parameterValues(parameters, { fanout: 9 })).toEqual({ timeoutMs: 150, fanout: 9 })
     expect(parameterValues({})).toEqual({})
   })
 
-  it('are refused with one line where there is no such parameter', () => {
+  it('get a one-line error for an unknown parameter', () => {
     expect(() => parameterValues(parameters, { timeout: 1 })).toThrow(
       new RangeError(
         `unknown parameter 'timeout': the parameters are timeoutMs, fanout (Did you mean timeoutMs?)`,
@@ -317,7 +317,7 @@ describe('the values of parameters', () => {
     }
   })
 
-  it('are refused with one line where they are out of range', () => {
+  it('get a one-line error if they are out of range', () => {
     for (const fanout of [0, 10, Number.NaN, Number.POSITIVE_INFINITY]) {
       expect(() => parameterValues(parameters, { fanout })).toThrow(
         new RangeError(`parameter fanout is ${fanout}: it must be 1 to 9 nodes`),

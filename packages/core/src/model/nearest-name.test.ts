@@ -11,10 +11,10 @@ test.each([
   ['paxso', 'paxos'],
   ['heartbeat_ms', 'heartbeatMs'],
   ['carsh', 'crash'],
-])('%s is nearly %s', (name, meant) => {
+])('for %s suggests %s', (name, meant) => {
   expect(didYouMean(name, known)).toBe(` (Did you mean ${meant}?)`)
 })
 
-test.each(['', 'moon', 'xy', 'a'.repeat(1_000_000)])('a name like no other has no hint', (name) => {
+test.each(['', 'moon', 'xy', 'a'.repeat(1_000_000)])('suggests nothing if no name is similar', (name) => {
   expect(didYouMean(name, known)).toBe('')
 })

@@ -7,7 +7,7 @@ const declared = {
 }
 
 describe('parameters', () => {
-  test('are as declared where they are not given', () => {
+  test('default to their declared values', () => {
     expect(parameterValues(declared)).toEqual({ timeoutMs: 150, entries: 10 })
     expect(parameterValues(declared, { entries: 0 })).toEqual({ timeoutMs: 150, entries: 0 })
     expect(parameterValues(declared, { timeoutMs: 0.5 + 1 })).toEqual({

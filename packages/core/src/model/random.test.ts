@@ -28,7 +28,7 @@ describe('a random stream', () => {
     ])
   })
 
-  test('is the same for the same seed, and another for another seed', () => {
+  test('is deterministic, and differs between seeds', () => {
     fc.assert(
       fc.property(seed, seed, (one, other) => {
         const same = draws(new Random(one), 4)
@@ -39,7 +39,7 @@ describe('a random stream', () => {
     expect(draws(new Random(5), 4)).not.toEqual(draws(new Random(5 + 2 ** 32), 4))
   })
 
-  test('goes on from a saved state', () => {
+  test('resumes from a saved state', () => {
     const random = new Random(42)
     draws(random, 100)
     const saved: RandomState = random.state()
@@ -49,7 +49,7 @@ describe('a random stream', () => {
     expect(draws(restored.split('child'), 3)).toEqual(draws(new Random(42).split('child'), 3))
   })
 
-  test('splits by name alone: what was drawn before changes nothing', () => {
+  test('splits by name only, independently of earlier draws', () => {
     fc.assert(
       fc.property(seed, fc.string(), fc.nat(20), (value, name, drawn) => {
         const fresh = new Random(value)
@@ -60,7 +60,7 @@ describe('a random stream', () => {
     )
   })
 
-  test('gives different names different streams, and neither is the parent', () => {
+  test('gives each name a distinct stream that also differs from the parent', () => {
     const root = new Random(7)
     const names = ['', 'network', 'faults', '3', 3, 0, 1, -1, 2 ** 32, 2 ** 40, 'ab', 'ba', 'b']
     const streams = [root, root.split('node').split(3), root.split(3).split('node')]
@@ -69,7 +69,7 @@ describe('a random stream', () => {
     expect(firsts.size).toBe(names.length + 3)
   })
 
-  test('has streams that do not follow each other, from one seed to the next and one name to the next', () => {
+  test('has uncorrelated streams for consecutive seeds and names', () => {
     const pairs = [
       [new Random(1), new Random(2)],
       [new Random(1).split(0), new Random(1).split(1)],
@@ -82,7 +82,7 @@ describe('a random stream', () => {
     }
   })
 
-  test('draws each integer below a bound equally often', () => {
+  test('draws integers below a bound uniformly', () => {
     const random = new Random(3)
     const counts = new Array<number>(7).fill(0)
     for (let i = 0; i < 70_000; i++) (counts[random.below(7)] as number)++
@@ -107,7 +107,7 @@ describe('a random stream', () => {
     expect(mean / 2 ** 50).toBeCloseTo(0.5, 1)
   })
 
-  test('draws the distributions that it says: mean and standard deviation', () => {
+  test('draws distributions with the stated mean and standard deviation', () => {
     const random = new Random(11)
     const count = 200_000
     const near = (actual: number, expected: number, deviation: number): void =>
@@ -161,7 +161,7 @@ describe('a random stream', () => {
     })
   })
 
-  test('picks by weight, and never what has none', () => {
+  test('picks by weight, and never picks a zero weight', () => {
     const random = new Random(13)
     const counts = [0, 0, 0, 0]
     for (let i = 0; i < 40_000; i++) (counts[random.weighted([0, 1, 3, 0])] as number)++
@@ -172,7 +172,7 @@ describe('a random stream', () => {
     expect(() => random.pick([])).toThrow(RangeError)
   })
 
-  test('shuffles into each order equally often', () => {
+  test('shuffles uniformly', () => {
     const random = new Random(14)
     const counts = new Map<string, number>()
     for (let i = 0; i < 24_000; i++) {
@@ -185,7 +185,7 @@ describe('a random stream', () => {
     expect(chiSquare).toBeLessThan(49.73) // 23 degrees of freedom, p = 0.001
   })
 
-  test('refuses a seed or a name that is no integer', () => {
+  test('rejects a non-integer seed or name', () => {
     for (const value of [-1, 0.5, 2 ** 53, Number.NaN]) {
       expect(() => new Random(value)).toThrow(/seed .*: must be an integer from 0/)
     }

@@ -20,7 +20,7 @@ test.each([
     'cf5b16a778af8380036ce59e7b0492370b249b11e8f07a51afac45037afee9d1',
   ],
   ['a'.repeat(1_000_000), 'cdc76e5c9914fb9281a1c7e284d73e67f1809a48a497200e046d39ccc7112cd0'],
-])('the digest is the one that FIPS 180 gives (vector %#)', (message, digest) => {
+])('the digest matches FIPS 180 (vector %#)', (message, digest) => {
   expect(toHex(sha256(ascii(message)))).toBe(digest)
 })
 
@@ -31,7 +31,7 @@ test('every length up to five blocks, paddings included, agrees with node:crypto
   }
 })
 
-test('random bytes agree with node:crypto, once and twice', () => {
+test('random bytes agree with node:crypto, for single and double hashing', () => {
   fc.assert(
     fc.property(fc.uint8Array({ maxLength: 1_000 }), (bytes) => {
       const once = createHash('sha256').update(bytes).digest()
@@ -41,7 +41,7 @@ test('random bytes agree with node:crypto, once and twice', () => {
   )
 })
 
-test('a part of an array is hashed into a part of the same array, and nothing else changes', () => {
+test('hashes a slice into another slice of the same array, and changes nothing else', () => {
   fc.assert(
     fc.property(fc.uint8Array({ minLength: 200, maxLength: 200 }), fc.nat(100), (bytes, offset) => {
       const before = bytes.slice()

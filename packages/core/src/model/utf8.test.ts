@@ -96,7 +96,7 @@ describe('UTF-8', () => {
     expect(accepted).toBeGreaterThan(500)
   })
 
-  it('agrees with the platform on every sequence of one and two bytes, and on every lead of three', () => {
+  it('agrees with the platform on all one- and two-byte sequences, and all three-byte prefixes', () => {
     for (let first = 0; first < 256; first++) {
       expect(decode(Uint8Array.of(first))).toBe(platformDecode(Uint8Array.of(first)))
       for (let second = 0; second < 256; second++) {
@@ -111,7 +111,7 @@ describe('UTF-8', () => {
     }
   })
 
-  it('carries every code point there and back', () => {
+  it('round-trips every code point', () => {
     for (let codePoint = 0; codePoint <= 0x10ffff; codePoint++) {
       if (codePoint === 0xd800) codePoint = 0xe000
       const text = String.fromCodePoint(codePoint)
@@ -123,7 +123,7 @@ describe('UTF-8', () => {
     }
   })
 
-  it('refuses lone surrogates wherever they stand', () => {
+  it('rejects lone surrogates at any position', () => {
     for (const text of [
       '\ud800',
       'a\ud800',
@@ -144,12 +144,12 @@ describe('UTF-8', () => {
     )
   })
 
-  it('says where invalid bytes stand', () => {
+  it('reports the offset of invalid bytes', () => {
     const bytes = Uint8Array.of(0x61, 0x62, 0xc3, 0xa9, 0xff)
     expect(() => readUtf8(bytes, 0, 5)).toThrow('invalid UTF-8 at byte 4')
   })
 
-  it('refuses surrogates, overlong forms and code points beyond the last', () => {
+  it('rejects surrogates, overlong forms and code points above U+10FFFF', () => {
     for (const bytes of [
       [0xed, 0xa0, 0x80], // U+D800
       [0xc0, 0x80], // U+0000 in two bytes
@@ -175,7 +175,7 @@ describe('UTF-8', () => {
     expect(isUtf8(bytes, 3, 8)).toBe(false)
   })
 
-  it('refuses ranges outside the array, and an array too short', () => {
+  it('rejects ranges outside the array, and an array too short', () => {
     const bytes = new Uint8Array(4)
     for (const [start, end] of [
       [0, 5],
@@ -189,7 +189,7 @@ describe('UTF-8', () => {
     expect(() => writeUtf8('abc', bytes, 2)).toThrow(RangeError)
   })
 
-  it('reads long text across the limits of one call to the engine', () => {
+  it('decodes text that is too long for one engine call', () => {
     const text = 'ab😀é€'.repeat(20_000)
     const bytes = encode(text)
     expect(readUtf8(bytes, 0, bytes.length)).toBe(text)

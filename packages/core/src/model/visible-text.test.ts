@@ -2,14 +2,14 @@ import fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { visibleLines, visibleText } from './visible-text.ts'
 
-test('a text has nothing that a terminal obeys, and everything that people read', () => {
+test('escapes terminal control characters, and keeps printable text', () => {
   expect(visibleText('\x1b[31mred\x07\x9b2J\r\n\tä→🙂')).toBe(
     '\\u001b[31mred\\u0007\\u009b2J\\r\\n\\tä→🙂',
   )
   expect(visibleLines('one\n\ttwo\u202e\x7f')).toBe('one\n\ttwo\\u202e\\u007f')
 })
 
-test('JSON says the same with what is hidden written out', () => {
+test('escaping invisible characters does not change the value of JSON', () => {
   const text = fc.string({ unit: 'binary', maxLength: 20 })
   fc.assert(
     fc.property(fc.oneof(text, fc.constantFrom('\x9b', '\u2028', '\x1b]0;x\x07')), (value) => {

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest'
 import { edges, heights, layers } from './ziggurat.ts'
 
-test('the layers of the ziggurat lie under e^−x, stack up to 1 and have one area', () => {
+test('the layers of the ziggurat lie under e^−x, stack up to 1 and have equal areas', () => {
   const area = (edges[0] as number) * (heights[1] as number)
   for (let layer = 1; layer < layers; layer++) {
     const edge = edges[layer] as number

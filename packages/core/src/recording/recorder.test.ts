@@ -46,7 +46,7 @@ test('the causes of an election are its votes', () => {
   ])
 })
 
-test('messages end where they are received, or say why they are not', () => {
+test('a message is recorded with its delivery, or with the reason why it was lost', () => {
   for (const { received, node, atMicros } of recording.steps) {
     if (received === undefined) continue
     expect(recording.messages[received]).toMatchObject({ to: node, arrivesMicros: atMicros })

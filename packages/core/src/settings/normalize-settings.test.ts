@@ -33,7 +33,7 @@ describe('a hand-written scenario', () => {
     expect(normalizeSettings(typed)).toEqual(meant)
   })
 
-  test('does not change when it is read a second time, whatever is typed', () => {
+  test('normalization is idempotent for any input', () => {
     const key = fc.oneof(
       fc.constantFrom(...settingFields, 'Fault', 'think-time', 'param'),
       fc.string(),
@@ -55,7 +55,7 @@ describe('a hand-written scenario', () => {
     )
   })
 
-  test('stays as it is if its meaning is not clear', () => {
+  test('is left unchanged if it is ambiguous', () => {
     for (const data of [
       null,
       5,
@@ -68,7 +68,7 @@ describe('a hand-written scenario', () => {
       expect(normalizeSettings(data)).toEqual(data)
   })
 
-  test('is refused where a setting appears twice, or a boolean is empty', () => {
+  test('is rejected if a setting appears twice or a boolean is empty', () => {
     expect(() => normalizeSettings({ nodes: 3, Nodes: 5 })).toThrow(
       "'Nodes' appears twice, also as 'nodes': give it once",
     )

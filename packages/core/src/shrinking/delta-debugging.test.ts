@@ -4,7 +4,7 @@ import { DeltaDebugger, minimize } from './delta-debugging.ts'
 
 const upTo = (length: number) => Array.from({ length }, (_, i) => i)
 
-test('elements that must come together are found, and nothing else is kept', () => {
+test('keeps only the elements that are needed together', () => {
   const found = minimize(upTo(1000), (part) => part.includes(17) && part.includes(903))
   expect(found).toMatchObject({ kept: [17, 903], minimal: true })
   expect(found.tests).toBeLessThan(60)
@@ -20,7 +20,7 @@ test('if everything is needed, all is kept', () => {
   expect(found).toMatchObject({ kept: upTo(9), minimal: true })
 })
 
-test('what is kept still fails, in its order, and no element of it can be left out', () => {
+test('the result still fails, keeps its order, and is 1-minimal', () => {
   const lists = uniqueArray(integer({ min: 0, max: 60 }), { maxLength: 40 })
   // Not monotonic: an even sum is needed too, so that leaving out one more may show the failure again.
   const needs = (wanted: readonly number[]) => (part: readonly number[]) =>
@@ -39,7 +39,7 @@ test('what is kept still fails, in its order, and no element of it can be left o
   )
 })
 
-test('a limit gives the best so far, and says that it may not be minimal', () => {
+test('at a limit, returns the best result so far and marks it as possibly not minimal', () => {
   const fails = (part: readonly number[]) => part.includes(3) && part.includes(4)
   const whole = minimize(upTo(100), fails)
   const limited = minimize(upTo(100), fails, { maxTests: 8 })
@@ -53,7 +53,7 @@ test('a limit gives the best so far, and says that it may not be minimal', () =>
   expect(paid).toEqual(limited)
 })
 
-test('one test at a time gives the same result, and there is none after the end', () => {
+test('running one test at a time gives the same result, and stops at the end', () => {
   const fails = (part: readonly number[]) => part.includes(5)
   const search = new DeltaDebugger(upTo(30))
   while (!search.over) search.answer(fails(search.candidate))

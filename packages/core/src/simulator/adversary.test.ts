@@ -44,7 +44,7 @@ describe('twins', () => {
     expect(got.filter((count) => count === 2).length).toBeLessThan(12)
   })
 
-  test('are seen by others in another period', () => {
+  test('are visible to different nodes in different periods', () => {
     const nodes = 40
     const world = new ScriptWorld({ nodes, ...byzantine([0, twins]) })
     const sees = (atMicros: number): string => {
@@ -71,7 +71,7 @@ describe('twins', () => {
   })
 })
 
-describe('a node that corrupts', () => {
+describe('a node that corrupts messages', () => {
   const world = (probability: number) => {
     const strategy = { kind: 'corrupting', probability } as const
     const all = new ScriptWorld(byzantine([0, strategy]))
@@ -81,14 +81,14 @@ describe('a node that corrupts', () => {
   const words = (log: readonly string[]) =>
     log.map((line) => line.replace(/^\d+ /, '').replace(/ from 0$/, ''))
 
-  test('sends some bits wrong, and what no decoder takes does not arrive', () => {
+  test('flips bits, and messages that no longer decode are dropped', () => {
     const got = words(world(1).log(1))
     expect(got).not.toContain('honest words')
     expect(got.length).toBeGreaterThan(50)
     expect(got.length).toBeLessThan(200)
   })
 
-  test('leaves alone what it does not corrupt', () => {
+  test('leaves its other messages unchanged', () => {
     const got = words(world(0.25).log(1))
     const honest = got.filter((word) => word === 'honest words').length
     expect(honest).toBeGreaterThan(110)
@@ -108,7 +108,7 @@ describe('an attack', () => {
   const attacks = [{ name: 'shout', what: 'it shouts', node: Shouting as never, inChaos: false }]
   const strategy = { kind: 'attack', name: 'shout' } as const
 
-  test('runs on the Byzantine node alone, with fields of its own, and knows its accomplices', () => {
+  test('runs only on the Byzantine node, with extra fields and the list of its accomplices', () => {
     const world = new ScriptWorld({
       protocol: { ...script, attacks },
       ...byzantine([1, strategy], [2, { kind: 'silent' }]),

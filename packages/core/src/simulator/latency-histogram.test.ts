@@ -26,7 +26,7 @@ describe('a latency histogram', () => {
     )
   })
 
-  test('counts, and keeps the least, the most and the mean exactly', () => {
+  test('keeps the exact count, minimum, maximum and mean', () => {
     fc.assert(
       fc.property(fc.array(fc.nat(1e9), { minLength: 1 }), (values) => {
         const histogram = histogramOf(values)
@@ -40,7 +40,7 @@ describe('a latency histogram', () => {
     )
   })
 
-  test('added to another holds what both held', () => {
+  test('merges with another histogram', () => {
     fc.assert(
       fc.property(fc.array(span), fc.array(span), (one, other) => {
         const sum = histogramOf(one)
@@ -56,13 +56,13 @@ describe('a latency histogram', () => {
     )
   })
 
-  test('of nothing is zero, and draws nothing', () => {
+  test('reports zero and has no bars if it is empty', () => {
     const histogram = new LatencyHistogram()
     expect([histogram.percentile(50), histogram.meanMicros, histogram.maxMicros]).toEqual([0, 0, 0])
     expect(histogram.ranges()).toEqual([])
   })
 
-  test('counts what is in each range between the least and the most', () => {
+  test('counts the values in each bucket between the minimum and the maximum', () => {
     const ranges = histogramOf([300, 700, 900, 900, 900, 3_000_000]).ranges()
     expect(ranges.slice(0, 3)).toEqual([
       { fromMicros: 200, toMicros: 500, count: 1 },
@@ -73,7 +73,7 @@ describe('a latency histogram', () => {
     expect(ranges).toHaveLength(13)
   })
 
-  test('refuses a span that is no integer of microseconds, and a percentile beyond 100', () => {
+  test('rejects a duration that is not whole microseconds, and a percentile above 100', () => {
     const histogram = new LatencyHistogram()
     for (const value of [-1, 0.5, Number.NaN, 2 ** 53]) {
       expect(() => histogram.record(value)).toThrow(/must be an integer of microseconds/)

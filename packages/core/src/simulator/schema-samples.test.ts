@@ -19,20 +19,20 @@ class KeepsMore extends Script {
   }
 }
 
-describe('a run of a class that keeps more than its schema says', () => {
-  test('ends with what the schema forgets: in a message', () => {
+describe('a run of a class with data that its schema omits', () => {
+  test('fails if a message has an undeclared field', () => {
     const world = new ScriptWorld({ node: SaysMore }).tell(0, 1_000, send(1, 'hello'))
     expect(() => world.until(5_000)).toThrow(ForgottenPart)
     const again = new ScriptWorld({ node: SaysMore }).tell(0, 1_000, send(1, 'hello'))
     expect(() => again.until(5_000)).toThrow('the schema forgets message.aside')
   })
 
-  test('ends with what the schema forgets: in a state, once the run is over', () => {
+  test('fails at the end if a state has an undeclared field', () => {
     const { world } = new ScriptWorld({ node: KeepsMore }).tell(0, 1_000, send(1, 'x')).until(5_000)
     expect(() => world.finish()).toThrow('the schema forgets state.notes[kept]')
   })
 
-  test('is a run like any other where it forgets nothing', () => {
+  test('runs normally if the schema is complete', () => {
     const { world } = new ScriptWorld().tell(0, 1_000, send(1, 'hello')).until(5_000)
     world.finish()
     expect(world.violation).toBe(undefined)

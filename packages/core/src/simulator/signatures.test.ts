@@ -5,7 +5,7 @@ import { IdealSignatures } from './signatures.ts'
 
 const signatures = new IdealSignatures(new Random(1))
 
-test('a signature is good for its signer and its bytes alone', () => {
+test('a signature is valid only for its signer and its bytes', () => {
   const bytes = fc.uint8Array({ maxLength: 40 })
   fc.assert(
     fc.property(fc.nat(9), fc.nat(9), bytes, bytes, (signer, other, signed, others) => {
@@ -18,7 +18,7 @@ test('a signature is good for its signer and its bytes alone', () => {
   )
 })
 
-test('no changed, cut or extended signature is good, and none of another world', () => {
+test('a modified, truncated or extended signature is invalid, as is one from another world', () => {
   const message = Uint8Array.of(1, 2, 3)
   const signature = signatures.sign(2, message)
   for (let bit = 0; bit < signature.length * 8; bit++) {

@@ -42,7 +42,7 @@ describe('the trace hash', () => {
     )
   })
 
-  test('tells apart all the kinds, nodes, peers and details of a small world', () => {
+  test('distinguishes all kinds, nodes, peers and details of a small world', () => {
     const hashes = new Set<string>()
     let events = 0
     for (let kind = 0; kind < eventKinds.length; kind++) {
@@ -91,7 +91,7 @@ describe('the trace hash', () => {
 })
 
 describe('a recorded trace', () => {
-  test('gives back what was added, across the borders of its chunks', () => {
+  test('returns the added events, across chunk boundaries', () => {
     const trace = new Trace(true)
     const length = 3 * 16_384 + 5
     const fieldsOf = (i: number): Event => [
@@ -115,7 +115,7 @@ describe('a recorded trace', () => {
     }
   })
 
-  test('has no event beyond its last, nor any where nothing was recorded', () => {
+  test('has no event past its end, and none if recording was off', () => {
     const still: Event = [0, 0, 0, 0, 0, 0]
     expect(() => traceOf([still], true).at(1)).toThrow('no event 1: the trace has 1')
     expect(() => traceOf([still], true).at(-1)).toThrow(RangeError)
@@ -123,7 +123,7 @@ describe('a recorded trace', () => {
     expect(traceOf([], true).bytes()).toEqual(new Uint8Array(0))
   })
 
-  test('of an unknown kind is refused', () => {
+  test('of an unknown kind is rejected', () => {
     const record = new DataView(new ArrayBuffer(traceEventBytes))
     record.setUint8(22, eventKinds.length)
     expect(() => readTraceEvent(record, 0, 3)).toThrow('event 3 is of no known kind')

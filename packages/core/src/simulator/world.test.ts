@@ -46,7 +46,7 @@ function busyWorld(options: Partial<WorldOptions> = {}): ScriptWorld {
 const logsOf = (world: ScriptWorld) => [0, 1, 2, 3, 4].map((id) => world.node(id).log)
 
 describe('a world', () => {
-  test('is the same for the same seed, and another for another', () => {
+  test('is deterministic, and differs between seeds', () => {
     const one = busyWorld().until(300_000)
     const same = busyWorld().until(300_000)
     expect(logsOf(same)).toEqual(logsOf(one))
@@ -55,7 +55,7 @@ describe('a world', () => {
     expect(busyWorld({ seed: 8 }).until(300_000).world.trace.hash).not.toBe(one.world.trace.hash)
   })
 
-  test('does not depend on how it is cut into slices of events and of time', () => {
+  test('does not depend on how it is sliced by events or by time', () => {
     const whole = busyWorld().until(300_000)
     for (const slice of [1, 7, 100]) {
       const { world } = busyWorld()
@@ -85,7 +85,7 @@ describe('a world', () => {
     expect([recorded.recorded, hashed.recorded]).toEqual([true, false])
   })
 
-  test('stops when it is told to, after the current event', () => {
+  test('stops on request, after the current event', () => {
     const world = new ScriptWorld()
     world.world.at(5_000, () => {
       world.world.stopped = true
@@ -96,7 +96,7 @@ describe('a world', () => {
     expect(world.world.nowMicros).toBe(5_000)
   })
 
-  test('has a clock of its own at each node, and ends at its limit though nothing happens', () => {
+  test('gives each node a separate clock, and advances to its time limit even when idle', () => {
     const world = new ScriptWorld({ nodes: 20, clockOffsetMicros: 1_000, clockDriftPpm: 500 })
     world.until(1_000_000_000)
     const readings = world.world.hosts.map((host) => host.now() - 1_000_000_000)
@@ -104,7 +104,7 @@ describe('a world', () => {
     for (const reading of readings) expect(Math.abs(reading)).toBeLessThanOrEqual(501_000)
   })
 
-  test('knows its nodes', () => {
+  test('lists its nodes', () => {
     const { world } = new ScriptWorld()
     world.hostOf(1).crash()
     expect([...world.alive().keys()]).toEqual([0, 2])
@@ -113,7 +113,7 @@ describe('a world', () => {
 })
 
 describe('a message', () => {
-  test('that its sender changes afterwards is seen by the freezing world, and sent as it was by the encoding one', () => {
+  test('that is mutated after sending is detected in freeze mode, and unaffected in encode mode', () => {
     const heard = (passing: WorldOptions['passing']) => {
       const world = new ScriptWorld({ passing })
       world.tell(0, 5_000, { kind: 'order', to: 1, value: 'a' }).until(50_000)
@@ -124,7 +124,7 @@ describe('a message', () => {
     expect(heard('frozen').violation).toContain('node 0 threw an exception: Cannot add property')
   })
 
-  test('is counted with its bytes, also where it is lost', () => {
+  test('is counted with its size, even if it is lost', () => {
     const world = new ScriptWorld()
     world.world.network.isolate([2])
     const before = world.world.transmission.messages
@@ -142,7 +142,7 @@ describe('a message', () => {
 })
 
 describe('a Byzantine node', () => {
-  test('that is silent acts, and sends nothing, not even to clients', () => {
+  test('that is silent still runs, but sends nothing, not even to clients', () => {
     const world = new ScriptWorld({ byzantine: new Map([[0, { kind: 'silent' }]]) })
     world.tell(0, 5_000, send(1, 'a'), record('r'), send(1, 'b'), { kind: 'reply' })
     world.tell(1, 5_000, send(0, 'c')).until(50_000)
@@ -151,7 +151,7 @@ describe('a Byzantine node', () => {
     expect(world.answers.got).toEqual([])
   })
 
-  test('that delays sends everything this much later', () => {
+  test('that delays sends every message later by the given delay', () => {
     const strategy = { kind: 'delayed', delayMicros: 3_000 } as const
     const world = new ScriptWorld({ byzantine: new Map([[0, strategy]]) })
     world.tell(0, 5_000, send(1, 'a'), { kind: 'reply' })
@@ -163,7 +163,7 @@ describe('a Byzantine node', () => {
 })
 
 describe('a client', () => {
-  test('is answered over the network, once, whatever is duplicated', () => {
+  test('gets exactly one reply over the network, despite duplication', () => {
     const world = new ScriptWorld()
     world.world.network.setDuplication(1)
     world.tell(0, 5_000, { kind: 'reply' }, send(1, 'twice')).until(50_000)
@@ -171,7 +171,7 @@ describe('a client', () => {
     expect(world.log(1)).toHaveLength(2)
   })
 
-  test('gets answers whose content is part of the trace hash', () => {
+  test('gets replies whose content is part of the trace hash', () => {
     const hash = (kind: 'reply' | 'refuse' | 'stopMining') =>
       new ScriptWorld().tell(0, 5_000, { kind }).until(50_000).world.trace.hash
     expect(new Set([hash('reply'), hash('refuse'), hash('stopMining')]).size).toBe(3)
@@ -233,7 +233,7 @@ describe('checkers', () => {
 describe('mining', () => {
   const nBits = 1_000 // Hashes a block, in a world of scripts; each node makes one a second.
 
-  test('finds blocks for those who mine, while they do', () => {
+  test('finds blocks only for nodes that are mining', () => {
     const world = new ScriptWorld({ nodes: 3, hashesPerSecond: [100, 100, 100] })
     for (const node of [0, 1]) world.tell(node, 5_000, { kind: 'mine', nBits })
     world.until(1_000_000_000)
@@ -251,7 +251,7 @@ describe('mining', () => {
     expect(Math.abs(world.log(1).length - second - 100)).toBeLessThan(40)
   })
 
-  test('is over for a node that somebody stops between two events', () => {
+  test('ends for a node that is stopped between two events', () => {
     const world = new ScriptWorld({ nodes: 1, hashesPerSecond: [1e9] })
     world.tell(0, 5_000, { kind: 'mine', nBits }).until(10_000)
     const blocks = world.log(0).length
@@ -261,7 +261,7 @@ describe('mining', () => {
     expect(world.until(30_000).log(0)).toEqual([])
   })
 
-  test('that would take longer than time itself never finds a block', () => {
+  test('never finds a block if the expected time exceeds the range of the clock', () => {
     const world = new ScriptWorld({ nodes: 1, hashesPerSecond: [1e-12] })
     world.tell(0, 5_000, { kind: 'mine', nBits }).until(1e12)
     expect(world.log(0)).toEqual([])

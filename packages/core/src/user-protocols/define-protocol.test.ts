@@ -63,7 +63,7 @@ describe('a user protocol with only the required members', () => {
   })
 })
 
-describe('what is missing or wrong is said in one line', () => {
+describe('a missing or invalid member gets a one-line error', () => {
   class OtherCommand extends machine({
     state: {},
     message: union({}),
@@ -133,7 +133,7 @@ describe('what is missing or wrong is said in one line', () => {
     expect(() => planOf({ protocol: wrong })).toThrow(message as string)
   })
 
-  test('a name that the catalogue has', () => {
+  test('a name that is already in the catalogue', () => {
     defineProtocol({ ...declaration, name: 'lamport-clocks' })
     expect(() => variantNamed('lamport-clocks')).toThrow(
       "the catalogue has a protocol 'lamport-clocks' too: give yours another name",

@@ -185,7 +185,7 @@ describe('the evidence of a violation', () => {
 })
 
 describe('the states that were possible', () => {
-  it('are those in which brute force can have another reader of the register', () => {
+  it('match the values that brute force lets an extra read return', () => {
     let explained = 0
     fc.assert(
       fc.property(

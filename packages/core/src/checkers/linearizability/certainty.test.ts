@@ -60,7 +60,7 @@ describe('limits', () => {
     expect(checkLinearizability(hard, registerModel).verdict).toBe('violated')
   })
 
-  it('do not keep a violation elsewhere from being found', () => {
+  it('do not hide a violation in another partition', () => {
     const easy = [
       {
         client: 0,

@@ -33,7 +33,7 @@ describe.each<[string, Model]>([
     expect(check([write(0, 1, 5, 'a'), read(0, 5, 9, undefined)]).verdict).toBe('violated')
   })
 
-  it('overlap if they are of different clients', () => {
+  it('overlap if they belong to different clients', () => {
     expect(check([write(0, 5, 5, 'a'), read(1, 5, 6, undefined)]).verdict).toBe('linearizable')
     const both = [write(0, 1, 5, 'a'), write(1, 1, 5, 'b'), read(0, 5, 9, 'b'), read(1, 5, 9, 'b')]
     expect(check(both).verdict).toBe('linearizable')
@@ -41,7 +41,7 @@ describe.each<[string, Model]>([
     expect(check(crossed).verdict).toBe('violated')
   })
 
-  it('overlap in a client that has several at a time', () => {
+  it('overlap if their client has several outstanding operations', () => {
     const pipelined = [write(0, 1, 5, 'a'), read(0, 5, 6, undefined)]
     expect(check([...pipelined, read(0, 2, 4, undefined)]).verdict).toBe('linearizable')
     expect(check([...pipelined, read(1, 2, 4, undefined)]).verdict).toBe('violated')
@@ -79,7 +79,7 @@ describe('operations on several keys', () => {
     })
   })
 
-  it('are judged as brute force judges them', () => {
+  it('get the same verdict as from brute force', () => {
     const key = fc.constantFrom('x', 'y')
     const found = fc.constantFrom(undefined, undefined, '1')
     const put = (client: number) =>

@@ -56,7 +56,7 @@ describe('the partitions of a key-value history', () => {
     ])
   })
 
-  it('are joined by a range over all that begin with its prefix', () => {
+  it('are merged by a range over all keys with its prefix', () => {
     expect(partNames([...puts, range(9, 9, 'user:', {})])).toEqual([
       'prefix "user:": 3',
       'key "a": 1',
@@ -65,7 +65,7 @@ describe('the partitions of a key-value history', () => {
     ])
   })
 
-  it('are joined by the shortest of several prefixes', () => {
+  it('are merged by the shortest of several prefixes', () => {
     const ranges = [range(7, 7, 'user:1', {}), range(8, 8, 'u', {}), range(9, 9, 'z', {})]
     expect(partNames([...puts, ...ranges])).toEqual([
       'prefix "u": 5',
@@ -90,7 +90,7 @@ describe('ranges', () => {
     })
   })
 
-  it('must agree with each other on the order of writes, where gets of single keys would not tell', () => {
+  it('must agree on the order of writes, even if single-key gets would not show a conflict', () => {
     const writes = [put(1, 10, 'p/a', '1'), put(2, 11, 'p/b', '1')]
     const aFirst = range(3, 4, 'p/', { 'p/a': '1' })
     const bFirst = range(5, 6, 'p/', { 'p/b': '1' })
@@ -100,7 +100,7 @@ describe('ranges', () => {
     expect(result).toMatchObject({ verdict: 'violated', unplaced: bFirst })
   })
 
-  it('cannot return what has another prefix or was never written', () => {
+  it('cannot return a key that has another prefix or was never written', () => {
     const writes = [put(1, 2, 'p/a', '1'), put(3, 4, 'q/a', '1')]
     for (const wrong of [{ 'p/a': '1', 'q/a': '1' }, { 'p/a': '1', 'p/b': '1' }, {}]) {
       const history = [...writes, range(5, 6, 'p/', wrong)]
@@ -108,7 +108,7 @@ describe('ranges', () => {
     }
   })
 
-  it('may leave entries out only for the reasons that the store has', () => {
+  it('may omit entries only for reasons that the store allows', () => {
     const large = 'v'.repeat(maxValueBytes)
     const count = maxRangeBytes / maxValueBytes
     const store = new KeyValueStore()

@@ -58,7 +58,7 @@ describe('large simulated histories are linearizable', () => {
   })
 })
 
-describe('where a long history stops being linearizable', () => {
+describe('the first violation in a long history', () => {
   it('is found without repeated passes over the history', () => {
     const shape = { operations: 3000, clients: 10, keys: 1, unknown: 0 }
     const history = withStaleRead(simulatedHistory(new Random(1), shape))

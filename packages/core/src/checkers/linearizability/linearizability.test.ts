@@ -67,7 +67,7 @@ describe('anomalies of a register', () => {
     expect(checkLinearizability(fair as never, registerModel).verdict).toBe('linearizable')
   })
 
-  it('a write that timed out takes place twice', () => {
+  it('a write that timed out takes effect twice', () => {
     const retried = write(0, 1, undefined, 'a')
     const between = [write(1, 2, 3, 'b'), read(1, 4, 5, 'b')]
     const once = [retried, ...between, read(1, 6, 7, 'a')]
@@ -77,7 +77,7 @@ describe('anomalies of a register', () => {
     expect(result).toMatchObject({ verdict: 'violated', unplaced: twice[5] })
   })
 
-  it('an operation takes place before it was called', () => {
+  it('an operation takes effect before it was called', () => {
     const history = [read(0, 1, 2, 'a'), write(1, 3, 4, 'a')]
     const result = checkLinearizability(history, registerModel)
     expect(result).toMatchObject({ verdict: 'violated', unplaced: history[0], longestOrder: [] })
@@ -113,7 +113,7 @@ describe('appends', () => {
   })
 })
 
-describe('appends that nobody sees', () => {
+describe('appends that are never read', () => {
   const keyed = (client: number, call: number, end: number) => ({ client, call, return: end })
   const append = (client: number, value: string) => ({
     ...keyed(client, 0, 10),
@@ -148,7 +148,7 @@ describe('appends that nobody sees', () => {
 })
 
 describe('pending operations', () => {
-  it('may take place at any later time, or never', () => {
+  it('may take effect at any later time, or never', () => {
     const open = write(0, 1, undefined, 'a')
     for (const seen of [
       [undefined, undefined],
@@ -197,7 +197,7 @@ describe('real-time order', () => {
 })
 
 describe('a malformed history', () => {
-  it('is refused: a return before the call, a result without a return, a result of another command', () => {
+  it('is rejected: a return before the call, a result without a return, or another command’s result', () => {
     expect(() => checkLinearizability([write(0, 5, 4, 'a')], registerModel)).toThrow(
       'operation 0 returns at 4, before its call at 5',
     )

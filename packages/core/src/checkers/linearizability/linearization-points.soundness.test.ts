@@ -91,7 +91,7 @@ function adversarialSteps(random: Random): Step[] {
   return steps
 }
 
-test('whatever the proof accepts is linearizable by brute force', () => {
+test('every history that the proof accepts is linearizable by brute force', () => {
   let provedAnswers = 0
   const numRuns = 4_000
   fc.assert(

@@ -73,7 +73,7 @@ test('the history of a correct store is proved', () => {
     expect(served(seed, 0)).toEqual({ seed, holds: true, verdict: 'linearizable' })
 })
 
-test('no history is proved that the search refutes, whatever is suggested', () => {
+test('never proves a history that the search refutes, whatever points are suggested', () => {
   const runs = Array.from({ length: 3_000 }, (_, seed) => served(seed, 0.08))
   const refuted = runs.filter(({ verdict }) => verdict === 'violated')
   expect(refuted.filter(({ holds }) => holds)).toEqual([])
@@ -81,7 +81,7 @@ test('no history is proved that the search refutes, whatever is suggested', () =
   expect(runs.filter(({ holds }) => holds).length).toBeGreaterThan(500)
 })
 
-test('a range, or an error as an answer, is left to the search', () => {
+test('a range or an error response is left to the search', () => {
   const holdsAfter = (command: KeyValueCommand, result: KeyValueResult) => {
     const points = new LinearizationPoints()
     const open = points.call(command)

@@ -63,7 +63,7 @@ describe('the order of a log', () => {
     }
   })
 
-  test('explains no history that is not linearizable', () => {
+  test('never accepts a non-linearizable history', () => {
     let explained = 0
     let refused = 0
     fc.assert(

@@ -43,7 +43,7 @@ describe.skipIf(verdicts === undefined)(
       verdicts ?? '{"linearizable":{}}',
     ).linearizable
 
-    it('are the 51 with known verdicts', () => {
+    it('include 51 with known verdicts', () => {
       expect(Object.keys(expected)).toHaveLength(51)
     })
 
@@ -73,7 +73,7 @@ const faulty = referenceText('kv-c10-bad.txt')
 describe.skipIf(correct === undefined)(
   `histories of a key-value store and ten clients ${ifPresent}`,
   () => {
-    it('are linearizable where they are known to be, by key and as a whole', () => {
+    it('get the known verdict if linearizable, both per key and as a whole', () => {
       const { history, model, initial } = modelled(correct as string, 'edn', 'kv')
       expect(history).toHaveLength(337)
       expect(initial).toBe('""')
@@ -85,7 +85,7 @@ describe.skipIf(correct === undefined)(
       expect(checkLinearizability(history, unpartitioned).verdict).toBe('linearizable')
     })
 
-    it('are violated where they are known to be, on the key where an append is lost', () => {
+    it('get the known verdict if violated, on the key that loses an append', () => {
       const { history, model } = modelled(faulty as string, 'edn', 'kv')
       expect(checkLinearizability(history, model)).toMatchObject({
         verdict: 'violated',

@@ -102,7 +102,7 @@ describe('a custom model', () => {
     describe: (state) => `the count ${state}`,
   })
 
-  it('says what is linearizable, and where it stops being so', () => {
+  it('defines what is linearizable, and locates the first violation', () => {
     const right = history([{ f: 'add', value: 2 }, 'ok'], [{ f: 'get' }, 2])
     expect(checkLinearizability(right, counter)).toMatchObject({
       verdict: 'linearizable',
@@ -180,7 +180,7 @@ describe('an operation that is legal, but makes another illegal', () => {
   })
 })
 
-describe('a model is refused', () => {
+describe('rejects a model', () => {
   it('whose step changes the state that it is given', () => {
     const push = (state: number[], { value = 0 }: Command) => {
       state.push(value)
@@ -252,7 +252,7 @@ describe('a model is refused', () => {
 })
 
 describe('the text of plain data', () => {
-  it('is the same exactly for equal values', () => {
+  it('is equal if and only if the values are equal', () => {
     const data = fc.anything({ maxDepth: 2, withBigInt: true })
     fc.assert(
       fc.property(data, data, (one, other) => {

@@ -2,7 +2,7 @@ import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { TupleNumbers } from './tuple-numbers.ts'
 
-describe('the numbers of tuples', () => {
+describe('tuple ids', () => {
   it('match those of a map keyed by text, as the table grows', () => {
     const word = fc.oneof(fc.integer({ min: -2, max: 2 }), fc.integer())
     fc.assert(

@@ -6,7 +6,7 @@ const hearing = { client: 0, node: 1, event: 10, timeMicros: 0 }
 test.each([
   [999_000, 'lease 7 expired 1 ms earlier than client 0 was promised'],
   [1_000_000, undefined],
-])('a lease that is promised for a second expires at %i µs', (timeMicros, message) => {
+])('a lease granted for one second expires at %i µs', (timeMicros, message) => {
   const checker = new LeasesLast()
   checker.promised(hearing, 7n, 1_000_000)
   checker.expired(1, 7n, { event: 20, timeMicros })

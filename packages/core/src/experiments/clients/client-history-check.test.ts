@@ -33,7 +33,7 @@ describe('the check of the client history', () => {
   const run = (scenario: Scenario) => new Experiment(planOf(scenario)).complete()
 
   test.each(['raft', 'multi-paxos', 'pbft', 'tendermint', 'hotstuff'])(
-    'needs no search for what the log of %s explains, however many clients there are',
+    'needs no search if the log of %s gives a linearization, for any number of clients',
     (protocol) => {
       const experiment = run({ protocol, network: 'wan', clients: 300, for: '3s' })
       const { points } = experiment.clients.keyValue as KeyValueWorkload
@@ -51,7 +51,7 @@ describe('the check of the client history', () => {
     },
   )
 
-  test('is over at once where the run has proved it, also with writes that were given up', () => {
+  test('returns at once if the run has proved linearizability, even with abandoned writes', () => {
     const faults = ['isolate:0,1@2s+30s', 'loss:60%@3s+30s']
     const experiment = run({ protocol: 'raft', network: 'wan', clients: 30, for: '40s', faults })
     const open = experiment.clients.keyValue?.history.history().filter(({ result }) => !result)
@@ -72,7 +72,7 @@ describe('the check of the client history', () => {
     expect(linearizability()).not.toBe(first)
   })
 
-  test('that is interrupted is inconclusive, and says so', () => {
+  test('is inconclusive if interrupted, and reports why', () => {
     const experiment = run({ protocol: 'raft', clients: 30, thinkTime: '50ms', for: '3s' })
     ;(experiment.clients.keyValue as KeyValueWorkload).points.holds = false
     experiment.decide()
@@ -89,7 +89,7 @@ describe('the check of the client history', () => {
     expect(decided.report(0).verdict).toBe('held')
   })
 
-  test('keeps to its limits, and names the one that ended it', () => {
+  test('respects its limits, and names the one that it reached', () => {
     const clients = confusedClients(400)
     const why = (changed: Partial<typeof limits>) => {
       const check = new ClientHistoryCheck(clients, undefined, { ...limits, ...changed })

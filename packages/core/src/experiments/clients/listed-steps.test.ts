@@ -62,7 +62,7 @@ function livesOf({ world }: Experiment): { [who: string]: string[] } {
 }
 
 test.each(['paxos', 'multi-paxos', 'raft', 'dls', 'ben-or', 'failure-detector'])(
-  'a run of nothing but the recorded steps of a run of %s is the same for every node and client',
+  'replaying only the recorded steps of %s gives every node and client the same run',
   (protocol) => {
     for (const seed of [1, 2, 3]) {
       const { run, scenario } = recorded(protocol, seed)
@@ -77,7 +77,7 @@ test.each(['paxos', 'multi-paxos', 'raft', 'dls', 'ben-or', 'failure-detector'])
 )
 
 test.each(asynchronousEnough)(
-  'whatever is withheld from a run of %s, nothing happens that must not',
+  'withholding any steps from a run of %s violates no safety property',
   (protocol) => {
     for (const seed of [1, 2, 3]) {
       const { run, scenario } = recorded(protocol, seed)
@@ -134,7 +134,7 @@ test('an operation that was always rejected had no effect, and an unanswered one
   expect(operations(steps.slice(0, 1))).toBe(1)
 })
 
-test('a timer goes off when it is listed, unless it is not due by then', () => {
+test('a listed timer fires only if it is due', () => {
   const timeouts = (at: string) => {
     const scenario = { protocol: 'raft', nodes: 3, clients: 0, steps: [`timeout:0:election@${at}`] }
     const run = new Experiment(planOf(scenario), { recordTrace: true }).complete()
@@ -153,7 +153,7 @@ test.each([
     { steps: ['ask:0.1>0:propose x@1s'] },
     "step 'ask:0.1>0:propose x@1s': Raft has no such command",
   ],
-] as const)('%o is refused, and why', (changes, why) => {
+] as const)('%o is rejected with a reason', (changes, why) => {
   const scenario = { protocol: 'raft', steps: ['timeout:0:election@1s'], ...changes }
   expect(() => planOf(scenario)).toThrow(why)
 })

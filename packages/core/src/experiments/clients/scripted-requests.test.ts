@@ -14,7 +14,7 @@ function run(scenario: Scenario) {
   return { ...experiment.report(0), servers: [...experiment.world.alive().values()] as Raft[] }
 }
 
-test('a scripted membership change is made, and the run goes on', () => {
+test('a scripted membership change is applied, and the run continues', () => {
   const { verdict, requests, metrics, servers } = run({
     ...withLearner,
     requests: ['configure 0,1,2@3s'],
@@ -42,7 +42,7 @@ test.each([0, 1, 2])(
   },
 )
 
-test.each(['raft', 'multi-paxos', 'pbft'])('reads and writes on %s are answered', (protocol) => {
+test.each(['raft', 'multi-paxos', 'pbft'])('reads and writes on %s get replies', (protocol) => {
   const scripted = ['put Key Value@4s', 'get Key@5s', 'put k0 mine@6s', 'get Key@1h']
   const { verdict, requests } = run({ ...raft, nodes: 4, protocol, requests: scripted })
   expect(verdict).toBe('held')
@@ -90,11 +90,11 @@ test.each([
   ['get k at all@1s', "'all' is not one node"],
   ['get k at it@1s', "'it' is the node that fired a trigger"],
   ['put k v@1s+1s', "'1s+1s' is not a time"],
-])('%s is refused', (request, message) => {
+])('%s is rejected', (request, message) => {
   expect(() => planOf({ ...raft, requests: [request] })).toThrow(message)
 })
 
-test('requests are refused where nothing would check or send them', () => {
+test('requests are rejected if nothing would check or send them', () => {
   expect(() => planOf({ ...raft, workload: 'store', requests: ['get k@1s'] })).toThrow(
     'needs the workload key-value',
   )
@@ -104,7 +104,7 @@ test('requests are refused where nothing would check or send them', () => {
   expect(() => planOf({ protocol: 'pbft', requests: ['get k at 1@1s'] })).toThrow('asks every node')
 })
 
-test('any request is either refused, or written as it was read', () => {
+test('any request is either rejected or survives a round trip', () => {
   const verb = fc.constantFrom('put', 'get', 'swap', 'delete', 'configure', 'transfer')
   const word = fc.constantFrom('k', 'at', '1', '0,1', '0|2', 'it', 'random', 'by', 'lease')
   const when = fc.constantFrom('1s', 'elected', 'every:1s,restarted')

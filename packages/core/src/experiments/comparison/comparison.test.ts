@@ -9,7 +9,7 @@ import { finalityOf } from './finality.ts'
 const settings = { ...defaultComparison, nodes: 4, network: 'lan', clients: [4, 32] }
 
 describe('one write at a time', () => {
-  test('takes the messages and the delays of the papers', () => {
+  test('matches the published message counts and delays', () => {
     // 2(n − 1), and heartbeats; 2n(n − 1) with the pre-prepares among them.
     for (const [protocol, messages, delays] of [
       ['raft', 6, 2],
@@ -43,7 +43,7 @@ describe('finality', () => {
     }
   })
 
-  test('takes as long as blocks that come at random', () => {
+  test('has the latency of randomly arriving blocks', () => {
     // The median of six exponential intervals is 5.67 means; 99 of 100 are below 13.1.
     const finality = finalityOf(nakamoto as never, defaultComparison, 600)
     expect(finality.secondsP50 / 600).toBeCloseTo(5.67, 2)
@@ -52,7 +52,7 @@ describe('finality', () => {
 })
 
 describe('a comparison', () => {
-  test('of a log has load, outages and a verdict, the same from the same seed', () => {
+  test('of a log protocol reports load, outages and a verdict, deterministically', () => {
     const column = compared('raft', settings)
     expect(column.verdict).toBe('held')
     expect(column.tolerance.maximumFaulty).toBe(1)
@@ -64,7 +64,7 @@ describe('a comparison', () => {
     expect(compared('raft', settings)).toEqual(column)
   })
 
-  test('of a chain has blocks, and survives a crash and a partition', () => {
+  test('of a chain reports blocks, and survives a crash and a partition', () => {
     const column = compared('nakamoto', { ...settings, nodes: 5 })
     expect(column.verdict).toBe('held')
     expect(column.finality.depth).toBe(6)
@@ -80,12 +80,12 @@ describe('a comparison', () => {
     [{ protocols: ['paxos'] }, 'Paxos cannot be compared: it has no log'],
     [{ protocols: ['raft'], nodes: 2 }, 'Raft (n > 2f) tolerates no fault among 2 nodes'],
     [{ protocols: ['zab'] }, "unknown protocol 'zab'"],
-  ])('that cannot be is refused before anything runs: %j', (changed, reason) => {
+  ])('with invalid options is rejected before anything runs: %j', (changed, reason) => {
     expect(() => checkComparison({ ...settings, ...changed })).toThrow(reason)
   })
 })
 
-test('the longest gap may begin at the start or reach to the end', () => {
+test('the longest gap may touch the start or the end of the run', () => {
   expect(longestGap([], 3, 10)).toBe(7)
   expect(longestGap([1, 4, 5, 12], 3, 10)).toBe(5)
   expect(longestGap([4, 9], 3, 10)).toBe(5)

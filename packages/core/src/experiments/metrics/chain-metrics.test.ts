@@ -37,14 +37,14 @@ describe('the metrics of a chain', () => {
     expect(report.minerShares).toEqual([1 / 3, 0, 2 / 3])
   })
 
-  test('say how long blocks took to reach half, nine tenths and all of the nodes', () => {
+  test('report how long blocks took to reach 50%, 90% and all of the nodes', () => {
     const { propagationSeconds } = figures().report(['a', 'c', 'd'])
     // Two nodes are half of three, rounded up: after 1, 12 and 2 s; all three after 4, 13 and 3 s.
     // Of those the median counts.
     expect(propagationSeconds).toEqual({ p50: 2, p90: 4, p100: 4 })
   })
 
-  test('count a node once, though it leaves a block and comes back to it', () => {
+  test('count a node once, even if it reorganizes away from a block and back', () => {
     const chain = figures()
     chain.output(0, adopted(2, 2, 'b'), 40e6)
     chain.output(0, adopted(3, 1, 'c', 'd'), 41e6)
@@ -57,7 +57,7 @@ describe('the metrics of a chain', () => {
     expect(chain.report(['e']).propagationSeconds).toEqual({ p50: 3, p90: 4, p100: 4 })
   })
 
-  test('show a fork with the block that stayed and those that did not', () => {
+  test('show each fork with its winning and stale blocks', () => {
     expect(figures().report(['a', 'c', 'd']).lastForks).toEqual([
       { height: 2, chain: { block: 'c', miner: 2 }, stale: [{ block: 'b', miner: 0 }] },
     ])

@@ -9,7 +9,7 @@ function metricsOf(scenario: Scenario) {
   return new Experiment(planOf(scenario)).complete().report(0).metrics
 }
 
-test('an outage goes on when clients give up', () => {
+test('an outage continues when clients give up', () => {
   const metrics = metricsOf({ ...pbft, faults: ['crash:0,1@5s+30s'], for: '45s' })
   expect(metrics.latencyMs?.max).toBeLessThan(20_000)
   expect(metrics.longestOutageMs).toBeGreaterThan(29_000)

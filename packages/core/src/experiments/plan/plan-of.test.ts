@@ -31,7 +31,7 @@ const network = (settings: object) =>
     },
   })
 
-describe('data without the shape of a scenario is refused in one line', () => {
+describe('data that is not a scenario gets a one-line error', () => {
   test.each<[unknown, string]>([
     [null, 'the scenario must be an object, not null'],
     ['raft', 'the scenario must be an object, not "raft"'],
@@ -95,7 +95,7 @@ describe('data without the shape of a scenario is refused in one line', () => {
   })
 })
 
-describe('an impossible scenario is refused in one line', () => {
+describe('an invalid scenario gets a one-line error', () => {
   test.each<[object, string]>([
     [{ protocol: 'rafft' }, "unknown protocol 'rafft': the protocols are lamport-clocks"],
     [{ protocol: 'raft\nraft' }, "unknown protocol 'raft\\nraft'"],
@@ -215,14 +215,14 @@ describe('an impossible scenario is refused in one line', () => {
     expect(refusal(data)).toContain(reason)
   })
 
-  test('also where it comes from a program, which has not checked its shape', () => {
+  test('even if a program passes it without validation', () => {
     expect(() => planOf({ protocol: 'raft', nodes: 0 })).toThrow('nodes must be at least 1')
     expect(() => planOf({ protocol: 'raft', passing: 'x' })).toThrow(ScenarioError)
   })
 })
 
 describe('a plan', () => {
-  test('decides what a scenario leaves open, for each protocol', () => {
+  test('fills in each protocol’s defaults', () => {
     for (const protocol of catalogue) {
       const plan = planOf({ protocol: protocol.name })
       expect(plan).toMatchObject({
@@ -242,7 +242,7 @@ describe('a plan', () => {
     expect(chain.network.name).toBe('bitcoin')
   })
 
-  test('has everything that a scenario gives', () => {
+  test('keeps every setting of the scenario', () => {
     const scenario: Scenario = {
       protocol: 'raft',
       seed: 9,
@@ -294,13 +294,13 @@ describe('a plan', () => {
     expect(plan.interventions.map(({ event }) => event)).toEqual([5, 9])
   })
 
-  test('of a chain ends in time, however many blocks are asked for', () => {
+  test('of a chain has a finite duration for any number of blocks', () => {
     const { endMicros } = planOf({ protocol: 'nakamoto', until: Number.MAX_SAFE_INTEGER })
     expect(endMicros).toBeLessThan(Number.MAX_SAFE_INTEGER / 2)
     expect(planOf({ protocol: 'raft', until: Number.MAX_SAFE_INTEGER }).endMicros).toBe(3.6e9)
   })
 
-  test('links all nodes with each other if they vote, even on a network of neighbours', () => {
+  test('connects voting nodes in a full mesh, even on a peer-to-peer network', () => {
     const topologyOf = (protocol: string) =>
       planOf({ protocol, network: 'bitcoin', nodes: 30 }).network.topology.kind
     expect(topologyOf('nakamoto')).toBe('peers')
@@ -310,7 +310,7 @@ describe('a plan', () => {
     expect(new Experiment(planOf(pbft)).complete().report(0).metrics.decisions).toBeGreaterThan(0)
   })
 
-  test('allows progress a minute, and longer where the protocol’s timeouts need it', () => {
+  test('allows one minute for progress, or longer if the protocol’s timeouts need it', () => {
     const boundOf = (scenario: Scenario) => Math.floor(progressBoundOf(planOf(scenario)) / 1e6)
     expect(boundOf({ protocol: 'raft', network: 'bitcoin' })).toBe(60)
     expect(boundOf({ protocol: 'dls', nodes: 7 })).toBe(60)
@@ -319,12 +319,12 @@ describe('a plan', () => {
     expect(boundOf({ protocol: 'dls', nodes: 4, parameters: { roundMs: 10_000 } })).toBe(240)
   })
 
-  test('takes hash power as shares', () => {
+  test('converts hash power to shares', () => {
     const { hashShares } = planOf({ protocol: 'nakamoto', nodes: 3, hashPower: [6, 3, 0] })
     expect(hashShares).toEqual([6 / 9, 3 / 9, 0])
   })
 
-  test('of a planted bug has the settings that make it reachable, unless the scenario says otherwise', () => {
+  test('of a planted bug has the settings that make it reachable, unless the scenario overrides them', () => {
     for (const protocol of catalogue) {
       for (const mutant of protocol.mutants) {
         const variant = `${protocol.name}+${mutant.name}`

@@ -10,7 +10,7 @@ const byzantine = {
   resilience: { bound: 'n > 3f', maximumFaulty: (nodes: number) => Math.floor((nodes - 1) / 3) },
 } as const
 
-test('a strategy that is written as text is read back as the same strategy', () => {
+test('a strategy survives a round trip through text', () => {
   const specs = ['0=silent', '1=delayed:20ms', '2=twins:3s', '3=corrupting:25%', '4=lie']
   const strategies = parseByzantine(specs, 5, byzantine as never)
   expect([...strategies].map(([node, strategy]) => `${node}=${formatStrategy(strategy)}`)).toEqual(
@@ -41,7 +41,7 @@ test('chaos draws at most as many Byzantine nodes as are tolerated, and every st
   expect(drawByzantine(1, 7, raft as never).size).toBe(0)
 })
 
-test('more faults than are tolerated must be asked for', () => {
+test('exceeding the fault tolerance requires an explicit option', () => {
   const two = parseByzantine(['0=silent', '1=silent'], 4, byzantine as never)
   expect(() => checkFaults(two, 4, byzantine as never, false)).toThrow(
     'byzantine: 2 of 4 nodes, and Raft (n > 3f) tolerates 1: name fewer, or allow it with --allow-excess-faults',

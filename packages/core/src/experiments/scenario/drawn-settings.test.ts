@@ -18,7 +18,7 @@ function settingsOf({ parameters = {}, ...settings }: Scenario): Partial<Scenari
 }
 
 describe('a chaos run without given settings', () => {
-  test('has those of the campaign, for every protocol and planted bug', () => {
+  test('uses the campaign’s settings, for every protocol and planted bug', () => {
     for (const protocol of variants) {
       for (const seed of seeds) {
         const drawn = withDrawnSettings({ protocol, seed, chaos: true })
@@ -40,7 +40,7 @@ describe('a chaos run without given settings', () => {
   })
 })
 
-describe('what is given', () => {
+describe('explicit settings', () => {
   test.each([
     { nodes: 9 },
     { network: 'wan' },
@@ -59,7 +59,7 @@ describe('what is given', () => {
     { clients: 1, disk: '5ms' },
     { passing: 'encoded' },
     { workload: 'none' },
-  ])('stays, and the rest is drawn: %j', (settings) => {
+  ])('are kept, and the others are drawn: %j', (settings) => {
     for (const protocol of honest) {
       for (const seed of seeds) {
         const given = { protocol, seed, chaos: true, ...settings }
@@ -73,7 +73,7 @@ describe('what is given', () => {
     }
   })
 
-  test('goes with drawn settings that suit its network', () => {
+  test('get drawn settings that suit their network', () => {
     for (const seed of seeds) {
       const given = { protocol: 'raft', seed, chaos: true }
       const near = withDrawnSettings({ ...given, network: 'lan' })
@@ -99,18 +99,18 @@ describe('what is given', () => {
     expect(withDrawnSettings(given)).toMatchObject(given)
   })
 
-  test('is not added to if it leaves no room for drawn settings', () => {
+  test('get no additions if they leave no room for drawn settings', () => {
     const given = { protocol: 'pbft', chaos: true, parameters: { checkpointInterval: 100_000 } }
     expect(withDrawnSettings(given)).toBe(given)
   })
 
-  test('without chaos is not added to', () => {
+  test('get no additions without chaos', () => {
     const given = { protocol: 'raft', seed: 3 }
     expect(withDrawnSettings(given)).toBe(given)
   })
 })
 
-test('a scenario that is planned as it is has the default settings, with chaos or without', () => {
+test('a scenario that is planned directly has the default settings, with or without chaos', () => {
   const scenario = { protocol: 'raft', seed: 7 }
   const plan = { ...planOf(scenario), scenario: undefined, chaos: true }
   expect({ ...planOf({ ...scenario, chaos: true }), scenario: undefined }).toEqual(plan)

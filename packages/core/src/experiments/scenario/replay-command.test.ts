@@ -3,8 +3,8 @@ import { withDrawnSettings } from './drawn-settings.ts'
 import { replayCommand } from './replay-command.ts'
 import type { Scenario } from './scenario.ts'
 
-describe('the command that repeats a run', () => {
-  test('has a flag for everything that a scenario says', () => {
+describe('the replay command', () => {
+  test('has a flag for every setting of a scenario', () => {
     const scenario: Scenario = {
       protocol: 'raft+two-votes-in-a-term',
       title: 'is for people',
@@ -39,7 +39,7 @@ describe('the command that repeats a run', () => {
     )
   })
 
-  test('leaves to the seed what it draws for a chaos run', () => {
+  test('omits settings that a chaos run draws from its seed', () => {
     const given = { protocol: 'ben-or', seed: 4, chaos: true, parameters: { commonCoin: 1 } }
     for (const wanted of [given, { ...given, for: '3s' }, { ...given, network: 'lan', nodes: 6 }]) {
       const drawn = withDrawnSettings(wanted)
@@ -54,13 +54,13 @@ describe('the command that repeats a run', () => {
     expect(replayCommand(base)).toBe(`quorate run '${JSON.stringify(base)}'`)
   })
 
-  test('leaves out settings that are not given, or given as they are anyway', () => {
+  test('omits settings that are absent or have their default value', () => {
     expect(replayCommand({ protocol: 'raft' })).toBe('quorate run raft')
     const plain = { protocol: 'raft', chaos: false, membershipChanges: false, faults: [] }
     expect(replayCommand(plain)).toBe('quorate run raft')
   })
 
-  test('has the whole scenario in it if flags are not enough', () => {
+  test('includes the whole scenario if flags cannot express it', () => {
     const interventions = [{ event: 5, fault: 'crash:0@0s' }]
     expect(replayCommand({ protocol: 'raft', title: "it's", interventions })).toBe(
       `quorate run '{"protocol":"raft","title":"it'\\''s","interventions":[{"event":5,"fault":"crash:0@0s"}]}'`,

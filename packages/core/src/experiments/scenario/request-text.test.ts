@@ -15,7 +15,7 @@ const commands: readonly KeyValueCommand[] = [
   { kind: 'compareAndSwap', key: 'k1', expected: undefined, value: 'v2' },
 ]
 
-test('a request is remembered as text, which parses to the same request', () => {
+test('a request survives a round trip through text', () => {
   const { forms, textOf } = remembered(raft.requests)
   const asked = commands.flatMap((command) => {
     const body = encodeCommand(command)
@@ -53,7 +53,7 @@ test('a write may be in a later session of its client', () => {
   expect(parseRequest('put k1 v1 in session 3')).toMatchObject({ kind: 'write', session: 3 })
 })
 
-test('a command that these forms did not make has no text', () => {
+test('a command that was not parsed from a request has no text', () => {
   expect(remembered(raft.requests).textOf({ kind: 'write' })).toBeUndefined()
 })
 

@@ -68,11 +68,11 @@ describe.each(bugs)('a run of %s', (variant, maxEvents) => {
     }
   })
 
-  test('is as small as it gets: reduced again it is the same', () => {
+  test('is a fixed point: shrinking it again changes nothing', () => {
     expect(shrink(scenario)?.scenario).toEqual(scenario)
   })
 
-  test('is reduced to the same every time, in slices of any length', () => {
+  test('shrinks deterministically, with any slice length', () => {
     const sliced = new Shrinking(given)
     while (!sliced.advance(97));
     expect(sliced.result).toEqual(shrunk)
@@ -83,7 +83,7 @@ test('a run that is not violated is not reduced', () => {
   expect(shrink({ protocol: 'raft', for: '1s' })).toBeUndefined()
 })
 
-test('an interrupted search has the best so far', () => {
+test('an interrupted search returns the best result so far', () => {
   const { found } = hunt('raft+stale-log-elected', 300)
   const shrinking = new Shrinking(found?.scenario as Scenario)
   expect(shrinking.result).toBeUndefined()
@@ -95,7 +95,7 @@ test('an interrupted search has the best so far', () => {
   expect(shows(soFar.scenario, soFar.property)).toBe(true)
 })
 
-test('a run of one node, whose partitions separate nobody, has an explicit scenario like any other', () => {
+test('a single-node run with trivial partitions also has an explicit scenario', () => {
   const { shrunk } = shrunkRunOf('dls+lock-not-persisted')
   const { chaos: _, ...rest } = shrunk.scenario
   expect(rest).toEqual(shrunk.scenario)
@@ -110,7 +110,7 @@ test('a run of one node, whose partitions separate nobody, has an explicit scena
   expect(() => planOf(explicitScenario(drawn))).not.toThrow()
 })
 
-test('a limit is kept, and the result says that it is not complete', () => {
+test('respects a limit, and marks the result as incomplete', () => {
   const { found } = hunt('raft+stale-log-elected', 300)
   const limited = shrink(found?.scenario as Scenario, { maxEvents: 20_000 }) as Shrunk
   expect(limited.complete).toBe(false)
@@ -128,7 +128,7 @@ test('a liveness violation is not reduced by withholding steps', () => {
 })
 
 test.each(['failure-detector+never-trusts-again', 'perfect-failure-detector+one-heard-for-all'])(
-  'what %s must do by some time is waited for no longer, and no fault is left that it could do without',
+  'the shrunk run of %s waits no longer than the deadline, and has no removable fault',
   (variant) => {
     const { given, shrunk } = shrunkRunOf(variant)
     const { scenario, property } = shrunk
@@ -143,7 +143,7 @@ test.each(['failure-detector+never-trusts-again', 'perfect-failure-detector+one-
 )
 
 test.each(['ben-or+stops-at-once', 'paxos+ballots-shared'])(
-  'what is left of a run of %s holds without the planted bug',
+  'the shrunk run of %s holds without the planted bug',
   (variant) => {
     const { shrunk } = shrunkRunOf(variant)
     const { scenario, property } = shrunk
@@ -159,7 +159,7 @@ test.each(['ben-or+stops-at-once', 'paxos+ballots-shared'])(
   },
 )
 
-test('if every message must come in time none is withheld, and no more nodes are Byzantine than are tolerated', () => {
+test('under synchrony, shrinking withholds no message and stays within the Byzantine bound', () => {
   const { given, shrunk } = shrunkRunOf('byzantine-generals+commander-believed')
   const { from, to, scenario } = shrunk
   expect(scenario.steps).toBeUndefined()
@@ -168,7 +168,7 @@ test('if every message must come in time none is withheld, and no more nodes are
   expect(to.byzantine).toBeLessThanOrEqual(protocol.resilience.maximumFaulty(to.nodes))
 })
 
-test.runIf(process.env.QUORATE_LONG_TESTS)('a run beyond the model may be reduced to one', () => {
+test.runIf(process.env.QUORATE_LONG_TESTS)('a run outside the fault model may shrink to another such run', () => {
   const beyond: Scenario = {
     protocol: 'pbft',
     nodes: 4,

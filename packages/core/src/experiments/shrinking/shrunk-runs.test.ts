@@ -69,7 +69,7 @@ function isShown(scenario: Scenario, property: string): boolean {
   }
 }
 
-test('any reduced run shows its violation again, also from a trace file, can be drawn, and needs everything that is left', () => {
+test('a shrunk run is minimal, can be drawn, and reproduces its violation, also from a trace file', () => {
   fc.assert(
     fc.property(anyRun, ({ variant, seed }) => {
       const given = violated(variant, seed)

@@ -11,14 +11,14 @@ const plan = planOf({
   steps: ['timeout:0:election@150.5ms', 'deliver:0>2:requestPreVote@150.5ms+321us'],
 })
 
-test('if no wait matters everything happens a millisecond apart, in the same order', () => {
+test('if no delay matters, events keep their order and are one millisecond apart', () => {
   const { steps, faults, for: end } = new TimeTable(plan).with([])
   expect(steps).toEqual(['timeout:0:election@1ms', 'deliver:0>2:requestPreVote@1ms+1ms'])
   expect(faults).toEqual(['crash:2@3ms+1ms'])
   expect(end).toBe('5ms')
 })
 
-test('a wait that matters stays as long, in whole milliseconds', () => {
+test('a delay that matters keeps its length, in whole milliseconds', () => {
   const table = new TimeTable(plan)
   expect(table.longGaps[0]).toBe(0)
   const { steps } = table.with([0])

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest'
 import { TriedScenarios } from './tried-scenarios.ts'
 
-test('a scenario that did not show the violation within some events is not tried with fewer', () => {
+test('a scenario that passed with one event limit is not retried with a lower one', () => {
   const tried = new TriedScenarios()
   expect(tried.has({ protocol: 'raft' }, 1)).toBe(false)
   tried.add({ protocol: 'raft', seed: 1 }, 100)

@@ -4,7 +4,7 @@ import { campaignRun } from '../campaign.ts'
 import { Experiment } from '../experiment.ts'
 import { planOf } from '../plan/plan-of.ts'
 
-test.each(['raft', 'multi-paxos'])('the store keeps its promises in chaos on %s', (protocol) => {
+test.each(['raft', 'multi-paxos'])('the store is correct under chaos on %s', (protocol) => {
   const plan = planOf({
     protocol,
     workload: 'store',

@@ -45,14 +45,14 @@ function violatedBy(Store: typeof EtcdStore): string | undefined {
   return world.violation?.property
 }
 
-test('the store answers its whole API as the model does', () => {
+test('the store matches the model across its whole API', () => {
   expect(violatedBy(EtcdStore)).toBeUndefined()
 })
 
-test('a wrong branch of a transaction is seen', () => {
+test('detects a transaction that takes the wrong branch', () => {
   expect(violatedBy(IgnoresComparisons)).toBe('writes match the log')
 })
 
-test('state that a snapshot loses is seen before a client could see it', () => {
+test('detects state that a snapshot loses, before a client could observe it', () => {
   expect(violatedBy(RestoresWithoutLeaseClock)).toBe('replicas match the log')
 })

@@ -33,7 +33,7 @@ describe('a proportion', () => {
     expect(proportion(7, 7).high).toBe(1)
   })
 
-  test.each([0.02, 0.3, 0.95])('is covered about as often as it says, at %d', (p) => {
+  test.each([0.02, 0.3, 0.95])('has about its nominal coverage at %d', (p) => {
     const covered = coverage(4_000, (random) => {
       let count = 0
       for (let i = 0; i < 200; i++) if (random.bernoulli(p)) count++
@@ -46,7 +46,7 @@ describe('a proportion', () => {
 })
 
 describe('a mean', () => {
-  test('has the interval that Student’s tables give', () => {
+  test('has the interval from Student’s t tables', () => {
     // Of 2, 4, 4, 4, 5, 5, 7, 9: mean 5, standard deviation √(32/7), t = 2.364624 at 7 degrees of freedom.
     const { value, low, high } = mean([2, 4, 4, 4, 5, 5, 7, 9])
     expect(value).toBe(5)
@@ -75,7 +75,7 @@ describe('a mean', () => {
   test.each([
     ['normal', (random: Random) => 10 + random.normal(), 8],
     ['exponential', (random: Random) => random.exponential(10), 100],
-  ] as const)('of %s values is covered about as often as it says', (_, draw, count) => {
+  ] as const)('of %s values has about its nominal coverage', (_, draw, count) => {
     const covered = coverage(4_000, (random) => {
       const { low, high } = mean(Array.from({ length: count }, () => draw(random)))
       return (low as number) <= 10 && 10 <= (high as number)
@@ -112,7 +112,7 @@ describe('a median', () => {
   })
 
   test.each([7, 40, 101])(
-    'of %d skewed values is covered at least as often as it says',
+    'of %d skewed values has at least its nominal coverage',
     (count) => {
       const covered = coverage(4_000, (random) => {
         const values = Array.from({ length: count }, () => random.logNormal(10, 1.5))
@@ -124,7 +124,7 @@ describe('a median', () => {
   )
 })
 
-test('a quantile is the value that this share of the values does not exceed', () => {
+test('the q-quantile is the value that a fraction q of the values does not exceed', () => {
   const values = [1, 2, 3, 4]
   expect([0, 0.25, 0.5, 0.75, 0.76, 1].map((share) => quantile(values, share))).toEqual([
     1, 1, 2, 3, 4, 4,

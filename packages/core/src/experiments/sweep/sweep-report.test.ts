@@ -20,7 +20,7 @@ function made(run: number, row: Partial<RunRow>): RunRow {
 }
 
 describe('a row', () => {
-  test('is the same whenever the run is done, and survives JSON', () => {
+  test('is deterministic, and survives a JSON round trip', () => {
     const row = rows[5] as RunRow
     expect(sweepRun(5, plan.scenarioOf(5))).toEqual(row)
     expect(rowFrom(JSON.parse(JSON.stringify(row)))).toEqual(row)
@@ -30,14 +30,14 @@ describe('a row', () => {
     for (const row of rows) expect(Object.keys(row)).not.toContain('wallSeconds')
   })
 
-  test('says what a chain adds', () => {
+  test('includes chain metrics for a chain', () => {
     const row = sweepRun(0, { protocol: 'nakamoto', nodes: 5, until: 10 })
     expect(row.chain?.height).toBeGreaterThanOrEqual(10)
     expect(row.chain).not.toHaveProperty('byzantineShare')
     expect(rowFrom(row)).toBe(row)
   })
 
-  test('says how many operations clients gave up, and nothing where there are none', () => {
+  test('counts abandoned operations, and omits the count if it is zero', () => {
     const down = { protocol: 'raft', nodes: 3, for: '40s', clients: 2, faults: ['crash:0,1@2s'] }
     const row = sweepRun(0, { ...down, thinkTime: '100ms' })
     expect(row.givenUp).toBeGreaterThanOrEqual(2)
@@ -45,7 +45,7 @@ describe('a row', () => {
     expect(rows[0]).not.toHaveProperty('givenUp')
   })
 
-  test('says how many blocks of a chain the Byzantine nodes have mined', () => {
+  test('counts the blocks that Byzantine nodes mined', () => {
     const chain = { protocol: 'nakamoto', nodes: 3, until: 40, hashPower: [1, 2, 1] }
     const scenario = { ...chain, byzantine: ['1=selfish-mining'], seed: 1 }
     const row = sweepRun(0, scenario)
@@ -61,7 +61,7 @@ describe('a row', () => {
     [{ latencyMs: { p50: 1 } }, "latencyMs has no 'p99'"],
     [{ more: 1 }, "has 'more', which is not known"],
     [{ violated: [7] }, 'violated[0] must be a string'],
-  ])('from outside is checked: %j', (change, message) => {
+  ])('from an external source is validated: %j', (change, message) => {
     expect(() => rowFrom({ ...rows[0], ...change })).toThrow(message)
   })
 })
@@ -87,19 +87,19 @@ describe('a report', () => {
     )
   })
 
-  test('does not depend on the order in which results came', () => {
+  test('does not depend on the order in which results arrive', () => {
     const late: (RunRow | undefined)[] = new Array(plan.runs)
     for (const row of [...rows].reverse()) late[row.run] = row
     expect(JSON.stringify(sweepReport(plan, late))).toBe(JSON.stringify(sweepReport(plan, rows)))
   })
 
-  test('shows with its hash that a single event of a single run was different', () => {
+  test('has a hash that changes if one event of one run changes', () => {
     const changed = [...rows]
     changed[3] = made(3, { traceHash: '0123456789abcdef' })
     expect(sweepReport(plan, changed).runsHash).not.toBe(sweepReport(plan, rows).runsHash)
   })
 
-  test('of an unfinished sweep says so, and has no shares for points without runs', () => {
+  test('of an unfinished sweep is marked as such, and has no proportions for points without runs', () => {
     const { complete, doneRuns, points } = sweepReport(plan, [rows[0], undefined])
     expect([complete, doneRuns]).toEqual([false, 1])
     expect(points.map(({ runs }) => runs)).toEqual([1, 0])
@@ -135,7 +135,7 @@ describe('a report', () => {
     ])
   })
 
-  test('counts as failed what its scenario does not expect', () => {
+  test('counts an unexpected verdict as a failure', () => {
     const expecting = [
       made(0, { verdict: 'violated', asExpected: true }),
       made(1, { asExpected: false }),
@@ -147,7 +147,7 @@ describe('a report', () => {
     ])
   })
 
-  test('names runs that crashed, in order, with the command that gives them again', () => {
+  test('lists crashed runs in order, each with its replay command', () => {
     const crashed = [5, 2].map((run) => ({ run, message: `of run ${run}` }))
     expect(sweepReport(plan, [], new Map(), crashed).crashed).toEqual([
       { run: 2, message: 'of run 2', replay: replayCommand(plan.scenarioOf(2)) },
@@ -159,7 +159,7 @@ describe('a report', () => {
 describe('a failing run', () => {
   const scenario = { protocol: 'paxos+ballots-shared', chaos: true }
 
-  test('is shrunk, always to the same one, which shows the same violation', () => {
+  test('shrinks deterministically to a run with the same violation', () => {
     const seed = Array.from({ length: 200 }, (_, i) => i + 1).find(
       (each) => sweepRun(0, { ...scenario, seed: each }).verdict === 'violated',
     ) as number

@@ -9,7 +9,7 @@ const sweep: Sweep = {
 }
 
 describe('the runs of a sweep', () => {
-  test('are every combination of what is varied, each with every seed', () => {
+  test('cover every combination of the varied settings and seeds', () => {
     const plan = new SweepPlan(sweep)
     expect(plan.points.map(({ label }) => label)).toEqual([
       'nodes 3, heartbeatMs 20',
@@ -30,7 +30,7 @@ describe('the runs of a sweep', () => {
     expect(runs.filter(({ seed }) => seed === 20)).toHaveLength(4)
   })
 
-  test('have names that depend only on what decides them', () => {
+  test('have names that depend only on their inputs', () => {
     const name = scenarioName({ protocol: 'raft', nodes: 3, seed: 7 })
     expect(scenarioName({ seed: 8, nodes: 3, title: 'the same', protocol: 'raft' })).toBe(name)
     expect(scenarioName({ protocol: 'raft', nodes: 5, seed: 7 })).not.toBe(name)
@@ -39,7 +39,7 @@ describe('the runs of a sweep', () => {
     expect(name).toBe('be0b28d3b0e2e197')
   })
 
-  test('are the same sweep under another title and seed of the scenario, and another one with other seeds', () => {
+  test('identify the sweep by its seeds, but not by its title or the scenario’s seed', () => {
     const { hash } = new SweepPlan(sweep)
     const scenario = { title: 'mine', seed: 9, ...sweep.scenario }
     expect(new SweepPlan({ ...sweep, scenario }).hash).toBe(hash)
@@ -47,7 +47,7 @@ describe('the runs of a sweep', () => {
     expect(new SweepPlan({ ...sweep, vary: { nodes: [3, 5] } }).hash).not.toBe(hash)
   })
 
-  test('in chaos draw their other settings from their seeds, if that is asked for', () => {
+  test('under chaos can draw their other settings from their seeds', () => {
     const given = { scenario: { protocol: 'raft', chaos: true }, vary: { nodes: [3, 9] } }
     const plan = new SweepPlan({ ...given, seeds: '1-20', drawSettings: true })
     const runs = Array.from({ length: plan.runs }, (_, run) => plan.scenarioOf(run))
@@ -71,7 +71,7 @@ describe('the runs of a sweep', () => {
   })
 })
 
-describe('a wrong sweep is refused in one line that says where', () => {
+describe('an invalid sweep gets a one-line error with the location', () => {
   const refused: [string, Partial<Sweep>, RegExp][] = [
     ['a field that is not known', { vary: { node: [3] } }, /^'node' cannot be varied: it may be/],
     ['a field that is no choice', { vary: { seed: [3] } }, /^'seed' cannot be varied/],
@@ -98,13 +98,13 @@ describe('a wrong sweep is refused in one line that says where', () => {
     expect(() => new SweepPlan(given)).toThrow(message)
   })
 
-  test('too many points, before they are all made', () => {
+  test('too many points, without generating them all', () => {
     const many = Array.from({ length: 1_000 }, (_, i) => i + 1)
     const vary = { clients: many, until: many, 'parameters.heartbeatMs': many }
     expect(() => new SweepPlan({ ...sweep, vary })).toThrow('more than 1000 points')
   })
 
-  test('data of another shape', () => {
+  test('data of the wrong shape', () => {
     expect(() => sweepFrom([])).toThrow('the sweep must be an object')
     expect(() => sweepFrom({})).toThrow("the sweep has no 'scenario'")
     expect(() => sweepFrom({ scenario: { protocol: 'raft' }, seed: 1 })).toThrow("has 'seed'")

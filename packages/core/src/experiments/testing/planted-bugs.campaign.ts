@@ -4,6 +4,6 @@ import { checkHunt } from './check-hunt.ts'
 
 const planted = campaignVariants().filter((known) => known.planted)
 
-test.each(planted)('$variant is found, by a property that it is known to break', ({ variant }) => {
+test.each(planted)('$variant is detected as a violation of an expected property', ({ variant }) => {
   checkHunt(variant)
 })

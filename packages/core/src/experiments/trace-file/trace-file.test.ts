@@ -37,7 +37,7 @@ function refusal(bytes: Uint8Array): string | undefined {
 }
 
 describe('a trace file', () => {
-  test('gives back what was run and every event', () => {
+  test('preserves the scenario and every event', () => {
     const run = decodeTraceFile(file)
     expect(run.scenario).toEqual(scenario)
     expect([run.events, run.complete]).toEqual([recorded.length, true])
@@ -50,7 +50,7 @@ describe('a trace file', () => {
     }
   })
 
-  test('may lie anywhere in a larger buffer', () => {
+  test('can be read at any offset of a larger buffer', () => {
     const larger = new Uint8Array(file.length + 13)
     larger.set(file, 5)
     const run = decodeTraceFile(larger.subarray(5, 5 + file.length))
@@ -62,7 +62,7 @@ describe('a trace file', () => {
     expect([run.events, run.complete, run.traceHash]).toEqual([0, false, new Trace(true).hash])
   })
 
-  test('that was cut anywhere is refused in one line', () => {
+  test('gets a one-line error if truncated anywhere', () => {
     for (let length = 0; length < file.length; length += length < 400 ? 1 : 37) {
       expect(refusal(file.subarray(0, length)), `cut at ${length}`).toMatch(
         length === 0 ? /^the file is empty/ : /^the trace is truncated/,
@@ -70,7 +70,7 @@ describe('a trace file', () => {
     }
   })
 
-  test('of which any byte was changed is refused in one line', () => {
+  test('gets a one-line error if any byte is changed', () => {
     fc.assert(
       fc.property(fc.nat(file.length - 1), fc.integer({ min: 1, max: 255 }), (index, change) => {
         const damaged = file.slice()
@@ -85,7 +85,7 @@ describe('a trace file', () => {
     )
   })
 
-  test('of a later format is refused in one line', () => {
+  test('gets a one-line error if its format is newer', () => {
     const later = file.slice()
     later[14] = '9'.charCodeAt(0)
     expect(refusal(later)).toMatch(
@@ -100,11 +100,11 @@ describe('a trace file', () => {
     expect(names.timers).toContain('election')
   })
 
-  test('with something after its end is refused', () => {
+  test('is rejected if it has trailing bytes', () => {
     expect(refusal(Uint8Array.of(...file, 0))).toContain('the trace is damaged')
   })
 
-  test('that is forged is rejected in one line, and its claims allocate nothing', () => {
+  test('gets a one-line error if forged, without allocating the sizes that it claims', () => {
     const made = (json: string, events: number, rest: Uint8Array, names?: string): Uint8Array => {
       const writer = new Writer()
       writer.raw(encode(text, `quorate trace ${names === undefined ? 1 : 2}\n`).subarray(1))

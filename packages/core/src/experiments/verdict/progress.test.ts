@@ -5,7 +5,7 @@ const second = 1_000_000
 const clients = { property: 'progress', all: 3, some: 'clients', symptom: 'had no answer' } as const
 
 describe('progress', () => {
-  test('holds once nobody waits, whatever else is wrong', () => {
+  test('holds once no client is waiting, despite other faults', () => {
     const progress = new Progress(5 * second, 'the last fault')
     expect(progress.report(0, clients, second, 'an obstacle').held).toBe(true)
   })
@@ -22,7 +22,7 @@ describe('progress', () => {
     )
   })
 
-  test('is violated if somebody waits longer than its bound', () => {
+  test('is violated if a client waits longer than the bound', () => {
     const progress = new Progress(5 * second, 'the last fault')
     progress.mark(5 * second)
     expect(progress.deadlineMicros).toBe(65 * second)
@@ -38,7 +38,7 @@ describe('progress', () => {
     })
   })
 
-  test('has the time that it is given', () => {
+  test('uses the configured time bound', () => {
     const progress = new Progress(5 * second, 'the last fault', 200 * second)
     progress.mark(5 * second)
     expect(progress.report(2, clients, 204 * second, undefined).undecided).toBeDefined()

@@ -8,6 +8,6 @@ test.each([
   ['loss:5%@0s ', 'fault: loss:5%@0s'],
   ['end of crash:1@2s+1ms', 'end of crash:1'],
   ['heal for good', 'fault: heal for good'],
-])("what the world notes as '%s' is told as '%s'", (noted, told) => {
+])("the world’s note '%s' is printed as '%s'", (noted, told) => {
   expect(faultWords(noted)).toBe(told)
 })

@@ -22,7 +22,7 @@ const twoLeaders = foundIn('raft+two-votes-in-a-term', {
   bounds: { timeouts: { election: 2 } },
 })
 
-describe('a counterexample that is replayed', () => {
+describe('a replayed counterexample', () => {
   test('violates its property at the last step, and not before', () => {
     const { broken, steps, opening } = replayCounterexample(twoLeaders)
     expect(broken).toEqual({ nodes: twoLeaders.nodes, message: twoLeaders.message })

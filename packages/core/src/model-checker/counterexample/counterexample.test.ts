@@ -71,7 +71,7 @@ describe('a counterexample file', () => {
       'steps[0].drawn must be a list of numbers',
     ],
     [{ lasso: 6 }, 'lasso must be the number of a step, 0 to 5'],
-  ] as const)('with %o is refused in one line', ([fields, reason]) => {
+  ] as const)('with %o gets a one-line error', ([fields, reason]) => {
     const refused = () => decodeCounterexample(changed(fields))
     expect(refused).toThrow(RangeError)
     expect(refused).toThrow(reason)
@@ -84,7 +84,7 @@ describe('a counterexample file', () => {
     ).toThrow('world is nested deeper than 64 levels')
   })
 
-  test('that was truncated or changed anywhere is parsed faithfully or rejected in one line', () => {
+  test('that was truncated or changed anywhere is parsed faithfully or gets a one-line error', () => {
     const text = fc.string({ unit: 'binary', maxLength: 3 })
     fc.assert(
       fc.property(fc.nat(file.length), fc.nat(8), text, (start, length, patch) => {

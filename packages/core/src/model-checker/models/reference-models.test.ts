@@ -63,7 +63,7 @@ describe('the state counts match the published ones', () => {
     ['single-copy-register', SingleCopyRegister],
     ['abd-register', AbdRegister],
   ] as const)(
-    '%s without a history: as many states as when counted naively',
+    '%s without a history: the state count matches a naive search',
     ([name, nodeClass]) => {
       const { history: _, sometimes: __, ...options } = modelOf(name).options()
       const naive = naiveExplore({
@@ -148,7 +148,7 @@ describe('a bug planted in a model is found with a shortest counterexample', () 
     expect(path).toHaveLength(steps)
   })
 
-  test('a commit that not all have prepared for', () => {
+  test('a commit before all participants have prepared', () => {
     const { property, message, lines } = violationOf(broken('two-phase-commit', CommitsTooEarly))
     expect(property).toBe('consistency')
     expect(message).toBe('node 0 has committed and node 1 has aborted')
@@ -156,7 +156,7 @@ describe('a bug planted in a model is found with a shortest counterexample', () 
   })
 })
 
-test('a search that runs out of memory says so, and reports what it visited', () => {
+test('a search that runs out of memory reports it, along with what it visited', () => {
   const options = modelOf('paxos-register').options({ clients: 3 })
   const result = explore({ ...options, memoryBytes: 2 ** 26 })
   expect(result).toMatchObject({ verdict: 'inconclusive', complete: false, endedBy: 'memory' })
@@ -167,7 +167,7 @@ test('a search that runs out of memory says so, and reports what it visited', ()
   )
 })
 
-test('parameters are checked, in one line', () => {
+test('invalid parameters get a one-line error', () => {
   expect(() => modelOf('paxos-register').options({ nodes: 3 })).toThrow(
     "paxos-register: unknown parameter 'nodes': the parameters are servers, clients",
   )

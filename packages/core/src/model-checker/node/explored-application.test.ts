@@ -21,7 +21,7 @@ for (const [name, make] of [
   ['a key-value store', () => new KeyValueStore()],
   ['a list of commands', () => new CommandList()],
 ] as const satisfies [string, () => StateMachine][]) {
-  test(`${name} taken apart after every deed goes on as if it had not been`, () => {
+  test(`${name} behaves identically if it is saved and restored after every operation`, () => {
     fc.assert(
       fc.property(fc.array(deed, { maxLength: 30 }), (deeds) => {
         const whole = make()

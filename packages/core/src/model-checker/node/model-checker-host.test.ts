@@ -174,7 +174,7 @@ describe('the model checker as a host', () => {
     expect([...seen].sort()).toEqual(['0 at 0', '1 at 30', '12 at 30', '2 at 20'])
   })
 
-  test('mints only what a miner was allowed to find', () => {
+  test('mints only blocks that a miner was allowed to find', () => {
     class Forges extends Quiet {
       override start(): void {
         this.host.mine(7)

@@ -178,7 +178,7 @@ describe('a protocol that is not a pure function of its state and the event is r
     expect((found as Error).message).toContain(message)
   })
 
-  test('by other searches too', () => {
+  test('in the other search modes too', () => {
     const search = () => {
       const depthFirst = new DepthFirst({ ...world(), nodeClass: RemembersWhoWasGreeted })
       while (depthFirst.advance(100));

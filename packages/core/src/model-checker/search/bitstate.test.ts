@@ -25,7 +25,7 @@ function onePaxosProposer(): ExploreOptions {
 }
 
 describe('bitstate search', () => {
-  test('with enough bits visits every state, but never claims to', () => {
+  test('with enough bits visits every state, but never claims completeness', () => {
     const options = onePaxosProposer()
     const { uniqueStates } = explore(options)
     const found = inBits(options, 1 << 20)
@@ -77,7 +77,7 @@ describe('bitstate search', () => {
       { depth: 3 },
       'bitstate: the depth cannot be bounded: bound the events instead',
     ],
-  ] as const)('%j with bounds %j is refused', ([memory, bounds, message]) => {
+  ] as const)('%j with bounds %j is rejected', ([memory, bounds, message]) => {
     const options = { nodeClass: Vote, nodes: 3, invariants: [], bounds }
     expect(() => bitstate(options, memory)).toThrow(new RangeError(message))
   })

@@ -43,7 +43,7 @@ test('searches count the same states and transitions as those that build every t
   expect(saved).toBeGreaterThan(1000)
 })
 
-test('searches agree on a state whose messages wait for the disk, however they number these', () => {
+test('searches agree on a state whose messages wait for the disk, however the messages are numbered', () => {
   const world = { ...randomWorld(904), invariants: [], settled: [] }
   const { uniqueStates, generatedStates } = explore(world)
   expect(searched(world)?.counts).toEqual({ states: uniqueStates, transitions: generatedStates })

@@ -32,7 +32,7 @@ function inWorld(name: string, world: string): ExploreOptions {
 }
 
 describe('random walks', () => {
-  test('visit some of the states, and claim no more', () => {
+  test('visit some of the states, and do not claim completeness', () => {
     const { uniqueStates } = explore(voting)
     const found = walked(voting, { seed: 1, steps: 60 })
     expect(found).toMatchObject({ verdict: 'inconclusive', complete: false })

@@ -23,7 +23,7 @@ const election = {
 describe('a counterexample', () => {
   const options = { ...election, nodeClass: VotesTwice }
 
-  test('is a shortest one', () => {
+  test('has minimal length', () => {
     const { verdict, complete, depth, violation } = explore(options)
     expect({ verdict, complete, depth }).toEqual({ verdict: 'violated', complete: false, depth: 6 })
     expect(violation).toMatchObject({
@@ -47,14 +47,14 @@ describe('a counterexample', () => {
     })
   })
 
-  test('is as short if ignored messages are consumed, but takes more states', () => {
+  test('is equally short if ignored messages are consumed, but needs more states', () => {
     const kept = explore(options)
     const consumed = explore({ ...options, ignored: 'consumed' })
     expect(consumed.violation?.path).toHaveLength(kept.violation?.path.length ?? 0)
     expect(consumed.uniqueStates).toBeGreaterThan(kept.uniqueStates)
   })
 
-  test('is the same every time', () => {
+  test('is deterministic', () => {
     expect(explore(options)).toEqual(explore(options))
   })
 
@@ -76,7 +76,7 @@ describe('a counterexample', () => {
     expect([...applications.keys()]).toEqual([0, 1, 2])
   })
 
-  test('a step that cannot happen is refused', () => {
+  test('a step that cannot happen is rejected', () => {
     expect(() => replay(options, [{ kind: 'restart', node: 1 }])).toThrow(
       new RangeError('cannot happen: node 1 restarts'),
     )
@@ -94,7 +94,7 @@ describe('a protocol that throws', () => {
     expect(steps.at(-1)?.thrown).toBe('0 asks too late')
   })
 
-  test('may do so at once', () => {
+  test('may throw at startup', () => {
     class ThrowsAtOnce extends Vote {
       override start(): void {
         throw new RangeError('no')
@@ -163,7 +163,7 @@ describe('bounds', () => {
     expect({ ...named, bounds: election.bounds }).toEqual(explore(election))
   })
 
-  test('leave out what is not named', () => {
+  test('disable events that they do not list', () => {
     expect(explore({ ...election, bounds: {} })).toMatchObject({ verdict: 'held', uniqueStates: 1 })
   })
 
@@ -235,12 +235,12 @@ test('settled invariants are checked only in quiescent states', () => {
 describe('the order of insertion into sets and maps', () => {
   const bounds = { timeouts: 3, duplications: 1 }
 
-  test('makes no difference to a protocol that does not look at it', () => {
+  test('does not affect a protocol that does not depend on it', () => {
     const asTheyAre = explore({ ...election, bounds })
     expect(explore({ ...election, bounds, containers: 'reversed' })).toEqual(asTheyAre)
   })
 
-  test('shows in the counts where a protocol does', () => {
+  test('changes the state count of a protocol that depends on it', () => {
     const options = { ...election, nodeClass: ThanksTheFirst, bounds }
     const asTheyAre = explore(options)
     const reversed = explore({ ...options, containers: 'reversed' })
@@ -248,7 +248,7 @@ describe('the order of insertion into sets and maps', () => {
   })
 })
 
-test('a protocol that keeps positions of durable records is told to have them counted', () => {
+test('a protocol that stores record positions gets a hint to enable counting them', () => {
   const options = { nodeClass: GossipChain, nodes: 2, bounds: { blocks: 1 }, invariants: [] }
   expect(() => explore(options)).toThrow(
     "the protocol's state keeps the position of a record that is on disk: give its worlds positions: 'counted'",

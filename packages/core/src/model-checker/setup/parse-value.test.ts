@@ -62,11 +62,11 @@ test.for([
   [{ kind: 'move', by: [{ steps: 1, name: 2 }] }, 'command.by[0].name must be text, not 2'],
   [{ ...store, mode: 'slow' }, 'command.mode must be fast | safe'],
   [{ ...store, book: { version: 1, content: 7 } }, 'command.book.content must be text, or such as'],
-] as const)('%j is refused, with the path of what is wrong', ([data, message]) => {
+] as const)('%j is rejected with the path of the invalid field', ([data, message]) => {
   expect(() => parse(data)).toThrow(message)
 })
 
-test('any JSON in any field is either read or refused with a RangeError', () => {
+test('any JSON in any field is either parsed or rejected with a RangeError', () => {
   fc.assert(
     fc.property(fc.constantFrom(...Object.keys(store)), fc.jsonValue(), (field, value) => {
       try {

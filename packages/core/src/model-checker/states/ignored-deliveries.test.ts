@@ -2,13 +2,13 @@ import fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { IgnoredDeliveries } from './ignored-deliveries.ts'
 
-test('knows the delivery that was just added', () => {
+test('contains the delivery that was just added', () => {
   const ignored = new IgnoredDeliveries()
   ignored.add(0, 7)
   expect(ignored.lacks(0, 7)).toBe(0)
 })
 
-test('reports only what a plain set has too, even where slots collide', () => {
+test('has no false positives, even if slots collide', () => {
   const number = fc.constantFrom(0, 1, 40_503, 65_535, 65_536, 65_537, 131_072)
   fc.assert(
     fc.property(fc.array(fc.tuple(number, number), { minLength: 20 }), (deliveries) => {

@@ -27,7 +27,7 @@ describe('a world may begin after an opening', () => {
     expect(uniqueStates).toBe(1)
   })
 
-  test('what is not delivered is lost, or late', () => {
+  test('whose undelivered messages are lost or delayed', () => {
     const opening = [
       { timeout: 'election', node: 0 },
       { settle: [0, 1], others: 'late' },
@@ -39,7 +39,7 @@ describe('a world may begin after an opening', () => {
     expect(uniqueStates).toBe(1)
   })
 
-  test('in which nodes crash and come back with what their disks hold', () => {
+  test('in which nodes crash and recover from their disks', () => {
     const opening = [
       { timeout: 'election', node: 0 },
       { deliver: [0, 1] },

@@ -31,7 +31,7 @@ function read(table: StepTable, offset: number): (StepOutcome | 'threw')[] {
   })
 }
 
-test('gives back every step that was added, and no other', () => {
+test('returns every step that was added, and no other', () => {
   const step = fc.record({
     local: fc.nat(40),
     event: fc.nat(4000),

@@ -133,7 +133,7 @@ describe('the group', () => {
   })
 })
 
-describe('nodes that are not interchangeable are refused, with the step that shows it', () => {
+describe('nodes that are not interchangeable are rejected, with the step that shows it', () => {
   /** Prefers low numbers, as protocols do that order ballots by them. */
   class VotesDown extends Vote {
     override mayVoteFor(candidate: number): boolean {
@@ -237,7 +237,7 @@ describe('nodes that are not interchangeable are refused, with the step that sho
     expect(() => explore({ ...options, symmetry: 'nodes' })).toThrow(RangeError)
   })
 
-  test('nodes that do not exist, or come twice', () => {
+  test('nodes that do not exist or are listed twice', () => {
     expect(() => explore({ ...vote, nodes: 3, symmetry: [3] })).toThrow('must be 0 to 2')
     expect(() => explore({ ...vote, nodes: 3, symmetry: [1, 1] })).toThrow('named twice')
   })

@@ -2,7 +2,7 @@ import fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { BitSet } from './bit-set.ts'
 
-test('has what was added and nothing else', () => {
+test('contains exactly the added elements', () => {
   const member = fc.oneof(fc.nat(100), fc.nat(1_000_000))
   fc.assert(
     fc.property(fc.array(member), fc.array(member), (members, others) => {

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest'
 import { catalogue } from '../../protocols/catalogue.ts'
 import { DepthFirst, explore, worldOptions } from '../index.ts'
 
-test('a depth-first search sees the states of every small world of the catalogue', () => {
+test('a depth-first search visits all states of every small world in the catalogue', () => {
   for (const protocol of catalogue) {
     for (const world of protocol.worlds ?? []) {
       const options = worldOptions(protocol, world)

@@ -59,7 +59,7 @@ const neverCalm: Invariant<AnyNode> = {
     phaseOf(nodes, 1) === 2 ? { nodes: [1], message: 'node 1 is calm' } : undefined,
 }
 
-describe('in worlds drawn at random', () => {
+describe('in random worlds', () => {
   test('partial-order reduction loses no terminal state, history, step or error', () => {
     let smaller = 0
     let threw = 0

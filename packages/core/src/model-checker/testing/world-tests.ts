@@ -27,7 +27,7 @@ export function testWorlds<N extends AnyNode>(
     expect(exploreWorld(protocol, name)).toEqual(expected)
   })
 
-  test('these are all its worlds', () => {
+  test('the list covers all of its worlds', () => {
     const small = worlds.filter(({ large }) => !large)
     expect(small.map(({ name }) => name)).toEqual(counts.map(([name]) => name))
   })

@@ -23,7 +23,7 @@ describe('a lease', () => {
   })
 })
 
-test('a global clock needs a drift for each node or none, and allows no reduction', () => {
+test('a global clock needs a drift for all nodes or none, and disables reductions', () => {
   expect(() => brokenIn({ ...world, driftPpm: [1] })).toThrow('one for each of the 3 nodes')
   expect(() => brokenIn({ ...world, clock: 'still' })).toThrow("driftPpm needs the clock 'global'")
   expect(() => explore({ ...worldOptions(raft, world), symmetry: 'nodes' })).toThrow('global clock')

@@ -45,12 +45,12 @@ const violationOf = (node: typeof PrimaryCopy, changes: Partial<CheckWorld> = {}
   explore(worldOptions(protocol, { ...world, ...changes }, node)).violation
 
 describe('reads in the default worlds of a log protocol', () => {
-  test('hold if the primary answers them, from its state or through its log', () => {
+  test('hold if the primary serves them, from its state or through its log', () => {
     expect(violationOf(PrimaryCopy)).toBeUndefined()
     expect(violationOf(ReadsThroughLog)).toBeUndefined()
   })
 
-  test('are stale if any copy answers them, though the read changes no state', () => {
+  test('are stale if any replica serves them, even though a read changes no state', () => {
     const options = worldOptions(protocol, worldNamed('a write and a read'), ReadsAnyCopy)
     const depthFirst = new DepthFirst(options)
     depthFirst.advance(Number.POSITIVE_INFINITY)
@@ -76,7 +76,7 @@ describe('reads in the default worlds of a log protocol', () => {
     expect(violationOf(RefusesWhatItRuns)?.message).toContain("with ['a'], which no order")
   })
 
-  test('must be answered where the world says so', () => {
+  test('must get a reply if the world requires it', () => {
     expect(violationOf(PrimaryCopy, { answered: true })).toBeUndefined()
     expect(violationOf(NeverAnswers)).toBeUndefined()
     expect(violationOf(NeverAnswers, { answered: true })?.property).toBe('requests are answered')

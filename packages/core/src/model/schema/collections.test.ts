@@ -28,7 +28,7 @@ const refuses = <T>(type: Type<T>, ...frame: number[]): void => {
 }
 
 describe('ascendingNodes', () => {
-  it('refuses nodes out of order, and nodes that come twice, on both ways', () => {
+  it('rejects unsorted and duplicate nodes when encoding and decoding', () => {
     refuses(ascendingNodes, 2, 1, 0)
     refuses(ascendingNodes, 2, 1, 1)
     expect(() => encode(ascendingNodes, [1, 0])).toThrow('not in ascending order')
@@ -37,7 +37,7 @@ describe('ascendingNodes', () => {
 })
 
 describe('byNode', () => {
-  it('has a value for every node that gets another number, or none at all', () => {
+  it('has a value either for every renamed node or for none', () => {
     expect(byNode(natural).rename([], [1, 0])).toEqual([])
     expect(() => byNode(natural).rename([5], [1, 0])).toThrow('none for node 1')
   })
@@ -50,7 +50,7 @@ describe('set', () => {
     expect([...encode(set(int), new Set([1, -1, 0]))]).toEqual([3, 1, 0, 2])
   })
 
-  it('refuses elements out of order, and elements that come twice', () => {
+  it('rejects unsorted and duplicate elements', () => {
     refuses(nodeSet, 2, 1, 0)
     refuses(nodeSet, 2, 1, 1)
     refuses(nodeSet, 3, 0, 1, 1)
@@ -58,12 +58,12 @@ describe('set', () => {
     refuses(set(int), 2, 0, 1)
   })
 
-  it('refuses a count that cannot be true', () => {
+  it('rejects a count that exceeds the input', () => {
     refuses(nodeSet, 0xff, 0xff, 0xff, 0xff, 0x0f, 0)
     refuses(nodeSet, 2, 0)
   })
 
-  it('has the hash of its elements, not of their order', () => {
+  it('has a hash that does not depend on order', () => {
     fc.assert(
       fc.property(
         fc
@@ -83,7 +83,7 @@ describe('set', () => {
     )
   })
 
-  it('tells sets apart that have the same exclusive or, or the same sum', () => {
+  it('distinguishes sets with the same XOR or the same sum', () => {
     const hash = (...elements: number[]): number => nodeSet.hash(0, new Set(elements))
     expect(hash(1, 2)).not.toBe(hash(3))
     expect(hash(1, 4)).not.toBe(hash(2, 3))
@@ -94,7 +94,7 @@ describe('set', () => {
     expect(new Set(all).size).toBe(all.length)
   })
 
-  it('is copied with its order, and the copy is its own', () => {
+  it('is copied to an independent set with the same order', () => {
     const votes = new Set([3, 1])
     const copy = nodeSet.copy(votes)
     votes.clear()
@@ -119,12 +119,12 @@ describe('map', () => {
     expect([...decode(type, encode(type, first)).keys()]).toEqual(['a', 'b'])
   })
 
-  it('refuses keys out of order, and keys that come twice', () => {
+  it('rejects unsorted and duplicate keys', () => {
     refuses(perNode(natural), 2, 1, 5, 0, 5)
     refuses(perNode(natural), 2, 1, 5, 1, 6)
   })
 
-  it('refuses a count that cannot be true', () => {
+  it('rejects a count that exceeds the input', () => {
     refuses(perNode(natural), 2, 1, 5, 2)
     refuses(perNode(struct({ a: natural, b: natural })), 2, 0, 0, 0, 1, 0)
   })
@@ -138,7 +138,7 @@ describe('map', () => {
     expect(copy).toEqual(new Map([[1, { next: 5, inFlight: [7] }]]))
   })
 
-  it('tells maps apart whose keys or values are swapped', () => {
+  it('distinguishes maps whose keys or values are swapped', () => {
     const type = perNode(natural)
     const hash = (...entries: [number, number][]): number => type.hash(0, new Map(entries))
     expect(hash([1, 2], [2, 1])).not.toBe(hash([1, 1], [2, 2]))
@@ -147,7 +147,7 @@ describe('map', () => {
     expect(type.equal(new Map([[1, 2]]), new Map([[2, 2]]))).toBe(false)
   })
 
-  it('tells a key without a value from no key', () => {
+  it('distinguishes an undefined value from a missing key', () => {
     const type = map(nodeId, union({ none: {} }))
     const none = { kind: 'none' } as const
     expect(type.equal(new Map([[1, none]]), new Map())).toBe(false)
@@ -167,14 +167,14 @@ describe('map', () => {
 })
 
 describe('keys', () => {
-  it('may be numbers, texts, nodes and names', () => {
+  it('may be numbers, strings, nodes and names', () => {
     for (const key of [natural, int, nodeId, text, oneOf('a', 'b')]) {
       expect(set(key as Type<number>).initial()).toEqual(new Set())
       expect(map(key as Type<number>, bool).initial()).toEqual(new Map())
     }
   })
 
-  it('are nothing else: a set of objects would compare them by identity', () => {
+  it('cannot be objects, which a set would compare by identity', () => {
     const pairs = struct({ a: natural }) as unknown as Type<number>
     expect(() => set(pairs)).toThrow('{a} cannot be a key: use a number, a text or a node')
     expect(() => map(pairs, natural)).toThrow(RangeError)
@@ -184,8 +184,8 @@ describe('keys', () => {
   })
 })
 
-describe('what holds a set or a map', () => {
-  it('cannot be frozen: their contents would stay open', () => {
+describe('a type that contains a set or a map', () => {
+  it('cannot be frozen, because its contents would stay mutable', () => {
     expect(() => nodeSet.freeze(new Set())).toThrow(RangeError)
     expect(() => list(perNode(natural)).freeze([new Map()])).toThrow('send a list')
     expect(() => struct({ votes: nodeSet }).freeze({ votes: new Set() })).toThrow(RangeError)

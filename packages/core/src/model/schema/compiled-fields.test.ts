@@ -46,7 +46,7 @@ function resultsOf(
   ]
 }
 
-test('the code agrees with the loops', () => {
+test('the generated code agrees with the generic loops', () => {
   const compiled = compiledFields(Object.keys(fields), Object.values(fields)) as FieldCode
   fc.assert(
     fc.property(values, values, (value, other) => {
@@ -57,7 +57,7 @@ test('the code agrees with the loops', () => {
   )
 })
 
-test.each(['two words', 'a); throw (1', '1st', 'a\n'])('the name %j stays out of code', (name) => {
+test.each(['two words', 'a); throw (1', '1st', 'a\n'])('the name %j is never put into generated code', (name) => {
   expect(compiledFields([name], [natural])).toBeUndefined()
   const operations = new FieldOperations({ [name]: natural })
   const sizes = Array.from({ length: 1_000 }, () => operations.size({ [name]: 200 }))

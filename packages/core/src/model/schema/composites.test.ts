@@ -34,7 +34,7 @@ const Vote = union({
 type Vote = Infer<typeof Vote>
 
 describe('option', () => {
-  it('is a byte that says whether there is a value, and the value', () => {
+  it('is encoded as a presence byte followed by the value', () => {
     expect([...encode(option(natural), undefined)]).toEqual([0])
     expect([...encode(option(natural), 0)]).toEqual([1, 0])
     refuses(option(natural), 2, 0)
@@ -50,19 +50,19 @@ describe('option', () => {
     expect(type.copy(undefined)).toBe(undefined)
   })
 
-  it('is not declared of an option, which would have two encodings for undefined', () => {
+  it('cannot wrap an option, which would give undefined two encodings', () => {
     expect(() => option(option(natural))).toThrow('there is only one undefined')
     expect(() => option(durable(option(natural)))).toThrow(RangeError)
   })
 })
 
 describe('list', () => {
-  it('is a count and the elements', () => {
+  it('is encoded as a count followed by the elements', () => {
     expect([...encode(list(natural), [])]).toEqual([0])
     expect([...encode(list(natural), [7, 300])]).toEqual([2, 7, 0xac, 2])
   })
 
-  it('reads no element of a count that cannot be true', () => {
+  it('reads no elements if the count exceeds the input', () => {
     let reads = 0
     const counted = immutable<number>({
       ...natural,
@@ -78,13 +78,13 @@ describe('list', () => {
     expect(reads).toBe(0)
   })
 
-  it('is bounded by its bytes however deep it nests', () => {
+  it('is bounded by the input size at any nesting depth', () => {
     const deep = list(list(list(list(natural))))
     refuses(deep, 1, 1, 1, 0xff, 0xff, 0xff, 0x7f)
     expect(decode(deep, Uint8Array.of(1, 1, 1, 1, 5))).toEqual([[[[5]]]])
   })
 
-  it('is not declared of elements that take no bytes: nothing would bound their count', () => {
+  it('cannot have zero-size elements, because nothing would bound their count', () => {
     expect(() => list(struct({}))).toThrow('its elements must take at least one byte')
     expect(() => list(shared('Empty', {}))).toThrow(RangeError)
   })
@@ -93,17 +93,17 @@ describe('list', () => {
 describe('struct', () => {
   const Progress = struct({ next: natural, inFlight: list(natural) })
 
-  it('is its fields in their order, and nothing else', () => {
+  it('is encoded as its fields in order, without a header', () => {
     expect([...encode(Progress, { next: 3, inFlight: [1, 2] })]).toEqual([3, 2, 1, 2])
     expect([...encode(struct({}), {})]).toEqual([])
   })
 
-  it('starts with what its fields start with', () => {
+  it('is initialized with the initial values of its fields', () => {
     expect(Progress.initial()).toEqual({ next: 0, inFlight: [] })
     expect(Progress.initial().inFlight).not.toBe(Progress.initial().inFlight)
   })
 
-  it('is an object that may be assigned, and of which each copy is its own', () => {
+  it('is a mutable object whose copies are independent', () => {
     const progress = Progress.initial()
     const copy = Progress.copy(progress)
     progress.next = 9
@@ -125,7 +125,7 @@ describe('struct', () => {
 })
 
 describe('union', () => {
-  it('is the index of its kind and the fields of that kind', () => {
+  it('is encoded as the index of its kind followed by that kind’s fields', () => {
     expect([...encode(Vote, { kind: 'nothing' })]).toEqual([2])
     const ask: Vote = { kind: 'ask', term: 4, last: { index: 9, term: 3 } }
     expect([...encode(Vote, ask)]).toEqual([0, 4, 9, 3])
@@ -139,7 +139,7 @@ describe('union', () => {
     expect(Vote.kindOf(ask)).toBe(0)
   })
 
-  it('refuses kinds that it does not have, in bytes and in values', () => {
+  it('rejects unknown kinds when encoding and decoding', () => {
     for (let byte = 3; byte < 256; byte += 1) refuses(Vote, byte)
     const stranger = { kind: 'toString' } as unknown as Vote
     expect(() => encode(Vote, stranger)).toThrow(`'toString' is not one of ask, grant, nothing`)
@@ -165,7 +165,7 @@ describe('union', () => {
     expect(() => union({ ask: { kind: natural } })).toThrow(RangeError)
   })
 
-  it('is not declared with a set or a map, whose order a decoder would change', () => {
+  it('cannot contain a set or a map, whose order a decoder would change', () => {
     expect(() => union({ grant: { voters: nodeSet } })).toThrow(
       'grant.voters holds a set or a map, whose order is not part of its value: use a list',
     )
@@ -200,7 +200,7 @@ describe('union', () => {
     expect(encode(Vote, more)).toHaveLength(1)
   })
 
-  it('does not compile where a value, or what it holds, is changed', () => {
+  it('does not compile if a value or its contents are mutated', () => {
     const value: Vote = { kind: 'grant', term: 1, granted: true, voters: [1] }
     Vote.freeze(value)
     if (value.kind !== 'grant') return
@@ -212,7 +212,7 @@ describe('union', () => {
     expect(push).toThrow(TypeError)
   })
 
-  it('does not compile where a nested struct is changed', () => {
+  it('does not compile if a nested struct is mutated', () => {
     const value: Vote = { kind: 'ask', term: 1, last: { index: 1, term: 1 } }
     Vote.freeze(value)
     if (value.kind !== 'ask') return
@@ -221,7 +221,7 @@ describe('union', () => {
     expect(assign).toThrow(TypeError)
   })
 
-  it('does not compile where a switch forgets a kind', () => {
+  it('does not compile if a switch omits a kind', () => {
     const describeVote = (vote: Vote): string => {
       switch (vote.kind) {
         case 'ask':
@@ -239,8 +239,8 @@ describe('union', () => {
   })
 })
 
-describe('types put together', () => {
-  it('hash to different numbers where the same parts are put together otherwise', () => {
+describe('composite types', () => {
+  it('hash differently if the same parts are nested differently', () => {
     const lists = list(list(natural))
     const nested = [[[1, 2]], [[1], [2]], [[1, 2], []], [[], [1, 2]], [[1], [], [2]], [[2, 1]]]
     expect(new Set(nested.map((value) => lists.hash(0, value))).size).toBe(nested.length)
@@ -251,14 +251,14 @@ describe('types put together', () => {
     expect(new Set(sparse.map((value) => options.hash(0, value))).size).toBe(sparse.length)
   })
 
-  it('are named for what they are', () => {
+  it('have descriptive names', () => {
     expect(option(list(natural)).name).toBe('option(list(natural))')
     expect(struct({ a: int, b: text }).name).toBe('{a, b}')
     expect(Vote.name).toBe('ask | grant | nothing')
     expect(perNode(bytes).name).toBe('map(nodeId, bytes)')
   })
 
-  it('know the fewest bytes that a value takes', () => {
+  it('report their minimum encoded size', () => {
     expect(struct({ a: int, b: text, c: struct({}) }).minimumBytes).toBe(2)
     expect(union({ long: { a: int, b: int }, short: { a: int } }).minimumBytes).toBe(2)
     expect(Vote.minimumBytes).toBe(1)

@@ -39,7 +39,7 @@ describe('a part that the schema does not declare', () => {
     )
   })
 
-  test('is found in messages, and where it is a function', () => {
+  test('is found in messages, and if it is a function', () => {
     const append = { kind: 'append', entries: [], from: undefined } as const
     checkNothingForgotten(Message, append, 'message')
     const more = { ...append, hint: 3 }

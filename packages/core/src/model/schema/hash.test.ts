@@ -27,7 +27,7 @@ describe('the hash', () => {
     )
   })
 
-  it('spreads words that follow each other', () => {
+  it('spreads consecutive words', () => {
     expect(collisions(many.map((i) => mix(0, i)))).toBe(0)
     expect(collisions(many.map((i) => mix(i, 0)))).toBe(0)
     expect(collisions(many.map((i) => mix(mix(0, i % 316), (i / 316) | 0)))).toBeLessThan(
@@ -35,7 +35,7 @@ describe('the hash', () => {
     )
   })
 
-  it('sees every bit of a number of 53', () => {
+  it('depends on all 53 bits of a number', () => {
     expect(collisions(many.map((i) => mixNumber(0, i * 2 ** 32)))).toBeLessThan(fewCollisions)
     expect(collisions(many.map((i) => mixNumber(0, -i * 2 ** 32)))).toBeLessThan(fewCollisions)
     expect(mixNumber(0, 2 ** 52)).not.toBe(mixNumber(0, 0))
@@ -43,7 +43,7 @@ describe('the hash', () => {
     expect(mixNumber(0, -0)).toBe(mixNumber(0, 0))
   })
 
-  it('sees every byte and every character, and where it stands', () => {
+  it('depends on every byte and character, and on its position', () => {
     const texts = many.map((i) => `key ${i}`)
     expect(collisions(texts.map((text) => mixText(0, text)))).toBeLessThan(fewCollisions)
     const encoder = new TextEncoder()
@@ -61,12 +61,12 @@ describe('the hash', () => {
     )
   })
 
-  it('is finished by a permutation, so that finishing merges no two hashes', () => {
+  it('has a bijective finalizer, which adds no collisions', () => {
     expect(collisions(many.map((i) => finish(i)))).toBe(0)
     expect(collisions(many.map((i) => finish(i << 15)))).toBe(collisions(many.map((i) => i << 15)))
   })
 
-  it('is made of the steps of MurmurHash3, by its published test vectors', () => {
+  it('matches the published MurmurHash3 test vectors', () => {
     const murmur = (seed: number, ...words: number[]): number =>
       finish(words.reduce(mix, seed) ^ (words.length * 4)) >>> 0
     expect(murmur(0)).toBe(0)
@@ -78,7 +78,7 @@ describe('the hash', () => {
     expect(murmur(0x5082edee, 0x87654321 | 0)).toBe(0x2362f9de)
   })
 
-  it('takes bytes four at a time, lowest first, after their number', () => {
+  it('hashes the length, then the bytes as little-endian 32-bit words', () => {
     expect(mixBytes(7, Uint8Array.of(0x21, 0x43, 0x65, 0x87))).toBe(mix(mix(7, 4), 0x87654321 | 0))
     expect(mixBytes(7, Uint8Array.of(1, 0, 0, 0, 9))).toBe(mix(mix(mix(7, 5), 1), 9))
     expect(mixBytes(7, new Uint8Array(0))).toBe(mix(7, 0))

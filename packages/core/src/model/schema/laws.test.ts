@@ -46,7 +46,7 @@ function everyObject(value: unknown, seen: Set<object> = new Set()): Set<object>
 }
 
 describe('the codec of any type', () => {
-  it('returns what it was given', () => {
+  it('round-trips every value', () => {
     fc.assert(
       fc.property(anyValues(1), ([{ type }, value]) => {
         const decoded = decode(type, encode(type, value))
@@ -57,7 +57,7 @@ describe('the codec of any type', () => {
     )
   })
 
-  it('takes as many bytes as it says, and no fewer than the type allows', () => {
+  it('writes the size that it reports, and at least the type’s minimum', () => {
     fc.assert(
       fc.property(anyValues(1), ([{ type }, value]) => {
         const { length } = encode(type, value)
@@ -68,7 +68,7 @@ describe('the codec of any type', () => {
     )
   })
 
-  it('measures a message as its size and its hash say', () => {
+  it('measures a message consistently with its size and hash', () => {
     fc.assert(
       fc.property(anySendable, naturals, ([{ type }, value], term) => {
         const message = union({ other: {}, one: { term: natural, value: type, from: nodeId } })
@@ -99,7 +99,7 @@ describe('the codec of any type', () => {
     )
   })
 
-  it('does not show the order in which sets and maps were filled', () => {
+  it('does not depend on the insertion order of sets and maps', () => {
     fc.assert(
       fc.property(anyValues(1), ([{ type, reversed }, value]) => {
         expect(encode(type, reversed(value))).toEqual(encode(type, value))
@@ -107,7 +107,7 @@ describe('the codec of any type', () => {
     )
   })
 
-  it('refuses a byte too many, and every byte too few', () => {
+  it('rejects a trailing byte and any truncation', () => {
     fc.assert(
       fc.property(anyValues(1), fc.nat({ max: 255 }), ([{ type }, value], extra) => {
         const bytes = encode(type, value)
@@ -119,7 +119,7 @@ describe('the codec of any type', () => {
     )
   })
 
-  it('accepts of hostile bytes only what it would have written', () => {
+  it('accepts malicious input only if it is a canonical encoding', () => {
     let accepted = 0
     fc.assert(
       fc.property(
@@ -137,7 +137,7 @@ describe('the codec of any type', () => {
     expect(accepted).toBeGreaterThan(100)
   })
 
-  it('accepts of random bytes only what it would have written', () => {
+  it('accepts random input only if it is a canonical encoding', () => {
     fc.assert(
       fc.property(
         anyValues(0),
@@ -164,7 +164,7 @@ describe('equality and hash of any type', () => {
     )
   })
 
-  it('are the same for a value, its copy, its reverse and what comes back from the wire', () => {
+  it('are the same for a value, its copy, its reversal and its decoded encoding', () => {
     fc.assert(
       fc.property(anyValues(1), fc.integer(), ([{ type, reversed }, value], seed) => {
         const others = [type.copy(value), reversed(value), decode(type, encode(type, value))]
@@ -177,7 +177,7 @@ describe('equality and hash of any type', () => {
     )
   })
 
-  it('give a hash of 32 bits that depends on what was mixed before', () => {
+  it('give a 32-bit hash that depends on the previous hash state', () => {
     fc.assert(
       fc.property(anyValues(1), ([{ type }, value]) => {
         const hash = type.hash(1, value)
@@ -189,7 +189,7 @@ describe('equality and hash of any type', () => {
 })
 
 describe('the copy of any value', () => {
-  it('shares no container that may change, and every value that never does', () => {
+  it('shares every immutable value and no mutable container', () => {
     fc.assert(
       fc.property(anyValues(1), ([sample, value]) => {
         const copy = sample.type.copy(value)
@@ -206,7 +206,7 @@ describe('the copy of any value', () => {
     )
   })
 
-  it('is the value itself exactly where the type is immutable', () => {
+  it('is the value itself if and only if the type is immutable', () => {
     fc.assert(
       fc.property(anyValues(1), ([sample, value]) => {
         if (sample.type.immutable) expect(sample.type.copy(value)).toBe(value)
@@ -217,7 +217,7 @@ describe('the copy of any value', () => {
 })
 
 describe('any value that may be sent', () => {
-  it('is frozen all the way down, and stays what it is', () => {
+  it('is deeply frozen and otherwise unchanged', () => {
     fc.assert(
       fc.property(anySendable, ([{ type }, value]) => {
         const bytes = encode(type, value)
@@ -232,14 +232,14 @@ describe('any value that may be sent', () => {
   })
 })
 
-describe('any value with other numbers for the nodes that it names', () => {
+describe('renaming the nodes in any value', () => {
   const ten = Array.from({ length: 10 }, (_, node) => node)
   const renamings = fc.shuffledSubarray(ten, { minLength: 10, maxLength: 10 })
   const inverse = (renaming: readonly number[]) => ten.map((node) => renaming.indexOf(node))
   const after = (second: readonly number[], first: readonly number[]) =>
     ten.map((node) => second[first[node] as number] as number)
 
-  it('is itself where no node gets another number', () => {
+  it('changes nothing under the identity permutation', () => {
     fc.assert(
       fc.property(anyValues(1), ([{ type }, value]) => {
         expect(type.rename(value, ten)).toBe(value)
@@ -247,7 +247,7 @@ describe('any value with other numbers for the nodes that it names', () => {
     )
   })
 
-  it('is the same by two renamings and by both in one, and comes back by the inverse', () => {
+  it('composes, and is undone by the inverse permutation', () => {
     let changed = 0
     fc.assert(
       fc.property(anyValues(1), renamings, renamings, ([{ type }, value], first, second) => {
@@ -264,7 +264,7 @@ describe('any value with other numbers for the nodes that it names', () => {
     expect(changed).toBeGreaterThan(100)
   })
 
-  it('is a value of the type, equal exactly where the values are, and not changed itself', () => {
+  it('preserves the type and equality, and does not mutate the input', () => {
     fc.assert(
       fc.property(anyValues(2), renamings, ([{ type }, left, right], renaming) => {
         const before = encode(type, left)
@@ -277,7 +277,7 @@ describe('any value with other numbers for the nodes that it names', () => {
     )
   })
 
-  it('names the nodes that it should', () => {
+  it('produces the expected node ids', () => {
     const value = {
       a: 0,
       b: [1, 2],
@@ -312,7 +312,7 @@ describe('any value with other numbers for the nodes that it names', () => {
 })
 
 describe('the view of any value', () => {
-  it('is what JSON makes of it, and the same for equal values', () => {
+  it('survives a JSON round trip, and is the same for equal values', () => {
     fc.assert(
       fc.property(anyValues(1), ([{ type, reversed }, value]) => {
         const view = type.view(value)

@@ -18,6 +18,6 @@ test.each([
   [{ kind: 'append', entries: [entry, { ...entry, term: 1.5 }] }, 'm.entries[1].term is 1.5, but'],
   [{ kind: 'append', entries: [{ ...entry, body: [1] }] }, 'm.entries[0].body is an array, but'],
   [{ kind: 'append', entries: [], note: null }, 'm.note is null, but its type is text'],
-])('the first wrong part of %j is named', (value, complaint) => {
+])('reports the first invalid part of %j', (value, complaint) => {
   expect(() => checkMatches(message, value, 'm')).toThrow(complaint)
 })

@@ -19,7 +19,7 @@ describe('a natural number', () => {
     expect(written(2 ** 53 - 1)).toEqual([0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0x0f])
   })
 
-  it('comes back whatever its size', () => {
+  it('round-trips at any size', () => {
     fc.assert(
       fc.property(naturals, (value) => {
         const writer = new Writer()
@@ -32,7 +32,7 @@ describe('a natural number', () => {
     )
   })
 
-  it('is refused with padding, which would be a second encoding of it', () => {
+  it('is rejected with padding, which would be a second encoding of it', () => {
     for (const padded of [
       [0x80, 0],
       [0xff, 0],
@@ -43,7 +43,7 @@ describe('a natural number', () => {
     }
   })
 
-  it('is refused above 2^53 - 1, where numbers are no longer exact', () => {
+  it('is rejected above 2^53 - 1, where numbers are no longer exact', () => {
     const largest = [0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff]
     expect(readerOf(...largest, 0x0f).natural()).toBe(Number.MAX_SAFE_INTEGER)
     for (const last of [[0x10], [0x7f], [0x80, 1], [0xff, 0xff, 0x01], [0x8f, 0]]) {
@@ -51,7 +51,7 @@ describe('a natural number', () => {
     }
   })
 
-  it('is refused however long it is', () => {
+  it('is rejected if it is overlong, at any length', () => {
     for (let length = 8; length < 400; length += 1) {
       for (const filler of [0x80, 0xff]) {
         for (const last of [0x00, 0x01, 0x7f]) {
@@ -62,7 +62,7 @@ describe('a natural number', () => {
     }
   })
 
-  it('is refused without an end', () => {
+  it('is rejected if it is unterminated', () => {
     expect(() => readerOf().natural()).toThrow(DecodeError)
     expect(() => readerOf(0x80).natural()).toThrow(DecodeError)
     expect(() => readerOf(0xff, 0xff).natural()).toThrow(DecodeError)
@@ -70,14 +70,14 @@ describe('a natural number', () => {
 })
 
 describe('a count', () => {
-  it('is refused where so many elements cannot be in what is left', () => {
+  it('is rejected if that many elements cannot fit in the remaining input', () => {
     expect(readerOf(2, 0, 0).count(1)).toBe(2)
     expect(() => readerOf(3, 0, 0).count(1)).toThrow(DecodeError)
     expect(readerOf(1, 0, 0).count(2)).toBe(1)
     expect(() => readerOf(2, 0, 0, 0).count(2)).toThrow(DecodeError)
   })
 
-  it('is refused at the largest number there is', () => {
+  it('is rejected at the largest possible value', () => {
     const writer = new Writer()
     writer.natural(Number.MAX_SAFE_INTEGER)
     writer.raw(new Uint8Array(100))
@@ -94,7 +94,7 @@ describe('bytes', () => {
     expect(bytes.buffer).toBe(frame.buffer)
   })
 
-  it('never reach beyond the end of the reader, though the frame goes on', () => {
+  it('never extend past the end of the reader, even if the frame is longer', () => {
     const frame = Uint8Array.of(3, 1, 2, 3)
     expect(() => new Reader(frame, 0, 3).bytes()).toThrow(DecodeError)
     expect(() => new Reader(frame, 0, 3).raw(4)).toThrow(DecodeError)
@@ -107,7 +107,7 @@ describe('bytes', () => {
     expect([...atEnd.raw(0)]).toEqual([])
   })
 
-  it('come back', () => {
+  it('round-trip', () => {
     fc.assert(
       fc.property(byteStrings, (value) => {
         const writer = new Writer()
@@ -119,7 +119,7 @@ describe('bytes', () => {
 })
 
 describe('text', () => {
-  it('comes back, a byte order mark and the highest characters included', () => {
+  it('round-trips, including a byte order mark and the highest code points', () => {
     fc.assert(
       fc.property(texts, (value) => {
         const writer = new Writer()
@@ -130,7 +130,7 @@ describe('text', () => {
     )
   })
 
-  it('is refused where it is not UTF-8 in its one form', () => {
+  it('is rejected unless it is canonical UTF-8', () => {
     for (const bytes of [
       [0xff],
       [0xc0, 0x80],

@@ -57,7 +57,7 @@ describe('int', () => {
     }
   })
 
-  it('is short for what is near zero on either side', () => {
+  it('has a short encoding for small positive and negative numbers', () => {
     expect(bytesOf(int, 0)).toEqual([0])
     expect(bytesOf(int, -1)).toEqual([1])
     expect(bytesOf(int, 1)).toEqual([2])
@@ -70,7 +70,7 @@ describe('int', () => {
     expect(() => encode(int, -0)).toThrow(RangeError)
   })
 
-  it('refuses more than 52 bits on both sides of the wire', () => {
+  it('rejects more than 52 bits when encoding and decoding', () => {
     for (const value of [2 ** 52, -(2 ** 52), 2 ** 53, 0.5, Number.NaN]) {
       expect(() => encode(int, value)).toThrow(RangeError)
     }
@@ -80,19 +80,19 @@ describe('int', () => {
 })
 
 describe('bool', () => {
-  it('is one byte, 0 or 1, and refuses any other', () => {
+  it('is one byte, 0 or 1, and rejects any other', () => {
     expect(bytesOf(bool, false)).toEqual([0])
     expect(bytesOf(bool, true)).toEqual([1])
     for (let byte = 2; byte < 256; byte += 1) refuses(bool, byte)
   })
 
-  it('refuses to encode what is missing', () => {
+  it('refuses to encode a missing value', () => {
     expect(() => encode(bool, undefined as unknown as boolean)).toThrow(RangeError)
   })
 })
 
 describe('text', () => {
-  it('holds every text that has an encoding, and keeps a byte order mark', () => {
+  it('holds any well-formed string, and keeps a byte order mark', () => {
     comesBack(text, texts)
     expect(bytesOf(text, '\ufeff')).toEqual([3, 0xef, 0xbb, 0xbf])
     expect(decode(text, Uint8Array.of(3, 0xef, 0xbb, 0xbf))).toBe('\ufeff')
@@ -103,7 +103,7 @@ describe('text', () => {
     expect(() => text.size('a\udfff')).toThrow(RangeError)
   })
 
-  it('refuses bytes that are no text: a surrogate, an overlong form, a lone continuation', () => {
+  it('rejects invalid UTF-8: a surrogate, an overlong form, a lone continuation byte', () => {
     refuses(text, 3, 0xed, 0xa0, 0x80)
     refuses(text, 2, 0xc1, 0x81)
     refuses(text, 1, 0x80)
@@ -129,7 +129,7 @@ describe('bytes', () => {
     )
   })
 
-  it('refuse a length that is not there, before anything is allocated', () => {
+  it('reject a length that exceeds the input, before allocating', () => {
     refuses(bytes, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0x0f)
     refuses(bytes, 1)
   })
@@ -142,7 +142,7 @@ describe('bigNatural', () => {
     expect(decode(bigNatural, encode(bigNatural, largest))).toBe(largest)
   })
 
-  it('refuses more than that on both sides of the wire', () => {
+  it('rejects larger numbers when encoding and decoding', () => {
     expect(() => encode(bigNatural, 2n ** 8192n)).toThrow(RangeError)
     refuses(bigNatural, 0x81, 0x08, ...new Array<number>(1_025).fill(1))
   })
@@ -176,7 +176,7 @@ describe('oneOf', () => {
     expect(() => encode(role, 'constructor' as 'leader')).toThrow(RangeError)
   })
 
-  it('is declared with different names that one byte can tell apart', () => {
+  it('requires distinct names whose indices fit in one byte', () => {
     expect(() => oneOf('a', 'b', 'a')).toThrow('a name comes twice: a, b, a')
     const names = Array.from({ length: 257 }, (_, index) => `name ${index}`)
     expect(() => oneOf('first', ...names.slice(1))).toThrow('one of 257 names: 256 at most')
@@ -191,7 +191,7 @@ describe('oneOf', () => {
 })
 
 describe('padding', () => {
-  it('is encoded as a number, and counts as that many bytes more', () => {
+  it('is encoded as a number, and adds that many bytes to the size', () => {
     fc.assert(
       fc.property(fc.nat({ max: 1_000_000 }), (value) => {
         const frame = encode(padding, value)

@@ -40,14 +40,14 @@ function counting(): { readonly type: Type<number>; hashes: number; sizes: numbe
 }
 
 describe('a shared value', () => {
-  it('is made by its type, and reads like an object', () => {
+  it('is created by its type, and is read like an object', () => {
     const entry = Entry({ term: 3, command: Uint8Array.of(1) })
     expect(entry.term).toBe(3)
     expect({ ...entry }).toEqual({ term: 3, command: Uint8Array.of(1) })
     expect(Object.keys(entry)).toEqual(['term', 'command'])
   })
 
-  it('works out its hash and its size once', () => {
+  it('computes its hash and size once', () => {
     const counts = counting()
     const Counted = shared('Counted', { value: counts.type })
     const value = Counted({ value: 300 })
@@ -61,7 +61,7 @@ describe('a shared value', () => {
     expect(counts.sizes).toBe(1)
   })
 
-  it('has the same hash and is equal, made here or decoded', () => {
+  it('is equal to its decoded copy, with the same hash', () => {
     const entry = Entry({ term: 3, command: undefined })
     const decoded = decode(Entry, encode(Entry, entry))
     expect(decoded).not.toBe(entry)
@@ -86,7 +86,7 @@ describe('a shared value', () => {
     expect(Object.isFrozen(entry)).toBe(true)
   })
 
-  it('does not compile where it is spread, and throws where the copy is hashed or measured', () => {
+  it('does not compile if spread, and throws if the spread copy is hashed or measured', () => {
     const entry = Entry({ term: 1, command: undefined })
     Entry.hash(0, entry)
     // @ts-expect-error: a spread copy lacks what a shared value remembers
@@ -97,13 +97,13 @@ describe('a shared value', () => {
     expect(() => list(Entry).hash(0, [copy])).toThrow(TypeError)
   })
 
-  it('does not compile where it is written out by hand', () => {
+  it('does not compile as an object literal', () => {
     // @ts-expect-error: Entry({ ... }) is the only way to make one
     const entry: Entry = { term: 1, command: undefined }
     expect(() => Entry.hash(0, entry)).toThrow(TypeError)
   })
 
-  it('does not compile with a wrong or a missing field, or where it is changed', () => {
+  it('does not compile with a wrong or a missing field, or if it is mutated', () => {
     // @ts-expect-error: the term is a number
     expect(() => encode(Entry, Entry({ term: 'one', command: undefined }))).toThrow(RangeError)
     // @ts-expect-error: the command is missing
@@ -114,7 +114,7 @@ describe('a shared value', () => {
     expect(() => (entry.term = 2)).toThrow(TypeError)
   })
 
-  it('of one type is none of another with the same fields', () => {
+  it('does not belong to another type with the same fields', () => {
     const Other = shared('Other', { term: natural, command: option(bytes) })
     const other = Other({ term: 1, command: undefined })
     expect(() => Entry.hash(0, other as unknown as Entry)).toThrow(TypeError)
@@ -132,7 +132,7 @@ describe('a shared value', () => {
     expect(type.initial()).toBe(none)
   })
 
-  it('nests: a value that holds shared values hashes them by what they remember', () => {
+  it('nests, and reuses the cached hashes of nested shared values', () => {
     const counts = counting()
     const Inner = shared('Inner', { value: counts.type })
     const Outer = shared('Outer', { inner: Inner, list: list(Inner) })
@@ -155,7 +155,7 @@ describe('immutable', () => {
     view: (value) => value,
   })
 
-  it('is a type with an encoding of its own, copied by reference', () => {
+  it('is a type with a custom encoding, copied by reference', () => {
     expect(decode(upper, encode(upper, 'ABC'))).toBe('ABC')
     expect(upper.immutable).toBe(true)
     expect(list(upper).copy(['A'])).toEqual(['A'])

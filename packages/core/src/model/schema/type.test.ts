@@ -16,7 +16,7 @@ import {
 } from './index.ts'
 
 describe('encode', () => {
-  it('gives every value bytes of its own', () => {
+  it('returns a separate buffer for every value', () => {
     const first = encode(text, 'one')
     const second = encode(text, 'two')
     expect(first.buffer).not.toBe(second.buffer)
@@ -40,7 +40,7 @@ describe('encode', () => {
     expect(decode(type, encode(type, value))).toEqual(value)
   })
 
-  it('works as before after a value that it refused', () => {
+  it('still works after rejecting a value', () => {
     const type = struct({ first: text, second: natural })
     expect(() => encode(type, { first: 'long enough', second: -1 })).toThrow(RangeError)
     expect([...encode(type, { first: '', second: 1 })]).toEqual([0, 1])
@@ -48,20 +48,20 @@ describe('encode', () => {
 })
 
 describe('decode', () => {
-  it('refuses bytes after the end of the value', () => {
+  it('rejects bytes after the end of the value', () => {
     expect(() => decode(natural, Uint8Array.of(1, 2, 3))).toThrow(
       new DecodeError('2 bytes after the end of a natural'),
     )
   })
 
-  it('takes a view into larger bytes', () => {
+  it('accepts a view into a larger buffer', () => {
     const frame = Uint8Array.of(9, 9, 2, 104, 105, 9)
     expect(decode(text, frame.subarray(2, 5))).toBe('hi')
   })
 })
 
 describe('the type that a schema infers', () => {
-  it('is that of its values', () => {
+  it('matches its values', () => {
     const state = struct({ votes: nodeSet, next: perNode(natural), last: option(text) })
     const value: Infer<typeof state> = { votes: new Set([1]), next: new Map(), last: undefined }
     value.votes.add(2)

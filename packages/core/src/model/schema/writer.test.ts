@@ -4,7 +4,7 @@ import { naturalSize, Reader, Writer } from './index.ts'
 import { byteStrings, naturals, texts } from './testing/any-type.ts'
 
 describe('a writer', () => {
-  it('grows as it must', () => {
+  it('grows as needed', () => {
     fc.assert(
       fc.property(
         fc.array(
@@ -41,7 +41,7 @@ describe('a writer', () => {
     )
   })
 
-  it('hands out copies: what was finished stays as it is', () => {
+  it('returns copies, which later writes do not change', () => {
     const writer = new Writer()
     writer.byte(1)
     const first = writer.finish()
@@ -51,13 +51,13 @@ describe('a writer', () => {
     expect([...writer.finish()]).toEqual([2])
   })
 
-  it('refuses numbers that are not natural, or not exact', () => {
+  it('rejects negative, fractional and unsafe numbers', () => {
     for (const value of [-1, 0.5, Number.NaN, Number.POSITIVE_INFINITY, 2 ** 53, -(2 ** 60)]) {
       expect(() => new Writer().natural(value)).toThrow(RangeError)
     }
   })
 
-  it('refuses a lone surrogate, which has no encoding', () => {
+  it('rejects a lone surrogate, which has no encoding', () => {
     for (const text of ['\ud800', 'a\udc00', '\udc00\ud800', '\ud83d\ud83d\ude00']) {
       expect(() => new Writer().text(text)).toThrow(RangeError)
     }
@@ -65,7 +65,7 @@ describe('a writer', () => {
 })
 
 describe('naturalSize', () => {
-  it('is how many bytes a number takes', () => {
+  it('returns the encoded size of a number', () => {
     fc.assert(
       fc.property(naturals, (value) => {
         const writer = new Writer()
@@ -76,13 +76,13 @@ describe('naturalSize', () => {
     )
   })
 
-  it('comes to an end for what is no natural number', () => {
+  it('terminates on input that is not a natural number', () => {
     for (const value of [Number.POSITIVE_INFINITY, Number.NaN, -1, 1e300]) {
       expect(naturalSize(value)).toBeLessThanOrEqual(8)
     }
   })
 
-  it('is known of text and bytes too', () => {
+  it('has counterparts for text and bytes', () => {
     fc.assert(
       fc.property(texts, byteStrings, (text, bytes) => {
         const writer = new Writer()

@@ -141,14 +141,14 @@ function popped(wheel: TimingWheel): string[] {
 }
 
 describe('a timing wheel', () => {
-  test('does what a sorted list does, whatever is scheduled, cancelled, armed and popped', () => {
+  test('matches a sorted list under any sequence of schedule, cancel, arm and pop', () => {
     fc.assert(
       fc.property(fc.array(step, { maxLength: 200, size: 'max' }), (steps) => compare(steps)),
       { numRuns: 500 },
     )
   })
 
-  test('does so too while it adjusts its slots to events that crowd, and that thin out', () => {
+  test('still matches while it resizes its slots for dense and sparse events', () => {
     const random = new Random(1)
     const steps: Step[] = []
     for (const spread of [2_000, 3_000_000, 40, 2 ** 40, 5, 100_000]) {
@@ -163,7 +163,7 @@ describe('a timing wheel', () => {
     compare(steps)
   })
 
-  test('shows an event as it was scheduled', () => {
+  test('returns an event as it was scheduled', () => {
     const wheel = new TimingWheel()
     const payload = { text: 'hello' }
     wheel.schedule(17, 3, 5, -7, 2_000_000_000, payload)
@@ -179,7 +179,7 @@ describe('a timing wheel', () => {
     expect(event.payload).toBe(payload)
   })
 
-  test('keeps the order of scheduling among ten thousand events of one time, from the heap and from a slot', () => {
+  test('keeps FIFO order among 10,000 simultaneous events, from the heap and from a slot', () => {
     const wheel = new TimingWheel()
     const time = 5_000_000
     const schedule = (count: number): void => {
@@ -198,7 +198,7 @@ describe('a timing wheel', () => {
     expect(wheel.pop()).toBeUndefined()
   })
 
-  test('lets a timer that was moved fire once, at its last deadline, in the order of its last arming', () => {
+  test('fires a rescheduled timer once, at its last deadline and in the order of its last arming', () => {
     const wheel = new TimingWheel()
     const timer = wheel.addTimer(timerKind, 0, 0)
     wheel.setTimer(timer, 10)
@@ -211,7 +211,7 @@ describe('a timing wheel', () => {
     expect(wheel.deadlineOf(timer)).toBeUndefined()
   })
 
-  test('takes what is scheduled between a limit that was reached and the event that lay past it', () => {
+  test('accepts an event scheduled between a reached limit and the next event after it', () => {
     const wheel = new TimingWheel()
     wheel.schedule(70_000_000, eventKind, 0, 0, 0, 'late')
     wheel.schedule(70_000_001, eventKind, 0, 0, 0, 'later')
@@ -231,7 +231,7 @@ describe('a timing wheel', () => {
     expect(wheel.pop()).toBeUndefined()
   })
 
-  test('refuses the past, fractions and what is no number', () => {
+  test('rejects past times, fractions and NaN', () => {
     const wheel = new TimingWheel()
     const timer = wheel.addTimer(timerKind, 0, 0)
     wheel.pop(100)

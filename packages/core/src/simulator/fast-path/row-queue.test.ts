@@ -32,7 +32,7 @@ test.each([
   expect(now).toBeGreaterThan(10 * 2 ** (slotBits + widthBits))
 })
 
-test('a crowded slot refuses rows, and the next one takes them', () => {
+test('a full slot rejects rows, and the next slot accepts them', () => {
   const queue = new RowQueue(7, 0)
   expect(Array.from({ length: 20 }, () => queue.add(3)).indexOf(noRow)).toBe(17)
   expect(queue.add(4)).not.toBe(noRow)

@@ -22,7 +22,7 @@ const limits: ChaosLimits = {
 const draw = (seed: number, changed: Partial<ChaosLimits> = {}) =>
   drawChaos(new Random(seed), { ...limits, ...changed })
 
-test('the same seed draws the same faults, another seed others', () => {
+test('faults are deterministic, and differ between seeds', () => {
   expect(draw(1)).toEqual(draw(1))
   expect(draw(2)).not.toEqual(draw(1))
 })
@@ -37,7 +37,7 @@ test('every fault starts in time, ends, and can be written and read back', () =>
   }
 })
 
-test('seeds differ in which kinds of faults there are, and each kind comes in some', () => {
+test('seeds enable different kinds of fault, and every kind occurs for some seed', () => {
   const kinds = Array.from(
     { length: 200 },
     (_, seed) => new Set(draw(seed).map(({ action }) => action.kind)),
@@ -49,7 +49,7 @@ test('seeds differ in which kinds of faults there are, and each kind comes in so
   for (const kind of all) expect(kinds.some((some) => !some.has(kind))).toBe(true)
 })
 
-test('clocks jump only where the protocol allows it, and no farther', () => {
+test('clocks jump only if the protocol allows it, and within its bound', () => {
   const jumps = Array.from({ length: 200 }, (_, seed) =>
     draw(seed, { maxClockJumpMicros: 1000 }),
   ).flatMap((faults) =>
@@ -61,7 +61,7 @@ test('clocks jump only where the protocol allows it, and no farther', () => {
   expect(without.some(({ action }) => action.kind === 'clock')).toBe(false)
 })
 
-test('where outages must be short, faults come one at a time, and leave time to recover', () => {
+test('if outages must be short, faults come one at a time with time to recover', () => {
   for (let seed = 0; seed < 50; seed++) {
     const faults = draw(seed, { longestOutageMicros: 200_000 })
     for (const [i, { atMicros, forMicros = 0 }] of faults.entries()) {
@@ -79,7 +79,7 @@ const kinds = (changed: Partial<ChaosLimits>): Set<string> =>
     ),
   )
 
-test('nothing is lost that channels are assumed to carry', () => {
+test('no message is lost if the protocol assumes reliable channels', () => {
   const drawn = kinds({ assumes: { ...limits.assumes, channels: 'reliable' } })
   for (const lossy of ['partition', 'cut', 'isolate', 'loss']) {
     expect(drawn).not.toContain(lossy)
@@ -88,7 +88,7 @@ test('nothing is lost that channels are assumed to carry', () => {
   expect(drawn).toContain('delay')
 })
 
-test('no more nodes crash for good than may, and no synchronous node is made late', () => {
+test('permanent crashes stay within the bound, and no synchronous node is delayed', () => {
   const assumes = {
     channels: 'reliable',
     crashes: 'stop',

@@ -54,8 +54,8 @@ function timesMs(
 const every5 = (from: number, to: number): number[] =>
   Array.from({ length: (to - from) / 5 + 1 }, (_, i) => from + i * 5)
 
-describe('a fault of the network', () => {
-  test('partition: the groups cannot reach each other; nodes in none reach all', () => {
+describe('a network fault', () => {
+  test('partition: the groups cannot reach each other, and unlisted nodes reach all', () => {
     const { one, two } = heard(['partition:0,2|1,3@25ms+40ms'])
     expect(one).toEqual(['10', '20', '70', '80', '90'])
     expect(two).toEqual(every10(10, 90))
@@ -75,20 +75,20 @@ describe('a fault of the network', () => {
     expect(heard(['isolate:0@25ms+40ms']).two).toEqual(['10', '20', '70', '80', '90'])
   })
 
-  test('loss: as many are lost as it says, until it ends', () => {
+  test('loss: drops the given share of messages until it ends', () => {
     expect(heard(['loss:100%@25ms+40ms']).one).toEqual(['10', '20', '70', '80', '90'])
     const { one } = heard(['loss:30%@0s'], 10_000)
     // The request and the message are both lost at that rate.
     expect(Math.abs(one.length - 999 * 0.49)).toBeLessThan(4 * Math.sqrt(999 * 0.25))
   })
 
-  test('duplicate: as many messages come twice', () => {
+  test('duplicate: duplicates the given share of messages', () => {
     expect(heard(['duplicate:100%@25ms+40ms']).one).toEqual(
       every10(10, 90).flatMap((at) => (Number(at) > 25 && Number(at) < 65 ? [at, at] : [at])),
     )
   })
 
-  test('reorder: some overtake others', () => {
+  test('reorder: some messages overtake others', () => {
     const { world } = underFaults(['reorder:50%@0s'])
     const names = Array.from({ length: 100 }, (_, i) => `${i}`)
     world.tell(0, 5_000, ...names.map((name) => send(1, name))).until(1_000_000)
@@ -97,7 +97,7 @@ describe('a fault of the network', () => {
     expect(order.sort((one, other) => Number(one) - Number(other))).toEqual(names)
   })
 
-  test('delay: every message takes this much longer', () => {
+  test('delay: adds the given delay to every message', () => {
     const { world } = underFaults(['delay:7ms@0s+50ms'])
     world.tell(0, 20_000, send(1, 'a'))
     world.tell(0, 70_000, send(1, 'b')).until(1_000_000)
@@ -105,7 +105,7 @@ describe('a fault of the network', () => {
     expect(world.log(1)).toEqual(['35000 a from 0', '71000 b from 0'])
   })
 
-  test('ends alone: another that overlaps it stays active', () => {
+  test('ends without ending an overlapping fault', () => {
     const { one, two } = heard(['partition:0|1@15ms+50ms', 'partition:0|2@35ms+50ms'])
     expect(one).toEqual(['10', '70', '80', '90'])
     expect(two).toEqual(['10', '20', '30', '90'])
@@ -117,7 +117,7 @@ describe('a fault of the network', () => {
     ])
   })
 
-  test('is the worse of two that overlap, whichever came first', () => {
+  test('the worse of two overlapping faults applies, in either order', () => {
     const worse = heard(['loss:100%@15ms+50ms', 'loss:0%@25ms+10ms', 'loss:0%@55ms'])
     expect(worse.one).toEqual(['10', '70', '80', '90'])
     const { world } = underFaults(['delay:7ms@0s+50ms', 'delay:1ms@0s'])
@@ -126,7 +126,7 @@ describe('a fault of the network', () => {
     expect(world.log(1)).toEqual(['35000 a from 0', '73000 b from 0'])
   })
 
-  test('heal: ends all of them, and none of the others', () => {
+  test('heal: ends all network faults, and no other faults', () => {
     const { one } = heard(['isolate:1@15ms', 'loss:100%@15ms+70ms', 'heal@45ms', 'cut:0>1@65ms'])
     expect(one).toEqual(['10', '50', '60'])
     expect(timesMs(['crash:1@10ms+50ms', 'heal@20ms'], isDown)).toEqual(every5(10, 55))
@@ -136,13 +136,13 @@ describe('a fault of the network', () => {
 const isDown = ({ world }: ScriptWorld) => !world.hostOf(1).node
 const isPaused = ({ world }: ScriptWorld) => world.hostOf(1).paused
 
-describe('a fault of a node', () => {
-  test('crash: it is down until the end, or for good', () => {
+describe('a node fault', () => {
+  test('crash: the node is down until the fault ends, or permanently', () => {
     expect(timesMs(['crash:1@10ms+20ms'], isDown)).toEqual(every5(10, 25))
     expect(timesMs(['crash:1@10ms'], isDown)).toEqual(every5(10, 95))
   })
 
-  test('restart: it is up again, though a crash would have lasted longer', () => {
+  test('restart: the node comes back before its crash would have ended', () => {
     expect(timesMs(['crash:1@10ms', 'restart:1@40ms'], isDown)).toEqual(every5(10, 35))
     expect(timesMs(['crash:1@10ms+50ms', 'restart:1@40ms', 'crash:1@50ms+30ms'], isDown)).toEqual([
       ...every5(10, 35),
@@ -155,20 +155,20 @@ describe('a fault of a node', () => {
     ])
   })
 
-  test('of two crashes the longer counts', () => {
+  test('the longer of two overlapping crashes applies', () => {
     expect(timesMs(['crash:1@10ms+20ms', 'crash:1@20ms+40ms'], isDown)).toEqual(every5(10, 55))
     expect(timesMs(['crash:1@10ms+60ms', 'crash:1@20ms+20ms'], isDown)).toEqual(every5(10, 65))
     expect(timesMs(['crash:1@10ms', 'crash:all@20ms+20ms'], isDown)).toEqual(every5(10, 95))
     expect(timesMs(['crash:1@10ms+60ms', 'disk-loss:1@20ms+20ms'], isDown)).toEqual(every5(10, 65))
   })
 
-  test('pause: it stops until the end, of the longer of two', () => {
+  test('pause: the node stops until the longer of two pauses ends', () => {
     expect(timesMs(['pause:1@10ms+20ms'], isPaused)).toEqual(every5(10, 25))
     expect(timesMs(['pause:1@10ms+20ms', 'pause:1@20ms+40ms'], isPaused)).toEqual(every5(10, 55))
     expect(timesMs(['pause:1@10ms+60ms', 'pause:1@20ms+20ms'], isPaused)).toEqual(every5(10, 65))
   })
 
-  test('slow: it takes as many times longer, by the worse of two', () => {
+  test('slow: the node is slowed by the larger of two factors', () => {
     const costs = { ...noCosts, messageMicros: 100 }
     const { world } = underFaults(['slow:0:3x@0s+50ms', 'slow:0:20x@30ms+10ms'], { costs })
     for (const at of [20_000, 35_000, 45_000, 60_000]) world.tell(0, at, send(1, 'm'))
@@ -177,7 +177,7 @@ describe('a fault of a node', () => {
     expect(arrivals).toEqual([21_300, 38_000, 46_300, 61_100])
   })
 
-  test('clock: it jumps, and back at the end', () => {
+  test('clock: the clock jumps, and jumps back when the fault ends', () => {
     const { world } = underFaults(['clock:0:+1s@20ms+20ms', 'clock:0:-3ms@70ms'])
     const readings = [10, 30, 50, 80].map((at) => {
       world.until(at * 1_000)
@@ -186,7 +186,7 @@ describe('a fault of a node', () => {
     expect(readings).toEqual([10_000, 1_030_000, 50_000, 77_000])
   })
 
-  test('drift: its clock and timers run at another rate, then at their own again', () => {
+  test('drift: the clock and timers run at another rate until the fault ends', () => {
     const { world } = underFaults(['drift:0:+100000ppm@10ms+20ms', 'drift:0:-500000ppm@15ms+5ms'])
     const { clock } = world.world.hostOf(0)
     clock.setDrift(0, 50)
@@ -200,7 +200,7 @@ describe('a fault of a node', () => {
     expect(own.injected.length).toBe(1)
   })
 
-  test('disk-slow and disk-lies: syncs take longer, or count for nothing, until the end', () => {
+  test('disk-slow and disk-lies: syncs are slower or ineffective until the fault ends', () => {
     const { world } = underFaults(['disk-slow:0:10x@10ms+20ms', 'disk-slow:0:2x@10ms+40ms'])
     for (const at of [20_000, 40_000, 60_000]) world.tell(0, at, record('r'))
     world.until(100_000)
@@ -211,14 +211,14 @@ describe('a fault of a node', () => {
     )
   })
 
-  test('disk-loss: the node comes back with nothing', () => {
+  test('disk-loss: the node restarts with an empty disk', () => {
     const { world } = underFaults(['disk-loss:0@30ms+10ms'])
     world.tell(0, 10_000, record('gone'), setTimer('alarm', 25_000)).until(100_000)
     expect(world.node(0).notes).toEqual([])
     expect(world.node(0).log).toEqual(['40000 start'])
   })
 
-  test('disk-corrupt: the node stays down, whatever ends', () => {
+  test('disk-corrupt: the node stays down, even when other faults end', () => {
     const { world, driver } = underFaults(['disk-corrupt:0@30ms+10ms', 'restart:0@50ms'])
     world.tell(0, 10_000, record('rotten')).until(60_000)
     driver.healForGood()
@@ -227,7 +227,7 @@ describe('a fault of a node', () => {
 })
 
 describe('a target', () => {
-  test('of a role is the node that has it when the fault is injected', () => {
+  test('given as a role is the node that has that role when the fault is injected', () => {
     const { world } = underFaults(['crash:king@20ms', 'crash:king@40ms'])
     const crown: Action = record('crown')
     world.tell(2, 10_000, crown)
@@ -236,7 +236,7 @@ describe('a target', () => {
     expect([...world.world.alive().keys()]).toEqual([0, 1, 3])
   })
 
-  test('is a smallest majority, a largest minority, everybody or anybody, drawn from the seed', () => {
+  test('is a smallest majority, a largest minority, all nodes or any node, drawn from the seed', () => {
     const down = (target: string, seed: number) => {
       const { world } = underFaults([`crash:${target}@20ms`], { seed })
       world.until(30_000)
@@ -257,7 +257,7 @@ describe('a target', () => {
   })
 })
 
-describe('healing for good', () => {
+describe('permanent healing', () => {
   test('ends all active faults, and injects no more faults', () => {
     const { world, driver } = underFaults([
       'crash:0@10ms',
@@ -306,7 +306,7 @@ describe('healing for good', () => {
   })
 })
 
-test('every fault, and every end of one, is an event of the trace', () => {
+test('the start and the end of every fault are trace events', () => {
   const { world } = underFaults(['delay:1ms@10ms+20ms', 'crash:1@10ms', 'clock:all:+1ms@15ms'])
   world.until(100_000)
   const { trace } = world.world

@@ -32,17 +32,17 @@ test.each([
   'hold:1>0:requestVote@152ms@160ms+50ms',
   'repeat:1>0:requestVote@152ms@160ms',
   'reseed:9@5s',
-])('%s is read and written back the same', (spec) => {
+])('%s survives a round trip', (spec) => {
   expect(formatFault(parse(spec))).toBe(spec)
 })
 
-test('a share is written back as it was read, however odd', () => {
+test('any percentage survives a round trip', () => {
   for (const share of ['7%', '0.07%', '33.3333%', '99.9999999%', '0.00001%']) {
     expect(formatFault(parse(`loss:${share}@0us`))).toBe(`loss:${share}@0us`)
   }
 })
 
-test('a fault is data: what, when, and for how long', () => {
+test('a fault parses to its kind, start time and duration', () => {
   expect(parse('partition:0,1|2,3,4@10s+5s')).toEqual({
     action: {
       kind: 'partition',
@@ -96,7 +96,7 @@ test.each([
   ],
   ['constructor:1@5s', "unknown kind 'constructor'"],
   ['', 'write it like crash:TARGET@5s+3s or partition:'],
-])('%s is refused with one line: %s', (spec, reason) => {
+])('%s gets a one-line error: %s', (spec, reason) => {
   expect(() => parse(spec)).toThrow(reason)
   try {
     parse(spec)
@@ -106,7 +106,7 @@ test.each([
   }
 })
 
-test('the kind of a message is one of the protocol, in capitals or not', () => {
+test('a message kind must belong to the protocol, and is case-insensitive', () => {
   const read = (kind: string) =>
     formatFault(parseFault(`drop:1>0:${kind}@1s@2s`, 5, roles, ['requestVote', 'heartbeat']))
   expect(read('requestvote')).toBe('drop:1>0:requestVote@1s@2s')

@@ -2,7 +2,7 @@ import fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { formatMessageName, parseMessageName } from './message-name.ts'
 
-test('a name says the link, the kind, which one, and when it was sent', () => {
+test('a message name gives the link, kind, ordinal and send time', () => {
   expect(parseMessageName('1>0:requestVote#2@152.5ms')).toEqual({
     from: 1,
     to: 0,
@@ -12,7 +12,7 @@ test('a name says the link, the kind, which one, and when it was sent', () => {
   })
 })
 
-test('every name is read as it was written', () => {
+test('every name survives a round trip', () => {
   const name = fc.record({
     from: fc.nat(9_999),
     to: fc.nat(9_999),
@@ -28,6 +28,6 @@ test('every name is read as it was written', () => {
 })
 
 test.each(['', '1>0', '1>0:vote', '1>:vote@1s', '1>0:vote#@1s', '1>0:vote@1s+1s', '-1>0:vote@1s'])(
-  "'%s' is no name",
+  "'%s' is not a message name",
   (text) => expect(parseMessageName(text)).toBeUndefined(),
 )

@@ -33,7 +33,7 @@ describe('the lottery', () => {
     expect(chiSquare).toBeLessThan(18.47) // 4 degrees of freedom, p = 0.001
   })
 
-  test('has intervals of the mean that hash power and difficulty give, without memory', () => {
+  test('has memoryless intervals whose mean follows from hash power and difficulty', () => {
     const lottery = lotteryOf([30, 70])
     lottery.mine(0, 600)
     lottery.mine(1, 600)
@@ -49,7 +49,7 @@ describe('the lottery', () => {
     for (const delay of delays) expect(Number.isInteger(delay) && delay > 0).toBe(true)
   })
 
-  test('says what changes the rates, and is not drawn where nobody mines', () => {
+  test('reports rate changes, and is not drawn if no node mines', () => {
     const lottery = lotteryOf([1, 0])
     expect(lottery.drawDelayMicros()).toBeUndefined()
     expect(lottery.mine(0, 100)).toBe(true)
@@ -62,7 +62,7 @@ describe('the lottery', () => {
     expect(lottery.drawDelayMicros()).toBeUndefined()
   })
 
-  test('accepts the ids that it minted, at their difficulty, and for no others', () => {
+  test('accepts only the ids that it minted, at their difficulty', () => {
     const lottery = lotteryOf([1])
     const header = Uint8Array.from({ length: 80 }, (_, i) => i)
     const blocks = Array.from({ length: 20 }, (_, i) => lottery.mint(header, 100 + (i % 2)))

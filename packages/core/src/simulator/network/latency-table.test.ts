@@ -34,7 +34,7 @@ describe('a table of latencies', () => {
     ],
     ['without a corner', 'Paris,Berlin\nParis,0,20.5\nBerlin,22,0.25\n'],
     ['that names its separator', 'sep=|\n|Paris|Berlin\nParis|0|20.5\nBerlin|22|0.25\n'],
-  ])('%s is a network', (_, text) => {
+  ])('%s parses as a network', (_, text) => {
     expect(latencyTable(text)).toEqual(two)
   })
 
@@ -47,7 +47,7 @@ describe('a table of latencies', () => {
     ])
   })
 
-  test('is read the same way however it is written', () => {
+  test('parses identically in any notation', () => {
     const name = fc.stringMatching(/^[a-z][a-z0-9 "'.-]{0,8}[a-z0-9]$/)
     const networks = fc
       .uniqueArray(name, {
@@ -91,7 +91,7 @@ describe('a table of latencies', () => {
     )
   })
 
-  test('is read, or refused in a line, whatever the text', () => {
+  test('any text either parses or gets a one-line error', () => {
     const letter = fc.constantFrom(...'ab1.,;"\t\n\r -%', 'ms', '\n,a,b\na,')
     fc.assert(
       fc.property(fc.string({ unit: letter, maxLength: 60 }), (text) => {
@@ -128,18 +128,18 @@ describe('a table of latencies', () => {
     ['RTT (µs),a,b\na,0,1\nb,1,0', /^line 1 says 'RTT \(µs\)', but a number without a unit/],
     ['In seconds\n,a,b\na,0,1\nb,1,0', /^line 1 says 'In seconds', but a number without a unit/],
     ['One-way delay\n,a,b\na,0,1\nb,1,0', /^line 1 says 'One-way delay', but a table holds round/],
-  ])('%j is refused with the line and the cause', (text, message) => {
+  ])('%j is rejected with the line and the cause', (text, message) => {
     expect(() => latencyTable(text)).toThrow(message)
   })
 })
 
-test('a response of cloudping.co is a network', () => {
+test('a cloudping.co response parses as a network', () => {
   const data = { Paris: { Paris: 0, Berlin: 20.5 }, Berlin: { Paris: 22, Berlin: 0.25 } }
   expect(latencyPairs({ metadata: { unit: 'milliseconds' }, data })).toEqual(two)
   expect(latencyPairs({ regions: ['a'], roundTripMs: [[0]] })).toBeUndefined()
 })
 
-test('nothing in latencies by pairs is dropped', () => {
+test('no data is dropped from a list of pairwise latencies', () => {
   const data = { a: { b: 5 } }
   expect(latencyPairs({ data })?.regions).toEqual(['a', 'b'])
   expect(() => latencyPairs({ data, jitter: 0.5 })).toThrow("'jitter' has no effect beside 'data'")

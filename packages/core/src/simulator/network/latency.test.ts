@@ -30,7 +30,7 @@ describe('latency models', () => {
     expect(Math.abs(mean / meanLatency(model) - 1)).toBeLessThan(0.01)
   })
 
-  test('each stays where its shape says', () => {
+  test('each model stays within the range of its distribution', () => {
     const [first, ...others] = models.map((model) => drawn(model, 20_001))
     const [uniform, logNormal, measured, pareto] = others as [
       number[],
@@ -50,7 +50,7 @@ describe('latency models', () => {
     expect(beyond / 20_001).toBeCloseTo(0.0118, 2)
   })
 
-  test('a table keeps the pairs apart, and the directions', () => {
+  test('a table distinguishes pairs and directions', () => {
     const row = (...micros: number[]): LatencyModel[] =>
       micros.map((micros) => ({ kind: 'constant', micros }))
     const table = new LatencyTable([row(1, 2, 3), row(4, 5, 6), row(7, 8, 9)])
@@ -60,7 +60,7 @@ describe('latency models', () => {
     ])
   })
 
-  test('measured tables are halved, and a missing figure is that of a zone', () => {
+  test('measured round trips are halved, and a missing value defaults to the latency within a zone', () => {
     expect(measuredLatencies(halved([[0, 30]]), 0.2)).toEqual([
       [
         { kind: 'measured', meanMicros: 45, jitter: 0.2 },

@@ -32,7 +32,7 @@ describe('links', () => {
     expect(links.isCut(99_999, 0)).toBe(true)
   })
 
-  test('are cut while any cut holds them', () => {
+  test('stay cut while any cut applies to them', () => {
     const links = new Links(3, new Mesh(3))
     const first = links.cut((from) => from === 0)
     const second = links.cut((_, to) => to === 1)
@@ -54,7 +54,7 @@ describe('links', () => {
     expect([links.isCut(0, 1), links.isCut(0, 0)]).toEqual([true, false])
   })
 
-  test('have loss and delay of their own, each in one direction, until they are cleared', () => {
+  test('have per-direction loss and delay until they are cleared', () => {
     const links = new Links(2, new Mesh(2))
     links.setLoss(0, 1, 0.5)
     links.setDelay(0, 1, 30)

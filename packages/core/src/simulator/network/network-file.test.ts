@@ -12,7 +12,7 @@ const two = {
 }
 
 describe('a network file', () => {
-  test('needs regions and round trips alone', () => {
+  test('requires only regions and round-trip times', () => {
     expect(parseNetwork(two)).toEqual({
       name: 'file',
       summary: '2 regions, from a file',
@@ -35,7 +35,7 @@ describe('a network file', () => {
     })
   })
 
-  test('may give everything else', () => {
+  test('accepts all optional fields', () => {
     const profile = parseNetwork({
       name: 'mine',
       regions: ['Paris'],
@@ -54,7 +54,7 @@ describe('a network file', () => {
     expect([profile.uploadBitsPerSecond, profile.downloadBitsPerSecond]).toEqual([[1e6], [2e6]])
   })
 
-  test('the table of ten cities is one', () => {
+  test('the ten-city table is a valid network file', () => {
     expect(parseNetwork(wanFile).latency).toEqual(wan.latency)
   })
 
@@ -128,12 +128,12 @@ describe('a network file', () => {
       { ...two, outboundDegreeCumulative: [0.5, 0.4, 1] },
       "'outboundDegreeCumulative' of the network file is [0.5,0.4,1]: it must be a list of numbers that rise to 1",
     ],
-  ])('%j is refused with one clear line', (file, message) => {
+  ])('%j gets a one-line error', (file, message) => {
     expect(() => parseNetwork(file)).toThrow(message)
   })
 })
 
-test('a network file is refused if its name is empty, its unit is another, or a key is repeated', () => {
+test('a network file is rejected if its name is empty, its unit is wrong, or a key is repeated', () => {
   const file = { regions: ['a'], roundTripMs: [[1]] }
   expect(parseNetwork({ ...file, unit: 'millisecond, round trip' }).name).toBe('file')
   expect(() => parseNetwork({ ...file, name: ' ' })).toThrow('a non-empty string')

@@ -52,7 +52,7 @@ describe('the network', () => {
     expect(network.connections.neighboursOf(2)).toEqual([0, 1, 3, 4])
   })
 
-  test('gives whole microseconds, never before the message was sent, and the same for the same seed', () => {
+  test('gives deterministic arrival times in whole microseconds, never before the send time', () => {
     fc.assert(
       fc.property(fc.nat(), fc.nat(10_000), fc.array(fc.nat(1_000)), (seed, bytes, gaps) => {
         const one = networkOf(jittery, measured, seed)
@@ -69,7 +69,7 @@ describe('the network', () => {
     )
   })
 
-  test('keeps the order of each link where the profile says so, and only there', () => {
+  test('keeps links FIFO only if the profile requires it', () => {
     const sorted = (ordered: boolean): boolean => {
       const arrivals = stream(networkOf({ ...jittery, ordered }), 200, 10).map((times) => times[0])
       return arrivals.every((time, i) => i === 0 || (time as number) >= (arrivals[i - 1] as number))
@@ -93,7 +93,7 @@ describe('the network', () => {
     expect(sent(down, 0, 2, 0, 300)).toEqual([1_900])
   })
 
-  test('loses as many messages as it was told to, and says why', () => {
+  test('drops the configured share of messages, and reports the reason', () => {
     const network = networkOf(constant)
     network.setLoss(0.2)
     const lost = stream(network, 10_000, 10).filter((fate) => fate === 'loss').length
@@ -103,7 +103,7 @@ describe('the network', () => {
     expect(stream(networkOf(constant), 100, 10)).not.toContain('loss')
   })
 
-  test('duplicates as many messages as it was told to, the copy later', () => {
+  test('duplicates the configured share of messages, and delivers the copy later', () => {
     const network = networkOf(jittery)
     network.setDuplication(0.3)
     const twice = stream(network, 10_000, 10_000).filter((arrivals) => arrivals.length === 2)
@@ -113,7 +113,7 @@ describe('the network', () => {
     }
   })
 
-  test('lets messages of an ordered link overtake when it was told to', () => {
+  test('reorders messages on a FIFO link if configured to', () => {
     const network = networkOf(constant)
     network.setReordering(0.5)
     const arrivals = stream(network, 200, 10).map((times) => times[0] as number)
@@ -140,7 +140,7 @@ describe('the network', () => {
     expect(sent(network, 4, 3)).toEqual([1_000])
   })
 
-  test('a fault leaves the latencies of the other messages as they were', () => {
+  test('a fault does not change the latencies of other messages', () => {
     const unordered = { ...jittery, ordered: false }
     const plain = stream(networkOf(unordered), 500, 10)
     const faulty = networkOf(unordered)
@@ -153,7 +153,7 @@ describe('the network', () => {
     })
   })
 
-  test('refuses what is no endpoint, no probability and no delay', () => {
+  test('rejects an invalid endpoint, probability or delay', () => {
     const network = networkOf(constant)
     expect(() => network.isolate([7])).toThrow('no endpoint 7: nodes are 0 to 4, clients 5 to 6')
     expect(() => network.partition([[0, -1]])).toThrow(/no endpoint -1/)
@@ -176,7 +176,7 @@ describe('cuts', () => {
     return links
   }
 
-  test('a partition separates its groups, and leaves alone whom it does not name', () => {
+  test('a partition separates its groups, and does not affect unlisted nodes', () => {
     const network = networkOf(constant)
     network.partition([[0, 1], [2]])
     expect(cutLinks(network)).toEqual(['0>2', '1>2', '2>0', '2>1'])

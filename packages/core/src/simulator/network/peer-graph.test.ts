@@ -16,7 +16,7 @@ function reachable(neighbours: readonly (readonly number[])[]): number {
 }
 
 describe('a peer graph', () => {
-  test('links both ways, never a node with itself, nobody twice, and everybody with the rest', () => {
+  test('is undirected and connected, without self-links or duplicate links', () => {
     fc.assert(
       fc.property(fc.nat(), degrees, (seed, outbound) => {
         const neighbours = peerGraph(outbound, new Random(seed))
@@ -31,7 +31,7 @@ describe('a peer graph', () => {
     )
   })
 
-  test('gives each node the links that it opens, where enough others are left', () => {
+  test('gives each node its outbound links, if enough other nodes are available', () => {
     fc.assert(
       fc.property(fc.nat(), degrees, (seed, outbound) => {
         const neighbours = peerGraph(outbound, new Random(seed))
@@ -49,7 +49,7 @@ describe('a peer graph', () => {
     )
   })
 
-  test('is the same for the same seed and another for another', () => {
+  test('is deterministic, and differs between seeds', () => {
     const outbound = new Array<number>(50).fill(4)
     expect(peerGraph(outbound, new Random(1))).toEqual(peerGraph(outbound, new Random(1)))
     expect(peerGraph(outbound, new Random(1))).not.toEqual(peerGraph(outbound, new Random(2)))

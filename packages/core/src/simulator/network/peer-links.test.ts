@@ -5,7 +5,7 @@ import { noLink } from './connections.ts'
 import { peerGraph } from './peer-graph.ts'
 import { PeerLinks } from './peer-links.ts'
 
-test('every link has a number of its own, and pairs without a link have none', () => {
+test('every link has a unique number, and unlinked pairs have none', () => {
   fc.assert(
     fc.property(fc.nat(), fc.integer({ min: 1, max: 30 }), fc.nat(5), (seed, nodes, degree) => {
       const random = new Random(seed)
@@ -26,7 +26,7 @@ test('every link has a number of its own, and pairs without a link have none', (
   )
 })
 
-test('links are found in order too, as a node that sends to all its neighbours asks for them', () => {
+test('links are also found when looked up in order, as in a broadcast', () => {
   const neighbours = [
     [1, 2, 3],
     [0, 2, 3],

@@ -55,7 +55,7 @@ describe('the network profiles', () => {
     )
   })
 
-  test('nodes and clients take the regions in turn', () => {
+  test('nodes and clients are assigned to regions round-robin', () => {
     const network = networkOf(zones, 4)
     const regions = Array.from({ length: 8 }, (_, endpoint) => network.regionOf(endpoint))
     expect(regions).toEqual([0, 1, 2, 0, 1, 2, 0, 1])
@@ -69,7 +69,7 @@ describe('the network profiles', () => {
     expect(network.regionOf(1_003)).toBeLessThan(6)
   })
 
-  test('Bitcoin nodes open as many links as measured, and all can reach all', () => {
+  test('Bitcoin nodes open the measured number of links, and the graph is connected', () => {
     const network = networkOf(bitcoin, 1_000)
     const links = network.connections.linkNumbers / 2
     // Entry i of the distribution is the share with at most i + 1 links; each node's are its own.
@@ -83,7 +83,7 @@ describe('the network profiles', () => {
     expect(reached.size).toBe(1_000)
   })
 
-  test('a Bitcoin block takes as long as its bytes at the slower end', () => {
+  test('a Bitcoin block is transferred at the bandwidth of the slower end', () => {
     const network = networkOf(bitcoin, 50)
     const europe = (endpoint: number): boolean => network.regionOf(endpoint) === 1
     const [from, to] = Array.from({ length: 50 }, (_, node) => node).filter(europe)
@@ -94,7 +94,7 @@ describe('the network profiles', () => {
     expect(network.arrivalMicros[0]).toBeLessThan(206_763 + 1_000_000)
   })
 
-  test('an unknown name is answered with the names', () => {
+  test('the error for an unknown name lists the valid names', () => {
     expect(() => profileNamed('moon')).toThrow(
       "unknown network 'moon': the networks are lan, zones, wan, bitcoin, or a network file",
     )

@@ -49,7 +49,7 @@ describe('a synchronous network', () => {
     )
   })
 
-  test('has a bound of its own where none is given: four times its slowest average', () => {
+  test('has a default bound of four times its slowest mean latency', () => {
     expect(networkOf(wan, { kind: 'synchronous' }, 1).boundMicros).toBe((4 * 329_000) / 2)
     expect(networkOf(lan, { kind: 'synchronous' }, 1).boundMicros).toBe(180)
     expect(networkOf(lan, { kind: 'measured' }, 1).boundMicros).toBe(Number.POSITIVE_INFINITY)
@@ -83,7 +83,7 @@ describe('a partially synchronous network', () => {
     )
   })
 
-  test('has an adversary before GST that holds, stretches and reorders, and differs from seed to seed', () => {
+  test('has an adversary before GST that holds, delays and reorders messages, depending on the seed', () => {
     const gstMicros = 10_000_000
     const heldShares = new Set<number>()
     for (let seed = 0; seed < 10; seed++) {
@@ -125,14 +125,14 @@ describe('a partially synchronous network', () => {
     }
   })
 
-  test('loses what a fault loses after GST: the fault is outside of the model', () => {
+  test('still drops messages for a fault after GST, which is outside the model', () => {
     const network = networkOf(lan, { kind: 'partial', gstMicros: 1_000 }, 1)
     network.setLoss(1)
     expect(network.plan(0, 1, 100, 999)).toBe(1)
     expect(network.plan(0, 1, 100, 1_000)).toBe(0)
   })
 
-  test('refuses a stabilisation time or a bound that is no span of time', () => {
+  test('rejects a stabilisation time or a bound that is not a duration', () => {
     expect(() => networkOf(lan, { kind: 'partial', gstMicros: -1 }, 1)).toThrow(
       /stabilisation time -1: must be an integer of microseconds from 0/,
     )
@@ -141,7 +141,7 @@ describe('a partially synchronous network', () => {
 })
 
 describe('an asynchronous network', () => {
-  test('delivers every message in the end, though every other is lost on the way', () => {
+  test('eventually delivers every message, even if half of the transmissions are lost', () => {
     fc.assert(
       fc.property(profile, seed, messages, (profile, seed, sequence) => {
         const network = networkOf(profile, { kind: 'asynchronous' }, seed)
@@ -153,7 +153,7 @@ describe('an asynchronous network', () => {
     )
   })
 
-  test('takes longer where messages are lost: each waits to be sent again', () => {
+  test('is slower under loss, because lost messages are retransmitted', () => {
     const network = networkOf(lan, { kind: 'asynchronous' }, 1)
     network.setLoss(0.5)
     const delays: number[] = []
@@ -168,7 +168,7 @@ describe('an asynchronous network', () => {
     expect(delays[1_800]).toBeGreaterThan(300_000)
   })
 
-  test('lets messages overtake, and has a tail that no bound would hold', () => {
+  test('reorders messages, and has an unbounded latency tail', () => {
     const network = networkOf(wan, { kind: 'asynchronous' }, 1)
     const delays: number[] = []
     for (let i = 0; i < 20_000; i++) {
@@ -180,7 +180,7 @@ describe('an asynchronous network', () => {
     expect(Math.min(...delays)).toBeGreaterThanOrEqual(16_150)
   })
 
-  test('loses a message for certain only where loss is certain', () => {
+  test('loses a message permanently only if the loss probability is 1', () => {
     const network = networkOf(lan, { kind: 'asynchronous' }, 1)
     network.setLoss(1)
     expect(network.plan(0, 1, 100, 0)).toBe(0)

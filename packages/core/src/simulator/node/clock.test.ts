@@ -43,7 +43,7 @@ describe('a clock', () => {
     )
   })
 
-  test('a global delay lets the local time pass, wherever it begins, and one microsecond less would not', () => {
+  test('a global delay is the shortest one that lets the local delay elapse, from any start', () => {
     const local = fc.oneof(fc.nat(5_000_000), fc.integer({ min: 0, max: 2 ** 50 }))
     fc.assert(
       fc.property(drift, fc.integer({ min: 0, max: 2 ** 51 }), local, (driftPpm, now, delay) => {
@@ -56,7 +56,7 @@ describe('a clock', () => {
     )
   })
 
-  test('tells the first virtual time at which it reads a given local time', () => {
+  test('returns the first virtual time at which it reads a given local time', () => {
     fc.assert(
       fc.property(
         offset,
@@ -78,7 +78,7 @@ describe('a clock', () => {
     expect(new Clock({ offsetMicros: 0, driftPpm: -100 }).globalDelay(9_999_000)).toBe(10_000_000)
   })
 
-  test('a jump moves what it reads, and no delay', () => {
+  test('a jump changes the reading, but not delays', () => {
     const clock = new Clock({ offsetMicros: 500, driftPpm: 20 })
     const delay = clock.globalDelay(1_000_000)
     const before = clock.localNow(3_000_000)
@@ -88,7 +88,7 @@ describe('a clock', () => {
     expect(clock.globalDelay(1_000_000)).toBe(delay)
   })
 
-  test('refuses what would not be exact', () => {
+  test('rejects values that it cannot represent exactly', () => {
     const clock = new Clock()
     expect(() => clock.setDrift(0, 0.5)).toThrow(/clock drift 0.5: must be an integer/)
     expect(() => clock.setDrift(0, 500_001)).toThrow(RangeError)

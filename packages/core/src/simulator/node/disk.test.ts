@@ -58,7 +58,7 @@ describe('a disk', () => {
     )
   })
 
-  test('a crash keeps none, some or all of what was not synced, and sometimes tears a record', () => {
+  test('a crash keeps none, some or all unsynced records, and sometimes tears one', () => {
     const kept = new Set<number>()
     const conditions = new Set<string>()
     for (let seed = 0; seed < 100; seed++) {
@@ -74,7 +74,7 @@ describe('a disk', () => {
     expect(conditions).not.toContain('3 torn')
   })
 
-  test('syncs in groups: what is appended during a sync waits for the next', () => {
+  test('uses group commit: records appended during a sync wait for the next sync', () => {
     const disk = diskOf(1)
     expect(disk.startSync(50)).toBeUndefined()
     appendAll(disk, 1, 2)
@@ -88,7 +88,7 @@ describe('a disk', () => {
     expect(() => disk.completeSync()).toThrow(/no sync is in flight/)
   })
 
-  test('a sync takes its time and that of its bytes, and longer on a slow disk', () => {
+  test('a sync takes a fixed time plus a time per byte, and longer on a slow disk', () => {
     const duration = (bytes: number, slowness = 1): number => {
       const disk = diskOf(3)
       disk.slowness = slowness
@@ -131,7 +131,7 @@ describe('a disk', () => {
     expect(survivors(true)).toEqual(new Set([5]))
   })
 
-  test('a corrupt disk does not pass for a good one', () => {
+  test('corruption is detected', () => {
     const disk = diskOf(5)
     expect(disk.corrupt()).toBe(false)
     appendAll(disk, 1, 10)
@@ -144,7 +144,7 @@ describe('a disk', () => {
     expect(disk.condition).toBe('corrupt')
   })
 
-  test('a lost disk is empty, says so, and can be written again', () => {
+  test('a lost disk is empty, reports the loss, and can be written again', () => {
     const disk = diskOf(6)
     disk.lose()
     expect(disk.condition).toBe('intact')
@@ -160,7 +160,7 @@ describe('a disk', () => {
     expect(disk.recover()).toEqual([1, 2])
   })
 
-  test('a checkpoint stands for what is durable, and for nothing else', () => {
+  test('a checkpoint covers only durable records', () => {
     const disk = diskOf(7)
     appendAll(disk, 1, 5)
     sync(disk)

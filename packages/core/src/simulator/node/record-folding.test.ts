@@ -2,7 +2,7 @@ import { expect, test } from 'vitest'
 import { Experiment } from '../../experiments/experiment.ts'
 import { planOf } from '../../experiments/plan/plan-of.ts'
 
-test('a node that crashes after very many records comes back as it was, though its disk keeps few', () => {
+test('a node recovers its state after many records, even though its disk keeps only a few', () => {
   const experiment = new Experiment(
     planOf({
       protocol: 'raft',

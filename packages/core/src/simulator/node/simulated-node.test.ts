@@ -10,7 +10,7 @@ import { instantDisk } from './disk.ts'
 const reply: Action = { kind: 'reply' }
 const onBell = (alarm: 'set' | 'cancel'): Action => ({ kind: 'onBell', alarm })
 
-describe('what a node sends', () => {
+describe('an outgoing message', () => {
   test('waits until everything recorded before it is durable, unless it is sent eagerly', () => {
     const world = new ScriptWorld()
     world.tell(0, 5_000, send(1, 'a'), record('x'), send(1, 'b'), sendEagerly(1, 'c'), reply)
@@ -20,7 +20,7 @@ describe('what a node sends', () => {
     expect(world.log(0)).toEqual(['5200 durable 1', '9200 durable 2'])
   })
 
-  test('waits for the second sync where it was recorded during the first', () => {
+  test('waits for the second sync if its record was written during the first', () => {
     const world = new ScriptWorld()
     world.tell(0, 5_000, record('x'))
     world.tell(0, 5_100, record('y'), send(1, 'after y'))
@@ -95,7 +95,7 @@ describe('a crash', () => {
     expect(kept).toEqual(new Set([2, 3, 4]))
   })
 
-  test('ends timers; the next incarnation has its own', () => {
+  test('cancels the timers of the previous incarnation', () => {
     const world = new ScriptWorld()
     world.tell(0, 5_000, setTimer('alarm', 3_000), setTimer('bell', 8_000))
     world.world.at(6_000, () => world.world.hostOf(0).crash())
@@ -127,7 +127,7 @@ describe('a crash', () => {
     expect(world.world.trace.length).toBe(4)
   })
 
-  test('of a disk with a corrupt record keeps the node down, whatever is tried', () => {
+  test('with a corrupt record on disk keeps the node down permanently', () => {
     const world = new ScriptWorld()
     const host = world.world.hostOf(0)
     world.tell(0, 5_000, record('a')).until(10_000)
@@ -157,7 +157,7 @@ describe('a crash', () => {
 })
 
 describe('a pause', () => {
-  test('holds timers, syncs, requests and messages, and lets them go in order', () => {
+  test('queues timers, syncs, requests and messages, and releases them in order', () => {
     const world = new ScriptWorld()
     const host = world.world.hostOf(0)
     world.tell(0, 5_000, record('a'), setTimer('alarm', 400), setTimer('bell', 300), send(1, 'a'))
@@ -182,7 +182,7 @@ describe('a pause', () => {
     expect(world.log(1)).toEqual(['21000 a from 0'])
   })
 
-  test('keeps the order of what had been waiting for a busy node before it', () => {
+  test('keeps the order of events that were already queued for a busy node', () => {
     const world = new ScriptWorld({ costs: { ...noCosts, messageMicros: 100 } })
     const host = world.world.hostOf(0)
     // Ten messages come at once and take until 8,000; the pause begins among them and ends so too.
@@ -204,7 +204,7 @@ describe('a pause', () => {
     ])
   })
 
-  test('lets a timer that fires before it is over cancel one that fired with it', () => {
+  test('lets one timer cancel another that expired during the same pause', () => {
     const world = new ScriptWorld()
     const host = world.world.hostOf(0)
     world.tell(0, 5_000, onBell('cancel'), setTimer('bell', 500), setTimer('alarm', 600))
@@ -214,7 +214,7 @@ describe('a pause', () => {
     expect(world.log(0)).toEqual(['9000 bell'])
   })
 
-  test('lets a timer that was moved fire at its new time alone', () => {
+  test('fires a rescheduled timer only at its new time', () => {
     const world = new ScriptWorld()
     const host = world.world.hostOf(0)
     world.tell(0, 5_000, onBell('set'), setTimer('bell', 500), setTimer('alarm', 600))
@@ -224,7 +224,7 @@ describe('a pause', () => {
     expect(world.log(0)).toEqual(['9000 bell', '10000 alarm'])
   })
 
-  test('ends with a crash: what it held is lost', () => {
+  test('ends with a crash, which loses the queued events', () => {
     const world = new ScriptWorld()
     const host = world.world.hostOf(0)
     world.tell(0, 5_000, setTimer('alarm', 500))
@@ -238,7 +238,7 @@ describe('a pause', () => {
   })
 })
 
-test('a timer far beyond the end of time never goes off, and can be moved', () => {
+test('a timer with a huge delay never fires, and can be rescheduled', () => {
   const world = new ScriptWorld()
   world.world.hostOf(0).clock.setDrift(0, -500_000)
   world.tell(0, 5_000, setTimer('alarm', Number.MAX_SAFE_INTEGER), setTimer('bell', 2 ** 52))
@@ -249,7 +249,7 @@ test('a timer far beyond the end of time never goes off, and can be moved', () =
 describe('a busy node', () => {
   const costs = { ...noCosts, messageMicros: 100, signMicros: 500 }
 
-  test('handles one thing after the other, in order, and what it sends leaves when it is done', () => {
+  test('handles events in order, and sends its messages when each step finishes', () => {
     const world = new ScriptWorld({ costs })
     for (let i = 0; i < 4; i++) world.tell(0, 5_000, send(1, `m${i}`))
     world.until(50_000)
@@ -267,7 +267,7 @@ describe('a busy node', () => {
     ])
   })
 
-  test('keeps others waiting while it signs', () => {
+  test('queues other events while it signs', () => {
     const world = new ScriptWorld({ costs })
     world.tell(0, 5_000, { kind: 'sign', times: 2 }, send(1, 'signed'))
     world.tell(0, 5_000, send(1, 'next'))
@@ -293,7 +293,7 @@ describe('a busy node', () => {
     ])
   })
 
-  test('takes as many times longer as it is slow, in whole microseconds', () => {
+  test('is slowed by its slowdown factor, in whole microseconds', () => {
     const world = new ScriptWorld({ costs: { ...noCosts, messageMicros: 5 } })
     world.world.hostOf(0).cpu.slowness = 2.5
     for (let i = 0; i < 3; i++) world.tell(0, 5_000, send(0, 'to itself'))
@@ -306,7 +306,7 @@ describe('a busy node', () => {
     expect(world.log(0)).toHaveLength(3)
   })
 
-  test('answers later the more there is to do', () => {
+  test('replies later under higher load', () => {
     const latencyAt = (intervalMicros: number) => {
       const world = new ScriptWorld({ costs, disk: instantDisk })
       for (let i = 0; i < 50; i++) world.tell(0, 5_000 + i * intervalMicros, reply)
@@ -322,7 +322,7 @@ describe('a busy node', () => {
     expect(latencyAt(50)).toBe(1_100 + 49 * 50)
   })
 
-  test('forgets what waited when it crashes', () => {
+  test('loses its queued events when it crashes', () => {
     const world = new ScriptWorld({ costs })
     for (let i = 0; i < 9; i++) world.tell(0, 5_000)
     world.world.at(5_250, () => world.world.hostOf(0).crash())
@@ -367,7 +367,7 @@ describe('a protocol that breaks the rules', () => {
     expect(host.node).toBeUndefined()
   })
 
-  test('by changing a durable field without a record is found where the fold is verified', () => {
+  test('by changing a durable field without a record is detected if record folding is verified', () => {
     const scribbled = (verifyFold: boolean) => {
       const world = new ScriptWorld({ verifyFold })
       world.tell(1, 5_000, record('a'), { kind: 'scribble', value: 'b' }).until(50_000)

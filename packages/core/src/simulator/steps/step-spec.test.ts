@@ -54,7 +54,7 @@ const step: fc.Arbitrary<Step> = fc.oneof(
   }),
 )
 
-test('what is written is read back', () => {
+test('steps survive a round trip through text', () => {
   fc.assert(
     fc.property(step, (one) => {
       expect(parseStep(formatStep(one), names)).toEqual(one)
@@ -62,7 +62,7 @@ test('what is written is read back', () => {
   )
 })
 
-test('steps are written like faults: what, @ when it is sent, + how long it takes', () => {
+test('steps use the fault syntax: the step, @ its send time, + its duration', () => {
   const specs = [
     'ask:0.1>2:put k1 v1@12ms+1ms',
     'deliver:1>0:requestVote@152ms+45us',
@@ -88,11 +88,11 @@ test.each([
   ['ask:5.1>0:get k@5s', 'there is no client 5'],
   ['draw:1:1.5@5s', 'write it like draw:1:0.25@150ms'],
   ['draw:1:,@5s+1s', 'write it like draw:'],
-])('%s is refused, and why', (spec, why) => {
+])('%s is rejected with a reason', (spec, why) => {
   expect(() => parseStep(spec, names)).toThrow(`step '${spec}': `)
   expect(() => parseStep(spec, names)).toThrow(why)
 })
 
-test('an error says so where there are no clients to name', () => {
+test('naming a client is an error if the run has no clients', () => {
   expect(() => parseStep('answer:0>0@5s', { ...names, clients: 0 })).toThrow('there are no clients')
 })

@@ -20,7 +20,7 @@ const timing: fc.Arbitrary<Timing> = fc.oneof(
   }),
 )
 
-test('every timing is read as it is written, also in lower case', () => {
+test('every timing survives a round trip, also in lower case', () => {
   fc.assert(
     fc.property(timing, (value) => {
       expect(parseTiming(formatTiming(value), triggers)).toEqual(value)
@@ -29,7 +29,7 @@ test('every timing is read as it is written, also in lower case', () => {
   )
 })
 
-test('any text is either refused in one line, or read as something that can be written again', () => {
+test('any text either gets a one-line error or parses to a timing that can be formatted', () => {
   const piece = fc.constantFrom('every:', 'it:', ',', '5ms', '0s', 'x', '-', '', ...triggers)
   fc.assert(
     fc.property(fc.array(piece, { maxLength: 6 }), (pieces) => {
@@ -55,6 +55,6 @@ test.each([
   ['1,5s', "'1' is not a time"],
   ['it:elected', 'needs an earlier trigger'],
   ['elected,', "'' is not a time"],
-])('%s is refused', (text, message) => {
+])('%s is rejected', (text, message) => {
   expect(() => parseTiming(text, triggers)).toThrow(message)
 })

@@ -21,7 +21,7 @@ const asked = (world: World): Desk['asked'] =>
     .sort((one, other) => one.atMicros - other.atMicros)
 
 describe('an administrator', () => {
-  test('asks for other members and leaders now and then, until the time is over', () => {
+  test('periodically requests membership changes and leader transfers until its time is up', () => {
     const { world, administrator } = start()
     world.advance(8_000_000)
     const changes = asked(world)
@@ -46,7 +46,7 @@ describe('an administrator', () => {
     expect(sizes).toEqual(new Set([1, 2, 3, 4, 5]))
   })
 
-  test('follows a hint, and gives a change up after a few attempts', () => {
+  test('follows a leader hint, and abandons a change after a few attempts', () => {
     const { world, administrator } = start()
     for (const id of [1, 2, 3, 4]) deskOf(world, id).mode = 'refer'
     world.advance(1_000_000)

@@ -31,8 +31,8 @@ const judged = (workload: KeyValueWorkload) =>
 const writesOnly = { readShare: 0 }
 const readsOnly = { readShare: 1 }
 
-describe('clients that are served', () => {
-  test('ask one thing at a time, and the next when they are answered', () => {
+describe('clients in a closed loop', () => {
+  test('send one request at a time, and the next after the reply', () => {
     const { world, workload } = start({ clients: 3, thinkMicros: 500 })
     world.advance(1_000_000)
     const history = workload.history.history()
@@ -51,7 +51,7 @@ describe('clients that are served', () => {
     expect(judged(workload)).toBe('linearizable')
   })
 
-  test('do not all begin in the same moment', () => {
+  test('start at different times', () => {
     const { world } = start({ clients: 20 })
     world.advance(15_000)
     const first = new Map<number, number>()
@@ -61,7 +61,7 @@ describe('clients that are served', () => {
     expect(new Set(first.values()).size).toBeGreaterThan(10)
   })
 
-  test('name writes in a session with consecutive numbers, and reads in a stream of their own', () => {
+  test('number the writes of a session consecutively, and reads in a separate sequence', () => {
     const { world } = start({ clients: 2 })
     world.advance(1_000_000)
     for (let client = 0; client < 2; client++) {
@@ -77,7 +77,7 @@ describe('clients that are served', () => {
     }
   })
 
-  test('ask for the share of reads, and of those by lease, that they were told to', () => {
+  test('send the configured shares of reads and lease reads', () => {
     const { world } = start({ clients: 5, readShare: 0.3, leaseShare: 0.6 })
     world.advance(2_000_000)
     const requests = asked(world)
@@ -87,7 +87,7 @@ describe('clients that are served', () => {
     expect(byLease.length / reads.length).toBeCloseTo(0.6, 1)
   })
 
-  test('write every value once, and never one that was written before', () => {
+  test('never write the same value twice', () => {
     const { world } = start({ clients: 3, ...writesOnly })
     world.advance(1_000_000)
     const values = asked(world).flatMap(({ command }) => {
@@ -98,7 +98,7 @@ describe('clients that are served', () => {
     expect(new Set(values).size).toBe(values.length)
   })
 
-  test('tell how long each answer took', () => {
+  test('report the latency of each reply', () => {
     const { world, workload } = start()
     const latencies: number[] = []
     workload.onLatency = (micros) => latencies.push(micros)
@@ -108,8 +108,8 @@ describe('clients that are served', () => {
   })
 })
 
-describe('clients that are not answered', () => {
-  test('count the latency until they gave up, and say how many operations they gave up', () => {
+describe('clients that get no reply', () => {
+  test('count the latency until they give up, and report the number of abandoned operations', () => {
     const { world, workload } = start({ clients: 1, attempts: 4, timeoutMicros: 50_000 })
     allDesks(world, 'drop')
     const latencies: number[] = []
@@ -119,7 +119,7 @@ describe('clients that are not answered', () => {
     expect(latencies).toEqual(new Array(workload.givenUp).fill(200_000))
   })
 
-  test('say how long they have waited so far', () => {
+  test('report how long they have waited so far', () => {
     const { world, workload } = start({ clients: 3 })
     allDesks(world, 'drop')
     world.advance(1_000_000)
@@ -129,7 +129,7 @@ describe('clients that are not answered', () => {
     expect(Math.min(...waits)).toBeGreaterThanOrEqual(990_000)
   })
 
-  test('in an open loop count what has become due behind what they wait for', () => {
+  test('in an open loop also count the operations queued behind the outstanding one', () => {
     const { world, workload } = start({ clients: 5, operationsPerSecond: 100 })
     allDesks(world, 'drop')
     world.advance(1_500_000)
@@ -140,7 +140,7 @@ describe('clients that are not answered', () => {
 })
 
 describe('clients in an open loop', () => {
-  test('ask at the rate they were told to, at random times', () => {
+  test('send requests at the configured rate, at random times', () => {
     const { world, workload } = start({ clients: 10, operationsPerSecond: 200 })
     world.advance(10_000_000)
     expect(Math.abs(workload.completed - 2_000)).toBeLessThan(4 * Math.sqrt(2_000))
@@ -151,7 +151,7 @@ describe('clients in an open loop', () => {
     expect(long).toBeCloseTo(Math.exp(-1), 1)
   })
 
-  test('count their latency from when an operation was due, though its client was busy', () => {
+  test('measure latency from when an operation was due, even if its client was busy', () => {
     const latencies: number[] = []
     const { world, workload } = start({ clients: 1, operationsPerSecond: 1_000 })
     workload.onLatency = (micros) => latencies.push(micros)
@@ -162,7 +162,7 @@ describe('clients in an open loop', () => {
     expect(latencies.at(-1)).toBeGreaterThan(300_000)
   })
 
-  test('go on with what is due next when they have given one up', () => {
+  test('continue with the next due operation after abandoning one', () => {
     const settings = { operationsPerSecond: 20, attempts: 1, timeoutMicros: 10_000 }
     const { world, workload } = start({ ...writesOnly, ...settings })
     allDesks(world, 'drop')
@@ -177,7 +177,7 @@ describe('clients in an open loop', () => {
   })
 })
 
-describe('a client that is refused', () => {
+describe('a client whose request is rejected', () => {
   test('follows the leader hint at once, and stays there', () => {
     const { world, workload } = start({ clients: 5 })
     for (const id of [1, 2]) deskOf(world, id).mode = 'refer'
@@ -210,7 +210,7 @@ describe('a client that is refused', () => {
     expect(workload.history.history().length).toBeLessThanOrEqual(1)
   })
 
-  test('is asked for nothing new before its operation is over', () => {
+  test('starts no new operation before the current one ends', () => {
     const { world } = start({ attempts: 5 })
     allDesks(world, 'refuse')
     world.advance(3_000_000)
@@ -220,7 +220,7 @@ describe('a client that is refused', () => {
   })
 })
 
-describe('a client without an answer', () => {
+describe('a client that gets no reply', () => {
   const timeoutMicros = 20_000
 
   test('retries at another node with the same request id, and gets one reply', () => {
@@ -238,7 +238,7 @@ describe('a client without an answer', () => {
     expect(operation?.return).toBe((other?.atMicros as number) + 1_000)
   })
 
-  test('gives a write up at last, and leaves it open in the history', () => {
+  test('eventually abandons a write, and leaves it pending in the history', () => {
     const { world, workload } = start({ ...writesOnly, timeoutMicros, attempts: 3 })
     allDesks(world, 'swallow')
     world.advance(150_000)
@@ -252,7 +252,7 @@ describe('a client without an answer', () => {
     expect(judged(workload)).toBe('linearizable')
   })
 
-  test('gives a read up and forgets it: it changed nothing', () => {
+  test('drops an abandoned read from the history, because it has no effect', () => {
     const { world, workload } = start({ ...readsOnly, timeoutMicros, attempts: 3 })
     allDesks(world, 'drop')
     world.advance(500_000)
@@ -260,7 +260,7 @@ describe('a client without an answer', () => {
     expect(workload.history.history().length).toBeLessThanOrEqual(1)
   })
 
-  test('keeps a write open that was refused after an attempt without an answer', () => {
+  test('keeps a rejected write pending if an earlier attempt got no reply', () => {
     const { world, workload } = start({ ...writesOnly, timeoutMicros, attempts: 3 })
     allDesks(world, 'swallow')
     world.advance(25_000)
@@ -272,7 +272,7 @@ describe('a client without an answer', () => {
     expect(others.length).toBeLessThanOrEqual(1)
   })
 
-  test('takes an answer that comes late from the first it asked, and names that node', () => {
+  test('accepts a late reply from the first node that it tried, and names that node', () => {
     // Node 0 is so slow that its answer comes after the client has asked another, which drops it.
     const { world, workload } = start(
       { ...writesOnly, timeoutMicros, attempts: 3 },
@@ -292,7 +292,7 @@ describe('a client without an answer', () => {
     expect(operation?.return).toBeGreaterThan((operation?.call as number) + 30_000)
   })
 
-  test('ignores answers to what it has given up', () => {
+  test('ignores replies to abandoned operations', () => {
     const { world, workload } = start(
       { ...writesOnly, timeoutMicros: 5_000, attempts: 1 },
       { nodes: 1, byzantine: new Map([[0, { kind: 'delayed', delayMicros: 100_000 }]]) },

@@ -17,8 +17,8 @@ function start(changes: Partial<PaymentSettings> = {}, nodes = 3) {
   return { workload, world: deskWorld(workload, all.clients, { nodes }) }
 }
 
-describe('clients that pay', () => {
-  test('ask one payment at a time of nodes drawn anew, to other nodes, within the amount', () => {
+describe('payment clients', () => {
+  test('send one payment at a time through a random node, to another node, within the maximum amount', () => {
     const { workload, world } = start()
     const latencies: number[] = []
     workload.onLatency = (micros) => latencies.push(micros)
@@ -56,7 +56,7 @@ describe('clients that pay', () => {
     expect(second?.command).toEqual(first?.command)
   })
 
-  test('go on to the next payment when one is refused', () => {
+  test('continue with the next payment after a rejection', () => {
     const { workload, world } = start({ clients: 1 })
     allDesks(world, 'refuse')
     world.advance(100_000)
@@ -65,7 +65,7 @@ describe('clients that pay', () => {
     expect(workload.finalPayments[0]?.request.sequence).toBeGreaterThan(3)
   })
 
-  test('pay themselves where there is nobody else', () => {
+  test('pay themselves if there is no other node', () => {
     const { workload, world } = start({}, 1)
     world.advance(100_000)
     expect(workload.finalPayments.length).toBeGreaterThan(10)

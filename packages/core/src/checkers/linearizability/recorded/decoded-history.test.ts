@@ -52,11 +52,11 @@ function spellings(...names: string[]): fc.Arbitrary<string> {
   })
 }
 
-describe('a field that no built-in model knows', () => {
+describe('a field that no built-in model uses', () => {
   const form = fc.constantFrom(...forms)
   const value = fc.constantFrom(0, 7, 'x', '', true, false, null)
 
-  it('is refused by name in any form, unless the user asks to ignore it', () => {
+  it('is rejected by name in every format, unless the user chooses to ignore it', () => {
     const name = fc.oneof(
       spellings('version', 'ttl', 'lease id', 'prev index', 'if absent', 'expires at', 'status'),
       fc.stringMatching(/^zz[a-z]{1,8}$/),
@@ -117,7 +117,7 @@ describe('an error code on an operation without a type', () => {
   /** The verdicts if a later read sees the write, and if it does not. */
   const verdicts = (fields: Row) => [1, null].map((found) => verdict(history(fields, found)))
 
-  it('says whether the operation took effect, in any spelling', () => {
+  it('determines whether the operation took effect, in any spelling', () => {
     const cases = [
       [spellings('ok'), ['linearizable', 'violated']],
       [spellings('err maybe', 'timed out', 'deadline exceeded'), ['linearizable', 'linearizable']],
@@ -135,7 +135,7 @@ describe('an error code on an operation without a type', () => {
     expect(verdicts({ ok: false, error: 'timeout' })).toEqual(['linearizable', 'linearizable'])
   })
 
-  it('is refused if it is unknown, unless a type says what happened', () => {
+  it('is rejected if unknown, unless a type gives the outcome', () => {
     const error = 'connection reset'
     for (const fields of [{ error }, { error, ok: false }, { error, type: 'ok' }]) {
       expect(() => verdicts(fields)).toThrow('unknown error code "connection reset"')
@@ -144,7 +144,7 @@ describe('an error code on an operation without a type', () => {
     expect(verdicts({ error, type: 'info' })).toEqual(['linearizable', 'linearizable'])
   })
 
-  it('says that a read found nothing', () => {
+  it('can mean that a read found nothing', () => {
     const log = '0 :invoke :read [7 nil]\n0 :ok :read [7 nil] :not-found'
     expect(verdict(log)).toBe('linearizable')
     expect(verdict(`0 :invoke :write [7 1]\n0 :ok :write [7 1]\n${log}`)).toBe('violated')
@@ -176,7 +176,7 @@ describe('a flat cas', () => {
     )
   })
 
-  it('may be answered true or false', () => {
+  it('may return true or false', () => {
     const call = { value: ['a', 'x', 'z'] }
     expect(verdict(edn(history(call, 'ok', { value: true }, 'z')))).toBe('linearizable')
     expect(verdict(edn(history(call, 'ok', { value: false }, 'x')))).toBe('violated')
@@ -240,11 +240,11 @@ describe('input that could be misread', () => {
     ],
     [`${whole('"return":2')}\n{"Kind":false,"Id":0,"Value":{"Op":0}}`, 'use one form in a file'],
     ['/* run 7 */\n{"process":0}', 'this is not a history: line 1 begins with "/* run 7 */"'],
-  ])('is refused: %s', (text, message) => {
+  ])('is rejected: %s', (text, message) => {
     expect(() => verdict(text)).toThrow(message)
   })
 
-  it('is refused if its timestamps put whole operations into another order than its lines', () => {
+  it('is rejected if its timestamps and its lines order whole operations differently', () => {
     const events = (name: string, times: number[]) =>
       (forms[0]?.rows(null) ?? []).map((row, index) => ({ ...row, [name]: times[index] }))
     for (const [text, name] of [

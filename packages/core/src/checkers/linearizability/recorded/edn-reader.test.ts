@@ -136,7 +136,7 @@ describe('EDN', () => {
     )
   })
 
-  it('is read or refused, whatever the text', () => {
+  it('any text is either parsed or rejected', () => {
     const piece = fc.constantFrom(
       '{',
       '}',

@@ -41,7 +41,7 @@ describe('events of one process at equal times', () => {
     `{"process":${process},"type":"ok","f":"read","value":${value},"time":5}`,
   ]
 
-  it('keep the order of their lines; those of others overlap', () => {
+  it('keep their line order, while events of different processes overlap', () => {
     expect(verdict([...written, ...found(0, null)].join('\n'))).toBe('violated')
     expect(verdict([...written, ...found(0, 1)].join('\n'))).toBe('linearizable')
     expect(verdict([...written, ...found(1, null)].join('\n'))).toBe('linearizable')
@@ -94,7 +94,7 @@ describe('registers', () => {
     expect(verdict(sequence('write 1', 'write null', 'read null'))).toBe('linearizable')
   })
 
-  it('are several, with a key in a field or in front of the value', () => {
+  it('are selected by a key in a field or before the value', () => {
     expect(verdict(sequence('write a/1', 'read a/1', 'read b/null'), 'register')).toBe(
       'linearizable',
     )
@@ -123,7 +123,7 @@ describe('registers', () => {
     )
   })
 
-  it('are swapped; a failure without an error compared, one with an error did nothing', () => {
+  it('support cas: a failure without an error is a mismatch, and one with an error has no effect', () => {
     const swap = (end: string) =>
       `${sequence('write 1')}\n${events('0 invoke cas [1,2]')}\n${end}\n${sequence('read 1')}`
     const failed = '{"process":0,"type":"fail","f":"cas","value":[1,2]}'
@@ -219,7 +219,7 @@ describe('operations of the Go library porcupine', () => {
     expect([codes, initial]).toEqual([['0 get', '1 put'], '""'])
   })
 
-  it('may name functions, and say whether there was something', () => {
+  it('may name functions, and report whether the key existed', () => {
     const put = operation({ op: 'PUT', key: 'a', value: 'x' }, { ok: true }, 1, 2)
     const found = (output: object, call: number) =>
       operation({ op: 'GET', key: 'a' }, output, call, call + 1)
@@ -257,7 +257,7 @@ describe('operations of the Go library porcupine', () => {
     )
   })
 
-  it('may be as Go prints them', () => {
+  it('may be in Go’s print format', () => {
     const put = '{ClientId:0 Input:{op:1 key:a value:x 0 y} Call:1 Output:{value:} Return:2}'
     const got = (value: string) =>
       `{ClientId:1 Input:{op:0 key:a value:} Call:3 Output:{value:${value}} Return:4}`
@@ -318,7 +318,7 @@ describe('input that would be misread', () => {
     ],
   ]
 
-  it.each(complaints)('is refused: %s', (text, complaint) => {
+  it.each(complaints)('is rejected: %s', (text, complaint) => {
     expect(() => verdict(text)).toThrow(complaint)
     expect(() => verdict(text)).toThrow(HistoryError)
   })
@@ -344,7 +344,7 @@ describe('a key-value store', () => {
     expect(verdict(sequence('get a/""'), 'kv', { initial: null })).toBe('violated')
   })
 
-  it('appends texts, deletes and swaps', () => {
+  it('supports append, delete and cas', () => {
     const text = ['append a/"1"', 'append a/"2"', 'get a/"12"', 'delete a/null']
     expect(verdict(sequence(...text, 'get a/null', 'append a/"3"', 'get a/"3"'))).toBe(
       'linearizable',
@@ -374,8 +374,8 @@ describe('a key-value store', () => {
   })
 })
 
-describe('what an object does not have', () => {
-  it('is refused with the line', () => {
+describe('an operation that the object does not support', () => {
+  it('is rejected with the line', () => {
     const complaints: [string, ObjectKind, string][] = [
       [
         sequence('write 1', 'enqueue 2'),
@@ -405,7 +405,7 @@ describe('what an object does not have', () => {
 })
 
 describe('a custom model', () => {
-  it('gets the input and the output of porcupine as they are', () => {
+  it('receives porcupine’s input and output unchanged', () => {
     const seen: unknown[] = []
     const model = sequentialModel<number, OwnCommand, unknown>({
       initial: 0,
@@ -420,7 +420,7 @@ describe('a custom model', () => {
     expect(seen[0]).toEqual([{ f: 'push', value: { Op: 'push', Item: 5 } }, [1]])
   })
 
-  it('gets functions, keys, values and results as plain data; what failed is left out', () => {
+  it('receives functions, keys, values and results as plain data, without failed operations', () => {
     const seen: unknown[] = []
     const model = sequentialModel<number, { f: string; key?: unknown; value: unknown }, unknown>({
       initial: 0,

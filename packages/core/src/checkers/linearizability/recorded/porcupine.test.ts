@@ -45,7 +45,7 @@ describe('the structs of porcupine’s model of etcd', () => {
     expect(sequential(write(0), cas(0, 1, false))).toBe('violated')
   })
 
-  it('give the verdict of brute force', () => {
+  it('match the brute-force verdict', () => {
     const operation = fc.record({
       op: fc.nat(2),
       one: fc.nat(1),
@@ -130,7 +130,7 @@ describe('the versioned puts of MIT’s course 6.5840', () => {
     }
   }
 
-  it('give the verdict of brute force', () => {
+  it('match the brute-force verdict', () => {
     const value = fc.constantFrom('a', 'b')
     const code = fc.constantFrom('OK', 'ErrVersion', 'ErrMaybe', 'ErrMaybe')
     const call = fc.oneof(
@@ -171,7 +171,7 @@ describe('the versioned puts of MIT’s course 6.5840', () => {
     expect(sequential(...rounds, get('b59', 60), get('a59', 60))).toBe('violated')
   })
 
-  it('are refused with other functions or error codes', () => {
+  it('are rejected with other functions or error codes', () => {
     expectRefusal([put('a', 0, 'ErrWrongLeader')], 'unknown error code "ErrWrongLeader"')
     expectRefusal(
       [[{ Op: 2, Key: 'k', Value: 'a', Version: 0 }, put('', 0)[1]]],
@@ -214,7 +214,7 @@ describe('other structs', () => {
     [[get, { Value: 'a', Revision: 7 }], 'the field "Revision"'],
     [[get, { Value: 'a', Found: false }], 'the field "Value"'],
     [[get, { Value: '', Ok: false }], 'the field "Ok"'],
-  ])('are refused where a meaning would be guessed: %j', (call, message) => {
+  ])('are rejected if their meaning is ambiguous: %j', (call, message) => {
     expectRefusal([call], message)
   })
 
@@ -243,7 +243,7 @@ describe('other structs', () => {
   })
 })
 
-describe('what Go prints', () => {
+describe('Go’s print format', () => {
   it('distinguishes and matches values correctly, although it shows no types', () => {
     const text = fc.constantFrom('1', '01', '7', 'a', 'a ', ' a', 'a b', '-0', '0')
     fc.assert(
@@ -269,7 +269,7 @@ describe('what Go prints', () => {
     ['{ClientId:0 Input:{1 3} Call:1}', 'line 1 has a Go struct without field names'],
     ['{ClientId:0 Input:{op:1 value:1 value:2} Call:1}', 'line 1 has the field value twice'],
     ['{ClientId:0 Input:{op:1 value:0xc000012345} Call:1}', 'line 1 has a pointer'],
-  ])('is refused as %j', (text, message) => {
+  ])('is rejected as %j', (text, message) => {
     expect(() => verdict(text)).toThrow(message)
   })
 })

@@ -26,7 +26,7 @@ describe('the log of a Jepsen test', () => {
     '',
   ]
 
-  it.each(prefixes)('is read with %o in front of events', (prefix) => {
+  it.each(prefixes)('is parsed with the prefix %o before events', (prefix) => {
     for (const separator of ['\t', '  ', ' ']) {
       const lines = events.map((event) => prefix + event.replaceAll(' ', separator))
       expect(short(lines.join('\n'))).toEqual(writeAndRead)
@@ -75,7 +75,7 @@ INFO  jepsen.util - 0\t:ok\t:read\tnil
     expect(short(log)).toEqual(['6: write 38 1-2 ok 38'])
   })
 
-  it('has keywords as values, where nothing went wrong', () => {
+  it('treats keywords as values in successful operations', () => {
     const log = '0 :invoke :write :a\n0 :ok :write :a\n1 :invoke :read nil\n1 :ok :read :a'
     expect(short(log)).toEqual(['0: write :a 1-2 ok :a', '1: read nil 3-4 ok :a'])
   })
@@ -117,7 +117,7 @@ describe('a history in EDN', () => {
     expect(short(`; a comment\n${events.join('')}`)).toEqual(writeAndRead)
   })
 
-  it('has records, times, indices, errors, keys, and whatever else Jepsen puts in', () => {
+  it('has records, times, indices, errors, keys, and any other Jepsen fields', () => {
     const text = `#jepsen.history.Op{:index 0, :time 31, :type :invoke, :process 0, :f :cas, :value [0 [1 2]]}
 #jepsen.history.Op{:index 1, :time 32, :type :info, :process :nemesis, :f :kill, :value {"n1" #{:all}}}
 {:type :invoke, :f :get, :process 1, :key "k", :value nil, :index 2, :exception nil}
@@ -242,7 +242,7 @@ describe('a history in JSON', () => {
     expect(short('0 :Invoke :write 3\n0 :OK :write 3')).toEqual(['0: write 3 1-2 ok 3'])
   })
 
-  it('reads the same however the text is laid out', () => {
+  it('parses identically in any layout', () => {
     const space = fc.constantFrom('', ' ', '\n', '\r\n', '\t', '\u00a0', '\n\n  ')
     const value = fc.oneof(fc.jsonValue({ maxDepth: 2 }), fc.constantFrom('} {', '"', '\\', ']\n'))
     fc.assert(
@@ -274,7 +274,7 @@ describe('a history in JSON', () => {
     expect(() => short(some)).toThrow('line 2 has no "time", but line 1 has one')
   })
 
-  it('may have whole operations, whose times may overlap as they like', () => {
+  it('may have whole operations with overlapping times', () => {
     const text = `{"client":"a","f":"write","value":3,"call":10,"return":20}
 {"client":"b","f":"read","value":3,"call":20,"return":1700000000000000001}
 {"client":"b","f":"read","value":3,"call":1700000000000000002,"return":1700000000000000003}
@@ -310,7 +310,7 @@ describe('a history in JSON', () => {
     expect(short(text)).toEqual(['0: cas [1 2] 1-2 ok false'])
   })
 
-  it('knows a nemesis by its name', () => {
+  it('recognizes a nemesis by its name', () => {
     const nemesis = '{"process":"nemesis","type":"info","f":"start","value":"n1"}'
     const { operations, faults } = readHistory(`${nemesis}\n${events[0]}`, 'jsonl')
     expect(faults).toMatchObject([{ f: 'start' }])

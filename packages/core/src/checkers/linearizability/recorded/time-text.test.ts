@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest'
 import { timeInText } from './time-text.ts'
 
-it('reads a date with the time of day, to the nanosecond', () => {
+it('parses a date and time with nanosecond precision', () => {
   const times: [string, bigint][] = [
     ['1970-01-01T00:00:00Z', 0n],
     ['2000-02-29T12:00:00.5Z', 951_825_600_500_000_000n],
@@ -12,7 +12,7 @@ it('reads a date with the time of day, to the nanosecond', () => {
   for (const [text, time] of times) expect(timeInText(text)).toBe(time)
 })
 
-it('reads a number in quotes, and nothing else', () => {
+it('parses a quoted number, and rejects other text', () => {
   expect(timeInText(' 12.5 ')).toBe(12.5)
   expect(timeInText('1700000000000000001')).toBe(1_700_000_000_000_000_001n)
   for (const text of ['', 'now', '12:30', '2024-01-01']) expect(timeInText(text)).toBe(undefined)

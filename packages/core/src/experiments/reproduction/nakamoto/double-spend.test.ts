@@ -21,7 +21,7 @@ describe('the formulas', () => {
     expect(confirmationsNeeded(rosenfeldProbability, 0.4, 0.001)).toBe(133)
   })
 
-  test('are certain with half of the hash power, and never more than certain', () => {
+  test('give probability 1 with half of the hash power, and never exceed 1', () => {
     expect(nakamotoProbability(0.5, 100)).toBe(1)
     expect(rosenfeldProbability(0.6, 100)).toBe(1)
     for (let z = 0; z < 50; z += 1) {
@@ -41,7 +41,7 @@ describe('the formulas', () => {
 })
 
 describe('the simulation', () => {
-  test('agrees with Rosenfeld where successes are frequent', () => {
+  test('agrees with Rosenfeld if attacks often succeed', () => {
     const exact = rosenfeldProbability(0.3, 2)
     const { probability, standardError, simulatedShare } = measureDoubleSpend(0.3, 2, exact, 400)
     expect(simulatedShare).toBe(0.3)
@@ -49,7 +49,7 @@ describe('the simulation', () => {
   })
 
   test.runIf(process.env.QUORATE_LONG_TESTS)(
-    'agrees with Rosenfeld, and not with Nakamoto, where they are rare',
+    'agrees with Rosenfeld, and not with Nakamoto, if attacks rarely succeed',
     () => {
       const exact = rosenfeldProbability(0.1, 6)
       const measured = measureDoubleSpend(0.1, 6, exact, 400)
@@ -60,13 +60,13 @@ describe('the simulation', () => {
     },
   )
 
-  test('gives the same figures again', () => {
+  test('is deterministic', () => {
     expect(measureDoubleSpend(0.2, 1, 0.4, 50)).toEqual(measureDoubleSpend(0.2, 1, 0.4, 50))
   })
 })
 
 test.runIf(process.env.QUORATE_LONG_TESTS)(
-  'every published figure is a row, and a curve beside what was measured',
+  'every published value has a row, and a curve beside the measurements',
   () => {
     const names = new Set<string>()
     const rows = doubleSpend.run('quick', () => {})

@@ -27,7 +27,7 @@ describe('formulas', () => {
 })
 
 describe('a world of miners', () => {
-  test('has blocks at the rate of all its hash power, and each miner its share', () => {
+  test('finds blocks at the total hash rate, in proportion to each miner’s share', () => {
     const world = miningWorld({ hashShares: [0.25, 0.75] }, 1)
     const found = [0, 0]
     world.onOutput = (node, output) => {
@@ -43,7 +43,7 @@ describe('a world of miners', () => {
     expect(world.violation).toBeUndefined()
   })
 
-  test('has the attacker nearer to everybody than anybody else', () => {
+  test('gives the attacker the lowest latency to every node', () => {
     const { latency } = attackersNetwork(3)
     expect(latency[0]?.[1]).toEqual({ kind: 'constant', micros: 1 })
     expect(latency[2]?.[0]).toEqual({ kind: 'constant', micros: 1 })
@@ -56,7 +56,7 @@ describe('selfish mining, measured', () => {
     [0.4, 0],
     [0.4, 0.5],
     [0.2, 0.75],
-  ])('brings in what the formula says for α = %d, γ = %d', (hashShare, gamma) => {
+  ])('earns the revenue that the formula predicts for α = %d, γ = %d', (hashShare, gamma) => {
     const { share, standardError } = measureChainShare('selfish-mining', hashShare, gamma, 'quick')
     const exact = eyalSirerRevenue(hashShare, gamma)
     expect(Math.abs(share - exact)).toBeLessThan(4 * standardError)
@@ -80,7 +80,7 @@ test('larger blocks spread more slowly', () => {
   expect(all).toBeGreaterThan(ninety)
 })
 
-test('the reproductions have names of their own, and say where their figures are from', () => {
+test('the reproductions have unique names, and cite their sources', () => {
   const names = nakamotoReproductions.map(({ name }) => name)
   expect(new Set(names).size).toBe(names.length)
   for (const { name, title, source } of nakamotoReproductions) {

@@ -3,7 +3,7 @@ import { exponentOf } from './exponent.ts'
 import { messageComplexity, messagesOfOralGenerals } from './message-complexity.ts'
 import { messageDelays } from './message-delays.ts'
 
-test('the exponent of a power is that power, whatever its factor', () => {
+test('fits the exponent of a power law, for any constant factor', () => {
   for (const power of [1, 2, 3]) {
     const points = [4, 7, 19, 64].map((n) => ({ n, y: 5.5 * n ** power }))
     expect(exponentOf(points)).toBeCloseTo(power, 9)
@@ -19,7 +19,7 @@ test('OM(m) sends as many messages as the recursion of the paper', () => {
   }
 })
 
-test('every protocol takes the message delays of its paper', () => {
+test('every protocol matches the message delays in its paper', () => {
   for (const row of messageDelays.run('quick'))
     expect(row, row.name).toMatchObject({ agrees: true })
 })
