@@ -3,7 +3,7 @@ import { describe, expect, test } from 'vitest'
 import { noEvent } from '../simulator/causes.ts'
 import { CausalOrder, type EventOrder, noProcess } from './causal-order.ts'
 
-/** A run as its events: the process of each, and the event that sent what it received. */
+/** A run as a list of events: the process of each event, and the event that sent the message it received. */
 interface Run {
   readonly processOf: readonly number[]
   readonly sentIn: readonly number[]
@@ -36,10 +36,7 @@ function leads({ processOf, sentIn }: Run, a: number, b: number): number | undef
   return sentIn[b] === a ? 1 : undefined
 }
 
-/**
- * The happened-before relation by its definition: the transitive closure of what leads directly
- * from one event to another.
- */
+/** The happened-before relation by its definition: the transitive closure of the direct edges. */
 function closureOf(run: Run): boolean[][] {
   const events = eventsOf(run)
   const before = events.map((a) => events.map((b) => leads(run, a, b) !== undefined))

@@ -3,7 +3,7 @@ import { noEvent } from '../simulator/causes.ts'
 /** The process of events that belong to no process: faults and message losses. */
 export const noProcess = -1
 
-/** How two events are ordered by happened-before. */
+/** The happened-before relation between two events. */
 export type EventOrder = 'before' | 'after' | 'concurrent' | 'same'
 
 /** The causal past of an event: the events that happened before it. */
@@ -25,7 +25,7 @@ export interface SentMessage {
   readonly receivedIn: number
 }
 
-/** How many pairs of steps are ordered, and how many are concurrent. */
+/** The numbers of ordered and of concurrent pairs of steps. */
 export interface PairCount {
   readonly steps: number
   readonly ordered: number
@@ -151,7 +151,7 @@ export class CausalOrder {
   }
 
   /**
-   * How a may have caused b: the messages of the causal chain from a to b with the fewest messages. Empty if
+   * Returns the messages of the causal chain from a to b with the fewest messages. Empty if
    * both are steps of one process.
    * @returns undefined unless a happened before b
    */

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest'
 import { isByzantineQuorum } from './byzantine-quorum.ts'
 
-/** The fewest members that two sets of this size must have in common, counted one by one. */
+/** The smallest possible intersection of two sets of this size, found by counting. */
 function fewestShared(size: number, all: number): number {
   let fewest = size
   for (let first = 0; first + size <= all; first += 1) fewest = Math.min(fewest, size - first)

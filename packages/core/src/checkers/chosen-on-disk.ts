@@ -1,7 +1,7 @@
 import type { Checker, CheckerContext, Moment, NodeId, Output, Violation } from '../model/index.ts'
 import { Holders } from './holders.ts'
 
-/** What an acceptor has accepted: for slot `slot + i`, a value in ballot `ballots[i]`. */
+/** An acceptor's accepted values: for slot `slot + i`, a value in ballot `ballots[i]`. */
 export interface Acceptances {
   readonly slot: number
   readonly ballots: readonly number[]

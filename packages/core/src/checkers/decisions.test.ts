@@ -9,10 +9,14 @@ import { valueText } from './value-text.ts'
 const bytes = (text: string) => Uint8Array.from(text, (character) => character.charCodeAt(0))
 const proposalOf = (command: unknown) => command as Uint8Array | undefined
 
-/** What happens at the events 10, 20 and so on. */
-type Happening = readonly [what: 'proposed' | 'decided' | 'crashed', node: number, value?: string]
+/** An input to the checker. The inputs happen at events 10, 20 and so on. */
+type CheckerInput = readonly [
+  what: 'proposed' | 'decided' | 'crashed',
+  node: number,
+  value?: string,
+]
 
-function told<C extends Checker>(checker: C, ...happenings: Happening[]): C {
+function told<C extends Checker>(checker: C, ...happenings: CheckerInput[]): C {
   for (const [i, [what, node, value = '']] of happenings.entries()) {
     const moment = { event: (i + 1) * 10, timeMicros: i }
     if (what === 'crashed') checker.crashed?.(node, moment)
@@ -65,7 +69,7 @@ describe('validity', () => {
   })
 
   test('under Byzantine faults, only the unanimous proposal of the correct nodes can be decided', () => {
-    const same: Happening[] = [
+    const same: CheckerInput[] = [
       ['proposed', 0, 'a'],
       ['proposed', 1, 'a'],
     ]

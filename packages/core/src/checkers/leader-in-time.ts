@@ -10,13 +10,13 @@ import {
 } from '../model/index.ts'
 
 /**
- * How many maximum election timeouts may pass without a candidate. One is the timeout itself, and the rest
- * allows for messages in flight.
+ * The number of maximum election timeouts that may pass without a candidate. One is the timeout itself, and
+ * the rest allows for messages in flight.
  */
 const timeoutsUntilCandidate = 2
 /**
- * How many maximum election timeouts may pass without a leader. A split vote costs about one, and this many
- * in a row do not happen by chance.
+ * The number of maximum election timeouts that may pass without a leader. A split vote costs about one, and
+ * this many in a row do not happen by chance.
  */
 const timeoutsUntilLeader = 20
 

@@ -13,7 +13,7 @@ const committed = (index: number): Output => ({
 const restored = (index: number): Output => ({ kind: 'restored', index, term: 1 })
 
 /** A checker that has received these outputs, at the events 10, 20 and so on. */
-function told(...outputs: (Output | 'crash')[]): PrefixOrder {
+function checkerAfter(...outputs: (Output | 'crash')[]): PrefixOrder {
   const checker = new PrefixOrder()
   for (const [i, output] of outputs.entries()) {
     if (output === 'crash') checker.crashed(4)
@@ -23,32 +23,34 @@ function told(...outputs: (Output | 'crash')[]): PrefixOrder {
 }
 
 test('accepts a log without gaps, from any first index and across snapshots', () => {
-  expect(told(committed(1), committed(2), committed(3)).violation).toBeUndefined()
-  expect(told(committed(6), restored(9), committed(10), restored(30)).violation).toBeUndefined()
-  expect(told(restored(9), committed(10)).violation).toBeUndefined()
+  expect(checkerAfter(committed(1), committed(2), committed(3)).violation).toBeUndefined()
+  expect(
+    checkerAfter(committed(6), restored(9), committed(10), restored(30)).violation,
+  ).toBeUndefined()
+  expect(checkerAfter(restored(9), committed(10)).violation).toBeUndefined()
 })
 
 test('a gap, a repetition and a step back are violations that name the node and both events', () => {
-  const violation = told(committed(1), committed(3)).violation
+  const violation = checkerAfter(committed(1), committed(3)).violation
   expect(violation).toEqual({
     property: 'prefix order',
     message: 'node 4 went from index 1 to index 3',
     nodes: [4],
     events: [10, 20],
   })
-  expect(told(committed(1), committed(1)).violation?.events).toEqual([10, 20])
-  expect(told(committed(2), committed(1)).violation?.events).toEqual([10, 20])
-  expect(told(restored(5), committed(7)).violation?.events).toEqual([10, 20])
-  expect(told(committed(5), restored(5)).violation?.events).toEqual([10, 20])
+  expect(checkerAfter(committed(1), committed(1)).violation?.events).toEqual([10, 20])
+  expect(checkerAfter(committed(2), committed(1)).violation?.events).toEqual([10, 20])
+  expect(checkerAfter(restored(5), committed(7)).violation?.events).toEqual([10, 20])
+  expect(checkerAfter(committed(5), restored(5)).violation?.events).toEqual([10, 20])
 })
 
 test('after a crash a node may commit the same entries again', () => {
-  expect(told(committed(1), committed(2), 'crash', committed(1), committed(2)).violation).toBe(
-    undefined,
+  expect(
+    checkerAfter(committed(1), committed(2), 'crash', committed(1), committed(2)).violation,
+  ).toBe(undefined)
+  expect(checkerAfter(committed(1), 'crash', committed(1), committed(3)).violation?.events).toEqual(
+    [30, 40],
   )
-  expect(told(committed(1), 'crash', committed(1), committed(3)).violation?.events).toEqual([
-    30, 40,
-  ])
 })
 
 test('each node has its own order, and the first violation is kept', () => {

@@ -8,13 +8,13 @@ import type {
   Violation,
 } from '../model/index.ts'
 
-/** How a protocol's replicas catch up. */
+/** Describes how a protocol's replicas catch up. */
 export interface CatchUp<N extends AnyNode> {
   /** The position in the log up to which the replica has executed. */
   executed(node: N): number
   /** A value that changes whenever a state transfer to the replica advances. */
   transferred(node: N): unknown
-  /** How long a replica that is behind may make no progress. */
+  /** The longest time for which a lagging replica may make no progress. */
   readonly allowedMicros: Micros
 }
 

@@ -32,8 +32,8 @@ export function replicatedStateAgrees<
 }
 
 /**
- * Where writing a snapshot takes no time, a node is never more than two intervals past its last one.
- * Otherwise its log would grow without bound, and nothing else would show it.
+ * If writing a snapshot takes no time, a node is never more than two intervals past its last one. Otherwise
+ * its log would grow without bound, and nothing else would show it.
  */
 export function logsAreCompacted<
   N extends AnyNode & { readonly parameters: { readonly snapshotMs: number } },

@@ -13,7 +13,7 @@ function verdict(
   )
   const moment = (at: number) => ({ event: at, timeMicros: at * 1e6 })
   for (const [at, what] of waits) checker.stepped(0, { what } as unknown as AnyNode, moment(at))
-  // Somebody else takes the last step.
+  // Another node takes the last step.
   checker.stepped(1, {} as unknown as AnyNode, moment(end))
   checker.finished(new Map(), moment(end))
   return checker.violation?.message

@@ -17,7 +17,7 @@ const allowance = 3
 /** Extra slack, for timeouts of only a few milliseconds. */
 const allowanceMicros = 250_000
 
-/** What a node is currently waiting for with a timer. */
+/** A wait for which a node has set a timer. */
 export interface Wait<N extends AnyNode> {
   /** An object that is different for each wait; undefined while no timer is running. */
   waitingFor(node: N): unknown

@@ -39,7 +39,7 @@ export class Unanimity implements Checker {
     this.decisions.push({ node, value: output.value, event: moment.event })
   }
 
-  /** Only at the end is it known that nobody proposed otherwise. */
+  /** Only at the end is it known that no node proposed a different value. */
   finished(): void {
     const { proposal } = this
     if (this.divided || !proposal) return

@@ -28,7 +28,7 @@ describe('the suite passes a protocol that', () => {
   for (const { name, run } of protocolConformance(censusUnderTest(), effort)) it(name, run)
 })
 
-/** What the suite finds wrong, test by test. */
+/** Runs the suite, and returns the failure of each test. */
 function failuresOf(
   under: ProtocolUnderTest,
   tests: (under: ProtocolUnderTest, effort: Effort) => ProtocolTest[] = protocolConformance,
@@ -278,7 +278,7 @@ class MutantCensus extends Census {}
 
 const oneChecker = { property: 'agreement', kind: 'safety', violation: undefined } as const
 
-/** The methods of a class, to be put into another. */
+/** Returns the methods of a class, for copying into another class. */
 function methodsOf(nodeClass: typeof Census): PropertyDescriptorMap {
   const { constructor: _, ...methods } = Object.getOwnPropertyDescriptors(nodeClass.prototype)
   return methods as unknown as PropertyDescriptorMap

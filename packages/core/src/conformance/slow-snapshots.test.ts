@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest'
 import { campaignScenario, Experiment, planOf } from '../experiments/index.ts'
 
-/** Nearly always a snapshot is being written, so crashes and elections fall into the middle of one. */
+/** A snapshot is almost always being written, so crashes and elections interrupt one. */
 const slow = {
   raft: {
     snapshotMs: 150,

@@ -8,7 +8,7 @@ export interface MessageDiagram {
   readonly lanes: readonly Lane[]
   readonly moments: readonly DiagramMoment[]
   readonly arrows: readonly Arrow[]
-  /** What is not shown, in a sentence. */
+  /** A sentence that describes what the diagram omits. */
   readonly omitted?: string
 }
 
@@ -31,7 +31,7 @@ export interface DiagramMoment {
   readonly timeMicros?: number
   readonly marks: readonly Mark[]
   readonly notes: readonly Note[]
-  /** How many moments before this one are left out. */
+  /** The number of moments that are omitted before this one. */
   readonly omittedBefore?: number
 }
 
@@ -63,7 +63,7 @@ export interface Note {
   readonly text: string
 }
 
-/** What became of a message within the diagram. */
+/** The outcome of a message within the diagram. */
 export type Fate = 'delivered' | 'lost' | 'in flight'
 
 /** A message, from lane to lane. */

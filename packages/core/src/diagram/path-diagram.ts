@@ -10,11 +10,11 @@ import type { Lane, MessageDiagram } from './message-diagram.ts'
 /** A path found by the model checker, with the annotations for its diagram. */
 export interface DrawnPath {
   readonly title: string
-  /** How many nodes there are. */
+  /** The number of nodes. */
   readonly nodes: number
   /** The nodes that run as twins: two copies with one identity. */
   readonly twins?: readonly NodeId[]
-  /** What happened before the path, if anything. */
+  /** The events before the path, if any. */
   readonly opening?: Opening
   /** The nodes that run the code of an attack. */
   readonly attackers?: readonly NodeId[]

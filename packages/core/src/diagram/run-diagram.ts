@@ -47,7 +47,7 @@ export function diagramOfRun(
   return diagramOfWatched(watched, selection, brokenIn(experiment))
 }
 
-/** Which events of a run its diagram shows. */
+/** Returns the events of a run that its diagram shows. */
 export function eventsToDraw(
   experiment: Experiment,
   { shown, most, maxEvents = most ?? defaultMaxEvents }: RunDiagramOptions = {},

@@ -2,7 +2,7 @@ import { causalOrderOf } from '../causality/index.ts'
 import { greatestOf } from '../model/index.ts'
 import type { World } from '../simulator/world.ts'
 
-/** Which events of a run are to be drawn. */
+/** Selects the events of a run to draw. */
 export type ShownEvents =
   | { readonly kind: 'range'; readonly from: number; readonly to: number }
   /** These events and their causal past. */

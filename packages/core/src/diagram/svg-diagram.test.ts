@@ -42,7 +42,7 @@ describe.each(samples)('the layout of %s', (_, diagram) => {
       expect(x + wide).toBeLessThanOrEqual(layout.width + 0.01)
       expect(y + height).toBeLessThanOrEqual(layout.height)
     }
-    // The drawing grows only where words have no room beside so many lanes.
+    // The drawing gets wider only if the text does not fit beside the lanes.
     if (diagram.lanes.length <= 3 && width >= 350) expect(layout.width).toBe(width)
   })
 
@@ -120,7 +120,7 @@ describe.each(samples)('the layout of %s', (_, diagram) => {
 describe('a drawing', () => {
   test('never relies on colour alone', () => {
     const svg = svgDiagram(electionPath())
-    // A box with a cross in it for what is violated, a cross for what is lost, a ring for who is back.
+    // A crossed box marks a violation, a cross a lost message, and a ring a restart.
     expect(svg.match(/<rect class="violation"/g)).toHaveLength(2)
     expect(svg.match(/<path class="inside"/g)).toHaveLength(2)
     expect(svg.match(/<line class="message lost"/g)).toHaveLength(1)

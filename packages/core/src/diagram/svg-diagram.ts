@@ -115,7 +115,7 @@ function laneHead({ lanes }: MessageDiagram, layout: DiagramLayout, index: numbe
   return element('g', {}, title + shape + text + small)
 }
 
-/** How far from its lane a line ends. */
+/** The gap between the end of a line and its lane. */
 const headGap = 1.5
 
 function arrowLine({ arrow, from, to }: PlacedArrow): string {

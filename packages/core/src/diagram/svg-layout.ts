@@ -25,7 +25,7 @@ interface Run {
 
 /** The position of a moment. */
 export interface PlacedMoment {
-  /** Where its messages leave and end. */
+  /** The y coordinate at which its messages start and end. */
   readonly y: number
   readonly row: Box
   readonly lines: readonly { readonly box: Box; readonly runs: readonly Run[] }[]
@@ -38,7 +38,7 @@ export interface PlacedArrow {
   readonly arrow: Arrow
   readonly from: Point
   readonly to: Point
-  /** Where its kind is written, if there is room for it. */
+  /** The box for the message kind, if there is room for it. */
   readonly label: Box | undefined
 }
 
@@ -234,8 +234,7 @@ function labelOf({ label }: Arrow, from: Point, to: Point, laneGap: number): Box
   const slope = (to.y - from.y) / Math.abs(to.x - from.x)
   const fall = (slope * laneGap) / 2
   const highest = 13
-  // How far its middle is from the lane: half-way to the next or, if the line is steep, beside the
-  // line.
+  // The distance from its middle to the lane: half-way to the next or, if the line is steep, beside the line.
   const beside = fall <= highest ? laneGap / 2 : highest / slope + width / 2 + 6
   const distance = Math.max(width / 2 + 6, Math.min(beside, laneGap - width / 2 - labelMargin))
   const middle = to.x - direction * distance

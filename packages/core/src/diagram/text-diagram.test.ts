@@ -5,7 +5,7 @@ import { electionPath, sampleDiagrams } from './testing/sample-diagrams.ts'
 const samples = Object.entries(sampleDiagrams())
 const widths = [20, 40, 60, 80, 120, 200, Number.POSITIVE_INFINITY]
 
-/** Words without what lines and columns do to them. */
+/** Extracts the letters of a text, ignoring its layout. */
 const lettersIn = (text: string) => text.replace(/[^A-Za-z0-9]+/g, '')
 
 describe('a diagram as text', () => {
@@ -90,8 +90,7 @@ Still on the way:
       for (const columns of widths) {
         const text = lettersIn(textDiagram(diagram, { columns }).join(''))
         for (const words of said) {
-          // Beside the lanes, numbers of events may stand between the words of a line; they are not
-          // among its letters.
+          // Event numbers may appear between the words of a line beside the lanes, and are ignored.
           for (const word of words.split(/[ \u00a0]/)) expect(text).toContain(lettersIn(word))
         }
       }

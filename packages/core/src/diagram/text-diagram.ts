@@ -25,7 +25,7 @@ interface Layout {
   /** From lane to lane; 0 if lanes have no room. */
   readonly laneWidth: number
   readonly textWidth: number
-  /** Whether the text goes beside the lanes, rather than on lines of its own. */
+  /** Whether the text goes beside the lanes, rather than on separate lines. */
   readonly beside: boolean
 }
 

@@ -21,7 +21,7 @@ test.each(honest)('%s holds under chaos for every seed', (variant) => {
   }
 })
 
-// One of each protocol: `testing/planted-bugs.campaign.ts` has all.
+// One bug per protocol. `testing/planted-bugs.campaign.ts` tests all of them.
 test.each(firstOfEach(planted))(
   '%s is detected as a violation of an expected property',
   (variant) => {

@@ -5,7 +5,7 @@ import { planOf } from './plan/plan-of.ts'
 import type { RunReport } from './report.ts'
 import type { Scenario } from './scenario/scenario.ts'
 
-/** A run to its end, in slices of so many events. */
+/** Runs a scenario to its end, in slices of `slice` events. */
 function run(scenario: Scenario, slice = 1e9, options: ExperimentOptions = {}): RunReport {
   const experiment = new Experiment(planOf(scenario), options)
   while (!experiment.advance(slice));
@@ -123,7 +123,7 @@ describe('a report', () => {
     expect(p50).toBeGreaterThan(0)
     expect(p99).toBeGreaterThanOrEqual(p50)
     expect(max).toBeGreaterThanOrEqual(p99)
-    // Half of the operations are writes, and each of these is a decision; a few are under way.
+    // Half of the operations are writes, and each of these is a decision; a few are still in progress.
     expect(experiment.clients.keyValue?.completed).toBeGreaterThan(metrics.decisions)
     expect(property(report, 'linearizability')?.held).toBe(true)
     expect(property(report, 'progress')?.held).toBe(true)
@@ -140,7 +140,7 @@ describe('a report', () => {
       const nodes = Array.from({ length: report.nodes }, (_, node) => node)
       expect(report).toMatchObject({ verdict: 'held', decided: [{ nodes }] })
       expect(report.virtualSeconds).toBeLessThan(1)
-      // A client is answered once its node has decided, which takes time.
+      // A client gets its reply once its node has decided, which takes time.
       expect(report.metrics.latencyMs?.max).toBeGreaterThan(0.5)
     }
     expect(run(quiet).decided).toBeUndefined()
@@ -185,7 +185,7 @@ describe('a report', () => {
     expect(broken[0]?.held).toBe(false)
     expect(broken[0]?.witness?.nodes.length).toBeGreaterThan(0)
     expect(broken[0]?.witness?.events.length).toBeGreaterThan(0)
-    // If a violation ended the run, nothing can be said of progress.
+    // If a violation ended the run, progress is inconclusive.
     expect(property(report, 'progress')?.witness).toBeUndefined()
     expect(report.replay).toMatch(/^quorate run raft\+vote-not-persisted .*--chaos/)
   })
@@ -210,7 +210,7 @@ describe('the latency of a run', () => {
     const { latencyMs, stillWaiting } = outage(open)
     expect(stillWaiting).toBe(2)
     expect(latencyMs?.max).toBeGreaterThan(4_900)
-    // Operations still become due, as many as before.
+    // Operations still become due at the same rate.
     const due = outage({ for: '10s', rate: 100, faults: ['pause:all@5s'] })
     expect(due.stillWaiting).toBeGreaterThan(250)
     expect(due.latencyMs?.p50).toBeGreaterThan(10)
@@ -330,7 +330,7 @@ describe('progress', () => {
     const broken = run({ ...quiet, interventions: [{ event: 600, fault: 'crash:majority@0s' }] })
     expect(broken.because).toContain('2 of 3 nodes are down')
     const passing = { event: 600, fault: 'crash:majority@0s+300ms' }
-    // Clients wait two seconds before they ask again.
+    // Clients wait two seconds before they retry.
     expect(run({ ...quiet, for: '8s', interventions: [passing] }).verdict).toBe('held')
     const late = { event: 600, fault: 'crash:majority@0s+1h' }
     expect(run({ ...quiet, interventions: [late] }).because).toContain('2 of 3 nodes are down')

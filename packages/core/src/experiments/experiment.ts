@@ -166,7 +166,7 @@ export class Experiment {
   private output(node: NodeId, output: Output): void {
     this.chain?.output(node, output, this.world.nowMicros)
     if (this.chain) this.decisions = this.chain.height
-    else if (output.kind === 'decided') this.noteDecision(node, output.value)
+    else if (output.kind === 'decided') this.recordDecision(node, output.value)
     else if (output.kind === 'committed' && output.index > this.committedIndex) {
       this.committedIndex = output.index
       if (output.applied && output.request) {
@@ -178,7 +178,7 @@ export class Experiment {
       this.world.stopped = true
   }
 
-  private noteDecision(node: NodeId, value: Uint8Array): void {
+  private recordDecision(node: NodeId, value: Uint8Array): void {
     if (this.plan.byzantine.has(node)) return
     this.decided.add(node, value)
     this.decisions = this.decided.count
@@ -255,7 +255,7 @@ export class Experiment {
     )
   }
 
-  /** How many correct nodes are up and have not decided. */
+  /** Counts the correct nodes that are up and have not decided. */
   private undecided(): number {
     let undecided = 0
     for (const id of this.world.correct().keys()) if (!this.decided.has(id)) undecided++

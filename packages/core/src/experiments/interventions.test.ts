@@ -7,9 +7,9 @@ import { planOf } from './plan/plan-of.ts'
 import type { Scenario } from './scenario/scenario.ts'
 import { shrink } from './shrinking/shrinking.ts'
 
-/** An election on a wide network: node 2 asks for votes, and is elected. */
+/** An election on a WAN: node 2 requests votes, and is elected. */
 const election: Scenario = { protocol: 'raft', nodes: 5, network: 'wan', for: '3s' }
-/** The last request for a vote of that election, which takes from 1,277 to 1,326 ms. */
+/** The last vote request of that election, which is in flight from 1,277 to 1,326 ms. */
 const request = '2>3:requestVote@1277108us'
 
 function run(scenario: Scenario): Experiment {
@@ -20,8 +20,8 @@ function eventsOf({ world }: Experiment): TraceEvent[] {
   return Array.from({ length: world.trace.length }, (_, event) => world.trace.at(event))
 }
 
-/** When node 3 heard a request for a vote of node 2, in microseconds. */
-function heard(...interventions: string[]): number[] {
+/** Returns the times at which node 3 received a vote request from node 2, in microseconds. */
+function receipts(...interventions: string[]): number[] {
   const experiment = run({ ...election, for: '1500ms', interventions })
   const detail = experiment.plan.node.schema.message.kinds.indexOf('requestVote')
   return eventsOf(experiment)
@@ -32,28 +32,30 @@ function heard(...interventions: string[]): number[] {
 
 describe('a message in flight', () => {
   test('arrives once without an intervention', () => {
-    expect(heard()).toEqual([1_326_375])
+    expect(receipts()).toEqual([1_326_375])
   })
 
   test('drop: is lost', () => {
-    expect(heard(`drop:${request}@1300ms`)).toEqual([])
+    expect(receipts(`drop:${request}@1300ms`)).toEqual([])
   })
 
   test('deliver: arrives now', () => {
-    expect(heard(`deliver:${request}@1300ms`)).toEqual([1_300_000])
+    expect(receipts(`deliver:${request}@1300ms`)).toEqual([1_300_000])
   })
 
   test('hold: arrives later by the given delay', () => {
-    expect(heard(`hold:${request}@1300ms+50ms`)).toEqual([1_376_375])
+    expect(receipts(`hold:${request}@1300ms+50ms`)).toEqual([1_376_375])
   })
 
   test('repeat: arrives twice', () => {
-    expect(heard(`repeat:${request}@1300ms`)).toHaveLength(2)
-    expect(heard(`repeat:${request}@1300ms+7ms`)).toEqual([1_326_375, 1_333_375])
+    expect(receipts(`repeat:${request}@1300ms`)).toHaveLength(2)
+    expect(receipts(`repeat:${request}@1300ms+7ms`)).toEqual([1_326_375, 1_333_375])
   })
 
   test('can be the target of several faults in a row', () => {
-    expect(heard(`hold:${request}@1300ms+50ms`, `deliver:${request}@1350ms`)).toEqual([1_350_000])
+    expect(receipts(`hold:${request}@1300ms+50ms`, `deliver:${request}@1350ms`)).toEqual([
+      1_350_000,
+    ])
   })
 
   test('counts as lost, in the trace too', () => {
@@ -88,7 +90,7 @@ test('interventions give the same run, however it is sliced', () => {
   }
 })
 
-/** What happened before a time, event for event. */
+/** Returns the events before a given time. */
 function before(micros: number, experiment: Experiment): TraceEvent[] {
   return eventsOf(experiment).filter(({ timeMicros }) => timeMicros < micros)
 }
@@ -120,7 +122,7 @@ describe('an intervention changes nothing before it', () => {
 })
 
 describe('a reseeded run', () => {
-  /** What happens after 700 ms, apart from what the fault itself says. */
+  /** The events after 700 ms, except for those of the fault itself. */
   const after = (seed: number) =>
     eventsOf(
       run({ ...election, for: '1s', network: 'lan', interventions: [`reseed:${seed}@700ms`] }),
@@ -180,7 +182,7 @@ test('a violation caused by interventions shrinks to the messages that matter', 
   ]
   const shrunk = shrink({ protocol: 'byzantine-generals', nodes: 4, seed: 2, interventions })
   expect(shrunk).toMatchObject({ property: 'IC1', complete: true })
-  // Any two of them are enough: node 3 then has no majority for what it was ordered.
+  // Any two of them are enough: node 3 then has no majority for the commander's order.
   const { faults = [] } = shrunk?.scenario ?? {}
   expect(faults).toHaveLength(2)
   expect(interventions).toEqual(expect.arrayContaining([...faults]))

@@ -36,7 +36,7 @@ export interface ForkReport {
   readonly stale: readonly BlockReport[]
 }
 
-/** What a chain protocol adds to the report. */
+/** The part of the report that is specific to chain protocols. */
 export interface ChainReport {
   readonly height: number
   /** The number of blocks that were mined. */

@@ -11,9 +11,9 @@ export interface Stage {
   readonly before: Schedule
   /** The process's oldest waiting message or timer; undefined if there was none. */
   readonly event: ScheduleEvent | undefined
-  /** How many steps it had been waiting. */
+  /** The number of steps for which it had been waiting. */
   readonly waitedSteps: number
-  /** What can still be decided after the stage. */
+  /** The values that can still be decided after the stage. */
   readonly witnesses: Witnesses
 }
 

@@ -38,7 +38,7 @@ export class RandomisedProtocol extends Error {
   override readonly name = 'RandomisedProtocol'
 }
 
-/** For deterministic protocols. */
+/** The coin of a deterministic protocol. */
 export const noCoin: Coin = (outcomes) => {
   throw new RandomisedProtocol(`a step has ${outcomes} outcomes`)
 }
@@ -237,13 +237,13 @@ export class AsynchronousSystem {
       configuration.messages.push(outcome.sent[i] as number)
       configuration.sentAt.push(steps)
     }
-    this.#noteTimers(configuration, node, outcome.next)
+    this.#recordTimers(configuration, node, outcome.next)
     for (const output of outcome.outputs) {
-      if (output.kind === 'decided') this.#noteDecision(configuration, node, output.value)
+      if (output.kind === 'decided') this.#recordDecision(configuration, node, output.value)
     }
   }
 
-  #noteTimers(configuration: Configuration, node: NodeId, local: number): void {
+  #recordTimers(configuration: Configuration, node: NodeId, local: number): void {
     const armedAt = configuration.armedAt[node] as number[]
     const armed = this.#setting.nodes[node]?.ownEvents(local) ?? []
     for (let timer = 0; timer < armedAt.length; timer += 1) {
@@ -252,7 +252,7 @@ export class AsynchronousSystem {
     }
   }
 
-  #noteDecision(configuration: Configuration, node: NodeId, value: Uint8Array): void {
+  #recordDecision(configuration: Configuration, node: NodeId, value: Uint8Array): void {
     const index = this.#valueBytes.findIndex((known) => equalBytes(known, value))
     if (index < 0) {
       const message = `node ${node} decides a value that nobody proposed`

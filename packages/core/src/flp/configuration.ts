@@ -22,7 +22,7 @@ export class Configuration {
   readonly armedAt: number[][]
   /** Each process's decision, as an index into the values; undefined until it decides. */
   readonly decisions: (number | undefined)[]
-  /** How many steps have led here. */
+  /** The number of steps that led to this configuration. */
   steps: number
 
   constructor(
@@ -55,7 +55,7 @@ export class Configuration {
     )
   }
 
-  /** What some process has decided; undefined while none has. */
+  /** The value that some process has decided, or undefined if none has. */
   get decision(): number | undefined {
     return this.decisions.find((decision) => decision !== undefined)
   }

@@ -16,7 +16,7 @@ function shown(options: FlpOptions): FlpReport {
 const digit = (text: string): Uint8Array => Uint8Array.from(text, (letter) => letter.charCodeAt(0))
 
 /** Replays the steps in the model checker, after the initial proposals. */
-function again(report: FlpReport, proposals: readonly string[], path: readonly Step[]) {
+function replaySteps(report: FlpReport, proposals: readonly string[], path: readonly Step[]) {
   const protocol = protocolNamed(report.protocol)
   if (!protocol) throw new Error(`no protocol ${report.protocol}`)
   const commands = proposals.map((value, node) => ({
@@ -38,7 +38,7 @@ function again(report: FlpReport, proposals: readonly string[], path: readonly S
   return replay(options, [...first, ...path])
 }
 
-/** Who decides what, in order. */
+/** Returns each deciding node and its value, in order. */
 function decisions({ steps }: Replay<AnyNode>): { node: NodeId; value: string }[] {
   return steps.flatMap(({ step, outputs }) =>
     outputs.flatMap((output) =>
@@ -52,7 +52,10 @@ function decisions({ steps }: Replay<AnyNode>): { node: NodeId; value: string }[
   )
 }
 
-/** The most steps that any message of these steps waited, or waits at the end; by its text, oldest first. */
+/**
+ * Returns the longest wait of any message, in steps, including messages still in flight at the end. Messages
+ * with the same text are matched oldest first.
+ */
 function longestWait({ steps }: Replay<AnyNode>, from: number): number {
   const sent: { readonly text: string; readonly at: number }[] = []
   let longest = 0
@@ -96,14 +99,14 @@ describe('the FLP theorem on Paxos', () => {
   test('finds a schedule that never decides, without any crash', () => {
     expect(path.length).toBeGreaterThanOrEqual(150)
     expect(report.schedule?.steps).toBe(path.length)
-    expect(decisions(again(report, proposals, path))).toEqual([])
+    expect(decisions(replaySteps(report, proposals, path))).toEqual([])
     const taken = report.schedule?.stepsOfProcess ?? []
     expect(taken.reduce((sum, steps) => sum + steps, 0)).toBe(path.length)
     for (const steps of taken) expect(steps).toBeGreaterThan(40)
   })
 
   test('the schedule is fair: every message is received in turn', () => {
-    const waited = longestWait(again(report, proposals, path), proposals.length)
+    const waited = longestWait(replaySteps(report, proposals, path), proposals.length)
     expect(report.schedule?.longestWaitSteps).toBe(waited)
     expect(waited).toBeLessThan(60)
     expect(report.schedule?.longestTimerSteps).toBeLessThan(60)
@@ -114,7 +117,7 @@ describe('the FLP theorem on Paxos', () => {
   test('ends in a bivalent configuration, with a witness for each value', () => {
     for (const value of report.values) {
       const witness = report.schedule?.witnesses[value] ?? []
-      const decided = decisions(again(report, proposals, [...path, ...witness]))
+      const decided = decisions(replaySteps(report, proposals, [...path, ...witness]))
       expect(decided[0]?.value).toBe(value)
       const last = witness.at(-1)
       expect(decided[0]?.node).toBe(last && ('node' in last ? last.node : last.to))
@@ -151,7 +154,7 @@ test.runIf(process.env.QUORATE_LONG_TESTS)(
       ...before,
       ...(event ? [event] : []),
     ])
-    expect(decisions(again(report, proposals, path))).toEqual([])
+    expect(decisions(replaySteps(report, proposals, path))).toEqual([])
   },
 )
 
@@ -181,7 +184,7 @@ describe('protocols to which the theorem does not apply', () => {
     )
     const { property, proposals = [], path = [] } = report.violation ?? {}
     expect(property).toBe('agreement')
-    const decided = decisions(again(report, proposals, path))
+    const decided = decisions(replaySteps(report, proposals, path))
     expect(new Set(decided.map(({ value }) => value)).size).toBe(2)
   })
 })

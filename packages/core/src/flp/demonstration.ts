@@ -160,7 +160,7 @@ export class FlpDemonstration {
     }
   }
 
-  /** The same protocol on a network with bounded delays. */
+  /** Runs the same protocol on a network with bounded delays. */
   #runBounded(): BoundedReport {
     const { name: protocol, nodes, seed } = this.settings
     const experiment = new Experiment(

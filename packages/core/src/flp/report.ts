@@ -14,7 +14,7 @@ export type Valency = 'bivalent' | 'univalent' | 'unknown'
 export type StepsToDecide = { readonly [value: string]: number | null }
 
 export interface InitialReport {
-  /** What each process proposes. */
+  /** The proposal of each process. */
   readonly proposals: readonly string[]
   readonly valency: Valency
   readonly stepsToDecide: StepsToDecide
@@ -35,7 +35,7 @@ export interface ScheduleReport {
   readonly steps: number
   readonly received: number
   readonly timeouts: number
-  /** How many steps of the schedule each process has taken. */
+  /** The number of steps that each process has taken in the schedule. */
   readonly stepsOfProcess: readonly number[]
   /** The longest wait of any message in steps, including messages that are still waiting. */
   readonly longestWaitSteps: number
@@ -63,14 +63,17 @@ export interface CoinReport {
   readonly runs: number
   /** The runs in which every process decided. */
   readonly decided: number
-  /** How many steps it took until the last process had decided. */
+  /** The number of steps until the last process decided. */
   readonly steps: { readonly mean: number; readonly most: number }
-  /** For how many of these steps the adversary kept the configuration bivalent, according to its look-ahead. */
+  /**
+   * The number of these steps for which the adversary kept the configuration bivalent, according to its
+   * look-ahead.
+   */
   readonly openSteps: { readonly mean: number; readonly most: number }
   readonly rounds: { readonly mean: number; readonly most: number }
 }
 
-/** What `quorate run flp --json` prints. */
+/** The output of `quorate run flp --json`. */
 export interface FlpReport {
   readonly schema: 'quorate.flp/1'
   readonly protocol: string

@@ -16,7 +16,8 @@ test('a two-node election has the state count computed by hand', () => {
     verdict: 'held',
     complete: true,
     uniqueStates: 1 + 2 + 1 + 2 * 4,
-    // Ways out: of II two, of each CI two, of CC none, and of CV, Cv, EV two, one, one.
+    // Outgoing transitions: two from II, two from each CI, none from CC, two from CV, and one each from Cv
+    // and EV.
     generatedStates: 1 + 2 + 2 * 2 + 2 * (2 + 1 + 1),
     depth: 4,
   })

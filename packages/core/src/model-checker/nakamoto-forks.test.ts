@@ -5,8 +5,8 @@ import type { Nakamoto } from '../protocols/nakamoto/nakamoto.ts'
 import { type ExploreOptions, explore, replay } from './index.ts'
 import { naiveExplore } from './testing/naive-model-checker.ts'
 
-// The counts are exact. If you change what a node remembers or sends, they change too: write down the new
-// ones once you are sure that the change was meant.
+// The counts are exact. If you change what a node remembers or sends, they change too: update them once you
+// are sure that the change is intended.
 
 function allAlike(property: string, of: (node: Nakamoto) => unknown): Invariant<Nakamoto> {
   return {
@@ -82,7 +82,7 @@ describe('Nakamoto: two blocks, found by any miners at any moments, every order 
     const { violation } = explore(options)
     expect(violation?.property).toBe('all chains end in the same block')
     const path = violation?.path ?? []
-    // Two blocks, and for each three messages: it is announced, asked for, and sent.
+    // Two blocks, each with three messages: an announcement, a request and the block.
     expect(path).toHaveLength(2 * (1 + 3))
     const { nodes, steps } = replay(options, path)
     const [first, second] = [...nodes.values()] as [Nakamoto, Nakamoto]

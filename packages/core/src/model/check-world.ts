@@ -61,14 +61,13 @@ export interface CheckWorld {
   /** How often each kind of event may happen (default: never). `any` means without limit. */
   readonly bounds?: WorldBounds
   /**
-   * The largest values that a node's fields may reach, such as `{ currentTerm: 2 }` or
-   * `ballot.round`. This is a state constraint: the search does not go on from a state that exceeds one.
+   * The largest values that a node's fields may reach, such as `{ currentTerm: 2 }` or `ballot.round`. This
+   * is a state constraint: the search does not expand a state that exceeds one.
    */
   readonly atMost?: { readonly [field: string]: number }
   /**
-   * Fields that must keep one of these values, such as
-   * `{ field: 'role', is: ['follower'], nodes: [2] }`. The search does not go on from a state in which one
-   * does not.
+   * Fields that must keep one of these values, such as `{ field: 'role', is: ['follower'], nodes: [2] }`. The
+   * search does not expand a state in which one does not.
    */
   readonly only?: readonly {
     readonly field: string
@@ -129,17 +128,17 @@ export interface CheckWorld {
   readonly liveness?: boolean
   /**
    * Every request must have its reply once no message can change anything. For worlds without faults, in
-   * which the protocol needs no timer to answer.
+   * which the protocol needs no timer to reply.
    */
   readonly answered?: boolean
   /** Too large for a quick check: `quorate check` only samples it, unless asked to explore it in full. */
   readonly large?: boolean
 }
 
-/** How often something may happen. */
+/** The maximum number of occurrences of an event. */
 export type WorldBound = number | 'any'
 
-/** How often each kind of event may happen in a world. */
+/** The bounds on each kind of event in a world. */
 export interface WorldBounds {
   /** In total, or for each timer by name. A timer that is not named never fires. */
   readonly timeouts?: WorldBound | { readonly [timer: string]: WorldBound }

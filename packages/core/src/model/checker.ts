@@ -22,7 +22,7 @@ export interface Violation {
   readonly events: readonly number[]
 }
 
-/** What a checker is told about the run when it is created. */
+/** The information about the run that a checker receives when it is created. */
 export interface CheckerContext {
   readonly nodes: readonly NodeId[]
   readonly parameters: ParameterValues
@@ -53,7 +53,7 @@ export interface Checker<N extends AnyNode = AnyNode> {
   readonly violation: Violation | undefined
   /** Once the run is over: why a liveness property is inconclusive, for example because the run was too short. */
   readonly undecided?: string | undefined
-  /** A node has just taken a step. */
+  /** Called after a node has taken a step. */
   stepped?(id: NodeId, node: N, moment: Moment): void
   /** A node has persisted a record (not yet durable). */
   recorded?(id: NodeId, record: unknown, moment: Moment): void

@@ -9,8 +9,8 @@ export function clientSigner(client: number): NodeId {
 const SignedRequest = struct({ client: natural, sequence: natural, body: bytes })
 
 /**
- * The bytes that a client signs: the name of its request, and the request. So nobody can put
- * another request under that name.
+ * Returns the bytes that a client signs: the request id and the request. This prevents another request from
+ * being submitted under that id.
  */
 export function signedRequest({ client, sequence }: RequestId, body: Uint8Array): Uint8Array {
   return encode(SignedRequest, { client, sequence, body })

@@ -2,7 +2,7 @@ import fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import { exp, ln, pow, sqrt } from './exact-math.ts'
 
-/** How many doubles lie between two finite numbers of one sign. */
+/** Returns the distance in ULPs between two finite numbers of the same sign. */
 function unitsApart(x: number, y: number): number {
   const bits = new BigInt64Array(new Float64Array([x, y]).buffer)
   return Math.abs(Number((bits[0] as bigint) - (bits[1] as bigint)))
@@ -11,8 +11,8 @@ function unitsApart(x: number, y: number): number {
 const positive = fc.double({ min: 5e-324, noNaN: true, noDefaultInfinity: true })
 const many = { numRuns: 20_000 }
 
-// The engine's own functions are within one unit in the last place of the true value, so that a
-// bound here is the bound that the documentation states, plus one.
+// The engine's functions are within 1 ULP of the true value, so each bound here is the documented bound plus
+// one.
 describe('deterministic math functions', () => {
   test('ln agrees with Math.log over all magnitudes, and near 1', () => {
     const nearOne = fc.double({ min: 0.5, max: 2, noNaN: true })
@@ -95,8 +95,8 @@ describe('deterministic math functions', () => {
     }
   })
 
-  // What another engine must print too: the reason for this file. The bits were checked once against
-  // the same sums in 45 decimal digits.
+  // Every JavaScript engine must produce these bits, which is the purpose of exact-math.ts. They were checked
+  // once against the same series computed to 45 decimal digits.
   test('known results match bit for bit', () => {
     expect([
       ln(10),

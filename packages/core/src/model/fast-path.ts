@@ -3,7 +3,7 @@ import type { Output } from './output.ts'
 
 /**
  * An optimisation for hosts with many nodes. It handles a protocol's routine messages instead of the
- * class, and writes to a node's fields only when somebody needs them.
+ * class, and writes to a node's fields only when they are read.
  *
  * It must make the same host calls as the class would, in the same order. So a run is the same with and
  * without it, event for event, and no host has to use it. The class must not override `durable`, which is
@@ -42,7 +42,7 @@ export interface FastPathHost {
     /** A node's links have consecutive numbers, in the order of its `peers`, from this one on. */
     firstLinkOf(node: NodeId): number
   }
-  /** The same as `sendEagerly` on the first `count` of a node's `links`. */
+  /** Equivalent to `sendEagerly` on the first `count` of a node's `links`. */
   sendOnLinks(from: NodeId, links: Int32Array, count: number, message: unknown): void
   now(id: NodeId): Micros
   random(id: NodeId): number

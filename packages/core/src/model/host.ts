@@ -32,7 +32,10 @@ export interface Host<Message, Record, Timer extends string> {
   readonly peers: readonly NodeId[]
   /** The state machine that this node's committed commands drive. It starts empty after every start. */
   readonly application: StateMachine
-  /** Where snapshots are kept, if not inside the records. Protocols access it through `snapshotsOf`. */
+  /**
+   * The store for snapshots, if they are not kept inside the records. Protocols access it through
+   * `snapshotsOf`.
+   */
   readonly snapshots?: SnapshotStore
   /**
    * A cache that all nodes of one host share, so that each value is computed and held once. Each value
@@ -84,7 +87,7 @@ export interface Host<Message, Record, Timer extends string> {
   replyEagerly(request: RequestId, outcome: Outcome): void
 }
 
-/** What the host of a Byzantine node offers in addition. */
+/** The additional interface that the host of a Byzantine node offers. */
 export interface AttackerHost<Message, Record, Timer extends string>
   extends Host<Message, Record, Timer> {
   /** All Byzantine nodes, including this one, in ascending order. They may collude. */

@@ -10,8 +10,8 @@ export const microsPerMillisecond = 1_000
 export const microsPerSecond = 1_000_000
 
 /**
- * The id of a client request: the client's number and its sequence number.
- * A retry has the same id, so that a protocol with sessions can tell it from a new operation.
+ * The id of a client request: the client's number and its sequence number. A retry has the same id, so that a
+ * protocol with sessions can distinguish it from a new operation.
  */
 export interface RequestId {
   readonly client: number

@@ -45,7 +45,7 @@ const schema = {
   },
 } as const
 
-/** The smallest protocol that does something of everything: elections that nobody can lose. */
+/** A minimal protocol that uses every feature of a schema: an election in which every vote is granted. */
 class Election extends machine(schema) {
   start(): void {
     this.host.setTimer('election', this.parameters.timeoutMs * 1_000)
@@ -72,27 +72,27 @@ class Election extends machine(schema) {
   }
 }
 
-/** A host that notes what it is asked for. */
-function notingHost(): { readonly host: Host<never, never, never>; readonly calls: unknown[] } {
+/** A mock host that records its calls. */
+function mockHost(): { readonly host: Host<never, never, never>; readonly calls: unknown[] } {
   const calls: unknown[] = []
-  const note =
+  const spy =
     (method: string, result?: unknown) =>
-    (...given: unknown[]) => {
-      calls.push([method, ...given])
+    (...args: unknown[]) => {
+      calls.push([method, ...args])
       return result
     }
   const host = {
     self: 1,
     nodes: [0, 1, 2],
     peers: [0, 2],
-    send: note('send'),
-    persist: note('persist', 7),
-    setTimer: note('setTimer'),
+    send: spy('send'),
+    persist: spy('persist', 7),
+    setTimer: spy('setTimer'),
   }
   return { host: host as unknown as Host<never, never, never>, calls }
 }
 
-const newElection = (host = notingHost().host): Election =>
+const newElection = (host = mockHost().host): Election =>
   new Election(host as never, parameterValues(schema.parameters))
 
 describe('a node class generated from a schema', () => {
@@ -121,13 +121,13 @@ describe('a node class generated from a schema', () => {
     class Undeclared extends Election {
       extra = 1
     }
-    expect(() => new Undeclared(notingHost().host as never, { timeoutMs: 1, fanout: 1 })).toThrow(
+    expect(() => new Undeclared(mockHost().host as never, { timeoutMs: 1, fanout: 1 })).toThrow(
       TypeError,
     )
   })
 
   it('applies a record before it persists it, and returns the position', () => {
-    const { host, calls } = notingHost()
+    const { host, calls } = mockHost()
     const node = newElection(host)
     const record = { kind: 'vote', term: 4, votedFor: 2 } as const
     let termWhenPersisted = 0
@@ -144,7 +144,7 @@ describe('a node class generated from a schema', () => {
   })
 
   it('broadcasts one message to all peers, in order', () => {
-    const { host, calls } = notingHost()
+    const { host, calls } = mockHost()
     const message: Message = { kind: 'ask', term: 1 }
     newElection(host).broadcast(message)
     expect(calls).toEqual([
@@ -154,7 +154,7 @@ describe('a node class generated from a schema', () => {
   })
 
   it('by default ignores durability notifications, and throws if asked to mine', () => {
-    const { host, calls } = notingHost()
+    const { host, calls } = mockHost()
     const node = newElection(host)
     node.durable(3)
     expect(calls).toEqual([])
@@ -180,7 +180,7 @@ describe('a node class generated from a schema', () => {
 describe('state operations', () => {
   const fieldsOf = (node: Election): FieldObject => node as unknown as FieldObject
 
-  function busyElection(): Election {
+  function populatedElection(): Election {
     const node = newElection()
     node.apply({ kind: 'vote', term: 3, votedFor: 1 })
     node.role = 'leader'
@@ -191,7 +191,7 @@ describe('state operations', () => {
   }
 
   it('deep-copy a state into another node', () => {
-    const node = busyElection()
+    const node = populatedElection()
     const copy = newElection()
     Election.state.copyInto(fieldsOf(node), fieldsOf(copy))
     expect(Election.state.equal(fieldsOf(node), fieldsOf(copy))).toBe(true)
@@ -204,7 +204,7 @@ describe('state operations', () => {
   })
 
   it('cover every field, but not the host or the parameters', () => {
-    const node = busyElection()
+    const node = populatedElection()
     const hash = Election.state.hash(0, fieldsOf(node))
     const changes: ((changed: Election) => void)[] = [
       (changed) => changed.apply({ kind: 'vote', term: 4, votedFor: 1 }),
@@ -215,7 +215,7 @@ describe('state operations', () => {
       (changed) => (changed.offset = 5),
     ]
     for (const change of changes) {
-      const changed = busyElection()
+      const changed = populatedElection()
       expect(Election.state.equal(fieldsOf(node), fieldsOf(changed))).toBe(true)
       change(changed)
       expect(Election.state.equal(fieldsOf(node), fieldsOf(changed))).toBe(false)
@@ -226,7 +226,7 @@ describe('state operations', () => {
   it('identify the durable fields', () => {
     expect(Election.state.names).toEqual(Object.keys(schema.state))
     expect(Election.state.durable.names).toEqual(['term', 'votedFor'])
-    const node = busyElection()
+    const node = populatedElection()
     const restarted = newElection()
     restarted.apply({ kind: 'vote', term: 3, votedFor: 1 })
     expect(Election.state.durable.equal(fieldsOf(node), fieldsOf(restarted))).toBe(true)
@@ -234,7 +234,7 @@ describe('state operations', () => {
   })
 
   it('convert a state to JSON', () => {
-    const view = Election.state.view(fieldsOf(busyElection()))
+    const view = Election.state.view(fieldsOf(populatedElection()))
     expect(JSON.parse(JSON.stringify(view))).toEqual({
       term: 3,
       votedFor: 1,
@@ -246,7 +246,7 @@ describe('state operations', () => {
   })
 })
 
-/** Never run: each line that is marked must not compile. */
+/** Type-level tests. This class never runs, and each marked line must fail to compile. */
 export class MustNotCompile extends Election {
   override start(): void {
     // @ts-expect-error: no such field
@@ -259,9 +259,9 @@ export class MustNotCompile extends Election {
     this.votes.add('node 1')
     // @ts-expect-error: no such kind of message
     this.broadcast({ kind: 'veto', term: 1 })
-    // @ts-expect-error: an answer says whether it was granted
+    // @ts-expect-error: `answer` requires `granted`
     this.broadcast({ kind: 'answer', term: 1 })
-    // @ts-expect-error: a question grants nothing
+    // @ts-expect-error: `ask` has no `granted` field
     this.host.send(1, { kind: 'ask', term: 1, granted: true })
     // @ts-expect-error: no such record
     this.record({ kind: 'append', term: 1 })
@@ -269,27 +269,27 @@ export class MustNotCompile extends Election {
     this.host.setTimer('lunch', 1)
     // @ts-expect-error: no such parameter
     this.host.setTimer('election', this.parameters.timeout)
-    // @ts-expect-error: parameters never change
+    // @ts-expect-error: parameters are read-only
     this.parameters.timeoutMs = 1
-    // @ts-expect-error: nor does the host
+    // @ts-expect-error: the host is read-only
     this.host = undefined as never
   }
 
   override receive(_from: number, message: Message): void {
-    // @ts-expect-error: messages never change
+    // @ts-expect-error: messages are read-only
     message.term = 1
-    // @ts-expect-error: only an answer has it
+    // @ts-expect-error: only `answer` has `granted`
     if (message.kind === 'ask') this.offset = message.granted
   }
 }
 
-/** Not a protocol: it lacks `propose` and `apply`, which the base cannot supply. */
+/** An incomplete protocol: it lacks `propose` and `apply`, which have no default implementation. */
 class Incomplete extends machine(schema) {
   start(): void {}
   receive(): void {}
   timeout(): void {}
 }
-// @ts-expect-error: so it is no class for a host
+// @ts-expect-error: an incomplete class is not a valid node class
 export const incomplete: AnyNodeClass = Incomplete
 
 describe('parameter values', () => {

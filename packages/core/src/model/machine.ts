@@ -22,9 +22,9 @@ export interface MachineSchema<
 > {
   readonly state: S
   readonly message: UnionType<M>
-  /** What a node writes to its write-ahead log. */
+  /** The records that a node writes to its write-ahead log. */
   readonly record: UnionType<R>
-  /** What clients send. */
+  /** The commands that clients send. */
   readonly command: UnionType<C>
   readonly timers: readonly T[]
   readonly parameters: P
@@ -33,7 +33,7 @@ export interface MachineSchema<
 /** The derived operations on the state of a node: what hosts copy, compare, hash and show. */
 export class StateOperations extends FieldOperations {
   readonly fields: Fields
-  /** The same for the durable fields alone. */
+  /** The same operations, restricted to the durable fields. */
   readonly durable: FieldOperations
 
   constructor(fields: Fields) {
@@ -45,7 +45,7 @@ export class StateOperations extends FieldOperations {
   }
 }
 
-/** What a protocol's class inherits besides the fields of its schema. */
+/** The members that a protocol's class inherits besides the fields of its schema. */
 export interface Machine<M, R, T extends string, P> {
   readonly host: Host<M, R, T>
   readonly parameters: P
@@ -59,7 +59,7 @@ export interface Machine<M, R, T extends string, P> {
   mined(header: Uint8Array): void
 }
 
-/** What `machine` returns: a class with the schema's fields, to extend. */
+/** The return type of `machine`: a class with the schema's fields, to extend. */
 export type MachineClass<
   S extends Fields,
   M extends Kinds,

@@ -15,6 +15,9 @@ test.each([
   expect(didYouMean(name, known)).toBe(` (Did you mean ${meant}?)`)
 })
 
-test.each(['', 'moon', 'xy', 'a'.repeat(1_000_000)])('suggests nothing if no name is similar', (name) => {
-  expect(didYouMean(name, known)).toBe('')
-})
+test.each(['', 'moon', 'xy', 'a'.repeat(1_000_000)])(
+  'suggests nothing if no name is similar',
+  (name) => {
+    expect(didYouMean(name, known)).toBe('')
+  },
+)

@@ -1,7 +1,7 @@
 import type { RequestId } from './identity.ts'
 
 /**
- * What a node reports to its host. Agreement protocols decide once, log protocols commit one entry
+ * An output that a node reports to its host. Agreement protocols decide once, log protocols commit one entry
  * after another, and chain protocols adopt a tip and may roll back.
  */
 export type Output =

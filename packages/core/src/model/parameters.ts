@@ -2,7 +2,7 @@ import { didYouMean } from './nearest-name.ts'
 
 /** One tunable number of a protocol, declared once for the constructor, the command line and the lab. */
 export interface ParameterDeclaration {
-  /** What it is, in one line. */
+  /** A one-line description. */
   readonly what: string
   readonly unit: string
   readonly initial: number

@@ -25,7 +25,7 @@ export interface Presentation<N extends AnyNode = AnyNode> {
   caption(nodes: ReadonlyMap<NodeId, N>, faults: FaultState): Caption
 }
 
-/** What is happening now. */
+/** A description of what is happening now. */
 export interface Caption {
   /** One short sentence that makes sense alone. The lab shows it in bold, and the command line prints it. */
   readonly title: string
@@ -42,7 +42,7 @@ export interface FaultState {
   readonly byzantine: readonly NodeId[]
 }
 
-/** What a viewer needs to draw a message. */
+/** The data that a viewer needs to draw a message. */
 export interface MessageSummary {
   /**
    * How it is drawn. A message `asks` for a vote or a promise, `gives` one, `carries` entries or a
@@ -55,7 +55,7 @@ export interface MessageSummary {
   readonly text: string
 }
 
-/** What a viewer needs to draw a node. */
+/** The data that a viewer needs to draw a node. */
 export interface NodeSummary {
   /** How it is drawn: a leader (`leads`) is filled, a follower is outlined, and a candidate (`stands`) is dashed. */
   readonly standing: 'leads' | 'follows' | 'stands' | 'decided'
@@ -86,7 +86,7 @@ export interface Period {
 
 /** A node's progress towards a quorum. */
 export interface Tally {
-  /** What is counted: `votes`, `prepares for 7`. */
+  /** The thing that is counted: `votes`, `prepares for 7`. */
   readonly what: string
   readonly from: readonly NodeId[]
   readonly needed: number
@@ -120,7 +120,7 @@ export interface VotesSummary {
   readonly period: Period
   /** A phase that is omitted keeps the value that the node last reported for it in this period. */
   readonly phases: readonly VotingPhase[]
-  /** What the values stand for, as far as this node knows. */
+  /** The meanings of the values, as far as this node knows them. */
   readonly meanings: readonly ValueMeaning[]
   /** The node's lock, if it holds one: `locked on 3f9a since round 2`. */
   readonly lock?: string
@@ -145,14 +145,14 @@ export interface ValueMeaning {
   readonly text: string
 }
 
-/** What one acceptor has promised and accepted. */
+/** The promise and the accepted value of one acceptor. */
 export interface BallotSummary {
   /** The highest ballot that it has promised, or 0. */
   readonly promised: number
   readonly accepted: { readonly ballot: number; readonly value: string } | undefined
   /** The node that owns a ballot number. */
   proposerOf(ballot: number): NodeId
-  /** How many acceptances choose a value. */
+  /** The number of acceptances that choose a value. */
   readonly needed: number
 }
 

@@ -14,9 +14,9 @@ import type { Trigger } from './trigger.ts'
 
 /** A protocol's declaration: its guarantees, and everything that hosts, checkers, the command and the lab know about it. */
 export interface Protocol<N extends AnyNode = AnyNode> {
-  /** As typed on the command line: `raft`. */
+  /** The name on the command line: `raft`. */
   readonly name: string
-  /** As written in a sentence: `Raft`. */
+  /** The name in prose: `Raft`. */
   readonly title: string
   /** One sentence for the catalogue. */
   readonly summary: string
@@ -49,7 +49,7 @@ export interface Protocol<N extends AnyNode = AnyNode> {
    * Checks that the parameters, each of which is in its range, fit each other and the number of
    * nodes.
    * @param allowExcessFaults true if a tolerance beyond the protocol's bound is intended
-   * @throws RangeError with one line that says what would be right
+   * @throws RangeError with a one-line message that gives the valid values
    */
   checkParameters?(parameters: ParameterValues, nodes: number, allowExcessFaults: boolean): void
   /**
@@ -63,10 +63,7 @@ export interface Protocol<N extends AnyNode = AnyNode> {
     nodes: number,
     parameters: ParameterValues,
   ): string | undefined
-  /**
-   * How a workload's requests become this protocol's commands. Those that it does not support are
-   * absent.
-   */
+  /** Converts a workload's requests to this protocol's commands. Those that it does not support are absent. */
   readonly requests: RequestForms
   /** How clients talk to the nodes. By default a client asks one node and trusts its reply. */
   readonly clients?: ClientRule
@@ -96,12 +93,11 @@ export interface Protocol<N extends AnyNode = AnyNode> {
    */
   longestOutageMicros?(parameters: ParameterValues): number
   /**
-   * How long it may take until everyone is served again after all faults are over, where that may
-   * be over a minute. It follows from the protocol's timeouts.
+   * The maximum time until all clients are served again after the faults end, if that can exceed a minute. It follows from the protocol's timeouts.
    * @param sinceMicros how long the nodes have run by then
    */
   recoveryMicros?(parameters: ParameterValues, nodes: number, sinceMicros: Micros): Micros
-  /** What the protocol assumes of clocks: chaos stays within it. */
+  /** The protocol's assumptions about clocks. Chaos stays within them. */
   readonly clocks: ClockAssumption
   /** A live node's current role, one of `roles`. Faults can target a role. */
   roleOf(node: N): string
@@ -118,8 +114,8 @@ export interface Protocol<N extends AnyNode = AnyNode> {
    */
   statusOf?(node: N): NodeStatus
   /**
-   * What its nodes do that faults can wait for. Crashes, restarts, changes of role, and each kind of
-   * message and record are triggers without being declared.
+   * The node events that faults can wait for. Crashes, restarts, changes of role, and each kind of message
+   * and record are triggers without being declared.
    */
   readonly triggers?: readonly Trigger<N>[]
   /** Creates the checkers of the protocol's own properties, for one run. */
@@ -157,19 +153,19 @@ export interface Protocol<N extends AnyNode = AnyNode> {
    * @param settled the settings that are already fixed. The others must fit them, and are drawn as if
    * these had been drawn too
    */
-  swarmSettings?(draw: Random, settled?: SettledSettings): { readonly [setting: string]: unknown }
+  swarmSettings?(random: Random, settled?: SettledSettings): { readonly [setting: string]: unknown }
   /**
    * Settings that replace those of `swarmSettings` in a chaos run with triggered faults, so that the
    * triggers fire often. They must suit every network and number of nodes.
    */
-  triggerSwarmSettings?(draw: Random): { readonly [setting: string]: unknown }
+  triggerSwarmSettings?(random: Random): { readonly [setting: string]: unknown }
   /**
    * What is happening now, in one sentence (default: the title of the presentation's caption).
    * @param nodes the nodes that are up
    * @param faults the faults that the caller knows about
    */
   narrate(nodes: ReadonlyMap<NodeId, N>, faults?: Partial<FaultState>): string
-  /** What it looks like: left out, it is drawn by its roles alone. */
+  /** The presentation for viewers. Without one, nodes are drawn by their roles alone. */
   readonly presentation?: Presentation<N>
 
   /** @deprecated Use `defaultNodes`. */
@@ -187,7 +183,7 @@ export interface Protocol<N extends AnyNode = AnyNode> {
   /** @deprecated Use `brokenAssumptions`. */
   readonly beyond: readonly BrokenAssumption[]
   /** @deprecated Use `swarmSettings`. */
-  variety(draw: Random, settled?: SettledSettings): { readonly [setting: string]: unknown }
+  variety(random: Random, settled?: SettledSettings): { readonly [setting: string]: unknown }
   /** @deprecated Use `presentation`. */
   readonly looks?: Looks<N>
 }
@@ -205,7 +201,7 @@ export interface NodeStatus {
   readonly matchIndex?: readonly number[]
 }
 
-/** Who takes part in a protocol whose members can change. */
+/** The members of a protocol that supports membership changes. */
 export interface Membership {
   readonly voters: readonly NodeId[]
   readonly learners: readonly NodeId[]
@@ -240,12 +236,13 @@ export interface RequestForms {
 }
 
 /**
- * How clients protect themselves from Byzantine nodes: whom they ask, and which replies they accept.
+ * How clients protect themselves from Byzantine nodes: which nodes they send requests to, and which replies
+ * they accept.
  */
 export interface ClientRule {
-  /** It asks one node, the leader if it knows it; or every node at once. */
+  /** Whether a client sends a request to one node (the leader, if known) or to all nodes at once. */
   readonly asks: 'one' | 'all'
-  /** How many nodes must send the same reply before the client accepts it. */
+  /** The number of nodes that must send the same reply before the client accepts it. */
   matchingReplies(nodes: number): number
   /** Clients sign their requests, so that no node can make one up: see `signedRequest`. */
   readonly signs: boolean
@@ -260,9 +257,9 @@ export interface ClockAssumption {
 }
 
 export interface Resilience {
-  /** As the paper writes it: `n > 2f`. */
+  /** The bound in the paper's notation: `n > 2f`. */
   readonly bound: string
-  /** How many of `nodes` may be faulty at once. */
+  /** Returns the maximum number of nodes that may be faulty at once. */
   maximumFaulty(nodes: number): number
 }
 
@@ -277,19 +274,22 @@ export interface Paper {
  * host, so it sees only what a real node would, and cannot sign for another node.
  */
 export interface Attack<N extends AnyNode = AnyNode> {
-  /** As typed after the node: `0=equivocate`. */
+  /** The name that follows the node on the command line: `0=equivocate`. */
   readonly name: string
-  /** What it does, in one line, and where the literature describes it. */
+  /** A one-line description of the attack, with a reference to the literature. */
   readonly what: string
-  /** `AttackerHost` tells it who its accomplices are. Its schema has the honest one's messages. */
+  /**
+   * The attacker's class. It gets its accomplices from `AttackerHost`, and its schema has the same messages
+   * as the honest class.
+   */
   readonly node: AnyNodeClass<N>
-  /** Chaos may draw it. False for attacks that mean something only in a setting of their own. */
+  /** Whether chaos may draw it. False for attacks that work only in a specific setting. */
   readonly inChaos: boolean
   /** Chaos does not draw it for smaller seeds, so adding the attack leaves their runs unchanged. */
   readonly firstChaosSeed?: number
 }
 
-/** How many batches a node has executed, and how many log entries they contained in all. */
+/** The number of batches that a node has executed, and the total number of log entries in them. */
 export interface ExecutedBatches {
   readonly batches: number
   readonly entries: number
@@ -302,8 +302,8 @@ export interface BrokenAssumption {
   /** Which assumption is broken and what is lost as a result, in one sentence. */
   readonly what: string
   /**
-   * The settings of the scenario, without protocol and seed. Its `expect` says what is seen: a
-   * property violated, or `inconclusive` where only progress is lost.
+   * The settings of the scenario, without protocol and seed. Its `expect` gives the expected result: a
+   * property violated, or `inconclusive` if only progress is lost.
    */
   readonly scenario: { readonly [setting: string]: unknown }
   /** At least one of the seeds from 1 to this number shows it. */
@@ -312,9 +312,9 @@ export interface BrokenAssumption {
 
 /** A planted bug: the honest class with one line wrong. */
 export interface Mutant<N extends AnyNode = AnyNode> {
-  /** As typed after the protocol's name: `raft+vote-not-persisted`. */
+  /** The name that follows the protocol's name: `raft+vote-not-persisted`. */
   readonly name: string
-  /** What is wrong, and where the literature names it. */
+  /** A description of the bug, with a reference to the literature. */
   readonly bug: string
   /** The properties that may show it; any of them counts. */
   readonly breaks: readonly string[]

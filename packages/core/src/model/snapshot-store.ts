@@ -20,7 +20,7 @@ export interface SnapshotStore {
   readonly isInstant: boolean
   /** Whether to save a snapshot now. The protocol counts entries; the store may weigh bytes too. */
   isDue(hasEnoughEntries: boolean): boolean
-  /** Saves the machine as it is at this call. The node may go on applying commands. */
+  /** Saves the machine as it is at this call. The node may continue to apply commands. */
   save(head: SnapshotHead): SnapshotHandle
   /**
    * Stores a peer's snapshot, given as the chunks that the peer's `read` returned, and prepares to restore

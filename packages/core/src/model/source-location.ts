@@ -7,7 +7,7 @@ interface Frame {
 }
 
 /**
- * Where a user's code caused an exception, as `my-protocol.ts:31`: the innermost stack frame that is
+ * Returns the location at which a user's code caused an exception, as `my-protocol.ts:31`: the innermost stack frame that is
  * outside Quorate and the installed packages. Call it where the exception was caught.
  *
  * The folder is left out, so that a run gives the same report on every machine. The column is left out

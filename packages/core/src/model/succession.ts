@@ -1,8 +1,8 @@
 import type { Micros, NodeId } from './identity.ts'
 
 /**
- * How long a node waits before it campaigns to replace a leader that is known to be down. The nodes
- * take turns, one heartbeat apart, which is quicker than a random timeout. If that elects nobody, random
+ * Returns how long a node waits before it campaigns to replace a leader that is known to be down. The nodes
+ * take turns, one heartbeat apart, which is quicker than a random timeout. If that elects no leader, random
  * timeouts follow.
  */
 export function successionDelay(

@@ -19,7 +19,7 @@ function platformDecode(bytes: Uint8Array): string | undefined {
   }
 }
 
-/** What must be refused, must be refused with the one error type. */
+/** Invalid input must always throw the same error type. */
 function decode(bytes: Uint8Array): string | undefined {
   try {
     return readUtf8(bytes, 0, bytes.length)
@@ -29,7 +29,7 @@ function decode(bytes: Uint8Array): string | undefined {
   }
 }
 
-/** Bytes that are nearly UTF-8: pieces of valid text with bytes of interest strewn in. */
+/** Nearly valid UTF-8: pieces of valid text mixed with boundary bytes. */
 const nearlyUtf8 = fc
   .array(
     fc.oneof(
@@ -170,7 +170,7 @@ describe('UTF-8', () => {
     expect(writeUtf8('é1€', bytes, 3)).toBe(9)
     expect([...bytes]).toEqual([255, 255, 255, 0xc3, 0xa9, 0x31, 0xe2, 0x82, 0xac, 255, 255, 255])
     expect(readUtf8(bytes, 3, 9)).toBe('é1€')
-    // A sequence may not take bytes from beyond the end given.
+    // A sequence must not read bytes past the given end.
     expect(() => readUtf8(bytes, 3, 8)).toThrow(Utf8Error)
     expect(isUtf8(bytes, 3, 8)).toBe(false)
   })

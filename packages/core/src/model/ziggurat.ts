@@ -2,7 +2,7 @@ import { exp, ln } from './exact-math.ts'
 
 /** The number of layers, which all have the same area. */
 export const layers = 256
-/** Where the base layer's tail begins, and the area of a layer (Marsaglia and Tsang 2000). */
+/** The start of the base layer's tail, and the area of a layer (Marsaglia and Tsang 2000). */
 const tail = 7.69711747013105
 const area = 3.949659822581572e-3
 

@@ -3,7 +3,7 @@ import { rosenfeldProbability } from '../experiments/reproduction/nakamoto/doubl
 import type { BlockSummary, ChainSummary, Micros, NodeId } from '../model/index.ts'
 import type { RecordedBlock, RecordedChain, RecordedTip, ReversalRisk } from './family-recording.ts'
 
-/** How many blocks before the nodes' tips a window starts with. */
+/** The number of blocks below the nodes' tips with which a window starts. */
 const blocksBefore = 24
 /** The greatest confirmation depth for which the probability of a reversal is computed. */
 const maxDepth = 12
@@ -40,14 +40,14 @@ export class ChainRecorder {
     this.#blocks = []
     this.#tips = this.#hashShares.map(() => [])
     this.#indexes.clear()
-    for (const [node, chain] of this.#last.entries()) this.#note(node, chain, atMicros)
+    for (const [node, chain] of this.#last.entries()) this.#recordSummary(node, chain, atMicros)
   }
 
   observe(node: NodeId, chain: ChainSummary, atMicros: Micros): void {
     const last = this.#last[node]
     if (last?.tip === chain.tip && last.minesOn === chain.minesOn) return
     this.#last[node] = chain
-    this.#note(node, chain, atMicros)
+    this.#recordSummary(node, chain, atMicros)
   }
 
   get recorded(): RecordedChain {
@@ -59,7 +59,7 @@ export class ChainRecorder {
     }
   }
 
-  #note(node: NodeId, { minesOn, tip }: ChainSummary, atMicros: Micros): void {
+  #recordSummary(node: NodeId, { minesOn, tip }: ChainSummary, atMicros: Micros): void {
     const indexes = {
       tip: this.#indexOf(tip, node, atMicros),
       minesOn: minesOn && this.#indexOf(minesOn, node, atMicros),

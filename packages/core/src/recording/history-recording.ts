@@ -30,18 +30,18 @@ const maxOperations = 200
  * second.
  */
 export function recordHistory(checked: CheckedHistory): Recording {
-  const { part, order, unplaced, status, caption } = findingOf(checked)
-  const all = recordedOf(checked, part?.operations ?? [])
-  const last = unplaced?.return ?? Number.POSITIVE_INFINITY
-  const near = unplaced
-    ? all.filter(({ call }) => call <= last).slice(-maxOperations)
+  const { part, order, unplaced, status, caption } = summarize(checked)
+  const all = toRecordedOperations(checked, part?.operations ?? [])
+  const endTime = unplaced?.return ?? Number.POSITIVE_INFINITY
+  const selected = unplaced
+    ? all.filter(({ call }) => call <= endTime).slice(-maxOperations)
     : all.slice(0, maxOperations)
-  const shown = [...new Set(unplaced ? [...near, unplaced] : near)]
+  const shown = [...new Set(unplaced ? [...selected, unplaced] : selected)]
   const processes = [...new Set(shown.map(({ process }) => process))]
-  const edges = edgesOf(shown).filter(({ time }) => time <= last)
-  const microsOf = (operation: RecordedOperation | undefined, isAnswer: boolean) => {
-    const step = edges.findIndex(
-      (edge) => edge.operation === operation && edge.isAnswer === isAnswer,
+  const endpoints = endpointsOf(shown).filter(({ time }) => time <= endTime)
+  const microsOf = (operation: RecordedOperation | undefined, isReturn: boolean) => {
+    const step = endpoints.findIndex(
+      (endpoint) => endpoint.operation === operation && endpoint.isReturn === isReturn,
     )
     return step < 0 ? undefined : step * microsPerSecond
   }
@@ -53,8 +53,8 @@ export function recordHistory(checked: CheckedHistory): Recording {
     number: operation === unplaced ? undefined : order.indexOf(operation) + 1 || undefined,
     isUnplaced: operation === unplaced,
   }))
-  const endMicros = Math.max(1, edges.length - 1) * microsPerSecond
-  const moments = [false, true].flatMap((isAnswer) => microsOf(unplaced, isAnswer) ?? [])
+  const endMicros = Math.max(1, endpoints.length - 1) * microsPerSecond
+  const moments = [false, true].flatMap((isReturn) => microsOf(unplaced, isReturn) ?? [])
   const { size } = checked.origins
   const scope =
     part && shown.length < size
@@ -64,14 +64,14 @@ export function recordHistory(checked: CheckedHistory): Recording {
     ...emptyRecording,
     toMicros: endMicros,
     endMicros,
-    steps: edges.map(stepOf),
+    steps: endpoints.map(stepOf),
     family: { history: { processes, operations } },
     captions: [{ atMicros: 0, title: caption.title, reason: caption.reason + scope }],
     verdicts: verdictsOf(status, unplaced, moments),
   }
 }
 
-interface Finding {
+interface CheckSummary {
   readonly part: HistoryPart<unknown, unknown> | undefined
   readonly order: readonly RecordedOperation[]
   readonly unplaced?: RecordedOperation
@@ -79,7 +79,7 @@ interface Finding {
   readonly caption: Caption
 }
 
-function findingOf(checked: CheckedHistory): Finding {
+function summarize(checked: CheckedHistory): CheckSummary {
   const { outcome, parts, origins } = checked
   const [first] = parts
   if (outcome.verdict === 'inconclusive') {
@@ -92,7 +92,7 @@ function findingOf(checked: CheckedHistory): Finding {
       title: 'Linearizable.',
       reason: 'One order of the operations explains every answer.',
     }
-    return { part: first, order: recordedOf(checked, order), status: 'held', caption }
+    return { part: first, order: toRecordedOperations(checked, order), status: 'held', caption }
   }
   const part = parts.find(({ name }) => name === outcome.part)
   const title = 'Not linearizable:'
@@ -104,14 +104,14 @@ function findingOf(checked: CheckedHistory): Finding {
   const caption = { title, reason: `${unplacedText(unplaced, outcome)}.` }
   return {
     part,
-    order: recordedOf(checked, outcome.longestOrder),
+    order: toRecordedOperations(checked, outcome.longestOrder),
     unplaced,
     status: 'violated',
     caption,
   }
 }
 
-function recordedOf(
+function toRecordedOperations(
   { origins }: CheckedHistory,
   operations: readonly { readonly command: unknown }[],
 ): RecordedOperation[] {
@@ -119,38 +119,38 @@ function recordedOf(
 }
 
 /** The call or the return of an operation. */
-interface Edge {
+interface Endpoint {
   readonly operation: RecordedOperation
-  readonly isAnswer: boolean
+  readonly isReturn: boolean
   readonly time: number
 }
 
 /** A call sorts before a return with the same timestamp, because the two operations overlap. */
-function edgesOf(operations: readonly RecordedOperation[]): Edge[] {
+function endpointsOf(operations: readonly RecordedOperation[]): Endpoint[] {
   const calls = operations.map((operation) => ({
     operation,
-    isAnswer: false,
+    isReturn: false,
     time: operation.call,
   }))
-  const answers = operations.flatMap((operation) =>
-    operation.return === undefined ? [] : [{ operation, isAnswer: true, time: operation.return }],
+  const returns = operations.flatMap((operation) =>
+    operation.return === undefined ? [] : [{ operation, isReturn: true, time: operation.return }],
   )
-  return [...calls, ...answers].sort((one, other) => one.time - other.time)
+  return [...calls, ...returns].sort((one, other) => one.time - other.time)
 }
 
 function stepOf(
-  { operation, isAnswer }: Edge,
+  { operation, isReturn }: Endpoint,
   event: number,
-  edges: readonly Edge[],
+  endpoints: readonly Endpoint[],
 ): RecordingStep {
   const { process, callLine, returnLine = callLine } = operation
-  const [verb, line] = isAnswer ? ['ends', returnLine] : ['begins', callLine]
+  const [verb, line] = isReturn ? ['ends', returnLine] : ['begins', callLine]
   return {
     event,
     atMicros: event * microsPerSecond,
     node: undefined,
     title: `process ${process} ${verb} ${operationText(operation)} (line ${line})`,
-    causes: isAnswer ? [edges.findIndex((edge) => edge.operation === operation)] : [],
+    causes: isReturn ? [endpoints.findIndex((endpoint) => endpoint.operation === operation)] : [],
     changes: [],
     received: undefined,
     sent: [],

@@ -4,8 +4,8 @@ import type { RecordedLog } from './recording.ts'
 /** A window starts with at most this many entries from the end of the log. */
 const maxEntries = 24
 /**
- * How many uncommitted entries are compared at each step. All are compared if the log changes other than by
- * appending.
+ * The number of uncommitted entries that are compared at each step. All are compared if the log changes other
+ * than by appending.
  */
 const fewEntries = 32
 

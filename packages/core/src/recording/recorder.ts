@@ -42,12 +42,12 @@ export class Recorder {
   readonly #causes = new CauseTracker()
   #faultState: FaultState
 
-  // What the simulator has reported since the last observation.
+  // The contents that the simulator has reported since the last observation.
   readonly #contents = new Map<number, unknown>()
   #taken: SentMessage[] = []
   readonly #outputs = new Map<number, Output[]>()
 
-  /** How many trace events have been processed. */
+  /** The number of trace events that have been processed. */
   #seen = 0
   #committedIndex = 0
   #isSkipping = false
@@ -79,7 +79,7 @@ export class Recorder {
     const { world } = this.experiment
     const { onOutput } = world
     world.onOutput = (node, output) => {
-      this.#noteOutput(world.trace.current, output)
+      this.#recordOutput(world.trace.current, output)
       onOutput?.(node, output)
     }
     this.#nodes = world.hosts.map(({ self }) => {
@@ -119,7 +119,7 @@ export class Recorder {
     while (!experiment.isOver && world.trace.length < end) {
       experiment.advance(1)
       if (this.#contents.size === 0) continue
-      this.#noteFaults()
+      this.#recordFaults()
       this.#contents.clear()
     }
     this.#isSkipping = false
@@ -185,7 +185,7 @@ export class Recorder {
       if (event.kind !== 'lost') events.push(event)
       else this.#messages.lose(event.peer, event.node, this.#contents.get(event.event), nowMicros)
     }
-    if (events.some(({ kind }) => kind === 'fault')) this.#noteFaults()
+    if (events.some(({ kind }) => kind === 'fault')) this.#recordFaults()
     // If a node took several steps at once, all the changes are attributed to the last one.
     const last = new Map(events.map((event) => [event.node, event.event]))
     for (const event of events) this.#recordStep(event, last.get(event.node) === event.event)
@@ -198,7 +198,7 @@ export class Recorder {
       this.#updateCaption(nowMicros)
   }
 
-  #noteOutput(event: number, output: Output): void {
+  #recordOutput(event: number, output: Output): void {
     if (this.#isSkipping) {
       if (output.kind === 'committed')
         this.#committedIndex = Math.max(this.#committedIndex, output.index)
@@ -209,7 +209,7 @@ export class Recorder {
     else this.#outputs.set(event, [output])
   }
 
-  #noteFaults(): void {
+  #recordFaults(): void {
     const { faults, world } = this.experiment
     const { nowMicros } = world
     for (const injection of this.#faults.note(faults.injected)) this.#messages.reached(injection)

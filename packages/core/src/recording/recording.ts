@@ -91,7 +91,7 @@ export interface RecordedMessage {
   /** When it arrives or, if it is lost, when it would have arrived. */
   readonly arrivesMicros: Micros
   readonly lost: 'cut' | 'loss' | 'down' | undefined
-  /** How an intervention names it: `1>0:requestVote#2@152ms`. */
+  /** The name by which an intervention refers to it: `1>0:requestVote#2@152ms`. */
   readonly name: string
 }
 
@@ -120,7 +120,7 @@ export interface RecordedLog {
 
 /** A fault, and when it was in effect. */
 export interface FaultInterval {
-  /** As in the scenario: `partition:0,1|2,3,4@2.2s+3s`. */
+  /** The fault as written in the scenario: `partition:0,1|2,3,4@2.2s+3s`. */
   readonly spec: string
   /** A short description: `partition 0 1 from 2 3 4`. */
   readonly text: string

@@ -13,13 +13,13 @@ export class VoteRecorder {
   }
 
   observe(summaries: readonly VotesSummary[], atMicros: Micros): void {
-    for (const summary of summaries) this.#note(summary, atMicros)
+    for (const summary of summaries) this.#recordSummary(summary, atMicros)
     // Forget the decisions that the node no longer reports.
     const oldest = summaries[0]?.subject.number ?? 0
     for (const number of this.#known.keys()) if (number < oldest) this.#known.delete(number)
   }
 
-  #note(summary: VotesSummary, atMicros: Micros): void {
+  #recordSummary(summary: VotesSummary, atMicros: Micros): void {
     const { number } = summary.subject
     const text = JSON.stringify(summary)
     const known = this.#known.get(number)

@@ -251,7 +251,7 @@ export function nameOf(field: SettingField): string | undefined {
   return (settings[field] as Setting).name
 }
 
-/** What a setting may hold, as JSON Schema. */
+/** Returns the JSON Schema for a setting's values. */
 export function shapeOf(setting: Setting): JsonShape {
   return { ...contentShape(setting), description: setting.what }
 }

@@ -4,7 +4,7 @@ export interface Minimized<T> {
   readonly kept: readonly T[]
   /** True if every single element is known to be needed; false if the tests ran out first. */
   readonly minimal: boolean
-  /** How many lists were tried. */
+  /** The number of lists that were tested. */
   readonly tests: number
 }
 

@@ -28,7 +28,7 @@ describe('twins', () => {
     )
     const [first, second] = heard as [Set<string>, Set<string>]
     expect(new Set([...first, ...second]).size).toBe(nodes - 1)
-    // About 45 of a hundred hear the first alone, as many the second, and ten both.
+    // About 45% of the nodes receive only from the first copy, 45% only from the second, and 10% from both.
     expect(first.size).toBeGreaterThan(12)
     expect(second.size).toBeGreaterThan(12)
     expect([...first].filter((one) => second.has(one)).length).toBeLessThan(12)

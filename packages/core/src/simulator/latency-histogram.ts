@@ -8,7 +8,7 @@ const twoTo31 = 2_147_483_648
 /** Up to 2^53: 512 exact buckets, and 256 for each of the 44 powers of two above. */
 const buckets = 2 * bucketsPerOctave + 44 * bucketsPerOctave
 
-/** How many values are at least `fromMicros` and less than `toMicros`. */
+/** The number of values that are at least `fromMicros` and less than `toMicros`. */
 export interface LatencyRange {
   readonly fromMicros: Micros
   readonly toMicros: Micros

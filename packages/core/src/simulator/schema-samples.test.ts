@@ -3,8 +3,8 @@ import { ForgottenPart } from '../model/index.ts'
 import { type Action, Script } from './testing/script.protocol.ts'
 import { ScriptWorld, send } from './testing/script-world.ts'
 
-/** Says more than its message declares. */
-class SaysMore extends Script {
+/** Sends a message with an undeclared field. */
+class SendsUndeclaredField extends Script {
   override perform(action: Action): void {
     if (action.kind !== 'send') return
     const message = { kind: 'said', value: action.value, aside: 'psst' } as const
@@ -12,7 +12,7 @@ class SaysMore extends Script {
   }
 }
 
-/** Hides a number where the schema has only texts. */
+/** Stores a number in a field that the schema declares as strings. */
 class KeepsMore extends Script {
   override perform(): void {
     Object.assign(this.notes, { kept: 7 })
@@ -21,9 +21,9 @@ class KeepsMore extends Script {
 
 describe('a run of a class with data that its schema omits', () => {
   test('fails if a message has an undeclared field', () => {
-    const world = new ScriptWorld({ node: SaysMore }).tell(0, 1_000, send(1, 'hello'))
+    const world = new ScriptWorld({ node: SendsUndeclaredField }).tell(0, 1_000, send(1, 'hello'))
     expect(() => world.until(5_000)).toThrow(ForgottenPart)
-    const again = new ScriptWorld({ node: SaysMore }).tell(0, 1_000, send(1, 'hello'))
+    const again = new ScriptWorld({ node: SendsUndeclaredField }).tell(0, 1_000, send(1, 'hello'))
     expect(() => again.until(5_000)).toThrow('the schema forgets message.aside')
   })
 

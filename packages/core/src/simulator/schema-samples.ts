@@ -5,7 +5,7 @@ import { ProtocolError, thrownText } from '../model/protocol-error.ts'
 /** The first messages of a run are all checked, and after them one in `messagesApart`. */
 const firstMessages = 100
 const messagesApart = 1_000
-/** How many nodes' states are checked when the run is over. */
+/** The number of nodes whose states are checked at the end of the run. */
 const maxNodesChecked = 8
 /** After this many bytes no further state is checked: long runs of chains would take seconds. */
 const maxStateBytesChecked = 200_000

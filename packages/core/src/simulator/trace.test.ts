@@ -2,7 +2,7 @@ import fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import { eventCode, eventKinds, readTraceEvent, Trace, traceEventBytes } from './trace.ts'
 
-/** Kind, time, node, peer, detail and payload, each over all that it may be. */
+/** Kind, time, node, peer, detail and payload, each over its full range. */
 const event = fc.tuple(
   fc.nat(eventKinds.length - 1),
   fc.maxSafeNat(),

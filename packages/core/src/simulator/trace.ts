@@ -136,7 +136,7 @@ export class Trace {
     return all
   }
 
-  /** The same as a sequence of chunks, without copying. */
+  /** Yields the same bytes as a sequence of chunks, without copying. */
   *pieces(): Iterable<Uint8Array> {
     let left = this.length * traceEventBytes
     for (const chunk of this.#chunks) {

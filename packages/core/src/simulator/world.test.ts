@@ -12,7 +12,7 @@ import type { WorldOptions } from './world.ts'
 
 const jittery = networkWith({ kind: 'uniform', lowMicros: 100, highMicros: 10_000 })
 
-/** A world in which much goes on at once. */
+/** A world with many concurrent activities. */
 function busyWorld(options: Partial<WorldOptions> = {}): ScriptWorld {
   const world = new ScriptWorld({
     nodes: 5,

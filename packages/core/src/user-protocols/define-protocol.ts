@@ -201,16 +201,16 @@ function worldsOf(
  * Small clusters, on fast and slow networks. A protocol that decides within a few round trips must be hit
  * within them, so in half of the runs nodes crash early and briefly.
  */
-function swarmSettings(draw: Random): { readonly [setting: string]: unknown } {
-  const crashes = draw.bernoulli(0.5) ? 0 : 1 + draw.below(6)
+function swarmSettings(random: Random): { readonly [setting: string]: unknown } {
+  const crashes = random.bernoulli(0.5) ? 0 : 1 + random.below(6)
   return {
-    nodes: draw.pick([3, 4, 5, 5]),
-    network: draw.pick(['lan', 'zones', 'wan']),
+    nodes: random.pick([3, 4, 5, 5]),
+    network: random.pick(['lan', 'zones', 'wan']),
     for: '10s',
-    disk: draw.pick(['default', 'default', '20ms']),
+    disk: random.pick(['default', 'default', '20ms']),
     faults: Array.from(
       { length: crashes },
-      () => `crash:random@${draw.below(1_000)}ms+${draw.pick([1, 20, 200])}ms`,
+      () => `crash:random@${random.below(1_000)}ms+${random.pick([1, 20, 200])}ms`,
     ),
   }
 }

@@ -73,7 +73,7 @@ function whole<Command, Result>(
   return { ...model, partition: (operations) => [{ name: 'everything', operations }] }
 }
 
-/** The history as it was at the time `last`, with the returns of that very time or without. */
+/** The prefix of the history up to time `last`, with or without the returns at exactly that time. */
 function until<Command, Result>(
   history: History<Command, Result>,
   last: number,
@@ -194,7 +194,7 @@ describe('the states that were possible', () => {
           const result = checkLinearizability(history, registerModel)
           if (result.verdict !== 'violated' || result.unplaced.command.kind !== 'read') return
           const { unplaced } = result
-          // Of several that return at the same time, any may count as the one that cannot be linearized.
+          // If several operations return at the same time, any of them may be reported as not linearizable.
           if (history.some((one) => one !== unplaced && one.return === unplaced.return)) return
           explained++
           const before = until(history, unplaced.return as number, true)

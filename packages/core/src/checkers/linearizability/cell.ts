@@ -9,7 +9,7 @@ import { orderByZones } from './zones.ts'
 /** The id of the absent value: the key does not exist, or the register was never written. */
 export const absent = 0
 
-/** What an operation did, judging by its command and result. */
+/** The effect of an operation, as derived from its command and result. */
 const actions = {
   /** No effect in any state: a read without a response, or a malformed command. */
   nothing: 0,

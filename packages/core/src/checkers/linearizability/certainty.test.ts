@@ -11,8 +11,8 @@ import { read, swap, write } from './testing/register-operations.ts'
 
 describe('the certainty of a violation', () => {
   /**
-   * Writes and failing swaps at once, then reads of two values in turn: every order has to be ruled
-   * out.
+   * Concurrent writes and failing swaps, then reads of two different values: the search must rule out every
+   * order.
    */
   const history = [
     ...Array.from({ length: 10 }, (_, client) => write(client, 0, 10, `${client}`)),
@@ -45,7 +45,7 @@ describe('the certainty of a violation', () => {
 })
 
 describe('limits', () => {
-  /** Many writes at once, and a read that none of them explains. */
+  /** Many concurrent writes, and a read of a value that none of them wrote. */
   const hard = [
     ...Array.from({ length: 12 }, (_, client) => write(client, 0, 10, `${client}`)),
     ...Array.from({ length: 12 }, (_, client) => read(client, 11, 12, `${client % 2}`)),
@@ -77,8 +77,8 @@ describe('limits', () => {
       command: { kind: 'compareAndSwap', key: 'a', expected, value } as const,
       result: { kind: 'compareAndSwap', swapped: true } as const,
     })
-    // A swap from each value to each other. Together they lead back to the first value, but the
-    // read finds another.
+    // A swap between every pair of values. Together they lead back to the first value, but the read returns
+    // another.
     const onKeyA = [
       swapOf(0, undefined, '0'),
       ...Array.from({ length: 25 }, (_, n) => [Math.floor(n / 5), n % 5] as const)
@@ -98,7 +98,7 @@ describe('limits', () => {
 })
 
 describe('a violation whose start cannot be found within the limits', () => {
-  /** Hard to explain, but explained; and then a read that is plainly stale. */
+  /** A prefix that is linearizable but expensive to search, followed by a clearly stale read. */
   const values = Array.from({ length: 12 }, (_, n) => `${n % 6}`)
   const history = [
     ...values.map((value, client) => write(client, 0, 10, value)),

@@ -29,7 +29,9 @@ const shapes: Record<string, SimulatedHistory> = {
   },
 }
 
-/** The history with one read, 90% of the way through, that returns what an early one did. */
+/**
+ * Returns the history with one stale read, 90% of the way through, that repeats the result of an early read.
+ */
 function withStaleRead(
   history: History<KeyValueCommand, KeyValueResult>,
 ): History<KeyValueCommand, KeyValueResult> {
@@ -77,7 +79,7 @@ describe('the first violation in a long history', () => {
 })
 
 describe('one stale read in a large history is a violation', () => {
-  // Where few values are put again and again, another write may well explain it.
+  // If a few values are written repeatedly, another write may make the stale read legal.
   const unique = Object.entries(shapes).filter(([, shape]) => shape.values === undefined)
 
   it.each(unique)('%s', (_, shape) => {

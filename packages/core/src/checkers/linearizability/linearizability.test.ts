@@ -14,7 +14,7 @@ describe('more concurrent operations than a word has bits', () => {
       result: undefined,
     }))
     const same = [write(2, 3, 20, 'a'), swap(3, 5, 20, ['a', 'a'], true)] as const
-    // It cannot have failed: the register holds nothing else.
+    // The swap cannot have failed, because the register never holds another value.
     const impossible = swap(4, 6, 10, ['a', 'b'], false)
     const history = [first, same[0], ...open, same[1], impossible]
     // After the first write: neither of the other two, one, both, or the other one.

@@ -50,7 +50,7 @@ function isProved(steps: readonly Step[]): boolean {
 function historyOf(steps: readonly Step[]) {
   const history = new HistoryRecorder<KeyValueCommand, KeyValueResult>()
   for (const [time, step] of steps.entries()) {
-    // Each operation has a client of its own, named for the time of its call.
+    // Each operation has a separate client, named after the time of its call.
     if (step.kind === 'call') history.call(time, time, step.command)
     else if (step.kind === 'return') history.return(step.operation, time, step.result)
     else if (step.kind === 'refuse') history.refuse(step.operation)

@@ -31,7 +31,10 @@ function drawResult({ kind }: KeyValueCommand, random: Random): KeyValueResult {
   return kind === 'compareAndSwap' ? { kind, swapped: random.bernoulli(0.5) } : { kind: 'put' }
 }
 
-/** Three clients of a store. With this chance an answer is made up, a suggestion is wrong, or an operation is denied. */
+/**
+ * Generates a history of three clients. `mistakes` is the probability that a response is made up, a suggested
+ * point is wrong, or an operation is rejected.
+ */
 function served(seed: number, mistakes: number) {
   const random = new Random(seed)
   const store = new KeyValueStore()

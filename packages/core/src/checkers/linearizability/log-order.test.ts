@@ -12,7 +12,7 @@ import { simulatedHistory } from './testing/simulated-history.ts'
 
 type KeyValueOperation = Operation<KeyValueCommand, KeyValueResult>
 
-/** What a log leaves unexplained of a history, in any order. */
+/** Returns the parts of a history that its log does not linearize, in any order. */
 function left<Command, Result>(
   log: History<Command, Result>,
   model: Parameters<typeof unexplainedByLog<Command, Result>>[2],
@@ -50,7 +50,7 @@ const get = (value: string | undefined, call: number, returned: number): KeyValu
 describe('the order of a log', () => {
   test('linearizes hundreds of clients on one key', () => {
     for (const clients of [5, 300]) {
-      // They are in the order in which they took place.
+      // The operations are in the order in which they took effect.
       const log = simulatedHistory(new Random(clients), {
         operations: 5_000,
         clients,
@@ -70,8 +70,7 @@ describe('the order of a log', () => {
       fc.property(
         historiesOf(registerCommands, () => new RegisterObject()),
         (history) => {
-          // The log has all operations here, so those that were never answered count as having
-          // taken place.
+          // The log contains all operations here, so those without a response count as having taken effect.
           if (left(history, registerModel).length > 0) refused++
           else {
             explained++

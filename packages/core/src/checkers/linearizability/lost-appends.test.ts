@@ -9,7 +9,7 @@ type StoreHistory = History<KeyValueAction, KeyValueOutcome>
 
 const decided = (history: StoreHistory) => keyValueModel.specify(history).decide(history)
 
-/** Operations such as `put a`, one after the other. The n-th returns at 10 n. */
+/** Builds a sequential history from operations such as `put a`. The n-th one returns at time 10 n. */
 function inTurn(text: string): StoreHistory {
   return text.split(', ').map((words, client) => {
     const [kind, value] = words.split(' ') as ['get' | 'put' | 'append', string]

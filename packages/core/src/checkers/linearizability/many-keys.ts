@@ -110,7 +110,7 @@ export class ManyKeys implements Specification {
     return key === none || this.cellOf(key).isPure(this.numberInCell[operation] as number)
   }
 
-  /** Each range is in an equivalence class of its own. */
+  /** Each range is in a separate equivalence class. */
   likeness(operation: number): number {
     const key = this.keyOf[operation] as number
     const own =

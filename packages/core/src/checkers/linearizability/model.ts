@@ -99,5 +99,5 @@ export interface Contradiction {
   readonly contradictedBy: number
 }
 
-/** What `step` returns for an operation whose result is not legal in the state. */
+/** The result of `step` for an operation whose result is not legal in the state. */
 export const impossible = -1

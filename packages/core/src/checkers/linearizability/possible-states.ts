@@ -95,7 +95,7 @@ class Walk {
     // `follow` takes all operations into account. Without the queried one, that is right only if it
     // is read-only.
     if (specification.isPure(question)) specification.follow(operations, 'the states')
-    // What the queried operation needs must not rule out any state here.
+    // The needs of the queried operation must not rule out any state here.
     specification.take(question)
   }
 

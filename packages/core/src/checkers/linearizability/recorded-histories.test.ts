@@ -19,7 +19,7 @@ function modelled(text: string, format: string, kind: string): ModelledHistory<u
   return objectHistory(object, recorded)
 }
 
-/** A log in the structs of porcupine's model of etcd. What was not answered returns at the end. */
+/** Converts a log to the structs of porcupine's etcd model. Operations without a response return at the end. */
 function inRegisterStructs(log: string): PorcupineOperation[] {
   return readHistory(log, 'jepsen').operations.map((operation, index) => {
     const { client, f, value, call, return: end, outcome, result, hasError } = operation

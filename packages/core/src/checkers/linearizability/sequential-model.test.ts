@@ -7,7 +7,7 @@ import { type ModelDefinition, ModelError, sequentialModel } from './sequential-
 
 type Command = { readonly f: string; readonly value?: number; readonly key?: string }
 
-/** One after the other, by one client. */
+/** Builds a sequential history of one client. */
 function history(...operations: [Command, unknown][]): History<Command, unknown> {
   return operations.map(([command, result], index) => ({
     client: 0,
@@ -19,7 +19,7 @@ function history(...operations: [Command, unknown][]): History<Command, unknown>
 }
 
 /** The error that a check throws for a model with this step; '' if there is none. */
-function complaint<State>(
+function errorOf<State>(
   initial: State,
   step: ModelDefinition<State, Command, unknown>['step'],
   more: Partial<ModelDefinition<State, Command, unknown>> = {},
@@ -135,7 +135,7 @@ describe('a custom model', () => {
       initial: {},
       step: (state, { f, value = 0 }) => ({ ...state, [f]: value }),
     })
-    // All at once: each of the 2^8 sets of operations leads to one state, in whatever order.
+    // All operations are concurrent: each of the 2^8 subsets leads to one state, in any order.
     const operations = Array.from({ length: 8 }, (_, n) => ({
       client: n,
       call: 0,
@@ -186,14 +186,14 @@ describe('rejects a model', () => {
       state.push(value)
       return state
     }
-    expect(complaint([] as number[], push)).toBe(
+    expect(errorOf([] as number[], push)).toBe(
       'step with {"f":"add","value":1} changes the state that it is given: it must return a new one',
     )
     const deep = (state: { inner: { count: number } }) => {
       state.inner.count++
       return { inner: { count: 0 } }
     }
-    expect(complaint({ inner: { count: 0 } }, deep)).toContain('changes the state')
+    expect(errorOf({ inner: { count: 0 } }, deep)).toContain('changes the state')
   })
 
   it('whose step changes the command', () => {
@@ -201,12 +201,12 @@ describe('rejects a model', () => {
       ;(command as { value: number }).value = 5
       return state
     }
-    expect(complaint(0, step)).toContain('step with {"f":"add","value":1} throws TypeError')
+    expect(errorOf(0, step)).toContain('step with {"f":"add","value":1} throws TypeError')
   })
 
   it('that is not deterministic', () => {
     let calls = 0
-    expect(complaint(0, () => calls++)).toBe(
+    expect(errorOf(0, () => calls++)).toBe(
       'step with {"f":"add","value":1} is not deterministic: the same state, command and result lead to 0, and then to 1',
     )
   })
@@ -232,22 +232,20 @@ describe('rejects a model', () => {
       [Object.assign([1], { name: 'a' }), 'initial is an array with holes or named properties'],
       [cyclic, 'is nested too deeply, or is circular'],
     ]
-    for (const [state, said] of states) expect(complaint(state, (same) => same)).toContain(said)
-    expect(complaint(0 as unknown, () => new Map())).toContain('the state after step is a Map')
-    expect(complaint(0, () => 0, { partition: () => new Map() })).toContain(
-      'what partition returns',
-    )
+    for (const [state, said] of states) expect(errorOf(state, (same) => same)).toContain(said)
+    expect(errorOf(0 as unknown, () => new Map())).toContain('the state after step is a Map')
+    expect(errorOf(0, () => 0, { partition: () => new Map() })).toContain('what partition returns')
   })
 
   it('whose step returns nothing, or throws', () => {
     const nothing = (() => undefined) as unknown as () => number
-    expect(complaint(0, nothing)).toBe(
+    expect(errorOf(0, nothing)).toBe(
       'step with {"f":"add","value":1} returns undefined: it must return the next state, or impossible',
     )
     const thrower = () => {
       throw new Error('no such f')
     }
-    expect(complaint(0, thrower)).toContain('throws Error: no such f')
+    expect(errorOf(0, thrower)).toContain('throws Error: no such f')
   })
 })
 

@@ -22,12 +22,12 @@ export interface ShortestViolation<Command, Result> {
    * prefix. Undefined if there are too many linearizations, or if `unplaced` may not be the first violation.
    */
   readonly possible: PossibleStates | undefined
-  /** The same for `longestOrder` alone. */
+  /** The possible states after `longestOrder` alone. */
   readonly statesInOrder: readonly string[]
   readonly certainty: Certainty
 }
 
-/** How certain it is that no linearization exists. */
+/** The certainty of the finding that no linearization exists. */
 export type Certainty =
   | { readonly kind: 'exact' }
   /**
@@ -40,7 +40,7 @@ export function oddsOfCollision(states: number, hashBits = defaultHashBits): num
   return Math.min(1, (states * states) / 2 / 2 ** hashBits)
 }
 
-/** What is known about a non-linearizable history. */
+/** The findings so far about a non-linearizable history. */
 interface Known {
   /** A hint for the time of the violation. */
   readonly contradictedBy?: number

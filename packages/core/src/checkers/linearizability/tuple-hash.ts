@@ -7,8 +7,8 @@ export function mix(hash: number, word: number): number {
 }
 
 /**
- * The same with the constants and rotations of MurmurHash3's second lane, so that other tuples
- * collide.
+ * A second mixing step, with the constants and rotations of MurmurHash3's second lane, so that other
+ * tuples collide.
  */
 export function mixOther(hash: number, word: number): number {
   let k = Math.imul(word, 0x239b961b)

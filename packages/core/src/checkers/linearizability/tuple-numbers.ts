@@ -1,8 +1,8 @@
 import { finish, mix } from './tuple-hash.ts'
 
 /**
- * Interns tuples of 32-bit words, with ids from 0. It is a pending-addressing hash table in typed arrays.
- * Tuples are compared word by word, so a hash collision costs time but never gives a wrong answer.
+ * Interns tuples of 32-bit words, with ids from 0. It is a open-addressing hash table in typed arrays. Tuples
+ * are compared word by word, so a hash collision costs time but never gives a wrong answer.
  */
 export class TupleNumbers {
   /** The next tuple to intern; the caller fills it in. */
@@ -15,7 +15,7 @@ export class TupleNumbers {
   /** Two words per slot: a tuple's id plus one (0 if the slot is empty), and its hash. */
   private table = new Int32Array(2 * 64)
 
-  /** For tuples of `width` words. */
+  /** Creates a table for tuples of `width` words. */
   constructor(width: number) {
     this.width = width
     this.next = new Int32Array(width)

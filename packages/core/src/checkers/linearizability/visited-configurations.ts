@@ -14,7 +14,7 @@ export const defaultHashBits = 64
 export interface VisitedConfigurations {
   /** The tuple to be visited next; the caller fills it in. */
   readonly next: Int32Array
-  /** How many were visited. */
+  /** The number of visited configurations. */
   readonly size: number
   /** The peak bytes needed to add one more. */
   readonly bytesForNext: number
@@ -22,7 +22,7 @@ export interface VisitedConfigurations {
   visitNext(): boolean
 }
 
-/** For tuples of `width` words. `hashBits` is the number of hash bits kept, up to 64. */
+/** Creates a visited set for tuples of `width` words. `hashBits` is the number of hash bits kept, up to 64. */
 export function visitedConfigurations(
   memory: Memory,
   width: number,
@@ -40,7 +40,7 @@ class ExactConfigurations extends TupleNumbers implements VisitedConfigurations 
   }
 }
 
-/** A pending-addressing table of hashes, two words each. Both are 0 in an empty slot. */
+/** A open-addressing table of hashes, two words each. Both are 0 in an empty slot. */
 class HashedConfigurations implements VisitedConfigurations {
   readonly next: Int32Array
   size = 0

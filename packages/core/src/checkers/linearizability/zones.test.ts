@@ -23,8 +23,8 @@ function decide(unsorted: RegisterHistory): 'order' | 'contradicted' | undefined
 }
 
 /**
- * Compares with brute force, by times alone: no two operations are of one client. Returns how often there
- * was an order, a contradiction, no decision.
+ * Compares with brute force, using only real time: every operation has its own client. Returns the number of
+ * linearizable, violated and undecided histories.
  */
 function compare(histories: fc.Arbitrary<RegisterHistory>, runs: number) {
   const counts = { order: 0, contradicted: 0, undecided: 0 }
@@ -42,7 +42,7 @@ function compare(histories: fc.Arbitrary<RegisterHistory>, runs: number) {
   return counts
 }
 
-/** Every write and swap writes a value of its own. Reads and swaps expect any of these. */
+/** Every write and swap writes a unique value. Reads and swaps expect any of these. */
 const distinct = fc
   .tuple(
     historiesOf(registerCommands, () => new RegisterObject()),

@@ -158,7 +158,7 @@ function returnOf(operations: History<unknown, unknown>, number: number): number
 /** The average number of writes examined per operation before giving up. */
 const looksPerOperation = 64
 
-/** Which writes an operation can have read from. */
+/** Finds the writes that an operation can have read from. */
 class Writers {
   private readonly uses: ValueUses
   private readonly operations: History<unknown, unknown>

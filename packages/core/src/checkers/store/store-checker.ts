@@ -1,6 +1,6 @@
 import type { Checker, Moment, NodeId, Violation } from '../../model/index.ts'
 
-/** Which client received a response, from which node, and when. */
+/** The client that received a response, the node that sent it, and the time. */
 export interface Hearing extends Moment {
   readonly client: number
   readonly node: NodeId

@@ -224,7 +224,7 @@ class RevisionsNeverGoBack extends StoreChecker {
 /** Mutual exclusion: no two clients hold the lock at once, and fencing tokens increase. */
 class OneLockHolder extends StoreChecker {
   readonly property = 'a lock has one holder'
-  /** How often the lock was taken. */
+  /** The number of times that the lock was acquired. */
   holders = 0
   private last: (Hearing & { readonly token: number; untilMicros: Micros }) | undefined
 

@@ -85,7 +85,7 @@ export class StoreModel {
     return this.compactions.at(-1)?.to ?? -1
   }
 
-  /** How far every replica that has reached this revision has certainly compacted. */
+  /** Returns the revision up to which every replica that has reached `revision` has certainly compacted. */
   compactedBefore(revision: number): number {
     return this.compactions.findLast(({ at }) => at < revision)?.to ?? -1
   }
@@ -101,7 +101,7 @@ export class StoreModel {
     return pair && changeOf(pair)
   }
 
-  /** What a read must return at a revision. */
+  /** Returns the expected result of a read at a revision. */
   range(request: RangeRequest, revision = Number.POSITIVE_INFINITY): RangeResponse {
     const found = this.within(request, revision)
     const isBetween = (value: number, min: number, max: number) =>

@@ -116,7 +116,7 @@ export const census = completeProtocol<Census>({
   narrate: (nodes) => `${nodes.size} nodes are counting.`,
 })
 
-/** The census, or something made of it, as the suite runs it: with chaos, and without clients. */
+/** Wraps the census, or a subclass of it, for the suite: with chaos, and without clients. */
 export function censusUnderTest(
   changes: Partial<DefinedProtocol> = {},
   node: AnyNodeClass = Census,

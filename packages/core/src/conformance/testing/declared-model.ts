@@ -27,7 +27,7 @@ export function declaredModelTests(
   ]
 }
 
-/** What a Byzantine node may do, in a protocol that tolerates some. */
+/** Returns the strategies that a Byzantine node may use in a BFT protocol. */
 function strategiesOf({ family, attacks }: DefinedProtocol): string[] {
   if (family !== 'byzantine') return []
   const general = ['silent', 'delayed', 'twins', 'corrupting:30%']

@@ -17,7 +17,7 @@ export interface DutyTest {
 }
 
 export interface HostTest {
-  /** A sentence: the duty, and what the host does. */
+  /** The title: the duty, and the expected behaviour of the host. */
   readonly name: string
   /** Why this host cannot be tested for it; undefined if it can. */
   readonly skipped: string | undefined

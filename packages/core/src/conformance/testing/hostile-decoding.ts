@@ -2,22 +2,19 @@ import { toHex } from '../../model/hex.ts'
 import { DecodeError, decode, encode, equalBytes, type Type } from '../../model/index.ts'
 import type { Random } from '../../model/random.ts'
 
-/**
- * A decoder did what it must not: it threw anything but a DecodeError, or accepted a second
- * encoding of a value.
- */
+/** Thrown if a decoder throws anything other than a DecodeError, or accepts a non-canonical encoding. */
 class HostileBytesError extends Error {
   override readonly name = 'HostileBytesError'
 }
 
-/** Bytes that tend to matter: the ends of ranges, small counts, continuations of numbers. */
-const telling = [0x00, 0x01, 0x02, 0x03, 0x7e, 0x7f, 0x80, 0x81, 0xfd, 0xfe, 0xff]
+/** Interesting byte values: range boundaries, small counts and varint continuation bytes. */
+const interestingBytes = [0x00, 0x01, 0x02, 0x03, 0x7e, 0x7f, 0x80, 0x81, 0xfd, 0xfe, 0xff]
 
 /**
- * How many accepted encodings of each kind are kept besides the real ones, and how long they may
- * be.
+ * The maximum number and length of the accepted mutations that are kept for each kind, besides the real
+ * encodings.
  */
-const keptOfAKind = 100
+const maxKeptPerKind = 100
 const maxKept = 1_000
 
 /** Encodings that begin with the same byte, and so are of the same kind. */
@@ -27,9 +24,8 @@ interface Group {
 }
 
 /**
- * A mutation fuzzer for decoders: real encodings, mutated as by a faulty sender, and some random bytes.
- * Every kind has an equal share. Bytes that were accepted are changed further, so that the search
- * goes ever deeper.
+ * A mutation fuzzer for decoders: real encodings, mutated as by a faulty sender, and some random bytes. Every
+ * kind has an equal share. Bytes that were accepted are mutated further, so that the search goes deeper.
  */
 export class HostileBytes {
   readonly #groups = new Map<number | undefined, Group>()
@@ -47,13 +43,13 @@ export class HostileBytes {
     this.#random = random
   }
 
-  /** Keeps bytes that were accepted, to change them further. */
+  /** Adds accepted bytes to the corpus, for further mutation. */
   keep(bytes: Uint8Array): void {
     const group = this.#groups.get(bytes[0])
     if (!group || bytes.length > maxKept) return
     const { encodings, real } = group
-    if (encodings.length < real + keptOfAKind) encodings.push(bytes)
-    else encodings[real + this.#random.below(keptOfAKind)] = bytes
+    if (encodings.length < real + maxKeptPerKind) encodings.push(bytes)
+    else encodings[real + this.#random.below(maxKeptPerKind)] = bytes
   }
 
   next(): Uint8Array {
@@ -74,7 +70,9 @@ export class HostileBytes {
   }
 
   #byte(): number {
-    return this.#random.bernoulli(0.5) ? this.#random.pick(telling) : this.#random.below(256)
+    return this.#random.bernoulli(0.5)
+      ? this.#random.pick(interestingBytes)
+      : this.#random.below(256)
   }
 
   #changed(bytes: Uint8Array): Uint8Array {
@@ -145,8 +143,8 @@ export function decodeHostile(type: Type<unknown>, bytes: Uint8Array): boolean {
 }
 
 /**
- * The simplest encoding of a kind of a union, for a kind that no run has shown: nothing but zeros
- * after the kind. Undefined if that is never accepted.
+ * Returns the simplest encoding of a union kind that no run has produced: the kind followed by zeros. Returns
+ * undefined if that is never accepted.
  */
 export function simplestOf(type: Type<unknown>, index: number): Uint8Array | undefined {
   for (let length = 1; length <= 100; length += 1) {

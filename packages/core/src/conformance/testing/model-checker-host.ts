@@ -135,8 +135,8 @@ class Execution implements SystemUnderTest {
   }
 
   /**
-   * Schedules an event of the node's own. If the node takes another step first, this one is
-   * dropped: that step schedules it again.
+   * Schedules a local event of the node. If the node takes another step first, this one is dropped: that step
+   * schedules it again.
    */
   #inThisState(id: NodeId, micros: Micros, kind: 'sync' | 'mine', event: number): void {
     const state = this.#states[id]

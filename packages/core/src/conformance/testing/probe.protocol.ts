@@ -27,7 +27,7 @@ import { doubleSha256 } from '../../model/sha256.ts'
 const timerName = oneOf('first', 'second')
 export type ProbeTimer = Infer<typeof timerName>
 
-/** What a probe can be told to do: one method of its host each, or a few that belong together. */
+/** The actions of a probe. Each calls one method of its host, or a few related ones. */
 export const ProbeAction = union({
   record: { note: text },
   /** A record of several notes, whose list the probe then tries to change. */
@@ -36,18 +36,18 @@ export const ProbeAction = union({
   sendEagerly: { to: nodeId, note: text },
   /** A message with a field of every type. */
   sendEverything: { to: nodeId },
-  /** Bytes that the receiver keeps, and shows when it looks. */
+  /** Bytes that the receiver keeps, and reports on a `look` action. */
   sendBytes: { to: nodeId, content: bytes },
   /**
    * One list to every peer. Each receiver tries to change it, and with `change` the sender does
    * too.
    */
   broadcastList: { notes: list(text), change: bool },
-  /** A message that is answered at once, and the answer too, `times` times in all. */
+  /** A message that two nodes send back and forth immediately, `times` times in all. */
   rally: { to: nodeId, times: natural },
   reply: {},
   replyEagerly: {},
-  /** `cancels`: when it goes off, the probe cancels the other timer. */
+  /** If `cancels` is set, the probe cancels the other timer when this one fires. */
   setTimer: { timer: timerName, delayMicros: natural, cancels: bool },
   cancelTimer: { timer: timerName },
   setUndeclaredTimer: {},
@@ -122,7 +122,7 @@ const Observation = union({
   allowed: { what: text },
   applied: { result: bytes },
   hashed: { digest: bytes },
-  /** The nodes whose signature it is taken for, and whether it holds for other bytes too. */
+  /** The nodes for which the signature verifies, and whether it also verifies for other bytes. */
   verified: { by: list(nodeId), forged: bool },
   /**
    * Whether the header is that of the latest template, except for its nonce; whether its work is
@@ -411,7 +411,7 @@ const everything: ProbeMessage = {
   unions: [undefined, { kind: 'nothing' }],
 }
 
-/** What `everything` must look like to its receiver. */
+/** The view of `everything` that its receiver must report. */
 export const everythingSeen: string = JSON.stringify(ProbeMessage.view(everything))
 
 /** The probe, or a class derived from it, as a protocol with all that hosts need. */

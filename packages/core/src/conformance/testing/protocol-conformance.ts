@@ -3,18 +3,18 @@ import { runTests } from './protocol-runs.ts'
 import type { ProtocolUnderTest } from './protocol-under-test.ts'
 
 export interface ProtocolTest {
-  /** A sentence about a protocol. */
+  /** The title of the test. */
   readonly name: string
   /** @throws Error if the protocol fails the test */
   run(): void
 }
 
-/** How much is tried. */
+/** The size of the test runs. */
 export interface Effort {
   readonly seeds: readonly number[]
-  /** Of these, the runs in which every message is encoded and decoded, which may take long. */
+  /** The subset of the seeds for which every message is encoded and decoded, which can be slow. */
   readonly encodedSeeds: readonly number[]
-  /** For how many events at the beginning of a run the nodes are checked after each one. */
+  /** The number of initial events after each of which the nodes are checked. */
   readonly watchedEvents: number
   /** Hostile inputs in all, shared by the three decoders. */
   readonly hostileInputs: number

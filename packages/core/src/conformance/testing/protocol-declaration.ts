@@ -79,7 +79,7 @@ function declaresSchema({ protocol }: ProtocolUnderTest): void {
   const { node } = protocol
   mustBeDistinct('timers', node.schema.timers)
   mustHold(node.schema.message.kinds.length > 0, 'it has no messages')
-  // The base of every class checks the rest when it is made.
+  // The base class checks the rest when the class is created.
   const isDurable = node.state.durable.names.length > 0
   const records = node.schema.record.kinds.length > 0
   mustHold(isDurable === records, 'durable fields and records come together')

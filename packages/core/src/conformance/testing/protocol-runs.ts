@@ -42,7 +42,7 @@ function sameInEveryPassing(under: ProtocolUnderTest, { seeds, encodedSeeds }: E
   }
 }
 
-/** The test above says nothing of a protocol that never writes, or never loses what it has written. */
+/** The test above is vacuous if the protocol never writes a record, or never crashes. */
 function recordsAndCrashes(under: ProtocolUnderTest, { seeds }: Effort): void {
   let recorded = 0
   let crashed = 0
@@ -123,7 +123,7 @@ function hasCaptions(under: ProtocolUnderTest, { seeds, watchedEvents }: Effort)
   }
 }
 
-/** Hosts copy states, write them to checkpoints, and tell them apart. */
+/** Hosts copy states, write them to checkpoints, and compare them. */
 function hasPlainState(under: ProtocolUnderTest, { seeds, watchedEvents }: Effort): void {
   const { parameters } = under.plan(1, 'reference')
   for (const seed of seeds) {
@@ -132,7 +132,7 @@ function hasPlainState(under: ProtocolUnderTest, { seeds, watchedEvents }: Effor
       looks += 1
       if (looks % 20 !== 0) return
       for (const [id, node] of nodes) {
-        // An attacker has a class of its own, which may have more state.
+        // An attacker has a separate class, which may have more state.
         const nodeClass = node.constructor as AnyNodeClass
         const { state } = nodeClass
         const fresh = (): FieldObject =>
@@ -165,12 +165,12 @@ function sendsToOthers(under: ProtocolUnderTest, { seeds }: Effort): void {
   }
 }
 
-/** Seeds of further runs, for when those of the effort have not shown every kind of value. */
+/** Extra seeds, in case those of `Effort` do not produce every kind of value. */
 const moreSeeds = Array.from({ length: 12 }, (_, i) => 1_001 + i)
 
 /**
- * Real encodings of every kind of message, record and command. A kind that no run shows has its
- * simplest encoding.
+ * Real encodings of every kind of message, record and command. A kind that no run produces gets its simplest
+ * encoding.
  */
 function corporaOf(
   under: ProtocolUnderTest,

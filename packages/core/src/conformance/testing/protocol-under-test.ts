@@ -20,8 +20,8 @@ export interface ProtocolUnderTest {
   plan(seed: number, passing: Passing): Plan
 }
 
-/** How many encodings of each kind of value are kept. */
-const keptOfAKind = 32
+/** The number of encodings that are kept for each kind of value. */
+const maxKeptPerKind = 32
 
 /**
  * A sample of what a run put through the codecs of its protocol: a few encodings of each kind of
@@ -31,13 +31,13 @@ export class Traffic {
   readonly messages = new Map<string, Uint8Array>()
   readonly records = new Map<string, Uint8Array>()
   readonly commands = new Map<string, Uint8Array>()
-  /** Messages to the sender itself, or to nobody. */
+  /** The number of messages to the sender itself or to an unknown node. */
   misdirected = 0
 
   /** Keeps short encodings rather than long ones: they test as much, and cost less. */
   note(into: Map<string, Uint8Array>, type: Type<unknown>, value: unknown): void {
     const { kind } = value as { readonly kind: string }
-    const key = `${kind} ${finish(type.hash(0, value)) & (keptOfAKind - 1)}`
+    const key = `${kind} ${finish(type.hash(0, value)) & (maxKeptPerKind - 1)}`
     const known = into.get(key)
     if (known === undefined || type.size(value) < known.length) into.set(key, encode(type, value))
   }
@@ -46,7 +46,7 @@ export class Traffic {
 type AnyHost = Host<unknown, unknown, string>
 
 /** Wraps the class to record its traffic. */
-function noting(nodeClass: AnyNodeClass, traffic: Traffic): AnyNodeClass {
+function withTrafficRecording(nodeClass: AnyNodeClass, traffic: Traffic): AnyNodeClass {
   const message = nodeClass.schema.message as Type<unknown>
   const record = nodeClass.schema.record as Type<unknown>
   const command = nodeClass.schema.command as Type<unknown>
@@ -90,7 +90,7 @@ function noting(nodeClass: AnyNodeClass, traffic: Traffic): AnyNodeClass {
   }
 }
 
-/** A run to its end, with every durable field compared with the fold of the records after every step. */
+/** Runs to the end, and compares the durable fields with the fold of the records after every step. */
 export function runOf(
   under: ProtocolUnderTest,
   seed: number,
@@ -99,11 +99,11 @@ export function runOf(
   return new Experiment(under.plan(seed, passing), { verifyFold: true }).complete()
 }
 
-/** What passed between nodes, disks and clients in a run. */
+/** Returns the traffic between the nodes, disks and clients of a run. */
 export function trafficOf(under: ProtocolUnderTest, seed: number): Traffic {
   const traffic = new Traffic()
   const plan = under.plan(seed, 'reference')
-  new Experiment({ ...plan, node: noting(plan.node, traffic) }).complete()
+  new Experiment({ ...plan, node: withTrafficRecording(plan.node, traffic) }).complete()
   return traffic
 }
 

@@ -7,10 +7,7 @@ import { World } from '../../simulator/world.ts'
 import type { HostListener, HostUnderTest, Setting, SystemUnderTest } from './host-under-test.ts'
 import { probeProtocol } from './probe.protocol.ts'
 
-/**
- * Every message takes about this long, with differences by which seeds can be told apart. Messages
- * stay in order.
- */
+/** Every message takes about this long, with enough jitter to distinguish seeds. Links are FIFO. */
 function networkOf(linkMicros: Micros): NetworkProfile {
   return {
     name: 'conformance',

@@ -26,7 +26,7 @@ class ConformanceError extends Error {
   override readonly name = 'ConformanceError'
 }
 
-/** @throws ConformanceError unless it holds */
+/** @throws ConformanceError if the condition is false */
 export function mustHold(holds: boolean, otherwise: string): asserts holds {
   if (!holds) throw new ConformanceError(otherwise)
 }
@@ -53,9 +53,9 @@ export const defaultSetting: Setting = {
 /** Long enough for messages to come and go while an fsync is in flight. */
 const slowSyncMicros = 150_000
 export const slowDisk: Setting = { ...defaultSetting, syncMicros: slowSyncMicros }
-/** Well within a slow sync, and well beyond a few messages. */
+/** Much shorter than a slow sync, and much longer than a few message delays. */
 export const shortMicros = 20_000
-/** Long enough for everything that was begun to end, even a slow sync. */
+/** Long enough for all pending work to finish, even a slow sync. */
 export const longMicros = 4 * slowSyncMicros
 /** The polling interval of `until`. */
 const sliceMicros = 5_000
@@ -113,7 +113,7 @@ export class Trial {
     await this.#system.pass(micros)
   }
 
-  /** Advances time until the condition holds. @throws ConformanceError if it takes longer than anything should */
+  /** Advances time until the condition holds. @throws ConformanceError on a timeout */
   async until(what: string, isSo: () => boolean): Promise<void> {
     for (let waited = 0; !isSo(); waited += sliceMicros) {
       mustHold(waited < 10 * longMicros, `never seen: ${what}`)
@@ -145,14 +145,14 @@ export class Trial {
     return node
   }
 
-  /** What a node has reported, oldest first. */
+  /** Returns a node's reports, oldest first. */
   reports(node: NodeId): Report[] {
     return this.log.flatMap((entry) =>
       entry.kind === 'said' && entry.node === node ? [entry.report] : [],
     )
   }
 
-  /** Its reports of one kind. */
+  /** Returns a node's reports of one kind. */
   sightings<K extends Observation['kind']>(
     node: NodeId,
     kind: K,
@@ -167,7 +167,7 @@ export class Trial {
     return this.sightings(node, 'received').map(({ seen }) => seen.note)
   }
 
-  /** The answers to a request. */
+  /** Returns the replies to a request. */
   replies(request: RequestId): Outcome[] {
     return this.log.flatMap((entry) =>
       entry.kind === 'replied' && entry.request.sequence === request.sequence
@@ -181,7 +181,7 @@ export class Trial {
     return this.sightings(node, 'recorded').map(({ seen }) => seen.note)
   }
 
-  /** What a node found on its disk at its latest start. */
+  /** Returns the notes that a node recovered from its disk at its latest start. */
   recovered(node: NodeId): readonly string[] {
     const started = this.sightings(node, 'started').at(-1)
     mustHold(started !== undefined, `node ${node} never started`)

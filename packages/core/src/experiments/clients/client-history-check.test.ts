@@ -9,7 +9,7 @@ import { planOf } from '../plan/plan-of.ts'
 import type { Scenario } from '../scenario/scenario.ts'
 import { ClientHistoryCheck } from './client-history-check.ts'
 
-/** Clients that write small numbers to one key, all at once, and read what was never there together. */
+/** Clients that concurrently write small numbers to one key, and read values that no single order allows. */
 function confusedClients(operations: number) {
   const history = new HistoryRecorder<KeyValueCommand, KeyValueResult>()
   const random = new Random(1)

@@ -144,7 +144,7 @@ export class ListedClients implements Workload {
   }
 }
 
-/** Which of a client's streams of requests a request belongs to: see `KeyValueWorkload`. */
+/** Returns the client's request stream to which a request belongs: see `KeyValueWorkload`. */
 function streamOf(asked: ParsedRequest): number {
   if (asked.kind === 'read') return 1
   return asked.kind === 'write' && asked.session > 1 ? asked.session : 0

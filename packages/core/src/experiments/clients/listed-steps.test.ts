@@ -9,7 +9,7 @@ import type { Scenario } from '../scenario/scenario.ts'
 import { explicitScenario, withoutEmptySettings } from '../shrinking/explicit-scenario.ts'
 import { recordedSteps } from '../shrinking/recorded-steps.ts'
 
-/** Protocols in which messages and timeouts may come late, whatever it does to their progress. */
+/** Protocols that stay safe if messages and timeouts are late, although they may lose liveness. */
 const asynchronousEnough = [
   'paxos',
   'multi-paxos',
@@ -46,10 +46,9 @@ function withSteps(run: Experiment, scenario: Scenario, steps: readonly Step[]):
 }
 
 /**
- * What each node and each client went through, in order. Lost messages are left out: no node knows
- * of them.
+ * Returns the events of each node and client, in order. Lost messages are omitted, because no node sees them.
  */
-function livesOf({ world }: Experiment): { [who: string]: string[] } {
+function eventsByProcess({ world }: Experiment): { [who: string]: string[] } {
   const lives: { [who: string]: string[] } = {}
   for (let event = 0; event < world.trace.length; event++) {
     const { kind, node, peer, detail, payload, timeMicros } = world.trace.at(event)
@@ -67,10 +66,10 @@ test.each(['paxos', 'multi-paxos', 'raft', 'dls', 'ben-or', 'failure-detector'])
     for (const seed of [1, 2, 3]) {
       const { run, scenario } = recorded(protocol, seed)
       const again = new Experiment(planOf(withSteps(run, scenario, stepsOf(run)))).complete()
-      expect(Object.keys(livesOf(again)).length).toBeGreaterThan(1)
-      for (const [who, life] of Object.entries(livesOf(run))) {
+      expect(Object.keys(eventsByProcess(again)).length).toBeGreaterThan(1)
+      for (const [who, life] of Object.entries(eventsByProcess(run))) {
         // Two events in the same microsecond may be swapped.
-        expect(livesOf(again)[who]?.sort(), `${who}, seed ${seed}`).toEqual(life.sort())
+        expect(eventsByProcess(again)[who]?.sort(), `${who}, seed ${seed}`).toEqual(life.sort())
       }
     }
   },

@@ -17,7 +17,7 @@ const blocks = 120
 const faultStartBlocks = 40
 const faultDurationBlocks = 2
 
-/** What one block costs. */
+/** The cost of one block. */
 export interface BlockCost {
   readonly messagesPerDecision: number
   readonly bytesPerDecision: number

@@ -44,7 +44,8 @@ describe('finality', () => {
   })
 
   test('has the latency of randomly arriving blocks', () => {
-    // The median of six exponential intervals is 5.67 means; 99 of 100 are below 13.1.
+    // The median of the sum of six exponential intervals is 5.67 times their mean, and the 99th percentile is
+    // 13.1.
     const finality = finalityOf(nakamoto as never, defaultComparison, 600)
     expect(finality.secondsP50 / 600).toBeCloseTo(5.67, 2)
     expect(finality.secondsP99 / 600).toBeCloseTo(13.11, 2)
@@ -70,7 +71,7 @@ describe('a comparison', () => {
     expect(column.finality.depth).toBe(6)
     expect(column.throughput.perSecond).toBeCloseTo(6.67, 2)
     expect(column.partition.what).toContain('both sides go on')
-    // A block is a megabyte that four others get.
+    // A block is one megabyte, and is sent to four other nodes.
     expect(column.alone.bytesPerDecision).toBeGreaterThan(3.9e6)
   })
 

@@ -56,7 +56,7 @@ export interface Compared {
   readonly because?: string
 }
 
-/** What `quorate compare --json` prints. */
+/** The output of `quorate compare --json`. */
 export interface Comparison {
   readonly schema: 'quorate.compare/1'
   readonly nodes: number

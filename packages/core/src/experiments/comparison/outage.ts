@@ -10,11 +10,11 @@ const faultDurationMicros = 6_000_000
 const endMicros = 20_000_000
 const bucketMicros = 250_000
 
-/** How a protocol's availability is affected by a fault. */
+/** The effect of a fault on a protocol's availability. */
 export interface OutageResult {
   /** The longest time without any reply, from the start of the fault. */
   readonly secondsWithoutProgress: number
-  /** The same before the fault, for comparison. */
+  /** The same measurement before the fault, as a baseline. */
   readonly usualSeconds: number
   /** A description of the fault. */
   readonly what: string

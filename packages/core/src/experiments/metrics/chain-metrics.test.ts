@@ -39,8 +39,8 @@ describe('the metrics of a chain', () => {
 
   test('report how long blocks took to reach 50%, 90% and all of the nodes', () => {
     const { propagationSeconds } = figures().report(['a', 'c', 'd'])
-    // Two nodes are half of three, rounded up: after 1, 12 and 2 s; all three after 4, 13 and 3 s.
-    // Of those the median counts.
+    // Two nodes are half of three, rounded up. The blocks reach two nodes after 1, 12 and 2 s, and all three
+    // after 4, 13 and 3 s. The metric is the median.
     expect(propagationSeconds).toEqual({ p50: 2, p90: 4, p100: 4 })
   })
 

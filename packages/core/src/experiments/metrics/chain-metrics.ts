@@ -3,7 +3,7 @@ import { microsPerSecond } from '../../model/index.ts'
 import type { World } from '../../simulator/world.ts'
 import type { ChainReport, ForkReport } from '../report.ts'
 
-/** How many forks a report shows. */
+/** The maximum number of forks in a report. */
 const forksShown = 5
 
 interface Mined {

@@ -2,9 +2,7 @@ import { plainValueText } from '../../checkers/value-text.ts'
 import type { NodeId } from '../../model/index.ts'
 import type { DecidedReport } from '../report.ts'
 
-/**
- * What the nodes of a run have decided. A node counts once, even if it decides again after a crash.
- */
+/** The decisions of the nodes in a run. A node counts once, even if it decides again after a crash. */
 export class Decisions {
   private readonly nodes = new Set<NodeId>()
   private readonly byValue = new Map<string, Set<NodeId>>()
@@ -17,7 +15,7 @@ export class Decisions {
     else this.byValue.set(text, new Set([node]))
   }
 
-  /** How many nodes have decided. */
+  /** The number of nodes that have decided. */
   get count(): number {
     return this.nodes.size
   }

@@ -7,7 +7,7 @@ import { LongestGap } from './longest-gap.ts'
  */
 export class Outages {
   private readonly gap = new LongestGap(0, this.startOfOutage.bind(this))
-  /** The earliest due time of the operations that were given up or answered in the current gap. */
+  /** The earliest due time of the operations that were abandoned or completed in the current gap. */
   private firstDueMicros = Number.POSITIVE_INFINITY
   private readonly waits: () => Iterable<Micros>
 
@@ -16,7 +16,7 @@ export class Outages {
     this.waits = waits
   }
 
-  /** Records an operation that was answered or given up. */
+  /** Records an operation that was completed or abandoned. */
   ended(nowMicros: Micros, waitedMicros: Micros, isGivenUp: boolean): void {
     this.firstDueMicros = Math.min(this.firstDueMicros, nowMicros - waitedMicros)
     if (isGivenUp) return

@@ -37,7 +37,7 @@ export function progressBoundOf(plan: Plan): Micros {
   return Math.max(defaultProgressBoundMicros, neededMicros)
 }
 
-/** What ends at `faultsEndOf`, for messages. */
+/** Names the disruption that ends at `faultsEndOf`, for messages. */
 export function lastDisruptionOf(plan: Plan): Disruption {
   if (faultsEndOf(plan) === 0 && plan.faults.length === 0) return 'the start'
   const withoutFaults = faultsEndOf({ ...plan, faults: [], chaos: false })

@@ -5,8 +5,8 @@ import { type Scenario, ScenarioError, scenarioFrom } from '../scenario/scenario
 import { progressBoundOf } from './derived-settings.ts'
 import { planOf } from './plan-of.ts'
 
-/** The error for data that is no scenario, which must be one line. */
-function refusal(data: unknown): string {
+/** Returns the error for data that is not a scenario, and checks that it is one line. */
+function errorOf(data: unknown): string {
   try {
     planOf(scenarioFrom(data))
   } catch (error) {
@@ -91,7 +91,7 @@ describe('data that is not a scenario gets a one-line error', () => {
       'nodes must be an integer, not "y\\ny',
     ],
   ])('%j: %s', (data, reason) => {
-    expect(refusal(data)).toContain(reason)
+    expect(errorOf(data)).toContain(reason)
   })
 })
 
@@ -212,7 +212,7 @@ describe('an invalid scenario gets a one-line error', () => {
       "expect.property: there is no 'linearisability': this run has ",
     ],
   ])('%j: %s', (data, reason) => {
-    expect(refusal(data)).toContain(reason)
+    expect(errorOf(data)).toContain(reason)
   })
 
   test('even if a program passes it without validation', () => {

@@ -15,7 +15,7 @@ import {
 } from './derived-settings.ts'
 import type { Plan } from './plan.ts'
 
-/** What an `Experiment` records and verifies, and its limit on operations. */
+/** Options that select what an `Experiment` records and verifies, and limit its operations. */
 export interface ExperimentOptions {
   /** Records every event, for a trace file or a diagram. */
   readonly recordTrace?: boolean

@@ -3,7 +3,7 @@ export type Effort = 'quick' | 'full'
 
 /** One published value, compared with ours. */
 export interface Row {
-  /** What was measured: `q = 0.1, 6 confirmations`. */
+  /** The measured quantity: `q = 0.1, 6 confirmations`. */
   readonly name: string
   /** The published value, or the value of the published formula. */
   readonly theirs: number
@@ -48,9 +48,9 @@ interface Plot {
 
 /** One published result, and how to reproduce it. */
 export interface Reproduction {
-  /** As typed on the command line: `double-spend`. */
+  /** The name on the command line: `double-spend`. */
   readonly name: string
-  /** As a heading. */
+  /** The title, for use as a heading. */
   readonly title: string
   /** The paper, and the section or figure. */
   readonly source: string
@@ -62,7 +62,7 @@ export interface Reproduction {
   readonly plot?: Plot
 }
 
-/** How many standard errors a measured figure may be from the published one. */
+/** The maximum difference between a measured and a published value, in standard errors. */
 const maxErrors = 3
 
 /** A row for a measured value. It agrees if it is within three standard errors. */

@@ -127,36 +127,36 @@ export function drawByzantine(
 ): Map<NodeId, ByzantineStrategy> {
   const strategies = new Map<NodeId, ByzantineStrategy>()
   if (protocol.family !== 'byzantine') return strategies
-  const draw = new Random(seed).split('byzantine')
+  const random = new Random(seed).split('byzantine')
   const maxFaulty = protocol.resilience.maximumFaulty(nodes)
   // Most runs are at the bound, where the protocol has no margin.
-  const count = draw.bernoulli(0.7) ? maxFaulty : draw.below(maxFaulty + 1)
+  const count = random.bernoulli(0.7) ? maxFaulty : random.below(maxFaulty + 1)
   const order = Array.from({ length: nodes }, (_, node) => node)
-  draw.shuffle(order)
+  random.shuffle(order)
   const attacks = protocol.attacks.filter(
     ({ inChaos, firstChaosSeed }) => inChaos && seed >= (firstChaosSeed ?? seed),
   )
-  const alike = draw.bernoulli(0.5) ? drawStrategy(draw, attacks) : undefined
+  const alike = random.bernoulli(0.5) ? drawStrategy(random, attacks) : undefined
   for (const node of order.slice(0, count)) {
-    strategies.set(node, alike ?? drawStrategy(draw, attacks))
+    strategies.set(node, alike ?? drawStrategy(random, attacks))
   }
   return strategies
 }
 
-function drawStrategy(draw: Random, attacks: readonly Attack[]): ByzantineStrategy {
+function drawStrategy(random: Random, attacks: readonly Attack[]): ByzantineStrategy {
   // If the protocol has attacks, half of the nodes use one: they target its weak points.
-  if (attacks.length > 0 && draw.bernoulli(0.5)) {
-    return { kind: 'attack', name: draw.pick(attacks).name }
+  if (attacks.length > 0 && random.bernoulli(0.5)) {
+    return { kind: 'attack', name: random.pick(attacks).name }
   }
-  switch (draw.pick(['silent', 'delayed', 'twins', 'twins', 'corrupting'])) {
+  switch (random.pick(['silent', 'delayed', 'twins', 'twins', 'corrupting'])) {
     case 'silent':
       return { kind: 'silent' }
     case 'delayed':
-      return { kind: 'delayed', delayMicros: draw.pick([5_000, 50_000, 500_000, 2_000_000]) }
+      return { kind: 'delayed', delayMicros: random.pick([5_000, 50_000, 500_000, 2_000_000]) }
     case 'corrupting':
-      return { kind: 'corrupting', probability: draw.pick([0.01, 0.1, 0.5, 1]) }
+      return { kind: 'corrupting', probability: random.pick([0.01, 0.1, 0.5, 1]) }
     default:
-      return { kind: 'twins', periodMicros: draw.pick([20_000, 200_000, 1_000_000, 10_000_000]) }
+      return { kind: 'twins', periodMicros: random.pick([20_000, 200_000, 1_000_000, 10_000_000]) }
   }
 }
 

@@ -9,7 +9,7 @@ const variants = campaignVariants().map(({ variant }) => variant)
 const honest = variants.filter((variant) => !variant.includes('+'))
 const seeds = [1, 2, 3, 4, 5]
 
-/** Each setting of a scenario by itself, each parameter too. */
+/** Splits a scenario into its individual settings and parameters. */
 function settingsOf({ parameters = {}, ...settings }: Scenario): Partial<Scenario>[] {
   const named = Object.entries(parameters).map(([name, value]) => ({
     parameters: { [name]: value },
@@ -66,7 +66,7 @@ describe('explicit settings', () => {
         const scenario = withDrawnSettings(given)
         expect(scenario).toMatchObject(given)
         expect(Object.keys(scenario).length).toBeGreaterThan(Object.keys(given).length)
-        // What was drawn besides may be given too.
+        // Giving the drawn settings explicitly changes nothing.
         expect(withDrawnSettings(scenario)).toEqual(scenario)
         planOf(scenario)
       }

@@ -43,13 +43,14 @@ describe('the replay command', () => {
     const given = { protocol: 'ben-or', seed: 4, chaos: true, parameters: { commonCoin: 1 } }
     for (const wanted of [given, { ...given, for: '3s' }, { ...given, network: 'lan', nodes: 6 }]) {
       const drawn = withDrawnSettings(wanted)
-      // With the scenario as data, for which nothing is drawn, it would have to give them all.
+      // Nothing is drawn for a scenario that is passed as data, so that command would have to list every
+      // setting.
       expect(replayCommand(drawn).length).toBeLessThan(JSON.stringify(drawn).length / 1.5)
     }
     expect(replayCommand(withDrawnSettings(given))).toBe(
       'quorate run ben-or --seed 4 --chaos --param commonCoin=1',
     )
-    // Without drawn settings it has to be data, since for flags they are drawn.
+    // A scenario without drawn settings must be passed as data, because flags would draw them.
     const base = { protocol: 'raft', chaos: true, seed: 7 }
     expect(replayCommand(base)).toBe(`quorate run '${JSON.stringify(base)}'`)
   })

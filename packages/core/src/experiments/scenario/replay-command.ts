@@ -45,7 +45,7 @@ function fitsFlags(scenario: Scenario): boolean {
   if (interventions?.some((one) => typeof one !== 'string')) return false
   // An empty list means that no node is Byzantine. No flag can say that, and chaos would draw some.
   if (byzantine?.length === 0) return false
-  // A planted bug brings settings of its own, and no flag switches one off.
+  // A planted bug brings its own settings, and no flag switches one off.
   const defaults = (variantNamed(protocol).mutant?.scenario ?? {}) as Partial<Scenario>
   return !settingFields.some(
     (field) =>

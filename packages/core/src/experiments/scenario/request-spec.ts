@@ -20,7 +20,7 @@ export interface ScriptedRequest extends Timing {
   readonly target: Target | undefined
 }
 
-/** What the requests of a run may name. */
+/** The names that the requests of a run may refer to. */
 export interface RequestNames {
   readonly protocol: Protocol
   readonly nodes: number
@@ -99,7 +99,7 @@ export function isKeyValue(request: ParsedRequest): request is KeyValueRequest {
   return request.kind === 'read' || request.kind === 'write'
 }
 
-/** Whether a request reads or writes keys. Each such request has a client of its own. */
+/** Whether a request reads or writes keys. Each such request has a dedicated client. */
 export function usesKeys({ command }: ScriptedRequest): boolean {
   return command !== randomChange && isKeyValue(parseRequest(command))
 }

@@ -6,7 +6,7 @@ import { type Scenario, ScenarioError, scenarioFrom, scenarioSchema } from './sc
 
 const validate = new Ajv2020({ strict: true, strictTypes: false }).compile(scenarioSchema)
 
-/** Anything that JSON can hold, above all what is nearly right. */
+/** Any JSON value, with a bias towards nearly valid ones. */
 const anything = fc.oneof(
   fc.jsonValue({ maxDepth: 2 }),
   fc.constantFrom(0, -1, 1, 2.5, -0, 10_000, 10_001, 2 ** 53 - 1, 2 ** 53, 1e300, '', 'raft', '5s'),
@@ -14,7 +14,7 @@ const anything = fc.oneof(
   fc.constantFrom('held', 'key-value', 'encoded', { verdict: 'held' }, [{ event: 1, fault: 'x' }]),
 )
 
-/** A right value for each setting. */
+/** A valid value for each setting. */
 const right: { readonly [name in keyof Scenario]-?: fc.Arbitrary<unknown> } = {
   protocol: fc.constantFrom('raft', 'nakamoto'),
   title: fc.string(),

@@ -26,8 +26,8 @@ export interface Scenario {
    */
   readonly faults?: readonly string[]
   /**
-   * Requests at given times or triggers, in a run that otherwise goes on normally:
-   * `configure 0,1,2@3s`, `transfer 2@5s`, `put k1 v1@1s`, `get k1 at it@restarted`.
+   * Requests at given times or triggers, in a run that otherwise proceeds normally: `configure 0,1,2@3s`,
+   * `transfer 2@5s`, `put k1 v1@1s`, `get k1 at it@restarted`.
    */
   readonly requests?: readonly string[]
   /** Injects random faults drawn from the seed, then heals them and checks liveness. */
@@ -85,7 +85,7 @@ export interface Scenario {
   readonly steps?: readonly string[]
   /** The expected verdict, optionally for one property. Any other result is a failure. */
   readonly expect?: { readonly verdict: string; readonly property?: string }
-  /** Where the JSON Schema of the file is, for editors. */
+  /** The location of the file's JSON Schema, for editors. */
   readonly $schema?: string
 }
 

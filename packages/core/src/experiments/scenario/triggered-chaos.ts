@@ -25,28 +25,28 @@ export function withTriggeredChaos(
   swarmSettings: Partial<Scenario>,
   protocol: Protocol,
   workload: string | undefined,
-  draw: Random,
+  random: Random,
 ): Partial<Scenario> {
-  const own: Partial<Scenario> = protocol.triggerSwarmSettings?.(draw.split('settings')) ?? {}
+  const own: Partial<Scenario> = protocol.triggerSwarmSettings?.(random.split('settings')) ?? {}
   const settings = {
     ...swarmSettings,
     ...own,
     parameters: { ...swarmSettings.parameters, ...own.parameters },
   }
-  const rules = new Rules(protocol, settings, workload, draw)
-  const hasChurn = rules.hasLeader && draw.bernoulli(0.35)
+  const rules = new Rules(protocol, settings, workload, random)
+  const hasChurn = rules.hasLeader && random.bernoulli(0.35)
   if (hasChurn) rules.addLeaderChurn()
-  const hasStaleMessages = draw.bernoulli(hasChurn ? 0.1 : 0.3)
+  const hasStaleMessages = random.bernoulli(hasChurn ? 0.1 : 0.3)
   if (hasStaleMessages) rules.addStaleMessages()
   const ruleCounts = hasChurn || hasStaleMessages ? [0, 0, 0, 1] : [1, 1, 2, 3]
-  for (let count = draw.pick(ruleCounts); count > 0; count--) rules.addRule()
+  for (let count = random.pick(ruleCounts); count > 0; count--) rules.addRule()
   const { faults, requests } = rules
   const canRead = protocol.requests.read && protocol.requests.write
   const isVaried =
-    canRead && hasReads(workload ?? settings.workload ?? 'key-value') && draw.bernoulli(0.85)
+    canRead && hasReads(workload ?? settings.workload ?? 'key-value') && random.bernoulli(0.85)
   // The administrator's arbitrary configurations would soon undo the small steps of the requests.
   const { membershipChanges: _, ...withoutAdministrator } = settings
-  const hasAdministrator = requests.length === 0 || draw.bernoulli(0.2)
+  const hasAdministrator = requests.length === 0 || random.bernoulli(0.2)
   return {
     ...(hasAdministrator ? settings : withoutAdministrator),
     faults: [...(settings.faults ?? []), ...faults],
@@ -61,7 +61,7 @@ class Rules {
   readonly requests: string[] = []
   readonly hasLeader: boolean
   readonly #protocol: Protocol
-  readonly #draw: Random
+  readonly #random: Random
   readonly #changesMembers: boolean
   /** Triggers in groups. A group is drawn first, so that a large one does not crowd out the others. */
   readonly #triggerGroups: readonly (readonly string[])[]
@@ -73,10 +73,10 @@ class Rules {
     protocol: Protocol,
     settings: Partial<Scenario>,
     workload: string | undefined,
-    draw: Random,
+    random: Random,
   ) {
     this.#protocol = protocol
-    this.#draw = draw
+    this.#random = random
     this.#changesMembers = settings.membershipChanges === true && !!protocol.membershipOf
     this.#unitMs = parseDuration(settings.for ?? '20s') / 40_000
     const ofProtocol = triggersOf(protocol).map(({ name }) => name)
@@ -100,18 +100,18 @@ class Rules {
 
   /** One action at one chain of triggers, both drawn freely. */
   addRule(): void {
-    const draw = this.#draw
+    const random = this.#random
     const first = this.#trigger()
-    const chain = draw.bernoulli(0.2)
-      ? [first, `${draw.pick(['', 'it:'])}${this.#trigger()}`]
+    const chain = random.bernoulli(0.2)
+      ? [first, `${random.pick(['', 'it:'])}${this.#trigger()}`]
       : [first]
     // Most triggers fire all the time. Without a pause their faults would never let the run move.
     const pause = first === 'elected' ? [] : [this.#time([0.3, 1, 3])]
-    const delay = draw.bernoulli(0.25) ? [this.#time([0.002, 0.01, 0.1])] : []
+    const delay = random.bernoulli(0.25) ? [this.#time([0.002, 0.01, 0.1])] : []
     const when = `@every:${[...pause, ...chain, ...delay].join(',')}`
-    draw.pick([this.#crash, this.#crash, this.#split, this.#split, this.#stall]).call(this, when)
-    if (this.#changesMembers && draw.bernoulli(0.7)) {
-      const transfers = this.#protocol.requests.transfer && draw.bernoulli(0.15)
+    random.pick([this.#crash, this.#crash, this.#split, this.#split, this.#stall]).call(this, when)
+    if (this.#changesMembers && random.bernoulli(0.7)) {
+      const transfers = this.#protocol.requests.transfer && random.bernoulli(0.15)
       const asked = chain.at(-1) === 'elected' ? 'it' : this.#leader
       this.requests.push(`${transfers ? 'transfer' : randomChange} at ${asked}${when}`)
     }
@@ -124,13 +124,13 @@ class Rules {
    * between such episodes.
    */
   addLeaderChurn(): void {
-    const draw = this.#draw
+    const random = this.#random
     const period = this.#time([4, 5, 7])
-    for (let index = 0, leaders = draw.pick([2, 2, 3]); index < leaders; index++) {
+    for (let index = 0, leaders = random.pick([2, 2, 3]); index < leaders; index++) {
       const when = `@every:${period}${',elected'.repeat(index)}`
       const leader = index === 0 ? this.#leader : 'it'
       // The first leader must be alone, or the others may be too few to elect the second.
-      const company = draw.pick(
+      const company = random.pick(
         index === 0 ? ['', '', '', ',some'] : [',random', ',random', ',some'],
       )
       this.faults.push(`partition:${leader}${company}|rest${when}+${this.#time([2, 3, 4])}`)
@@ -145,24 +145,24 @@ class Rules {
    */
   addStaleMessages(): void {
     const declared = this.#protocol.triggers?.map(({ name }) => name) ?? []
-    const triggers = [...declared.filter(() => this.#draw.bernoulli(0.8)), this.#trigger()]
+    const triggers = [...declared.filter(() => this.#random.bernoulli(0.8)), this.#trigger()]
     for (const trigger of new Set(triggers))
       this.faults.push(`redeliver:it@every:restarted,it:${trigger}`)
     this.faults.push(`redeliver:it@every:${this.#time([0.3, 1])},${this.#trigger()}`)
-    // A node that has caught up would give the right answer even if it believed an old message.
-    if (this.#protocol.shape === 'log' && this.#draw.bernoulli(0.75))
+    // A node that has caught up would reply correctly even if it accepted an old message.
+    if (this.#protocol.shape === 'log' && this.#random.bernoulli(0.75))
       this.faults.push(`cut:rest>it@every:restarted,it:committed+${this.#time([0.3, 0.6])}`)
     this.#quickRestarts()
   }
 
   #crash(when: string): void {
-    const target = this.#draw.pick(['it', 'it', 'it', 'it', this.#leader, 'all'])
+    const target = this.#random.pick(['it', 'it', 'it', 'it', this.#leader, 'all'])
     this.faults.push(`crash:${target}${when}+${this.#time([0.01, 0.01, 0.3, 2, 4])}`)
-    if (this.#draw.bernoulli(0.5)) this.faults.push(`reset:${target}${when}`)
+    if (this.#random.bernoulli(0.5)) this.faults.push(`reset:${target}${when}`)
   }
 
   #split(when: string): void {
-    const draw = this.#draw
+    const random = this.#random
     const ofMembers = this.#changesMembers
       ? ['partition:old-voters|rest', 'partition:new-voters|rest']
       : []
@@ -172,20 +172,20 @@ class Rules {
       'cut:rest>it',
       ...ofMembers,
     ]
-    const split = draw.bernoulli(0.4) ? 'partition:it,some|rest' : draw.pick(others)
+    const split = random.bernoulli(0.4) ? 'partition:it,some|rest' : random.pick(others)
     this.faults.push(`${split}${when}+${this.#time([1, 3, 3, 5])}`)
     // A partition does not stop the messages that the triggering step has already sent.
-    if (draw.bernoulli(0.75)) this.faults.push(`reset:it${when}`)
+    if (random.bernoulli(0.75)) this.faults.push(`reset:it${when}`)
   }
 
   #stall(when: string): void {
-    const stall = this.#draw.pick(['pause:it', 'disk-slow:it:100x', `pause:${this.#leader}`])
+    const stall = this.#random.pick(['pause:it', 'disk-slow:it:100x', `pause:${this.#leader}`])
     this.faults.push(`${stall}${when}+${this.#time([0.3, 2, 4])}`)
   }
 
   /** Restarts that are over before any other node notices. */
   #quickRestarts(): void {
-    const target = this.#draw.pick(['non-leader', 'non-leader', 'non-leader', 'random'])
+    const target = this.#random.pick(['non-leader', 'non-leader', 'non-leader', 'random'])
     this.faults.push(`crash:${target}@every:${this.#time([0.3, 0.5, 1])}+${this.#time([0.01])}`)
   }
 
@@ -194,15 +194,17 @@ class Rules {
   }
 
   #trigger(): string {
-    const group = this.#triggerGroups[this.#draw.weighted(this.#groupWeights)] as readonly string[]
+    const group = this.#triggerGroups[
+      this.#random.weighted(this.#groupWeights)
+    ] as readonly string[]
     // In lower case, as a flag gives it.
-    return this.#draw.pick(group).toLowerCase()
+    return this.#random.pick(group).toLowerCase()
   }
 
   /** One of these multiples of the unit. */
   #time(multiples: readonly number[]): string {
     return formatDuration(
-      Math.max(1, Math.round(this.#draw.pick(multiples) * this.#unitMs * 1_000)),
+      Math.max(1, Math.round(this.#random.pick(multiples) * this.#unitMs * 1_000)),
     )
   }
 }

@@ -44,7 +44,7 @@ export function withoutNodes(plan: Plan, gone: ReadonlySet<NodeId>): Scenario {
   )
 }
 
-/** What a fault does to the nodes that are left; undefined if that is nothing. */
+/** Restricts a fault to the remaining nodes. Returns undefined if it affects none of them. */
 function among(
   action: FaultAction,
   renumbered: (nodes: readonly NodeId[]) => NodeId[],

@@ -18,8 +18,8 @@ const pieceDivisor = 4
 export class FewerSteps {
   private readonly search: Search
   /**
-   * How many steps outside of the violation's causal past were found to be needed. There may be
-   * some: a checker may compare with events that its witness does not name.
+   * The number of steps outside the violation's causal past that were found to be needed. There may be some:
+   * a checker may compare with events that its witness does not name.
    */
   private neededOutsidePast = 0
 
@@ -31,7 +31,7 @@ export class FewerSteps {
     return this.search.best().plan.steps ?? []
   }
 
-  /** The same run as the list of its steps. */
+  /** Converts the run to an explicit list of its steps. */
   *listed(): Reductions {
     const { search } = this
     if (!(yield { scenario: search.best().scenario, recordSendings: true })) return

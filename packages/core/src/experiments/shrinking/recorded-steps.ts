@@ -161,7 +161,7 @@ function stepOf(
   }
 }
 
-/** The name of a timer. An attacker may have timers of its own. */
+/** The name of a timer. An attacker may have additional timers. */
 function timerOf(
   { options }: Experiment['world'],
   { node: honest, protocol }: Experiment['plan'],

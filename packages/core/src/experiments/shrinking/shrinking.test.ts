@@ -7,7 +7,10 @@ import { explicitScenario } from './explicit-scenario.ts'
 import { withoutNodes } from './fewer-nodes.ts'
 import { Shrinking, type Shrunk, shrink } from './shrinking.ts'
 
-/** Planted bugs of several families whose runs are reduced quickly, and to how many events at most. */
+/**
+ * Planted bugs from several families that shrink quickly, each with the maximum number of events in the
+ * result.
+ */
 const bugs = [
   ['raft+vote-not-persisted', 20],
   ['raft+two-votes-in-a-term', 24],
@@ -21,7 +24,7 @@ const bugs = [
   ['hotstuff+lock-not-persisted', 20],
 ] as const
 
-/** The reduced run of the first seed that shows a planted bug. */
+/** Shrinks the run of the first seed that exposes a planted bug. */
 function shrunkRunOf(variant: string): { given: Scenario; shrunk: Shrunk } {
   const { found } = hunt(variant, 300)
   if (!found) throw new Error(`${variant} was not found`)
@@ -114,7 +117,8 @@ test('respects a limit, and marks the result as incomplete', () => {
   const { found } = hunt('raft+stale-log-elected', 300)
   const limited = shrink(found?.scenario as Scenario, { maxEvents: 20_000 }) as Shrunk
   expect(limited.complete).toBe(false)
-  // The run itself, a last test, both without the bug too, and the run that makes sure of the result come on top.
+  // The limit excludes the original run, a last test, both of these without the bug, and the run that
+  // confirms the result.
   expect(limited.testedEvents).toBeLessThan(20_000 + 5 * (limited.from.events * 1.25 + 300))
   expect(shows(limited.scenario, limited.property)).toBe(true)
 })
@@ -168,17 +172,20 @@ test('under synchrony, shrinking withholds no message and stays within the Byzan
   expect(to.byzantine).toBeLessThanOrEqual(protocol.resilience.maximumFaulty(to.nodes))
 })
 
-test.runIf(process.env.QUORATE_LONG_TESTS)('a run outside the fault model may shrink to another such run', () => {
-  const beyond: Scenario = {
-    protocol: 'pbft',
-    nodes: 4,
-    byzantine: ['0=twins', '1=twins'],
-    allowExcessFaults: true,
-    for: '5s',
-  }
-  const seed = [1, 2, 3, 4, 5, 6, 7, 8].find((tried) => shrink({ ...beyond, seed: tried }))
-  expect(seed).toBeDefined()
-})
+test.runIf(process.env.QUORATE_LONG_TESTS)(
+  'a run outside the fault model may shrink to another such run',
+  () => {
+    const beyond: Scenario = {
+      protocol: 'pbft',
+      nodes: 4,
+      byzantine: ['0=twins', '1=twins'],
+      allowExcessFaults: true,
+      for: '5s',
+    }
+    const seed = [1, 2, 3, 4, 5, 6, 7, 8].find((tried) => shrink({ ...beyond, seed: tried }))
+    expect(seed).toBeDefined()
+  },
+)
 
 test('an intervention becomes a fault at its time', () => {
   const { shrunk } = shrunkRunOf('raft+vote-not-persisted')

@@ -86,7 +86,7 @@ export class Shrinking {
   private readonly failed = new TriedScenarios()
   private search: Reductions | undefined
   private running: Experiment | undefined
-  /** How many events the current run may have. */
+  /** The event limit of the current run. */
   private eventLimit = Number.POSITIVE_INFINITY
   /** True during the last run, which verifies the result from its scenario alone. */
   private verifying = false

@@ -11,7 +11,7 @@ import { type Shrunk, shrink } from './shrinking.ts'
 
 const planted = campaignVariants().flatMap(({ variant, planted }) => (planted ? [variant] : []))
 
-/** How many seeds are searched for a violated run. */
+/** The number of seeds to search for a violation. */
 const maxSeeds = 4
 const anyRun = fc.record({
   variant: fc.constantFrom(...planted),
@@ -33,8 +33,8 @@ function shows(scenario: Scenario, property: string): boolean {
   return properties.some(({ name, witness }) => name === property && witness !== undefined)
 }
 
-/** What could be left out of a reduced run, and the violation would still be there. */
-function needless({ scenario, property }: Shrunk): string[] {
+/** Returns the parts of a shrunk run that could be removed without losing the violation. */
+function removableParts({ scenario, property }: Shrunk): string[] {
   const { faults = [], steps = [], byzantine = [] } = scenario
   const plan = planOf(scenario)
   const nodes = plan.steps && plan.nodes > 1 ? Array.from({ length: plan.nodes }, (_, i) => i) : []
@@ -83,7 +83,7 @@ test('a shrunk run is minimal, can be drawn, and reproduces its violation, also 
       const recorded = decodeTraceFile(encodeTraceFile(scenario, run.world.trace, true))
       expect(shows(recorded.scenario, property)).toBe(true)
       expect(textDiagram(diagramOfRun(run), { columns: 120 }).length).toBeGreaterThan(1)
-      if (shrunk.complete && to.events <= 100) expect(needless(shrunk)).toEqual([])
+      if (shrunk.complete && to.events <= 100) expect(removableParts(shrunk)).toEqual([])
     }),
     { numRuns: 3 },
   )

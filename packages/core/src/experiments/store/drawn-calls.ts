@@ -8,14 +8,14 @@ import type {
 } from '../../machines/etcd/messages.ts'
 import type { Random } from '../../model/random.ts'
 
-/** What a client knows, from which it makes requests that are likely to matter. */
+/** A client's view of the store, which it uses to generate requests that are likely to matter. */
 export interface ClientKnowledge {
   readonly keys: readonly string[]
   /** A revision near the latest one. */
   revision(): number
   /** A lease that was granted to it, and may have ended since; 0 for none. */
   lease(): bigint
-  /** A value that nobody has written yet. */
+  /** Returns a value that has not been written yet. */
   value(): string
 }
 

@@ -36,7 +36,7 @@ export class ScriptClient {
     this.node = client % world.options.nodes
   }
 
-  /** Undefined if no attempt was answered. */
+  /** Returns undefined if no attempt got a reply. */
   *read(body: Uint8Array, attempts: number): Script<Answer | undefined> {
     this.reads += 1
     const command = this.world.options.protocol.requests.read?.(body, false)

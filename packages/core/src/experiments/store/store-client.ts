@@ -52,14 +52,14 @@ export class StoreClient {
   private readonly random: Random
   private readonly asker: ScriptClient
   private watch: { node: NodeId; cursor: WatchCursor } | undefined
-  /** The revision of the latest answer. */
+  /** The revision of the latest response. */
   private revision = 1
   private count = 0
   /** The latest lease that it was granted for ordinary keys. */
   private lease = 0n
   /** The leases that it has stopped renewing, each with the time of one renewal that comes too late. */
   private readonly lapsing: { readonly lease: bigint; readonly atMicros: Micros }[] = []
-  /** The node that answered its latest write. */
+  /** The node that replied to its latest write. */
   private leader: NodeId = 0
   private readonly drawn: DrawnCalls
 

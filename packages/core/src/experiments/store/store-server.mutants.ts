@@ -15,7 +15,7 @@ export function storeServerOf({ workload }: Scenario): typeof StoreServer {
 }
 
 const mutants: { readonly [name in StoreBug]: typeof StoreServer } = {
-  /** What happened while the client was away is lost. */
+  /** The events that happened while the client was disconnected are lost. */
   'watch-resumes-from-now': class extends StoreServer {
     override resume(cursor: WatchCursor): WatchCursor {
       return { ...cursor, next: Math.max(cursor.next, (this.store?.revision ?? 0) + 1) }
@@ -40,7 +40,7 @@ const mutants: { readonly [name in StoreBug]: typeof StoreServer } = {
     }
   },
 
-  /** A node answers from its own store, however far behind that is. */
+  /** A node serves reads from its local store, however stale it is. */
   'read-without-quorum': class extends StoreServer {
     override *read(
       asker: ScriptClient,

@@ -56,7 +56,7 @@ export class StoreServer {
   }
 
   /**
-   * Renews a lease. A linearizable read must have been answered by this node just before.
+   * Renews a lease. A linearizable read must have been served by this node just before.
    * @returns the lease's seconds, 0 if it is over; undefined if this node does not keep the clock
    */
   renew(lease: bigint): number | undefined {

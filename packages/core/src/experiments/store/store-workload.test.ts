@@ -22,7 +22,9 @@ test.each(['raft', 'multi-paxos'])('the store is correct under chaos on %s', (pr
 
 const watches = 'watches are complete, in order and once'
 
-/** With a seed that shows the bug. The search begins there, and goes on if a change has moved it. */
+/**
+ * Each bug has a seed that exposes it. The search starts there, and continues if a code change has moved it.
+ */
 const breaks: { readonly [bug in StoreBug]: readonly [property: string, seed: number] } = {
   'watch-resumes-from-now': [watches, 1],
   'watch-repeats-revision': [watches, 28],

@@ -4,7 +4,7 @@ import { mean, median, proportion, quantile } from './intervals.ts'
 
 const ascending = (values: number[]) => values.sort((left, right) => left - right)
 
-/** In which share of many made-up samples an interval holds the true value. */
+/** Returns the share of many synthetic samples whose interval contains the true value. */
 function coverage(samples: number, holds: (random: Random) => boolean): number {
   const random = new Random(1)
   let count = 0
@@ -111,17 +111,14 @@ describe('a median', () => {
     expect((high as number) + (low as number)).toBe(1_000_000)
   })
 
-  test.each([7, 40, 101])(
-    'of %d skewed values has at least its nominal coverage',
-    (count) => {
-      const covered = coverage(4_000, (random) => {
-        const values = Array.from({ length: count }, () => random.logNormal(10, 1.5))
-        const { low, high } = median(ascending(values))
-        return (low as number) <= 10 && 10 <= (high as number)
-      })
-      expect(covered).toBeGreaterThan(0.94)
-    },
-  )
+  test.each([7, 40, 101])('of %d skewed values has at least its nominal coverage', (count) => {
+    const covered = coverage(4_000, (random) => {
+      const values = Array.from({ length: count }, () => random.logNormal(10, 1.5))
+      const { low, high } = median(ascending(values))
+      return (low as number) <= 10 && 10 <= (high as number)
+    })
+    expect(covered).toBeGreaterThan(0.94)
+  })
 })
 
 test('the q-quantile is the value that a fraction q of the values does not exceed', () => {

@@ -14,8 +14,8 @@ const plan = new SweepPlan({
 })
 const rows = Array.from({ length: plan.runs }, (_, run) => sweepRun(run, plan.scenarioOf(run)))
 
-/** A made-up row: everything that is not given is as in a real run. */
-function made(run: number, row: Partial<RunRow>): RunRow {
+/** Builds a fake row. Fields that are not given come from a real run. */
+function fakeRow(run: number, row: Partial<RunRow>): RunRow {
   return { ...(rows[run] as RunRow), run, ...row }
 }
 
@@ -95,7 +95,7 @@ describe('a report', () => {
 
   test('has a hash that changes if one event of one run changes', () => {
     const changed = [...rows]
-    changed[3] = made(3, { traceHash: '0123456789abcdef' })
+    changed[3] = fakeRow(3, { traceHash: '0123456789abcdef' })
     expect(sweepReport(plan, changed).runsHash).not.toBe(sweepReport(plan, rows).runsHash)
   })
 
@@ -109,7 +109,7 @@ describe('a report', () => {
 
   test('lists the first failures of each property at each point', () => {
     const failing = rows.map((row) =>
-      made(row.run, {
+      fakeRow(row.run, {
         verdict: 'violated',
         because: 'agreement: two values',
         violated: [row.run % 3 === 0 ? 'validity' : 'agreement'],
@@ -137,8 +137,8 @@ describe('a report', () => {
 
   test('counts an unexpected verdict as a failure', () => {
     const expecting = [
-      made(0, { verdict: 'violated', asExpected: true }),
-      made(1, { asExpected: false }),
+      fakeRow(0, { verdict: 'violated', asExpected: true }),
+      fakeRow(1, { asExpected: false }),
     ]
     const { failed, failures } = sweepReport(plan, expecting)
     expect(failed).toBe(1)

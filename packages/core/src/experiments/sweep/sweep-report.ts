@@ -15,7 +15,7 @@ export interface Measure {
   readonly most: number
 }
 
-/** How many runs ended with a verdict, and their share with its interval. */
+/** The number of runs that ended with a verdict, and their share with its confidence interval. */
 interface Share extends Estimate {
   readonly count: number
 }

@@ -58,7 +58,7 @@ describe('the runs of a sweep', () => {
     const undrawn = new SweepPlan({ ...given, seeds: '1-20' })
     expect(undrawn.scenarioOf(7)).toEqual(plan.givenOf(7))
     expect(undrawn.hash).not.toBe(plan.hash)
-    // A sweep in a file may ask for it too.
+    // A sweep file can set this option too.
     expect(new SweepPlan(sweepFrom(JSON.parse(JSON.stringify(plan.sweep)))).hash).toBe(plan.hash)
   })
 

@@ -14,7 +14,7 @@ import { fingerprint } from './fingerprint.ts'
 
 /** A parameter sweep as plain data: a base scenario, the fields to vary, and the seeds for each combination. */
 export interface Sweep {
-  /** What all runs have in common; its seed is ignored. */
+  /** The settings that all runs share. Its seed is ignored. */
   readonly scenario: Scenario
   /**
    * The values of each field of the scenario that is varied (`nodes`, `network`,

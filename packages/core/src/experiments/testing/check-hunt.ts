@@ -5,13 +5,13 @@ import { campaignRun, hunt } from '../campaign.ts'
 /** Every planted bug is found well within these runs; the full campaign allows many more. */
 const maxRuns = 600
 
-/** Makes sure that chaos finds a planted bug, by a property that it is known to break. */
+/** Checks that chaos detects a planted bug as a violation of an expected property. */
 export function checkHunt(variant: string): void {
   const mutant = variantNamed(variant).mutant
   const { found, runs } = hunt(variant, maxRuns)
   expect(found, `not found in ${runs} runs`).toBeDefined()
   const broken = found?.properties.filter((property) => property.witness).map(({ name }) => name)
-  // One mistake may break more than it is known for.
+  // A bug may also break properties other than the expected ones.
   expect(
     broken?.some((name) => mutant?.breaks.includes(name)),
     broken?.join(', '),

@@ -23,8 +23,8 @@ const recorded = (() => {
 })()
 const file = encodeTraceFile(scenario, recorded, true)
 
-/** The error for bytes that are no trace file, which must be one line. */
-function refusal(bytes: Uint8Array): string | undefined {
+/** Returns the error for bytes that are not a trace file, and checks that it is one line. */
+function errorOf(bytes: Uint8Array): string | undefined {
   try {
     decodeTraceFile(bytes)
     return undefined
@@ -64,7 +64,7 @@ describe('a trace file', () => {
 
   test('gets a one-line error if truncated anywhere', () => {
     for (let length = 0; length < file.length; length += length < 400 ? 1 : 37) {
-      expect(refusal(file.subarray(0, length)), `cut at ${length}`).toMatch(
+      expect(errorOf(file.subarray(0, length)), `cut at ${length}`).toMatch(
         length === 0 ? /^the file is empty/ : /^the trace is truncated/,
       )
     }
@@ -75,7 +75,7 @@ describe('a trace file', () => {
       fc.property(fc.nat(file.length - 1), fc.integer({ min: 1, max: 255 }), (index, change) => {
         const damaged = file.slice()
         damaged[index] = (damaged[index] as number) ^ change
-        expect(refusal(damaged)).toMatch(
+        expect(errorOf(damaged)).toMatch(
           index < 16
             ? /^(not a trace file|the trace has format)/
             : /^the trace is (truncated|damaged)/,
@@ -88,7 +88,7 @@ describe('a trace file', () => {
   test('gets a one-line error if its format is newer', () => {
     const later = file.slice()
     later[14] = '9'.charCodeAt(0)
-    expect(refusal(later)).toMatch(
+    expect(errorOf(later)).toMatch(
       /^the trace has format 9, and this version of Quorate reads 1 to 2/,
     )
   })
@@ -101,7 +101,7 @@ describe('a trace file', () => {
   })
 
   test('is rejected if it has trailing bytes', () => {
-    expect(refusal(Uint8Array.of(...file, 0))).toContain('the trace is damaged')
+    expect(errorOf(Uint8Array.of(...file, 0))).toContain('the trace is damaged')
   })
 
   test('gets a one-line error if forged, without allocating the sizes that it claims', () => {
@@ -121,9 +121,9 @@ describe('a trace file', () => {
     const hash = encode(text, '0123456789abcdef')
     const right = JSON.stringify(scenario)
     // The first format had no names.
-    expect(refusal(made(right, 0, hash))).toBeUndefined()
+    expect(errorOf(made(right, 0, hash))).toBeUndefined()
     expect(
-      refusal(made(right, 0, hash, '{"messages":[],"commands":[],"timers":[]}')),
+      errorOf(made(right, 0, hash, '{"messages":[],"commands":[],"timers":[]}')),
     ).toBeUndefined()
     for (const bytes of [
       made('{', 0, hash),
@@ -137,7 +137,7 @@ describe('a trace file', () => {
       made(right, 0, Uint8Array.of(...hash, 1, 2)),
       made(right, 0, new Uint8Array(0)),
     ]) {
-      expect(refusal(bytes)).toMatch(/^the trace cannot be read \(.+\): record it again/)
+      expect(errorOf(bytes)).toMatch(/^the trace cannot be read \(.+\): record it again/)
     }
   })
 })

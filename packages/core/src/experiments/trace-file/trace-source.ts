@@ -1,7 +1,7 @@
 import { Reader } from '../../model/index.ts'
 import { readUtf8 } from '../../model/utf8.ts'
 
-/** Where the bytes of a trace file come from: from memory, or from a file as they are needed. */
+/** The source of a trace file's bytes: memory, or a file that is read on demand. */
 export interface TraceSource {
   /** In bytes. */
   readonly length: number
@@ -23,7 +23,7 @@ const maxNatural = 8
 /** Reads fields one after the other. */
 export class Fields {
   readonly #source: TraceSource
-  /** Where the next field begins. */
+  /** The offset of the next field. */
   at: number
 
   constructor(source: TraceSource, at: number) {
@@ -31,7 +31,7 @@ export class Fields {
     this.at = at
   }
 
-  /** @throws TruncatedError if there are not so many bytes */
+  /** @throws TruncatedError if too few bytes remain */
   raw(length: number): Uint8Array {
     if (this.at + length > this.#source.length) throw new TruncatedError('it ends too early')
     const bytes = this.#source.read(this.at, length)

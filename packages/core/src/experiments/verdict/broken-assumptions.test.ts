@@ -19,7 +19,7 @@ const chain = ['nakamoto']
 const all = catalogue.map(({ name }) => name)
 const diskKept = all.filter((name) => !crashForGood.includes(name))
 
-/** Each fault, and the protocols that assume that nothing of the sort happens. */
+/** Each fault, with the protocols that assume that it never happens. */
 const faults: readonly [string, readonly string[]][] = [
   ['crash:1@100ms', []],
   ['crash:1@100ms+50ms', crashForGood],
@@ -78,7 +78,7 @@ describe('a broken assumption', () => {
       `hold:${order}@10300us+1us`,
     ])
       expect(outside(harmless)).toBeUndefined()
-    // Nothing happened to it, since it had arrived.
+    // The fault had no effect, because the message had already arrived.
     expect(outside(`drop:${order}@1s`)).toBeUndefined()
   })
 

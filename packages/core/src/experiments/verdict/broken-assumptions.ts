@@ -85,8 +85,8 @@ export function brokenAssumption(
 }
 
 /**
- * The same for a message fault. It breaks nothing if the message was not in flight, or still arrived within
- * the delay bound.
+ * Returns the assumption that a message fault breaks. It breaks nothing if the message was not in flight, or
+ * still arrived within the delay bound.
  */
 function brokenByMessage(
   injection: InjectedFault,

@@ -2,7 +2,7 @@ import type { Micros } from '../../model/index.ts'
 import { formatDuration } from '../../simulator/faults/units.ts'
 import type { PropertyReport } from '../report.ts'
 
-/** What must be over before progress is required, as messages name it. */
+/** The disruption that must end before progress is required, as messages name it. */
 export type Disruption = 'the start' | 'the last fault' | 'the network became timely'
 
 /** The time within which a protocol must serve every client again, unless its timeouts need longer. */
@@ -14,7 +14,7 @@ export interface Liveness {
   readonly all: number
   /** Their name in messages: `clients`. */
   readonly some: string
-  /** What they lack, in messages: `had no answer`. */
+  /** The symptom, as messages describe it: `had no answer`. */
   readonly symptom: string
 }
 

@@ -11,8 +11,8 @@ import {
 import { paxos } from '../../protocols/paxos/paxos.protocol.ts'
 
 /**
- * Every process broadcasts its proposal and waits for all the others. They then all know the same, and decide
- * the majority's value. After one crash the others wait forever, so the theorem does not apply.
+ * Every process broadcasts its proposal and waits for all the others. All then have the same proposals, and
+ * decide the majority value. After one crash the others wait forever, so the theorem does not apply.
  */
 class WaitForAll extends machine({
   state: { proposals: perNode(bytes) },
@@ -45,7 +45,7 @@ class WaitForAll extends machine({
   }
 }
 
-/** As a protocol that claims to tolerate a crash. */
+/** `WaitForAll`, declared as a protocol that tolerates one crash. */
 export const waitForAll = completeProtocol({
   ...(paxos as unknown as DefinedProtocol),
   name: 'wait-for-all',

@@ -7,7 +7,7 @@ import { replayCounterexample } from './counterexample-replay.ts'
 const schema = 'quorate.counterexample/1' as const
 const quorate = '0.1.0'
 
-/** What an exploration of a protocol finds, as a file holds it. */
+/** Model-checks a protocol, and returns the counterexample as it would be stored in a file. */
 function foundIn(protocol: string, world: CheckWorld): Counterexample {
   const variant = variantNamed(protocol)
   const { violation } = explore(worldOptions(variant.protocol, worldFrom(world), variant.node))
@@ -59,9 +59,9 @@ describe('a replayed counterexample', () => {
     expect(property).not.toBe('')
     const world = { name: 'one proposer', nodes: 2, commands: [{ propose: 'a', node: 0 }] }
     const early = { schema, quorate, protocol: 'paxos', world, property, message: '', nodes: [] }
-    // At the start nothing is decided, but what follows decides.
+    // Nothing is decided in the initial state, but a continuation decides.
     expect(replayCounterexample({ ...early, steps: [] }).broken).toBeUndefined()
-    // Where nobody proposes, nothing ever is.
+    // If no node proposes, nothing is ever decided.
     const idle = { ...early, world: { name: 'nobody proposes', nodes: 2 }, steps: [] }
     expect(replayCounterexample(idle).broken?.message).toMatch(/^the goal has not been reached/)
   })

@@ -32,7 +32,7 @@ export interface CounterexampleReplay {
   readonly broken: Conflict | undefined
 }
 
-/** What to model-check, as plain data. */
+/** The protocol and world to model-check, as plain data. */
 export type ExploredSubject = Pick<Counterexample, 'protocol' | 'world'>
 
 /**

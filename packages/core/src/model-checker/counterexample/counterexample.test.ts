@@ -96,7 +96,7 @@ describe('a counterexample file', () => {
           expect(error).toBeInstanceOf(RangeError)
           return
         }
-        // What is accepted is written again as it was read.
+        // Any accepted file survives a round trip.
         expect(decodeCounterexample(encodeCounterexample(read))).toEqual(read)
       }),
       { numRuns: 2_000 },

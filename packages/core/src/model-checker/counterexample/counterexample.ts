@@ -18,7 +18,7 @@ export interface Counterexample {
   /** The version of Quorate that found it. */
   readonly quorate: string
   /**
-   * What was checked, as typed on the command line: a protocol (`raft`), a planted bug
+   * The subject of the check, as typed on the command line: a protocol (`raft`), a planted bug
    * (`raft+vote-not-persisted`) or a reference model.
    */
   readonly protocol: string

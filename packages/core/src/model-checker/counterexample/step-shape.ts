@@ -1,6 +1,6 @@
 import type { Step } from '../world/step.ts'
 
-/** What a field of a step may hold. */
+/** The allowed types of a step's fields. */
 type Shape = 'number' | 'text' | 'view' | Optional
 type Optional = 'draws' | 'copy'
 

@@ -1,4 +1,4 @@
-/** How certain a search is that it has not missed a state. */
+/** The certainty that a search has not missed a state. */
 export type Certainty =
   /** States were compared in full, so none was mistaken for another. */
   | { readonly kind: 'exact' }

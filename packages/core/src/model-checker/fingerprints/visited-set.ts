@@ -7,7 +7,10 @@ export interface Visited {
    * @param depth the length of the path to the state
    */
   claim(low: number, high: number, depth: number): Claim
-  /** Whether the caller should expand a state that it claimed at this depth. At most one caller is told to. */
+  /**
+   * Whether the caller should expand a state that it claimed at this depth. It returns true for at most one
+   * caller.
+   */
   expand(low: number, high: number, depth: number): Expansion
   /** The certainty of a search that has visited this many states. */
   certainty(states: number): Certainty

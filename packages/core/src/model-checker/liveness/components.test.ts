@@ -30,7 +30,7 @@ function reachable({ successors }: Graph, from: number): Set<number> {
   return seen
 }
 
-/** The same by the definitions, one pair of states after the other. */
+/** Computes the same results directly from the definitions, one pair of states at a time. */
 function naive(graph: Graph) {
   const ways = graph.successors.map((_, state) => reachable(graph, state))
   const leadsTo = (from: number, to: number): boolean => ways[from]?.has(to) ?? false
@@ -66,7 +66,7 @@ const graphs: fc.Arbitrary<Graph> = fc.integer({ min: 1, max: 12 }).chain((count
     .map(({ edges, goals }) => {
       const successors = Array.from({ length: count }, (): number[] => [])
       for (const [from, to] of edges) successors[from]?.push(to)
-      // All can be reached from state 0.
+      // Make every state reachable from state 0.
       for (let state = 1; state < count; state += 1) {
         const all = reachable({ successors, goals: new Set() }, 0)
         if (!all.has(state)) successors[state >> 1]?.push(state)

@@ -29,7 +29,7 @@ export class Components {
   goals = 0
   /** States from which no goal can be reached. */
   hopeless = 0
-  /** How many states have been visited. */
+  /** The number of visited states. */
   visited = 0
   /** Bottom components without a goal. */
   readonly deadEnds: Component[] = []
@@ -145,10 +145,10 @@ export class Components {
     this.#waiting.length = begin
     this.count += 1
     if ((flags & reachesGoal) === 0) this.hopeless += size
-    if ((flags & goalHere) === 0) this.#note(first, size, flags)
+    if ((flags & goalHere) === 0) this.#recordComponent(first, size, flags)
   }
 
-  #note(first: number, size: number, flags: number): void {
+  #recordComponent(first: number, size: number, flags: number): void {
     const isBottom = (flags & leaves) === 0
     const isCyclic = (flags & cyclic) !== 0
     if (isBottom) this.deadEnds.push({ first, size, isBottom, isCyclic })

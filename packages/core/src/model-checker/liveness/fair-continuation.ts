@@ -22,7 +22,7 @@ export interface Continuation {
   /** Whether the goal was reached. `endless`: the run entered a cycle. `long`: it hit the step limit. */
   readonly kind: 'reached' | 'endless' | 'long' | 'threw'
   readonly steps: number
-  /** What the protocol threw. */
+  /** The error that the protocol threw. */
   readonly thrown?: string
 }
 

@@ -63,7 +63,7 @@ const Recording = struct({
  */
 export class AbdRegister extends machine({
   state: {
-    /** What this server holds. */
+    /** The value and version that this server holds. */
     held: Versioned,
     /** The phase of the one request that this server is working on. */
     query: option(Query),

@@ -22,7 +22,7 @@ function broken(
   return { ...modelOf(name).options(parameters), nodeClass: nodeClass as AnyNodeClass }
 }
 
-/** The violation, whose path must lead to it again. */
+/** Returns the violation, and checks that replaying its path reproduces it. */
 function violationOf(options: ExploreOptions) {
   const { violation } = explore(options)
   if (!violation) throw new Error('nothing was violated')
@@ -88,7 +88,7 @@ describe('the state counts match the published ones', () => {
   )
 })
 
-/** Proposes its own value, whatever was accepted. */
+/** Proposes its own value, ignoring accepted values. */
 class PaxosOwnValue extends PaxosRegister {
   override proposalToMake() {
     return this.proposal as NonNullable<this['proposal']>
@@ -102,7 +102,7 @@ class AbdOldVersion extends AbdRegister {
   }
 }
 
-/** Answers with what it held at first. */
+/** Always replies with its initial value. */
 class Stale extends SingleCopyRegister {
   override receive(from: NodeId, message: Parameters<SingleCopyRegister['receive']>[1]): void {
     if (message.kind !== 'get') return super.receive(from, message)
@@ -110,7 +110,7 @@ class Stale extends SingleCopyRegister {
   }
 }
 
-/** Commits although somebody may have aborted. */
+/** Commits although a participant may have aborted. */
 class CommitsTooEarly extends TwoPhaseCommit {
   override start(): void {
     super.start()
@@ -136,11 +136,12 @@ describe('a bug planted in a model is found with a shortest counterexample', () 
   })
 
   test.for([
-    // A put, its answer, a get, its answer.
+    // A put and a get, each with its reply.
     ['a server that answers with what it held at first', 'single-copy-register', Stale, {}, 4],
-    // The same, with two phases of a question and an answer within each.
+    // As above, but each operation also has two phases of one request and one reply.
     ['a write under an old version', 'abd-register', AbdOldVersion, {}, 4 + 2 * 2 * 2],
-    // Each put: two phases and its answer. One server told of the other's decision. Each get.
+    // Each put takes two phases and a reply. Then one server learns the other's decision, and the gets
+    // follow.
     ['a value chosen is not taken over', 'paxos-register', PaxosOwnValue, {}, 2 * 6 + 1 + 2 * 2],
   ] as const)('%s', ([, name, nodeClass, parameters, steps]) => {
     const { property, path } = violationOf(broken(name, nodeClass, parameters))

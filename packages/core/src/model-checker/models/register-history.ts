@@ -22,7 +22,10 @@ import type { RegisterMessage } from './register-client.ts'
 const Invocation = struct({
   /** The value that is put; absent for a get. */
   put: option(text),
-  /** What preceded this operation: for each other client, the index of its last completed operation, if any. */
+  /**
+   * The predecessors of this operation: for each other client, the index of its last completed operation, if
+   * any.
+   */
   before: perNode(natural),
 })
 type Invocation = Infer<typeof Invocation>

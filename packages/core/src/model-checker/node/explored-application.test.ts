@@ -10,8 +10,8 @@ import { applicationIdentity, ExploredApplication } from './explored-application
 const put = (key: string, value: number): Uint8Array =>
   encodeCommand({ kind: 'put', key, value: toHex(Uint8Array.of(value)) })
 
-/** What a chain does with its machine. */
-const deed = fc.oneof(
+/** The operations that a chain protocol performs on its state machine. */
+const action = fc.oneof(
   { weight: 4, arbitrary: fc.record({ key: fc.constantFrom('a', 'b'), value: fc.nat(9) }) },
   { weight: 2, arbitrary: fc.constant('undo' as const) },
   { weight: 1, arbitrary: fc.nat(3) },
@@ -23,11 +23,11 @@ for (const [name, make] of [
 ] as const satisfies [string, () => StateMachine][]) {
   test(`${name} behaves identically if it is saved and restored after every operation`, () => {
     fc.assert(
-      fc.property(fc.array(deed, { maxLength: 30 }), (deeds) => {
+      fc.property(fc.array(action, { maxLength: 30 }), (actions) => {
         const whole = make()
         const apart = new ExploredApplication(make, true)
         let undoable = 0
-        for (const each of deeds) {
+        for (const each of actions) {
           if (typeof each === 'number') {
             undoable = Math.min(undoable, each)
             for (const machine of [whole, apart]) machine.forgetUndo(each)

@@ -39,7 +39,7 @@ export class ExploredNode<N extends AnyNode> {
   onNewStep:
     | ((local: number, event: LocalEvent, outcomes: readonly StepOutcome[]) => void)
     | undefined = undefined
-  /** How many times the protocol's code was run. */
+  /** The number of times that the protocol's code was run. */
   runs = 0
   readonly #options: ExploredNodeOptions<N>
   readonly #world: SharedWorld

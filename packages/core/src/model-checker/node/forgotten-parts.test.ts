@@ -19,7 +19,7 @@ const schema = {
   parameters: {},
 } as const
 
-/** Greets the others when its timer fires, and remembers by whom it was greeted first. */
+/** Greets the others when its timer fires, and remembers which node greeted it first. */
 class Greeter extends machine(schema) {
   start(): void {
     this.host.setTimer('greet', 1)
@@ -53,7 +53,7 @@ class KeepsMore extends Greeter {
   }
 }
 
-/** Changes a part that is not declared, once the declared ones stay as they are. */
+/** Changes an undeclared field in a step that leaves the declared fields unchanged. */
 class ChangesLater extends Greeter {
   override receive(from: NodeId): void {
     const [first] = this.heard as { from: NodeId; again?: NodeId }[]

@@ -11,7 +11,7 @@ const Poke = machine({
   parameters: {},
 })
 
-/** Does nothing; each test says what else. */
+/** Does nothing. Each test overrides the handlers that it needs. */
 class Quiet extends Poke {
   start(): void {}
   receive(_from: number, _message: unknown): void {}
@@ -116,7 +116,7 @@ describe('the model checker as a host', () => {
     ])
     expect(nodes.get(0)?.stored).toBe(2)
 
-    // A crash after the first record leaves that one alone, and nothing is sent any more.
+    // A crash after the first record keeps only that record, and nothing more is sent.
     const crashed = replay({ ...options, bounds: { crashes: 1 } }, [
       { kind: 'propose', node: 0, place: 0, command: { kind: 'go' } },
       { kind: 'crash', node: 0, survivors: 1 },

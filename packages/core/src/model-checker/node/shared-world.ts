@@ -81,7 +81,10 @@ const replyIdentity: Identity<Reply> = {
   },
 }
 
-/** What all nodes of an exploration share: the interned messages and records, and the rules of the world. */
+/**
+ * The data that all nodes of an exploration share: the interned messages and records, and the rules of the
+ * world.
+ */
 export class SharedWorld {
   readonly nodes: readonly NodeId[]
   readonly clock: ClockModel

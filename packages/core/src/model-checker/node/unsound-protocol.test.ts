@@ -10,7 +10,7 @@ import {
 } from '../../model/index.ts'
 import { DepthFirst, explore, UnsoundProtocol } from '../index.ts'
 
-/** Counts, and says that 0 and 1 are the same. */
+/** A counter type whose equality wrongly treats 0 and 1 as equal. */
 const blurred = Object.assign(Object.create(natural), {
   hash: (hash: number) => hash,
   equal: (left: number, right: number) => left === right || left + right === 1,
@@ -27,7 +27,7 @@ const schema = {
 
 type Hello = { readonly payload: Uint8Array }
 
-/** Greets the others when its timer fires, and counts by how many it was greeted. */
+/** Greets the others when its timer fires, and counts the greetings that it receives. */
 class Greeter extends machine(schema) {
   start(): void {
     this.host.setTimer('greet', 1)
@@ -111,7 +111,10 @@ class ChangesWhatItWasAsked extends Greeter {
   }
 }
 
-/** Keeps the bytes of a message, and later changes them: in the message too, and in all states that hold them. */
+/**
+ * Keeps the bytes of a message and later mutates them, which also changes the message and every state that
+ * holds them.
+ */
 class KeepsAndChanges extends Greeter {
   override receive(_from: NodeId, { payload }: Hello): void {
     this.kept = payload
@@ -146,8 +149,11 @@ const world = () => ({
 
 const unsteady = 'is not deterministic when a message arrives'
 
-/** What was thrown. Once is enough: some of these remember that they were explored before. */
-function refusal(exploration: () => void): unknown {
+/**
+ * Returns the error that the exploration throws. It runs only once, because some of these classes keep state
+ * between explorations.
+ */
+function errorOf(exploration: () => void): unknown {
   try {
     exploration()
   } catch (error) {
@@ -173,7 +179,7 @@ describe('a protocol that is not a pure function of its state and the event is r
     ],
     ['compares what it does not count', TakesStatesForEqual, 'treats two values as equal'],
   ] as const)('one that %s', ([, nodeClass, message]) => {
-    const found = refusal(() => explore({ ...world(), nodeClass: nodeClass as AnyNodeClass }))
+    const found = errorOf(() => explore({ ...world(), nodeClass: nodeClass as AnyNodeClass }))
     expect(found).toBeInstanceOf(UnsoundProtocol)
     expect((found as Error).message).toContain(message)
   })

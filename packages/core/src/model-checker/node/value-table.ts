@@ -1,6 +1,6 @@
 import { UnsoundProtocol } from './unsound-protocol.ts'
 
-/** How values are compared. Equal values have equal hashes. */
+/** Equality and hashing for values. Equal values have equal hashes. */
 export interface Identity<T> {
   hash(value: T): number
   equal(left: T, right: T): boolean

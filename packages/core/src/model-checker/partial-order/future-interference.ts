@@ -28,7 +28,7 @@ export interface Demands {
   observed: boolean
 }
 
-/** What all nodes but one could do from a state, according to the known steps. */
+/** The possible future steps of all nodes except one from a state, according to the known steps. */
 interface OthersFuture {
   readonly demands: Demands
   /**
@@ -101,7 +101,7 @@ export class FutureInterference<N extends AnyNode> {
       if (recipient !== slot) return
       if (node.isUp(local)) count += this.#takeNow(slot, localEvent(deliver, envelope), demands)
       else if (this.#setting.ignored === 'consumed') count += 1
-      count += this.#noteDisturbances(demands)
+      count += this.#recordDisturbances(demands)
     })
     for (const event of this.#bounded.of(slot, local)) {
       if (this.#isLeft(this.#bounded.budgetOf(slot, event))) {
@@ -185,13 +185,13 @@ export class FutureInterference<N extends AnyNode> {
     const outcomes = this.#nodes[slot]?.known(local, event)
     if (!outcomes) {
       // The step may be unknown only because its budget was always used up.
-      this.#noteUses(slot, event, this.#demands)
+      this.#recordUses(slot, event, this.#demands)
       return
     }
     for (let i = 0; i < outcomes.length; i += 1) {
       const outcome = outcomes[i] as StepOutcome
       if (!this.#matters(slot, local, event, outcome)) continue
-      this.#noteDemands(slot, event, outcome, this.#demands)
+      this.#recordDemands(slot, event, outcome, this.#demands)
       if (outcome.thrown !== undefined) continue
       this.#meetLocal(slot, outcome.next)
       for (let k = 0; k < outcome.sent.length; k += 1) {
@@ -214,7 +214,7 @@ export class FutureInterference<N extends AnyNode> {
     if (this.#metEnvelopes[envelope] === this.#question) return
     this.#metEnvelopes[envelope] = this.#question
     ;(this.#events[recipient] as LocalEvent[]).push(localEvent(deliver, envelope))
-    this.#noteDisturbances(this.#demands)
+    this.#recordDisturbances(this.#demands)
   }
 
   /** Whether a message would be a new event for the excluded node. */
@@ -237,7 +237,7 @@ export class FutureInterference<N extends AnyNode> {
     let count = 0
     for (const outcome of (this.#setting.nodes[slot] as ExploredNode<N>).step(local, event)) {
       if (!this.#matters(slot, local, event, outcome)) continue
-      this.#noteDemands(slot, event, outcome, demands)
+      this.#recordDemands(slot, event, outcome, demands)
       count += 1
     }
     return count
@@ -249,9 +249,9 @@ export class FutureInterference<N extends AnyNode> {
     return isTransition(this.#setting, self, local, event, outcome)
   }
 
-  #noteDemands(slot: number, event: LocalEvent, outcome: StepOutcome, demands: Demands): void {
+  #recordDemands(slot: number, event: LocalEvent, outcome: StepOutcome, demands: Demands): void {
     const { nodes, histories } = this.#setting
-    this.#noteUses(slot, event, demands)
+    this.#recordUses(slot, event, demands)
     if (!histories || histories.unordered || demands.observed) return
     if (outcome.thrown !== undefined) return
     const envelope = kindOf(event) === 'deliver' ? argumentOf(event) : absent
@@ -260,14 +260,14 @@ export class FutureInterference<N extends AnyNode> {
   }
 
   /** Records the command or bound that an event consumes. This does not depend on its outcome. */
-  #noteUses(slot: number, event: LocalEvent, demands: Demands): void {
+  #recordUses(slot: number, event: LocalEvent, demands: Demands): void {
     const kind = kindOf(event)
     if (kind === 'propose') demands.commands |= 1 << argumentOf(event)
     else if (kind !== 'deliver') demands.budgets |= bitOf(this.#bounded.budgetOf(slot, event))
   }
 
   /** Records that a message may be lost or duplicated. Returns how many of the two are enabled. */
-  #noteDisturbances(demands: Demands): number {
+  #recordDisturbances(demands: Demands): number {
     const { losses, duplications } = this.#setting.budgets
     let count = 0
     for (const budget of [losses, duplications]) {

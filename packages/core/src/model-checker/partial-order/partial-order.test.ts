@@ -23,7 +23,7 @@ import { PartialOrder } from './partial-order.ts'
 const anyTime = Number.POSITIVE_INFINITY
 interface Seen extends EndsAndHistories {
   readonly states: number
-  /** Of all nodes: the states that they can be in, and the steps that they can take there. */
+  /** The local states and steps of all nodes. */
   readonly nodeStates: number
   readonly runs: number
 }
@@ -88,7 +88,7 @@ describe('the reduction preserves terminal states, histories and the steps of no
 })
 
 describe('a cycle', () => {
-  /** Nodes 0 and 1 send each other one message for ever; node 2 may be asked. */
+  /** Nodes 0 and 1 pass one message back and forth forever. Node 2 may receive a client request. */
   class PingPong extends machine({
     state: {},
     message: union({ ping: {} }),

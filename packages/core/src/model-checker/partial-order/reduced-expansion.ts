@@ -20,7 +20,7 @@ export class ReducedExpansion<N extends AnyNode> implements Visitor {
   readonly #partialOrder: PartialOrder<N>
   /** By state: the slot of the chosen node. */
   readonly #choices = new IntList()
-  /** How many states the current review has looked at. */
+  /** The number of states that the current review has examined. */
   #reviewed = 0
   #isReviewing = false
   /** Receives the transitions. */

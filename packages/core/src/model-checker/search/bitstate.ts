@@ -41,7 +41,7 @@ class BitArray implements Visited {
   readonly #words: Int32Array
   readonly #mask: number
   readonly #hashes: number
-  /** How many bits are set. */
+  /** The number of set bits. */
   #ones = 0
   /** The expected number of states that were reached but mistaken for visited ones. */
   #omitted = 0

@@ -48,7 +48,7 @@ export interface ExplorationResult {
   readonly depth: number
   /** Whether every state within the bounds was visited. */
   readonly complete: boolean
-  /** How certain it is that no state was missed. */
+  /** The certainty that no state was missed. */
   readonly certainty: Certainty
   /** The bounds that the search used. */
   readonly bounds: Bounds
@@ -58,7 +58,7 @@ export interface ExplorationResult {
   readonly envelopes: number
   /** The kinds of messages that were sent. Only the breadth-first search reports them. */
   readonly messageKinds?: readonly string[]
-  /** How many times the protocol's code was run. All other steps came from the cache. */
+  /** The number of times that the protocol's code was run. All other steps came from the cache. */
   readonly runs: number
   /** For each `sometimes` property: the depth of the first state that satisfies it, or undefined if none does. */
   readonly sometimes: readonly { readonly property: string; readonly depth: number | undefined }[]

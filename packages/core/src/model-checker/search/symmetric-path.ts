@@ -4,7 +4,7 @@ import { StateSpace } from '../states/state-space.ts'
 import type { Symmetry } from '../symmetry/symmetry.ts'
 import type { Step } from '../world/step.ts'
 
-/** Where a path must end, in the last of the given orbits. */
+/** The required end of a path, in the last of the given orbits. */
 interface Destination {
   /** The vector of the wanted state. If absent, any state of the orbit will do. */
   readonly state: Int32Array | undefined

@@ -130,7 +130,8 @@ describe('a crash', () => {
   test('before a sync also loses the messages that wait for it, so no node votes twice', () => {
     const held = explore({ ...election, bounds, disk: 'asynchronous' })
     expect(held).toMatchObject({ verdict: 'held', complete: true })
-    // Whatever is sent while the disk is idle leaves at once: at most one more state a record and crash.
+    // A message that is sent while the disk is idle leaves at once, so each record and crash adds at most one
+    // state.
     expect(held.uniqueStates).toBeGreaterThan(explore({ ...election, bounds }).uniqueStates)
   })
 
@@ -222,7 +223,7 @@ test('settled invariants are checked only in quiescent states', () => {
     verdict: 'held',
     complete: true,
   })
-  // A message that is lost leaves its addressee without a vote.
+  // A message that is lost leaves its recipient without a vote.
   const losing = { ...started, bounds: { losses: 1 }, settled: [onceOneStands] }
   expect(explore(losing).violation?.path.map(({ kind }) => kind)).toEqual([
     'propose',
@@ -257,23 +258,24 @@ test('a protocol that stores record positions gets a hint to enable counting the
 })
 
 describe('a settled opening', () => {
-  /** Asks for votes at once. */
-  class StandsAtOnce extends Vote {
+  /** Requests votes at startup. */
+  class CampaignsAtStartup extends Vote {
     override start(): void {
       if (this.host.self === 0) this.stand()
     }
   }
 
   test('has delivered the startup messages and everything that they caused', () => {
-    const { nodes } = replay({ ...election, nodeClass: StandsAtOnce, opening: 'settled' }, [])
+    const { nodes } = replay({ ...election, nodeClass: CampaignsAtStartup, opening: 'settled' }, [])
     expect([...nodes.values()].map(({ role, votedFor }) => [role, votedFor])).toEqual([
       ['elected', 0],
       ['voter', 0],
       ['voter', 0],
     ])
-    const options = { ...election, nodeClass: StandsAtOnce, bounds: {} }
+    const options = { ...election, nodeClass: CampaignsAtStartup, bounds: {} }
     expect(explore({ ...options, opening: 'settled' }).uniqueStates).toBe(1)
-    // Each of the two is asked, has granted, or was counted; but once one was, the other need not be.
+    // For each of the two voters, the request is in flight, the vote is in flight, or it was counted. Once
+    // one vote is counted, the other is not needed.
     expect(explore(options).uniqueStates).toBe(3 * 3 - 1)
   })
 
@@ -292,7 +294,7 @@ describe('a settled opening', () => {
   })
 
   test('in which a node throws is a violation', () => {
-    class ThrowsWhenAsked extends StandsAtOnce {
+    class ThrowsWhenAsked extends CampaignsAtStartup {
       override mayVoteFor(_candidate: number): boolean {
         throw new RangeError('never')
       }

@@ -84,7 +84,7 @@ export interface ExploreOptions<N extends AnyNode = AnyNode> {
   readonly parameters?: { readonly [name: string]: number }
   /** The commands that clients submit, each at most once, at any moment and in any order. At most 31. */
   readonly commands?: readonly ExploredCommand[]
-  /** How many timeouts, crashes and other faults may happen. */
+  /** The maximum numbers of timeouts, crashes and other faults. */
   readonly bounds?: Bounds
   /** Invariants over the live nodes, checked in every state. Default: the protocol's invariants. */
   readonly invariants?: readonly Invariant<N>[]
@@ -115,7 +115,7 @@ export interface ExploreOptions<N extends AnyNode = AnyNode> {
   readonly disk?: DiskModel
   /** How records are numbered. Default: `renewed`. */
   readonly positions?: PositionModel
-  /** What a timeout does to the clocks. */
+  /** The effect of a timeout on the clocks. */
   readonly clock?: ClockModel
   /** With a `global` clock: how much faster (or slower) each node's clock runs, in parts per million. */
   readonly driftPpm?: readonly number[]

@@ -57,7 +57,7 @@ describe('a small world as data', () => {
 
 describe('twins', () => {
   test('a twin equivocates', () => {
-    // Paxos trusts its nodes: one that answers as two gives two majorities of three.
+    // Paxos assumes no Byzantine nodes. With three nodes, one that equivocates creates two majorities.
     const world = {
       name: 'a twin',
       nodes: 3,

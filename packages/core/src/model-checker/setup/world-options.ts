@@ -129,7 +129,7 @@ function watched(
   }
 }
 
-/** What may be decided or committed. Undefined if that is not known. */
+/** Returns the values that may be decided or committed, or undefined if they are not known. */
 function validValues(
   shape: 'decision' | 'log',
   requests: readonly WorldRequest[],

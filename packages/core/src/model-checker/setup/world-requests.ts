@@ -17,7 +17,7 @@ type Meaning = Pick<WorldRequest, 'kind' | 'body' | 'command'>
 
 /** All checked worlds use the same signing secret, and their clients sign with it. */
 const signatures = new IdealSignatures(new Random(0))
-/** The body of every read: the state machine answers with its whole state. */
+/** The body of every read: the state machine returns its whole state. */
 const readBody = utf8Bytes('?')
 
 /**

@@ -4,7 +4,7 @@ import { Exploration } from '../search/exploration.ts'
 import type { ExploreOptions } from '../setup/options.ts'
 import { randomWorld } from '../testing/random-world.ts'
 
-/** The first states in the order in which they are found, and how many transitions were not built. */
+/** Returns the first states in discovery order, and the number of transitions that were skipped. */
 function searched(options: ExploreOptions) {
   let saved = 0
   class Counting extends Exploration<AnyNode> {

@@ -49,7 +49,7 @@ class Beginning<N extends AnyNode> {
   take(): InitialState | Thrown {
     const { nodes, opening, network } = this.#setting
     for (const [slot, node] of nodes.entries()) {
-      const thrown = this.#note(slot, node.self, absent, node.start())
+      const thrown = this.#recordStep(slot, node.self, absent, node.start())
       if (thrown) return thrown
     }
     const thrown = this.#open(opening)
@@ -105,14 +105,14 @@ class Beginning<N extends AnyNode> {
     checkPossible(node, local, resolved, opened)
     if (command !== undefined) this.#put |= 1 << command
     const outcome = node.step(local, event)[0] as StepOutcome
-    return this.#note(slot, node.self, absent, outcome) ?? this.#syncAll(slot)
+    return this.#recordStep(slot, node.self, absent, outcome) ?? this.#syncAll(slot)
   }
 
   #syncAll(slot: number): Thrown | undefined {
     const node = this.#setting.nodes[slot] as ExploredNode<N>
     while (node.ownEvents(this.#locals[slot] as number).includes(localEvent(sync, 0))) {
       const outcomes = node.step(this.#locals[slot] as number, localEvent(sync, 0))
-      const thrown = this.#note(slot, node.self, absent, outcomes[0] as StepOutcome)
+      const thrown = this.#recordStep(slot, node.self, absent, outcomes[0] as StepOutcome)
       if (thrown) return thrown
     }
     return undefined
@@ -160,12 +160,17 @@ class Beginning<N extends AnyNode> {
     const node = nodes[slot] as ExploredNode<N>
     if (!node.isUp(this.#locals[slot] as number)) return undefined
     const outcomes = node.step(this.#locals[slot] as number, localEvent(deliver, envelope))
-    const thrown = this.#note(slot, self, envelope, outcomes[0] as StepOutcome)
+    const thrown = this.#recordStep(slot, self, envelope, outcomes[0] as StepOutcome)
     // In an opening that lists its events, every record is durable at once.
     return thrown ?? (opening === 'settled' ? undefined : this.#syncAll(slot))
   }
 
-  #note(slot: number, node: NodeId, received: number, outcome: StepOutcome): Thrown | undefined {
+  #recordStep(
+    slot: number,
+    node: NodeId,
+    received: number,
+    outcome: StepOutcome,
+  ): Thrown | undefined {
     if (outcome.thrown !== undefined) return { thrown: outcome.thrown, node }
     const { nodes, histories, globalClock } = this.#setting
     const before = this.#locals[slot]

@@ -7,7 +7,7 @@ import type { Setting } from '../setup/setting.ts'
 /**
  * Whether an outcome of a step counts as a transition. If ignored messages are kept, a step that changes
  * nothing and sends nothing does not, unless the history observes its request or its result: a read that a
- * node answers locally changes nothing, but can still be stale.
+ * node serves locally changes nothing, but can still be stale.
  * @param local the node's state before the step
  */
 export function isTransition<N extends AnyNode>(

@@ -8,7 +8,7 @@ import { layoutOf } from '../world/state-layout.ts'
 /** No timer may fire. */
 const notDue = -2
 
-/** Which timers may fire in a state of a world in lockstep (see `Timing`). */
+/** Determines which timers may fire in a state of a world in lockstep (see `Timing`). */
 export class Lockstep<N extends AnyNode> {
   readonly #nodes: readonly ExploredNode<N>[]
   readonly #envelopeWords: number

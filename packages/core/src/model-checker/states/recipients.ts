@@ -17,7 +17,7 @@ export class Recipients {
     return this.all()[envelope] as number
   }
 
-  /** The same for all envelopes so far. */
+  /** Returns the recipients of all envelopes so far. */
   all(): readonly number[] {
     const { envelopes } = this.#world
     for (let next = this.#slots.length; next < envelopes.count; next += 1) {

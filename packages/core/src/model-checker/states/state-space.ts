@@ -325,8 +325,8 @@ export class StateSpace<N extends AnyNode> {
         const end = this.#compose(sent, budget)
         this.#into[end + slot] = next
         globalClock?.advance(nodes, this.#into, end, slot, local)
-        if (command !== absent) this.#notePut(command)
-        if (this.#visible === 1) this.#noteInHistory(removed)
+        if (command !== absent) this.#recordPut(command)
+        if (this.#visible === 1) this.#recordInHistory(removed)
         this.#report(words, at + envelopesWord, sent, removed)
         if (removed !== absent || kindOf(event) === 'sync') this.#moved = true
       }
@@ -365,12 +365,12 @@ export class StateSpace<N extends AnyNode> {
     return end
   }
 
-  #notePut(command: number): void {
+  #recordPut(command: number): void {
     const put = this.states.end + this.#commandWord
     this.#into[put] = (this.#into[put] as number) | (1 << command)
   }
 
-  #noteInHistory(received: number): void {
+  #recordInHistory(received: number): void {
     const { histories, nodes } = this.#setting
     const at = this.states.end + this.#historyWord
     const { self } = nodes[this.#slot] as ExploredNode<N>

@@ -12,7 +12,7 @@ import type { Permutation, PermutationGroup, SymmetricWorld } from './permutatio
 /** No envelope. */
 const absent = -1
 
-/** Where an outcome of a step comes from. */
+/** The origin of a step's outcome. */
 interface Origin {
   readonly slot: number
   readonly local: number

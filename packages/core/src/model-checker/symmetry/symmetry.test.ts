@@ -17,7 +17,7 @@ const twoPhaseCommit = (count: number): ExploreOptions => {
   if (!model) throw new Error('no model of two-phase commit')
   return model.options({ managers: count })
 }
-/** A bit for each node, all by one client's request, so that they differ in nothing else. */
+/** One proposed bit per node. All use the same request id, so that the proposals differ only in the bit. */
 const bits = (...values: readonly number[]) => ({
   protocol: benOr,
   nodes: values.length,
@@ -134,19 +134,19 @@ describe('the group', () => {
 })
 
 describe('nodes that are not interchangeable are rejected, with the step that shows it', () => {
-  /** Prefers low numbers, as protocols do that order ballots by them. */
+  /** Prefers low node ids, like a protocol that orders ballots by node id. */
   class VotesDown extends Vote {
     override mayVoteFor(candidate: number): boolean {
       return this.votedFor === undefined && candidate < this.host.self
     }
   }
-  /** Sends to whom a number names. */
+  /** Computes the recipient's id by arithmetic. */
   class AsksTheNext extends Vote {
     override broadcast(message: { readonly kind: 'ask' | 'grant' }): void {
       this.host.send((this.host.self + 1) % this.host.nodes.length, message)
     }
   }
-  /** Shows that it is who it is by bytes that no renaming looks into. */
+  /** Identifies itself with opaque bytes, which renaming cannot change. */
   class Signs extends machine({
     state: { signed: nodeSet },
     message: union({ claim: { signature: bytes } }),
@@ -243,7 +243,7 @@ describe('nodes that are not interchangeable are rejected, with the step that sh
   })
 })
 
-/** Who was elected, in order; one who lied, where nobody may be. */
+/** A history of the elected nodes, in order. */
 function elected(renames: boolean): HistoryVariable<readonly number[]> {
   return {
     initial: [],

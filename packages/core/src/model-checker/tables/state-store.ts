@@ -3,11 +3,11 @@
  * that `reserve` returned, and then call `enter`.
  */
 export interface StateStore {
-  /** How many vectors there are. */
+  /** The number of vectors. */
   readonly count: number
   /** Whether the vector entered last was new. */
   readonly added: boolean
-  /** Where the next vector is to be written. */
+  /** The offset at which the next vector is written. */
   readonly end: number
   /** Makes room for a vector at `end`, and may move `end` for it. The array that it returns stays the same until the next call. */
   reserve(length: number): Int32Array

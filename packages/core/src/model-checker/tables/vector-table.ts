@@ -30,7 +30,7 @@ export class VectorTable implements StateStore {
   readonly #chunks: Int32Array[] = [new Int32Array(firstWords)]
   #last = this.#chunks[0] as Int32Array
   #spare = new Int32Array(0)
-  /** How many words there are before the last chunk. */
+  /** The number of words before the last chunk. */
   #lastBegin = 0
   /** For each full chunk: where its last vector ends. */
   readonly #chunkEnds: number[] = []

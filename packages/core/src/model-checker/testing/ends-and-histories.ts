@@ -8,7 +8,7 @@ export interface EndsAndHistories {
   readonly histories: readonly string[]
 }
 
-/** What a reduction must preserve from a complete exploration, sorted as text. */
+/** Returns the results that a reduction must preserve from a complete exploration, as sorted text. */
 export function endsAndHistories<N extends AnyNode>(exploration: Exploration<N>): EndsAndHistories {
   const { uniqueStates } = exploration.result()
   const { setting, space } = exploration.graph()

@@ -21,7 +21,7 @@ export class GossipChain extends machine({
   state: {
     headers: durable(list(bytes)),
     heads: bool,
-    /** The position up to which the disk is known to have all. */
+    /** The position up to which all records are known to be durable. */
     safe: natural,
   },
   message: ChainMessage,

@@ -5,7 +5,7 @@ import { sha256 } from '../../model/sha256.ts'
 import { CommandList } from '../world/command-list.ts'
 import { type Letter, type NaiveNode, type NaiveWorld, text } from './naive-world.ts'
 
-/** What a host needs to know about an exploration. */
+/** The exploration options that a host needs. */
 interface HostOptions {
   readonly nodeClass: AnyNodeClass
   readonly positions: 'renewed' | 'counted'
@@ -48,7 +48,7 @@ export class NaiveHost implements Host<unknown, unknown, string> {
     return 0
   }
 
-  /** Where the script ends, the step is given up, to be taken again with each draw appended. */
+  /** If the scripted draws run out, the step is aborted and rerun once for each possible next draw. */
   random(): number {
     const draw = this.#script[this.#drawn]
     this.#drawn += 1
@@ -79,7 +79,7 @@ export class NaiveHost implements Host<unknown, unknown, string> {
     return this.node.position
   }
 
-  /** One record reaches the disk, or all. */
+  /** Makes one record durable, or all of them. */
   sync(live: AnyNode, all = false): void {
     const { node } = this
     const count = all ? node.unsynced.length : 1

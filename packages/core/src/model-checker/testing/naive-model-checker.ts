@@ -45,7 +45,7 @@ export interface NaiveCounts {
   readonly uniqueStates: number
   readonly generatedStates: number
   readonly depth: number
-  /** How many events lead to the first violation; undefined where there is none. */
+  /** The depth of the first violation, or undefined if there is none. */
   readonly violationDepth: number | undefined
 }
 
@@ -186,7 +186,7 @@ class NaiveModelChecker {
     }
   }
 
-  /** The outcomes of a step, without those that change nothing where such are no events. */
+  /** The outcomes of a step, omitting no-op outcomes if those do not count as events. */
   *#changed(
     before: NaiveWorld,
     prepared: NaiveWorld,

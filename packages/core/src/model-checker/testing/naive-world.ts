@@ -9,7 +9,7 @@ export interface NaiveNode {
   application: Uint8Array
   timers: string[]
   mining: number
-  /** Encoded. */
+  /** The encoded durable records. */
   durable: Uint8Array[]
   unsynced: Uint8Array[]
   /** The position of the latest record. */
@@ -17,13 +17,13 @@ export interface NaiveNode {
   waiting: Waiting[]
 }
 
-/** What leaves once so many more records are durable: a message, or the text of a reply. */
+/** A message or a reply that is sent once a given number of further records are durable. */
 export interface Waiting {
   behind: number
   letter: Letter | string
 }
 
-/** A message on its way, encoded. */
+/** An encoded message in flight. */
 export interface Letter {
   from: NodeId
   to: NodeId

@@ -5,8 +5,8 @@ import { renamingsOf } from '../symmetry/renamings.ts'
 import { stateTexts } from './state-text.ts'
 
 /**
- * How many orbits the states of a world have. All states are explored. Each is written out as text, once
- * for every way to exchange the nodes, and the least of these texts names its orbit.
+ * Counts the orbits of a world's states by exploring all of them. Each state is formatted under every
+ * permutation of the nodes, and the smallest text identifies its orbit.
  */
 export function countOrbits<N extends AnyNode>(
   options: ExploreOptions<N>,

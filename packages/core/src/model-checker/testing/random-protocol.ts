@@ -4,11 +4,11 @@ import { finish, mix } from '../../model/schema/hash.ts'
 
 interface RandomTraits {
   readonly seed: number
-  /** Nodes do the same in the same situation, whatever their numbers. */
+  /** Nodes behave identically in the same situation, regardless of their ids. */
   readonly symmetric?: boolean
   /** Some steps throw. */
   readonly throws?: boolean
-  /** A message that has no energy left may still cause one other message, so that a run may go round forever. */
+  /** A message that has no energy left may still cause one other message, so that a run may loop forever. */
   readonly forwards?: boolean
 }
 

@@ -45,7 +45,7 @@ export function randomWorld(seed: number, traits: { readonly symmetric?: boolean
   return world as ExploreOptions
 }
 
-/** What some of these worlds show, and some do not. */
+/** A state predicate that holds in some of these worlds and not in others. */
 export function isCalm(nodes: ReadonlyMap<NodeId, AnyNode>): boolean {
   return [...nodes.values()].some((node) => (node as unknown as { phase: number }).phase === 2)
 }

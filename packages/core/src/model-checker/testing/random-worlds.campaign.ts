@@ -26,7 +26,10 @@ interface Explored {
   readonly result: ExplorationResult
 }
 
-/** The worlds of some seeds that are small, each explored breadth first; the first state of each is one. */
+/**
+ * Yields the small worlds of the first seeds, each explored breadth first. Worlds whose initial state is
+ * already a violation are skipped.
+ */
 function* worldsOf(
   count: number,
   optionsOf: (seed: number) => ExploreOptions = randomWorld,
@@ -42,7 +45,7 @@ function* worldsOf(
   }
 }
 
-/** All ends, all histories, and how much nodes can do. */
+/** Returns all terminal states and histories, and the counts of local states and steps. */
 function preserved(exploration: Exploration<AnyNode>): object {
   const { nodeStates, runs, verdict } = exploration.result()
   return verdict === 'held'
@@ -186,7 +189,10 @@ function factorial(count: number): number {
   return count <= 1 ? 1 : count * factorial(count - 1)
 }
 
-/** States from which no calm one can be reached, found by going back from those that are, until nothing changes. */
+/**
+ * Finds the states from which no state that satisfies `isCalm` is reachable, by a backward fixed-point
+ * search.
+ */
 function statesWithout(exploration: Exploration<AnyNode>): number {
   const { setting, space } = exploration.graph()
   const states = Array.from({ length: space.states.count }, (_, state) => state)

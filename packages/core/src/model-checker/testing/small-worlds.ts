@@ -31,7 +31,10 @@ export function exploreWorld<N extends AnyNode>(protocol: Protocol<N>, name: str
   return { uniqueStates, generatedStates, depth }
 }
 
-/** How a planted bug shows in the first world that shows it: its own, or one of the protocol's. */
+/**
+ * The result for a planted bug in the first world that exposes it: the bug's own world, or one of the
+ * protocol's.
+ */
 export interface ShownBug {
   readonly property: string
   readonly steps: number

@@ -3,8 +3,8 @@ import { durable, machine, nodeId, nodeSet, oneOf, option, union } from '../../m
 
 /**
  * One election, small enough to count by hand. A node becomes a candidate when its timer fires or a client
- * asks: it votes for itself and requests votes from the others. A node votes for the first to ask. A
- * candidate with a majority is elected.
+ * requests it: it votes for itself and requests votes from the others. A node votes for the first candidate
+ * that requests its vote. A candidate with a majority is elected.
  */
 const voteSchema = {
   state: {
@@ -81,7 +81,7 @@ export class Vote extends machine(voteSchema) {
   }
 }
 
-/** Votes for all who ask. */
+/** Votes for every candidate. */
 export class VotesTwice extends Vote {
   override mayVoteFor(_candidate: NodeId): boolean {
     return true

@@ -3,15 +3,14 @@ import type { AnyNode, CheckWorld, Protocol } from '../../model/index.ts'
 import { explore, sampleWorld, worldOptions } from '../index.ts'
 import { exploreWorld, shortestCounterexample, type WorldCounts } from './small-worlds.ts'
 
-/** A world in which more states are generated is for `npm run campaign:conformance`. */
+/** Worlds that generate more states run only in `npm run campaign:conformance`. */
 const maxGeneratedStates = 300_000
 
 const isCampaign = process.env.QUORATE_LONG_TESTS !== undefined
 
 /**
  * Tests that a protocol's worlds hold in every order of events, and that no world is missing here. The
- * counts are exact. If you change what a node remembers or sends, they change too: write down the new ones
- * once you are sure that the change was meant. Large worlds are sampled, as `quorate check` does.
+ * counts are exact. If you change what a node remembers or sends, they change too: update them once you are sure that the change is intended. Large worlds are sampled, as `quorate check` does.
  *
  * @param worlds the worlds to explore, with their counts; leave out those that take too long for a test
  */
@@ -53,7 +52,7 @@ export function testShortestCounterexamples<N extends AnyNode>(
   })
 }
 
-/** Tests that what is found does not depend on the order in which elements came into sets and maps. */
+/** Tests that the results do not depend on the insertion order of sets and maps. */
 export function testInsertionOrder<N extends AnyNode>(protocol: Protocol<N>, name: string): void {
   test('the order of insertion into its sets and maps makes no difference', () => {
     const world = protocol.worlds?.find((known) => known.name === name)

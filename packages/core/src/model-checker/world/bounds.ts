@@ -22,7 +22,7 @@ export interface Bounds {
   readonly states?: number
 }
 
-/** How many events of one kind there may be, and the word of a state that counts them. */
+/** The bound on one kind of event, and the word of the state vector that counts those events. */
 export interface Budget {
   readonly limit: number
   /** Its index among the budget words. Undefined if nothing needs to be counted. */
@@ -37,7 +37,7 @@ export class Budgets {
   readonly losses: Budget
   readonly duplications: Budget
   readonly blocks: Budget
-  /** How many words there are. */
+  /** The number of words. */
   words = 0
 
   /** @throws RangeError for a bound that is not a natural number, or an unknown timer */

@@ -16,7 +16,7 @@ interface FinalOutputs {
 interface FinalOutput {
   /** Equal for equivalent outputs. */
   readonly key: string
-  /** The same for display, with long values truncated. */
+  /** The display form, with long values truncated. */
   readonly text: string
   /** The key of the client request (see `requestKey`). Undefined if no client submitted it. */
   readonly value: string | undefined

@@ -14,7 +14,7 @@ export interface Envelope {
   readonly message: unknown
 }
 
-/** What a history can see of a step of one node. */
+/** The part of a node's step that a history can observe. */
 export interface Observation {
   readonly node: NodeId
   /** The message that the step delivered, if it delivered one. */

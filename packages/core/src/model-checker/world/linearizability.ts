@@ -76,7 +76,7 @@ class LinearizabilityChecker {
   readonly initial: ClientHistory
   readonly #operations: readonly Operation[]
   readonly #byzantine: ReadonlySet<NodeId>
-  /** By operation. A refusal of one attempt says nothing about the others. */
+  /** Indexed by operation. The rejection of one attempt says nothing about the others. */
   readonly #isRetried: readonly boolean[]
   /** Set if other commands may add values too. Reads are then judged by the known writes only. */
   readonly #knownValues: ReadonlySet<string> | undefined
@@ -140,7 +140,7 @@ class LinearizabilityChecker {
   /** Records a reply in `operations`. Returns what is wrong with it, if anything. */
   #reply(operations: (Progress | null)[], index: number, outcome: Outcome): string | undefined {
     const progress = operations[index]
-    // A client takes only the first answer.
+    // A client accepts only the first reply.
     if (!progress || progress.returned) return undefined
     const { kind, body, request } = this.#operations[index] as Operation
     const subject = `${kind === 'read' ? 'the read' : `the write ${valueText(body)}`} of client ${request.client}`

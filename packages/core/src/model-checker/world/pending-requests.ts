@@ -8,7 +8,7 @@ type PendingRequests = readonly (readonly [request: string, node: NodeId])[]
 const nameOf = ({ client, sequence }: RequestId) => `request ${sequence} of client ${client}`
 
 /**
- * Checks that every request has been answered or refused in a quiescent state. Safety alone would accept a
+ * Checks that every request has been completed or rejected in a quiescent state. Safety alone would accept a
  * protocol that never finishes a read or a membership change.
  */
 export const pendingRequestsHistory: HistoryVariable<PendingRequests> = {

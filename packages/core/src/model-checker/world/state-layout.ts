@@ -1,4 +1,4 @@
-/** Where the parts of a state are in its vector. The nodes come first, then the second copies of twins. */
+/** The offsets of the parts of a state in its vector. The nodes come first, then the second copies of twins. */
 export interface StateLayout {
   /** The first of the words that count how much of each bound is used up. */
   readonly budgetWords: number
@@ -10,7 +10,7 @@ export interface StateLayout {
   readonly envelopeWords: number
 }
 
-/** What the layout depends on. */
+/** The inputs that determine the layout. */
 interface StateParts {
   /** The nodes, and after them the second copies of twins. */
   readonly nodes: readonly unknown[]

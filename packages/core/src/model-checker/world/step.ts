@@ -20,7 +20,7 @@ export interface EnvelopeView {
   readonly message: View
 }
 
-/** What a node did in a step, apart from changing its state. */
+/** The effects of a node's step, apart from the change to its state. */
 export interface StepEffects {
   /** The messages that the node sent. */
   readonly sent: readonly EnvelopeView[]

@@ -179,7 +179,7 @@ describe('keys', () => {
     expect(() => set(pairs)).toThrow('{a} cannot be a key: use a number, a text or a node')
     expect(() => map(pairs, natural)).toThrow(RangeError)
     expect(() => set(list(natural) as unknown as Type<number>)).toThrow(RangeError)
-    // @ts-expect-error: a struct is no key
+    // @ts-expect-error: a struct cannot be a key
     expect(() => set(struct({ a: natural }))).toThrow(RangeError)
   })
 })

@@ -8,7 +8,7 @@ import { int, natural, text } from './scalars.ts'
 import type { FieldObject } from './type.ts'
 import { Writer } from './writer.ts'
 
-// Names that the code uses itself, and a word of the language.
+// Names that the generated code uses itself, and a reserved word.
 const fields = { source: natural, seed: option(text), class: list(int) }
 const values = fc.record({
   source: fc.maxSafeNat(),
@@ -57,9 +57,12 @@ test('the generated code agrees with the generic loops', () => {
   )
 })
 
-test.each(['two words', 'a); throw (1', '1st', 'a\n'])('the name %j is never put into generated code', (name) => {
-  expect(compiledFields([name], [natural])).toBeUndefined()
-  const operations = new FieldOperations({ [name]: natural })
-  const sizes = Array.from({ length: 1_000 }, () => operations.size({ [name]: 200 }))
-  expect(new Set(sizes)).toEqual(new Set([2]))
-})
+test.each(['two words', 'a); throw (1', '1st', 'a\n'])(
+  'the name %j is never put into generated code',
+  (name) => {
+    expect(compiledFields([name], [natural])).toBeUndefined()
+    const operations = new FieldOperations({ [name]: natural })
+    const sizes = Array.from({ length: 1_000 }, () => operations.size({ [name]: 200 }))
+    expect(new Set(sizes)).toEqual(new Set([2]))
+  },
+)

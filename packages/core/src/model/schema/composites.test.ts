@@ -193,7 +193,7 @@ describe('union', () => {
     const veto: Vote = { kind: 'veto' }
     // @ts-expect-error: granted is missing
     const missing: Vote = { kind: 'grant', term: 1, voters: [] }
-    // @ts-expect-error: nothing has no term
+    // @ts-expect-error: the kind `nothing` has no term
     const more: Vote = { kind: 'nothing', term: 1 }
     expect(() => encode(Vote, veto)).toThrow(RangeError)
     expect(() => encode(Vote, missing)).toThrow(RangeError)
@@ -206,7 +206,7 @@ describe('union', () => {
     if (value.kind !== 'grant') return
     // @ts-expect-error: a message is never changed
     const assign = () => (value.term = 2)
-    // @ts-expect-error: nor is a list in it
+    // @ts-expect-error: a list in a message is read-only too
     const push = () => value.voters.push(2)
     expect(assign).toThrow(TypeError)
     expect(push).toThrow(TypeError)
@@ -229,7 +229,7 @@ describe('union', () => {
         case 'grant':
           return 'granted'
         default: {
-          // @ts-expect-error: the kind nothing is left
+          // @ts-expect-error: the kind `nothing` is not handled
           const never: never = vote
           return String(never)
         }

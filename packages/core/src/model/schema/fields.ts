@@ -51,7 +51,7 @@ export class FieldOperations {
   /**
    * For values that are sent, recorded or shared: a set or a map would arrive in another order than
    * it left.
-   * @throws RangeError where a field holds a set or a map
+   * @throws RangeError if a field holds a set or a map
    */
   refuseUnordered(owner: string): void {
     const field = this.unorderedField
@@ -95,7 +95,7 @@ export class FieldOperations {
     return this.#code.read(reader)
   }
 
-  /** The same for a value of a union. */
+  /** Reads the fields of one kind of a union. */
   readKind(kind: string, reader: Reader): FieldObject {
     return this.#code.readKind(kind, reader)
   }

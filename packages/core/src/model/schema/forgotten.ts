@@ -32,8 +32,7 @@ export function checkNothingForgotten<T>(type: Type<T>, value: T, path: string):
 const writer = new Writer()
 
 /**
- * The same for each declared field of a state. The node itself refuses fields that are not
- * declared.
+ * Checks each declared field of a state for undeclared parts. The node itself rejects undeclared fields.
  * @throws RangeError for a field whose value has the wrong type
  */
 export function checkNoFieldForgotten(fields: FieldOperations, source: FieldObject): void {

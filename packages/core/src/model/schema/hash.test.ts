@@ -2,7 +2,7 @@ import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { finish, mix, mixBytes, mixNumber, mixText } from './hash.ts'
 
-/** How many of these hashes are the hash of an earlier one. */
+/** Counts the hashes that equal an earlier one. */
 function collisions(hashes: Iterable<number>): number {
   const seen = new Set<number>()
   let count = 0
@@ -13,7 +13,7 @@ function collisions(hashes: Iterable<number>): number {
   return count
 }
 
-/** A hundred thousand words collide once in 32 bits on average: 100,000² / 2^33. */
+/** 100,000 words have about one 32-bit collision on average: 100,000² / 2^33. */
 const many = Array.from({ length: 100_000 }, (_, i) => i)
 const fewCollisions = 8
 

@@ -22,9 +22,9 @@ import {
 import { anySendable, anyValues, naturals } from './testing/any-type.ts'
 import { mutations } from './testing/hostile-bytes.ts'
 
-/** What every type must do, tried on types put together in every way. */
+/** Laws that every type must obey, tested on arbitrary compositions of types. */
 
-/** What must be refused, must be refused with the one error type; what is accepted must be canonical. */
+/** Invalid input must throw a DecodeError, and accepted input must be canonical. */
 function decodeHostile(type: Type<unknown>, bytes: Uint8Array): 'accepted' | 'refused' {
   let value: unknown
   try {

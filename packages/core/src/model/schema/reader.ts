@@ -55,7 +55,7 @@ export class Reader {
     return count
   }
 
-  /** A view of the frame, not a copy: a frame is owned by whoever decodes it, and never reused. */
+  /** A view of the frame, not a copy: a frame is owned by its decoder, and never reused. */
   bytes(): Uint8Array {
     return this.raw(this.count(1))
   }

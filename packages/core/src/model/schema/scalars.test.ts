@@ -74,7 +74,7 @@ describe('int', () => {
     for (const value of [2 ** 52, -(2 ** 52), 2 ** 53, 0.5, Number.NaN]) {
       expect(() => encode(int, value)).toThrow(RangeError)
     }
-    // -2^52, which is what 2^53 - 1 would stand for.
+    // -2^52, which would be encoded as 2^53 - 1.
     refuses(int, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0x0f)
   })
 })

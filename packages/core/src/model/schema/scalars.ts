@@ -11,7 +11,7 @@ const ascending = <T extends number | string>(left: T, right: T): number =>
   left < right ? -1 : left > right ? 1 : 0
 const nothing = (): void => {}
 
-/** What every type of immutable, primitive values shares. */
+/** The members that all types of immutable primitive values share. */
 const primitive = {
   immutable: true,
   copy: same,

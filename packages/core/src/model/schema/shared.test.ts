@@ -19,7 +19,7 @@ import {
 const Entry = shared('Entry', { term: natural, command: option(bytes) })
 type Entry = Infer<typeof Entry>
 
-/** A natural number whose hash and size count how often they are worked out. */
+/** A natural number type that counts how often its hash and size are computed. */
 function counting(): { readonly type: Type<number>; hashes: number; sizes: number } {
   const counts = {
     hashes: 0,
@@ -89,7 +89,7 @@ describe('a shared value', () => {
   it('does not compile if spread, and throws if the spread copy is hashed or measured', () => {
     const entry = Entry({ term: 1, command: undefined })
     Entry.hash(0, entry)
-    // @ts-expect-error: a spread copy lacks what a shared value remembers
+    // @ts-expect-error: a spread copy lacks the cached hash and size
     const copy: Entry = { ...entry, term: 2 }
     expect(() => Entry.hash(0, copy)).toThrow(TypeError)
     expect(() => Entry.size(copy)).toThrow(TypeError)

@@ -68,7 +68,7 @@ describe('the type that a schema infers', () => {
     value.last = 'word'
     // @ts-expect-error: votes are numbers
     value.votes.add('three')
-    // @ts-expect-error: a text or nothing
+    // @ts-expect-error: the value is a string or undefined
     value.last = 4
     expect([...value.votes]).toEqual([1, 2, 'three'])
   })

@@ -83,7 +83,7 @@ export function textLength(text: string): number {
   }
 }
 
-/** How many bytes `Writer.natural` takes for this value. */
+/** Returns the number of bytes that `Writer.natural` writes for this value. */
 export function naturalSize(value: number): number {
   // One branch for most values: V8 compiles every caller again when a growing index reaches a new one.
   return value < 0x1000_0000 ? ((38 - Math.clz32(value | 1)) / 7) | 0 : largeNaturalSize(value)

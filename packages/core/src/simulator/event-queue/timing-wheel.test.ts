@@ -4,7 +4,7 @@ import { Random } from '../../model/random.ts'
 import type { ScheduledEvent } from './scheduled-event.ts'
 import { type Timer, TimingWheel } from './timing-wheel.ts'
 
-/** The same queue, written for clarity alone: a list, searched for the least (time, sequence). */
+/** A reference implementation of the queue: a list that is searched for the smallest (time, sequence). */
 class SortedList {
   time = 0
   private sequence = 0
@@ -87,7 +87,7 @@ const step: fc.Arbitrary<Step> = fc.oneof(
   { weight: 4, arbitrary: fc.record({ do: fc.constant('pop' as const), within: delay }) },
 )
 
-/** Does the same to the wheel and to the list, and compares all that each of them shows. */
+/** Applies the same steps to the wheel and to the list, and compares their results. */
 function compare(steps: readonly Step[]): void {
   const wheel = new TimingWheel()
   const list = new SortedList()

@@ -16,7 +16,7 @@ export interface ChaosLimits {
    * last any time.
    */
   readonly longestOutageMicros: Micros | undefined
-  /** What the protocol assumes of its network and its nodes. */
+  /** The protocol's assumptions about its network and its nodes. */
   readonly assumes: Pick<Protocol, 'channels' | 'crashes' | 'synchrony' | 'shape'>
   /** The number of nodes that may crash, if the protocol assumes crash-stop. */
   readonly maxCrashes: number
@@ -29,38 +29,38 @@ interface ChaosContext extends ChaosLimits {
   readonly leaderShare: number
 }
 
-type FaultGenerator = (draw: Random, limits: ChaosContext) => FaultAction
+type FaultGenerator = (random: Random, limits: ChaosContext) => FaultAction
 
 /** The generator for each kind of fault that chaos injects. */
 const generators: { readonly [kind: string]: FaultGenerator } = {
-  crash: (draw, limits) => ({ kind: 'crash', target: drawTarget(draw, limits) }),
+  crash: (random, limits) => ({ kind: 'crash', target: drawTarget(random, limits) }),
   'crash-all': () => ({ kind: 'crash', target: { kind: 'all' } }),
   'crash-majority': () => ({ kind: 'crash', target: { kind: 'majority' } }),
-  pause: (draw, limits) => ({ kind: 'pause', target: drawTarget(draw, limits) }),
-  partition: (draw, limits) => ({ kind: 'partition', groups: drawGroups(draw, limits.nodes) }),
-  cut: (draw, limits) => {
-    const [from, to] = drawGroups(draw, limits.nodes) as [NodeId[], NodeId[]]
+  pause: (random, limits) => ({ kind: 'pause', target: drawTarget(random, limits) }),
+  partition: (random, limits) => ({ kind: 'partition', groups: drawGroups(random, limits.nodes) }),
+  cut: (random, limits) => {
+    const [from, to] = drawGroups(random, limits.nodes) as [NodeId[], NodeId[]]
     return { kind: 'cut', from, to }
   },
-  isolate: (draw, limits) => ({ kind: 'isolate', target: drawTarget(draw, limits) }),
-  loss: (draw) => ({ kind: 'loss', probability: draw.pick([0.01, 0.05, 0.2, 0.5]) }),
-  duplicate: (draw) => ({ kind: 'duplicate', probability: draw.pick([0.01, 0.1, 0.5]) }),
-  reorder: (draw) => ({ kind: 'reorder', probability: draw.pick([0.05, 0.3, 0.8]) }),
-  delay: (draw) => ({ kind: 'delay', extraMicros: draw.pick([20_000, 200_000, 1_000_000]) }),
-  slow: (draw, limits) => ({
+  isolate: (random, limits) => ({ kind: 'isolate', target: drawTarget(random, limits) }),
+  loss: (random) => ({ kind: 'loss', probability: random.pick([0.01, 0.05, 0.2, 0.5]) }),
+  duplicate: (random) => ({ kind: 'duplicate', probability: random.pick([0.01, 0.1, 0.5]) }),
+  reorder: (random) => ({ kind: 'reorder', probability: random.pick([0.05, 0.3, 0.8]) }),
+  delay: (random) => ({ kind: 'delay', extraMicros: random.pick([20_000, 200_000, 1_000_000]) }),
+  slow: (random, limits) => ({
     kind: 'slow',
-    target: drawTarget(draw, limits),
-    factor: draw.pick([10, 100, 1000]),
+    target: drawTarget(random, limits),
+    factor: random.pick([10, 100, 1000]),
   }),
-  'disk-slow': (draw, limits) => ({
+  'disk-slow': (random, limits) => ({
     kind: 'disk-slow',
-    target: drawTarget(draw, limits),
-    factor: draw.pick([10, 100]),
+    target: drawTarget(random, limits),
+    factor: random.pick([10, 100]),
   }),
-  clock: (draw, limits) => ({
+  clock: (random, limits) => ({
     kind: 'clock',
     target: { kind: 'random' },
-    jumpMicros: draw.below(limits.maxClockJumpMicros + 1),
+    jumpMicros: random.below(limits.maxClockJumpMicros + 1),
   }),
 }
 
@@ -69,26 +69,26 @@ const generators: { readonly [kind: string]: FaultGenerator } = {
  * run uses a random subset of the fault kinds, with random weights and a random pace. A fixed mix would make
  * all runs alike, while a random one reaches the corner cases in which one kind dominates.
  */
-export function drawChaos(draw: Random, limits: ChaosLimits): Fault[] {
-  const last = limits.assumes.crashes === 'stop' ? permanentCrashes(draw, limits) : []
+export function drawChaos(random: Random, limits: ChaosLimits): Fault[] {
+  const last = limits.assumes.crashes === 'stop' ? permanentCrashes(random, limits) : []
   const kinds = kindsWithin(limits)
   if (kinds.length === 0) return last
   const mayChurn =
     limits.leader !== undefined && kinds.includes('crash') && kinds.includes('isolate')
-  const style = mayChurn && draw.bernoulli(0.25) ? leaderChurn(draw) : swarm(draw, kinds)
+  const style = mayChurn && random.bernoulli(0.25) ? leaderChurn(random) : swarm(random, kinds)
   const paceMicros = limits.paceMicros * style.pace
   const aim = { ...limits, leaderShare: style.leaderShare }
   const faults: Fault[] = []
-  let atMicros = Math.round(draw.exponential(paceMicros))
+  let atMicros = Math.round(random.exponential(paceMicros))
   while (atMicros < limits.untilMicros) {
-    const kind = style.kinds[draw.weighted(style.weights)] as string
+    const kind = style.kinds[random.weighted(style.weights)] as string
     const make = generators[kind] as FaultGenerator
-    const lasting = draw.exponential(paceMicros * draw.pick(style.lasting))
+    const lasting = random.exponential(paceMicros * random.pick(style.lasting))
     const maxMicros = limits.longestOutageMicros ?? Number.POSITIVE_INFINITY
     const forMicros = Math.max(1_000, Math.round(Math.min(lasting, maxMicros)))
-    faults.push({ action: make(draw, aim), atMicros, forMicros })
+    faults.push({ action: make(random, aim), atMicros, forMicros })
     const recovery = limits.longestOutageMicros === undefined ? 0 : 2 * forMicros
-    atMicros += Math.max(1_000, recovery + Math.round(draw.exponential(paceMicros)))
+    atMicros += Math.max(1_000, recovery + Math.round(random.exponential(paceMicros)))
   }
   return [...last, ...faults]
 }
@@ -123,12 +123,12 @@ function kindsWithin({ assumes, maxClockJumpMicros }: ChaosLimits): string[] {
 }
 
 /** Crash-stop failures: some nodes crash at random times, and never restart. */
-function permanentCrashes(draw: Random, limits: ChaosLimits): Fault[] {
+function permanentCrashes(random: Random, limits: ChaosLimits): Fault[] {
   const nodes = Array.from({ length: limits.nodes }, (_, node) => node)
-  draw.shuffle(nodes)
-  return nodes.slice(0, draw.below(limits.maxCrashes + 1)).map((node) => {
+  random.shuffle(nodes)
+  return nodes.slice(0, random.below(limits.maxCrashes + 1)).map((node) => {
     // Most of them crash early, while there is still something to decide.
-    const early = draw.next() * draw.next()
+    const early = random.next() * random.next()
     return {
       action: { kind: 'crash', target: { kind: 'nodes', nodes: [node] } },
       atMicros: Math.round(limits.untilMicros * early * early),
@@ -149,15 +149,15 @@ interface Style {
 }
 
 /** Some runs mix many fault kinds, and others only one or two. */
-function swarm(draw: Random, kinds: readonly string[]): Style {
-  const share = draw.pick([0.1, 0.4, 0.4])
-  const chosen = kinds.filter(() => draw.bernoulli(share))
-  if (chosen.length === 0) chosen.push(draw.pick(kinds))
+function swarm(random: Random, kinds: readonly string[]): Style {
+  const share = random.pick([0.1, 0.4, 0.4])
+  const chosen = kinds.filter(() => random.bernoulli(share))
+  if (chosen.length === 0) chosen.push(random.pick(kinds))
   return {
     kinds: chosen,
-    weights: chosen.map(() => draw.pick([1, 1, 3, 10])),
-    leaderShare: draw.pick([0, 0.5, 0.5, 1]),
-    pace: draw.pick([0.3, 1, 1, 2]),
+    weights: chosen.map(() => random.pick([1, 1, 3, 10])),
+    leaderShare: random.pick([0, 0.5, 0.5, 1]),
+    pace: random.pick([0.3, 1, 1, 2]),
     lasting: [0.3, 1, 2],
   }
 }
@@ -166,33 +166,33 @@ function swarm(draw: Random, kinds: readonly string[]): Style {
  * Every leader fails right after its election, so that one term's unfinished work meets the next (Raft's
  * figure 8).
  */
-function leaderChurn(draw: Random): Style {
-  const kinds = draw.pick([['crash'], ['isolate'], ['crash', 'isolate', 'pause']])
+function leaderChurn(random: Random): Style {
+  const kinds = random.pick([['crash'], ['isolate'], ['crash', 'isolate', 'pause']])
   return {
     kinds,
     weights: kinds.map(() => 1),
     leaderShare: 1,
-    pace: draw.pick([0.15, 0.3, 0.6]),
-    lasting: draw.pick([[1], [3], [6], [1, 3, 6]]),
+    pace: random.pick([0.15, 0.3, 0.6]),
+    lasting: random.pick([[1], [3], [6], [1, 3, 6]]),
   }
 }
 
-function drawTarget(draw: Random, limits: ChaosContext): Target {
-  if (limits.leader !== undefined && draw.bernoulli(limits.leaderShare)) {
+function drawTarget(random: Random, limits: ChaosContext): Target {
+  if (limits.leader !== undefined && random.bernoulli(limits.leaderShare)) {
     return { kind: 'role', role: limits.leader }
   }
-  return { kind: draw.bernoulli(0.8) ? 'random' : 'minority' }
+  return { kind: random.bernoulli(0.8) ? 'random' : 'minority' }
 }
 
 /** Two groups, both non-empty if there are two nodes or more. Sometimes three, or a node that is in none. */
-function drawGroups(draw: Random, nodes: number): NodeId[][] {
+function drawGroups(random: Random, nodes: number): NodeId[][] {
   const order = Array.from({ length: nodes }, (_, node) => node)
-  draw.shuffle(order)
-  const first = 1 + draw.below(Math.max(1, nodes - 1))
+  random.shuffle(order)
+  const first = 1 + random.below(Math.max(1, nodes - 1))
   const groups = [order.slice(0, first), order.slice(first)]
   const second = groups[1] as NodeId[]
-  if (second.length > 1 && draw.bernoulli(0.2)) {
-    const cut = 1 + draw.below(second.length - 1)
+  if (second.length > 1 && random.bernoulli(0.2)) {
+    const cut = 1 + random.below(second.length - 1)
     groups.splice(1, 1, second.slice(0, cut), second.slice(cut))
   }
   return groups.map((group) => group.sort((left, right) => left - right))

@@ -6,7 +6,7 @@ import type { WorldOptions } from '../world.ts'
 import { FaultDriver } from './fault-driver.ts'
 import { parseFault } from './fault-spec.ts'
 
-/** A world of five scripts under these faults. */
+/** Creates a world of five scripted nodes with these faults. */
 function underFaults(
   specs: readonly string[],
   options: Partial<WorldOptions> = {},
@@ -16,8 +16,8 @@ function underFaults(
   return { world, driver: new FaultDriver(world.world, faults) }
 }
 
-/** What node 1 and node 2 heard, and when, where node 0 told both of them the time every 10 ms until `endMs`. */
-function heard(
+/** Node 0 sends the time to nodes 1 and 2 every 10 ms until `endMs`. Returns what they received, and when. */
+function receipts(
   specs: readonly string[],
   endMs = 100,
   options: Partial<WorldOptions> = {},
@@ -34,7 +34,7 @@ function heard(
 const every10 = (from: number, to: number): string[] =>
   Array.from({ length: (to - from) / 10 + 1 }, (_, i) => `${from + i * 10}`)
 
-/** At which times, in milliseconds, something is true of a world under these faults. */
+/** Returns the times, in milliseconds, at which a predicate holds in a world with these faults. */
 function timesMs(
   specs: readonly string[],
   holds: (world: ScriptWorld) => boolean,
@@ -44,7 +44,7 @@ function timesMs(
   prepare(world)
   const times: number[] = []
   for (let at = 0; at < 100; at += 5) {
-    // Things happen on the full millisecond: look half a millisecond later.
+    // Events happen on whole milliseconds, so sample half a millisecond later.
     world.until(at * 1_000 + 500)
     if (holds(world)) times.push(at)
   }
@@ -56,34 +56,34 @@ const every5 = (from: number, to: number): number[] =>
 
 describe('a network fault', () => {
   test('partition: the groups cannot reach each other, and unlisted nodes reach all', () => {
-    const { one, two } = heard(['partition:0,2|1,3@25ms+40ms'])
+    const { one, two } = receipts(['partition:0,2|1,3@25ms+40ms'])
     expect(one).toEqual(['10', '20', '70', '80', '90'])
     expect(two).toEqual(every10(10, 90))
-    expect(heard(['partition:1|2@25ms']).one).toEqual(every10(10, 90))
+    expect(receipts(['partition:1|2@25ms']).one).toEqual(every10(10, 90))
   })
 
   test('cut: messages pass one way only', () => {
-    expect(heard(['cut:0>1@25ms+40ms']).one).toEqual(['10', '20', '70', '80', '90'])
-    expect(heard(['cut:1>0@25ms+40ms']).one).toEqual(every10(10, 90))
+    expect(receipts(['cut:0>1@25ms+40ms']).one).toEqual(['10', '20', '70', '80', '90'])
+    expect(receipts(['cut:1>0@25ms+40ms']).one).toEqual(every10(10, 90))
   })
 
   test('isolate: the node can neither send nor receive, even with clients', () => {
-    expect(heard(['isolate:1@25ms+40ms'])).toEqual({
+    expect(receipts(['isolate:1@25ms+40ms'])).toEqual({
       one: ['10', '20', '70', '80', '90'],
       two: every10(10, 90),
     })
-    expect(heard(['isolate:0@25ms+40ms']).two).toEqual(['10', '20', '70', '80', '90'])
+    expect(receipts(['isolate:0@25ms+40ms']).two).toEqual(['10', '20', '70', '80', '90'])
   })
 
   test('loss: drops the given share of messages until it ends', () => {
-    expect(heard(['loss:100%@25ms+40ms']).one).toEqual(['10', '20', '70', '80', '90'])
-    const { one } = heard(['loss:30%@0s'], 10_000)
+    expect(receipts(['loss:100%@25ms+40ms']).one).toEqual(['10', '20', '70', '80', '90'])
+    const { one } = receipts(['loss:30%@0s'], 10_000)
     // The request and the message are both lost at that rate.
     expect(Math.abs(one.length - 999 * 0.49)).toBeLessThan(4 * Math.sqrt(999 * 0.25))
   })
 
   test('duplicate: duplicates the given share of messages', () => {
-    expect(heard(['duplicate:100%@25ms+40ms']).one).toEqual(
+    expect(receipts(['duplicate:100%@25ms+40ms']).one).toEqual(
       every10(10, 90).flatMap((at) => (Number(at) > 25 && Number(at) < 65 ? [at, at] : [at])),
     )
   })
@@ -106,19 +106,19 @@ describe('a network fault', () => {
   })
 
   test('ends without ending an overlapping fault', () => {
-    const { one, two } = heard(['partition:0|1@15ms+50ms', 'partition:0|2@35ms+50ms'])
+    const { one, two } = receipts(['partition:0|1@15ms+50ms', 'partition:0|2@35ms+50ms'])
     expect(one).toEqual(['10', '70', '80', '90'])
     expect(two).toEqual(['10', '20', '30', '90'])
-    // The same fault twice ends twice.
-    expect(heard(['cut:0>1@15ms+50ms', 'cut:0>1@35ms+50ms']).one).toEqual(['10', '90'])
-    expect(heard(['isolate:1@15ms+20ms', 'loss:100%@25ms+30ms']).one).toEqual([
+    // Two identical faults end separately.
+    expect(receipts(['cut:0>1@15ms+50ms', 'cut:0>1@35ms+50ms']).one).toEqual(['10', '90'])
+    expect(receipts(['isolate:1@15ms+20ms', 'loss:100%@25ms+30ms']).one).toEqual([
       '10',
       ...every10(60, 90),
     ])
   })
 
   test('the worse of two overlapping faults applies, in either order', () => {
-    const worse = heard(['loss:100%@15ms+50ms', 'loss:0%@25ms+10ms', 'loss:0%@55ms'])
+    const worse = receipts(['loss:100%@15ms+50ms', 'loss:0%@25ms+10ms', 'loss:0%@55ms'])
     expect(worse.one).toEqual(['10', '70', '80', '90'])
     const { world } = underFaults(['delay:7ms@0s+50ms', 'delay:1ms@0s'])
     world.tell(0, 20_000, send(1, 'a'))
@@ -127,7 +127,7 @@ describe('a network fault', () => {
   })
 
   test('heal: ends all network faults, and no other faults', () => {
-    const { one } = heard(['isolate:1@15ms', 'loss:100%@15ms+70ms', 'heal@45ms', 'cut:0>1@65ms'])
+    const { one } = receipts(['isolate:1@15ms', 'loss:100%@15ms+70ms', 'heal@45ms', 'cut:0>1@65ms'])
     expect(one).toEqual(['10', '50', '60'])
     expect(timesMs(['crash:1@10ms+50ms', 'heal@20ms'], isDown)).toEqual(every5(10, 55))
   })
@@ -148,7 +148,7 @@ describe('a node fault', () => {
       ...every5(10, 35),
       ...every5(50, 75),
     ])
-    // A later crash ends by itself: the one that was cut short holds nothing any more.
+    // A later crash ends on time, because the crash that was cut short no longer keeps the node down.
     expect(timesMs(['crash:1@10ms+50ms', 'restart:1@30ms', 'crash:1@40ms+10ms'], isDown)).toEqual([
       ...every5(10, 25),
       ...every5(40, 45),
@@ -195,7 +195,7 @@ describe('a node fault', () => {
       world.until(at * 1_000)
       return clock.driftPpm
     })
-    // The first driver met a clock without drift, the second one that runs fast by 50 ppm.
+    // The first driver started with a clock without drift, and the second with one that is 50 ppm fast.
     expect(rates).toEqual([50, 100_000, -500_000, 100_000, 0, 100, 50])
     expect(own.injected.length).toBe(1)
   })

@@ -22,7 +22,7 @@ export interface InjectedFault extends Fault {
   readonly otherMessages?: readonly MessageName[]
 }
 
-/** What a driver needs for triggered faults and for `redeliver`. */
+/** The options that a driver needs for triggered faults and for `redeliver`. */
 export interface FaultDriverOptions {
   readonly triggers?: TriggerWatcher | undefined
   /** Called when a triggered fault is injected, with the time at which it ends. */
@@ -30,7 +30,7 @@ export interface FaultDriverOptions {
   readonly keepsOldMessages?: boolean
 }
 
-/** As many as fit on one line. */
+/** The number that fits on one line. */
 const maxOthers = 3
 
 /** A fault that has been injected and has not ended. */

@@ -5,7 +5,7 @@ import { faultForms } from './fault-forms.ts'
 export interface FaultKind {
   /** Its syntax. */
   readonly form: string
-  /** What it does, and what ends it. */
+  /** A description of the fault's effect, and of what ends it. */
   readonly what: string
   /** An example that is valid for Raft with five nodes. */
   readonly example: string

@@ -30,7 +30,7 @@ export type MemberGroup = 'old-voters' | 'new-voters' | 'learners'
 /** One side of a partition or a cut. Its nodes are resolved when the fault is injected. */
 export type Side = readonly Target[]
 
-/** What a fault does. */
+/** The effect of a fault. */
 export type FaultAction =
   /** The node crashes, and loses its unsynced writes. */
   | { readonly kind: 'crash'; readonly target: Target }
@@ -63,7 +63,7 @@ export type FaultAction =
   | { readonly kind: 'disk-slow'; readonly target: Target; readonly factor: number }
   | { readonly kind: 'clock'; readonly target: Target; readonly jumpMicros: Micros }
   | { readonly kind: 'drift'; readonly target: Target; readonly ppm: number }
-  /** The disk says that it has written, and has not: a crash shows it. */
+  /** The disk acknowledges fsyncs without writing the data, so a crash loses it. */
   | { readonly kind: 'disk-lies'; readonly target: Target }
   /** The node dies and its disk with it: it comes back empty. */
   | { readonly kind: 'disk-loss'; readonly target: Target }

@@ -43,7 +43,7 @@ export class OldMessages {
 
   #keep(to: NodeId, received: Received): void {
     const { from, packet } = received
-    // What a node sends to itself does not cross the network.
+    // A message from a node to itself does not cross the network.
     if (from === to) return
     const byKind = this.#samples[to] as Map<number, Sample[]>
     const samples = byKind.get(packet.kind) ?? []

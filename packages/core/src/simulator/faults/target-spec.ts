@@ -2,7 +2,7 @@ import type { NodeId } from '../../model/index.ts'
 import { didYouMean } from '../../model/nearest-name.ts'
 import type { MemberGroup, Side, Target } from './fault.ts'
 
-/** What the targets of one fault may name. */
+/** The names that the targets of one fault may refer to. */
 export interface TargetNames {
   readonly nodes: number
   readonly roles: readonly string[]

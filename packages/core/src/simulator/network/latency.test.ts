@@ -45,7 +45,7 @@ describe('latency models', () => {
     expect(measured[0]).toBeGreaterThanOrEqual(36_000)
     expect(measured[0]).toBeLessThan(36_010)
     expect(pareto[0]).toBeGreaterThanOrEqual(37_000)
-    // Above the scale times 2 lies a share of 2^−6.4.
+    // A share of 2^−6.4 of the draws exceeds twice the scale.
     const beyond = pareto.filter((draw) => draw - 10_000 > 54_000).length
     expect(beyond / 20_001).toBeCloseTo(0.0118, 2)
   })

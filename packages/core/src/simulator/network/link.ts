@@ -7,7 +7,7 @@ export type CutId = number
 /** Whether a partition blocks messages from one endpoint to another. */
 export type Crosses = (from: number, to: number) => boolean
 
-/** How many links share a page of arrivals. */
+/** A page of arrival times covers 2^pageBits links. */
 const pageBits = 8
 const linksPerPage = 1 << pageBits
 
@@ -26,7 +26,7 @@ export class Links {
   readonly #connections: Connections
   /** The latest arrival on each numbered link. A page is allocated when one of its links is first used. */
   declare private readonly latest: (Float64Array | undefined)[]
-  /** The same for links without a number. */
+  /** The latest arrival times of links without a number. */
   readonly #latestOfOthers = new Map<number, number>()
 
   /** @param connections the links between nodes; other pairs of endpoints are the exception */
@@ -72,7 +72,7 @@ export class Links {
     this.#faultsChanged()
   }
 
-  /** What a link adds to the delay of every message. */
+  /** Returns the extra delay that a link adds to every message. */
   delay(from: number, to: number): Micros {
     return this.#delay.size === 0 ? 0 : (this.#delay.get(from * this.#endpoints + to) ?? 0)
   }
@@ -97,7 +97,7 @@ export class Links {
     return this.inOrderOn(link, arrival)
   }
 
-  /** The same for a link whose number is known. */
+  /** The variant for a link whose number is known. */
   inOrderOn(link: number, arrival: number): number {
     const page = this.latest[link >> pageBits] ?? this.#addPage(link)
     const index = link & (linksPerPage - 1)

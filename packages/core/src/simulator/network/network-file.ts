@@ -5,7 +5,7 @@ import type { NetworkProfile, Placement, Topology } from './profile.ts'
 /** The default share of a mean latency that varies. */
 const defaultJitter = 0.05
 
-/** What a network file may contain. docs/files.md says what each key means. */
+/** The keys that a network file may contain. docs/files.md describes them. */
 const keys = [
   'name',
   'what',
@@ -22,10 +22,7 @@ const keys = [
   'ordered',
 ] as const
 
-/**
- * More regions would hardly matter in a run of 10,000 nodes, and each pair of them has a latency of
- * its own.
- */
+/** More regions would hardly matter in a run of 10,000 nodes, and each pair of them has a separate latency. */
 const maxRegions = 1_000
 
 /** The keys whose values are strings, and are never converted to numbers. */

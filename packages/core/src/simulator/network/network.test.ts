@@ -8,7 +8,7 @@ import type { Synchrony } from './synchrony.ts'
 
 const infinite = Number.POSITIVE_INFINITY
 
-/** One region, and whatever else is said. */
+/** Builds a profile with one region and the given overrides. */
 function profileOf(latency: LatencyModel, changes: Partial<NetworkProfile> = {}): NetworkProfile {
   return {
     name: 'test',
@@ -33,7 +33,7 @@ function networkOf(profile: NetworkProfile, synchrony: Synchrony = measured, see
   return new Network(profile, { nodes: 5, endpoints: 7, random, synchrony })
 }
 
-/** The arrivals of one message, or why there is none. */
+/** Sends one message, and returns its arrival times or the reason why it was lost. */
 function sent(network: Network, from: number, to: number, now = 0, bytes = 100): number[] | string {
   const copies = network.plan(from, to, bytes, now)
   return copies === 0 ? network.lostBecause : [...network.arrivalMicros.subarray(0, copies)]
@@ -79,7 +79,7 @@ describe('the network', () => {
   })
 
   test('sends one message after another through an uplink, at the rate of the slower end', () => {
-    // 8 and 4 megabits a second: a microsecond and two for a byte.
+    // 8 and 4 megabits per second, or one and two microseconds per byte.
     const slowUplink = { uploadBitsPerSecond: [8e6], downloadBitsPerSecond: [infinite] }
     const slowDownlink = { uploadBitsPerSecond: [8e6], downloadBitsPerSecond: [4e6] }
     const up = networkOf({ ...constant, ...slowUplink })

@@ -15,7 +15,7 @@ test('every link has a unique number, and unlinked pairs have none', () => {
       expect(numbers.linkNumbers).toBe(links.length)
       const inAnyOrder = random.shuffle(links.map((link, number) => ({ link, number })))
       for (const { link, number } of inAnyOrder) expect(numbers.linkOf(...link)).toBe(number)
-      // Past the last node there are clients.
+      // Ids beyond the last node belong to clients.
       for (let from = 0; from < nodes + 2; from++) {
         for (let to = 0; to < nodes + 2; to++) {
           const linked = neighbours[from]?.includes(to) === true

@@ -2,7 +2,7 @@ import type { LatencyModel } from './latency.ts'
 
 /** A network model: the nodes' regions, the latencies between them, their bandwidth, and the topology. */
 export interface NetworkProfile {
-  /** As typed on the command line: `wan`. */
+  /** The name on the command line: `wan`. */
   readonly name: string
   /** One sentence, with the source. */
   readonly summary: string

@@ -72,7 +72,8 @@ describe('the network profiles', () => {
   test('Bitcoin nodes open the measured number of links, and the graph is connected', () => {
     const network = networkOf(bitcoin, 1_000)
     const links = network.connections.linkNumbers / 2
-    // Entry i of the distribution is the share with at most i + 1 links; each node's are its own.
+    // Entry i of the distribution is the share with at most i + 1 links; each node's links are those that it
+    // opens.
     const { topology } = bitcoin
     if (topology.kind !== 'peers') expect.fail('not a peer graph')
     const degrees = topology.outboundDegreeCumulative.reduce((sum, share) => sum + (1 - share), 1)

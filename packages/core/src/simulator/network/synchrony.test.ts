@@ -118,7 +118,7 @@ describe('a partially synchronous network', () => {
     for (let seed = 0; seed < 50; seed++) {
       const synchrony: Synchrony = { kind: 'partial', gstMicros: 1_000_000, boundMicros: 700 }
       const network = networkOf(slow, synchrony, seed)
-      // A megabyte at a kilobyte a second.
+      // One megabyte at one kilobyte per second.
       network.plan(0, 1, 1_000_000, 999_000)
       expect(network.arrivalMicros[0]).toBeGreaterThanOrEqual(1_000_000)
       expect(network.arrivalMicros[0]).toBeLessThanOrEqual(1_000_700)
@@ -161,7 +161,8 @@ describe('an asynchronous network', () => {
       network.plan(0, 1, 100, i * 10)
       delays.push((network.arrivalMicros[0] as number) - i * 10)
     }
-    // Half wait once or more, 200 ms on average each time; the rest take less than a millisecond, mostly.
+    // Half of the messages wait for at least one retransmission, of 200 ms on average. Most others take less
+    // than a millisecond.
     const waited = delays.filter((delay) => delay > 5_000).length
     expect(Math.abs(waited - 1_000)).toBeLessThan(150)
     delays.sort((x, y) => x - y)

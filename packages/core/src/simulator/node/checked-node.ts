@@ -11,7 +11,7 @@ import type {
 import { checkMatches } from '../../model/schema/mismatch.ts'
 import { SimulatedNode } from './simulated-node.ts'
 
-/** A node whose timers fire this often at one instant is taken to be in an endless loop. */
+/** A node whose timers fire this often at one instant is assumed to be in an endless loop. */
 const maxTimeoutsPerInstant = 1_000
 
 /**

@@ -9,7 +9,7 @@ const drift = fc.oneof(
 )
 const offset = fc.integer({ min: -1e12, max: 1e12 })
 
-/** The line of the clock in whole numbers of any size. */
+/** Computes the clock's reading exactly, with BigInt arithmetic. */
 function exactReading(offsetMicros: number, driftPpm: number, globalMicros: number): number {
   const scaled = BigInt(globalMicros) * BigInt(1_000_000 + driftPpm)
   return Number(BigInt(offsetMicros) + scaled / 1_000_000n)

@@ -8,7 +8,7 @@ const million = 1_000_000
 export const largestDriftPpm = 500_000
 
 export interface ClockError {
-  /** What the clock reads at virtual time 0; may be negative. */
+  /** The clock's reading at virtual time 0. It may be negative. */
   readonly offsetMicros: Micros
   /** The drift in parts per million, negative for a slow clock; an integer from −500,000 to 500,000. */
   readonly driftPpm: number

@@ -84,7 +84,7 @@ export class Disk {
     this.random = random
   }
 
-  /** How many records were appended, durable or not. */
+  /** The number of appended records, durable or not. */
   get position(): LogPosition {
     return this.#firstPosition + this.#records.length
   }

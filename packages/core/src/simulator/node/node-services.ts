@@ -14,7 +14,7 @@ import { NodeTimers } from './node-timers.ts'
 export interface SimulatedNodeParts {
   /** Becomes the node's `hostIndex`. */
   readonly place: number
-  /** The class that it runs: the protocol's own, or an attack's. */
+  /** The class that the node runs: the protocol's class or an attack class. */
   readonly nodeClass: AnyNodeClass
   /** All Byzantine nodes. */
   readonly accomplices: readonly NodeId[]
@@ -38,8 +38,9 @@ export function deadlineAfter(nowMicros: Micros, delay: Micros, clock?: Clock): 
 }
 
 /**
- * The parts of a simulated node's host other than messages and the disk: the list of nodes, the clock,
- * timers, random numbers, and the signatures, hashes and proof of work, which cost CPU time.
+ * The base class of a simulated node's host. It provides everything except messages and the disk: the list
+ * of nodes, the clock, timers and random numbers, and the operations that cost CPU time (signatures, hashes
+ * and proof of work).
  */
 export abstract class NodeServices {
   readonly self: NodeId
@@ -54,7 +55,7 @@ export abstract class NodeServices {
   readonly timers: NodeTimers
   protected readonly world: World
 
-  /** Computed on demand: most nodes of a large mesh talk to few others. */
+  /** Computed lazily, because most nodes of a large mesh never need the full list. */
   #peers: readonly NodeId[] | undefined = undefined
 
   constructor(world: World, self: NodeId, parts: SimulatedNodeParts) {
@@ -75,7 +76,7 @@ export abstract class NodeServices {
     return this.ownClock
   }
 
-  /** Use this to read the drift. Reading `clock` would take the node off the fast path after every slice. */
+  /** The clock's drift. Unlike `clock`, this getter does not take the node off the fast path. */
   get driftPpm(): number {
     return this.ownClock.driftPpm
   }
@@ -94,7 +95,7 @@ export abstract class NodeServices {
   ): void
   abstract turnByzantine(nodeClass: AnyNodeClass, observers: Observers): void
 
-  /** Like `arrivePacket`, but also accepts the parts of a packet. */
+  /** Delivers a message, given either as a packet or as the fields of one. */
   arriveMessage(from: NodeId, packet: Packet): void
   arriveMessage(from: NodeId, message: unknown, hash: number, sentIn: number): void
   arriveMessage(from: NodeId, content: unknown, hash?: number, sentIn?: number): void {

@@ -5,7 +5,7 @@ import { record, ScriptWorld, send, sendEagerly, setTimer } from '../testing/scr
 import { noCosts } from './costs.ts'
 import { instantDisk } from './disk.ts'
 
-// In a world of scripts a message takes 1,000 µs, a sync 200 µs, and nothing else any time.
+// In a `ScriptWorld` a message takes 1,000 µs, a sync takes 200 µs, and everything else is instant.
 
 const reply: Action = { kind: 'reply' }
 const onBell = (alarm: 'set' | 'cancel'): Action => ({ kind: 'onBell', alarm })
@@ -91,7 +91,7 @@ describe('a crash', () => {
       expect(world.log(0)).toHaveLength(3)
       expect(world.log(1)).toEqual([])
     }
-    // What had not reached the disk survives in some crashes, in part in some, in others not at all.
+    // Depending on the seed, all, some or none of the unsynced records survive the crash.
     expect(kept).toEqual(new Set([2, 3, 4]))
   })
 
@@ -185,7 +185,8 @@ describe('a pause', () => {
   test('keeps the order of events that were already queued for a busy node', () => {
     const world = new ScriptWorld({ costs: { ...noCosts, messageMicros: 100 } })
     const host = world.world.hostOf(0)
-    // Ten messages come at once and take until 8,000; the pause begins among them and ends so too.
+    // Ten messages arrive at once and keep the node busy until 8,000 µs. The pause begins and ends within
+    // that time.
     for (let i = 0; i < 10; i++) world.tell(1, 6_000, send(0, `early ${i}`))
     world.world.at(8_350, () => host.pause())
     world.tell(2, 7_450, send(0, 'late'))

@@ -137,7 +137,7 @@ export class SimulatedNode extends NodeServices implements AttackerHost<unknown,
     else this.#wait({ kind: 'message', from, packet })
   }
 
-  /** The same for a client's request. */
+  /** Delivers a client's request. The node handles it now, or when it is no longer busy. */
   arriveRequest(request: Request): void {
     const node = this.#node
     if (!node) return
@@ -160,7 +160,10 @@ export class SimulatedNode extends NodeServices implements AttackerHost<unknown,
     if (!this.paused) this.cpu.setTurn(this.#life)
   }
 
-  /** What the fast path needs to take over the node. Undefined if the node cannot handle a message at once. */
+  /**
+   * Returns the parts that the fast path needs to take over the node, or undefined if the node cannot handle
+   * a message at once.
+   */
   partsIfFree(): (HostParts & { readonly node: AnyNode }) | undefined {
     const node = this.cpu.free && !this.paused ? this.#node : undefined
     const { ownClock: clock, stream: random, timers } = this

@@ -103,7 +103,7 @@ interface JournalMessage {
   readonly kind: string
   readonly from: NodeId
   readonly to: number
-  /** How many were sent so far. */
+  /** The number of messages sent so far. */
   sent: number
   readonly arrivals: { readonly nth: number; readonly takesMicros: Micros }[]
 }

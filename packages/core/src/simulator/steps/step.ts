@@ -31,14 +31,14 @@ export type Step =
       readonly message: string
       readonly nth: number
     })
-  /** A node's answer reaches a client: the `nth` that was sent to it at that time. */
+  /** A node's reply reaches a client: the `nth` that was sent to it at that time. */
   | (Travels & {
       readonly kind: 'answer'
       readonly from: NodeId
       readonly client: number
       readonly nth: number
     })
-  /** What a node draws in its step of that time, in order. Whatever else it draws is 0. */
+  /** The random values that a node draws in its step at that time, in order. Any further draws return 0. */
   | {
       readonly kind: 'draw'
       readonly node: NodeId

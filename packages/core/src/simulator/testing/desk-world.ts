@@ -5,14 +5,14 @@ import { type Workload, World, type WorldOptions } from '../world.ts'
 import { Desk, desk } from './desk.protocol.ts'
 import { networkWith } from './script-world.ts'
 
-/** A world of three desks, a millisecond apart from their clients, in which nothing else takes time. */
+/** Creates a world of three `Desk` nodes, one millisecond from their clients. Everything else is instant. */
 export function deskWorld(
   workload: Workload,
   clients: number,
   options: Partial<WorldOptions> = {},
 ): World {
   const nodes = options.nodes ?? 3
-  // One store for all: whoever serves, serves the same.
+  // All nodes share one store, so it does not matter which one serves a request.
   const store = new KeyValueStore()
   const world = new World(
     {
@@ -46,7 +46,7 @@ export function deskOf(world: World, id: number): Desk {
   return world.hostOf(id).node as unknown as Desk
 }
 
-/** Lets all desks do this from now on. */
+/** Sets the mode of all nodes. */
 export function allDesks(world: World, mode: Desk['mode']): void {
   for (const host of world.hosts) (host.node as unknown as Desk).mode = mode
 }

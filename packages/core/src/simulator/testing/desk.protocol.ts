@@ -20,12 +20,11 @@ const DeskCommand = union({
 })
 
 /**
- * A test double: each node handles requests in the mode that a test sets. With one node that serves they
- * are a store without replicas, and a client can be exposed to every kind of failure.
- * - `serve`: runs a request, once, and answers.
- * - `swallow`: runs it, and does not answer.
+ * A test double: each node handles requests in the mode that a test sets. With one serving node they form an unreplicated store, and a client can be exposed to every kind of failure.
+ * - `serve`: runs a request, once, and replies.
+ * - `swallow`: runs it, and does not reply.
  * - `drop`: neither.
- * - `refuse`: says no; `refer`: and names node 0; `expire`: says that the session is unknown.
+ * - `refuse`: rejects it; `refer`: rejects it with a hint to node 0; `expire`: reports an unknown session.
  */
 export class Desk extends machine({
   state: {
@@ -94,7 +93,7 @@ export class Desk extends machine({
   }
 }
 
-/** As much of a protocol as a world looks at. */
+/** The subset of a protocol declaration that a world uses. */
 export const desk = {
   name: 'desk',
   title: 'Desk',
@@ -104,7 +103,7 @@ export const desk = {
   roleOf: () => 'clerk',
 } as unknown as Protocol
 
-/** How requests are put at a desk. */
+/** Converts a workload's requests to `Desk` commands. */
 export const deskForms = {
   read: (body: Uint8Array, lease: boolean) => ({ kind: 'read', body, lease: lease ? 1 : 0 }),
   write: (body: Uint8Array) => ({ kind: 'write', body }),

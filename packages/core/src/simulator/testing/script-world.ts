@@ -5,9 +5,9 @@ import { noCosts } from '../node/costs.ts'
 import { type Workload, World, type WorldOptions } from '../world.ts'
 import { type Action, Script, script } from './script.protocol.ts'
 
-/** What every message takes in a world of scripts. */
+/** The latency of every message in a `ScriptWorld`. */
 export const latencyMicros = 1_000
-/** What every sync takes there. */
+/** The duration of every sync in a `ScriptWorld`. */
 const syncMicros = 200
 
 /** One region with one latency model and unlimited bandwidth. */
@@ -34,7 +34,7 @@ const noMachine: StateMachine = {
   forgetUndo: () => {},
 }
 
-/** A client's answers, as text, with the time and who gave them. */
+/** Records the replies to a client as text, with their time and sender. */
 class Answers implements Workload {
   readonly got: string[] = []
 
@@ -47,7 +47,7 @@ class Answers implements Workload {
   }
 }
 
-/** A world of three scripts and one client, in which everything takes a fixed time. */
+/** A world of three scripted nodes and one client, in which everything takes a fixed time. */
 export class ScriptWorld {
   readonly world: World
   readonly answers = new Answers()
@@ -87,7 +87,7 @@ export class ScriptWorld {
     this.world.start()
   }
 
-  /** Tells a node what to do, in a request that reaches it at this time. */
+  /** Sends a node a request with these actions, which arrives at `atMicros`. */
   tell(node: number, atMicros: number, ...actions: Action[]): this {
     this.sequence++
     const request = { client: 0, sequence: this.sequence }
@@ -97,7 +97,7 @@ export class ScriptWorld {
     return this
   }
 
-  /** Runs until then. */
+  /** Runs until the given time. */
   until(micros: number): this {
     this.world.advance(micros)
     return this
@@ -107,7 +107,7 @@ export class ScriptWorld {
     return this.world.hostOf(id).node as unknown as Script
   }
 
-  /** What a node logged, except its start and the requests. */
+  /** Returns a node's log, without its start and the requests. */
   log(id: number): string[] {
     return this.node(id).log.filter((line) => !/ (start|request \d+)$/.test(line))
   }

@@ -12,7 +12,7 @@ import {
   union,
 } from '../../model/index.ts'
 
-/** What a node can be told to do: one method of its host each, and some that no protocol may do. */
+/** The actions of a scripted node. Each calls one method of its host, or deliberately breaks a rule. */
 const Action = union({
   record: { value: text },
   send: { to: nodeId, value: text },
@@ -23,7 +23,7 @@ const Action = union({
   refuse: {},
   setTimer: { timer: oneOf('alarm', 'bell'), delay: natural },
   cancelTimer: { timer: oneOf('alarm', 'bell') },
-  /** Sets the alarm, or cancels it, when the bell rings. */
+  /** Sets or cancels the `alarm` timer when the `bell` timer fires. */
   onBell: { alarm: oneOf('set', 'cancel', 'leave') },
   sign: { times: natural },
   mine: { nBits: natural },
@@ -43,8 +43,8 @@ type Message = Infer<typeof ScriptMessage>
 const nothing = new Uint8Array(0)
 
 /**
- * A test protocol: a node that performs the actions it is sent and logs what happens to it,
- * with its clock, so that tests can put everything that a host does in any order.
+ * A test protocol whose nodes perform the actions that they are sent, and log each event with their local
+ * time. Tests use it to drive the host in any order.
  */
 export class Script extends machine({
   state: {
@@ -141,7 +141,7 @@ export class Script extends machine({
     }
   }
 
-  /** What no protocol may do: changes a message that it has sent. */
+  /** Deliberately breaks a rule by mutating a message after sending it. */
   sendAndChange(to: number, value: string): void {
     const values = [value]
     this.host.send(to, { kind: 'list', values })
@@ -149,7 +149,7 @@ export class Script extends machine({
   }
 }
 
-/** As much of a protocol as a world looks at. */
+/** The subset of a protocol declaration that a world uses. */
 export const script = {
   name: 'script',
   title: 'Script',

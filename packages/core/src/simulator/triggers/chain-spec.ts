@@ -65,7 +65,7 @@ export interface TriggerWait {
   readonly isSameNode: boolean
 }
 
-/** What a fault or a request waits for, in order: `2s,elected,5ms`. */
+/** The triggers and delays that a fault or a request waits for, in order: `2s,elected,5ms`. */
 export interface TriggerChain {
   readonly waits: readonly Wait[]
   /** The chain starts again each time it has ended: `every:elected`. */

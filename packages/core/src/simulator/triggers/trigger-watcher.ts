@@ -55,7 +55,7 @@ export class TriggerWatcher implements Checker {
   }
 
   /**
-   * Calls `act` at the end of a chain, in an event of its own.
+   * Calls `act` at the end of a chain, in a separate event.
    * @param act is given the node that fired the chain's last trigger; it returns false to end the
    * repetition
    */

@@ -25,7 +25,7 @@ describe('an administrator', () => {
     const { world, administrator } = start()
     world.advance(8_000_000)
     const changes = asked(world)
-    // The pace and the two milliseconds of an answer: 227 are due, some of them asked for twice.
+    // Given the interval and the 2 ms round trip, 227 changes are due. Some of them are requested twice.
     expect(Math.abs(administrator.granted - 227)).toBeLessThan(60)
     expect(administrator.granted / changes.length).toBeGreaterThan(0.8)
     expect(changes.at(-1)?.atMicros).toBeLessThan(untilMicros + 1_000_000)

@@ -18,7 +18,7 @@ function start(
   return { world: deskWorld(workload, all.clients, options), workload }
 }
 
-/** Every request that reached a desk, with the desk, in order of time. */
+/** Returns every request that reached a node, with that node, in time order. */
 function asked(world: World): (Desk['asked'][number] & { node: number })[] {
   return world.hosts
     .flatMap(({ self }) => deskOf(world, self).asked.map((request) => ({ ...request, node: self })))
@@ -36,7 +36,7 @@ describe('clients in a closed loop', () => {
     const { world, workload } = start({ clients: 3, thinkMicros: 500 })
     world.advance(1_000_000)
     const history = workload.history.history()
-    // A round trip takes 2 ms, and thinking half a millisecond.
+    // A round trip takes 2 ms, and the think time is half a millisecond.
     expect(workload.completed).toBeGreaterThan(3 * 380)
     expect(history.length - workload.completed).toBeLessThanOrEqual(3)
     for (let client = 0; client < 3; client++) {
@@ -156,7 +156,7 @@ describe('clients in an open loop', () => {
     const { world, workload } = start({ clients: 1, operationsPerSecond: 1_000 })
     workload.onLatency = (micros) => latencies.push(micros)
     world.advance(1_000_000)
-    // An answer takes 2 ms, so that a client can do half of what is due, and falls behind.
+    // A reply takes 2 ms, so a client completes only half of the due operations, and falls behind.
     expect(latencies.length).toBeCloseTo(500, -2)
     expect(latencies[0]).toBeLessThan(5_000)
     expect(latencies.at(-1)).toBeGreaterThan(300_000)
@@ -206,7 +206,7 @@ describe('a client whose request is rejected', () => {
       expect(atMicros).toBeGreaterThan((first[i]?.atMicros as number) + 2_000)
     }
     expect(asked(world).at(-1)?.sequence).toBeGreaterThan(1)
-    // Whatever was asked and refused is gone from the history; only the last may be under way.
+    // Rejected operations are dropped from the history. Only the last operation may be pending.
     expect(workload.history.history().length).toBeLessThanOrEqual(1)
   })
 
@@ -273,7 +273,8 @@ describe('a client that gets no reply', () => {
   })
 
   test('accepts a late reply from the first node that it tried, and names that node', () => {
-    // Node 0 is so slow that its answer comes after the client has asked another, which drops it.
+    // Node 0 is so slow that its reply arrives after the client has retried at another node, which drops the
+    // request.
     const { world, workload } = start(
       { ...writesOnly, timeoutMicros, attempts: 3 },
       { byzantine: new Map([[0, { kind: 'delayed', delayMicros: 30_000 }]]), seed: 3 },
@@ -328,7 +329,7 @@ describe('a client whose session is lost', () => {
     for (const sequences of sessions.values()) {
       expect(sequences).toEqual(sequences.map((_, i) => i + 1))
     }
-    // Operations that were refused at the end of a session did not take place.
+    // Operations that were rejected at the end of a session had no effect.
     const open = workload.history.history().filter((operation) => operation.return === undefined)
     expect(open.length).toBeLessThanOrEqual(2)
     expect(judged(workload)).toBe('linearizable')

@@ -38,7 +38,7 @@ export interface Submission {
   onOutcome(outcome: Outcome): void
 }
 
-/** What one client is doing. */
+/** The state of one client. */
 interface ClientState {
   readonly client: number
   /** The session of its writes. It starts a new one if the session expires. */
@@ -246,7 +246,7 @@ export class KeyValueWorkload implements Workload {
       : { client: state.session, sequence: state.writes }
     const signature = this.rule.signs ? signatureOf(world, request, body) : undefined
     const operation = this.history.call(state.client, world.nowMicros, command)
-    if (!reading) this.noteWrite(state.session, operation)
+    if (!reading) this.recordWrite(state.session, operation)
     state.pending = {
       operation,
       submission,
@@ -271,7 +271,7 @@ export class KeyValueWorkload implements Workload {
     this.send(world, state, state.pending)
   }
 
-  private noteWrite(session: number, operation: number): void {
+  private recordWrite(session: number, operation: number): void {
     const writes = this.writes.get(session)
     if (writes) writes.push(operation)
     else this.writes.set(session, [operation])

@@ -55,7 +55,7 @@ export class ScriptedCommands implements Workload {
   }
 
   woken(): void {
-    // Each command has a timer of its own.
+    // Each command has a separate timer.
   }
 
   replied(world: World, _client: number, { request, outcome }: Reply): void {

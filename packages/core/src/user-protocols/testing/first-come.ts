@@ -13,7 +13,7 @@ const Message = union({ ask: { value: bytes }, chosen: { value: bytes } })
 const Command = union({ propose: { value: bytes } })
 const Record = union({ chosen: { value: bytes } })
 
-/** Node 0 chooses the first value that it hears of, and all others ask it. */
+/** Node 0 chooses the first value that it receives, and all other nodes forward their proposals to it. */
 export class FirstCome extends machine({
   state: {
     chosen: durable(option(bytes)),
@@ -66,7 +66,7 @@ export class FirstCome extends machine({
   timeout(): void {}
 }
 
-/** It chooses as if for the first time whenever it is asked. */
+/** A planted bug: it chooses again on every request. */
 export class ChoosesAgain extends FirstCome {
   override choose(value: Uint8Array): void {
     this.remember(value)

@@ -14,7 +14,7 @@ const Message = union({
 })
 const Command = union({ write: { body: bytes }, read: { body: bytes } })
 
-/** Node 0 orders all writes, sends them to the others, and answers all reads. It tolerates no crash. */
+/** Node 0 orders all writes, sends them to the others, and serves all reads. It tolerates no crash. */
 export class PrimaryCopy extends machine({
   state: { applied: natural },
   message: Message,

@@ -49,7 +49,7 @@ function withFieldsRead(operation: RecordedOperation, ignored: IgnoredFields): R
   return decoded
 }
 
-/** A cas may have its two values in fields of their own, such as `old` and `new`. */
+/** A cas may have its two values in separate fields, such as `old` and `new`. */
 function withCasFields(operation: RecordedOperation, call: StructReader): RecordedOperation {
   const { value, result, resultIn } = operation
   const hasNext = call.peek(fieldNames.next) !== undefined

@@ -4,7 +4,7 @@ import { HistoryError } from '../../history.ts'
 import { type Datum, datumText, plainDatum } from './datum.ts'
 import { EdnReader, oneDatum } from './edn-reader.ts'
 
-/** What a text is, as data of JavaScript. */
+/** Parses EDN text into plain JavaScript data. */
 function plain(text: string): unknown {
   return plainDatum(oneDatum(text))
 }

@@ -207,7 +207,7 @@ export class EdnReader {
     }
   }
 
-  /** Where the text of a string ends, or is interrupted by an escape. */
+  /** Returns the position of the next closing quote or escape in a string. */
   private nextSpecial(): number {
     let at = this.position
     for (; at < this.text.length; at++) {

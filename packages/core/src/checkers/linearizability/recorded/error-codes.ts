@@ -1,7 +1,7 @@
 import type { Datum } from './datum.ts'
 import { plainName } from './field-names.ts'
 
-/** What an error code says about its operation. `indefinite`: it may or may not have taken effect. */
+/** The meaning of an error code. `indefinite`: it may or may not have taken effect. */
 export type ErrorMeaning = 'none' | 'indefinite' | 'noKey' | 'wrongVersion'
 
 const codes: readonly (readonly [ErrorMeaning, RegExp])[] = [

@@ -5,7 +5,7 @@ import type { RecordedOperation } from './recorded-history.ts'
 /** The fields of an operation that its response determines. */
 export type Answer = Partial<RecordedOperation>
 
-/** What an error code means for an operation that returned with it. */
+/** Returns the outcome of an operation that returned this error code. */
 export function errorOutcome(action: Action, error: Exclude<ErrorMeaning, 'none'>): Answer {
   if (error === 'indefinite') {
     return { outcome: 'info', return: undefined, result: null, resultIn: undefined }

@@ -20,7 +20,7 @@ const names: Readonly<Record<string, Action>> = {
   remove: 'delete',
 }
 
-/** What the function with this name does, in any spelling; undefined if no built-in model has it. */
+/** Returns the action for a function name in any spelling, or undefined if no built-in model has it. */
 export function actionNamed(f: string): Action | undefined {
   const name = plainName(f)
   return Object.hasOwn(names, name) ? names[name] : undefined

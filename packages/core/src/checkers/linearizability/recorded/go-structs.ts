@@ -3,7 +3,7 @@ import { fieldNames, plainName } from './field-names.ts'
 import type { JsonValue } from './json-values.ts'
 
 /**
- * How a struct begins when Go prints it with `%+v`: a name without quotes, a colon, and right after
+ * Matches the start of a struct that Go printed with `%+v`: a name without quotes, a colon, and right after
  * it the value.
  */
 const beginning = /^[\s\ufeff[]*&?\{\w+:\S/

@@ -105,7 +105,7 @@ function valueIn(
   return { value, others: fieldsAfterValue(reader.rest.trim(), type, line) }
 }
 
-/** What follows a value is either fields, such as `:hint 2`, or the error. */
+/** A value is followed either by fields, such as `:hint 2`, or by the error. */
 function fieldsAfterValue(text: string, type: EventType, line: number): readonly Field[] {
   if (text === '') return []
   if (/^(?::\S+\s+\S+(?:\s+|$))+$/.test(text)) {

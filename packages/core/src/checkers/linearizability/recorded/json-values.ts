@@ -3,7 +3,7 @@ import { exactInteger } from './edn-reader.ts'
 import { repeatedKey } from './repeated-key.ts'
 
 export interface JsonValue {
-  /** Where it begins. */
+  /** The line on which the value begins. */
   readonly line: number
   readonly value: unknown
 }

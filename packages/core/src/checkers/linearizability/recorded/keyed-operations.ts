@@ -3,7 +3,7 @@ import { type Datum, datumText, pairOf } from './datum.ts'
 import type { Action } from './object-functions.ts'
 import type { RecordedHistory, RecordedOperation } from './recorded-history.ts'
 
-/** An operation with its key taken out of its values, in `recorded` too. */
+/** An operation whose key has been extracted from its values, including those in `recorded`. */
 export interface KeyedOperation {
   readonly recorded: RecordedOperation
   readonly key: string | undefined

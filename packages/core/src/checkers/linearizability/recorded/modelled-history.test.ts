@@ -8,7 +8,10 @@ import { type OwnCommand, objectHistory, ownHistory } from './modelled-history.t
 import { guessedObject, type ObjectKind } from './object-functions.ts'
 import { readHistory } from './read-history.ts'
 
-/** Events in short, such as `0 invoke write 3`, as JSON lines; the value is JSON, a key stands in front of a slash. */
+/**
+ * Expands shorthand such as `0 invoke write 3` into JSON lines. The value is JSON, and a key precedes a
+ * slash.
+ */
 function events(...lines: string[]): string {
   return lines
     .map((line) => {
@@ -19,7 +22,7 @@ function events(...lines: string[]): string {
     .join('\n')
 }
 
-/** One operation after the other, all answered. */
+/** Builds a sequential history in which every operation completes. */
 function sequence(...operations: string[]): string {
   return events(
     ...operations.flatMap((operation) => {
@@ -45,7 +48,7 @@ describe('events of one process at equal times', () => {
     expect(verdict([...written, ...found(0, null)].join('\n'))).toBe('violated')
     expect(verdict([...written, ...found(0, 1)].join('\n'))).toBe('linearizable')
     expect(verdict([...written, ...found(1, null)].join('\n'))).toBe('linearizable')
-    // Lines in another order than times.
+    // The line order differs from the time order.
     const later = '{"process":0,"f":"read","value":1,"call":7,"return":8}'
     expect(verdict([later, ...written, ...found(0, null)].join('\n'))).toBe('violated')
   })
@@ -63,7 +66,7 @@ describe('events of one process at equal times', () => {
     const stale = [operation('write', 1, 1, 5), operation('read', null, 5, 5)]
     expect(verdict(stale.join('\n'))).toBe('violated')
     expect(verdict(stale.toReversed().join('\n'))).toBe('violated')
-    // One that ends in the instant in which another begins comes before that, whatever the lines say.
+    // An operation that ends at the instant at which another begins precedes it, regardless of line order.
     const instant = [operation('read', null, 5, 8), operation('write', 1, 5, 5)]
     expect(verdict(instant.join('\n'))).toBe('violated')
   })
@@ -241,7 +244,7 @@ describe('operations of the Go library porcupine', () => {
     }
   })
 
-  /** The examples of porcupine's own description: a write of a register, and two reads. */
+  /** The examples from porcupine's README: one write to a register, and two reads. */
   const call = (id: number, isRead: boolean) =>
     `{"Kind":false,"Value":{"Op":${isRead},"Value":${isRead ? 0 : 100}},"Id":${id},"ClientId":${id}}`
   const end = (id: number, found: number) => `{"Kind":true,"Value":${found},"Id":${id}}`

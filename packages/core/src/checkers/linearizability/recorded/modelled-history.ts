@@ -23,7 +23,7 @@ export interface ModelledHistory<Command, Result> {
   readonly recorded: ReadonlyMap<Command, RecordedOperation>
   /** The initial value, for display; undefined if the model defines it. */
   readonly initial: string | undefined
-  /** The number of failed CAS operations that are taken to have seen a value other than the expected one. */
+  /** The number of failed CAS operations that are assumed to have seen a value other than the expected one. */
   readonly failedSwaps?: number
   /**
    * The number of reads that returned `nil`. They count as reading an absent value, or are dropped

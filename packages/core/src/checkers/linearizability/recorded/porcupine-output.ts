@@ -14,7 +14,7 @@ import {
   StructReader,
 } from './struct-reader.ts'
 
-/** What the rest of the history says about the meaning of an `Output`. */
+/** The facts about the rest of the history that are needed to interpret an `Output`. */
 export interface OutputContext {
   readonly ignored: IgnoredFields
   readonly isVersioned: boolean

@@ -252,7 +252,7 @@ describe('a history in JSON', () => {
         )
         let next = 0
         const laidOut = texts.map((text) =>
-          // Between tokens, outside of texts.
+          // Between tokens, outside string literals.
           text.replace(/("(?:[^"\\]|\\.)*")|[{}[\],:]/g, (token) => {
             return `${token}${spaces[next++ % (spaces.length + 1)] ?? ''}`
           }),

@@ -3,7 +3,7 @@ import type { Datum } from './datum.ts'
 /** A field's name as the file spells it, and its value. */
 export type Field = readonly [name: string, value: Datum]
 
-/** How Jepsen's events begin and end operations. */
+/** The types of Jepsen's events, which begin and end operations. */
 export type EventType = 'invoke' | 'ok' | 'fail' | 'info'
 
 /** Parses an event type, ignoring case and a leading colon. Undefined if the text is not one. */
@@ -27,7 +27,7 @@ export function isClientName(process: string): boolean {
  * client.
  */
 export interface RecordedEvent {
-  /** Where it is in the file. */
+  /** The line number in the file. */
   readonly line: number
   /** A client's name or number. Other processes, such as `:nemesis`, keep their colon. */
   readonly process: string

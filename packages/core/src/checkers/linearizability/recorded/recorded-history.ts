@@ -164,7 +164,7 @@ class Pairing {
   readonly faults: RecordedFault[] = []
   readonly clients = new Map<string, number>()
   private readonly open = new Map<string, Begun>()
-  /** What to add to an error about the order of events. */
+  /** A hint that is appended to errors about the order of events. */
   private readonly hint: string
 
   constructor(isTimed: boolean) {

@@ -16,8 +16,8 @@ export interface SequentialObject<Command, Result> {
 }
 
 /**
- * Whether a history is linearizable, by the definition and nothing else: tries every order of the
- * operations that returned and of any of those that are pending.
+ * Whether a history is linearizable, directly from the definition: tries every order of the operations that
+ * returned and of any of those that are pending.
  */
 export function isLinearizable<Command, Result>(
   history: History<Command, Result>,
@@ -148,7 +148,7 @@ export class AppendObject implements SequentialObject<KeyValueAction, KeyValueOu
   }
 }
 
-/** A queue of numbers, first in first out; `empty` comes out of an empty one. */
+/** A FIFO queue of numbers. Dequeuing from an empty queue returns `empty`. */
 export class QueueObject implements SequentialObject<QueueCommand, QueueResult> {
   private readonly states: (readonly number[])[] = [[]]
 

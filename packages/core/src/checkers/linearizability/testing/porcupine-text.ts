@@ -40,7 +40,7 @@ export function porcupineTexts(operations: readonly PorcupineOperation[]): strin
   })
 }
 
-/** Operations that follow each other, from their inputs and outputs. */
+/** Builds sequential operations from their inputs and outputs. */
 export function inSequence(...calls: (readonly [object, unknown])[]): PorcupineOperation[] {
   return calls.map(([Input, Output], index) => {
     return { ClientId: index % 3, Input, Call: 2 * index, Output, Return: 2 * index + 1 }

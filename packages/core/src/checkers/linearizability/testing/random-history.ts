@@ -15,13 +15,13 @@ export const registerCommands: fc.Arbitrary<RegisterCommand> = fc.oneof(
   }),
 )
 
-/** The fate of an operation. A wrong one is answered by a replica with a different past. */
+/** The outcome of an operation. A wrong one gets its response from a replica with a different history. */
 const fates = ['answered', 'answered', 'wrong', 'wrong', 'late', 'lost'] as const
 
 /**
- * Histories of 2 to 4 clients and up to 7 operations. Every operation takes place somewhere between
- * its call and its return, on an object made by `create`; but some answers are wrong, and some
- * operations are left pending, of which some never take place. Both verdicts are frequent.
+ * Histories of 2 to 4 clients and up to 7 operations. Every operation takes effect at some point between its
+ * call and its return, on an object made by `create`; but some responses are wrong, and some operations are
+ * left pending, of which some never take effect. Both verdicts are frequent.
  */
 export function historiesOf<Command, Result>(
   commands: fc.Arbitrary<Command>,
@@ -47,7 +47,7 @@ export function historiesOf<Command, Result>(
         const call = (free[client] as number) + planned.gap
         const end = call + planned.duration
         free[client] = end
-        // An operation whose answer was given up may take place long after.
+        // An abandoned operation may take effect much later.
         const span = planned.duration * (planned.fate === 'late' ? 3 : 1)
         return { ...planned, client, call, end, linearizedAt: call + planned.at * span }
       })

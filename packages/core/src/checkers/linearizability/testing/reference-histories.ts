@@ -2,12 +2,12 @@ import { existsSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 
-/** Where the reference data lies: the folder `shared/data` beside the repository, or `QUORATE_DATA`. */
+/** The location of the reference data: the folder `shared/data` beside the repository, or `QUORATE_DATA`. */
 const folder =
   process.env.QUORATE_DATA ??
   fileURLToPath(new URL('../../../../../../../shared/data', import.meta.url))
 
-/** What to say in the name of a test that is skipped without the data. */
+/** A suffix for the title of a test that is skipped without the data. */
 export const ifPresent = '(needs the reference data: shared/data beside the repository)'
 
 /** The text of a file of the reference data; undefined if it is not there. */

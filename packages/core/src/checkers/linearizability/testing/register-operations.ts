@@ -1,4 +1,4 @@
-/** Shorthand for histories of a register: who, from when to when, what. */
+/** Shorthand for register operations: client, call time, return time and value. */
 export function write(client: number, call: number, end: number | undefined, value: string) {
   const result = end === undefined ? undefined : ({ kind: 'write' } as const)
   return { client, call, return: end, command: { kind: 'write', value } as const, result }

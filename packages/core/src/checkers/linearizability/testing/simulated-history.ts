@@ -7,15 +7,15 @@ export interface SimulatedHistory {
   readonly operations: number
   readonly clients: number
   readonly keys: number
-  /** How many different values are put; undefined: every one is new. */
+  /** The number of distinct values that are written. If undefined, every value is unique. */
   readonly values?: number
-  /** The share of operations that are never answered. Half of them take place, some of them late. */
+  /** The share of operations that get no response. Half of them take effect, some of them late. */
   readonly unknown: number
 }
 
 /**
- * The history of clients of one correct store: every operation takes place at some instant between
- * its call and its return. So it is linearizable by construction, however large.
+ * The history of clients of one correct store: every operation takes effect at some instant between its call
+ * and its return. So it is linearizable by construction, however large.
  */
 export function simulatedHistory(
   random: Random,

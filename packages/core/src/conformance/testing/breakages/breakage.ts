@@ -6,7 +6,7 @@ export type AnyHost = Host<unknown, unknown, string>
 
 /** A deliberately broken host, for mutation testing of the suite. */
 export interface Breakage {
-  /** What is wrong. */
+  /** A description of the fault. */
   readonly name: string
   /** The names of the tests that must detect it. */
   readonly seenBy: readonly string[]

@@ -1,6 +1,6 @@
 import { type AnyHost, type Breakage, simulatorWith } from './breakage.ts'
 
-/** Hosts that break duty 4: states that are more, or less, than what the schema declares. */
+/** Hosts that break duty 4: the state contains more or less than the schema declares. */
 export const breakagesOfDuty4: readonly Breakage[] = [
   {
     name: 'puts an older state back',

@@ -1,7 +1,7 @@
 import type { AnyNode, NodeId } from '../../../model/index.ts'
 import { alteredHost, type Breakage } from './breakage.ts'
 
-/** Hosts that break duty 5: steps that are entered while another one is being taken. */
+/** Hosts that break duty 5: a step begins while another is still running. */
 export const breakagesOfDuty5: readonly Breakage[] = [
   {
     name: 'reports a record as durable while it is being persisted',

@@ -1,7 +1,7 @@
 import { decode, encode, type NodeId, type Type } from '../../../model/index.ts'
 import { alteredHost, type Breakage, simulatorWith } from './breakage.ts'
 
-/** Hosts that break duty 6: messages that are not what was sent. */
+/** Hosts that break duty 6: the delivered message differs from the one that was sent. */
 export const breakagesOfDuty6: readonly Breakage[] = [
   {
     name: 'receives every message into the same frame',

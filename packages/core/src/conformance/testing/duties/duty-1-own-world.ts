@@ -5,7 +5,7 @@ import type { HostUnderTest } from '../host-under-test.ts'
 import type { ProbeTimer } from '../probe.protocol.ts'
 import { defaultSetting, mustEqual, mustHold, shortMicros, Trial } from '../trial.ts'
 
-/** Half of the work that a block takes in Bitcoin's regression test network: two hashes. */
+/** The difficulty of Bitcoin's regtest network, at which a block takes two hashes on average. */
 const easiest = 0x207fffff
 
 const noCancel = { cancels: false } as const
@@ -58,14 +58,14 @@ async function timersAreDue(host: HostUnderTest): Promise<void> {
 async function timersMove(host: HostUnderTest): Promise<void> {
   await Trial.run(host, defaultSetting, async (trial) => {
     const delayMicros = 60_000
-    // Set again and again before it is due, and at last left alone.
+    // Reset the timer repeatedly before it is due, and then let it fire.
     for (let i = 0; i < 6; i += 1) {
       await trial.tell(0, { kind: 'setTimer', timer: 'first', delayMicros, ...noCancel })
       await trial.pass(delayMicros / 4)
     }
     await trial.until('every command arrives', () => trial.sightings(0, 'asked').length === 6)
     await trial.pass(3 * delayMicros)
-    // Each requested step set the timer. On a host with real time it may go off between two steps.
+    // Each requested step set the timer. On a host with real time it may fire between two steps.
     let setAt: number | undefined
     let fired = 0
     for (const { seen, now } of trial.reports(0)) {
@@ -110,9 +110,7 @@ async function undeclaredTimers(host: HostUnderTest): Promise<void> {
   })
 }
 
-/**
- * Both timers of a paused node are due when it resumes, and the first to go off cancels the other.
- */
+/** Both timers of a paused node are due when it resumes, and the first to fire cancels the other. */
 async function cancelledAfterAPause(host: HostUnderTest): Promise<void> {
   await Trial.run(host, defaultSetting, async (trial) => {
     const set = (timer: ProbeTimer, delayMicros: number) =>

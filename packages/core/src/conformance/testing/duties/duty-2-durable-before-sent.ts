@@ -44,8 +44,8 @@ async function heldByALaterStep(host: HostUnderTest): Promise<void> {
   await Trial.run(host, slowDisk, async (trial) => {
     await trial.tell(0, { kind: 'record', note: 'x' })
     await trial.pass(shortMicros)
-    // The sync of x is going on. What is sent now must wait for it, and what is recorded now for
-    // the next one.
+    // The sync of x is in flight. A message sent now must wait for it, and a record written now for the next
+    // sync.
     await trial.tell(0, { kind: 'send', to: 1, note: 'after x' })
     await trial.tell(0, { kind: 'record', note: 'y' }, { kind: 'send', to: 1, note: 'after y' })
     await trial.pass(shortMicros)
@@ -92,7 +92,7 @@ async function positionsInOrder(host: HostUnderTest): Promise<void> {
     mustEqual('the positions of the records', recorded, all)
     const inOrder = durable().every((position, i, others) => position > (others[i - 1] ?? 0))
     mustHold(inOrder, `positions became durable in the order ${durable().join(', ')}`)
-    // A record must not be reported as durable before it is made.
+    // A record must not be reported as durable before it is written.
     let made = 0
     for (const { seen } of trial.reports(0)) {
       if (seen.kind === 'recorded') made = seen.position

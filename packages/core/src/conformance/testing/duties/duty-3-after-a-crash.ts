@@ -58,7 +58,7 @@ async function prefixComesBack(host: HostUnderTest): Promise<void> {
       const kept = trial.recovered(0)
       mustHold(isPrefix(kept, recorded), `of ${recorded.join()} it got back ${kept.join()}`)
       survivors.add(kept.length)
-      // What came back now stays.
+      // The recovered records must survive another crash.
       await trial.crash(0)
       await trial.restart(0)
       await trial.until('a third life', () => trial.sightings(0, 'started').length === 3)
@@ -169,7 +169,7 @@ async function oldPositions(host: HostUnderTest): Promise<void> {
   })
 }
 
-/** After a crash a node gets back what was durable, and nothing else; timers die with it. */
+/** After a crash a node recovers exactly its durable records, and its timers are cancelled. */
 export const duty3: readonly DutyTest[] = [
   {
     duty: 3,

@@ -2,7 +2,7 @@ import type { DutyTest } from '../host-conformance.ts'
 import type { HostUnderTest, Setting } from '../host-under-test.ts'
 import { defaultSetting, mustEqual, shortMicros, Trial } from '../trial.ts'
 
-/** Nothing takes any time, which tempts a host most to call back at once. */
+/** With zero latencies, a host is most likely to call back synchronously. */
 const instant: Setting = { ...defaultSetting, linkMicros: 0, syncMicros: 0 }
 
 async function mustNotReenter(trial: Trial): Promise<void> {

@@ -21,8 +21,8 @@ async function asItWasSent(host: HostUnderTest): Promise<void> {
   })
 }
 
-/** A node may keep what it has of a message: the host must not reuse the frame that it came in. */
-async function forGood(host: HostUnderTest): Promise<void> {
+/** A node may keep references into a message, so the host must not reuse the message's frame. */
+async function messagesStayIntact(host: HostUnderTest): Promise<void> {
   await Trial.run(host, defaultSetting, async (trial) => {
     const contents = Array.from({ length: 20 }, (_, i) => new Uint8Array(10 + (i % 3)).fill(i))
     for (const content of contents) {
@@ -39,8 +39,8 @@ async function forGood(host: HostUnderTest): Promise<void> {
   })
 }
 
-/** The same for what records and requests hold. */
-async function recordsForGood(host: HostUnderTest): Promise<void> {
+/** Likewise, a node may keep references into records and requests. */
+async function recordsStayIntact(host: HostUnderTest): Promise<void> {
   await Trial.run(host, defaultSetting, async (trial) => {
     const notes = Array.from({ length: 20 }, (_, i) => `note ${i} ${'x'.repeat(i)}`)
     for (const note of notes) await trial.tell(0, { kind: 'record', note })
@@ -77,7 +77,10 @@ async function sameInEveryMode(host: HostUnderTest): Promise<void> {
   mustHold(logs[2] === logs[0], 'a run with encoded messages differs from one by reference')
 }
 
-/** By reference, a node that changes a message changes it for all. The other modes are there to find it. */
+/**
+ * If messages pass by reference, a node that mutates one changes it for all nodes. The other modes detect
+ * this.
+ */
 async function changesAreFound(host: HostUnderTest): Promise<void> {
   for (const setting of [defaultSetting, slowDisk]) {
     for (const passing of ['frozen', 'encoded'] as const) {
@@ -102,7 +105,7 @@ async function changesAreFound(host: HostUnderTest): Promise<void> {
   }
 }
 
-/** The same for records, which the disk gives back. */
+/** Likewise, mutating a record must be detected, because the disk returns it after a crash. */
 async function changedRecordsAreFound(host: HostUnderTest): Promise<void> {
   for (const passing of ['frozen', 'encoded'] as const) {
     await Trial.run(host, { ...defaultSetting, passing }, async (trial) => {
@@ -120,12 +123,12 @@ async function changedRecordsAreFound(host: HostUnderTest): Promise<void> {
 /** Messages may pass by reference; sending every message through its codec changes nothing. */
 export const duty6: readonly DutyTest[] = [
   { duty: 6, name: 'delivers a message of every type as it was sent', needs: [], run: asItWasSent },
-  { duty: 6, name: 'never reuses the bytes of a message', needs: [], run: forGood },
+  { duty: 6, name: 'never reuses the bytes of a message', needs: [], run: messagesStayIntact },
   {
     duty: 6,
     name: 'gives back records as they were, whatever came after',
     needs: ['crash'],
-    run: recordsForGood,
+    run: recordsStayIntact,
   },
   {
     duty: 6,

@@ -83,9 +83,8 @@ function growthRow(delay: number, blocks: number): Row {
 }
 
 /**
- * Attackers that keep their blocks to themselves extend a branch of their own at rate β. If they
- * find more than one block for each block of the honest chain, no number of confirmations is
- * enough.
+ * Attackers that withhold their blocks extend a private branch at rate β. If they find more than one block
+ * for each block of the honest chain, no number of confirmations is enough.
  */
 function raceRow({ attackers, delay }: (typeof races)[number], blocks: number): Row {
   const honest = 1 - attackers

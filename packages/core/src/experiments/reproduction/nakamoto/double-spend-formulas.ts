@@ -22,7 +22,7 @@ export function nakamotoProbability(hashShare: number, confirmations: number): n
   return sum
 }
 
-/** How many confirmations it takes until a double spend succeeds less often than `risk`. */
+/** Returns the number of confirmations after which a double spend succeeds with probability below `risk`. */
 export function confirmationsNeeded(
   probability: (hashShare: number, confirmations: number) => number,
   hashShare: number,

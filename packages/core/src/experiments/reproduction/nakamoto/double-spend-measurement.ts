@@ -23,14 +23,14 @@ export interface DoubleSpendMeasurement {
   readonly probability: number
   readonly standardError: number
   readonly attempts: number
-  /** How many worlds they were made in; the seeds are 1, 2, and so on. */
+  /** The number of simulated worlds. Their seeds are 1, 2, and so on. */
   readonly worlds: number
   /** The share of the hash power that the attacker had in the simulation. */
   readonly simulatedShare: number
 }
 
 /**
- * How often the double spend succeeds, as seen by the honest node: it disconnects a block with this many
+ * Measures how often the double spend succeeds, as seen by the honest node: it disconnects a block with this many
  * confirmations.
  *
  * Rare successes are measured by importance sampling, with an attacker that has 55% of the hash power. A

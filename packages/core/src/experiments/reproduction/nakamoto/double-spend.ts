@@ -34,7 +34,7 @@ const nakamotoTables = [
 ] as const
 const publishedDecimals = 7
 
-/** The same section: the z from which on P < 0.1%, by q. */
+/** From the same section: for each q, the smallest z for which P < 0.1%. */
 const nakamotoNeeded = [
   [0.1, 5],
   [0.15, 8],
@@ -68,7 +68,7 @@ const rosenfeldNeeded = [
 
 const risk = 0.001
 
-/** What is simulated: every row of the tables, or a few. */
+/** The rows to simulate: all rows of the tables, or a few. */
 const simulated: { readonly [E in Effort]: readonly (readonly [number, number])[] } = {
   quick: [
     [0.1, 1],

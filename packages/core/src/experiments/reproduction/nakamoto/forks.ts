@@ -7,14 +7,14 @@ import { averagePropagation, type PropagationAverage } from './propagation-avera
 /** Decker and Wattenhofer 2013, section V: 10,000 blocks of 2012, of which 169 were contested. */
 const observedForks = 0.0169
 const observedSpacingSeconds = 633.68
-/** How long a node lacked a new block, on average. Their model uses this. */
+/** The mean time until a node receives a new block. Their model uses this value. */
 const observedDelaySeconds = 11.37
 /** Section IV: half of the nodes had a block after that time. */
 const observedMedianSeconds = 6.5
 
 /**
- * Their model (equation 10): a fork happens when anybody who lacks a block finds another. For each
- * second of the delay, the probability is that of finding a block.
+ * Their model (equation 10): a fork happens when any node that lacks a block finds another. For each second
+ * of the delay, the probability is that of finding a block.
  */
 export function forkProbability(delaySeconds: number, spacingSeconds: number): number {
   return 1 - pow(1 - 1 / spacingSeconds, delaySeconds)

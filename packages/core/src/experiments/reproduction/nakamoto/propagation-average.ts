@@ -5,7 +5,7 @@ import { measurePropagation, type PropagationMeasurement } from './propagation-m
 export interface PropagationSetting {
   readonly network: NetworkProfile
   readonly nodes: number
-  /** How many of them mine, with equal power. */
+  /** The number of nodes that mine, all with equal hash power. */
   readonly miners: number
   readonly spacingSeconds: number
   readonly blockBytes: number

@@ -5,19 +5,19 @@ import { type MiningSetting, miningWorld } from './mining-world.ts'
 interface Found {
   readonly height: number
   readonly timeMicros: Micros
-  /** How long after the block was found each node adopted it; ascending. */
+  /** The delay from the discovery of the block to its adoption by each node, in ascending order. */
   readonly delaysMicros: Micros[]
 }
 
 export interface PropagationMeasurement {
   /** Found by anybody. */
   readonly blocks: number
-  /** How many of them are not on the chain in the end. */
+  /** The number of blocks that are not on the final chain. */
   readonly stale: number
   /** The chain's. */
   readonly height: number
   readonly seconds: number
-  /** How long a node lacks a new block, on average over all nodes. */
+  /** The mean time until a node receives a new block, over all nodes. */
   readonly meanDelaySeconds: number
   /** The time until half, 90% and all of the nodes have a block, averaged over uncontested blocks. */
   readonly reachedSeconds: {

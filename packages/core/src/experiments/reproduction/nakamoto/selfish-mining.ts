@@ -27,8 +27,8 @@ const quoted = [
 ] as const
 
 /**
- * Where the pool gets exactly its share. γ = 1, with a threshold of 0, is left out: no finite
- * network has it.
+ * The thresholds at which the pool earns exactly its share. γ = 1, with a threshold of 0, is left out: no
+ * finite network has it.
  */
 const thresholds = [
   { hashShare: 1 / 3, gamma: 0 },

@@ -3,7 +3,7 @@ import { bitcoin } from '../../../simulator/network/profiles.ts'
 import { measuredRow, type Reproduction, type Row } from '../reproduction.ts'
 import { averagePropagation, type PropagationAverage } from './propagation-average.ts'
 
-/** What SimBlock prints for its network of 2019, run on a machine with two cores. */
+/** SimBlock's output for its 2019 network, run on a machine with two cores. */
 interface SimBlockRun {
   readonly name: string
   readonly nodes: number

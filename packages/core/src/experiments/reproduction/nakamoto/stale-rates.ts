@@ -7,7 +7,7 @@ interface ObservedChain {
   readonly name: string
   readonly blockIntervalSeconds: number
   readonly meanBlockBytes: number
-  /** Of the real network. */
+  /** The number of nodes in the real network. */
   readonly nodes: number
   readonly staleRate: number
   readonly finding: string

@@ -32,7 +32,7 @@ const hopMs = 2
 const syncMs = 11
 const crashedFromMicros: Micros = 2_000_000
 
-/** How far a measured time may be from the published one. */
+/** The maximum relative difference between a measured time and the published one. */
 const maxOff = 0.25
 
 /** The milliseconds until a new leader is elected, for each of a number of leader crashes. */

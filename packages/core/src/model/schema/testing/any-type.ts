@@ -20,13 +20,13 @@ import {
   union,
 } from '../index.ts'
 
-/** A type of the schema with arbitrary values of it, and what is known of those values from outside the schema. */
+/** A schema type, a generator of its values, and an independent description of their structure. */
 export interface Sample {
   readonly type: Type<unknown>
   readonly values: fc.Arbitrary<unknown>
-  /** The containers in a value that may be changed, and that no copy may share. */
+  /** The mutable containers in a value, which a copy must not share. */
   mutableParts(value: unknown): object[]
-  /** The values within that are never changed, and that every copy holds by reference. */
+  /** The immutable parts of a value, which every copy holds by reference. */
   immutableParts(value: unknown): unknown[]
   /** The value with every set and map filled in the opposite order. */
   reversed(value: unknown): unknown
@@ -47,7 +47,7 @@ export const integers: fc.Arbitrary<number> = fc
   .tuple(naturals, fc.boolean())
   .map(([value, negative]) => Math.min(value, 2 ** 52 - 1) * (negative && value > 0 ? -1 : 1))
 
-/** Texts of every kind of character, byte order marks and `__proto__` among them. */
+/** Strings with every kind of character, including byte order marks and `__proto__`. */
 export const texts: fc.Arbitrary<string> = fc.oneof(
   fc.string({ maxLength: 12 }),
   fc.string({ unit: 'binary', maxLength: 12 }),
@@ -257,7 +257,7 @@ const sendable: readonly Sample[] = (() => {
   ]
 })()
 
-/** Types for a node's state: those, and sets and maps. */
+/** Types for a node's state: the sendable types, plus sets and maps. */
 const storable: readonly Sample[] = (() => {
   const sets = keys.map(setOf)
   const maps = keys.map((key) => mapOf(key, aNatural))
