@@ -40,7 +40,7 @@ export const rows: readonly Row[] = [
   },
   {
     name: 'simulated-raft-long',
-    what: 'the same for a minute',
+    what: 'simulated Raft, 5 nodes, 1 minute',
     sides: simulation({ ...raft, for: '60s' }),
   },
   {
@@ -48,10 +48,14 @@ export const rows: readonly Row[] = [
     what: 'Paxos, 3 clients, breadth first',
     sides: exploration('breadth-first', 1),
   },
-  { name: 'explorer-depth', what: 'the same, depth first', sides: exploration('depth-first', 1) },
+  {
+    name: 'explorer-depth',
+    what: 'Paxos, 3 clients, depth first',
+    sides: exploration('depth-first', 1),
+  },
   {
     name: 'explorer-cores',
-    what: `the same, ${cores} threads, wall time`,
+    what: `Paxos, 3 clients, ${cores} threads, wall time`,
     clock: 'wallSeconds',
     sides: exploration('depth-first', cores),
   },
@@ -75,27 +79,31 @@ export const rows: readonly Row[] = [
     what: 'Raft in memory, batches of 64',
     sides: steppedRaft(1_920_000, 64),
   },
-  { name: 'history-etcd', what: '102 histories of etcd', ...histories('jepsen/*', 'decide') },
+  {
+    name: 'history-etcd',
+    what: '102 etcd histories, verdict only',
+    ...histories('jepsen/*', 'decide'),
+  },
   {
     name: 'history-etcd-why',
-    what: 'the same, ours explains the bad ones',
+    what: '102 etcd histories, locating violations',
     ...histories('jepsen/*', 'explain'),
   },
   {
     name: 'history-bad',
-    what: 'a bad history of 50 clients',
+    what: 'invalid 50-client history, verdict only',
     ...histories('kv/c50-bad.txt', 'decide'),
     // Porcupine takes from 5 to 300 ms, by the key that it happens to search first.
     roundFactor: 25,
   },
   {
     name: 'history-bad-why',
-    what: 'the same, ours explains it',
+    what: 'invalid 50-client history, locating the violation',
     ...histories('kv/c50-bad.txt', 'explain'),
   },
   {
     name: 'history-good',
-    what: 'a good history of 50 clients',
+    what: 'valid 50-client history',
     ...histories('kv/c50-ok.txt', 'decide'),
   },
 ]
