@@ -86,24 +86,24 @@ export const rows: readonly Row[] = [
   },
   {
     name: 'history-etcd-why',
-    what: '102 etcd histories, locating violations',
+    what: '102 etcd histories, with diagnosis',
     ...histories('jepsen/*', 'explain'),
   },
   {
     name: 'history-bad',
-    what: 'invalid 50-client history, verdict only',
+    what: '50 clients, violated, verdict only',
     ...histories('kv/c50-bad.txt', 'decide'),
     // Porcupine takes from 5 to 300 ms, by the key that it happens to search first.
     roundFactor: 25,
   },
   {
     name: 'history-bad-why',
-    what: 'invalid 50-client history, locating the violation',
+    what: '50 clients, violated, with diagnosis',
     ...histories('kv/c50-bad.txt', 'explain'),
   },
   {
     name: 'history-good',
-    what: 'valid 50-client history',
+    what: '50 clients, linearizable',
     ...histories('kv/c50-ok.txt', 'decide'),
   },
 ]

@@ -183,7 +183,7 @@ export class Transmission {
     const packet = this.#packets.of(message)
     const { kind, bytes, hash } = packet
     this.count(packet, 1)
-    if (this.#journal) this.#recordEvent(kind, from, to, hash)
+    if (this.#journal) this.#recordSend(kind, from, to, hash)
     if (this.#count) this.#name = this.#nameOf(this.#count, from, to, kind)
     if (this.#steps && from !== to) {
       const arrivals = this.#arrivals(
@@ -232,7 +232,7 @@ export class Transmission {
     return { from, to, message: this.#schema.message.kinds[kind] as string, nth, sentMicros }
   }
 
-  #recordEvent(kind: number, from: NodeId, to: number, hash: number): void {
+  #recordSend(kind: number, from: NodeId, to: number, hash: number): void {
     this.#journal?.sendings.push({ sentIn: this.#sentIn, kind, from, to, hash })
   }
 
@@ -313,7 +313,7 @@ export class Transmission {
     const endpoint = this.#nodes + client
     const reply: SentReply = { request, outcome, sentIn }
     this.#sentIn = sentIn
-    if (this.#journal) this.#recordEvent(noMessage, from, client, 0)
+    if (this.#journal) this.#recordSend(noMessage, from, client, 0)
     if (this.#steps) {
       for (const arrival of this.#arrivals(this.#steps, 'answer', from, client, leaves))
         this.#wheel.schedule(arrival, queuedKind.reply, client, from, 0, reply)
